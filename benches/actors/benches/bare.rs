@@ -45,9 +45,9 @@ impl Actor for Sender {
     }
 
     async fn bump(&self) -> u64 {
-        let (reply, answer) = oneshot::channel();
+        let (reply, response) = oneshot::channel();
         let _ = self.0.send(Message::Bump(reply));
-        answer.await.expect("the task did not reply")
+        response.await.expect("the task did not reply")
     }
 }
 

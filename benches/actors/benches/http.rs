@@ -43,8 +43,8 @@ pub(crate) fn measure(plan: &Plan) -> Vec<String> {
         eprintln!("http: round {} of {rounds}", round + 1);
         // The two compared servers run first, in alternating order.
         let others = (2..servers.len()).filter(|_| round % ROUNDS_PER_OTHER == 0);
-        for who in [round % 2, 1 - round % 2].into_iter().chain(others) {
-            let (server, samples) = (&mut servers[who], &mut samples[who]);
+        for variant in [round % 2, 1 - round % 2].into_iter().chain(others) {
+            let (server, samples) = (&mut servers[variant], &mut samples[variant]);
             let address = server.address.clone();
             let ask = |requests| runtime.block_on(load::run(&address, CONNECTIONS, requests / CONNECTIONS));
             ask(requests / 10);
@@ -112,7 +112,7 @@ impl Drop for Server {
 }
 
 /// Prints the server's address, then its CPU time for each line of input until standard input is closed.
-fn answer_for_cpu_time(address: impl std::fmt::Display) -> ExitCode {
+fn report_cpu_time(address: impl std::fmt::Display) -> ExitCode {
     println!("{address}");
     for line in std::io::stdin().lines() {
         if line.is_err() {

@@ -14,7 +14,7 @@ use crate::peers::actix::Actix;
 use crate::peers::kameo::Kameo;
 use crate::peers::ractor::Ractor;
 use crate::peers::xtra::Xtra;
-use crate::{Plan, child, counting, local, work};
+use crate::{Plan, child, counting_allocator, local, work};
 
 const ACTORS: usize = 20_000;
 /// Actors spawned before the measurement, to exclude one-time allocations.
@@ -63,26 +63,26 @@ pub(crate) fn child(name: &str) -> ExitCode {
         eprintln!("unknown library '{name}'");
         return ExitCode::FAILURE;
     };
-    counting::start();
+    counting_allocator::start();
     println!("{}", measure());
     ExitCode::SUCCESS
 }
 
 fn bytes<L: Library>() -> f64 {
     local::on_client(|library: L| async move {
-        let before = crowd(&library, ACTORS_BEFORE).await;
+        let before = spawn_actors(&library, ACTORS_BEFORE).await;
         let empty: Vec<L::Actor> = Vec::with_capacity(ACTORS);
-        let bytes = counting::bytes();
+        let bytes = counting_allocator::bytes();
         // This vector has the same capacity as `actors`, so freeing it cancels out the handles.
         drop(empty);
-        let actors = crowd(&library, ACTORS).await;
-        let bytes = counting::bytes() - bytes;
+        let actors = spawn_actors(&library, ACTORS).await;
+        let bytes = counting_allocator::bytes() - bytes;
         drop((before, actors));
         bytes as f64 / ACTORS as f64
     })
 }
 
-async fn crowd<L: Library>(library: &L, count: usize) -> Vec<L::Actor> {
+async fn spawn_actors<L: Library>(library: &L, count: usize) -> Vec<L::Actor> {
     let gate = Gate::new(1);
     let mut actors = Vec::with_capacity(count);
     for place in 0..count {

@@ -63,7 +63,7 @@ pub(crate) struct Worker<A> {
     seen: u64,
     /// The count at which the actor signals the gate.
     awaited: u64,
-    neighbour: Option<A>,
+    neighbor: Option<A>,
     gate: &'static Gate,
     finished: bool,
 }
@@ -74,7 +74,7 @@ impl<A> Worker<A> {
     }
 
     pub(crate) fn awaiting(awaited: u64, gate: &'static Gate) -> Self {
-        Self { seen: 0, awaited, neighbour: None, gate, finished: false }
+        Self { seen: 0, awaited, neighbor: None, gate, finished: false }
     }
 
     #[inline]
@@ -83,11 +83,11 @@ impl<A> Worker<A> {
             Tell::Add(count) => self.add(count),
             Tell::Touch => self.touch(),
             Tell::Ball(hops) => {
-                if let Some((neighbour, hops)) = self.ball(hops) {
-                    return Then::Send(neighbour, Tell::Ball(hops));
+                if let Some((neighbor, hops)) = self.ball(hops) {
+                    return Then::Send(neighbor, Tell::Ball(hops));
                 }
             }
-            Tell::Meet(neighbour) => self.meet(neighbour),
+            Tell::Meet(neighbor) => self.meet(neighbor),
             Tell::Arm(first) => return Then::Delay(first),
             Tell::Finish => {
                 self.finish();
@@ -125,11 +125,11 @@ impl<A> Worker<A> {
             self.gate.arrive();
             return None;
         };
-        self.neighbour.as_ref().map(|neighbour| (neighbour, left))
+        self.neighbor.as_ref().map(|neighbor| (neighbor, left))
     }
 
-    pub(crate) fn meet(&mut self, neighbour: A) {
-        self.neighbour = Some(neighbour);
+    pub(crate) fn meet(&mut self, neighbor: A) {
+        self.neighbor = Some(neighbor);
     }
 
     #[inline]

@@ -29,7 +29,7 @@ enum Work {
     Pairs,
     Ring,
     FanOut,
-    Lives,
+    LifeCycle,
     Timers,
 }
 
@@ -43,7 +43,7 @@ const ROWS: [(Row, Work, u64); 12] = [
     (Row::new("two_pairs", Figure::Wall), Work::Pairs, 1_000_000),
     (Row::new("ring", Figure::Wall), Work::Ring, 300_000),
     (Row::new("fan_out", Figure::Wall), Work::FanOut, 500_000),
-    (Row::new("spawn", Figure::Wall), Work::Lives, 100_000),
+    (Row::new("spawn", Figure::Wall), Work::LifeCycle, 100_000),
     (Row::new("timers", Figure::Cpu), Work::Timers, 100_000),
     (Row::new("ask_1_p99", Figure::P99), Work::Latency { clients: 1 }, 100_000),
     (Row::new("ask_100_p99", Figure::P99), Work::Latency { clients: 100 }, 300_000),
@@ -82,7 +82,7 @@ pub(crate) fn measure(plan: &Plan) -> Vec<String> {
                 let (name, role, _) = COMPETITORS[turn];
                 let takes_part = match role {
                     Role::Floor => is_call(*work),
-                    Role::Crate => round % ROUNDS_PER_CRATE == 0 || results.quickest_crate(at) == Some(turn),
+                    Role::Crate => round % ROUNDS_PER_CRATE == 0 || results.fastest_crate(at) == Some(turn),
                     Role::Baseline | Role::Ours => true,
                 };
                 let sample = takes_part.then(|| {
@@ -148,11 +148,11 @@ async fn run<L: Library>(work: Work, library: L, count: u64) -> Sample {
         Work::Tell { producers } => work::tell(library, producers, count).await,
         Work::Ask { clients } => work::ask(library, clients, count, false).await,
         Work::Latency { clients } => work::ask(library, clients, count, true).await,
-        Work::PingPong => work::around(library, 2, count).await,
+        Work::PingPong => work::ring_pass(library, 2, count).await,
         Work::Pairs => work::pairs(library, count).await,
-        Work::Ring => work::around(library, work::CROWD, count).await,
+        Work::Ring => work::ring_pass(library, work::ACTOR_COUNT, count).await,
         Work::FanOut => work::fan_out(library, count).await,
-        Work::Lives => work::lives(library, count).await,
+        Work::LifeCycle => work::life_cycle(library, count).await,
         Work::Timers => work::timers(library, count).await,
     }
 }
@@ -166,7 +166,7 @@ fn call(work: Work, count: u64) -> Sample {
     match work {
         Work::Ask { .. } => call::ask(count),
         Work::PingPong => call::ring(2, count),
-        Work::Ring => call::ring(work::CROWD, count),
+        Work::Ring => call::ring(work::ACTOR_COUNT, count),
         _ => call::tell(count),
     }
 }

@@ -21,7 +21,7 @@
 mod bare;
 mod call;
 mod child;
-mod counting;
+mod counting_allocator;
 mod http;
 mod idle;
 mod library;

@@ -12,17 +12,17 @@ pub(crate) fn cpu_ns() -> u64 {
 }
 
 pub(crate) struct Stopwatch {
-    begun: Instant,
+    started: Instant,
     cpu_ns: u64,
 }
 
 impl Stopwatch {
     pub(crate) fn start() -> Self {
-        Self { cpu_ns: cpu_ns(), begun: Instant::now() }
+        Self { cpu_ns: cpu_ns(), started: Instant::now() }
     }
 
     pub(crate) fn stop(self, operations: u64) -> Sample {
-        let wall = self.begun.elapsed().as_nanos() as f64;
+        let wall = self.started.elapsed().as_nanos() as f64;
         let cpu = (cpu_ns() - self.cpu_ns) as f64;
         let each = |ns: f64| ns / operations.max(1) as f64;
         Sample { wall: each(wall), cpu: each(cpu), ..Sample::default() }

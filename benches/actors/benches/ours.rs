@@ -41,7 +41,7 @@ impl Actor for Pid<Player> {
             Tell::Add(count) => self.tell(move |player, _cx| player.0.add(count)),
             Tell::Touch => self.tell(|player, _cx| player.0.touch()),
             Tell::Ball(hops) => hit(self, hops),
-            Tell::Meet(neighbour) => self.tell(move |player, _cx| player.0.meet(neighbour)),
+            Tell::Meet(neighbor) => self.tell(move |player, _cx| player.0.meet(neighbor)),
             Tell::Arm(first) => self.tell(move |_player, cx| {
                 for delay in timers(first) {
                     let _ = cx.delay(delay, |player, _cx| player.0.touch());
@@ -61,8 +61,8 @@ impl Actor for Pid<Player> {
 
 fn hit(pid: &Pid<Player>, hops: u64) {
     pid.tell(move |player, _cx| {
-        if let Some((neighbour, hops)) = player.0.ball(hops) {
-            hit(neighbour, hops);
+        if let Some((neighbor, hops)) = player.0.ball(hops) {
+            hit(neighbor, hops);
         }
     });
 }

@@ -67,7 +67,7 @@ impl Results {
     }
 
     /// Returns the index of the third-party crate with the best sample so far in `row`.
-    pub(crate) fn quickest_crate(&self, row: usize) -> Option<usize> {
+    pub(crate) fn fastest_crate(&self, row: usize) -> Option<usize> {
         let (row, samples) = &self.rows[row];
         let best =
             |at: &usize| samples[*at].iter().map(|sample| row.figure.of(*sample)).fold(f64::MAX, f64::min);

@@ -8,7 +8,7 @@ use crate::library::{Actor, Gate, Library, TIMERS, Tell, Worker};
 use crate::measure::{Sample, Stopwatch};
 
 /// Number of actors in the ring, fan-out and timer workloads.
-pub(crate) const CROWD: usize = 1000;
+pub(crate) const ACTOR_COUNT: usize = 1000;
 /// Number of messages in flight per pair.
 const BALLS: usize = 1000;
 const PAIRS: usize = 2;
@@ -101,7 +101,7 @@ pub(crate) async fn pairs<L: Library>(library: L, hops: u64) -> Sample {
 }
 
 /// Measures one message passed around a ring of actors. With two actors this is ping-pong.
-pub(crate) async fn around<L: Library>(library: L, actors: usize, hops: u64) -> Sample {
+pub(crate) async fn ring_pass<L: Library>(library: L, actors: usize, hops: u64) -> Sample {
     let gate = Gate::new(1);
     let actors = ring(&library, 0, actors, gate).await;
     let watch = Stopwatch::start();
@@ -114,28 +114,28 @@ pub(crate) async fn around<L: Library>(library: L, actors: usize, hops: u64) -> 
 
 /// Measures a sender that sends to many actors and waits for all of them before each next round.
 pub(crate) async fn fan_out<L: Library>(library: L, messages: u64) -> Sample {
-    let rounds = messages / CROWD as u64;
+    let rounds = messages / ACTOR_COUNT as u64;
     let gate = Gate::new(0);
     let mut actors = Vec::new();
-    for place in 0..CROWD {
+    for place in 0..ACTOR_COUNT {
         actors.push(library.spawn(place, Worker::new(gate)).await);
     }
     ready(&actors).await;
     let watch = Stopwatch::start();
     for _ in 0..rounds {
-        gate.close(CROWD);
+        gate.close(ACTOR_COUNT);
         for actor in &actors {
             actor.tell(Tell::Touch).await;
         }
         gate.wait().await;
     }
-    let sample = watch.stop(rounds * CROWD as u64);
-    check(&actors, rounds * CROWD as u64).await;
+    let sample = watch.stop(rounds * ACTOR_COUNT as u64);
+    check(&actors, rounds * ACTOR_COUNT as u64).await;
     sample
 }
 
 /// Measures the actor life cycle: spawns the actors, sends each a message, then stops them all.
-pub(crate) async fn lives<L: Library>(library: L, actors: u64) -> Sample {
+pub(crate) async fn life_cycle<L: Library>(library: L, actors: u64) -> Sample {
     let gate = Gate::new(actors as usize);
     let watch = Stopwatch::start();
     let mut alive = Vec::with_capacity(actors as usize);
@@ -153,7 +153,7 @@ pub(crate) async fn lives<L: Library>(library: L, actors: u64) -> Sample {
 
 /// Measures actors that set timers, each of which fires as a message.
 pub(crate) async fn timers<L: Library>(library: L, timers: u64) -> Sample {
-    let count = (timers as usize / TIMERS).clamp(1, CROWD);
+    let count = (timers as usize / TIMERS).clamp(1, ACTOR_COUNT);
     let gate = Gate::new(count * TIMERS);
     let mut actors = Vec::new();
     for place in 0..count {

@@ -66,13 +66,13 @@ const TURN: Duration = Duration::from_millis(2);
 /// assert!(bars::ratio(|| sum(100), || sum(10)) > 1.0);
 /// ```
 pub fn ratio<A, B>(mut ours: impl FnMut() -> A, mut peer: impl FnMut() -> B) -> f64 {
-    let mut quickest = [Duration::MAX; 2];
+    let mut fastest = [Duration::MAX; 2];
     let iterations = iterations(&mut peer);
     for _ in 0..ROUNDS {
-        quickest[0] = quickest[0].min(turn(&mut ours, iterations));
-        quickest[1] = quickest[1].min(turn(&mut peer, iterations));
+        fastest[0] = fastest[0].min(turn(&mut ours, iterations));
+        fastest[1] = fastest[1].min(turn(&mut peer, iterations));
     }
-    quickest[0].as_secs_f64() / quickest[1].as_secs_f64()
+    fastest[0].as_secs_f64() / fastest[1].as_secs_f64()
 }
 
 /// Returns the number of calls to `f` that fill a turn. This also warms `f` up.
@@ -85,11 +85,11 @@ fn iterations<T>(f: &mut impl FnMut() -> T) -> u32 {
 }
 
 fn turn<T>(f: &mut impl FnMut() -> T, iterations: u32) -> Duration {
-    let begun = Instant::now();
+    let started = Instant::now();
     for _ in 0..iterations {
         black_box(f());
     }
-    begun.elapsed()
+    started.elapsed()
 }
 
 /// Returns the median, ignoring NaN. For an even count it is the higher of the two middle values.

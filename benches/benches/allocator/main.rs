@@ -7,14 +7,14 @@
 //! The `bare` column is the baseline: one pass that copies and sums the resources of all agents.
 
 mod cluster;
-#[path = "../../actors/benches/counting.rs"]
-mod counting;
+#[path = "../../actors/benches/counting_allocator.rs"]
+mod counting_allocator;
 mod cycles;
+mod heterogeneous;
 mod idle;
 mod memory;
 mod metrics;
 mod timing;
-mod variety;
 
 use std::process::ExitCode;
 
@@ -47,7 +47,7 @@ fn main() -> ExitCode {
     let plan = Plan { quick: bars::is_quick() };
     let mut bars = Bars::default();
     cycles::measure(plan, &mut bars);
-    variety::measure(plan, &mut bars);
+    heterogeneous::measure(plan, &mut bars);
     idle::measure(plan, &mut bars);
     metrics::measure(plan);
     // Runs last because counting allocations slows down everything after it.

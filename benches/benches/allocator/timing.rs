@@ -4,9 +4,9 @@ use nix::time::{ClockId, clock_gettime};
 
 /// Runs `work` and returns its result and its CPU time in seconds.
 pub(crate) fn cpu<T>(work: impl FnOnce() -> T) -> (T, f64) {
-    let begun = now();
+    let started = now();
     let done = work();
-    (done, now() - begun)
+    (done, now() - started)
 }
 
 /// Returns the median of five measurements, ordered by `figure`, to filter out noise from other load.

@@ -9,14 +9,14 @@
 //! time is compared with one thread that only decodes and stores the same bytes. A full run takes several
 //! minutes; select shapes, such as `2000x5x20`, for a shorter one.
 
-mod limit;
+mod baseline;
 mod master;
 mod shape;
 
 use std::process::ExitCode;
 
 use bars::Limit;
-use bench_support::returning::Agents;
+use bench_support::agents::Agents;
 use libprocess::Node;
 
 use master::Master;
@@ -25,7 +25,7 @@ use shape::Shape;
 /// Cluster shape, limit in seconds for in-process reregistration, and the memory in MiB that a Mesos 1.5.2
 /// master uses for that shape, where measured.
 const SHAPES: [(Shape, Option<f64>, Option<f64>); 14] = [
-    (Shape::new(2_000, 5, 10).after(5, 10), None, Some(677.0)),
+    (Shape::new(2_000, 5, 10).with_completed(5, 10), None, Some(677.0)),
     (Shape::new(2_000, 5, 20), None, Some(803.0)),
     (Shape::new(20_000, 1, 5), None, Some(914.0)),
     (Shape::new(1_000, 5, 2), None, None),
@@ -34,18 +34,18 @@ const SHAPES: [(Shape, Option<f64>, Option<f64>); 14] = [
     (Shape::new(20_000, 5, 2), None, None),
     (Shape::new(40_000, 5, 2), Some(3.0), Some(2_926.0)),
     (Shape::new(100_000, 5, 2), None, None),
-    (Shape::new(1_000, 5, 2).after(5, 20), None, None),
-    (Shape::new(5_000, 5, 2).after(5, 20), None, None),
-    (Shape::new(10_000, 5, 2).after(5, 20), None, Some(3_490.0)),
-    (Shape::new(20_000, 5, 2).after(5, 20), None, None),
-    (Shape::new(40_000, 5, 2).after(5, 20), Some(18.0), None),
+    (Shape::new(1_000, 5, 2).with_completed(5, 20), None, None),
+    (Shape::new(5_000, 5, 2).with_completed(5, 20), None, None),
+    (Shape::new(10_000, 5, 2).with_completed(5, 20), None, Some(3_490.0)),
+    (Shape::new(20_000, 5, 2).with_completed(5, 20), None, None),
+    (Shape::new(40_000, 5, 2).with_completed(5, 20), Some(18.0), None),
 ];
 
 /// Number of rounds whose median is compared with a time limit.
 const ROUNDS: usize = 3;
 
 /// Limit on CPU time, as a multiple of the decode-and-store baseline.
-const TIMES_THE_LIMIT_MAX: f64 = 6.0;
+const BASELINE_RATIO_MAX: f64 = 6.0;
 
 /// Limit on memory, as a fraction of Mesos 1.5.2's usage.
 const SHARE_OF_MEMORY_MAX: f64 = 0.5;
@@ -67,16 +67,18 @@ fn main() -> ExitCode {
         "Shapes are agents x frameworks x tasks per framework and agent, + completed frameworks x tasks.\n"
     );
     let shapes = || SHAPES.into_iter().filter(|(shape, ..)| wanted(*shape));
-    let mut bars = measure_together(shapes().map(|(shape, seconds_max, _)| (scaled(shape), seconds_max)));
+    let mut bars = measure_in_process(shapes().map(|(shape, seconds_max, _)| (scaled(shape), seconds_max)));
     println!();
     let runtime = tokio::runtime::Runtime::new().expect("failed to start the runtime");
-    bars.extend(runtime.block_on(measure_apart(shapes().map(|(shape, _, memory)| (scaled(shape), memory)))));
+    bars.extend(
+        runtime.block_on(measure_over_network(shapes().map(|(shape, _, memory)| (scaled(shape), memory)))),
+    );
     println!();
     bars::print_bars(&bars);
     ExitCode::SUCCESS
 }
 
-fn measure_together(shapes: impl Iterator<Item = (Shape, Option<f64>)>) -> Vec<String> {
+fn measure_in_process(shapes: impl Iterator<Item = (Shape, Option<f64>)>) -> Vec<String> {
     let mut bars = Vec::new();
     println!(
         "{:<22}{:>10}{:>14}{:>10}{:>20}",
@@ -90,7 +92,7 @@ fn measure_together(shapes: impl Iterator<Item = (Shape, Option<f64>)>) -> Vec<S
         samples.push(master.seconds());
         let seconds = bars::median(samples);
         let rate = shape.live_tasks() as f64 / seconds;
-        print!("{shape:<22}{seconds:>10.2}{rate:>14.0}{:>10.0}", master.memory_max());
+        print!("{shape:<22}{seconds:>10.2}{rate:>14.0}{:>10.0}", master.peak_memory());
         // Completed tasks do not affect the registry and are slow to generate.
         if !shape.has_completed() {
             print!("{:>20.2}", master.successor(shape).seconds());
@@ -103,13 +105,13 @@ fn measure_together(shapes: impl Iterator<Item = (Shape, Option<f64>)>) -> Vec<S
     bars
 }
 
-async fn measure_apart(shapes: impl Iterator<Item = (Shape, Option<f64>)>) -> Vec<String> {
+async fn measure_over_network(shapes: impl Iterator<Item = (Shape, Option<f64>)>) -> Vec<String> {
     let mut bars = Vec::new();
     let columns =
         ["seconds", "CPU", "limit", "CPU/limit", "MiB", "KiB/task"].map(|column| format!("{column:>10}"));
     println!("{:<22}{}", "over the wire", columns.concat());
     for (shape, memory_of_mesos) in shapes {
-        let limit = limit::decode_and_insert(shape).as_secs_f64();
+        let limit = baseline::decode_and_insert(shape).as_secs_f64();
         let mut master = Master::start();
         let pid = format!("master@{}", master.line()).parse().expect("invalid master address");
         let node = Node::builder().start().await.expect("failed to start a node on loopback");
@@ -117,14 +119,14 @@ async fn measure_apart(shapes: impl Iterator<Item = (Shape, Option<f64>)>) -> Ve
         let before = master.cpu().await;
         let seconds = agents.reregister().await.as_secs_f64();
         let cpu = (master.cpu().await - before).as_secs_f64();
-        let (times, memory) = (cpu / limit, master.memory_max());
+        let (times, memory) = (cpu / limit, master.peak_memory());
         node.shutdown().await;
         let each = memory * 1024.0 / shape.live_tasks() as f64;
         println!("{shape:<22}{seconds:>10.2}{cpu:>10.2}{limit:>10.2}{times:>10.1}{memory:>10.0}{each:>10.1}");
         let bar = |limit: f64, name: &str, figure| {
             Limit::AtMost(limit).bar(&format!("failover/apart/{shape}/{name}"), figure)
         };
-        bars.push(bar(TIMES_THE_LIMIT_MAX, "times_the_limit", times));
+        bars.push(bar(BASELINE_RATIO_MAX, "times_the_limit", times));
         bars.extend(memory_of_mesos.map(|theirs| bar(theirs * SHARE_OF_MEMORY_MAX, "mib", memory)));
     }
     bars

@@ -4,8 +4,8 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 use std::time::Duration;
 
+use bench_support::agents::Agents;
 use bench_support::child::{self, Child};
-use bench_support::returning::Agents;
 use libprocess::Upid;
 use mesos_master::Flags;
 use tempfile::TempDir;
@@ -55,19 +55,19 @@ impl Master {
         self.line().parse().expect("the child process did not print a number")
     }
 
-    pub(crate) fn memory_max(&self) -> f64 {
-        self.child.memory_max()
+    pub(crate) fn peak_memory(&self) -> f64 {
+        self.child.peak_memory()
     }
 
     /// Returns the master's CPU time once it is idle, or after ten seconds: with very many agents, pings keep
     /// it busy.
     pub(crate) async fn cpu(&self) -> Duration {
-        const WHILE: Duration = Duration::from_millis(200);
+        const SAMPLE_INTERVAL: Duration = Duration::from_millis(200);
         let mut cpu = self.child.cpu();
         for _ in 0..50 {
-            tokio::time::sleep(WHILE).await;
+            tokio::time::sleep(SAMPLE_INTERVAL).await;
             let before = std::mem::replace(&mut cpu, self.child.cpu());
-            if cpu - before < WHILE / 10 {
+            if cpu - before < SAMPLE_INTERVAL / 10 {
                 break;
             }
         }

@@ -32,7 +32,7 @@ impl Shape {
     }
 
     /// Adds completed frameworks and tasks, which agents retain and report.
-    pub(crate) const fn after(self, frameworks: usize, tasks: usize) -> Self {
+    pub(crate) const fn with_completed(self, frameworks: usize, tasks: usize) -> Self {
         Self { completed: Frameworks { frameworks, tasks }, ..self }
     }
 
@@ -40,7 +40,7 @@ impl Shape {
     pub(crate) fn read(arguments: &[String]) -> Option<Self> {
         let mut numbers = arguments.iter().filter_map(|argument| argument.parse().ok());
         let mut next = || numbers.next();
-        Some(Self::new(next()?, next()?, next()?).after(next()?, next()?))
+        Some(Self::new(next()?, next()?, next()?).with_completed(next()?, next()?))
     }
 
     pub(crate) fn arguments(self) -> [String; 5] {

@@ -159,9 +159,9 @@ async fn registrar(directory: &Path, agents: usize) -> Result<(), Error> {
     ];
     for (name, operation) in steps {
         let started = Instant::now();
-        let answers: Vec<_> = (0..agents).map(|number| registrar.apply(operation(number))).collect();
-        for answer in answers {
-            answer.await??;
+        let replies: Vec<_> = (0..agents).map(|number| registrar.apply(operation(number))).collect();
+        for reply in replies {
+            reply.await??;
         }
         print(name, agents, started);
     }

@@ -16,7 +16,7 @@ use mesos_api::ContentType;
 
 use agents::Agents;
 use master::Master;
-use schedulers::{Answer, Schedulers};
+use schedulers::{DeclineMode, Schedulers};
 
 const AGENTS: [usize; 2] = [1_000, 5_000];
 const SCHEDULERS: usize = 50;
@@ -26,11 +26,11 @@ const MICROS_PER_OFFER_MAX: f64 = 22.5;
 
 /// Content type, decline mode and number of allocation cycles to measure. The first variant is compared with
 /// the limit and runs long enough for every agent to be pinged.
-const WAYS: [(ContentType, Answer, u32); 4] = [
-    (ContentType::Protobuf, Answer::AllAtOnce, 15),
-    (ContentType::Protobuf, Answer::OneByOne, 2),
-    (ContentType::Json, Answer::AllAtOnce, 2),
-    (ContentType::Json, Answer::OneByOne, 2),
+const VARIANTS: [(ContentType, DeclineMode, u32); 4] = [
+    (ContentType::Protobuf, DeclineMode::AllAtOnce, 15),
+    (ContentType::Protobuf, DeclineMode::OneByOne, 2),
+    (ContentType::Json, DeclineMode::AllAtOnce, 2),
+    (ContentType::Json, DeclineMode::OneByOne, 2),
 ];
 
 /// The same allocator as `mesos master`.
@@ -62,13 +62,13 @@ async fn measure(quick: bool) -> Vec<String> {
     for count in AGENTS {
         agents.grow(scaled(count), if quick { Duration::ZERO } else { agents::PING_INTERVAL }).await;
         print!("{:>7}", scaled(count));
-        for (way, (content_type, answer, cycles)) in WAYS.into_iter().enumerate() {
+        for (variant, (content_type, decline_mode, cycles)) in VARIANTS.into_iter().enumerate() {
             let schedulers =
-                Schedulers::start(&master.address, scaled(SCHEDULERS), content_type, answer).await;
+                Schedulers::start(&master.address, scaled(SCHEDULERS), content_type, decline_mode).await;
             let micros = micros_per_offer(&master, &schedulers, cycles).await;
             schedulers.stop().await;
             print!("{micros:>12.1}");
-            if way == 0 {
+            if variant == 0 {
                 let name = format!("offers/{count}/us_per_offer");
                 bars.push(Limit::AtMost(MICROS_PER_OFFER_MAX).bar(&name, micros));
             }

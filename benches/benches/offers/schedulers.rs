@@ -12,7 +12,7 @@ use mesos_scheduler::{Config, Driver, Running, Scheduler};
 
 /// How the offers of one event are declined.
 #[derive(Clone, Copy)]
-pub(crate) enum Answer {
+pub(crate) enum DeclineMode {
     AllAtOnce,
     OneByOne,
 }
@@ -27,13 +27,18 @@ pub(crate) struct Schedulers {
 impl Schedulers {
     /// Subscribes `count` schedulers. Every second one lacks the multi-role and reservation refinement
     /// capabilities.
-    pub(crate) async fn start(master: &str, count: usize, content_type: ContentType, answer: Answer) -> Self {
+    pub(crate) async fn start(
+        master: &str,
+        count: usize,
+        content_type: ContentType,
+        decline_mode: DeclineMode,
+    ) -> Self {
         let node = Node::builder().start().await.expect("failed to start a node on loopback");
         let offers = Arc::new(AtomicU64::new(0));
         let start = |number: usize| {
             let mut config = Config::new(master, framework(number));
             config.content_type = content_type;
-            mesos_scheduler::start(&node, config, Decliner { answer, offers: Arc::clone(&offers) })
+            mesos_scheduler::start(&node, config, Decliner { decline_mode, offers: Arc::clone(&offers) })
         };
         let running = (0..count).map(start).collect();
         Self { node, running, offers }
@@ -80,7 +85,7 @@ fn framework(number: usize) -> FrameworkInfo {
 }
 
 struct Decliner {
-    answer: Answer,
+    decline_mode: DeclineMode,
     offers: Arc<AtomicU64>,
 }
 
@@ -89,9 +94,9 @@ impl Scheduler for Decliner {
         self.offers.fetch_add(offers.len() as u64, Ordering::Relaxed);
         let at_once = Some(Filters { refuse_seconds: Some(0.0) });
         let ids = offers.into_iter().map(|offer| offer.id);
-        match self.answer {
-            Answer::AllAtOnce => driver.decline(ids, at_once),
-            Answer::OneByOne => ids.for_each(|id| driver.decline([id], at_once)),
+        match self.decline_mode {
+            DeclineMode::AllAtOnce => driver.decline(ids, at_once),
+            DeclineMode::OneByOne => ids.for_each(|id| driver.decline([id], at_once)),
         }
     }
 }

@@ -13,14 +13,14 @@ pub(crate) struct Client {
 }
 
 /// A request.
-pub(crate) struct Question<'a> {
+pub(crate) struct Request<'a> {
     pub(crate) path: &'a str,
     /// The call as JSON. If empty, the request is a GET.
     pub(crate) call: &'a str,
     pub(crate) accept: &'a str,
 }
 
-impl<'a> Question<'a> {
+impl<'a> Request<'a> {
     pub(crate) const fn get(path: &'a str) -> Self {
         Self { path, call: "", accept: "*/*" }
     }
@@ -34,19 +34,19 @@ impl Client {
     }
 
     /// Sends a request, discards the response body and returns its length.
-    pub(crate) fn ask(&mut self, question: &Question<'_>) -> usize {
-        self.read(question, |_| {})
+    pub(crate) fn fetch_len(&mut self, request: &Request<'_>) -> usize {
+        self.read(request, |_| {})
     }
 
     /// Sends a request and returns the response body.
-    pub(crate) fn fetch(&mut self, question: &Question<'_>) -> Vec<u8> {
+    pub(crate) fn fetch(&mut self, request: &Request<'_>) -> Vec<u8> {
         let mut body = Vec::new();
-        self.read(question, |bytes| body.extend_from_slice(bytes));
+        self.read(request, |bytes| body.extend_from_slice(bytes));
         body
     }
 
-    fn read(&mut self, question: &Question<'_>, mut take: impl FnMut(&[u8])) -> usize {
-        let Question { path, call, accept } = question;
+    fn read(&mut self, request: &Request<'_>, mut take: impl FnMut(&[u8])) -> usize {
+        let Request { path, call, accept } = request;
         let (method, body) = match call.len() {
             0 => ("GET", String::new()),
             length => ("POST", format!("Content-Type: application/json\r\nContent-Length: {length}\r\n")),
@@ -55,7 +55,7 @@ impl Client {
             format!("{method} {path} HTTP/1.1\r\nHost: master\r\nAccept: {accept}\r\n{body}\r\n{call}");
         self.stream.write_all(request.as_bytes()).expect("failed to send the request");
         let mut head = Vec::new();
-        let (length, begun) = loop {
+        let (length, body_prefix) = loop {
             let read = self.stream.read(&mut self.buffer).expect("failed to read the response");
             assert_ne!(read, 0, "the master has closed the connection");
             head.extend_from_slice(&self.buffer[..read]);
@@ -67,8 +67,8 @@ impl Client {
                 break (length.expect("the response has no Content-Length"), head.split_off(end + 4));
             }
         };
-        take(&begun);
-        let mut left = length - begun.len();
+        take(&body_prefix);
+        let mut left = length - body_prefix.len();
         while left > 0 {
             let read = self.stream.read(&mut self.buffer).expect("failed to read the response body");
             assert_ne!(read, 0, "the response is truncated");

@@ -8,7 +8,7 @@ use mesos_api::ext::v1 as ext;
 use prost::Message;
 use serde_json::Value;
 
-use crate::client::{Client, Question};
+use crate::client::{Client, Request};
 use crate::master::Master;
 
 const JSON: &str = "application/json";
@@ -29,7 +29,7 @@ const JSON_PER_PROTOBUF_MAX: f64 = 3.75;
 /// One encoding of the state.
 struct Document {
     name: &'static str,
-    question: Question<'static>,
+    request: Request<'static>,
     seconds_max: Option<f64>,
     /// Measures the seconds per output byte of the encoder alone.
     bare: fn(&mut Client) -> f64,
@@ -38,23 +38,23 @@ struct Document {
 const DOCUMENTS: [Document; 3] = [
     Document {
         name: "v1 protobuf",
-        question: Question { path: "/api/v1", call: STATE, accept: PROTOBUF },
+        request: Request { path: "/api/v1", call: STATE, accept: PROTOBUF },
         seconds_max: Some(0.375),
         bare: prost_seconds_per_byte,
     },
     Document {
         name: "v1 JSON",
-        question: Question { path: "/api/v1", call: STATE, accept: JSON },
+        request: Request { path: "/api/v1", call: STATE, accept: JSON },
         seconds_max: Some(0.9),
         bare: |client| {
-            serde_seconds_per_byte(client, &Question { path: "/api/ext/v1", call: SAMPLE, accept: JSON })
+            serde_seconds_per_byte(client, &Request { path: "/api/ext/v1", call: SAMPLE, accept: JSON })
         },
     },
     Document {
         name: "v0 JSON",
-        question: Question::get("/state"),
+        request: Request::get("/state"),
         seconds_max: None,
-        bare: |client| serde_seconds_per_byte(client, &Question::get("/tasks?limit=20000")),
+        bare: |client| serde_seconds_per_byte(client, &Request::get("/tasks?limit=20000")),
     },
 ];
 
@@ -65,15 +65,15 @@ pub(crate) fn measure(master: &Master) -> Vec<String> {
     );
     let mut client = Client::connect(&master.address);
     let (mut bars, mut took) = (Vec::new(), Vec::new());
-    for Document { name, question, seconds_max, bare } in DOCUMENTS {
-        let (first, _) = time(&mut client, &question);
+    for Document { name, request, seconds_max, bare } in DOCUMENTS {
+        let (first, _) = time(&mut client, &request);
         for _ in 1..WARM_UP {
-            time(&mut client, &question);
+            time(&mut client, &request);
         }
-        let mut rounds: Vec<(f64, usize)> = (0..ROUNDS).map(|_| time(&mut client, &question)).collect();
+        let mut rounds: Vec<(f64, usize)> = (0..ROUNDS).map(|_| time(&mut client, &request)).collect();
         rounds.sort_by(|(a, _), (b, _)| a.total_cmp(b));
         let (seconds, bytes) = rounds[ROUNDS / 2];
-        let copying = copying(&client.fetch(&question)).as_secs_f64();
+        let copying = copying(&client.fetch(&request)).as_secs_f64();
         let encoding = bare(&mut client) * bytes as f64;
         let megabytes = bytes as f64 / 1e6;
         println!(
@@ -88,42 +88,42 @@ pub(crate) fn measure(master: &Master) -> Vec<String> {
         }
     }
     bars.push(Limit::AtMost(JSON_PER_PROTOBUF_MAX).bar("state/v1_json_per_protobuf", took[1] / took[0]));
-    println!("Peak master memory: {:.0} MiB.\n", master.memory_max());
+    println!("Peak master memory: {:.0} MiB.\n", master.peak_memory());
     bars
 }
 
-fn time(client: &mut Client, question: &Question<'_>) -> (f64, usize) {
-    let begun = Instant::now();
-    let bytes = client.ask(question);
-    (begun.elapsed().as_secs_f64(), bytes)
+fn time(client: &mut Client, request: &Request<'_>) -> (f64, usize) {
+    let started = Instant::now();
+    let bytes = client.fetch_len(request);
+    (started.elapsed().as_secs_f64(), bytes)
 }
 
 /// Returns the time to copy `bytes` into preallocated memory.
 fn copying(bytes: &[u8]) -> Duration {
     let mut copy = bytes.to_vec();
-    let begun = Instant::now();
+    let started = Instant::now();
     copy.copy_from_slice(black_box(bytes));
     black_box(&copy);
-    begun.elapsed()
+    started.elapsed()
 }
 
 fn seconds_per_byte(encode: impl Fn() -> Vec<u8>) -> f64 {
     let rounds = (0..5).map(|_| {
-        let begun = Instant::now();
+        let started = Instant::now();
         let bytes = black_box(encode()).len();
-        begun.elapsed().as_secs_f64() / bytes as f64
+        started.elapsed().as_secs_f64() / bytes as f64
     });
     rounds.fold(f64::INFINITY, f64::min)
 }
 
 fn prost_seconds_per_byte(client: &mut Client) -> f64 {
-    let bytes = client.fetch(&Question { path: "/api/ext/v1", call: SAMPLE, accept: PROTOBUF });
+    let bytes = client.fetch(&Request { path: "/api/ext/v1", call: SAMPLE, accept: PROTOBUF });
     let tasks = ext::Response::decode(&bytes[..]).expect("the response is not valid protobuf");
     seconds_per_byte(|| tasks.encode_to_vec())
 }
 
-fn serde_seconds_per_byte(client: &mut Client, question: &Question<'_>) -> f64 {
+fn serde_seconds_per_byte(client: &mut Client, request: &Request<'_>) -> f64 {
     let tasks: Value =
-        serde_json::from_slice(&client.fetch(question)).expect("the response is not valid JSON");
+        serde_json::from_slice(&client.fetch(request)).expect("the response is not valid JSON");
     seconds_per_byte(|| serde_json::to_vec(&tasks).expect("failed to encode JSON"))
 }

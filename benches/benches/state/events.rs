@@ -11,7 +11,7 @@ use tokio::runtime::Runtime;
 use tokio::sync::mpsc;
 
 use crate::cluster;
-use crate::master::{Master, allow_connections};
+use crate::master::{Master, raise_open_file_limit};
 use crate::updates::{RATE, WINDOW};
 
 /// Few agents are needed, since only the event rate matters.
@@ -24,7 +24,7 @@ const MANY: usize = 500;
 
 /// One in this many active subscribers records event latency. It is prime, so the sample covers all of the
 /// master's flush batches.
-const WATCHFUL_ONE_IN: usize = 23;
+const SAMPLED_ONE_IN: usize = 23;
 
 /// Read size of a subscriber.
 const BUFFER_BYTES: usize = 16 << 10;
@@ -40,11 +40,11 @@ const UPDATE_P99_MAX: f64 = 15.0;
 const MIB_MAX: f64 = 1.5 * (64.0 + (2 * MANY) as f64 * 0.1);
 
 pub(crate) fn measure(quick: bool) -> Vec<String> {
-    allow_connections();
+    raise_open_file_limit();
     let scaled = |count: usize| if quick { count / 25 } else { count };
     let seconds = if quick { 1 } else { 10 };
     let mut master = Master::start(AGENTS);
-    let memory = master.memory_max();
+    let memory = master.peak_memory();
     let runtime = Runtime::new().expect("failed to start the runtime");
     runtime.block_on(async {
         let columns = ["CPU us/event", "update p99, ms", "event p99, ms", "more MiB"];
@@ -62,7 +62,7 @@ pub(crate) fn measure(quick: bool) -> Vec<String> {
             Limit::AtMost(MICROS_PER_SUBSCRIBER_MAX).bar("state/events/us_per_subscriber", each),
             Limit::AtMost(UPDATE_P99_MAX).bar("state/events/update_p99_ms", all.update),
             Limit::AtMost(DELAY_P99_MAX).bar("state/events/delay_p99_ms", all.delay),
-            Limit::AtMost(MIB_MAX).bar("state/events/mib", subscribers.master.memory_max() - memory),
+            Limit::AtMost(MIB_MAX).bar("state/events/mib", subscribers.master.peak_memory() - memory),
         ]
     })
 }
@@ -81,18 +81,26 @@ struct Subscribers<'a> {
     memory: f64,
     count: usize,
     /// Subscribers that never read, held to keep their connections open.
-    silent: Vec<TcpStream>,
-    noted: mpsc::UnboundedReceiver<f64>,
-    note: mpsc::UnboundedSender<f64>,
+    stalled: Vec<TcpStream>,
+    latency_receiver: mpsc::UnboundedReceiver<f64>,
+    latency_sender: mpsc::UnboundedSender<f64>,
     /// Whether latencies are being recorded.
-    watches: Arc<AtomicBool>,
+    recording: Arc<AtomicBool>,
 }
 
 impl<'a> Subscribers<'a> {
     fn new(master: &'a mut Master) -> Self {
-        let (note, noted) = mpsc::unbounded_channel();
-        let memory = master.memory_max();
-        Self { master, memory, count: 0, silent: Vec::new(), noted, note, watches: Arc::default() }
+        let (latency_sender, latency_receiver) = mpsc::unbounded_channel();
+        let memory = master.peak_memory();
+        Self {
+            master,
+            memory,
+            count: 0,
+            stalled: Vec::new(),
+            latency_receiver,
+            latency_sender,
+            recording: Arc::default(),
+        }
     }
 
     async fn add(&mut self, count: usize, read: bool) {
@@ -102,32 +110,32 @@ impl<'a> Subscribers<'a> {
             stream.readable().await.expect("the master did not respond");
             self.count += 1;
             if !read {
-                self.silent.push(stream);
-            } else if self.count % WATCHFUL_ONE_IN == 1 {
-                tokio::spawn(watch(stream, self.note.clone(), Arc::clone(&self.watches)));
+                self.stalled.push(stream);
+            } else if self.count % SAMPLED_ONE_IN == 1 {
+                tokio::spawn(watch(stream, self.latency_sender.clone(), Arc::clone(&self.recording)));
             } else {
-                tokio::spawn(read_on(stream));
+                tokio::spawn(drain(stream));
             }
         }
     }
 
     async fn figures(&mut self, seconds: u32) -> Figures {
-        self.watches.store(true, Ordering::Relaxed);
-        let (cpu, begun) = (self.master.cpu(), cluster::now());
+        self.recording.store(true, Ordering::Relaxed);
+        let (cpu, started) = (self.master.cpu(), cluster::now());
         tokio::time::sleep(Duration::from_secs(seconds.into())).await;
         let cpu = self.master.cpu() - cpu;
-        self.watches.store(false, Ordering::Relaxed);
+        self.recording.store(false, Ordering::Relaxed);
         let mut delays = Vec::new();
-        while let Ok(delay) = self.noted.try_recv() {
+        while let Ok(delay) = self.latency_receiver.try_recv() {
             delays.push(delay * 1e3);
         }
         delays.sort_by(f64::total_cmp);
         let delay = delays.get(delays.len() * 99 / 100).copied().unwrap_or(f64::NAN);
         let micros = cpu.as_secs_f64() * 1e6 / f64::from(RATE * seconds);
-        let memory = self.master.memory_max() - self.memory;
+        let memory = self.master.peak_memory() - self.memory;
         // The first window may begin late.
         let windows = ((RATE * seconds) as usize / WINDOW).saturating_sub(1).max(1);
-        let update = (0..windows).map(|_| self.master.handling(begun).p99 / 1e3).fold(0.0, f64::max);
+        let update = (0..windows).map(|_| self.master.update_latency(started).p99 / 1e3).fold(0.0, f64::max);
         println!("{:<14}{micros:>16.1}{update:>16.2}{delay:>16.2}{memory:>16.1}", self.count);
         Figures { micros, update, delay }
     }
@@ -144,13 +152,17 @@ async fn subscribe(address: &str) -> TcpStream {
     stream
 }
 
-async fn read_on(mut stream: TcpStream) {
+async fn drain(mut stream: TcpStream) {
     let mut buffer = vec![0; BUFFER_BYTES];
     while !matches!(stream.read(&mut buffer).await, Ok(0) | Err(_)) {}
 }
 
 /// Records the delivery latency of each update.
-async fn watch(mut stream: TcpStream, note: mpsc::UnboundedSender<f64>, watches: Arc<AtomicBool>) {
+async fn watch(
+    mut stream: TcpStream,
+    latency_sender: mpsc::UnboundedSender<f64>,
+    recording: Arc<AtomicBool>,
+) {
     const KEY: &[u8] = br#""timestamp":"#;
     // The initial state contains the timestamps of earlier updates.
     let (mut text, subscribed) = (Vec::with_capacity(BUFFER_BYTES), cluster::now());
@@ -166,9 +178,9 @@ async fn watch(mut stream: TcpStream, note: mpsc::UnboundedSender<f64>, watches:
                 .ok()
                 .and_then(|text| text.parse::<f64>().ok());
             read = begin + length;
-            if let Some(sent) = sent.filter(|sent| *sent >= subscribed && watches.load(Ordering::Relaxed)) {
+            if let Some(sent) = sent.filter(|sent| *sent >= subscribed && recording.load(Ordering::Relaxed)) {
                 // Sending fails only once the benchmark is over.
-                let _ = note.send(now - sent);
+                let _ = latency_sender.send(now - sent);
             }
         }
         // Keep the tail, which may hold the start of the next timestamp.

@@ -4,8 +4,8 @@ use std::process::ExitCode;
 use std::time::Duration;
 
 use bars::median;
+use bench_support::agents::Agents;
 use bench_support::child::{self, Child};
-use bench_support::returning::Agents;
 use libprocess::Upid;
 use mesos_master::Flags;
 use nix::sys::resource::{Resource, getrlimit, setrlimit};
@@ -22,12 +22,12 @@ pub(crate) struct Master {
 }
 
 /// The master's latency in forwarding status updates, in microseconds.
-pub(crate) struct Handling {
+pub(crate) struct UpdateLatency {
     pub(crate) median: f64,
     pub(crate) p99: f64,
 }
 
-impl Handling {
+impl UpdateLatency {
     /// Returns the median of each field.
     pub(crate) fn median_of(all: &[Self]) -> Self {
         Self { median: median(all.iter().map(|one| one.median)), p99: median(all.iter().map(|one| one.p99)) }
@@ -47,29 +47,29 @@ impl Master {
     }
 
     /// Returns the master's peak memory in MiB.
-    pub(crate) fn memory_max(&self) -> f64 {
-        self.child.memory_max()
+    pub(crate) fn peak_memory(&self) -> f64 {
+        self.child.peak_memory()
     }
 
     /// Waits for the first window of updates that starts at or after the [time](cluster::now) `since`, and
     /// returns its latency.
-    pub(crate) fn handling(&mut self, since: f64) -> Handling {
+    pub(crate) fn update_latency(&mut self, since: f64) -> UpdateLatency {
         loop {
             let line = self.child.line();
             let mut numbers = line
                 .split(' ')
                 .map(|number| number.parse::<f64>().expect("the master did not print a number"));
             let mut next = || numbers.next().expect("expected three numbers");
-            let (begun, median, p99) = (next(), next(), next());
-            if begun >= since {
-                return Handling { median, p99 };
+            let (started, median, p99) = (next(), next(), next());
+            if started >= since {
+                return UpdateLatency { median, p99 };
             }
         }
     }
 }
 
 /// Raises the open file limit to the hard limit.
-pub(crate) fn allow_connections() {
+pub(crate) fn raise_open_file_limit() {
     let (_, most) = getrlimit(Resource::RLIMIT_NOFILE).expect("failed to read the open file limit");
     setrlimit(Resource::RLIMIT_NOFILE, most, most).expect("failed to raise the open file limit");
 }
@@ -79,7 +79,7 @@ pub(crate) fn child(arguments: &[String]) -> ExitCode {
     let count: usize = arguments.iter().find_map(|argument| argument.parse().ok()).unwrap_or(1);
     let flags =
         Flags { max_completed_tasks_per_framework: cluster::completed_tasks(count), ..Flags::default() };
-    allow_connections();
+    raise_open_file_limit();
     crate::HEAP.purge_in_background().expect("failed to start the purge thread");
     child::serve(async move {
         let (node, master) = bench_support::master::start(flags).await;

@@ -12,9 +12,9 @@ use nix::sched::{CpuSet, sched_setaffinity};
 use nix::sys::signal::Signal;
 use nix::unistd::Pid;
 
-use crate::client::{Client, Question};
+use crate::client::{Client, Request};
 use crate::cluster;
-use crate::master::{Handling, Master};
+use crate::master::{Master, UpdateLatency};
 
 /// The argument that runs this program as the pollers. It is followed by the master's address.
 pub(crate) const FLAG: &str = "--pollers";
@@ -33,7 +33,7 @@ const P99_MAX: f64 = 20.0;
 const ROUNDS: usize = 11;
 
 /// Interval at which the pollers report the number of bytes read.
-const TELLING_PAUSE: Duration = Duration::from_millis(200);
+const REPORT_INTERVAL: Duration = Duration::from_millis(200);
 static READ: AtomicUsize = AtomicUsize::new(0);
 
 pub(crate) fn measure(master: &mut Master, quick: bool) -> Vec<String> {
@@ -43,10 +43,10 @@ pub(crate) fn measure(master: &mut Master, quick: bool) -> Vec<String> {
     let mut seconds = 0.0;
     let mut turn = |signal| {
         pollers.signal(signal);
-        let begun = cluster::now();
-        let figures = (health(master), master.handling(cluster::now()));
+        let started = cluster::now();
+        let figures = (health(master), master.update_latency(cluster::now()));
         if signal == Signal::SIGCONT {
-            seconds += cluster::now() - begun;
+            seconds += cluster::now() - started;
         }
         figures
     };
@@ -55,9 +55,10 @@ pub(crate) fn measure(master: &mut Master, quick: bool) -> Vec<String> {
     let rate = bytes_read(&mut pollers) / 1e9 / seconds;
     println!("{:<14}{:>12}{:>12}{:>16}", "readers", "update, us", "its p99", "/health p99, ms");
     let [_, (health, polled)] = [(0, alone), (POLLERS, polled)].map(|(readers, rounds)| {
-        let (health, handling): (Vec<f64>, Vec<Handling>) = rounds.into_iter().unzip();
-        let (health, Handling { median, p99 }) = (median(health), Handling::median_of(&handling));
-        let each: Vec<String> = handling.iter().map(|round| format!("{:.0}", round.p99)).collect();
+        let (health, update_latency): (Vec<f64>, Vec<UpdateLatency>) = rounds.into_iter().unzip();
+        let (health, UpdateLatency { median, p99 }) =
+            (median(health), UpdateLatency::median_of(&update_latency));
+        let each: Vec<String> = update_latency.iter().map(|round| format!("{:.0}", round.p99)).collect();
         println!(
             "{readers:<14}{median:>12.0}{p99:>12.0}{health:>16.3}   p99 of each round: {}",
             each.join(" ")
@@ -88,9 +89,9 @@ fn health(master: &Master) -> f64 {
     let mut client = Client::connect(&master.address);
     let mut check = || {
         thread::sleep(PAUSE);
-        let begun = Instant::now();
-        client.ask(&Question::get("/health"));
-        begun.elapsed().as_secs_f64() * 1e3
+        let started = Instant::now();
+        client.fetch_len(&Request::get("/health"));
+        started.elapsed().as_secs_f64() * 1e3
     };
     let mut took: Vec<f64> = (0..CHECKS).map(|_| check()).collect();
     took.sort_by(f64::total_cmp);
@@ -111,10 +112,10 @@ pub(crate) fn child(arguments: &[String]) -> ExitCode {
         let (address, read) = (address.clone(), read.clone());
         thread::spawn(move || {
             let mut client = Client::connect(&address);
-            client.ask(&Question::get("/state"));
+            client.fetch_len(&Request::get("/state"));
             read.send(()).expect("the receiver was dropped");
             loop {
-                READ.fetch_add(client.ask(&Question::get("/state")), Ordering::Relaxed);
+                READ.fetch_add(client.fetch_len(&Request::get("/state")), Ordering::Relaxed);
             }
         });
     }
@@ -122,7 +123,7 @@ pub(crate) fn child(arguments: &[String]) -> ExitCode {
     println!("reading");
     thread::spawn(|| {
         loop {
-            thread::sleep(TELLING_PAUSE);
+            thread::sleep(REPORT_INTERVAL);
             println!("{} {}", cluster::now(), READ.load(Ordering::Relaxed));
         }
     });

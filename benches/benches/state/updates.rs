@@ -3,7 +3,7 @@
 use std::thread;
 use std::time::{Duration, Instant};
 
-use bench_support::returning::Agents;
+use bench_support::agents::Agents;
 use libprocess::{Context, Node, Process, Upid};
 use mesos_api::internal::{ReregisterFrameworkMessage, StatusUpdateMessage};
 
@@ -32,7 +32,7 @@ pub(crate) fn send(node: &Node, agents: Agents, count: usize) {
             thread::sleep(due.saturating_duration_since(Instant::now()));
             // Spread the updates across the whole cluster.
             let agent = (number as usize).wrapping_mul(7_919) % count;
-            agents.say(agent, &cluster::update(agent, number + 1));
+            agents.send(agent, &cluster::update(agent, number + 1));
         }
     });
 }
@@ -61,13 +61,13 @@ impl Process for Scheduler {
 
 /// The latencies of consecutive updates.
 struct Window {
-    begun: f64,
+    started: f64,
     took: Vec<f64>,
 }
 
 impl Window {
     fn new() -> Self {
-        Self { begun: cluster::now(), took: Vec::with_capacity(WINDOW) }
+        Self { started: cluster::now(), took: Vec::with_capacity(WINDOW) }
     }
 
     /// Records a latency. When the window is full, prints its start time and the median and 99th percentile
@@ -76,7 +76,7 @@ impl Window {
         self.took.push((now - sent) * 1e6);
         if self.took.len() == WINDOW {
             self.took.sort_by(f64::total_cmp);
-            println!("{} {} {}", self.begun, self.took[WINDOW / 2], self.took[WINDOW * 99 / 100]);
+            println!("{} {} {}", self.started, self.took[WINDOW / 2], self.took[WINDOW * 99 / 100]);
             *self = Self::new();
         }
     }

@@ -81,13 +81,13 @@ struct Outcome {
     latencies: Vec<Duration>,
 }
 
-/// Runs `count` tasks, at most `at_once` of them at a time.
-async fn run(master: &str, count: usize, at_once: usize) -> Result<Outcome, Box<dyn Error>> {
+/// Runs `count` tasks, at most `concurrency` of them at a time.
+async fn run(master: &str, count: usize, concurrency: usize) -> Result<Outcome, Box<dyn Error>> {
     let node = Node::builder().start().await?;
     let (report, outcome) = oneshot::channel();
     let framework = Framework {
         count,
-        at_once,
+        concurrency,
         launched: 0,
         live: HashMap::new(),
         start: Instant::now(),
@@ -105,7 +105,7 @@ async fn run(master: &str, count: usize, at_once: usize) -> Result<Outcome, Box<
 
 struct Framework {
     count: usize,
-    at_once: usize,
+    concurrency: usize,
     launched: usize,
     /// The arrival time of the offer that each live task was launched on.
     live: HashMap<TaskId, Instant>,
@@ -117,14 +117,15 @@ struct Framework {
 
 impl Scheduler for Framework {
     fn offers(&mut self, driver: &Driver, offers: Vec<Offer>) {
-        let came = Instant::now();
+        let received = Instant::now();
         for offer in offers {
-            let room = self.at_once.saturating_sub(self.live.len()).min(self.count - self.launched);
+            let capacity = self.concurrency.saturating_sub(self.live.len()).min(self.count - self.launched);
             // Split the tasks between the agents.
-            let share = if self.at_once == 1 { room } else { room.min(self.count.div_ceil(AGENTS)) };
+            let share =
+                if self.concurrency == 1 { capacity } else { capacity.min(self.count.div_ceil(AGENTS)) };
             let tasks: Vec<_> = (0..share).map(|n| task(self.launched + n, &offer)).collect();
             self.launched += tasks.len();
-            self.live.extend(tasks.iter().map(|task| (task.task_id.clone(), came)));
+            self.live.extend(tasks.iter().map(|task| (task.task_id.clone(), received)));
             if tasks.is_empty() {
                 driver.decline([offer.id], None);
             } else {
@@ -146,7 +147,7 @@ impl Scheduler for Framework {
                 self.finished += 1;
                 if self.finished == self.count {
                     self.end(driver, None);
-                } else if self.live.len() < self.at_once && self.launched < self.count {
+                } else if self.live.len() < self.concurrency && self.launched < self.count {
                     driver.revive(Vec::new());
                 }
             }

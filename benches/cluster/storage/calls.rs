@@ -12,7 +12,7 @@ use tonic::codegen::http::uri::PathAndQuery;
 use tonic::transport::Endpoint;
 use tonic_prost::ProstCodec;
 
-use crate::plugin::Served;
+use crate::plugin::PluginServer;
 use crate::scaled;
 
 const PATH: &str = "/csi.v1.Controller/CreateVolume";
@@ -29,8 +29,9 @@ impl Caller {
         let request = CreateVolumeRequest { name: "volume".into(), ..Default::default() };
         match self {
             Self::Ours(runtime, channel) => {
-                let answer = runtime.call(channel, PATH, request, CallOptions::default().deadline(DEADLINE));
-                answer.await.map_err(|error| Status::internal(error.to_string()))?
+                let response =
+                    runtime.call(channel, PATH, request, CallOptions::default().deadline(DEADLINE));
+                response.await.map_err(|error| Status::internal(error.to_string()))?
             }
             Self::Bare(grpc) => {
                 let mut request = tonic::Request::new(request);
@@ -45,10 +46,10 @@ impl Caller {
     }
 
     /// Returns the calls per second in one short turn.
-    async fn rate(&self, at_once: usize) -> Result<f64, Status> {
-        let (each, start) = (scaled(640).div_ceil(at_once), Instant::now());
+    async fn rate(&self, concurrency: usize) -> Result<f64, Status> {
+        let (each, start) = (scaled(640).div_ceil(concurrency), Instant::now());
         let mut callers = JoinSet::new();
-        for mut caller in vec![self.clone(); at_once] {
+        for mut caller in vec![self.clone(); concurrency] {
             callers.spawn(async move {
                 for _ in 0..each {
                     caller.call().await?;
@@ -57,12 +58,12 @@ impl Caller {
             });
         }
         callers.join_all().await.into_iter().collect::<Result<(), Status>>()?;
-        Ok((each * at_once) as f64 / start.elapsed().as_secs_f64())
+        Ok((each * concurrency) as f64 / start.elapsed().as_secs_f64())
     }
 }
 
 pub(crate) async fn measure() -> crate::Result<Vec<String>> {
-    let plugin = Served::start().await?;
+    let plugin = PluginServer::start().await?;
     let ours = Caller::Ours(Runtime::new(&plugin.node), Channel::new(&plugin.endpoint)?);
     let bare =
         Caller::Bare(Box::new(Grpc::new(Endpoint::from_shared(plugin.endpoint.clone())?.connect().await?)));
@@ -70,15 +71,17 @@ pub(crate) async fn measure() -> crate::Result<Vec<String>> {
         "gRPC calls per second over a Unix socket, medians:\nin flight       ours      tonic   tonic / ours"
     );
     let mut bars = Vec::new();
-    for at_once in [1, 32] {
+    for concurrency in [1, 32] {
         let mut turns = Vec::new();
         for _ in 0..scaled(31) {
-            let (ours, bare) = (ours.rate(at_once).await?, bare.rate(at_once).await?);
+            let (ours, bare) = (ours.rate(concurrency).await?, bare.rate(concurrency).await?);
             turns.push([ours, bare, bare / ours]);
         }
         let [ours, bare, ratio] = [0, 1, 2].map(|at| median(turns.iter().map(|turn| turn[at])));
-        println!("{at_once:>9} {ours:>10.0} {bare:>10.0} {ratio:>14.2}");
-        bars.push(Limit::AtMost(1.8).bar(&format!("storage/grpc/{at_once}_at_once/tonic_to_ours"), ratio));
+        println!("{concurrency:>9} {ours:>10.0} {bare:>10.0} {ratio:>14.2}");
+        bars.push(
+            Limit::AtMost(1.8).bar(&format!("storage/grpc/{concurrency}_at_once/tonic_to_ours"), ratio),
+        );
     }
     println!();
     plugin.node.shutdown().await;

@@ -10,7 +10,7 @@ use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
 
 use crate::Result;
 
-const PATIENCE: Duration = Duration::from_mins(1);
+const TIMEOUT: Duration = Duration::from_mins(1);
 
 pub(crate) struct Framework {
     pub(crate) driver: Driver,
@@ -32,7 +32,7 @@ impl Scheduler for Relay {
 }
 
 async fn next<T>(what: &str, from: &mut UnboundedReceiver<T>) -> Result<T> {
-    let next = tokio::time::timeout(PATIENCE, from.recv()).await;
+    let next = tokio::time::timeout(TIMEOUT, from.recv()).await;
     Ok(next.ok().flatten().ok_or_else(|| format!("timed out waiting for {what}"))?)
 }
 

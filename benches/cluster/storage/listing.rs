@@ -5,8 +5,8 @@ use std::time::{Duration, Instant};
 use bars::{Limit, median};
 
 use crate::plugin::volume_id;
-use crate::world::World;
-use crate::{Result, counting, milliseconds_since, scaled};
+use crate::testbed::Testbed;
+use crate::{Result, counting_allocator, milliseconds_since, scaled};
 
 const SIZES: [usize; 3] = [1_000, 3_000, 10_000];
 
@@ -15,7 +15,7 @@ const SIZES: [usize; 3] = [1_000, 3_000, 10_000];
 const GROWTH_MAX: f64 = 3.0;
 
 pub(crate) async fn measure() -> Result<Vec<String>> {
-    counting::start();
+    counting_allocator::start();
     println!("Volumes listed and offered, medians. Memory covers all components after the last listing:");
     println!("  volumes   first ms   again ms   bytes each");
     let mut rows = Vec::new();
@@ -37,21 +37,21 @@ pub(crate) async fn measure() -> Result<Vec<String>> {
 
 /// Returns the milliseconds of the first listing and of a later one, and the bytes allocated.
 async fn sample(count: usize) -> Result<[f64; 3]> {
-    let mut world = World::start(Duration::from_millis(2)).await?;
-    let before = counting::bytes();
+    let mut testbed = Testbed::start(Duration::from_millis(2)).await?;
+    let before = counting_allocator::bytes();
     let mut times = Vec::new();
     for round in 0..4 {
         // Replace one volume, so that the new one identifies the next offer.
-        world.plugin.list(round..round + count);
+        testbed.plugin.list(round..round + count);
         let (newest, start) = (Some(volume_id(round + count - 1)), Instant::now());
-        world.start_provider().await?;
-        let (offer, _) = world.framework.disk(|source| source.id == newest).await?;
+        testbed.start_provider().await?;
+        let (offer, _) = testbed.framework.disk(|source| source.id == newest).await?;
         times.push(milliseconds_since(start));
         if offer.resources.len() < count {
             return Err(format!("{} of {count} volumes are offered", offer.resources.len()).into());
         }
     }
-    let bytes = counting::bytes() - before;
-    world.end().await;
+    let bytes = counting_allocator::bytes() - before;
+    testbed.shutdown().await;
     Ok([times.remove(0), median(times), bytes as f64])
 }

@@ -6,13 +6,13 @@
 //! part.
 
 mod calls;
-#[path = "../../actors/benches/counting.rs"]
-mod counting;
+#[path = "../../actors/benches/counting_allocator.rs"]
+mod counting_allocator;
 mod framework;
 mod listing;
 mod operations;
 mod plugin;
-mod world;
+mod testbed;
 
 use std::time::Instant;
 

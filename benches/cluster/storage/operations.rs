@@ -15,22 +15,22 @@ use mesos_api::v1::{OperationState, Resource};
 use mesos_csi::{Plugin, PluginOptions, Service};
 
 use crate::framework::Framework;
-use crate::world::World;
+use crate::testbed::Testbed;
 use crate::{Result, milliseconds_since, scaled};
 
 /// Limit on Mesos' overhead on top of the plugin call and two fsyncs.
 const OWN_MILLISECONDS_MAX: f64 = 5.0;
 
 pub(crate) async fn measure() -> Result<Vec<String>> {
-    let mut world = World::start(Duration::from_secs(1)).await?;
-    world.start_provider().await?;
-    let (node, endpoint) = (&world.plugin.node, &world.plugin.endpoint);
+    let mut testbed = Testbed::start(Duration::from_secs(1)).await?;
+    testbed.start_provider().await?;
+    let (node, endpoint) = (&testbed.plugin.node, &testbed.plugin.endpoint);
     let plugin = Plugin::connect(node, endpoint, Service::Controller, PluginOptions::default()).await?;
-    let mut file = File::create(world.directory.path().join("synced"))?;
+    let mut file = File::create(testbed.directory.path().join("synced"))?;
     let [mut alone, mut calls, mut syncs, mut together] = [const { Vec::new() }; 4];
     // Interleaved, so that other load on the machine affects all three equally.
     for _ in 0..scaled(200) {
-        alone.push(create(&mut world.framework, 1).await?);
+        alone.push(create(&mut testbed.framework, 1).await?);
         let start = Instant::now();
         plugin.call(CreateVolumeRequest { name: "direct".into(), ..Default::default() }).await?;
         calls.push(milliseconds_since(start));
@@ -39,16 +39,16 @@ pub(crate) async fn measure() -> Result<Vec<String>> {
         file.sync_data()?;
         syncs.push(milliseconds_since(start));
     }
-    let at_once = scaled(200);
+    let concurrency = scaled(200);
     for _ in 0..scaled(5) {
-        together.push(create(&mut world.framework, at_once).await?);
+        together.push(create(&mut testbed.framework, concurrency).await?);
     }
-    world.end().await;
+    testbed.shutdown().await;
     let [alone, call, sync, together] = [alone, calls, syncs, together].map(median);
-    let each = together / at_once as f64;
+    let each = together / concurrency as f64;
     println!("CREATE_VOLUME until its terminal status is acknowledged, medians in ms:");
     println!("{alone:>9.3} one at a time\n{call:>9.3} the plugin alone\n{sync:>9.3} a write and an fsync");
-    println!("{together:>9.3} {at_once} in flight, {each:.3} each\n");
+    println!("{together:>9.3} {concurrency} in flight, {each:.3} each\n");
     Ok(vec![
         Limit::AtMost(1.5 * (call + OWN_MILLISECONDS_MAX + 2.0 * sync))
             .bar("storage/create_to_acknowledged_ms", alone),

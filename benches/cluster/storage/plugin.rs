@@ -11,14 +11,14 @@ use mesos_csi::service::{self, Controller, ControllerServer, Identity, IdentityS
 use tempfile::TempDir;
 
 /// A running plugin server.
-pub(crate) struct Served {
+pub(crate) struct PluginServer {
     pub(crate) node: Node,
     pub(crate) endpoint: String,
     volumes: Volumes,
     _directory: TempDir,
 }
 
-impl Served {
+impl PluginServer {
     pub(crate) async fn start() -> crate::Result<Self> {
         let (node, directory, volumes) =
             (Node::builder().start().await?, tempfile::tempdir()?, Volumes::default());

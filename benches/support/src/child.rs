@@ -72,7 +72,7 @@ impl Child {
     /// # Panics
     ///
     /// Panics if the child has exited.
-    pub fn memory_max(&self) -> f64 {
+    pub fn peak_memory(&self) -> f64 {
         let status = std::fs::read_to_string(format!("/proc/{}/status", self.process.id()));
         let status = status.expect("the child process has exited");
         let line = status.lines().find_map(|line| line.strip_prefix("VmHWM:"));

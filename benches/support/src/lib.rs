@@ -2,7 +2,7 @@
 
 #![forbid(unsafe_code)]
 
+pub mod agents;
 pub mod child;
 pub mod master;
 pub mod resources;
-pub mod returning;

@@ -8,7 +8,7 @@ use mesos_daemon::logging;
 use mesos_master::{Components, Flags, Master};
 
 /// Timeout for the master to become the leader.
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// Starts a master on its own node, as `mesos master` does, and waits until it is the leader.
 ///
@@ -21,19 +21,19 @@ pub async fn start(flags: Flags) -> (Node, Master) {
     let components =
         Components::new(&node, &flags, verbosity).expect("failed to create the master's components");
     let master = Master::start_with(&node, flags, components).expect("failed to start the master");
-    let led = tokio::time::timeout(PATIENCE, until_it_leads(&node)).await;
+    let led = tokio::time::timeout(TIMEOUT, wait_until_leader(&node)).await;
     led.expect("timed out waiting for the master to become the leader");
     (node, master)
 }
 
 /// Waits for registry recovery. Until then the master drops agent messages, and its API reports that it is
 /// unavailable before checking the method.
-async fn until_it_leads(node: &Node) {
+async fn wait_until_leader(node: &Node) {
     let url = format!("http://{}/master/api/v1", node.address());
     let client = Client::new();
     loop {
         match client.request(Method::GET, &url, HeaderMap::new(), "").await {
-            Ok(answer) if answer.status == StatusCode::METHOD_NOT_ALLOWED => return,
+            Ok(response) if response.status == StatusCode::METHOD_NOT_ALLOWED => return,
             _ => tokio::time::sleep(Duration::from_millis(10)).await,
         }
     }

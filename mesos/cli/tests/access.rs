@@ -8,7 +8,7 @@ use serde_json::json;
 use crate::harness::{Daemon, Finished, Scratch, finish, get, mesos, until};
 
 /// A master and an agent that require authentication.
-struct Guarded {
+struct SecuredCluster {
     _agent: Daemon,
     _master: Daemon,
     master: String,
@@ -16,7 +16,7 @@ struct Guarded {
     scratch: Scratch,
 }
 
-impl Guarded {
+impl SecuredCluster {
     fn start() -> Self {
         let scratch = Scratch::new();
         let [master, agent] = [free_port(), free_port()].map(|port| format!("127.0.0.1:{port}"));
@@ -80,7 +80,7 @@ impl Guarded {
 
 #[test]
 fn authenticated_user_runs_authorized_tasks_and_others_get_an_explanation() {
-    let cluster = Guarded::start();
+    let cluster = SecuredCluster::start();
     let run = |arguments: &[&str]| {
         cluster.call(&[&["run", "--quiet", "--master", &cluster.master], arguments].concat())
     };
@@ -102,7 +102,7 @@ fn authenticated_user_runs_authorized_tasks_and_others_get_an_explanation() {
 
 #[test]
 fn executor_of_a_task_group_launches_containers_with_its_token() {
-    let cluster = Guarded::start();
+    let cluster = SecuredCluster::start();
     let resources = json!([
         {"name": "cpus", "type": "SCALAR", "scalar": {"value": 0.1}},
         {"name": "mem", "type": "SCALAR", "scalar": {"value": 32}},

@@ -17,7 +17,7 @@ const ALONE: &str = "alone";
 const GROUPED: &str = "grouped";
 
 /// Returns a check with no initial delay and a short interval.
-fn eager(kind: &str, what: Value) -> Value {
+fn fast_check(kind: &str, what: Value) -> Value {
     json!({ "type": kind, kind.to_lowercase(): what, "delay_seconds": 0.0, "interval_seconds": 0.1 })
 }
 
@@ -43,7 +43,7 @@ fn launch_both(cluster: &Cluster, command: &str, fields: &Value) -> Framework {
 
 /// Returns each task's first update that matches. Panics if a task terminates first.
 #[track_caller]
-fn both_tell(framework: &mut Framework, is_it: impl Fn(&Value) -> bool) -> [Value; 2] {
+fn wait_for_both(framework: &mut Framework, is_it: impl Fn(&Value) -> bool) -> [Value; 2] {
     [ALONE, GROUPED].map(|id| {
         loop {
             let status = framework.updates_to(id, "TASK_RUNNING").pop().unwrap();
@@ -58,12 +58,12 @@ fn both_tell(framework: &mut Framework, is_it: impl Fn(&Value) -> bool) -> [Valu
 fn checks_resume_after_an_agent_restart_and_the_downtime_is_not_a_failure() {
     let mut cluster = Cluster::separate(1, &[], &["--executor_reregistration_timeout=15secs"]);
     let [ready, ill] = ["ready", "ill"].map(|name| cluster.scratch.join(name));
-    let check = eager("COMMAND", json!({ "command": { "value": format!("test -e {ready}") } }));
-    let mut health = eager("COMMAND", json!({ "value": format!("test ! -e {ill}") }));
+    let check = fast_check("COMMAND", json!({ "command": { "value": format!("test -e {ready}") } }));
+    let mut health = fast_check("COMMAND", json!({ "value": format!("test ! -e {ill}") }));
     health["consecutive_failures"] = json!(1);
     let mut framework =
         launch_both(&cluster, "exec sleep 600", &json!({ "check": check, "health_check": health }));
-    for first in both_tell(&mut framework, |_| true) {
+    for first in wait_for_both(&mut framework, |_| true) {
         assert_eq!(first["check_status"], json!({ "type": "COMMAND", "command": {} }));
     }
     let is_healthy_with = |code: i32| {
@@ -71,12 +71,12 @@ fn checks_resume_after_an_agent_restart_and_the_downtime_is_not_a_failure() {
             status["healthy"] == true && status["check_status"]["command"]["exit_code"] == code
         }
     };
-    both_tell(&mut framework, is_healthy_with(1));
+    wait_for_both(&mut framework, is_healthy_with(1));
 
     cluster.agent_daemon(0).kill();
     fs::write(ready, "").unwrap();
     cluster.restart_agent(0);
-    for status in both_tell(&mut framework, is_healthy_with(0)) {
+    for status in wait_for_both(&mut framework, is_healthy_with(0)) {
         assert_eq!(status["reason"], "REASON_TASK_CHECK_STATUS_UPDATED");
     }
     fs::write(ill, "").unwrap();
@@ -88,7 +88,7 @@ fn checks_resume_after_an_agent_restart_and_the_downtime_is_not_a_failure() {
 #[test]
 fn health_check_timeout_counts_as_a_failure() {
     let cluster = Cluster::local(1);
-    let mut health = eager("COMMAND", json!({ "value": "sleep 600" }));
+    let mut health = fast_check("COMMAND", json!({ "value": "sleep 600" }));
     health["timeout_seconds"] = json!(0.1);
     health["grace_period_seconds"] = json!(0.0);
     let mut framework = launch_both(&cluster, "exec sleep 600", &json!({ "health_check": health }));
@@ -132,12 +132,12 @@ fn https_and_tcp_reach_the_loopback_of_a_container_with_its_own_network() {
     ]);
     let mut fields = json!({
         "container": { "type": "MESOS", "network_infos": [{ "name": "wire" }] },
-        "check": eager("TCP", json!({ "port": 443 })),
-        "health_check": eager("HTTP", json!({ "scheme": "https", "port": 443 })),
+        "check": fast_check("TCP", json!({ "port": 443 })),
+        "health_check": fast_check("HTTP", json!({ "scheme": "https", "port": 443 })),
     });
     fields["health_check"]["grace_period_seconds"] = json!(50.0);
     let mut framework = launch_both(&cluster, &command, &fields);
-    both_tell(&mut framework, |status| {
+    wait_for_both(&mut framework, |status| {
         status["healthy"] == true && status["check_status"]["tcp"]["succeeded"] == true
     });
     framework.teardown();

@@ -9,7 +9,7 @@ use mesos_api::v1::{Filters, FrameworkInfo, Offer, TaskInfo, TaskState, TaskStat
 use mesos_scheduler::{Config, Driver, Scheduler};
 use tokio::sync::mpsc;
 
-use crate::harness::{Cluster, PATIENCE, command_task, framework_info};
+use crate::harness::{Cluster, TIMEOUT, command_task, framework_info};
 
 const TASKS: usize = 500;
 
@@ -18,24 +18,24 @@ const CPUS: f64 = 0.2;
 
 /// A scheduler that launches tasks until enough have finished. A task that never started is relaunched under
 /// a new name.
-struct Crowd {
+struct BatchScheduler {
     waiting: Vec<String>,
     started: HashSet<String>,
     updates: mpsc::UnboundedSender<TaskStatus>,
 }
 
-impl Scheduler for Crowd {
+impl Scheduler for BatchScheduler {
     fn offers(&mut self, driver: &Driver, offers: Vec<Offer>) {
         for offer in offers {
             let cpus = offer.resources.iter().filter(|resource| resource.name == "cpus");
             let cpus: f64 =
                 cpus.filter_map(|resource| resource.scalar.as_ref()).map(|scalar| scalar.value).sum();
-            let mut room = cpus;
+            let mut available = cpus;
             let mut tasks = Vec::new();
-            while room >= CPUS - 1e-6
+            while available >= CPUS - 1e-6
                 && let Some(name) = self.waiting.pop()
             {
-                room -= CPUS;
+                available -= CPUS;
                 tasks.push(task(&name, &offer));
             }
             let refuse_seconds = if self.waiting.is_empty() { 1.0 } else { 0.0 };
@@ -90,12 +90,12 @@ fn run(
         info.checkpoint = Some(checkpoint);
         let (updates, mut received) = mpsc::unbounded_channel();
         let waiting = (0..TASKS).map(|number| format!("task-{number}")).collect();
-        let crowd = Crowd { waiting, started: HashSet::new(), updates };
-        let running = mesos_scheduler::start(&node, Config::new(cluster.master(), info), crowd);
+        let scheduler = BatchScheduler { waiting, started: HashSet::new(), updates };
+        let running = mesos_scheduler::start(&node, Config::new(cluster.master(), info), scheduler);
         let mut all: BTreeMap<String, Vec<TaskStatus>> = BTreeMap::new();
         let mut finished = 0;
         while finished < TASKS {
-            let status = tokio::time::timeout(PATIENCE, received.recv()).await;
+            let status = tokio::time::timeout(TIMEOUT, received.recv()).await;
             let status =
                 status.unwrap_or_else(|_| panic!("only {finished} tasks finished: {}", unfinished(&all)));
             let status = status.expect("the framework stopped early");
@@ -125,7 +125,7 @@ fn states(statuses: &[TaskStatus]) -> Vec<TaskState> {
     statuses.iter().map(TaskStatus::state).collect()
 }
 
-const WHOLE: [TaskState; 3] = [TaskState::TaskStarting, TaskState::TaskRunning, TaskState::TaskFinished];
+const FULL_RUN: [TaskState; 3] = [TaskState::TaskStarting, TaskState::TaskRunning, TaskState::TaskFinished];
 
 #[test]
 fn five_hundred_tasks_each_start_run_and_finish_once() {
@@ -133,7 +133,7 @@ fn five_hundred_tasks_each_start_run_and_finish_once() {
     let all = run(&mut cluster, false, |_, _| {});
     assert_eq!(all.len(), TASKS);
     for (id, statuses) in &all {
-        assert_eq!(states(statuses), WHOLE, "{id}: {statuses:?}");
+        assert_eq!(states(statuses), FULL_RUN, "{id}: {statuses:?}");
     }
     let agents: HashSet<_> = all.values().flatten().filter_map(|status| status.agent_id.clone()).collect();
     assert_eq!(agents.len(), 5);
@@ -148,12 +148,12 @@ fn five_hundred_tasks_finish_across_an_agent_restart() {
             cluster.restart_agent(2);
         }
     });
-    let (whole, lost): (Vec<_>, Vec<_>) = all.iter().partition(|(_, statuses)| states(statuses) == WHOLE);
-    let tell = |(id, statuses): &(&String, &Vec<TaskStatus>)| {
+    let (whole, lost): (Vec<_>, Vec<_>) = all.iter().partition(|(_, statuses)| states(statuses) == FULL_RUN);
+    let describe = |(id, statuses): &(&String, &Vec<TaskStatus>)| {
         let last = statuses.last().map(|status| (status.reason(), status.message.as_deref()));
         format!("{id}: {:?} {last:?}", states(statuses))
     };
-    let lost: Vec<_> = lost.iter().map(|row| (row.1.len(), tell(row))).collect();
+    let lost: Vec<_> = lost.iter().map(|row| (row.1.len(), describe(row))).collect();
     assert_eq!(whole.len(), TASKS, "{lost:#?}");
     // Tasks lost in transit to the agent were relaunched. The loss was their only update.
     assert!(lost.iter().all(|(count, _)| *count == 1), "{lost:#?}");

@@ -1,19 +1,19 @@
 //! Tests of the `mesos` subcommands.
 
+mod administration;
+mod aliases;
+mod bad_servers;
 mod execute;
 mod flags;
 mod help;
 mod images;
-mod leaving;
+mod inspection;
 mod log;
-mod look;
-mod names;
-mod operate;
 mod operations;
 mod output;
 mod quota;
 mod run;
-mod strangers;
+mod shutdown;
 
 use std::path::Path;
 use std::process::Command;
@@ -32,8 +32,8 @@ fn version_reports_the_program_and_daemon_versions() {
     assert_eq!((own.code, own.stdout), (Some(0), format!("mesos {}\n", env!("CARGO_PKG_VERSION"))));
     let mesos = get_json(cluster.master(), "/version")["version"].as_str().expect("a version").to_owned();
     for (flag, address) in [("--master", cluster.master()), ("--agent", cluster.agent(0))] {
-        let told = call(&cluster.scratch, &["version", flag, address]);
-        assert_eq!((told.code, told.stdout), (Some(0), format!("mesos {mesos}\n")), "{}", told.stderr);
+        let result = call(&cluster.scratch, &["version", flag, address]);
+        assert_eq!((result.code, result.stdout), (Some(0), format!("mesos {mesos}\n")), "{}", result.stderr);
     }
     let json: serde_json::Value =
         serde_json::from_str(&call(&cluster.scratch, &["version", "--json"]).stdout).unwrap();

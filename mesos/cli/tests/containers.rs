@@ -16,14 +16,14 @@ use crate::harness::{
 };
 
 /// An agent that runs without a master.
-struct Alone {
+struct StandaloneAgent {
     daemon: Daemon,
     arguments: Vec<String>,
     address: String,
     scratch: Scratch,
 }
 
-impl Alone {
+impl StandaloneAgent {
     fn start() -> Self {
         Self::with(&[])
     }
@@ -44,9 +44,9 @@ impl Alone {
         ];
         arguments.extend_from_slice(flags);
         let daemon = Daemon::start(&scratch, "agent", &arguments);
-        let alone = Self { daemon, arguments, address: format!("127.0.0.1:{port}"), scratch };
-        alone.until_ready();
-        alone
+        let standalone = Self { daemon, arguments, address: format!("127.0.0.1:{port}"), scratch };
+        standalone.until_ready();
+        standalone
     }
 
     fn until_ready(&self) {
@@ -82,65 +82,67 @@ impl Alone {
 
 #[test]
 fn container_survives_an_agent_crash_and_its_exit_status_is_recovered() {
-    let mut alone = Alone::start();
+    let mut standalone = StandaloneAgent::start();
     let script = "echo up; while ! [ -e go ]; do sleep 0.01; done; echo down; exit 7";
-    assert_eq!(alone.done(&["launch", "--id", "first", script]), "first\n");
-    let generated = alone.done(&["launch", "--env", "A=b c", "--", "sh", "-c", "echo $A; exec sleep 600"]);
+    assert_eq!(standalone.done(&["launch", "--id", "first", script]), "first\n");
+    let generated =
+        standalone.done(&["launch", "--env", "A=b c", "--", "sh", "-c", "echo $A; exec sleep 600"]);
     let generated = generated.trim();
-    until("its output", || (alone.done(&["logs", "first"]) == "up\n").then_some(()));
-    alone.crash(|scratch| {
+    until("its output", || (standalone.done(&["logs", "first"]) == "up\n").then_some(()));
+    standalone.crash(|scratch| {
         std::fs::write(scratch.path().join("work/containers/first/go"), "").unwrap();
         until("the container to exit", || {
             let status = std::fs::read_to_string(scratch.path().join("run/containers/first/status")).ok()?;
             status.trim().parse::<i32>().ok()
         });
     });
-    let ended = alone.call(&["wait", "first"]);
+    let ended = standalone.call(&["wait", "first"]);
     assert_eq!((ended.code, ended.stdout.as_str()), (Some(7), "exited with status 7\n"), "{}", ended.stderr);
-    let json: serde_json::Value = serde_json::from_str(&alone.done(&["wait", "first", "--json"])).unwrap();
+    let json: serde_json::Value =
+        serde_json::from_str(&standalone.done(&["wait", "first", "--json"])).unwrap();
     assert_eq!(json["wait_container"]["exit_status"], 7 << 8);
-    assert_eq!(alone.done(&["logs", "first"]), "up\ndown\n");
-    assert_eq!(alone.done(&["logs", "first", "-n", "1"]), "down\n");
+    assert_eq!(standalone.done(&["logs", "first"]), "up\ndown\n");
+    assert_eq!(standalone.done(&["logs", "first", "-n", "1"]), "down\n");
 
     // The other container is unaffected.
-    let listed = alone.done(&["list"]);
+    let listed = standalone.done(&["list"]);
     let row = listed.lines().find(|line| line.starts_with(generated)).expect("the container is listed");
     assert!(row.contains("RUNNING") && listed.lines().count() == 2, "{listed}");
-    assert_eq!(alone.done(&["logs", &generated[..8]]), "b c\n");
-    alone.done(&["kill", &generated[..8], "--signal", "TERM"]);
-    assert_eq!(alone.call(&["wait", generated]).code, Some(128 + 15));
+    assert_eq!(standalone.done(&["logs", &generated[..8]]), "b c\n");
+    standalone.done(&["kill", &generated[..8], "--signal", "TERM"]);
+    assert_eq!(standalone.call(&["wait", generated]).code, Some(128 + 15));
     for id in ["first", generated] {
-        alone.done(&["remove", id]);
-        assert_eq!(alone.call(&["wait", id]).code, Some(1));
+        standalone.done(&["remove", id]);
+        assert_eq!(standalone.call(&["wait", id]).code, Some(1));
     }
-    assert!(!alone.scratch.path().join("work/containers/first").exists());
+    assert!(!standalone.scratch.path().join("work/containers/first").exists());
 }
 
 #[test]
 fn id_of_an_exited_container_is_not_matched_as_a_prefix() {
-    let alone = Alone::start();
-    alone.done(&["launch", "--id", "web", "exit 4"]);
-    assert_eq!(alone.call(&["wait", "web"]).code, Some(4));
-    alone.done(&["launch", "--id", "web2", "exec sleep 600"]);
-    assert_eq!(alone.call(&["wait", "web"]).code, Some(4));
-    assert_eq!(alone.call(&["kill", "web"]).code, Some(1));
-    alone.done(&["remove", "web"]);
-    assert!(alone.done(&["list"]).contains("web2"));
+    let standalone = StandaloneAgent::start();
+    standalone.done(&["launch", "--id", "web", "exit 4"]);
+    assert_eq!(standalone.call(&["wait", "web"]).code, Some(4));
+    standalone.done(&["launch", "--id", "web2", "exec sleep 600"]);
+    assert_eq!(standalone.call(&["wait", "web"]).code, Some(4));
+    assert_eq!(standalone.call(&["kill", "web"]).code, Some(1));
+    standalone.done(&["remove", "web"]);
+    assert!(standalone.done(&["list"]).contains("web2"));
 }
 
 #[test]
 fn exec_forwards_standard_streams_and_the_exit_status() {
-    let alone = Alone::start();
-    alone.done(&["launch", "--id", "c", "exec sleep 600"]);
-    let done = alone.call(&["exec", "c", "sh", "-c", "pwd; echo err >&2; exit 3"]);
-    let sandbox = format!("{}\n", alone.scratch.join("work/containers/c"));
+    let standalone = StandaloneAgent::start();
+    standalone.done(&["launch", "--id", "c", "exec sleep 600"]);
+    let done = standalone.call(&["exec", "c", "sh", "-c", "pwd; echo err >&2; exit 3"]);
+    let sandbox = format!("{}\n", standalone.scratch.join("work/containers/c"));
     assert_eq!((done.code, done.stdout, done.stderr), (Some(3), sandbox, "err\n".to_owned()));
-    assert_eq!(alone.call(&["exec", "c", "sh", "-c", "kill -9 $$"]).code, Some(137));
-    let absent = alone.call(&["exec", "c", "no-such-program"]);
+    assert_eq!(standalone.call(&["exec", "c", "sh", "-c", "kill -9 $$"]).code, Some(137));
+    let absent = standalone.call(&["exec", "c", "no-such-program"]);
     assert!(absent.code == Some(1) && absent.stderr.contains("no-such-program"), "{absent:?}");
 
-    let mut command = mesos(&alone.scratch);
-    command.args(["containers", "exec", "-i", "c", "sha256sum"]).env("MESOS_AGENT", &alone.address);
+    let mut command = mesos(&standalone.scratch);
+    command.args(["containers", "exec", "-i", "c", "sha256sum"]).env("MESOS_AGENT", &standalone.address);
     command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
     let mut child = command.spawn().unwrap();
     let mut stdin = child.stdin.take().unwrap();
@@ -152,16 +154,16 @@ fn exec_forwards_standard_streams_and_the_exit_status() {
     let sum = "e5b844cc57f57094ea4585e235f36c78c1cd222262bb89d53c94dcb4d6b3e55d  -\n";
     assert_eq!(String::from_utf8_lossy(&output.stdout), sum);
     // The sessions left no containers behind.
-    let left = alone.done(&["list", "--json"]);
+    let left = standalone.done(&["list", "--json"]);
     assert_eq!(left.matches("container_status").count(), 1, "{left}");
 }
 
 #[test]
 fn interactive_shell_restores_the_terminal() {
-    let alone = Alone::start();
-    alone.done(&["launch", "--id", "c", "exec sleep 600"]);
+    let standalone = StandaloneAgent::start();
+    standalone.done(&["launch", "--id", "c", "exec sleep 600"]);
     let shell = || {
-        let mut terminal = alone.terminal(&["exec", "-it", "c", "sh"]);
+        let mut terminal = standalone.terminal(&["exec", "-it", "c", "sh"]);
         terminal.type_in("echo $((6 * 7))\n");
         terminal.until_shown("42");
         assert!(!terminal.is_cooked(), "the terminal is in raw mode");
@@ -188,28 +190,28 @@ fn interactive_shell_restores_the_terminal() {
     assert!(terminal.is_cooked());
 
     let mut terminal = shell();
-    alone.done(&["kill", "c"]);
+    standalone.done(&["kill", "c"]);
     assert_eq!(terminal.wait().code(), Some(137));
     assert!(terminal.is_cooked());
 }
 
 #[test]
 fn container_terminal_can_be_detached_and_reattached() {
-    let mut alone = Alone::start();
-    alone.done(&["launch", "--tty", "--id", "shell", "--", "sh"]);
-    let mut terminal = alone.terminal(&["attach", "shell"]);
+    let mut standalone = StandaloneAgent::start();
+    standalone.done(&["launch", "--tty", "--id", "shell", "--", "sh"]);
+    let mut terminal = standalone.terminal(&["attach", "shell"]);
     terminal.type_in("a=1\necho a is $a\n");
     terminal.until_shown("a is 1");
     terminal.type_in("\x10\x11");
     assert_eq!(terminal.wait().code(), Some(0));
     assert!(terminal.is_cooked());
-    alone.crash(|_| ());
-    let mut terminal = alone.terminal(&["attach", "shell"]);
+    standalone.crash(|_| ());
+    let mut terminal = standalone.terminal(&["attach", "shell"]);
     terminal.type_in("echo a is still $a; exit 5\n");
     terminal.until_shown("a is still 1");
     assert_eq!(terminal.wait().code(), Some(5));
-    alone.done(&["launch", "--id", "plain", "exec sleep 600"]);
-    let refused = alone.call(&["attach", "plain"]);
+    standalone.done(&["launch", "--id", "plain", "exec sleep 600"]);
+    let refused = standalone.call(&["attach", "plain"]);
     assert!(refused.code == Some(1) && refused.stderr.contains("switchboard"), "{refused:?}");
 }
 
@@ -275,34 +277,35 @@ fn grouped_task_without_shared_cgroups_has_its_own_limits() {
 
 #[test]
 fn sandbox_of_an_exited_container_is_garbage_collected() {
-    let mut alone = Alone::start();
-    alone.done(&["launch", "--id", "stays", "exec sleep 600"]);
-    alone.done(&["launch", "--id", "goes", "true"]);
-    alone.arguments.extend(["--gc_delay=1ms", "--disk_watch_interval=20ms"].map(String::from));
-    alone.crash(|_| ());
-    let sandboxes = alone.scratch.path().join("work/containers");
+    let mut standalone = StandaloneAgent::start();
+    standalone.done(&["launch", "--id", "stays", "exec sleep 600"]);
+    standalone.done(&["launch", "--id", "goes", "true"]);
+    standalone.arguments.extend(["--gc_delay=1ms", "--disk_watch_interval=20ms"].map(String::from));
+    standalone.crash(|_| ());
+    let sandboxes = standalone.scratch.path().join("work/containers");
     until("the sandbox to be removed", || (!sandboxes.join("goes").exists()).then_some(()));
     assert!(sandboxes.join("stays").exists());
 }
 
 #[test]
 fn sandbox_with_ten_thousand_files_is_measured_listed_and_removed() {
-    let alone =
-        Alone::with(&["--isolation=disk/du", "--container_disk_watch_interval=100ms"].map(String::from));
+    let standalone = StandaloneAgent::with(
+        &["--isolation=disk/du", "--container_disk_watch_interval=100ms"].map(String::from),
+    );
     let script = "for n in $(seq 10000); do echo >$n; done; echo up; exec sleep 600";
-    alone.done(&["launch", "--id=c", "--resources=disk:64", script]);
-    until("the files", || (alone.done(&["logs", "c"]) == "up\n").then_some(()));
+    standalone.done(&["launch", "--id=c", "--resources=disk:64", script]);
+    until("the files", || (standalone.done(&["logs", "c"]) == "up\n").then_some(()));
     until("the disk usage to be measured", || {
-        let listed: serde_json::Value = serde_json::from_str(&alone.done(&["list", "--json"])).unwrap();
+        let listed: serde_json::Value = serde_json::from_str(&standalone.done(&["list", "--json"])).unwrap();
         let used = &listed["get_containers"]["containers"][0]["resource_statistics"]["disk_used_bytes"];
         used.as_u64().filter(|used| *used >= 10_000 * 512)
     });
-    let sandbox = alone.scratch.join("work/containers/c");
-    let files = get_json(&alone.address, &format!("/files/browse?path={sandbox}"));
+    let sandbox = standalone.scratch.join("work/containers/c");
+    let files = get_json(&standalone.address, &format!("/files/browse?path={sandbox}"));
     assert_eq!(files.as_array().unwrap().len(), 10_002);
-    alone.done(&["kill", "c"]);
-    assert_eq!(alone.call(&["wait", "c"]).code, Some(137));
-    alone.done(&["remove", "c"]);
+    standalone.done(&["kill", "c"]);
+    assert_eq!(standalone.call(&["wait", "c"]).code, Some(137));
+    standalone.done(&["remove", "c"]);
     assert!(!std::fs::exists(sandbox).unwrap());
 }
 
@@ -311,22 +314,22 @@ fn unprivileged_agent_runs_containers_and_reports_isolators_that_need_root() {
     if !nix::unistd::geteuid().is_root() {
         return mesos_testing::skip("switching users requires root");
     }
-    let mut alone = Alone::start();
-    alone.daemon.kill();
+    let mut standalone = StandaloneAgent::start();
+    standalone.daemon.kill();
     // The build directory may be inaccessible to other users.
     let script = "chown -R nobody . && { ln \"$0\" program || cp \"$0\" program; }";
     let given = finish(
         Command::new("sh")
             .args(["-c", script, env!("CARGO_BIN_EXE_mesos")])
-            .current_dir(alone.scratch.path()),
+            .current_dir(standalone.scratch.path()),
     );
     assert_eq!(given.code, Some(0), "{given:?}");
     let agent = |isolation: &str| {
-        let mut command = Command::new(alone.scratch.join("program"));
-        command.uid(65534).gid(65534).env_clear().env("TMPDIR", alone.scratch.temporary());
+        let mut command = Command::new(standalone.scratch.join("program"));
+        command.uid(65534).gid(65534).env_clear().env("TMPDIR", standalone.scratch.temporary());
         command
-            .current_dir(alone.scratch.path())
-            .args(&alone.arguments)
+            .current_dir(standalone.scratch.path())
+            .args(&standalone.arguments)
             .arg(format!("--isolation={isolation}"));
         command
     };
@@ -334,8 +337,9 @@ fn unprivileged_agent_runs_containers_and_reports_isolators_that_need_root() {
         let Finished { code, stderr, .. } = finish(&mut agent(isolator));
         assert!(code != Some(0) && stderr.contains(isolator) && stderr.contains("as root"), "{stderr}");
     }
-    alone.daemon = Daemon::spawn(&alone.scratch, "agent", agent("posix,disk/du,posix/rlimits,linux/nnp"));
-    alone.until_ready();
-    alone.done(&["launch", "--id=c", "exec sleep 600"]);
-    assert_eq!(alone.done(&["exec", "c", "sh", "-c", "id -u"]), "65534\n");
+    standalone.daemon =
+        Daemon::spawn(&standalone.scratch, "agent", agent("posix,disk/du,posix/rlimits,linux/nnp"));
+    standalone.until_ready();
+    standalone.done(&["launch", "--id=c", "exec sleep 600"]);
+    assert_eq!(standalone.done(&["exec", "c", "sh", "-c", "id -u"]), "65534\n");
 }

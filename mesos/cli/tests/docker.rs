@@ -1,8 +1,8 @@
 //! Tests of tasks and executors on a real Docker engine, and of an engine that hangs.
 
+mod configuration;
 mod engine;
-mod failing;
-mod running;
+mod failures;
 
 use serde_json::{Value, json};
 
@@ -34,7 +34,7 @@ fn task(id: &str, offer: &Value, command: &str) -> Value {
 
 /// Waits for a task to reach `state` and asserts that the status message contains `words`.
 #[track_caller]
-fn ends(framework: &mut Framework, task: &str, state: &str, words: &str) -> Value {
+fn expect_terminal(framework: &mut Framework, task: &str, state: &str, words: &str) -> Value {
     let status = framework.updates_to(task, state).pop().unwrap();
     assert!(status["message"].as_str().unwrap_or_default().contains(words), "{status}");
     status

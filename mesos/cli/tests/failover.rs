@@ -18,7 +18,7 @@ use serde_json::Value;
 use tokio::sync::mpsc;
 
 use crate::harness::{
-    Answer, Daemon, PATIENCE, Scratch, command_task, finish, framework_info, get, get_json, interpreter,
+    Daemon, Response, Scratch, TIMEOUT, command_task, finish, framework_info, get, get_json, interpreter,
     mesos, python, request, transcript, until,
 };
 
@@ -79,30 +79,30 @@ impl Masters {
         let daemons = daemons.map(|(number, arguments)| Daemon::start(&scratch, &log(number), arguments));
         let daemons = daemons.collect();
         let masters = Self { daemons, arguments, agents, addresses, url, scratch, _zookeeper: zookeeper };
-        masters.until_led();
+        masters.until_leader();
         Some(masters)
     }
 
     /// Waits for a leader with all agents registered and returns its index.
-    fn until_led(&self) -> usize {
+    fn until_leader(&self) -> usize {
         let agents = self.agents as f64;
         until("a leader with all agents registered", || {
-            self.leader(|answer| answer.json()["activated_slaves"] == agents)
+            self.leader(|response| response.json()["activated_slaves"] == agents)
         })
     }
 
     /// Returns the index of the leader, if its state satisfies `fits`.
-    fn leader(&self, fits: impl Fn(&Answer) -> bool) -> Option<usize> {
+    fn leader(&self, fits: impl Fn(&Response) -> bool) -> Option<usize> {
         let leads = |address: &String| {
             std::net::TcpStream::connect(address).ok()?;
-            let answer = get(address, "/master/state");
-            (answer.status == 200 && fits(&answer)).then_some(())
+            let response = get(address, "/master/state");
+            (response.status == 200 && fits(&response)).then_some(())
         };
         self.addresses.iter().position(|address| leads(address).is_some())
     }
 
     /// Restarts the daemons that have exited.
-    fn revive(&mut self) {
+    fn restart_exited(&mut self) {
         for (number, daemon) in self.daemons.iter_mut().enumerate() {
             if !daemon.is_running() {
                 *daemon = Daemon::start(&self.scratch, &log(number), &self.arguments[number]);
@@ -117,21 +117,21 @@ fn log(number: usize) -> String {
 }
 
 /// A scheduler that runs one task until a file appears, and forwards its events.
-struct Waiting {
+struct WaitingScheduler {
     command: String,
     launched: bool,
-    news: mpsc::UnboundedSender<News>,
+    events: mpsc::UnboundedSender<Event>,
 }
 
 #[derive(Debug)]
-enum News {
+enum Event {
     Subscribed(String),
     Update(Box<TaskStatus>),
 }
 
-impl Scheduler for Waiting {
+impl Scheduler for WaitingScheduler {
     fn subscribed(&mut self, _driver: &Driver, subscribed: Subscribed) {
-        let _ = self.news.send(News::Subscribed(subscribed.framework_id.value));
+        let _ = self.events.send(Event::Subscribed(subscribed.framework_id.value));
     }
 
     fn offers(&mut self, driver: &Driver, offers: Vec<Offer>) {
@@ -147,12 +147,12 @@ impl Scheduler for Waiting {
     }
 
     fn update(&mut self, _driver: &Driver, status: TaskStatus) {
-        let _ = self.news.send(News::Update(Box::new(status)));
+        let _ = self.events.send(Event::Update(Box::new(status)));
     }
 }
 
-async fn news(received: &mut mpsc::UnboundedReceiver<News>) -> News {
-    tokio::time::timeout(PATIENCE, received.recv())
+async fn next_event(received: &mut mpsc::UnboundedReceiver<Event>) -> Event {
+    tokio::time::timeout(TIMEOUT, received.recv())
         .await
         .expect("timed out waiting for an event")
         .expect("the framework stopped early")
@@ -169,43 +169,45 @@ fn task_survives_leader_failover_and_reports_its_terminal_state_once() {
         let info = json::from_str(&info.to_string()).expect("a framework");
         let go = masters.scratch.join("go");
         let command = format!("while [ ! -e {go} ]; do sleep 0.05; done");
-        let (tell, mut received) = mpsc::unbounded_channel();
+        let (sender, mut received) = mpsc::unbounded_channel();
         let running = mesos_scheduler::start(
             &node,
             Config::new(&masters.url, info),
-            Waiting { command, launched: false, news: tell },
+            WaitingScheduler { command, launched: false, events: sender },
         );
-        let News::Subscribed(id) = news(&mut received).await else { panic!("expected SUBSCRIBED first") };
+        let Event::Subscribed(id) = next_event(&mut received).await else {
+            panic!("expected SUBSCRIBED first")
+        };
         let mut states = Vec::new();
         while states.last() != Some(&TaskState::TaskRunning) {
-            let News::Update(status) = news(&mut received).await else {
+            let Event::Update(status) = next_event(&mut received).await else {
                 panic!("unexpected second subscription")
             };
             states.push(status.state());
         }
-        let first = masters.until_led();
+        let first = masters.until_leader();
         masters.daemons[first].kill();
         loop {
-            match news(&mut received).await {
-                News::Subscribed(again) => break assert_eq!(again, id),
+            match next_event(&mut received).await {
+                Event::Subscribed(again) => break assert_eq!(again, id),
                 // The agent may resend an update that was still unacknowledged when the master died.
-                News::Update(status) => assert_eq!(status.state(), TaskState::TaskRunning),
+                Event::Update(status) => assert_eq!(status.state(), TaskState::TaskRunning),
             }
         }
-        assert_ne!(masters.until_led(), first);
+        assert_ne!(masters.until_leader(), first);
         masters.scratch.file("go", "");
-        let mut ends = 0;
-        while ends == 0 {
-            if let News::Update(status) = news(&mut received).await
+        let mut terminal_updates = 0;
+        while terminal_updates == 0 {
+            if let Event::Update(status) = next_event(&mut received).await
                 && status.state() != TaskState::TaskRunning
             {
                 assert_eq!(status.state(), TaskState::TaskFinished, "{status:?}");
-                ends += 1;
+                terminal_updates += 1;
             }
         }
         running.driver().teardown();
         running.wait().await.expect("the framework failed to stop");
-        if let Ok(News::Update(status)) = received.try_recv() {
+        if let Ok(Event::Update(status)) = received.try_recv() {
             panic!("unexpected update after the terminal one: {status:?}");
         }
         node.shutdown().await;
@@ -224,22 +226,22 @@ fn quotas_survive_leader_failover() {
     let limits = ["set", "web", "--guarantee", "cpus:1;mem:64", "--limit", "cpus:2"];
     let before = quota(&masters, &limits);
     assert!(before.contains("cpus:1;mem:64"), "{before}");
-    let leader = masters.until_led();
+    let leader = masters.until_leader();
     masters.daemons[leader].kill();
-    assert_ne!(masters.until_led(), leader);
+    assert_ne!(masters.until_leader(), leader);
     assert_eq!(quota(&masters, &["list"]), before);
 }
 
 #[test]
 fn standby_masters_redirect_to_the_leader() {
     let Some(masters) = Masters::start("/failover/redirect") else { return };
-    let leader = masters.until_led();
+    let leader = masters.until_leader();
     let address = &masters.addresses[leader];
     let other = &masters.addresses[(leader + 1) % 3];
     let location = |method: &str, path: &str| {
-        let answer = request(other, method, path, &[("Content-Type", "application/json")], b"{}");
-        assert_eq!(answer.status, 307, "{path}");
-        answer.header("location").expect("a location").to_owned()
+        let response = request(other, method, path, &[("Content-Type", "application/json")], b"{}");
+        assert_eq!(response.status, 307, "{path}");
+        response.header("location").expect("a location").to_owned()
     };
     let port = address.rsplit(':').next().expect("a port");
     for (method, path, rest) in [
@@ -276,8 +278,8 @@ fn master_without_a_leader_returns_503() {
     let master = Daemon::start(&scratch, "master", &arguments.map(str::to_owned));
     until("the master to start", || master.log().contains("mesos master at").then_some(()));
     for (method, path) in [("GET", "/state"), ("GET", "/redirect"), ("POST", "/api/v1/scheduler")] {
-        let answer = request(&format!("127.0.0.1:{port}"), method, path, &[], b"");
-        assert_eq!((answer.status, answer.text().as_str()), (503, "No leader elected"), "{path}");
+        let response = request(&format!("127.0.0.1:{port}"), method, path, &[], b"");
+        assert_eq!((response.status, response.text().as_str()), (503, "No leader elected"), "{path}");
     }
 }
 
@@ -297,11 +299,11 @@ async fn master_that_is_starting_or_stopping_is_unavailable() {
 #[test]
 fn leader_suspended_past_its_session_exits_on_resume() {
     let Some(mut masters) = Masters::start("/failover/asleep") else { return };
-    let first = masters.until_led();
+    let first = masters.until_leader();
     masters.daemons[first].signal(Signal::SIGSTOP);
     // A suspended master accepts connections but never responds.
     let asleep = std::mem::take(&mut masters.addresses[first]);
-    let second = masters.until_led();
+    let second = masters.until_leader();
     assert_ne!(first, second);
     masters.daemons[first].signal(Signal::SIGCONT);
     assert_eq!(masters.daemons[first].wait().code(), Some(1), "the master at {asleep}");
@@ -321,14 +323,14 @@ fn pymesos_framework_finds_the_leader_in_zookeeper() {
 const GAP_MAX: Duration = Duration::from_secs(3);
 
 /// Reads a number from an environment variable.
-fn asked(variable: &str) -> Option<u64> {
+fn env_number(variable: &str) -> Option<u64> {
     std::env::var(variable).ok().map(|number| number.parse().expect(variable))
 }
 
 /// `.ci/kill-leaders` runs this with more kills and checks the failover time.
 #[test]
 fn tasks_finish_exactly_once_while_leaders_are_killed() {
-    let kills = asked("MESOS_TEST_LEADERS_KILLED");
+    let kills = env_number("MESOS_TEST_LEADERS_KILLED");
     let mut gaps = Vec::new();
     tasks_finish_exactly_once("/failover/killed", kills.unwrap_or(3), |masters, leader, _draws| {
         masters.daemons[leader].kill();
@@ -346,11 +348,11 @@ fn tasks_finish_exactly_once_while_leaders_are_killed() {
 #[test]
 #[ignore = "takes minutes: .ci/kill-leaders --stop"]
 fn tasks_finish_exactly_once_while_leaders_are_stopped() {
-    let stops = asked("MESOS_TEST_LEADERS_KILLED").unwrap_or(50);
-    tasks_finish_exactly_once("/failover/stopped", stops, |masters, leader, draws| {
+    let stops = env_number("MESOS_TEST_LEADERS_KILLED").unwrap_or(50);
+    tasks_finish_exactly_once("/failover/stopped", stops, |masters, leader, rng| {
         // The leader resumes before its session expires, around the expiry, or after another master is
         // elected.
-        let pause = Duration::from_millis(draws.random_range(0..4000));
+        let pause = Duration::from_millis(rng.random_range(0..4000));
         masters.daemons[leader].signal(Signal::SIGSTOP);
         std::thread::sleep(pause);
         masters.daemons[leader].signal(Signal::SIGCONT);
@@ -363,16 +365,16 @@ fn tasks_finish_exactly_once_while_leaders_are_stopped() {
 #[test]
 #[ignore = "takes minutes: .ci/kill-leaders --others"]
 fn tasks_finish_exactly_once_while_leaders_are_spared() {
-    let faults = asked("MESOS_TEST_LEADERS_KILLED").unwrap_or(50);
-    tasks_finish_exactly_once("/failover/spared", faults, |masters, leader, draws| {
+    let faults = env_number("MESOS_TEST_LEADERS_KILLED").unwrap_or(50);
+    tasks_finish_exactly_once("/failover/spared", faults, |masters, leader, rng| {
         // An agent or a standby master.
         let count = masters.daemons.len();
-        let victim = &mut masters.daemons[(leader + draws.random_range(1..count)) % count];
-        if draws.random_ratio(2, 3) {
+        let victim = &mut masters.daemons[(leader + rng.random_range(1..count)) % count];
+        if rng.random_ratio(2, 3) {
             return victim.kill();
         }
         victim.signal(Signal::SIGSTOP);
-        std::thread::sleep(Duration::from_millis(draws.random_range(0..4000)));
+        std::thread::sleep(Duration::from_millis(rng.random_range(0..4000)));
         victim.signal(Signal::SIGCONT);
     });
 }
@@ -385,9 +387,9 @@ fn tasks_finish_exactly_once(
 ) {
     let Some(interpreter) = interpreter() else { return };
     let Some(mut masters) = Masters::start_with(path, 3, "2secs") else { return };
-    let seed = asked("MESOS_TEST_SEED").unwrap_or(0);
+    let seed = env_number("MESOS_TEST_SEED").unwrap_or(0);
     println!("MESOS_TEST_SEED={seed}");
-    let mut draws = Xoshiro256PlusPlus::seed_from_u64(seed);
+    let mut rng = Xoshiro256PlusPlus::seed_from_u64(seed);
     let scratch = Scratch::new();
     let directory = scratch.path().display().to_string();
     let script = python(&scratch, &interpreter, "pymesos_busy.py", &[&masters.url, &directory]);
@@ -396,20 +398,20 @@ fn tasks_finish_exactly_once(
     for round in 0..rounds {
         // Usually inject the fault while tasks are running. Otherwise inject it while the agents and the
         // framework reconnect and the previous victim catches up.
-        let wait_max = if round == 0 || draws.random_ratio(2, 3) {
-            masters.until_led();
+        let wait_max = if round == 0 || rng.random_ratio(2, 3) {
+            masters.until_leader();
             let before = ran().len();
             until("tasks to run", || (ran().len() > before).then_some(()));
             1000
         } else {
             100
         };
-        std::thread::sleep(Duration::from_millis(draws.random_range(0..wait_max)));
+        std::thread::sleep(Duration::from_millis(rng.random_range(0..wait_max)));
         let leader = until("a leader", || masters.leader(|_| true));
-        fault(&mut masters, leader, &mut draws);
-        masters.revive();
+        fault(&mut masters, leader, &mut rng);
+        masters.restart_exited();
     }
-    masters.until_led();
+    masters.until_leader();
     scratch.file("enough", "");
     framework.wait();
     let output = framework.output();
@@ -434,10 +436,10 @@ fn master_with_the_log_of_another_cluster_exits_before_joining() {
     let ids =
         files.each_ref().map(|file| until("the id of the cluster", || std::fs::read_to_string(file).ok()));
     assert!(ids[0] == ids[1] && ids[1] == ids[2], "{ids:?}");
-    let other = (masters.until_led() + 1) % 3;
+    let other = (masters.until_leader() + 1) % 3;
     masters.daemons[other].kill();
     std::fs::write(&files[other], "elsewhere").unwrap();
-    masters.revive();
+    masters.restart_exited();
     assert_eq!(masters.daemons[other].wait().code(), Some(1));
     let log = masters.daemons[other].log();
     assert!(log.contains(&format!("cluster elsewhere, and --zk leads to the cluster {}", ids[0])), "{log}");

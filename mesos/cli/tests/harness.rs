@@ -25,7 +25,7 @@ pub(crate) use daemon::Daemon;
 pub(crate) use events::Events;
 pub(crate) use executor::Executor;
 pub(crate) use framework::Framework;
-pub(crate) use http::{Answer, Connection, get, get_json, post, post_json, request, request_bytes};
+pub(crate) use http::{Connection, Response, get, get_json, post, post_json, request, request_bytes};
 pub(crate) use python::{descriptors, interpreter, python, transcript};
 pub(crate) use scratch::{Scratch, processes_of, resident_bytes};
 pub(crate) use tasks::{
@@ -33,5 +33,5 @@ pub(crate) use tasks::{
     resources, task_id,
 };
 pub(crate) use terminal::Terminal;
-pub(crate) use wait::{PATIENCE, until};
-pub(crate) use weights::{weigh, weighed};
+pub(crate) use wait::{TIMEOUT, until};
+pub(crate) use weights::{set_weight, weighted_roles};

@@ -7,6 +7,6 @@ mod disk;
 mod identifiers;
 mod messages;
 mod mutations;
-mod readers;
 mod requests;
 mod restarts;
+mod subscribers;

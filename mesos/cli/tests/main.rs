@@ -4,6 +4,7 @@
 #![forbid(unsafe_code)]
 
 mod access;
+mod agent_recovery;
 mod checks;
 mod clients;
 mod cluster;
@@ -11,7 +12,7 @@ mod commands;
 mod containers;
 mod docker;
 mod failover;
-mod fetching;
+mod fetcher;
 mod harness;
 mod hostile;
 mod lifecycle;
@@ -19,7 +20,6 @@ mod logs;
 mod modules;
 mod observed;
 mod partitions;
-mod returning;
 mod rotation;
 mod storage;
 mod stored;

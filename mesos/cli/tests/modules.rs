@@ -78,17 +78,18 @@ fn revocable_tasks_are_preempted_when_the_machine_is_busy() {
     let mut info = framework_info("borrower");
     info["capabilities"] = json!([{ "type": "REVOCABLE_RESOURCES" }]);
     let mut framework = Framework::subscribe(cluster.master(), info);
-    let (offer, lent) = loop {
+    let (offer, revocable) = loop {
         let offer = framework.offer();
         let all = offer["resources"].as_array().cloned().unwrap_or_default();
-        let lent: Vec<Value> = all.into_iter().filter(|resource| resource["revocable"].is_object()).collect();
-        if lent.len() == 2 {
-            break (offer, lent);
+        let revocable: Vec<Value> =
+            all.into_iter().filter(|resource| resource["revocable"].is_object()).collect();
+        if revocable.len() == 2 {
+            break (offer, revocable);
         }
         framework.decline(&[offer], 0.1);
     };
     let mut task = command_task("borrows", &offer, "sleep 1000");
-    task["resources"] = lent.into();
+    task["resources"] = revocable.into();
     framework.launch(&offer, &[task]);
     let last = framework.updates_to_end("borrows").pop().expect("an update");
     assert_eq!(
@@ -143,7 +144,7 @@ fn python_module_authenticates_and_authorizes_http_requests() {
 
 /// Returns the Python module's command, if Python is available. The command succeeds only once, so the module
 /// cannot be restarted after it is killed.
-fn mortal_module(scratch: &Scratch) -> Option<String> {
+fn single_run_module(scratch: &Scratch) -> Option<String> {
     let script = concat!(env!("CARGO_MANIFEST_DIR"), "/../../examples/module.py");
     let (python, pid) = (interpreter()?, scratch.join("module.pid"));
     Some(format!("set -C; echo $$ > {pid} && exec {} -B {script} {}", python.display(), descriptors(scratch)))
@@ -157,7 +158,7 @@ fn kill_module(scratch: &Scratch) {
 #[test]
 fn python_module_authenticates_agents_and_withholds_offers() {
     let scratch = Scratch::new();
-    let Some(command) = mortal_module(&scratch) else { return };
+    let Some(command) = single_run_module(&scratch) else { return };
     let modules =
         flag(&[listed("example", &[("command", &command), ("deadline", "30secs"), ("token.ann", "a")])]);
     let flags = [&*modules, "--authenticators=example", "--authenticate_agents", "--allocator=example"];
@@ -183,7 +184,7 @@ fn python_module_authenticates_agents_and_withholds_offers() {
 fn agent_applies_the_failure_policy_when_a_module_is_killed_under_load() {
     for (policy, runs) in [("open", true), ("closed", false)] {
         let mut cluster = Cluster::separate(0, &[], &[]);
-        let Some(command) = mortal_module(&cluster.scratch) else { return };
+        let Some(command) = single_run_module(&cluster.scratch) else { return };
         let parameters = [("command", &*command), ("deadline", "300ms"), ("on_failure", policy)];
         cluster.add_agent(&["--hooks=example", &flag(&[listed("example", &parameters)])]);
         let mut framework = Framework::subscribe(cluster.master(), framework_info("load"));
@@ -207,7 +208,7 @@ fn agent_applies_the_failure_policy_when_a_module_is_killed_under_load() {
 fn master_applies_the_failure_policy_when_the_allocator_module_is_killed() {
     for policy in ["open", "closed"] {
         let scratch = Scratch::new();
-        let Some(command) = mortal_module(&scratch) else { return };
+        let Some(command) = single_run_module(&scratch) else { return };
         let parameters = [("command", &*command), ("deadline", "300ms"), ("on_failure", policy)];
         let mut cluster =
             Cluster::separate(1, &["--allocator=example", &flag(&[listed("example", &parameters)])], &[]);

@@ -5,14 +5,14 @@ mod endpoints;
 mod environment;
 mod health;
 mod json;
-mod old_protocol;
 mod reconciliation;
-mod refused;
+mod rejections;
 mod routing;
 mod sessions;
 mod streams;
 mod tasks;
 mod updates;
+mod v0_protocol;
 
 use std::collections::BTreeSet;
 use std::path::Path;

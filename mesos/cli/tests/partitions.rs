@@ -4,4 +4,4 @@
 mod agents;
 mod masters;
 mod replicas;
-mod site;
+mod testbed;

@@ -15,7 +15,7 @@ pub(crate) const FLAGS: [&str; 2] = [
 ];
 
 /// Runs a task that requests three compressed rotated files and becomes healthy once they exist.
-pub(crate) fn check_own_rotation(framework: &mut Framework, container: Value) {
+pub(crate) fn check_task_rotation(framework: &mut Framework, container: Value) {
     let look = "cd $MESOS_SANDBOX && test -s stdout.1.gz -a -s stdout.3.gz -a ! -e stdout.4.gz";
     framework.run(|offer| {
         let mut task = command_task("noisy", offer, "printf %30000s x; exec sleep 600");
@@ -43,7 +43,7 @@ pub(crate) fn check_own_rotation(framework: &mut Framework, container: Value) {
 fn task_configures_its_log_rotation() {
     let cluster = Cluster::separate(1, &[], &FLAGS);
     let mut framework = Framework::subscribe(cluster.master(), framework_info("rotation"));
-    check_own_rotation(&mut framework, json!({ "type": "MESOS" }));
+    check_task_rotation(&mut framework, json!({ "type": "MESOS" }));
 }
 
 #[test]
@@ -63,6 +63,6 @@ fn task_with_an_image_configures_its_log_rotation() {
     cluster.add_agent(&[&flags[..], &FLAGS].concat());
     let mut framework = Framework::subscribe(cluster.master(), framework_info("rotation"));
     let image = json!({ "type": "DOCKER", "docker": { "name": "test" } });
-    check_own_rotation(&mut framework, json!({ "type": "MESOS", "mesos": { "image": image } }));
+    check_task_rotation(&mut framework, json!({ "type": "MESOS", "mesos": { "image": image } }));
     cluster.until_no_containers(0);
 }

@@ -10,7 +10,7 @@ use std::time::Instant;
 use serde_json::{Value, json};
 
 use crate::harness::{
-    Cluster, Daemon, Framework, PATIENCE, command_task, descriptors, framework_info, get_json, interpreter,
+    Cluster, Daemon, Framework, TIMEOUT, command_task, descriptors, framework_info, get_json, interpreter,
     launch, post_json, task_id, until,
 };
 
@@ -102,7 +102,7 @@ impl Storage {
     }
 
     /// Returns the next status update of an operation.
-    fn news(&mut self, operation: &str) -> Value {
+    fn next_status(&mut self, operation: &str) -> Value {
         self.framework.expect(&format!("an update of {operation}"), |event| {
             let status = &event["update_operation_status"]["status"];
             (status["operation_id"]["value"] == operation).then(|| status.clone())
@@ -118,7 +118,7 @@ impl Storage {
 
     /// Waits for an operation to finish and acknowledges the update.
     fn finished(&mut self, operation: &str) {
-        let status = self.news(operation);
+        let status = self.next_status(operation);
         assert_eq!(status["state"], "OPERATION_FINISHED", "{status}");
         self.acknowledge(&status);
     }
@@ -126,8 +126,8 @@ impl Storage {
     /// Waits until neither the master nor the agent has any operations.
     fn until_no_operations(&self) {
         let count = |address: &str| {
-            let answer = post_json(address, "/api/v1", &json!({ "type": "GET_OPERATIONS" })).json();
-            answer["get_operations"]["operations"].as_array().map_or(0, Vec::len)
+            let response = post_json(address, "/api/v1", &json!({ "type": "GET_OPERATIONS" })).json();
+            response["get_operations"]["operations"].as_array().map_or(0, Vec::len)
         };
         until("the operations to be removed", || {
             (count(self.cluster.master()) + count(self.cluster.agent(0)) == 0).then_some(())
@@ -135,26 +135,26 @@ impl Storage {
     }
 
     /// Returns whether an offer is still valid, after reading all events sent so far.
-    fn is_good(&mut self, offer: &Value) -> bool {
+    fn is_valid(&mut self, offer: &Value) -> bool {
         let unknown = json!({ "operations": [{ "operation_id": task_id("unknown") }] });
-        let answer = self
+        let response = self
             .framework
             .try_call(json!({ "type": "RECONCILE_OPERATIONS", "reconcile_operations": unknown }));
-        assert_eq!(answer.status, 200, "{}", answer.text());
-        self.news("unknown");
+        assert_eq!(response.status, 200, "{}", response.text());
+        self.next_status("unknown");
         !self.framework.is_rescinded(offer)
     }
 
     /// Returns the next offer that has a provider disk of this type and size, and that disk.
     fn disk(&mut self, kind: &str, megabytes: f64) -> (Value, Value) {
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + TIMEOUT;
         loop {
             let offer = self.framework.offer();
             assert!(
                 Instant::now() < deadline,
                 "timed out waiting for a {kind} disk of {megabytes} MB; last offer: {offer}"
             );
-            if !self.is_good(&offer) {
+            if !self.is_valid(&offer) {
                 continue;
             }
             let resources = offer["resources"].as_array().cloned().unwrap_or_default();
@@ -188,8 +188,8 @@ fn provider_is_configured_while_the_agent_runs() {
     assert_eq!(statuses, [404, 400, 200, 200, 409]);
     let providers = until("the provider to subscribe", || {
         let call = json!({ "type": "GET_RESOURCE_PROVIDERS" });
-        let answer = post_json(storage.cluster.agent(0), "/api/v1", &call).json();
-        answer["get_resource_providers"]["resource_providers"]
+        let response = post_json(storage.cluster.agent(0), "/api/v1", &call).json();
+        response["get_resource_providers"]["resource_providers"]
             .as_array()
             .filter(|all| !all.is_empty())
             .cloned()
@@ -213,7 +213,7 @@ fn named(id: &str, mut operation: Value) -> Value {
 
 /// Runs a volume's full life cycle, from reservation through use by tasks to deletion. `pool` is the
 /// provider's capacity before and after, in MB.
-fn data_outlives_its_task_and_the_agent(storage: &mut Storage, provider: &Value, pool: [f64; 2]) {
+fn check_volume_life_cycle(storage: &mut Storage, provider: &Value, pool: [f64; 2]) {
     assert_eq!(storage.configure("ADD_RESOURCE_PROVIDER_CONFIG", json!({ "info": provider })), 200);
     let (offer, raw) = storage.disk("RAW", pool[0]);
     assert_eq!(raw["disk"]["source"]["profile"], "fs", "{raw}");
@@ -238,7 +238,7 @@ fn data_outlives_its_task_and_the_agent(storage: &mut Storage, provider: &Value,
     task["resources"].as_array_mut().unwrap().push(volume.clone());
     let create = named("volume", json!({ "type": "CREATE", "create": { "volumes": [volume] } }));
     storage.framework.accept(&offer, &[create, launch(&[task])]);
-    let status = storage.news("volume");
+    let status = storage.next_status("volume");
     assert_eq!(status["state"], "OPERATION_FINISHED", "{status}");
     let end = storage.framework.updates_to_end("write").pop().unwrap();
     assert_eq!(end["state"], "TASK_FINISHED", "{end}");
@@ -305,7 +305,7 @@ fn provider_authenticates_with_a_token_when_authentication_is_required() {
 fn data_persists_with_the_built_in_plugin() {
     let mut storage = Storage::new();
     let provider = storage.provider();
-    data_outlives_its_task_and_the_agent(&mut storage, &provider, [100.0; 2]);
+    check_volume_life_cycle(&mut storage, &provider, [100.0; 2]);
 }
 
 /// A guard that unmounts everything below a directory, even if the test fails.
@@ -330,7 +330,7 @@ fn data_persists_with_a_plugin_that_mounts_in_its_own_namespace() {
     let _mounts = Mounts(storage.cluster.scratch.path().to_owned());
     let (mesos, root) = (env!("CARGO_BIN_EXE_mesos"), &storage.root);
     let provider = storage.provider_on(&format!("exec {mesos} csi-plugin --root {root} --capacity 100MB"));
-    data_outlives_its_task_and_the_agent(&mut storage, &provider, [100.0; 2]);
+    check_volume_life_cycle(&mut storage, &provider, [100.0; 2]);
 }
 
 #[test]
@@ -338,7 +338,7 @@ fn data_persists_with_a_python_plugin() {
     for version in ["1", "0.1"] {
         let mut storage = Storage::new();
         let Some(provider) = storage.provider_in_python(version) else { return };
-        data_outlives_its_task_and_the_agent(&mut storage, &provider, [1024.0; 2]);
+        check_volume_life_cycle(&mut storage, &provider, [1024.0; 2]);
     }
 }
 
@@ -351,7 +351,7 @@ fn data_persists_with_the_hostpath_plugin() {
     let command = format!("exec {plugin} --endpoint $CSI_ENDPOINT --statedir {} {flags}", storage.root);
     let provider = storage.provider_on(&command);
     // The plugin always reports 100 MB available, even to the restarted agent while 40 MB are in use.
-    data_outlives_its_task_and_the_agent(&mut storage, &provider, [100.0, 140.0]);
+    check_volume_life_cycle(&mut storage, &provider, [100.0, 140.0]);
 }
 
 #[test]
@@ -376,7 +376,7 @@ fn terminal_operation_status_is_resent_after_agent_and_master_restarts() {
     let (offer, status) = loop {
         let offer = storage.framework.offer();
         storage.framework.accept(&offer, &[named("reserve", reserve.clone())]);
-        let status = storage.news("reserve");
+        let status = storage.next_status("reserve");
         // The first offer is rescinded when the agent reports its providers.
         if status["state"] != "OPERATION_DROPPED" {
             break (offer, status);
@@ -386,15 +386,15 @@ fn terminal_operation_status_is_resent_after_agent_and_master_restarts() {
     assert_eq!(status["agent_id"], offer["agent_id"]);
     storage.cluster.agent_daemon(0).kill();
     storage.cluster.restart_agent(0);
-    assert_eq!(storage.news("reserve"), status);
+    assert_eq!(storage.next_status("reserve"), status);
 
     storage.cluster.restart_master();
     storage.framework.fail_over();
-    assert_eq!(storage.news("reserve"), status);
+    assert_eq!(storage.next_status("reserve"), status);
     let reconcile = json!({ "type": "RECONCILE_OPERATIONS", "reconcile_operations": {} });
-    let answer = storage.framework.try_call(reconcile).json();
-    let known = &answer["reconcile_operations"]["operation_statuses"];
-    assert_eq!(known[0]["state"], "OPERATION_FINISHED", "{answer}");
+    let response = storage.framework.try_call(reconcile).json();
+    let known = &response["reconcile_operations"]["operation_statuses"];
+    assert_eq!(known[0]["state"], "OPERATION_FINISHED", "{response}");
     storage.acknowledge(&status);
     storage.until_no_operations();
 }

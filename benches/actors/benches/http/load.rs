@@ -6,7 +6,7 @@ use tokio::task::JoinSet;
 
 pub(super) const ACTOR: &str = "site";
 pub(super) const PATH: &str = "hello";
-pub(super) const ANSWER: &str = "hello";
+pub(super) const BODY: &str = "hello";
 
 /// Sends `requests` sequential requests on each of `connections` connections.
 pub(super) async fn run(address: &str, connections: u64, requests: u64) {
@@ -28,13 +28,13 @@ async fn client(address: String, requests: u64) {
     for _ in 0..requests {
         stream.write_all(request.as_bytes()).await.expect("failed to send the request");
         let mut read = 0;
-        while length.map_or(!buffer[..read].ends_with(ANSWER.as_bytes()), |length| read < length) {
+        while length.map_or(!buffer[..read].ends_with(BODY.as_bytes()), |length| read < length) {
             let count = stream.read(&mut buffer[read..]).await.expect("failed to read the response");
             assert_ne!(count, 0, "the server closed the connection");
             read += count;
         }
-        let answer = &buffer[..read];
-        assert!(answer.starts_with(b"HTTP/1.1 200 OK\r\n") && answer.ends_with(ANSWER.as_bytes()));
+        let response = &buffer[..read];
+        assert!(response.starts_with(b"HTTP/1.1 200 OK\r\n") && response.ends_with(BODY.as_bytes()));
         assert_eq!(*length.get_or_insert(read), read, "the response length changed");
     }
 }

@@ -15,8 +15,8 @@ use hyper_util::rt::TokioIo;
 use libprocess::{Context, Node, Process, http};
 use tokio::net::TcpListener;
 
-use super::answer_for_cpu_time;
-use super::load::{ACTOR, ANSWER, PATH};
+use super::load::{ACTOR, BODY, PATH};
+use super::report_cpu_time;
 use crate::bare::Tokio;
 use crate::library::{Actor, Gate, Library, Worker};
 use crate::local::runtime;
@@ -34,22 +34,22 @@ pub(crate) fn serve(name: &str) -> ExitCode {
     match name {
         HYPER => {
             let seen = Arc::new(AtomicU64::new(0));
-            let answer = move || std::future::ready(seen.fetch_add(1, Ordering::Relaxed));
-            answer_for_cpu_time(runtime.block_on(hyper_server(answer)))
+            let count = move || std::future::ready(seen.fetch_add(1, Ordering::Relaxed));
+            report_cpu_time(runtime.block_on(hyper_server(count)))
         }
         HYPER_AND_TASK => {
             let library = Tokio::start(runtime.handle());
-            answer_for_cpu_time(runtime.block_on(hyper_asks(&library)))
+            report_cpu_time(runtime.block_on(hyper_asks(&library)))
         }
         HYPER_AND_OURS => {
             let library = Libprocess::start(runtime.handle());
-            answer_for_cpu_time(runtime.block_on(hyper_asks(&library)))
+            report_cpu_time(runtime.block_on(hyper_asks(&library)))
         }
         OURS => {
             let node = runtime.block_on(Node::builder().start()).expect("failed to start a node on loopback");
             let site = node.spawn_as(ACTOR, Site { seen: 0 }).expect("the actor ID is in use");
             runtime.block_on(site.ask(|_, _| ())).expect("the actor has terminated");
-            answer_for_cpu_time(node.address())
+            report_cpu_time(node.address())
         }
         _ => {
             eprintln!("unknown server '{name}'");
@@ -66,7 +66,7 @@ impl Process for Site {
     fn initialize(&mut self, cx: &mut Context<Self>) {
         cx.route(PATH, "", |site: &mut Self, _cx, _request| {
             site.seen += 1;
-            http::Response::text(ANSWER)
+            http::Response::text(BODY)
         });
     }
 }
@@ -95,7 +95,7 @@ where
                 let counted = count();
                 async move {
                     counted.await;
-                    let mut response = Response::new(Full::new(Bytes::from_static(ANSWER.as_bytes())));
+                    let mut response = Response::new(Full::new(Bytes::from_static(BODY.as_bytes())));
                     let kind = http::header::HeaderValue::from_static("text/plain");
                     response.headers_mut().insert(http::header::CONTENT_TYPE, kind);
                     Ok::<_, Infallible>(response)

@@ -8,7 +8,7 @@ use super::{NAME, body};
 use crate::local::runtime;
 use crate::measure::{Sample, Stopwatch};
 
-const PIECE_BYTES: usize = 64 << 10;
+const CHUNK_BYTES: usize = 64 << 10;
 
 pub(super) fn measure(count: u64) -> Sample {
     let runtime = runtime();
@@ -23,10 +23,10 @@ pub(super) fn measure(count: u64) -> Sample {
         let address = listener.local_addr().expect("the listener is bound");
         let reading = tokio::spawn(async move {
             let (mut stream, _) = listener.accept().await.expect("failed to accept a connection");
-            let mut piece = vec![0; PIECE_BYTES];
+            let mut chunk = vec![0; CHUNK_BYTES];
             let mut read = 0;
             while read < total {
-                let count = stream.read(&mut piece).await.expect("failed to read from the sender");
+                let count = stream.read(&mut chunk).await.expect("failed to read from the sender");
                 assert_ne!(count, 0, "the stream closed before the last message");
                 read += count;
             }
@@ -36,8 +36,8 @@ pub(super) fn measure(count: u64) -> Sample {
 
         let watch = Stopwatch::start();
         let writing = tokio::spawn(async move {
-            for piece in bytes.chunks(PIECE_BYTES) {
-                stream.write_all(piece).await.expect("failed to write to the reader");
+            for chunk in bytes.chunks(CHUNK_BYTES) {
+                stream.write_all(chunk).await.expect("failed to write to the reader");
             }
             stream
         });

@@ -9,7 +9,7 @@ use futures::{StreamExt, TryStreamExt};
 use libprocess::http::{Client, HeaderMap, Method, header};
 use serde_json::{Value, json};
 
-use crate::site::{COMMAND, MEMORY_BYTES, Site};
+use crate::workspace::{COMMAND, MEMORY_BYTES, Workspace};
 
 const ISOLATION: &str =
     "cgroups/cpu,cgroups/mem,filesystem/linux,docker/runtime,namespaces/pid,namespaces/ipc";
@@ -22,15 +22,15 @@ pub(crate) struct Agent {
 }
 
 impl Agent {
-    pub(crate) async fn start(site: &Site) -> Result<Self> {
-        let (port, log) = (mesos_testing::free_port(), site.0.join("agent.log"));
+    pub(crate) async fn start(workspace: &Workspace) -> Result<Self> {
+        let (port, log) = (mesos_testing::free_port(), workspace.0.join("agent.log"));
         let process = Command::new(env!("CARGO_BIN_EXE_mesos"))
             .args(["agent", "--standalone", "--ip=127.0.0.1", "--image_providers=docker"])
             .args([format!("--port={port}"), format!("--isolation={ISOLATION}")])
-            .arg(format!("--cgroups_root={}", site.cgroups_root()))
-            .arg(format!("--work_dir={}/work", site.0.display()))
-            .arg(format!("--docker_store_dir={}/store", site.0.display()))
-            .arg(format!("--runtime_dir={}/mesos", site.run().display()))
+            .arg(format!("--cgroups_root={}", workspace.cgroups_root()))
+            .arg(format!("--work_dir={}/work", workspace.0.display()))
+            .arg(format!("--docker_store_dir={}/store", workspace.0.display()))
+            .arg(format!("--runtime_dir={}/mesos", workspace.run().display()))
             .stderr(File::create(&log)?)
             .spawn()?;
         let mut agent = Self { process, port, client: Client::new() };
@@ -91,15 +91,15 @@ impl Agent {
     }
 }
 
-/// Runs `work` for `count` container IDs, at most `at_once` concurrently.
+/// Runs `work` for `count` container IDs, at most `concurrency` concurrently.
 pub(crate) async fn for_each_id(
     count: usize,
-    at_once: usize,
+    concurrency: usize,
     work: impl AsyncFn(String) -> Result<()>,
 ) -> Result<()> {
     futures::stream::iter(0..count)
         .map(|number| work(format!("c{number}")))
-        .buffer_unordered(at_once)
+        .buffer_unordered(concurrency)
         .try_collect()
         .await
 }

@@ -14,35 +14,35 @@ use mesos_linux::namespaces::{Children, Namespace, start_in};
 use mesos_linux::process::{Forked, fork};
 use nix::sys::wait::{WaitStatus, waitpid};
 
-use crate::site::{COMMAND, DEVICES, FILES, MEMORY_BYTES, READ_ONLY, SANDBOX, Site, VIRTUAL};
+use crate::workspace::{COMMAND, DEVICES, FILES, MEMORY_BYTES, READ_ONLY, SANDBOX, VIRTUAL, Workspace};
 
 /// The argument that runs this program as the baseline loop.
 pub(crate) const LOOP: &str = "bare-loop";
 
-pub(crate) fn run(site: &Site, count: usize) -> Result<()> {
+pub(crate) fn run(workspace: &Workspace, count: usize) -> Result<()> {
     let mounted = Hierarchies::mounted()?;
     let hierarchies =
         ["cpu", "cpuacct", "memory", "freezer"].into_iter().filter_map(|name| mounted.find(name));
-    let mut roots: Vec<Cgroup> = hierarchies.map(|hierarchy| site.cgroup(&hierarchy)).collect();
+    let mut roots: Vec<Cgroup> = hierarchies.map(|hierarchy| workspace.cgroup(&hierarchy)).collect();
     roots.dedup();
-    let bounds = [
+    let limits = [
         ("cpu.shares", 1024),
         ("cpu.weight", 39),
         ("memory.limit_in_bytes", MEMORY_BYTES),
         ("memory.max", MEMORY_BYTES),
     ];
-    let bounds: Vec<_> = roots
+    let limits: Vec<_> = roots
         .iter()
-        .map(|root| bounds.iter().filter(|(file, _)| root.has(file)).collect::<Vec<_>>())
+        .map(|root| limits.iter().filter(|(file, _)| root.has(file)).collect::<Vec<_>>())
         .collect();
-    site.for_each_bundle(count, |name, bundle| {
+    workspace.for_each_bundle(count, |name, bundle| {
         let cgroups: Vec<Cgroup> = roots.iter().map(|root| root.child(name)).collect();
-        for (cgroup, bounds) in cgroups.iter().zip(&bounds) {
+        for (cgroup, limits) in cgroups.iter().zip(&limits) {
             fs::create_dir(cgroup.path())?;
-            bounds.iter().try_for_each(|(file, value)| cgroup.write(file, value))?;
+            limits.iter().try_for_each(|(file, value)| cgroup.write(file, value))?;
         }
         let Forked::Parent(child) = start_in(&Children::New, fork)? else {
-            let Err(error) = move_in(&cgroups, bundle);
+            let Err(error) = enter_container(&cgroups, bundle);
             return Err(error);
         };
         ensure!(waitpid(child, None)? == WaitStatus::Exited(child, 0), "the command failed");
@@ -50,7 +50,7 @@ pub(crate) fn run(site: &Site, count: usize) -> Result<()> {
     })
 }
 
-fn move_in(cgroups: &[Cgroup], bundle: &Path) -> Result<Infallible> {
+fn enter_container(cgroups: &[Cgroup], bundle: &Path) -> Result<Infallible> {
     cgroups.iter().try_for_each(|cgroup| cgroups::join(cgroup.path()))?;
     Namespace::Mount.create()?;
     Namespace::Ipc.create()?;

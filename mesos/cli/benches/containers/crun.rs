@@ -5,23 +5,23 @@ use std::process::Command;
 use anyhow::Result;
 use serde_json::{Value, json};
 
-use crate::site::{COMMAND, FILES, MEMORY_BYTES, READ_ONLY, SANDBOX, Site, VIRTUAL};
+use crate::workspace::{COMMAND, FILES, MEMORY_BYTES, READ_ONLY, SANDBOX, VIRTUAL, Workspace};
 
 /// The argument that runs this program as the crun loop.
 pub(crate) const LOOP: &str = "crun-loop";
 
-pub(crate) fn run(site: &Site, count: usize) -> Result<()> {
-    site.for_each_bundle(count, |name, bundle| {
-        std::fs::write(bundle.join("config.json"), config(site, name).to_string())?;
-        let state = site.run().join("crun");
-        crate::succeed(
+pub(crate) fn run(workspace: &Workspace, count: usize) -> Result<()> {
+    workspace.for_each_bundle(count, |name, bundle| {
+        std::fs::write(bundle.join("config.json"), config(workspace, name).to_string())?;
+        let state = workspace.run().join("crun");
+        crate::run_checked(
             Command::new("crun").arg("--root").arg(state).args(["run", "--bundle"]).arg(bundle).arg(name),
         )
     })
 }
 
 /// Returns the OCI runtime configuration. crun sets up the devices itself.
-fn config(site: &Site, name: &str) -> Value {
+fn config(workspace: &Workspace, name: &str) -> Value {
     let mount = |kind: &str, source: &str, place: &str, options: &str| {
         let options: Vec<_> = options.split_terminator(',').collect();
         json!({ "type": kind, "source": source, "destination": format!("/{place}"), "options": options })
@@ -37,7 +37,7 @@ fn config(site: &Site, name: &str) -> Value {
         "linux": {
             "namespaces": [{ "type": "mount" }, { "type": "pid" }, { "type": "ipc" }],
             "readonlyPaths": READ_ONLY.map(|place| format!("/{place}")),
-            "cgroupsPath": format!("/{}/{name}", site.cgroups_root()),
+            "cgroupsPath": format!("/{}/{name}", workspace.cgroups_root()),
             "resources": { "cpu": { "shares": 1024 }, "memory": { "limit": MEMORY_BYTES } },
         },
     })

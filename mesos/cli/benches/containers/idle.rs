@@ -10,38 +10,39 @@ use serde_json::{Value, json};
 use stout::proc;
 
 use crate::agent::{Agent, for_each_id};
-use crate::{AT_ONCE, scaled};
+use crate::{CONCURRENCY, scaled};
 
 /// Covers the agent's longest polling interval for a container.
-const WATCHED: Duration = Duration::from_secs(10);
+const MEASUREMENT_PERIOD: Duration = Duration::from_secs(10);
 
 pub(crate) async fn measure(agent: &Agent, image: &str) -> Result<String> {
     let (count, before) = (scaled(500), kilobytes(&[agent.pid()])?);
-    let begun = Instant::now();
-    for_each_id(count, AT_ONCE, async |id| agent.launch(&id, image, &["/bin/sleep", "3600"]).await).await?;
-    let (launched, each) = (begun.elapsed(), |sum: f64| sum / count as f64);
+    let started = Instant::now();
+    for_each_id(count, CONCURRENCY, async |id| agent.launch(&id, image, &["/bin/sleep", "3600"]).await)
+        .await?;
+    let (launched, each) = (started.elapsed(), |sum: f64| sum / count as f64);
 
     let is_helper =
         |pid: &u32| std::fs::read(format!("/proc/{pid}/comm")).is_ok_and(|name| name != b"sleep\n");
     let helpers: Vec<u32> =
         proc::family(&proc::snapshot()?, agent.pid(), &[]).into_iter().filter(is_helper).collect();
     let all = [helpers.as_slice(), &[agent.pid()]].concat();
-    let used = processor_time(&all)?;
-    tokio::time::sleep(WATCHED).await;
-    let share = (processor_time(&all)? - used).div_duration_f64(WATCHED);
+    let used = cpu_time(&all)?;
+    tokio::time::sleep(MEASUREMENT_PERIOD).await;
+    let share = (cpu_time(&all)? - used).div_duration_f64(MEASUREMENT_PERIOD);
     println!("\nPer container, with {count} idle containers");
     println!("{:>10.1} us of CPU time per second, agent and helpers", each(share * 1e6));
     println!("{:>10.0} kB in the agent", each(kilobytes(&[agent.pid()])? - before));
     println!("{:>10.0} kB in its helpers", each(kilobytes(&helpers)?));
 
     let statistics = statistics(agent, count).await?;
-    let begun = Instant::now();
-    for_each_id(count, AT_ONCE, async |id| {
+    let started = Instant::now();
+    for_each_id(count, CONCURRENCY, async |id| {
         agent.call("kill_container", json!({ "container_id": { "value": id } })).await?;
         agent.reap(&id, 9).await
     })
     .await?;
-    let [launched, destroyed] = [launched, begun.elapsed()].map(|time| each(time.as_secs_f64() * 1e3));
+    let [launched, destroyed] = [launched, started.elapsed()].map(|time| each(time.as_secs_f64() * 1e3));
     println!("{launched:>10.2} ms to launch, {destroyed:.2} ms to kill and destroy");
     println!("{statistics:>10.1} ms to collect the statistics of all containers");
     Ok(Limit::AtMost(75.0).bar("containers/statistics_milliseconds", statistics))
@@ -52,18 +53,18 @@ pub(crate) async fn measure(agent: &Agent, image: &str) -> Result<String> {
 async fn statistics(agent: &Agent, count: usize) -> Result<f64> {
     let mut times = Vec::new();
     for _ in 0..21 {
-        let begun = Instant::now();
-        let answer = agent.call("get_containers", json!({ "show_standalone": true })).await?;
-        times.push(begun.elapsed().as_secs_f64() * 1e3);
-        let answer: Value = serde_json::from_slice(&answer)?;
-        let all = answer["get_containers"]["containers"].as_array().into_iter().flatten();
+        let started = Instant::now();
+        let response = agent.call("get_containers", json!({ "show_standalone": true })).await?;
+        times.push(started.elapsed().as_secs_f64() * 1e3);
+        let response: Value = serde_json::from_slice(&response)?;
+        let all = response["get_containers"]["containers"].as_array().into_iter().flatten();
         let measured = all.filter(|one| !one["resource_statistics"]["mem_total_bytes"].is_null()).count();
         ensure!(measured == count, "{measured} of {count} containers have statistics");
     }
     Ok(median(times))
 }
 
-fn processor_time(pids: &[u32]) -> Result<Duration> {
+fn cpu_time(pids: &[u32]) -> Result<Duration> {
     pids.iter()
         .map(|pid| Ok(Duration::from(ClockId::pid_cpu_clock_id(Pid::from_raw(*pid as i32))?.now()?)))
         .sum()

@@ -8,7 +8,7 @@ use anyhow::{Result, ensure};
 use bars::{Limit, median};
 
 use crate::agent::{Agent, for_each_id};
-use crate::{AT_ONCE, bare, crun, scaled};
+use crate::{CONCURRENCY, bare, crun, scaled};
 
 /// The three variants are interleaved, so that other load affects them equally. All rounds total over 1,000
 /// containers.
@@ -22,7 +22,7 @@ pub(crate) async fn measure(agent: &Agent, image: &str) -> Result<[String; 2]> {
         "at once", "containers", "agent", "kernel", "crun", "agent/kernel", "agent/crun"
     );
     row(agent, image, 1).await?;
-    let [kernel, crun] = row(agent, image, AT_ONCE).await?;
+    let [kernel, crun] = row(agent, image, CONCURRENCY).await?;
     Ok([
         Limit::AtMost(3.0).bar("containers/launch_to_kernel", kernel),
         Limit::AtMost(1.1).bar("containers/launch_to_crun", crun),
@@ -30,20 +30,21 @@ pub(crate) async fn measure(agent: &Agent, image: &str) -> Result<[String; 2]> {
 }
 
 /// Prints a row, and returns the ratios to the kernel and to crun.
-async fn row(agent: &Agent, image: &str, at_once: usize) -> Result<[f64; 2]> {
+async fn row(agent: &Agent, image: &str, concurrency: usize) -> Result<[f64; 2]> {
     let (each, mut rounds) = (scaled(EACH_IN_A_ROUND), Vec::new());
-    let count = each * at_once;
+    let count = each * concurrency;
     for _ in 0..ROUNDS {
-        let begun = Instant::now();
-        for_each_id(count, at_once, async |id| agent.run(&id, image).await).await?;
-        let ours = begun.elapsed().as_secs_f64();
-        rounds.push([ours, loops(bare::LOOP, at_once, each)?, loops(crun::LOOP, at_once, each)?]);
+        let started = Instant::now();
+        for_each_id(count, concurrency, async |id| agent.run(&id, image).await).await?;
+        let ours = started.elapsed().as_secs_f64();
+        rounds.push([ours, loops(bare::LOOP, concurrency, each)?, loops(crun::LOOP, concurrency, each)?]);
     }
     let [ours, kernel, crun] =
-        [0, 1, 2].map(|who| median(rounds.iter().map(|round| round[who] * 1e3 / count as f64)));
-    let [to_kernel, to_crun] = [1, 2].map(|who| median(rounds.iter().map(|round| round[0] / round[who])));
+        [0, 1, 2].map(|variant| median(rounds.iter().map(|round| round[variant] * 1e3 / count as f64)));
+    let [to_kernel, to_crun] =
+        [1, 2].map(|variant| median(rounds.iter().map(|round| round[0] / round[variant])));
     println!(
-        "{at_once:>8}{:>12}{ours:>8.2}{kernel:>8.2}{crun:>8.2}{to_kernel:>14.2}{to_crun:>14.2}",
+        "{concurrency:>8}{:>12}{ours:>8.2}{kernel:>8.2}{crun:>8.2}{to_kernel:>14.2}{to_crun:>14.2}",
         count * ROUNDS
     );
     Ok([to_kernel, to_crun])
@@ -58,10 +59,10 @@ fn loops(kind: &str, processes: usize, each: usize) -> Result<f64> {
     for ready in children.iter_mut().filter_map(|child| child.stdout.as_mut()) {
         ready.read_exact(&mut [0])?;
     }
-    let begun = Instant::now();
+    let started = Instant::now();
     children.iter_mut().for_each(|child| child.stdin = None);
     for mut child in children {
         ensure!(child.wait()?.success(), "a {kind} failed");
     }
-    Ok(begun.elapsed().as_secs_f64())
+    Ok(started.elapsed().as_secs_f64())
 }

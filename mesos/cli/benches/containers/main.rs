@@ -10,7 +10,7 @@ mod crun;
 mod idle;
 mod launch;
 mod pull;
-mod site;
+mod workspace;
 
 use std::time::Duration;
 
@@ -19,20 +19,20 @@ use mesos_linux::cgroups::Hierarchies;
 use mesos_testing::{Access, Registry, TestImage};
 
 use agent::Agent;
-use site::Site;
+use workspace::Workspace;
 
 /// Number of concurrent launches.
-const AT_ONCE: usize = 16;
+const CONCURRENCY: usize = 16;
 
 fn main() -> Result<()> {
     let arguments: Vec<String> = std::env::args().skip(1).filter(|word| !word.starts_with('-')).collect();
     let words: Vec<&str> = arguments.iter().map(String::as_str).collect();
     let runtime = || tokio::runtime::Builder::new_current_thread().enable_all().build();
-    match (Site::of_environment(), words.as_slice()) {
+    match (Workspace::from_env(), words.as_slice()) {
         (None, _) => runtime()?.block_on(in_namespaces()),
-        (Some(site), [bare::LOOP, count]) => bare::run(&site, count.parse()?),
-        (Some(site), [crun::LOOP, count]) => crun::run(&site, count.parse()?),
-        (Some(site), parts) => runtime()?.block_on(measure(&site, parts)),
+        (Some(workspace), [bare::LOOP, count]) => bare::run(&workspace, count.parse()?),
+        (Some(workspace), [crun::LOOP, count]) => crun::run(&workspace, count.parse()?),
+        (Some(workspace), parts) => runtime()?.block_on(measure(&workspace, parts)),
     }
 }
 
@@ -45,7 +45,7 @@ async fn in_namespaces() -> Result<()> {
         .args(["--mount", "--pid", "--kill-child", "--mount-proc"])
         .arg(std::env::current_exe()?)
         .args(std::env::args().skip(1))
-        .envs([(site::VARIABLE, directory.path()), ("TMPDIR", directory.path())])
+        .envs([(workspace::VARIABLE, directory.path()), ("TMPDIR", directory.path())])
         .spawn()
         .context("failed to start unshare")?;
     tokio::select! {
@@ -55,20 +55,20 @@ async fn in_namespaces() -> Result<()> {
     let status = inner.wait().await?;
     // crun makes its cgroups in every hierarchy.
     for hierarchy in Hierarchies::mounted()?.all() {
-        Site(directory.path().to_owned()).cgroup(&hierarchy).destroy(Duration::from_secs(30))?;
+        Workspace(directory.path().to_owned()).cgroup(&hierarchy).destroy(Duration::from_secs(30))?;
     }
     ensure!(status.success(), "the benchmark did not complete");
     Ok(())
 }
 
-async fn measure(site: &Site, parts: &[&str]) -> Result<()> {
+async fn measure(workspace: &Workspace, parts: &[&str]) -> Result<()> {
     let wants = |part| parts.is_empty() || parts.contains(&part);
     let image = TestImage::new().context("failed to build the test image")?;
     let registry = Registry::start(Access::default()).context("failed to start the registry")?;
     registry.push(&image, "small:1", "oci");
     let small = format!("{}/small:1", registry.host());
-    site.furnish(&image)?;
-    let agent = Agent::start(site).await?;
+    workspace.prepare(&image)?;
+    let agent = Agent::start(workspace).await?;
     agent.run("first", &small).await?;
     let mut bars = Vec::new();
     if wants("launch") {
@@ -78,7 +78,7 @@ async fn measure(site: &Site, parts: &[&str]) -> Result<()> {
         bars.push(idle::measure(&agent, &small).await?);
     }
     if wants("pull") {
-        bars.push(pull::measure(site, &agent, &registry, &image).await?);
+        bars.push(pull::measure(workspace, &agent, &registry, &image).await?);
     }
     println!();
     bars::print_bars(&bars);
@@ -91,7 +91,7 @@ fn scaled(count: usize) -> usize {
 }
 
 /// Runs a command and fails unless it exits successfully.
-fn succeed(command: &mut std::process::Command) -> Result<()> {
+fn run_checked(command: &mut std::process::Command) -> Result<()> {
     let status = command.status().with_context(|| format!("failed to start {command:?}"))?;
     ensure!(status.success(), "{command:?} exited with {status}");
     Ok(())

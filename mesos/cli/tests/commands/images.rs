@@ -68,8 +68,8 @@ fn tasks_run_in_images_that_can_be_listed_and_pruned() {
     let listed = mesos(&["images", "list"]);
     assert!(listed.stdout.starts_with("IMAGE   SIZE"), "{}{}", listed.stdout, listed.stderr);
     assert!(listed.stdout.contains("test:1  "), "{}", listed.stdout);
-    let answer: Value = serde_json::from_str(&mesos(&["images", "list", "--json"]).stdout).expect("JSON");
-    assert_eq!(answer["list_images"]["images"][0]["layers"], 2);
+    let response: Value = serde_json::from_str(&mesos(&["images", "list", "--json"]).stdout).expect("JSON");
+    assert_eq!(response["list_images"]["images"][0]["layers"], 2);
     let kept = mesos(&["images", "prune", "--exclude", "test:1"]);
     assert!(kept.stdout.contains("stays: it is excluded"), "{}{}", kept.stdout, kept.stderr);
     assert!(mesos(&["images", "prune", "--dry-run"]).stdout.contains("would be removed"));

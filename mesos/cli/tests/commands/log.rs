@@ -40,9 +40,9 @@ fn log_can_be_written_read_and_verified() {
     let mut bytes = std::fs::read(&segment).unwrap();
     bytes[300] ^= 1;
     std::fs::write(&segment, bytes).unwrap();
-    let damaged = call(&scratch, &["log", "verify", &path]);
-    assert_eq!(damaged.code, Some(1));
-    assert!(damaged.stderr.contains("is damaged at byte"), "{}", damaged.stderr);
+    let corrupt = call(&scratch, &["log", "verify", &path]);
+    assert_eq!(corrupt.code, Some(1));
+    assert!(corrupt.stderr.contains("is damaged at byte"), "{}", corrupt.stderr);
 }
 
 #[test]
@@ -61,13 +61,13 @@ fn missing_or_empty_directory_is_not_a_log() {
     let scratch = Scratch::new();
     let path = format!("--path={}", scratch.join("typo"));
     for command in ["read", "status", "verify"] {
-        let told = call(&scratch, &["log", command, &path]);
-        assert_eq!((told.code, told.stdout.as_str()), (Some(1), ""), "{command}");
-        assert!(told.stderr.contains("there is no directory"), "{}", told.stderr);
+        let result = call(&scratch, &["log", command, &path]);
+        assert_eq!((result.code, result.stdout.as_str()), (Some(1), ""), "{command}");
+        assert!(result.stderr.contains("there is no directory"), "{}", result.stderr);
     }
     assert!(!std::path::Path::new(&scratch.join("typo")).exists());
-    let told = call(&scratch, &["log", "verify", "--path", &scratch.join("")]);
-    assert!(told.code == Some(1) && told.stderr.contains("there is no log"), "{}", told.stderr);
+    let result = call(&scratch, &["log", "verify", "--path", &scratch.join("")]);
+    assert!(result.code == Some(1) && result.stderr.contains("there is no log"), "{}", result.stderr);
 }
 
 #[test]
@@ -141,9 +141,9 @@ fn more_replicas_than_the_quorum_allows_are_reported() {
     for others in [2, 3] {
         let replicas: Vec<_> = (1..=others).map(|port| format!("log-replica(1)@127.0.0.1:{port}")).collect();
         let replicas = format!("--replicas={}", replicas.join(","));
-        let told =
+        let result =
             call(&scratch, &["log", "replica", &path, "--quorum=2", "--timeout=50ms", &replicas]).stderr;
-        assert_eq!(told.contains("too many for a quorum of 2"), others == 3, "{told}");
+        assert_eq!(result.contains("too many for a quorum of 2"), others == 3, "{result}");
     }
 }
 
@@ -157,10 +157,10 @@ fn standby_master_exits_when_its_replica_fails() {
         ["master", "--ip=127.0.0.1", "--port=0", "--zk=zk://127.0.0.1:1/mesos", "--quorum=2", &directory];
     let mut master = Daemon::start(&scratch, "candidate", &arguments.map(str::to_owned));
     assert_eq!(master.wait().code(), Some(1));
-    let told = master.log();
+    let result = master.log();
     assert!(
-        told.contains("cannot keep the registry") && told.contains("not to '/mesos/log_replicas'"),
-        "{told}"
+        result.contains("cannot keep the registry") && result.contains("not to '/mesos/log_replicas'"),
+        "{result}"
     );
 }
 

@@ -4,16 +4,16 @@ use std::fs;
 use std::os::unix::process::CommandExt;
 use std::process::{Command, Stdio};
 
-use super::run::assert_nothing_is_left;
+use super::run::assert_cleaned_up;
 use crate::harness::{
     Cluster, Finished, Framework, Scratch, command_task, finish, framework_info, mesos, until,
 };
 
 /// The shell's exit status for a program killed by SIGPIPE.
-const NOBODY_READS: Option<i32> = Some(141);
+const SIGPIPE_STATUS: Option<i32> = Some(141);
 
 /// Runs `mesos` with a closed pipe as its standard output.
-fn unread(scratch: &Scratch, arguments: &[&str]) -> Finished {
+fn run_with_closed_stdout(scratch: &Scratch, arguments: &[&str]) -> Finished {
     let (reader, writer) = std::io::pipe().expect("a pipe");
     drop(reader);
     let mut command = mesos(scratch);
@@ -54,14 +54,14 @@ fn command_exits_quietly_on_a_broken_pipe() {
         &["local", "--version"],
         &["local", "--port=0"],
     ] {
-        let done = unread(&cluster.scratch, arguments);
-        assert_eq!(done.code, NOBODY_READS, "{arguments:?}: {}", done.stderr);
+        let done = run_with_closed_stdout(&cluster.scratch, arguments);
+        assert_eq!(done.code, SIGPIPE_STATUS, "{arguments:?}: {}", done.stderr);
         let problem = ["error", "panicked"].iter().any(|word| done.stderr.contains(word));
         assert!(!problem, "{arguments:?}: {}", done.stderr);
     }
     // The argument parser prints these and ignores write errors.
     for arguments in [&["help"][..], &["help", "run"], &["tasks", "--help"]] {
-        let done = unread(&cluster.scratch, arguments);
+        let done = run_with_closed_stdout(&cluster.scratch, arguments);
         assert_eq!((done.code, done.stderr.as_str()), (Some(0), ""), "{arguments:?}");
     }
 }
@@ -69,10 +69,10 @@ fn command_exits_quietly_on_a_broken_pipe() {
 #[test]
 fn run_kills_the_task_on_a_broken_pipe() {
     let scratch = Scratch::new();
-    let run = unread(&scratch, &["run", "yes"]);
-    assert_eq!(run.code, NOBODY_READS, "{}", run.stderr);
+    let run = run_with_closed_stdout(&scratch, &["run", "yes"]);
+    assert_eq!(run.code, SIGPIPE_STATUS, "{}", run.stderr);
     assert!(run.stderr.contains("TASK_KILLED"), "{}", run.stderr);
-    assert_nothing_is_left(&scratch);
+    assert_cleaned_up(&scratch);
 }
 
 #[test]
@@ -91,7 +91,7 @@ fn failure_to_write_output_is_an_error() {
         assert_eq!(done.status.code(), Some(1), "{task}: {stderr}");
         assert_eq!(stderr.matches("No space left on device").count(), 1, "{task}: {stderr}");
     }
-    assert_nothing_is_left(&scratch);
+    assert_cleaned_up(&scratch);
 }
 
 /// Runs a shell script with the command under test as `$MESOS` and returns its output.
@@ -109,7 +109,7 @@ fn large_task_output_is_complete() {
     let scratch = Scratch::new();
     let digest = shell(&scratch, "set -o pipefail; $MESOS run -q 'seq 1 27000000' | cksum");
     assert_eq!(digest, shell(&scratch, "seq 1 27000000 | cksum"));
-    assert_nothing_is_left(&scratch);
+    assert_cleaned_up(&scratch);
 }
 
 #[test]

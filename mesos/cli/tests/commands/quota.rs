@@ -25,8 +25,8 @@ fn quotas_are_set_listed_explained_and_removed() {
         assert!(refused.stderr.contains(part), "{arguments:?}: {}", refused.stderr);
     }
     let both = quota(&["quota", "set", "a", "b", "--limit", "gpus:0", "--json"]);
-    let answer: Value = serde_json::from_str(&both.stdout).expect("JSON");
-    assert_eq!(answer["get_quota"]["quota_configs"].as_array().map(Vec::len), Some(3), "{answer}");
+    let response: Value = serde_json::from_str(&both.stdout).expect("JSON");
+    assert_eq!(response["get_quota"]["quota_configs"].as_array().map(Vec::len), Some(3), "{response}");
 
     let explained = quota(&["explain", "role", "web"]);
     assert_eq!(explained.code, Some(0), "{}", explained.stderr);

@@ -9,7 +9,7 @@ use crate::harness::{Cluster, Daemon, Scratch, mesos, mesos_on_a_terminal, proce
 
 /// Asserts that the command left no processes or files behind.
 #[track_caller]
-pub(super) fn assert_nothing_is_left(scratch: &Scratch) {
+pub(super) fn assert_cleaned_up(scratch: &Scratch) {
     let left: Vec<_> =
         fs::read_dir(scratch.temporary()).unwrap().map(|entry| entry.unwrap().path()).collect();
     assert!(left.is_empty(), "{left:?}");
@@ -24,7 +24,7 @@ fn run_prints_the_output_of_the_command() {
     let scratch = Scratch::new();
     let run = call(&scratch, &["run", "echo hello from Mesos"]);
     assert_eq!((run.code, run.stdout.as_str()), (Some(0), "hello from Mesos\n"), "{}", run.stderr);
-    assert_nothing_is_left(&scratch);
+    assert_cleaned_up(&scratch);
 }
 
 #[test]
@@ -34,7 +34,7 @@ fn run_keeps_stdout_and_stderr_separate() {
     assert_eq!((run.code, run.stdout.as_str()), (Some(0), "out\n"), "{}", run.stderr);
     // The executor's own output must not appear.
     assert_eq!(run.stderr, "err\n");
-    assert_nothing_is_left(&scratch);
+    assert_cleaned_up(&scratch);
 }
 
 #[test]
@@ -54,7 +54,7 @@ fn run_reports_the_amounts_when_its_local_cluster_is_too_small() {
             assert!(run.stderr.contains(part), "{}", run.stderr);
         }
     }
-    assert_nothing_is_left(&scratch);
+    assert_cleaned_up(&scratch);
 }
 
 #[test]
@@ -65,8 +65,8 @@ fn run_reports_available_resources_while_it_waits() {
         command.args(["run", "--master", cluster.master(), "--resources", "cpus:9999", "true"]).args(quiet);
         let name = format!("run-{}", quiet.len());
         let mut run = Daemon::spawn(&cluster.scratch, &name, command);
-        let said = "has no room for cpus:9999: it has cpus:2; ";
-        until("the available resources to be reported", || run.log().contains(said).then_some(()));
+        let expected = "has no room for cpus:9999: it has cpus:2; ";
+        until("the available resources to be reported", || run.log().contains(expected).then_some(()));
         run.signal(Signal::SIGINT);
         assert_eq!(run.wait().code(), Some(130), "{}", run.log());
         assert_eq!(run.log().lines().count(), 1, "{}", run.log());
@@ -78,7 +78,7 @@ fn run_exits_with_the_status_of_the_command() {
     let scratch = Scratch::new();
     let run = call(&scratch, &["run", "exit 7"]);
     assert_eq!(run.code, Some(7), "{}", run.stderr);
-    assert_nothing_is_left(&scratch);
+    assert_cleaned_up(&scratch);
 }
 
 #[test]
@@ -122,7 +122,7 @@ fn ctrl_c_or_hangup_kills_the_command_and_cleans_up() {
         run.signal(signal);
         assert_eq!(run.wait().code(), Some(130), "{}", run.log());
         assert!(run.log().contains("TASK_KILLED"), "{}", run.log());
-        assert_nothing_is_left(&scratch);
+        assert_cleaned_up(&scratch);
     }
 }
 

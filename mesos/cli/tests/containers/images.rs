@@ -3,7 +3,7 @@
 use mesos_testing::{Access, Registry, TestImage};
 use serde_json::json;
 
-use super::Alone;
+use super::StandaloneAgent;
 use crate::harness::{Cluster, finish, get_json, mesos, until};
 
 const FLAGS: [&str; 2] = ["--image_providers=docker", "--isolation=filesystem/linux,docker/runtime"];
@@ -58,21 +58,21 @@ fn container_with_an_image_survives_an_agent_crash() {
         return;
     };
     registry.push(&image, "test:1", "oci");
-    let mut alone = Alone::with(&FLAGS.map(String::from));
+    let mut standalone = StandaloneAgent::with(&FLAGS.map(String::from));
     let image = format!("--image={}/test:1", registry.host());
-    let volume = format!("--volume={}:/go:ro", alone.scratch.file("go", ""));
+    let volume = format!("--volume={}:/go:ro", standalone.scratch.file("go", ""));
     let script = "until test -s /go; do sleep 0.01; done; cat /second; touch /go || exit 7";
-    alone.done(&["launch", "--id=c", &image, &volume, script]);
-    alone.crash(|_| drop(registry));
-    assert!(alone.done(&["list"]).contains("RUNNING"));
-    alone.scratch.file("go", "now");
-    assert_eq!(alone.call(&["wait", "c"]).code, Some(7));
-    assert_eq!(alone.done(&["logs", "c"]), "two\n");
+    standalone.done(&["launch", "--id=c", &image, &volume, script]);
+    standalone.crash(|_| drop(registry));
+    assert!(standalone.done(&["list"]).contains("RUNNING"));
+    standalone.scratch.file("go", "now");
+    assert_eq!(standalone.call(&["wait", "c"]).code, Some(7));
+    assert_eq!(standalone.done(&["logs", "c"]), "two\n");
 
-    alone.done(&["launch", "--id=default", &image]);
-    alone.done(&["wait", "default"]);
-    assert_eq!(alone.done(&["logs", "default"]), "hello\n");
-    alone.done(&["launch", "--id=missing", &image, "--", "/bin/bash"]);
-    let ended = alone.call(&["wait", "missing"]);
+    standalone.done(&["launch", "--id=default", &image]);
+    standalone.done(&["wait", "default"]);
+    assert_eq!(standalone.done(&["logs", "default"]), "hello\n");
+    standalone.done(&["launch", "--id=missing", &image, "--", "/bin/bash"]);
+    let ended = standalone.call(&["wait", "missing"]);
     assert!(ended.code != Some(0) && ended.stdout.contains("'/bin/bash'"), "{ended:?}");
 }

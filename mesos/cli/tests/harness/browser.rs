@@ -157,7 +157,7 @@ fn ask(address: &str, method: &str, path: &str, content: &Value) -> Value {
     let head = format!("{method} {path} HTTP/1.1\r\nHost: {address}\r\nContent-Length: {length}\r\n\r\n");
     let mut connection = Connection::open(address);
     connection.send(format!("{head}{body}").as_bytes());
-    let answer = connection.answer().unwrap_or_else(|| panic!("no response to {method} {path}"));
-    assert_eq!(answer.status, 200, "{path} {content}: {}", answer.text());
-    answer.json()["value"].clone()
+    let response = connection.response().unwrap_or_else(|| panic!("no response to {method} {path}"));
+    assert_eq!(response.status, 200, "{path} {content}: {}", response.text());
+    response.json()["value"].clone()
 }

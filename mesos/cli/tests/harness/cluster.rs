@@ -153,8 +153,8 @@ impl Cluster {
     /// Waits until `count` agents are registered and active.
     pub(crate) fn until_agents(&self, count: usize) {
         until("the agents to register", || {
-            let answer = get(&self.master, "/state");
-            (answer.status == 200 && answer.json()["activated_slaves"].as_f64() == Some(count as f64))
+            let response = get(&self.master, "/state");
+            (response.status == 200 && response.json()["activated_slaves"].as_f64() == Some(count as f64))
                 .then_some(())
         });
     }

@@ -10,17 +10,17 @@ use nix::sys::signal::{Signal, kill, killpg};
 use nix::unistd::Pid;
 
 use super::scratch::Scratch;
-use super::wait::{LOOK_INTERVAL, PATIENCE, until};
+use super::wait::{POLL_INTERVAL, TIMEOUT, until};
 
 /// Timeout for a daemon to exit after SIGTERM.
-const END_MAX: Duration = Duration::from_secs(15);
+const STOP_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// A child in its own process group, stopped when this is dropped.
 pub(crate) struct Daemon {
     child: Child,
     output: PathBuf,
     log: PathBuf,
-    ended: bool,
+    exited: bool,
 }
 
 impl Daemon {
@@ -41,7 +41,7 @@ impl Daemon {
         command.process_group(0).stdin(Stdio::null()).stdout(stdout).stderr(stderr);
         let child = command.spawn();
         let child = child.unwrap_or_else(|error| panic!("failed to start {command:?}: {error}"));
-        Self { child, output, log, ended: false }
+        Self { child, output, log, exited: false }
     }
 
     pub(crate) fn pid(&self) -> Pid {
@@ -66,7 +66,7 @@ impl Daemon {
     /// Returns its exit status if it has exited.
     pub(crate) fn status(&mut self) -> Option<ExitStatus> {
         let status = self.child.try_wait().expect("failed to wait for the child");
-        self.ended |= status.is_some();
+        self.exited |= status.is_some();
         status
     }
 
@@ -89,31 +89,31 @@ impl Daemon {
     /// Waits until `found` returns a value for the daemon's output.
     #[track_caller]
     pub(crate) fn until_printed<T>(&mut self, what: &str, mut found: impl FnMut(&str) -> Option<T>) -> T {
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + TIMEOUT;
         loop {
-            let ended = self.status();
+            let exited = self.status();
             let output = self.output();
             if let Some(value) = found(&output) {
                 return value;
             }
-            let tell =
+            let fail =
                 |why: &str| panic!("waiting for {what}, but {why}; it printed:\n{output}\n{}", self.log());
-            if let Some(status) = ended {
-                tell(&format!("it exited with {status}"));
+            if let Some(status) = exited {
+                fail(&format!("it exited with {status}"));
             }
             if Instant::now() > deadline {
-                tell("timed out");
+                fail("timed out");
             }
-            std::thread::sleep(LOOK_INTERVAL);
+            std::thread::sleep(POLL_INTERVAL);
         }
     }
 }
 
 impl Drop for Daemon {
     fn drop(&mut self) {
-        if !self.ended {
+        if !self.exited {
             let _ = kill(self.pid(), Signal::SIGTERM);
-            let deadline = Instant::now() + END_MAX;
+            let deadline = Instant::now() + STOP_TIMEOUT;
             while self.is_running() && Instant::now() < deadline {
                 std::thread::sleep(Duration::from_millis(5));
             }

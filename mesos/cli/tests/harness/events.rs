@@ -4,8 +4,8 @@ use std::time::Instant;
 
 use serde_json::Value;
 
-use super::http::{Answer, Connection, request_bytes};
-use super::wait::PATIENCE;
+use super::http::{Connection, Response, request_bytes};
+use super::wait::TIMEOUT;
 
 /// Records longer than this may span several chunks.
 const CHUNK_BYTES_MAX: usize = 64 << 10;
@@ -13,7 +13,7 @@ const CHUNK_BYTES_MAX: usize = 64 << 10;
 /// A stream of JSON events. Each must be one record, in a single chunk unless it is long.
 pub(crate) struct Events {
     pub(crate) connection: Connection,
-    pub(crate) head: Answer,
+    pub(crate) head: Response,
 }
 
 impl Events {
@@ -23,25 +23,25 @@ impl Events {
         path: &str,
         headers: &[(&str, &str)],
         call: &Value,
-    ) -> Result<Self, Answer> {
+    ) -> Result<Self, Response> {
         let mut connection = Connection::open(address);
         let mut all = vec![("Content-Type", "application/json"), ("Accept", "application/json")];
         all.extend_from_slice(headers);
         connection.send(&request_bytes("POST", path, &all, call.to_string().as_bytes()));
-        let head = connection.head().expect("an answer");
+        let head = connection.head().expect("a response");
         if head.status == 200 && head.header("transfer-encoding") == Some("chunked") {
             return Ok(Self { connection, head });
         }
         let length = head.header("content-length").and_then(|length| length.parse().ok()).unwrap_or(0);
-        let mut answer = head;
-        answer.body = connection.bytes(length);
-        Err(answer)
+        let mut response = head;
+        response.body = connection.bytes(length);
+        Err(response)
     }
 
     /// Subscribes to the operator API of a master.
     pub(crate) fn operator(address: &str) -> Self {
         let call = serde_json::json!({ "type": "SUBSCRIBE" });
-        Self::open(address, "/api/v1", &[], &call).unwrap_or_else(|answer| panic!("{answer:?}"))
+        Self::open(address, "/api/v1", &[], &call).unwrap_or_else(|response| panic!("{response:?}"))
     }
 
     /// Returns the next record, or `None` at the end of the stream.
@@ -72,7 +72,7 @@ impl Events {
     /// Returns the next event of type `kind`, discarding others.
     #[track_caller]
     pub(crate) fn next_of(&mut self, kind: &str) -> Value {
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + TIMEOUT;
         loop {
             assert!(Instant::now() < deadline, "timed out waiting for {kind}");
             let event = self.next().unwrap_or_else(|| panic!("the stream ended before {kind}"));

@@ -5,7 +5,7 @@ use mesos_api::v1::TaskStatus;
 use serde_json::{Value, json};
 
 use super::events::Events;
-use super::http::{Answer, post_json};
+use super::http::{Response, post_json};
 use super::wait::until;
 
 /// An executor API client. The real executor command only sleeps; the test can act in its place because the
@@ -45,7 +45,7 @@ impl Executor {
 
     /// Makes a call, filling in the framework and executor IDs.
     #[track_caller]
-    pub(crate) fn call(&self, mut call: Value) -> Answer {
+    pub(crate) fn call(&self, mut call: Value) -> Response {
         for (key, value) in self.ids.as_object().expect("ids") {
             call[key] = value.clone();
         }
@@ -71,8 +71,8 @@ impl Executor {
             "message": message,
             "uuid": uuid["uuid"],
         });
-        let answer = self.call(json!({ "type": "UPDATE", "update": { "status": status } }));
-        assert_eq!(answer.status, 202, "{}", answer.text());
+        let response = self.call(json!({ "type": "UPDATE", "update": { "status": status } }));
+        assert_eq!(response.status, 202, "{}", response.text());
         uuid["uuid"].clone()
     }
 }

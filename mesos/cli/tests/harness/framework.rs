@@ -6,9 +6,9 @@ use std::time::Instant;
 use serde_json::{Value, json};
 
 use super::events::Events;
-use super::http::{Answer, post_json, request};
+use super::http::{Response, post_json, request};
 use super::tasks::{launch, offer_cpus, task_id};
-use super::wait::PATIENCE;
+use super::wait::TIMEOUT;
 
 /// The terminal task states.
 const TERMINAL: [&str; 9] = [
@@ -44,7 +44,7 @@ fn connect(address: &str, info: &Value) -> (Events, Value) {
         call["framework_id"] = info["id"].clone();
     }
     let events = Events::open(address, "/api/v1/scheduler", &[], &call);
-    let mut events = events.unwrap_or_else(|answer| panic!("{answer:?}"));
+    let mut events = events.unwrap_or_else(|response| panic!("{response:?}"));
     let first = events.next().expect("a first event");
     assert_eq!(first["type"], "SUBSCRIBED", "{first}");
     (events, first["subscribed"].clone())
@@ -83,7 +83,7 @@ impl Framework {
 
     /// Makes a call, filling in the framework ID and stream ID.
     #[track_caller]
-    pub(crate) fn try_call(&self, mut call: Value) -> Answer {
+    pub(crate) fn try_call(&self, mut call: Value) -> Response {
         call["framework_id"] = self.id.clone();
         let headers = [("Content-Type", "application/json"), ("Mesos-Stream-Id", self.stream_id.as_str())];
         request(&self.address, "POST", "/api/v1/scheduler", &headers, call.to_string().as_bytes())
@@ -92,9 +92,9 @@ impl Framework {
     /// Makes a call that must be accepted.
     #[track_caller]
     pub(crate) fn call(&self, call: Value) {
-        let answer = self.try_call(call.clone());
-        assert_eq!(answer.status, 202, "{call}: {}", answer.text());
-        assert!(answer.body.is_empty(), "{}", answer.text());
+        let response = self.try_call(call.clone());
+        assert_eq!(response.status, 202, "{call}: {}", response.text());
+        assert!(response.body.is_empty(), "{}", response.text());
     }
 
     /// Returns the value from the first event that `found` matches. Other events stay queued.
@@ -106,7 +106,7 @@ impl Framework {
                 return value;
             }
         }
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + TIMEOUT;
         loop {
             // Heartbeats keep the read below from blocking indefinitely.
             assert!(Instant::now() < deadline, "timed out waiting for {what}; received {:?}", self.waiting);
@@ -245,9 +245,9 @@ impl Framework {
     /// Makes an operator API call without parameters and returns the response payload.
     #[track_caller]
     pub(crate) fn ask_master(&self, kind: &str) -> Value {
-        let answer = post_json(&self.address, "/api/v1", &json!({ "type": kind }));
-        assert_eq!(answer.status, 200, "{}", answer.text());
-        answer.json()[kind.to_lowercase()].clone()
+        let response = post_json(&self.address, "/api/v1", &json!({ "type": kind }));
+        assert_eq!(response.status, 200, "{}", response.text());
+        response.json()[kind.to_lowercase()].clone()
     }
 }
 

@@ -5,7 +5,7 @@ use std::net::{Shutdown, TcpStream};
 
 use serde_json::Value;
 
-use super::wait::PATIENCE;
+use super::wait::TIMEOUT;
 
 /// A connection to a daemon.
 pub(crate) struct Connection {
@@ -16,13 +16,13 @@ pub(crate) struct Connection {
 
 /// An HTTP response, or only its head.
 #[derive(Debug, Clone)]
-pub(crate) struct Answer {
+pub(crate) struct Response {
     pub(crate) status: u16,
     pub(crate) headers: Vec<(String, String)>,
     pub(crate) body: Vec<u8>,
 }
 
-impl Answer {
+impl Response {
     /// Returns a header by its case-insensitive name.
     pub(crate) fn header(&self, name: &str) -> Option<&str> {
         self.headers.iter().find(|(key, _)| key.eq_ignore_ascii_case(name)).map(|(_, value)| value.as_str())
@@ -49,7 +49,7 @@ impl Connection {
     /// Connects to a daemon that may have exited.
     pub(crate) fn try_open(address: &str) -> std::io::Result<Self> {
         let stream = TcpStream::connect(address)?;
-        stream.set_read_timeout(Some(PATIENCE)).expect("failed to set the read timeout");
+        stream.set_read_timeout(Some(TIMEOUT)).expect("failed to set the read timeout");
         stream.set_nodelay(true).expect("failed to set TCP_NODELAY");
         Ok(Self { stream, received: Vec::new() })
     }
@@ -85,7 +85,7 @@ impl Connection {
     }
 
     /// Returns whether the connection closes with no more data, blocking until that is known.
-    pub(crate) fn is_over(&mut self) -> bool {
+    pub(crate) fn is_closed(&mut self) -> bool {
         self.received.is_empty() && !self.receive()
     }
 
@@ -123,7 +123,7 @@ impl Connection {
 
     /// Reads a response head, or returns `None` if the connection closes first.
     #[track_caller]
-    pub(crate) fn head(&mut self) -> Option<Answer> {
+    pub(crate) fn head(&mut self) -> Option<Response> {
         let line = self.line()?;
         let mut parts = line.splitn(3, ' ');
         assert!(
@@ -136,7 +136,7 @@ impl Connection {
         loop {
             let line = self.line()?;
             if line.is_empty() {
-                return Some(Answer { status, headers, body: Vec::new() });
+                return Some(Response { status, headers, body: Vec::new() });
             }
             let (name, value) = line.split_once(':').unwrap_or_else(|| panic!("invalid header {line:?}"));
             headers.push((name.to_owned(), value.trim().to_owned()));
@@ -163,20 +163,20 @@ impl Connection {
 
     /// Reads a complete response, or returns `None` if the connection closes first.
     #[track_caller]
-    pub(crate) fn answer(&mut self) -> Option<Answer> {
-        let mut answer = self.head()?;
-        if answer.header("transfer-encoding") == Some("chunked") {
+    pub(crate) fn response(&mut self) -> Option<Response> {
+        let mut response = self.head()?;
+        if response.header("transfer-encoding") == Some("chunked") {
             while let Some(chunk) = self.chunk() {
-                answer.body.extend(chunk);
+                response.body.extend(chunk);
             }
-        } else if let Some(length) = answer.header("content-length") {
+        } else if let Some(length) = response.header("content-length") {
             let length = length.parse().unwrap_or_else(|_| panic!("invalid Content-Length {length:?}"));
-            answer.body = self.take(length)?;
+            response.body = self.take(length)?;
         } else {
             while self.receive() {}
-            answer.body = std::mem::take(&mut self.received);
+            response.body = std::mem::take(&mut self.received);
         }
-        Some(answer)
+        Some(response)
     }
 }
 
@@ -200,35 +200,35 @@ pub(crate) fn request(
     path: &str,
     headers: &[(&str, &str)],
     body: &[u8],
-) -> Answer {
+) -> Response {
     let mut connection = Connection::open(address);
     connection.send(&request_bytes(method, path, headers, body));
-    connection.answer().unwrap_or_else(|| panic!("no response to {method} {path}"))
+    connection.response().unwrap_or_else(|| panic!("no response to {method} {path}"))
 }
 
 /// Sends a GET request.
 #[track_caller]
-pub(crate) fn get(address: &str, path: &str) -> Answer {
+pub(crate) fn get(address: &str, path: &str) -> Response {
     request(address, "GET", path, &[], b"")
 }
 
 /// Sends a GET request and parses the response as JSON.
 #[track_caller]
 pub(crate) fn get_json(address: &str, path: &str) -> Value {
-    let answer = get(address, path);
-    assert_eq!(answer.status, 200, "{path}: {}", answer.text());
-    answer.json()
+    let response = get(address, path);
+    assert_eq!(response.status, 200, "{path}: {}", response.text());
+    response.json()
 }
 
 /// Sends a POST request with the given content type.
 #[track_caller]
-pub(crate) fn post(address: &str, path: &str, content_type: &str, body: &[u8]) -> Answer {
+pub(crate) fn post(address: &str, path: &str, content_type: &str, body: &[u8]) -> Response {
     request(address, "POST", path, &[("Content-Type", content_type)], body)
 }
 
 /// Sends a POST request with a JSON body and accepts JSON.
 #[track_caller]
-pub(crate) fn post_json(address: &str, path: &str, body: &Value) -> Answer {
+pub(crate) fn post_json(address: &str, path: &str, body: &Value) -> Response {
     let headers = [("Content-Type", "application/json"), ("Accept", "application/json")];
     request(address, "POST", path, &headers, body.to_string().as_bytes())
 }

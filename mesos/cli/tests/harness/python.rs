@@ -10,7 +10,7 @@ use super::daemon::Daemon;
 use super::scratch::Scratch;
 
 /// Timeout for a script.
-const SCRIPT_MAX: Duration = Duration::from_secs(150);
+const SCRIPT_TIMEOUT: Duration = Duration::from_secs(150);
 
 /// Returns the interpreter that has the clients installed, or reports a skip and returns `None`.
 pub(crate) fn interpreter() -> Option<PathBuf> {
@@ -43,7 +43,7 @@ pub(crate) fn transcript(
     arguments: &[&str],
 ) -> serde_json::Value {
     let mut daemon = Daemon::spawn(scratch, name, python(scratch, interpreter, name, arguments));
-    let deadline = Instant::now() + SCRIPT_MAX;
+    let deadline = Instant::now() + SCRIPT_TIMEOUT;
     while daemon.is_running() {
         assert!(Instant::now() < deadline, "{name} timed out; it printed {}", daemon.output());
         std::thread::sleep(Duration::from_millis(20));

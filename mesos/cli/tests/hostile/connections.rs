@@ -23,7 +23,7 @@ fn slow_connections_do_not_block_other_clients() {
     }
     for connection in &mut slow {
         connection.send(&whole[whole.len() - 1..]);
-        assert_eq!(connection.answer().expect("an answer").status, 200);
+        assert_eq!(connection.response().expect("a response").status, 200);
     }
 }
 
@@ -39,9 +39,9 @@ fn request_on_a_half_closed_connection_gets_a_response() {
         body.as_bytes(),
     ));
     connection.finish();
-    let answer = connection.answer().expect("an answer");
-    assert_eq!((answer.status, &answer.json()["type"]), (200, &json!("GET_STATE")));
-    assert!(connection.is_over());
+    let response = connection.response().expect("a response");
+    assert_eq!((response.status, &response.json()["type"]), (200, &json!("GET_STATE")));
+    assert!(connection.is_closed());
 }
 
 #[test]
@@ -53,8 +53,8 @@ fn connection_with_a_truncated_request_is_closed() {
         let mut connection = Connection::open(cluster.master());
         connection.send(part.as_bytes());
         connection.finish();
-        let answer = connection.answer();
-        assert!(answer.as_ref().is_none_or(|answer| answer.status >= 400), "{part:?}: {answer:?}");
+        let response = connection.response();
+        assert!(response.as_ref().is_none_or(|response| response.status >= 400), "{part:?}: {response:?}");
     }
     assert_eq!(get(cluster.master(), "/health").status, 200);
 }

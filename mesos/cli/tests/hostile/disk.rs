@@ -8,7 +8,7 @@ use serde_json::json;
 
 use crate::harness::{
     Cluster, Executor, Framework, Scratch, command_task, executor_task, finish, framework_info, mesos,
-    task_id, until, weigh, weighed,
+    set_weight, task_id, until, weighted_roles,
 };
 
 fn fill_files(directory: &std::path::Path, found: &mut Vec<PathBuf>) {
@@ -82,26 +82,27 @@ fn master_on_a_full_disk_reports_it_and_keeps_acknowledged_writes_as_root() {
     let work_dir = format!("--work_dir={}", scratch.join("disk/work"));
     let mut cluster = Cluster::separate(0, &[&work_dir], &[]);
     let role = |number: usize| format!("{number:0200}");
-    assert!(weigh(cluster.master(), &role(0)));
+    assert!(set_weight(cluster.master(), &role(0)));
     disk.fill();
     // The log preallocates some space. The master may also exit between two writes, during a truncation.
-    let refused = (1..1000).find(|number| !weigh(cluster.master(), &role(*number))).expect("a full disk");
-    let assert_told = |log: &str| {
+    let refused =
+        (1..1000).find(|number| !set_weight(cluster.master(), &role(*number))).expect("a full disk");
+    let assert_reported = |log: &str| {
         let reason = log.lines().rfind(|line| line.contains("the master cannot go on")).expect("a reason");
         assert!(reason.contains("registry") && reason.contains("No space left on device"), "{reason}");
     };
     assert_eq!(cluster.daemon().wait().code(), Some(1));
-    assert_told(&cluster.daemon().log());
+    assert_reported(&cluster.daemon().log());
     // Simulate a supervisor that keeps restarting it.
     for _ in 0..3 {
         let again = finish(mesos(&scratch).args(["master", "--ip=127.0.0.1", "--port=0", &work_dir]));
         assert_eq!(again.code, Some(1));
-        assert_told(&again.stderr);
+        assert_reported(&again.stderr);
     }
 
     disk.free();
     cluster.restart_master();
     // An unacknowledged write may or may not have been applied, so repeat it.
-    assert!(weigh(cluster.master(), &role(refused)));
-    assert_eq!(weighed(cluster.master()), (0..=refused).map(role).collect::<Vec<_>>());
+    assert!(set_weight(cluster.master(), &role(refused)));
+    assert_eq!(weighted_roles(cluster.master()), (0..=refused).map(role).collect::<Vec<_>>());
 }

@@ -143,8 +143,8 @@ fn calls_with_unknown_ids_have_no_effect() {
         json!({ "type": "KILL", "kill": { "task_id": task_id("task"), "agent_id": agent } }),
         json!({ "type": "SUPPRESS", "suppress": { "roles": ["no-such-role"] } }),
     ] {
-        let answer = framework.try_call(call.clone());
-        assert!([202, 400].contains(&answer.status), "{call}: {}", answer.text());
+        let response = framework.try_call(call.clone());
+        assert!([202, 400].contains(&response.status), "{call}: {}", response.text());
     }
     framework.kill("no-such-task");
     assert_eq!(framework.update_of("no-such-task")["state"], "TASK_LOST");

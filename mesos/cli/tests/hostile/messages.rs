@@ -8,7 +8,7 @@ use stout::WireMessage;
 use crate::harness::{Cluster, Connection, Framework, command_task, framework_info, get};
 
 /// The sender's PID. Nothing listens at this address.
-const STRANGER: &str = "stranger(1)@127.0.0.1:1";
+const UNKNOWN_SENDER: &str = "stranger(1)@127.0.0.1:1";
 
 /// Posts a message to an existing actor.
 #[track_caller]
@@ -16,10 +16,10 @@ fn send(address: &str, process: &str, name: &str, body: &[u8]) {
     let mut connection = Connection::open(address);
     let length = body.len();
     let head = format!(
-        "POST /{process}/{name} HTTP/1.1\r\nLibprocess-From: {STRANGER}\r\nContent-Length: {length}\r\n\r\n"
+        "POST /{process}/{name} HTTP/1.1\r\nLibprocess-From: {UNKNOWN_SENDER}\r\nContent-Length: {length}\r\n\r\n"
     );
     connection.send(&[head.as_bytes(), body].concat());
-    assert_eq!(connection.answer().map(|answer| answer.status), Some(202), "{name}");
+    assert_eq!(connection.response().map(|response| response.status), Some(202), "{name}");
 }
 
 #[track_caller]
@@ -106,7 +106,7 @@ fn messages_from_unknown_senders_have_no_effect() {
         uuid: Some(vec![7; 16]),
         ..Default::default()
     };
-    let update = internal::StatusUpdateMessage { update, pid: Some(STRANGER.to_owned()) };
+    let update = internal::StatusUpdateMessage { update, pid: Some(UNKNOWN_SENDER.to_owned()) };
 
     let master = cluster.master();
     send_message(master, "master", &update);

@@ -302,12 +302,12 @@ fn mutated_operations_are_rejected_or_applied() {
         let current = offer.take().unwrap_or_else(|| framework.offer());
         let accept = json!({ "offer_ids": [current["id"]], "operations": [operation],
             "filters": { "refuse_seconds": 0.0 } });
-        let answer = framework.try_call(json!({ "type": "ACCEPT", "accept": accept }));
-        match answer.status {
+        let response = framework.try_call(json!({ "type": "ACCEPT", "accept": accept }));
+        match response.status {
             202 => {}
             // The offer is still valid.
             400 => offer = Some(current),
-            status => panic!("{operation}: {status} {}", answer.text()),
+            status => panic!("{operation}: {status} {}", response.text()),
         }
     }
     framework.decline(&offer.into_iter().collect::<Vec<_>>(), 0.0);

@@ -5,8 +5,8 @@ use mesos_api::{Message, protobuf};
 use serde_json::{Value, json};
 
 use crate::harness::{
-    Answer, Cluster, Connection, Framework, framework_info, get, post, post_json, request, resources, shared,
-    task_id,
+    Cluster, Connection, Framework, Response, framework_info, get, post, post_json, request, resources,
+    shared, task_id,
 };
 
 const JSON: &str = "application/json";
@@ -51,10 +51,10 @@ fn malformed_body_is_400() {
     ];
     for (address, path) in apis(&cluster) {
         for (content_type, body) in bodies {
-            let answer = post(&address, path, content_type, body);
+            let response = post(&address, path, content_type, body);
             let begin = String::from_utf8_lossy(&body[..body.len().min(20)]);
-            assert_eq!(answer.status, 400, "{path} {begin:?}: {}", answer.text());
-            assert!(!answer.body.is_empty() && answer.body.len() < 10_000, "{path} {begin:?}");
+            assert_eq!(response.status, 400, "{path} {begin:?}: {}", response.text());
+            assert!(!response.body.is_empty() && response.body.len() < 10_000, "{path} {begin:?}");
         }
     }
     assert_serves(&cluster);
@@ -65,8 +65,8 @@ fn call_with_a_missing_or_unknown_type_is_400() {
     let cluster = shared();
     for (address, path) in apis(&cluster) {
         for body in ["{}", r#"{"type":"NO_SUCH_CALL"}"#, r#"{"framework_id":{"value":"x"}}"#] {
-            let answer = post(&address, path, JSON, body.as_bytes());
-            assert_eq!(answer.status, 400, "{path} {body}: {}", answer.text());
+            let response = post(&address, path, JSON, body.as_bytes());
+            assert_eq!(response.status, 400, "{path} {body}: {}", response.text());
         }
         assert_eq!(post(&address, path, PROTOBUF, b"").status, 400, "{path}");
     }
@@ -98,9 +98,9 @@ fn missing_required_field_is_named() {
         ("/api/v1", json!({ "type": "TEARDOWN" }), "teardown"),
         ("/api/v1", json!({ "type": "SET_LOGGING_LEVEL", "set_logging_level": { "level": 1 } }), "duration"),
     ] {
-        let answer = post_json(cluster.master(), path, &call);
-        assert_eq!(answer.status, 400, "{call}: {}", answer.text());
-        assert!(answer.text().contains(field), "{call}: {}", answer.text());
+        let response = post_json(cluster.master(), path, &call);
+        assert_eq!(response.status, 400, "{call}: {}", response.text());
+        assert!(response.text().contains(field), "{call}: {}", response.text());
     }
     // The same in protobuf: a FrameworkInfo with a user, but without a name.
     let info = mesos_api::v1::FrameworkInfo { user: "root".to_owned(), ..Default::default() };
@@ -108,9 +108,9 @@ fn missing_required_field_is_named() {
     call.set_type(scheduler::call::Type::Subscribe);
     call.subscribe = Some(scheduler::call::Subscribe { framework_info: info, ..Default::default() });
     let bytes = without_empty_name(&call);
-    let answer = post(cluster.master(), "/api/v1/scheduler", PROTOBUF, &bytes);
-    assert_eq!(answer.status, 400, "{}", answer.text());
-    assert!(answer.text().contains("name"), "{}", answer.text());
+    let response = post(cluster.master(), "/api/v1/scheduler", PROTOBUF, &bytes);
+    assert_eq!(response.status, 400, "{}", response.text());
+    assert!(response.text().contains("name"), "{}", response.text());
 }
 
 /// Encodes a call, then removes the empty required `name` (field 2) from its `FrameworkInfo`.
@@ -139,8 +139,8 @@ fn wrong_media_types_and_methods_get_distinct_statuses() {
     let body = body.as_bytes();
     for (address, path) in apis(&cluster) {
         for method in ["GET", "PUT", "DELETE", "PATCH"] {
-            let answer = request(&address, method, path, &[("Content-Type", JSON)], body);
-            assert_eq!((answer.status, answer.header("allow")), (405, Some("POST")), "{method} {path}");
+            let response = request(&address, method, path, &[("Content-Type", JSON)], body);
+            assert_eq!((response.status, response.header("allow")), (405, Some("POST")), "{method} {path}");
         }
         assert_eq!(request(&address, "POST", path, &[], body).status, 400, "{path}");
         for content_type in ["text/plain", "application/json; charset=utf-8", "Application/JSON", ""] {
@@ -152,8 +152,8 @@ fn wrong_media_types_and_methods_get_distinct_statuses() {
     for address in [cluster.master(), cluster.agent(0)] {
         let check = |accept: &str, expected: u16| {
             let headers = [("Content-Type", JSON), ("Accept", accept)];
-            let answer = request(address, "POST", "/api/v1", &headers, body);
-            assert_eq!(answer.status, expected, "{accept}: {}", answer.text());
+            let response = request(address, "POST", "/api/v1", &headers, body);
+            assert_eq!(response.status, expected, "{accept}: {}", response.text());
         };
         check("text/html", 406);
         check("", 406);
@@ -164,9 +164,9 @@ fn wrong_media_types_and_methods_get_distinct_statuses() {
     let subscribe =
         json!({ "type": "SUBSCRIBE", "subscribe": { "framework_info": framework_info("refused") } });
     let headers = [("Content-Type", JSON), ("Accept", "text/html")];
-    let answer =
+    let response =
         request(cluster.master(), "POST", "/api/v1/scheduler", &headers, subscribe.to_string().as_bytes());
-    assert_eq!(answer.status, 406);
+    assert_eq!(response.status, 406);
     let recordio = post(cluster.agent(0), "/api/v1", "application/recordio", b"");
     assert_eq!(recordio.status, 400, "{}", recordio.text());
 }
@@ -181,8 +181,8 @@ fn calls_before_subscribing_or_on_the_wrong_stream_are_rejected() {
         json!({ "type": "SUBSCRIBE", "subscribe": { "framework_info": framework_info("x") } });
     let headers = [("Content-Type", JSON), ("Mesos-Stream-Id", framework.stream_id.as_str())];
     let body = subscribe.to_string();
-    let answer = request(cluster.master(), "POST", "/api/v1/scheduler", &headers, body.as_bytes());
-    assert_eq!(answer.status, 400, "SUBSCRIBE must not carry a stream ID");
+    let response = request(cluster.master(), "POST", "/api/v1/scheduler", &headers, body.as_bytes());
+    assert_eq!(response.status, 400, "SUBSCRIBE must not carry a stream ID");
     subscribe["framework_id"] = task_id("other");
     assert_eq!(
         post_json(cluster.master(), "/api/v1/scheduler", &subscribe).status,
@@ -233,7 +233,7 @@ fn rejected_frameworks_get_the_reason() {
         }
         let call = json!({ "type": "SUBSCRIBE", "subscribe": { "framework_info": info } });
         let mut events = crate::harness::Events::open(cluster.master(), "/api/v1/scheduler", &[], &call)
-            .unwrap_or_else(|answer| panic!("{change}: {answer:?}"));
+            .unwrap_or_else(|response| panic!("{change}: {response:?}"));
         let event = events.next().expect("an event");
         assert_eq!(event["type"], "ERROR", "{change}: {event}");
         assert!(event["error"]["message"].as_str().is_some_and(|text| text.contains(part)), "{event}");
@@ -251,7 +251,7 @@ fn body_over_the_limit_is_413() {
             "POST {path} HTTP/1.1\r\nHost: t\r\nContent-Type: {JSON}\r\nContent-Length: 10000000000\r\n\r\n"
         );
         connection.send(head.as_bytes());
-        assert_eq!(connection.answer().map(|answer| answer.status), Some(413), "{path}");
+        assert_eq!(connection.response().map(|response| response.status), Some(413), "{path}");
     }
     // A chunked body declares no length.
     let mut connection = Connection::open(cluster.master());
@@ -262,8 +262,8 @@ fn body_over_the_limit_is_413() {
     let chunk = [b"1000000\r\n".to_vec(), vec![b' '; 16 << 20], b"\r\n".to_vec()].concat();
     // The server discards data sent after its response, or closes the connection.
     (0..6).take_while(|_| connection.send(&chunk)).for_each(drop);
-    if let Some(answer) = connection.answer() {
-        assert_eq!(answer.status, 413);
+    if let Some(response) = connection.response() {
+        assert_eq!(response.status, 413);
     }
     assert_serves(&cluster);
 }
@@ -280,7 +280,7 @@ fn head_over_the_limit_is_rejected() {
     ] {
         let mut connection = Connection::open(cluster.master());
         connection.send(head.as_bytes());
-        let status = connection.answer().map(|answer: Answer| answer.status);
+        let status = connection.response().map(|response: Response| response.status);
         assert!(status.is_none_or(|status| [400, 414, 431].contains(&status)), "{status:?}");
     }
     assert_serves(&cluster);
@@ -302,8 +302,12 @@ fn malformed_http_is_rejected() {
         let mut connection = Connection::open(cluster.master());
         connection.send(bytes);
         connection.finish();
-        if let Some(answer) = connection.answer() {
-            assert!((400..506).contains(&answer.status), "{:?}: {answer:?}", String::from_utf8_lossy(bytes));
+        if let Some(response) = connection.response() {
+            assert!(
+                (400..506).contains(&response.status),
+                "{:?}: {response:?}",
+                String::from_utf8_lossy(bytes)
+            );
         }
     }
     assert_serves(&cluster);
@@ -320,8 +324,8 @@ fn operator_calls_on_unknown_objects_are_rejected() {
         (json!({ "type": "LIST_FILES", "list_files": { "path": "/no/such" } }), 404),
         (json!({ "type": "UNKNOWN" }), 501),
     ] {
-        let answer = post_json(cluster.master(), "/api/v1", &call);
-        assert_eq!(answer.status, status, "{call}: {}", answer.text());
+        let response = post_json(cluster.master(), "/api/v1", &call);
+        assert_eq!(response.status, status, "{call}: {}", response.text());
     }
     let reserve = json!({ "agent_id": agent, "resources": resources(1.0, 1.0) });
     let call = json!({ "type": "RESERVE_RESOURCES", "reserve_resources": reserve });

@@ -19,7 +19,7 @@ fn running() -> (Cluster, Framework) {
 }
 
 #[track_caller]
-fn assert_refused(cluster: &mut Cluster, agent: usize, text: &str) {
+fn assert_rejected(cluster: &mut Cluster, agent: usize, text: &str) {
     let daemon = cluster.agent_daemon(agent);
     assert_eq!(daemon.wait().code(), Some(1));
     assert!(daemon.log().contains(text), "{}", daemon.log());
@@ -29,13 +29,13 @@ fn assert_refused(cluster: &mut Cluster, agent: usize, text: &str) {
 fn task_survives_a_second_agent_an_address_change_and_an_empty_checkpoint() {
     let (mut cluster, mut framework) = running();
     let second = cluster.add_agent(&[&format!("--work_dir={}", cluster.scratch.join("agent-0"))]);
-    assert_refused(&mut cluster, second, "another agent runs in");
+    assert_rejected(&mut cluster, second, "another agent runs in");
 
     cluster.agent_daemon(0).kill();
     cluster.until_agents(0);
     cluster.configure_agent(0, &["--ip=127.0.0.2"]);
     cluster.restart_agent(0);
-    assert_refused(&mut cluster, 0, "IP address changed from 127.0.0.1 to 127.0.0.2");
+    assert_rejected(&mut cluster, 0, "IP address changed from 127.0.0.1 to 127.0.0.2");
     cluster.configure_agent(0, &["--ip=127.0.0.1"]);
 
     let meta = cluster.scratch.path().join("agent-0/meta/slaves/latest");
@@ -43,7 +43,7 @@ fn task_survives_a_second_agent_an_address_change_and_an_empty_checkpoint() {
     fs::create_dir(meta.join("frameworks/other")).unwrap();
     fs::write(&empty, "").unwrap();
     cluster.restart_agent(0);
-    assert_refused(&mut cluster, 0, "framework.info': it is empty");
+    assert_rejected(&mut cluster, 0, "framework.info': it is empty");
 
     // Mimic the state that an Apache Mesos agent leaves behind.
     fs::remove_file(meta.join("slave.ip")).unwrap();

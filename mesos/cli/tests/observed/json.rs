@@ -42,10 +42,10 @@ fn v1_uses_agent_where_state_uses_slave() {
 #[test]
 fn scalars_are_floats_and_times_are_nanoseconds() {
     let cluster = shared();
-    let answer = post_json(cluster.master(), "/api/v1", &json!({ "type": "GET_AGENTS" }));
-    let text = answer.text();
+    let response = post_json(cluster.master(), "/api/v1", &json!({ "type": "GET_AGENTS" }));
+    let text = response.text();
     assert!(text.contains(r#""scalar":{"value":2.0}"#), "{text}");
-    let registered = &answer.json()["get_agents"]["agents"][0]["registered_time"];
+    let registered = &response.json()["get_agents"]["agents"][0]["registered_time"];
     assert_eq!(registered.as_object().map(|time| time.len()), Some(1), "{registered}");
     assert!(registered["nanoseconds"].is_u64(), "{registered}");
 }
@@ -53,8 +53,8 @@ fn scalars_are_floats_and_times_are_nanoseconds() {
 #[test]
 fn empty_field_is_omitted() {
     let cluster = shared();
-    let answer = post_json(cluster.agent(0), "/api/v1", &json!({ "type": "GET_CONTAINERS" }));
-    assert_eq!(answer.text(), r#"{"type":"GET_CONTAINERS"}"#);
+    let response = post_json(cluster.agent(0), "/api/v1", &json!({ "type": "GET_CONTAINERS" }));
+    assert_eq!(response.text(), r#"{"type":"GET_CONTAINERS"}"#);
 }
 
 #[test]

@@ -9,7 +9,7 @@ fn reconcile(framework: &Framework, tasks: Value) {
 }
 
 #[track_caller]
-fn assert_answer(status: &Value, state: &str) {
+fn assert_reconciled(status: &Value, state: &str) {
     assert_eq!(status["state"], state, "{status}");
     assert_eq!(status["reason"], "REASON_RECONCILIATION", "{status}");
     assert_eq!(status["source"], "SOURCE_MASTER", "{status}");
@@ -28,19 +28,19 @@ fn implicit_reconciliation_returns_exactly_the_live_tasks() {
     reconcile(&framework, json!([]));
     // This update arrives after those of the previous call, so it marks their end.
     reconcile(&framework, json!([{ "task_id": task_id("never") }]));
-    let mut answers = Vec::new();
+    let mut reconciled = Vec::new();
     loop {
         let status = framework.next_of("UPDATE")["status"].clone();
         let id = status["task_id"]["value"].as_str().expect("an id").to_owned();
         if id == "never" {
-            assert_answer(&status, "TASK_LOST");
+            assert_reconciled(&status, "TASK_LOST");
             break;
         }
-        assert_answer(&status, "TASK_RUNNING");
-        answers.push(id);
+        assert_reconciled(&status, "TASK_RUNNING");
+        reconciled.push(id);
     }
-    answers.sort();
-    assert_eq!(answers, ["live-1", "live-2"]);
+    reconciled.sort();
+    assert_eq!(reconciled, ["live-1", "live-2"]);
 }
 
 #[test]
@@ -54,9 +54,9 @@ fn unknown_task_is_gone_only_for_partition_aware_frameworks_on_a_known_agent() {
         let mut framework = Framework::subscribe(cluster.master(), info);
         let agent_id = framework.offer()["agent_id"].clone();
         reconcile(&framework, json!([{ "task_id": task_id("here"), "agent_id": agent_id }]));
-        assert_answer(&framework.update_of("here"), with_agent);
+        assert_reconciled(&framework.update_of("here"), with_agent);
         reconcile(&framework, json!([{ "task_id": task_id("nowhere") }]));
-        assert_answer(&framework.update_of("nowhere"), without);
+        assert_reconciled(&framework.update_of("nowhere"), without);
         framework.teardown();
     }
 }

@@ -15,17 +15,17 @@ fn longest_path_prefix_is_served() {
         (cluster.agent(0), "/api/v1/state"),
         (cluster.agent(0), "/slave(1)/api/v1/state"),
     ] {
-        let answer = post_json(address, path, &call);
-        assert_eq!(answer.status, 200, "{path}: {}", answer.text());
-        assert_eq!(answer.json()["get_health"]["healthy"], true);
+        let response = post_json(address, path, &call);
+        assert_eq!(response.status, 200, "{path}: {}", response.text());
+        assert_eq!(response.json()["get_health"]["healthy"], true);
     }
 }
 
 #[test]
 fn frameworks_with_a_trailing_slash_is_not_found() {
     let cluster = shared();
-    let answer = get(cluster.master(), "/master/frameworks/");
-    assert_eq!((answer.status, answer.text().as_str()), (404, ""));
+    let response = get(cluster.master(), "/master/frameworks/");
+    assert_eq!((response.status, response.text().as_str()), (404, ""));
     assert_eq!(get(cluster.master(), "/master/frameworks").status, 200);
     assert_eq!(get(cluster.master(), "/no/such/path").status, 404);
     assert_eq!(get(cluster.master(), "/master/../state").status, 404);
@@ -44,8 +44,8 @@ fn paths_work_without_the_process_id_and_with_a_json_suffix() {
     {
         get_json(cluster.master(), path);
     }
-    let answer = post_json(cluster.master(), "/api/v1?what=ever", &json!({ "type": "GET_HEALTH" }));
-    assert_eq!(answer.status, 200);
+    let response = post_json(cluster.master(), "/api/v1?what=ever", &json!({ "type": "GET_HEALTH" }));
+    assert_eq!(response.status, 200);
 }
 
 #[test]
@@ -57,7 +57,8 @@ fn leader_redirects_to_itself_without_a_scheme() {
     let mut connection = Connection::open(cluster.master());
     for method in ["HEAD", "GET"] {
         connection.send(&request_bytes(method, "/master/redirect", &[], b""));
-        let head = if method == "HEAD" { connection.head() } else { connection.answer() }.expect("an answer");
+        let head =
+            if method == "HEAD" { connection.head() } else { connection.response() }.expect("a response");
         assert_eq!((head.status, head.header("location")), (307, Some(expected.as_str())), "{method}");
     }
 }
@@ -65,8 +66,8 @@ fn leader_redirects_to_itself_without_a_scheme() {
 #[test]
 fn get_of_the_scheduler_api_of_the_leader_is_405() {
     let cluster = shared();
-    let answer = get(cluster.master(), "/api/v1/scheduler");
-    assert_eq!((answer.status, answer.header("allow")), (405, Some("POST")));
+    let response = get(cluster.master(), "/api/v1/scheduler");
+    assert_eq!((response.status, response.header("allow")), (405, Some("POST")));
 }
 
 #[test]
@@ -74,8 +75,8 @@ fn connection_is_closed_on_request() {
     let cluster = shared();
     let mut connection = Connection::open(cluster.master());
     connection.send(&request_bytes("GET", "/version", &[("Connection", "close")], b""));
-    assert_eq!(connection.answer().unwrap().status, 200);
-    assert!(connection.is_over());
+    assert_eq!(connection.response().unwrap().status, 200);
+    assert!(connection.is_closed());
 }
 
 #[test]
@@ -87,7 +88,7 @@ fn connection_is_kept_alive() {
         let request = request_bytes("GET", "/version", &[], b"");
         connection.send(&request.repeat(count));
         for _ in 0..count {
-            assert_eq!(connection.answer().unwrap().status, 200);
+            assert_eq!(connection.response().unwrap().status, 200);
         }
     }
 }
@@ -98,14 +99,14 @@ fn http_1_0_supports_keep_alive() {
     let mut connection = Connection::open(cluster.master());
     for _ in 0..2 {
         connection.send(b"GET /version HTTP/1.0\r\nConnection: Keep-Alive\r\n\r\n");
-        let answer = connection.answer().unwrap();
-        assert_eq!(answer.status, 200);
-        assert_ne!(answer.header("connection"), Some("close"));
+        let response = connection.response().unwrap();
+        assert_eq!(response.status, 200);
+        assert_ne!(response.header("connection"), Some("close"));
     }
     let mut connection = Connection::open(cluster.master());
     connection.send(b"GET /version HTTP/1.0\r\n\r\n");
-    assert_eq!(connection.answer().unwrap().status, 200);
-    assert!(connection.is_over());
+    assert_eq!(connection.response().unwrap().status, 200);
+    assert!(connection.is_closed());
 }
 
 #[test]
@@ -117,19 +118,19 @@ fn request_body_can_be_chunked() {
     connection.send(b"8\r\n{\"type\":\r\n");
     connection.send(b"d;extension=1\r\n\"GET_HEALTH\"}\r\n");
     connection.send(b"0\r\n\r\n");
-    let answer = connection.answer().unwrap();
-    assert_eq!(answer.status, 200, "{}", answer.text());
-    assert_eq!(answer.json()["get_health"]["healthy"], true);
+    let response = connection.response().unwrap();
+    assert_eq!(response.status, 200, "{}", response.text());
+    assert_eq!(response.json()["get_health"]["healthy"], true);
 }
 
 #[test]
 fn long_responses_are_compressed_when_gzip_is_accepted() {
     let cluster = shared();
-    let answer = request(cluster.master(), "GET", "/state", &[("Accept-Encoding", "gzip")], b"");
-    assert_eq!((answer.status, answer.header("content-encoding")), (200, Some("gzip")));
-    assert!(answer.body.starts_with(&[0x1f, 0x8b]));
-    let answer = get(cluster.master(), "/state");
-    assert_eq!(answer.header("content-encoding"), None);
+    let response = request(cluster.master(), "GET", "/state", &[("Accept-Encoding", "gzip")], b"");
+    assert_eq!((response.status, response.header("content-encoding")), (200, Some("gzip")));
+    assert!(response.body.starts_with(&[0x1f, 0x8b]));
+    let response = get(cluster.master(), "/state");
+    assert_eq!(response.header("content-encoding"), None);
 }
 
 /// curl requests compressed responses, sends `Expect` before long bodies, and can use older HTTP versions.
@@ -145,8 +146,8 @@ fn curl_requests_succeed() {
     let (data, call_url) = (format!("@{path}"), url("/api/v1"));
     let post = ["--header", "Content-Type: application/json", "--data-binary", &data, &call_url];
     for form in [&[][..], &["--http1.0"], &["--header", "Transfer-Encoding: chunked"]] {
-        let answer = curl(&[form, &post].concat()).expect("curl is installed").stdout;
-        assert_eq!(answer, r#"{"type":"GET_HEALTH","get_health":{"healthy":true}}"#, "{form:?}");
+        let response = curl(&[form, &post].concat()).expect("curl is installed").stdout;
+        assert_eq!(response, r#"{"type":"GET_HEALTH","get_health":{"healthy":true}}"#, "{form:?}");
     }
     let head = curl(&["--head", &url("/master/redirect")]).expect("curl is installed").stdout;
     assert!(head.starts_with("HTTP/1.1 307 "), "{head}");

@@ -45,7 +45,7 @@ fn session_is_a_stream_of_records_in_both_directions() {
     let mut output = Connection::open(agent);
     let headers = [JSON, RECORDIO, ("Message-Accept", "application/json")];
     output.send(&request_bytes("POST", "/api/v1", &headers, call.to_string().as_bytes()));
-    let head = output.head().expect("an answer");
+    let head = output.head().expect("a response");
     assert_eq!((head.status, head.header("content-type")), (200, Some("application/recordio")));
     assert_eq!(head.header("message-content-type"), Some("application/json"));
     assert_eq!(head.header("transfer-encoding"), Some("chunked"));
@@ -71,7 +71,7 @@ fn session_is_a_stream_of_records_in_both_directions() {
     assert_eq!(data(&mut output), Some(("STDERR".to_owned(), "ZG9uZQo=".to_owned())));
     assert_eq!(data(&mut output), None);
     // The container has exited, so the agent stops waiting for input.
-    assert_eq!(input.answer().expect("an answer").status, 200);
+    assert_eq!(input.response().expect("a response").status, 200);
     end(agent, &parent);
 }
 
@@ -82,8 +82,8 @@ fn attaching_to_a_container_without_a_terminal_is_500() {
     let id = parent(agent, "without-a-terminal");
     let call =
         json!({ "type": "ATTACH_CONTAINER_OUTPUT", "attach_container_output": { "container_id": id } });
-    let answer = post_json(agent, "/api/v1", &call);
+    let response = post_json(agent, "/api/v1", &call);
     let text = "I/O switchboard server was disabled for this container";
-    assert_eq!((answer.status, answer.text().as_str()), (500, text));
+    assert_eq!((response.status, response.text().as_str()), (500, text));
     end(agent, &id);
 }

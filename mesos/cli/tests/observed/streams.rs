@@ -132,10 +132,10 @@ fn heartbeat_has_no_payload_and_other_events_have_one() {
 fn call_gets_202_without_a_body() {
     let cluster = shared();
     let framework = Framework::subscribe(cluster.master(), framework_info("202"));
-    let answer = framework.try_call(json!({ "type": "SUPPRESS" }));
-    assert_eq!(answer.status, 202);
-    assert_eq!(answer.header("content-length"), Some("0"));
-    assert!(answer.body.is_empty());
+    let response = framework.try_call(json!({ "type": "SUPPRESS" }));
+    assert_eq!(response.status, 202);
+    assert_eq!(response.header("content-length"), Some("0"));
+    assert!(response.body.is_empty());
 }
 
 #[test]
@@ -168,7 +168,7 @@ fn stream_is_readable_when_gzip_is_accepted() {
     let headers = [("Content-Type", media), ("Accept", media), ("Accept-Encoding", "gzip")];
     let mut connection = Connection::open(cluster.master());
     connection.send(&request_bytes("POST", "/api/v1/scheduler", &headers, &protobuf::encode(&call)));
-    let head = connection.head().expect("an answer");
+    let head = connection.head().expect("a response");
     assert_eq!((head.status, head.header("content-type")), (200, Some(media)));
     assert_eq!(head.header("content-encoding"), None);
     let mut events = Events { connection, head };

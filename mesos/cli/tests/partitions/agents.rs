@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use super::site::{Site, until_leads};
+use super::testbed::{Testbed, until_leader};
 use crate::harness::{Framework, command_task, framework_info, get_json, until};
 
 /// Returns the agents that the registry lists as unreachable.
@@ -14,28 +14,28 @@ fn unreachable(master: &str) -> Vec<Value> {
 
 #[test]
 fn isolated_agent_is_unreachable_and_reregisters_with_its_tasks_as_root() {
-    let Some(site) = Site::new(2) else { return };
+    let Some(testbed) = Testbed::new(2) else { return };
     let _master =
-        site.master(0, &["--quorum=1", "--agent_ping_timeout=1secs", "--max_agent_ping_timeouts=4"]);
-    let master = until_leads(0);
-    let _agent = site.agent(1);
+        testbed.master(0, &["--quorum=1", "--agent_ping_timeout=1secs", "--max_agent_ping_timeouts=4"]);
+    let master = until_leader(0);
+    let _agent = testbed.agent(1);
     let mut info = framework_info("aware");
     info["capabilities"] = json!([{ "type": "PARTITION_AWARE" }]);
     let mut framework = Framework::subscribe(&master, info);
-    let go = site.scratch.join("go");
+    let go = testbed.scratch.join("go");
     let ending = format!("while [ ! -e {go} ]; do sleep 0.05; done; touch {go}.seen");
     framework.run(|offer| command_task("ending", offer, &ending));
     let before = framework.run(|offer| command_task("living", offer, "exec sleep 1000"));
 
-    site.lan.isolate(1);
+    testbed.lan.isolate(1);
     for task in ["ending", "living"] {
         framework.updates_to(task, "TASK_UNREACHABLE");
     }
     assert_eq!(unreachable(&master), [before["agent_id"].clone()]);
-    site.scratch.file("go", "");
+    testbed.scratch.file("go", "");
     until("a task to exit during the partition", || std::fs::metadata(format!("{go}.seen")).ok());
 
-    site.lan.heal(1);
+    testbed.lan.heal(1);
     let back = framework.updates_to("living", "TASK_RUNNING").pop().expect("an update");
     assert_eq!(back["agent_id"], before["agent_id"]);
     assert!(unreachable(&master).is_empty());

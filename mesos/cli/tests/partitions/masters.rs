@@ -1,12 +1,14 @@
 //! Tests of partitioned leaders.
 
-use super::site::{Site, address, until_leads};
-use crate::harness::{Daemon, Framework, command_task, framework_info, get_json, until, weigh, weighed};
+use super::testbed::{Testbed, address, until_leader};
+use crate::harness::{
+    Daemon, Framework, command_task, framework_info, get_json, set_weight, until, weighted_roles,
+};
 
 /// Starts masters on the first three machines and waits until all their replicas vote. The first is the
 /// leader.
-fn three_masters(site: &Site, flags: &[&str]) -> [Daemon; 3] {
-    let masters = [0, 1, 2].map(|machine| site.master(machine, flags));
+fn three_masters(testbed: &Testbed, flags: &[&str]) -> [Daemon; 3] {
+    let masters = [0, 1, 2].map(|machine| testbed.master(machine, flags));
     for machine in 0..3 {
         let metrics = || get_json(&address(machine), "/metrics/snapshot");
         until("a replica to vote", || (metrics()["registrar/log/recovered"] == 1.0).then_some(()));
@@ -15,7 +17,7 @@ fn three_masters(site: &Site, flags: &[&str]) -> [Daemon; 3] {
 }
 
 #[track_caller]
-fn assert_ends(master: &mut Daemon, words: &[&str]) {
+fn assert_exits(master: &mut Daemon, words: &[&str]) {
     assert_eq!(master.wait().code(), Some(1));
     let log = master.log();
     let reason = log.lines().rfind(|line| line.contains("the master cannot go on")).expect("a reason");
@@ -24,21 +26,21 @@ fn assert_ends(master: &mut Daemon, words: &[&str]) {
 
 #[test]
 fn isolated_leader_exits_and_its_successor_has_its_writes_and_tasks_as_root() {
-    let Some(site) = Site::new(4) else { return };
-    let mut masters = three_masters(&site, &["--quorum=2"]);
-    let first = until_leads(0);
-    let _agent = site.agent(3);
+    let Some(testbed) = Testbed::new(4) else { return };
+    let mut masters = three_masters(&testbed, &["--quorum=2"]);
+    let first = until_leader(0);
+    let _agent = testbed.agent(3);
     let mut framework = Framework::subscribe(&first, framework_info("patient"));
     framework.run(|offer| command_task("task", offer, "exec sleep 1000"));
     // The next leader misses this write and must learn it from the third master.
-    site.lan.cut(0, 1);
-    assert!(weigh(&first, "early"));
+    testbed.lan.cut(0, 1);
+    assert!(set_weight(&first, "early"));
 
-    site.lan.isolate(0);
-    assert_ends(&mut masters[0], &["it leads no more", "ZooKeeper"]);
-    let second = until_leads(1);
-    assert!(weigh(&second, "late"));
-    assert_eq!(weighed(&second), ["early", "late"]);
+    testbed.lan.isolate(0);
+    assert_exits(&mut masters[0], &["it leads no more", "ZooKeeper"]);
+    let second = until_leader(1);
+    assert!(set_weight(&second, "late"));
+    assert_eq!(weighted_roles(&second), ["early", "late"]);
     until("the agent to follow", || (get_json(&second, "/state")["activated_slaves"] == 1.0).then_some(()));
     framework.address = second;
     framework.fail_over();
@@ -49,26 +51,26 @@ fn isolated_leader_exits_and_its_successor_has_its_writes_and_tasks_as_root() {
 
 #[test]
 fn leader_that_reaches_zookeeper_but_no_replica_acknowledges_no_write_as_root() {
-    let Some(site) = Site::new(3) else { return };
-    let mut masters = three_masters(&site, &["--quorum=2", "--registry_store_timeout=6secs"]);
-    let first = until_leads(0);
-    assert!(weigh(&first, "early"));
+    let Some(testbed) = Testbed::new(3) else { return };
+    let mut masters = three_masters(&testbed, &["--quorum=2", "--registry_store_timeout=6secs"]);
+    let first = until_leader(0);
+    assert!(set_weight(&first, "early"));
 
-    site.lan.cut(0, 1);
-    site.lan.cut(0, 2);
-    assert!(!weigh(&first, "void"));
-    assert_ends(&mut masters[0], &["failed to write the registry", "fewer than a quorum"]);
-    let second = until_leads(1);
-    assert!(weigh(&second, "late"));
-    assert_eq!(weighed(&second), ["early", "late"]);
+    testbed.lan.cut(0, 1);
+    testbed.lan.cut(0, 2);
+    assert!(!set_weight(&first, "void"));
+    assert_exits(&mut masters[0], &["failed to write the registry", "fewer than a quorum"]);
+    let second = until_leader(1);
+    assert!(set_weight(&second, "late"));
+    assert_eq!(weighted_roles(&second), ["early", "late"]);
 
     // The old leader's replica has the unacknowledged write and lacks the later one. Neither may be visible
     // when it is elected again.
-    site.lan.heal(0);
+    testbed.lan.heal(0);
     let [_, second, third] = masters;
-    let _first = site.master(0, &["--quorum=2"]);
+    let _first = testbed.master(0, &["--quorum=2"]);
     drop(third);
-    let _third = site.master(2, &["--quorum=2"]);
+    let _third = testbed.master(2, &["--quorum=2"]);
     drop(second);
-    assert_eq!(weighed(&until_leads(0)), ["early", "late"]);
+    assert_eq!(weighted_roles(&until_leader(0)), ["early", "late"]);
 }

@@ -4,7 +4,7 @@ use std::ops::RangeInclusive;
 
 use mesos_log::offline;
 
-use super::site::Site;
+use super::testbed::Testbed;
 use crate::harness::Daemon;
 
 const WRITER: usize = 0;
@@ -12,16 +12,17 @@ const VOTER: usize = 1;
 const FOLLOWER: usize = 2;
 
 /// Starts a `mesos log` command on a machine's replica.
-fn start(site: &Site, machine: usize, command: &[&str]) -> Daemon {
-    let (servers, path) = (site.zookeeper.url("").replace("zk://", "--servers="), site.directory(machine));
-    site.start(machine, command, &["--quorum=2", "--znode=/log", &servers, "--path", &path])
+fn start(testbed: &Testbed, machine: usize, command: &[&str]) -> Daemon {
+    let (servers, path) =
+        (testbed.zookeeper.url("").replace("zk://", "--servers="), testbed.directory(machine));
+    testbed.start(machine, command, &["--quorum=2", "--znode=/log", &servers, "--path", &path])
 }
 
 /// Appends entries of these sizes at full speed.
-fn append(site: &Site, sizes: RangeInclusive<u32>) {
+fn append(testbed: &Testbed, sizes: RangeInclusive<u32>) {
     let sizes: Vec<_> = sizes.map(|size| format!("{size}B")).collect();
-    let input = site.scratch.file("sizes", &sizes.join("\n"));
-    let mut writer = start(site, WRITER, &["log", "benchmark", "--input", &input]);
+    let input = testbed.scratch.file("sizes", &sizes.join("\n"));
+    let mut writer = start(testbed, WRITER, &["log", "benchmark", "--input", &input]);
     assert!(writer.wait().success());
 }
 
@@ -37,23 +38,23 @@ fn assert_reads_to(follower: &mut Daemon, last: u32) {
 
 #[test]
 fn isolated_replica_catches_up_and_votes_again_as_root() {
-    let Some(site) = Site::new(3) else { return };
+    let Some(testbed) = Testbed::new(3) else { return };
     for machine in [WRITER, VOTER, FOLLOWER] {
-        offline::initialize(site.directory(machine)).expect("a new replica");
+        offline::initialize(testbed.directory(machine)).expect("a new replica");
     }
-    let mut voter = start(&site, VOTER, &["log", "replica"]);
-    let mut follower = start(&site, FOLLOWER, &["log", "replica", "--follow"]);
+    let mut voter = start(&testbed, VOTER, &["log", "replica"]);
+    let mut follower = start(&testbed, FOLLOWER, &["log", "replica", "--follow"]);
     // An entry is only read once a later one exists.
-    append(&site, 1..=100);
+    append(&testbed, 1..=100);
     assert_reads_to(&mut follower, 99);
 
-    site.lan.isolate(FOLLOWER);
+    testbed.lan.isolate(FOLLOWER);
     // This writer never connects to the follower, so TCP has nothing to retransmit later.
-    append(&site, 101..=200);
+    append(&testbed, 101..=200);
     assert_reads_to(&mut follower, 99);
-    site.lan.heal(FOLLOWER);
+    testbed.lan.heal(FOLLOWER);
     assert_reads_to(&mut follower, 199);
 
     voter.kill();
-    append(&site, 201..=210);
+    append(&testbed, 201..=210);
 }

@@ -26,14 +26,14 @@ enum Victim {
 type Point = (Victim, &'static str, &'static str);
 
 /// A volume's life cycle, with a crash in some of its three phases.
-struct Life<'a> {
+struct LifeCycle<'a> {
     storage: Storage,
     points: &'a [Point],
     /// Terminal operation updates. They are acknowledged last, so that no acknowledgement is lost in a crash.
-    ends: Vec<Value>,
+    terminal_updates: Vec<Value>,
 }
 
-impl Life<'_> {
+impl LifeCycle<'_> {
     /// Applies operations that trigger `calls`, then returns the next offer with a disk of the type and size
     /// `next`, and that disk.
     fn accept(
@@ -52,9 +52,9 @@ impl Life<'_> {
             self.crash(*victim);
         }
         for id in operations.iter().filter_map(|operation| operation["id"]["value"].as_str()) {
-            let status = self.storage.news(id);
+            let status = self.storage.next_status(id);
             assert_eq!(status["state"], "OPERATION_FINISHED", "{:?}: {status}", self.points);
-            self.ends.push(status);
+            self.terminal_updates.push(status);
         }
         if calls == PUBLISHING {
             self.storage.framework.updates_to_end("first");
@@ -67,7 +67,11 @@ impl Life<'_> {
         let stopped = format!("{}/stopped", storage.root);
         let plugin = until("the plugin to stop", || fs::read_to_string(&stopped).ok()?.parse().ok());
         let provider = json!({ "type": "org.apache.mesos.rp.local.storage", "name": storage.name() });
-        assert_eq!(storage.configure("REMOVE_RESOURCE_PROVIDER_CONFIG", provider), 409, "it is in use");
+        assert_eq!(
+            storage.configure("REMOVE_RESOURCE_PROVIDER_CONFIG", provider),
+            409,
+            "the provider is in use"
+        );
         match victim {
             Victim::Plugin => kill(Pid::from_raw(plugin), Signal::SIGKILL).unwrap(),
             Victim::Agent => {
@@ -126,35 +130,38 @@ impl Life<'_> {
             named("delete", json!({ "type": "DESTROY_DISK", "destroy_disk": { "source": free } })),
         ];
         self.accept(offer, &operations, &DELETING, ("RAW", 1024.0));
-        self.ends.iter().for_each(|status| self.storage.acknowledge(status));
+        self.terminal_updates.iter().for_each(|status| self.storage.acknowledge(status));
         self.storage.until_no_operations();
     }
 }
 
-fn try_lives(lives: &[Vec<Point>]) {
-    let (mut leaks, mut doubles) = (0, 0);
-    for points in lives {
+fn run_life_cycles(cycles: &[Vec<Point>]) {
+    let (mut leaks, mut duplicates) = (0, 0);
+    for points in cycles {
         println!("{points:?}");
         let storage = Storage::new();
         let Some(provider) = storage.provider_in_python("1") else { return };
         assert_eq!(storage.configure("ADD_RESOURCE_PROVIDER_CONFIG", json!({ "info": provider })), 200);
-        let mut life = Life { storage, points, ends: Vec::new() };
-        let (offer, disk) = life.create();
-        doubles += life.volumes() - 1;
+        let mut cycle = LifeCycle { storage, points, terminal_updates: Vec::new() };
+        let (offer, disk) = cycle.create();
+        duplicates += cycle.volumes() - 1;
         let mut volume = disk.clone();
         volume["disk"]["persistence"] = json!({ "id": "data" });
         volume["disk"]["volume"] = json!({ "container_path": "data", "mode": "RW" });
-        let offer = life.run_tasks(&offer, &volume);
-        life.delete(&offer, &disk, &volume);
-        leaks += life.volumes();
+        let offer = cycle.run_tasks(&offer, &volume);
+        cycle.delete(&offer, &disk, &volume);
+        leaks += cycle.volumes();
     }
-    println!("crash points {}, leaked volumes {leaks}, duplicate volumes {doubles}", lives.concat().len());
-    assert_eq!((leaks, doubles), (0, 0));
+    println!(
+        "crash points {}, leaked volumes {leaks}, duplicate volumes {duplicates}",
+        cycles.concat().len()
+    );
+    assert_eq!((leaks, duplicates), (0, 0));
 }
 
 #[test]
 fn no_volume_is_leaked_or_duplicated_when_each_component_is_killed_once() {
-    try_lives(&[vec![
+    run_life_cycles(&[vec![
         (Victim::Agent, "after", "CreateVolume"),
         (Victim::Plugin, "after", "NodePublishVolume"),
         (Victim::Master, "after", "DeleteVolume"),
@@ -164,14 +171,14 @@ fn no_volume_is_leaked_or_duplicated_when_each_component_is_killed_once() {
 #[test]
 #[ignore = "takes minutes"]
 fn no_volume_is_leaked_or_duplicated_at_any_crash_point() {
-    let mut lives = Vec::new();
+    let mut cycles = Vec::new();
     for victim in [Victim::Agent, Victim::Master, Victim::Plugin] {
         for (when, at) in
             ["before", "after"].into_iter().flat_map(|when| (0..DELETING.len()).map(move |at| (when, at)))
         {
             let calls = [CREATING.get(at), PUBLISHING.get(at), DELETING.get(at)];
-            lives.push(calls.into_iter().flatten().map(|call| (victim, when, *call)).collect());
+            cycles.push(calls.into_iter().flatten().map(|call| (victim, when, *call)).collect());
         }
     }
-    try_lives(&lives);
+    run_life_cycles(&cycles);
 }

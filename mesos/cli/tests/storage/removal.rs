@@ -9,7 +9,7 @@ const PATH: &str = "/api/v1/resource_provider";
 const JSON: (&str, &str) = ("Content-Type", "application/json");
 
 /// An external provider with a 100 MB RAW disk and a license. It stays connected until dropped.
-struct Outsider {
+struct ExternalProvider {
     agent: String,
     events: Connection,
     stream: String,
@@ -24,7 +24,7 @@ fn subscription(id: Option<&Value>) -> Value {
     json!({ "type": "SUBSCRIBE", "subscribe": { "resource_provider_info": info } })
 }
 
-impl Outsider {
+impl ExternalProvider {
     fn subscribe(agent: &str) -> Self {
         let (events, head) = until("the agent to accept providers", || {
             let mut events = Connection::open(agent);
@@ -56,8 +56,8 @@ impl Outsider {
     fn call(&self, kind: &str, part: Value) {
         let call = json!({ "type": kind, "resource_provider_id": self.id, kind.to_lowercase(): part });
         let headers = [JSON, ("Mesos-Stream-Id", &self.stream)];
-        let answer = request(&self.agent, "POST", PATH, &headers, call.to_string().as_bytes());
-        assert_eq!(answer.status, 202, "{}", answer.text());
+        let response = request(&self.agent, "POST", PATH, &headers, call.to_string().as_bytes());
+        assert_eq!(response.status, 202, "{}", response.text());
     }
 }
 
@@ -76,7 +76,7 @@ impl Storage {
 fn marking_a_provider_gone_terminates_its_operations() {
     for restarts in [false, true] {
         let mut storage = Storage::new();
-        let mut provider = Outsider::subscribe(storage.cluster.agent(0));
+        let mut provider = ExternalProvider::subscribe(storage.cluster.agent(0));
         let id = provider.id.clone();
         let (offer, raw) = storage.disk("RAW", 100.0);
         let create =
@@ -92,7 +92,7 @@ fn marking_a_provider_gone_terminates_its_operations() {
             until("the agent to listen", || Connection::try_open(storage.cluster.agent(0)).ok());
         }
         until("the provider to be removed", || (storage.mark_gone(&id) == 200).then_some(()));
-        let status = storage.news("disk");
+        let status = storage.next_status("disk");
         assert_eq!(status["state"], "OPERATION_GONE_BY_OPERATOR", "{status}");
         assert_eq!(status["resource_provider_id"], id);
         storage.acknowledge(&status);
@@ -103,7 +103,7 @@ fn marking_a_provider_gone_terminates_its_operations() {
         assert_eq!(storage.mark_gone(&json!({ "value": "nobody" })), 404);
 
         // The allocator offers the new provider's disk and nothing from the removed one.
-        let _next = Outsider::subscribe(storage.cluster.agent(0));
+        let _next = ExternalProvider::subscribe(storage.cluster.agent(0));
         let (offer, _) = storage.disk("RAW", 100.0);
         assert!(!offer.to_string().contains(id["value"].as_str().unwrap()), "{offer}");
     }
@@ -112,7 +112,7 @@ fn marking_a_provider_gone_terminates_its_operations() {
 #[test]
 fn provider_cannot_be_marked_gone_while_a_task_uses_its_resources() {
     let mut storage = Storage::new();
-    let mut provider = Outsider::subscribe(storage.cluster.agent(0));
+    let mut provider = ExternalProvider::subscribe(storage.cluster.agent(0));
     let id = provider.id.clone();
     let (offer, _) = storage.disk("RAW", 100.0);
     let license = offer["resources"].as_array().unwrap().iter().find(|it| it["name"] == "licenses");

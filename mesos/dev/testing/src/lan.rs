@@ -9,7 +9,7 @@ use std::process::Command;
 use nix::sched::{CloneFlags, setns, unshare};
 
 /// A MAC address that no interface has.
-const NOBODY: &str = "02:00:00:00:00:99";
+const UNUSED_MAC: &str = "02:00:00:00:00:99";
 
 /// Network namespaces on one bridge, numbered from 0. They are unnamed, so each disappears with its last
 /// process.
@@ -20,13 +20,13 @@ const NOBODY: &str = "02:00:00:00:00:99";
 pub struct Lan {
     /// The last one is the hub.
     machines: Vec<File>,
-    _back: WayBack,
+    _back: NamespaceGuard,
 }
 
 impl Lan {
     /// Creates `count` machines plus the hub. Reports a skip and returns `None` without root or iproute2.
     pub fn new(count: usize) -> Option<Self> {
-        let back = WayBack::to_here();
+        let back = NamespaceGuard::current();
         if Command::new("ip").arg("-V").output().is_err() || unshare(CloneFlags::CLONE_NEWNET).is_err() {
             crate::skip("network namespaces require root and Debian's 'iproute2'");
             return None;
@@ -70,7 +70,7 @@ impl Lan {
 
     /// Runs `work` on a machine. Sockets that it opens and processes that it starts remain there.
     pub fn on<T>(&self, machine: usize, work: impl FnOnce() -> T) -> T {
-        let _back = WayBack::to_here();
+        let _back = NamespaceGuard::current();
         setns(&self.machines[machine], CloneFlags::CLONE_NEWNET)
             .expect("failed to enter the network namespace");
         work()
@@ -79,7 +79,7 @@ impl Lan {
     /// Silently drops all packets between two machines.
     pub fn cut(&self, one: usize, other: usize) {
         self.on_both(one, other, |peer| {
-            format!("neigh replace {peer} lladdr {NOBODY} dev eth0 nud permanent")
+            format!("neigh replace {peer} lladdr {UNUSED_MAC} dev eth0 nud permanent")
         });
     }
 
@@ -107,19 +107,19 @@ impl Lan {
 
 /// A guard that returns the thread to its previous network namespace.
 #[derive(Debug)]
-struct WayBack {
+struct NamespaceGuard {
     namespace: File,
     /// Makes the guard `!Send`, since it must be dropped on the same thread.
     _thread: PhantomData<*const ()>,
 }
 
-impl WayBack {
-    fn to_here() -> Self {
+impl NamespaceGuard {
+    fn current() -> Self {
         Self { namespace: here(), _thread: PhantomData }
     }
 }
 
-impl Drop for WayBack {
+impl Drop for NamespaceGuard {
     fn drop(&mut self) {
         // Without permission for this, the thread never left its namespace.
         let _ = setns(&self.namespace, CloneFlags::CLONE_NEWNET);

@@ -25,7 +25,7 @@
 
 mod certificate;
 mod disk;
-mod held;
+mod held_launch;
 mod lan;
 mod registry;
 pub mod wire;
@@ -42,7 +42,7 @@ use nix::unistd::Pid;
 
 pub use certificate::make_certificate;
 pub use disk::SmallDisk;
-pub use held::HeldLaunch;
+pub use held_launch::HeldLaunch;
 pub use lan::Lan;
 pub use registry::{Access, Registry, TestImage};
 pub use zookeeper::ZooKeeper;

@@ -16,11 +16,11 @@ use crate::make_certificate;
 const PROGRAMS: [&str; 4] = ["docker-registry", "skopeo", "umoci", "busybox"];
 
 /// Timeout for the registry to start serving.
-const START_MAX: Duration = Duration::from_secs(60);
+const START_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// A wrapper script that starts a program and kills it when standard input closes, which also happens if the
 /// tests are killed.
-const KEEPER: &str = r#""$@" >registry.log 2>&1 & echo $!; read -r _; kill -9 $!; wait"#;
+const WRAPPER: &str = r#""$@" >registry.log 2>&1 & echo $!; read -r _; kill -9 $!; wait"#;
 
 /// The htpasswd file for the user `mesos` with the password `secret`.
 const PASSWORDS: &str = "mesos:$2y$04$5dadP.akpP08npO6h8nvuOcdyzzDpP2qFs0Ce3TmPdlvmhBX/GXgW\n";
@@ -39,7 +39,7 @@ pub struct Access {
 pub struct Registry {
     port: u16,
     access: Access,
-    keeper: Child,
+    wrapper: Child,
     /// Closing this stops the registry.
     pipe: Option<ChildStdin>,
     directory: TempDir,
@@ -48,8 +48,8 @@ pub struct Registry {
 pub(crate) fn run(program: &str, arguments: &[&str], directory: &Path) {
     let output = Command::new(program).args(arguments).current_dir(directory).output();
     let output = output.unwrap_or_else(|error| panic!("failed to start {program}: {error}"));
-    let said = String::from_utf8_lossy(&output.stderr);
-    assert!(output.status.success(), "{program} {arguments:?}: {said}");
+    let stderr = String::from_utf8_lossy(&output.stderr);
+    assert!(output.status.success(), "{program} {arguments:?}: {stderr}");
 }
 
 /// Returns whether the prerequisites for building images are met, and reports a skip if not.
@@ -100,22 +100,22 @@ impl Registry {
             config += &format!("  tls: {{certificate: {0}/ca.crt, key: {0}/key.pem}}\n", own.display());
         }
         fs::write(own.join("config.yml"), config).expect("a file");
-        let mut keeper = Command::new("sh")
-            .args(["-c", KEEPER, "sh", "docker-registry", "serve", "config.yml"])
+        let mut wrapper = Command::new("sh")
+            .args(["-c", WRAPPER, "sh", "docker-registry", "serve", "config.yml"])
             .current_dir(own)
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())
             .stderr(File::create(own.join("keeper.log")).expect("a file"))
             .spawn()
             .expect("failed to start the shell");
-        let output = keeper.stdout.take().expect("a pipe");
+        let output = wrapper.stdout.take().expect("a pipe");
         BufReader::new(output).read_line(&mut String::new()).expect("failed to read the process ID");
-        let deadline = Instant::now() + START_MAX;
+        let deadline = Instant::now() + START_TIMEOUT;
         while TcpStream::connect(("127.0.0.1", port)).is_err() {
             assert!(Instant::now() < deadline, "timed out waiting for the registry to start");
             std::thread::sleep(Duration::from_millis(10));
         }
-        Some(Self { port, access, pipe: keeper.stdin.take(), keeper, directory })
+        Some(Self { port, access, pipe: wrapper.stdin.take(), wrapper, directory })
     }
 
     /// Returns the registry's address, `127.0.0.1:PORT`.
@@ -149,7 +149,7 @@ impl Drop for Registry {
     fn drop(&mut self) {
         self.pipe = None;
         // This fails only if the shell was already reaped.
-        let _ = self.keeper.wait();
+        let _ = self.wrapper.wait();
     }
 }
 

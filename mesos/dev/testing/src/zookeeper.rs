@@ -16,14 +16,14 @@ use tempfile::TempDir;
 const CLASSES: [&str; 2] = ["/usr/share/java/zookeeper.jar", "/usr/share/java/slf4j-simple.jar"];
 
 /// Timeout for the servers to start serving.
-const START_MAX: Duration = Duration::from_secs(90);
+const START_TIMEOUT: Duration = Duration::from_secs(90);
 
 /// Timeout for a server to respond to a status request.
-const ANSWER_MAX: Duration = Duration::from_secs(3);
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// A wrapper script that starts a program, prints its PID and kills it when standard input closes, which also
 /// happens if the tests are killed.
-const KEEPER: &str = r#""$@" >server.log 2>&1 & echo $!; read -r _; kill -9 $!; wait"#;
+const WRAPPER: &str = r#""$@" >server.log 2>&1 & echo $!; read -r _; kill -9 $!; wait"#;
 
 /// ZooKeeper servers on free loopback ports, stopped on drop. The tick is half a second, which allows
 /// one-second sessions.
@@ -38,7 +38,7 @@ pub struct ZooKeeper {
 struct Server {
     address: SocketAddrV4,
     pid: Pid,
-    keeper: Child,
+    wrapper: Child,
     /// Closing this stops the server.
     pipe: Option<ChildStdin>,
 }
@@ -99,9 +99,10 @@ impl ZooKeeper {
     ///
     /// Panics if there is no leader, or if the others do not recover in time.
     pub fn kill_leader(&mut self) {
-        let leader = |servers: &[Server]| servers.iter().position(|server| server.says("Mode: leader"));
+        let leader =
+            |servers: &[Server]| servers.iter().position(|server| server.status_contains("Mode: leader"));
         drop(self.servers.remove(leader(&self.servers).expect("the ensemble has no leader")));
-        let deadline = Instant::now() + START_MAX;
+        let deadline = Instant::now() + START_TIMEOUT;
         while leader(&self.servers).is_none() {
             assert!(Instant::now() < deadline, "timed out waiting for ZooKeeper to elect a new leader");
             std::thread::sleep(Duration::from_millis(20));
@@ -137,8 +138,8 @@ impl Server {
         }
         fs::write(own.join("zoo.cfg"), config).expect("a file");
         fs::write(own.join("myid"), number.to_string()).expect("a file");
-        let mut keeper = Command::new("sh")
-            .args(["-c", KEEPER, "sh", "java", "-Xmx192m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"])
+        let mut wrapper = Command::new("sh")
+            .args(["-c", WRAPPER, "sh", "java", "-Xmx192m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"])
             .args(["-Dorg.slf4j.simpleLogger.defaultLogLevel=warn", "-cp", &CLASSES.join(":")])
             .args(["org.apache.zookeeper.server.quorum.QuorumPeerMain", "zoo.cfg"])
             .current_dir(&own)
@@ -148,15 +149,15 @@ impl Server {
             .spawn()
             .expect("failed to start the shell");
         let mut pid = String::new();
-        let output = keeper.stdout.take().expect("a pipe");
+        let output = wrapper.stdout.take().expect("a pipe");
         BufReader::new(output).read_line(&mut pid).expect("failed to read the process ID");
         let pid = Pid::from_raw(pid.trim().parse().expect("a process id"));
-        Self { address: SocketAddrV4::new(ip, port), pid, pipe: keeper.stdin.take(), keeper }
+        Self { address: SocketAddrV4::new(ip, port), pid, pipe: wrapper.stdin.take(), wrapper }
     }
 
     fn until_serving(&self) {
-        let deadline = Instant::now() + START_MAX;
-        while !self.says("Mode: ") {
+        let deadline = Instant::now() + START_TIMEOUT;
+        while !self.status_contains("Mode: ") {
             assert!(
                 Instant::now() < deadline,
                 "timed out waiting for ZooKeeper at {} to start serving",
@@ -166,17 +167,17 @@ impl Server {
         }
     }
 
-    fn says(&self, text: &str) -> bool {
+    fn status_contains(&self, text: &str) -> bool {
         let ask = || {
             let mut stream = TcpStream::connect(self.address)?;
             // A server that is starting may accept the request and never respond.
-            stream.set_read_timeout(Some(ANSWER_MAX))?;
+            stream.set_read_timeout(Some(RESPONSE_TIMEOUT))?;
             stream.write_all(b"srvr")?;
             stream.shutdown(Shutdown::Write)?;
-            let mut answer = String::new();
-            stream.read_to_string(&mut answer).map(|_| answer)
+            let mut response = String::new();
+            stream.read_to_string(&mut response).map(|_| response)
         };
-        ask().is_ok_and(|answer| answer.contains(text))
+        ask().is_ok_and(|response| response.contains(text))
     }
 }
 
@@ -184,6 +185,6 @@ impl Drop for Server {
     fn drop(&mut self) {
         self.pipe = None;
         // This fails only if the shell was already reaped.
-        let _ = self.keeper.wait();
+        let _ = self.wrapper.wait();
     }
 }

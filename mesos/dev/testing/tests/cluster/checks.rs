@@ -17,10 +17,10 @@ fn ensure(holds: bool, otherwise: &str) -> Result<(), String> {
 }
 
 /// Returns the leading master's state, once it has recovered the registry.
-pub(crate) fn leading(sim: &mut Simulation, cluster: &Cluster) -> Result<Arc<Snapshot>, String> {
+pub(crate) fn leader_state(sim: &mut Simulation, cluster: &Cluster) -> Result<Arc<Snapshot>, String> {
     let leader = cluster.leader(sim).ok_or("there is no leader")?;
-    let answer = cluster.running.lock().masters[&leader].master.snapshot();
-    let state = now(sim, answer).ok_or("the leader has terminated")?;
+    let reply = cluster.running.lock().masters[&leader].master.snapshot();
+    let state = now(sim, reply).ok_or("the leader has terminated")?;
     ensure(
         !state.agents.is_empty() || !state.recovered_agents.is_empty(),
         "the leader has no agent in its registry",
@@ -28,10 +28,10 @@ pub(crate) fn leading(sim: &mut Simulation, cluster: &Cluster) -> Result<Arc<Sna
     Ok(state)
 }
 
-/// Like [`leading`], but also requires every machine to be up and every agent and scheduler to be connected.
-pub(crate) fn whole(sim: &mut Simulation, cluster: &Cluster) -> Result<Arc<Snapshot>, String> {
+/// Like [`leader_state`], but also requires every machine to be up and every agent and scheduler to be connected.
+pub(crate) fn fully_recovered(sim: &mut Simulation, cluster: &Cluster) -> Result<Arc<Snapshot>, String> {
     ensure(cluster.all().into_iter().all(|id| sim.is_up(id)), "a machine is down")?;
-    let state = leading(sim, cluster)?;
+    let state = leader_state(sim, cluster)?;
     let connected = state.agents.values().filter(|agent| agent.is_connected()).count();
     ensure(connected == cluster.agents.len(), &format!("{connected} agents are connected"))?;
     let ledger = cluster.ledger.lock();
@@ -41,21 +41,21 @@ pub(crate) fn whole(sim: &mut Simulation, cluster: &Cluster) -> Result<Arc<Snaps
 }
 
 fn workloads(sim: &mut Simulation, cluster: &Cluster) -> Vec<Workload> {
-    let answers: Vec<_> = cluster.running.lock().agents.values().map(|agent| agent.workload()).collect();
-    answers.into_iter().filter_map(|answer| now(sim, answer)).collect()
+    let replies: Vec<_> = cluster.running.lock().agents.values().map(|agent| agent.workload()).collect();
+    replies.into_iter().filter_map(|reply| now(sim, reply)).collect()
 }
 
 /// Asserts that the allocator's total and allocated resources equal the master's.
-pub(crate) fn books(sim: &mut Simulation, cluster: &Cluster) {
-    let state = leading(sim, cluster).expect("there is no leader");
+pub(crate) fn check_accounting(sim: &mut Simulation, cluster: &Cluster) {
+    let state = leader_state(sim, cluster).expect("there is no leader");
     let leader = cluster.leader(sim).expect("there is no leader");
     let allocator = cluster.running.lock().masters[&leader]
         .allocator
         .lock()
         .clone()
         .expect("the allocator has not started");
-    let answer = allocator.read(|allocation| (allocation.total().clone(), allocation.allocated().clone()));
-    let (total, allocated) = now(sim, answer).expect("the allocator did not reply");
+    let reply = allocator.read(|allocation| (allocation.total().clone(), allocation.allocated().clone()));
+    let (total, allocated) = now(sim, reply).expect("the allocator did not reply");
     let sum = |all: Resources| all.scalars().quantities();
     let agents = || state.agents.values();
     assert_eq!(total, sum(agents().map(|agent| agent.total.clone()).sum()), "total resources");
@@ -67,11 +67,11 @@ pub(crate) fn books(sim: &mut Simulation, cluster: &Cluster) {
 type Tasks<'a> = BTreeMap<&'a str, TaskState>;
 
 /// Checks that a component's view of the tasks matches those that are actually running.
-fn same(who: &str, told: &Tasks<'_>, real: &Tasks<'_>) -> Result<(), String> {
-    match told.keys().chain(real.keys()).find(|task| told.get(*task) != real.get(*task)) {
+fn check_view(component: &str, reported: &Tasks<'_>, real: &Tasks<'_>) -> Result<(), String> {
+    match reported.keys().chain(real.keys()).find(|task| reported.get(*task) != real.get(*task)) {
         Some(task) => Err(format!(
-            "{task} is {:?} according to {who}, but actually {:?}",
-            told.get(task),
+            "{task} is {:?} according to {component}, but actually {:?}",
+            reported.get(task),
             real.get(task)
         )),
         None => Ok(()),
@@ -87,20 +87,24 @@ pub(crate) fn tasks(sim: &mut Simulation, cluster: &Cluster) -> Result<(), Strin
         "a finite task is still running",
     )?;
     let real: Tasks<'_> = running.iter().map(|task| (task.as_str(), TaskState::TaskRunning)).collect();
-    let state = whole(sim, cluster)?;
+    let state = fully_recovered(sim, cluster)?;
     {
         let ledger = cluster.ledger.lock();
         let live =
             ledger.tasks.iter().filter(|(_, entry)| !is_terminal(entry.state) && !entry.is_stranded(&state));
-        same("its scheduler", &live.map(|(task, entry)| (task.as_str(), entry.state)).collect(), &real)?;
+        check_view(
+            "its scheduler",
+            &live.map(|(task, entry)| (task.as_str(), entry.state)).collect(),
+            &real,
+        )?;
     }
     let known = state.frameworks.values().flat_map(|framework| framework.tasks.values());
-    same("the master", &known.map(|task| (task.id().value.as_str(), task.state())).collect(), &real)?;
+    check_view("the master", &known.map(|task| (task.id().value.as_str(), task.state())).collect(), &real)?;
     let workloads = workloads(sim, cluster);
     let registered = workloads.iter().filter(|workload| workload.phase() == Phase::Running);
     ensure(registered.count() == cluster.agents.len(), "an agent is not registered")?;
     let known = workloads.iter().flat_map(|workload| workload.live_tasks());
-    same(
+    check_view(
         "its agent",
         &known.map(|(_, _, task)| (task.task_id.value.as_str(), task.state())).collect(),
         &real,
@@ -110,5 +114,5 @@ pub(crate) fn tasks(sim: &mut Simulation, cluster: &Cluster) -> Result<(), Strin
     let containers: usize = cluster.machines.iter().map(|machine| machine.count()).sum();
     let counts = format!("{executors} executors and {containers} containers for {} tasks", real.len());
     ensure(executors == real.len() && containers == real.len(), &counts)?;
-    cluster.ledger.lock().all_told()
+    cluster.ledger.lock().check_all_delivered()
 }

@@ -26,13 +26,13 @@ use crate::containers::{CPUS, Machine, ModelContainerizer};
 use crate::election::{ENSEMBLE, Election, Ensemble, MASTER_SESSION, OTHER_SESSION};
 use crate::ledger::SharedLedger;
 use crate::registry::{Audited, Seeded, SharedAudit};
-use crate::scheduler::{Scheduler, Wish};
+use crate::scheduler::{Demand, Scheduler};
 
 /// Each agent's resources other than CPUs.
 const RESOURCES: &str = "mem:1024;disk:1024;ports:[31000-31099]";
 
 /// Upper limit on how long a master waits for an agent, or an agent for a ping.
-pub(crate) const PATIENCE_MAX: Duration = Duration::from_secs(45);
+pub(crate) const TIMEOUT_MAX: Duration = Duration::from_secs(45);
 
 /// The size and workload of a cluster.
 #[derive(Clone, Debug)]
@@ -44,7 +44,7 @@ pub(crate) struct Shape {
     /// The log's quorum: a majority, unless a test misconfigures it on purpose.
     pub(crate) quorum: usize,
     pub(crate) agents: usize,
-    pub(crate) schedulers: Vec<Wish>,
+    pub(crate) schedulers: Vec<Demand>,
     pub(crate) quotas: Vec<QuotaConfig>,
 }
 
@@ -91,7 +91,7 @@ pub(crate) struct Cluster {
     pub(crate) audit: SharedAudit,
     pub(crate) shape: Shape,
     /// The restart time of each machine that is down.
-    pub(crate) returns: Mutex<BTreeMap<NodeId, Duration>>,
+    pub(crate) restart_times: Mutex<BTreeMap<NodeId, Duration>>,
     pub(crate) broken_disks: Mutex<BTreeSet<NodeId>>,
     /// Holds the agents' work and runtime directories.
     directory: TempDir,
@@ -121,7 +121,7 @@ impl Cluster {
             ledger,
             audit: SharedAudit::default(),
             shape,
-            returns: Mutex::default(),
+            restart_times: Mutex::default(),
             broken_disks: Mutex::default(),
             directory: directory(),
         };
@@ -141,7 +141,7 @@ impl Cluster {
     }
 
     /// Returns the machines that have a log replica.
-    pub(crate) fn loggers(&self) -> Vec<NodeId> {
+    pub(crate) fn replica_hosts(&self) -> Vec<NodeId> {
         [&self.masters[..], &self.replicas].concat()
     }
 
@@ -201,7 +201,7 @@ impl Cluster {
             let id = Arc::new(Mutex::new(None));
             let own = Arc::clone(&id);
             let added = sim.add(&format!("agent-{number}"), move |boot| {
-                let mut draws = Xoshiro256PlusPlus::seed_from_u64(boot.seed);
+                let mut rng = Xoshiro256PlusPlus::seed_from_u64(boot.seed);
                 let containerizer =
                     ModelContainerizer { node: boot.node.clone(), machine: Arc::clone(&machine) };
                 let parts = Parts {
@@ -212,7 +212,7 @@ impl Cluster {
                         boot.seed,
                     ))),
                     containerizer: Some(Arc::new(containerizer)),
-                    seed: Some(draws.random()),
+                    seed: Some(rng.random()),
                     ..Parts::default()
                 };
                 let flags = AgentFlags {
@@ -240,11 +240,12 @@ impl Cluster {
 
     fn add_schedulers(&mut self, sim: &mut Simulation) {
         let zookeeper = sim.address(self.zookeeper);
-        for wish in self.shape.schedulers.clone() {
+        for demand in self.shape.schedulers.clone() {
             let ledger = Arc::clone(&self.ledger);
-            self.schedulers.push(sim.add(wish.role, move |boot| {
+            self.schedulers.push(sim.add(demand.role, move |boot| {
                 let election = Election::start(&boot.node, zookeeper, OTHER_SESSION, boot.seed);
-                let scheduler = Scheduler::new(wish, election, Arc::clone(&ledger), boot.seed, boot.restarts);
+                let scheduler =
+                    Scheduler::new(demand, election, Arc::clone(&ledger), boot.seed, boot.restarts);
                 // Like a real driver, use a new ID after each restart.
                 let name = format!("scheduler-{}", boot.restarts);
                 boot.node.spawn_as(&name, scheduler).expect("the actor ID is in use");
@@ -266,7 +267,7 @@ fn start_log(boot: &Boot, group: &[Upid], quorum: usize) -> Log {
 fn master_flags(sim: &mut Simulation) -> Flags {
     Flags {
         max_agent_ping_timeouts: sim.draw(2..4) as u32,
-        agent_reregister_timeout: sim.draw_duration(Duration::from_secs(10)..PATIENCE_MAX),
+        agent_reregister_timeout: sim.draw_duration(Duration::from_secs(10)..TIMEOUT_MAX),
         registry_gc_interval: Duration::from_secs(10),
         ..Flags::default()
     }

@@ -127,7 +127,7 @@ fn unknown<T: Send + 'static>(id: &ContainerId) -> Future<T> {
     Future::failed(ContainerError::Unknown { id: id.value.clone() })
 }
 
-fn not_modelled<T: Send + 'static>() -> Future<T> {
+fn not_modeled<T: Send + 'static>() -> Future<T> {
     Future::failed("not implemented in the model")
 }
 
@@ -226,26 +226,26 @@ impl Containerizer for ModelContainerizer {
     }
 
     fn containers(&self) -> Future<Vec<ContainerSummary>> {
-        not_modelled()
+        not_modeled()
     }
 
     fn destroy_because(&self, _: &ContainerId, _: Termination) -> Future<Option<Termination>> {
-        not_modelled()
+        not_modeled()
     }
 
     fn kill(&self, _: &ContainerId, _: Signal) -> Future<bool> {
-        not_modelled()
+        not_modeled()
     }
 
     fn remove(&self, _: &ContainerId) -> Future<()> {
-        not_modelled()
+        not_modeled()
     }
 
     fn attach(&self, _: &ContainerId) -> Future<Attachment> {
-        not_modelled()
+        not_modeled()
     }
 
     fn usage(&self, _: &ContainerId) -> Future<ResourceStatistics> {
-        not_modelled()
+        not_modeled()
     }
 }

@@ -34,27 +34,28 @@ fn read(candidate: &Candidate) -> Leader {
 
 /// The message sent in both directions.
 #[derive(Clone, Default)]
-struct Word {
+struct Message {
     session: u64,
     /// The send time, on the client's clock, of the latest heartbeat received.
-    said: u64,
+    sent_at: u64,
     /// Incremented on each leader change, to detect stale messages.
     version: u64,
     /// The client's candidacy in a heartbeat, or the leader in a reply.
     master: Option<Candidate>,
 }
 
-impl Word {
+impl Message {
     fn encode(&self) -> Vec<u8> {
         let master = self.master.as_deref().unwrap_or_default();
-        [&self.session.to_le_bytes(), &self.said.to_le_bytes(), &self.version.to_le_bytes(), master].concat()
+        [&self.session.to_le_bytes(), &self.sent_at.to_le_bytes(), &self.version.to_le_bytes(), master]
+            .concat()
     }
 
     fn decode(bytes: &[u8]) -> Self {
         let (numbers, master) = bytes.split_at(24);
         let number = |at: usize| u64::from_le_bytes(numbers[at * 8..at * 8 + 8].try_into().unwrap());
         let master = (!master.is_empty()).then(|| Bytes::copy_from_slice(master));
-        Self { session: number(0), said: number(1), version: number(2), master }
+        Self { session: number(0), sent_at: number(1), version: number(2), master }
     }
 }
 
@@ -70,47 +71,48 @@ pub(crate) struct Ensemble {
 
 struct Session {
     client: Upid,
-    heard: Time,
-    said: u64,
+    last_heartbeat: Time,
+    sent_at: u64,
     /// The candidate and its sequence number. The lowest number is the leader.
     candidate: Option<(u64, Candidate)>,
 }
 
 impl Process for Ensemble {
     fn initialize(&mut self, cx: &mut Context<Self>) {
-        cx.install_raw(HELLO, |ensemble, cx, from, body| ensemble.hello(cx, from, Word::decode(body)));
+        cx.install_raw(HELLO, |ensemble, cx, from, body| ensemble.hello(cx, from, Message::decode(body)));
         Self::watch_sessions(cx);
     }
 }
 
 impl Ensemble {
-    fn hello(&mut self, cx: &mut Context<Self>, from: &Upid, word: Word) {
-        if self.expired.contains(&word.session) {
-            return cx.send_raw(from, EXPIRED, word.encode());
+    fn hello(&mut self, cx: &mut Context<Self>, from: &Upid, message: Message) {
+        if self.expired.contains(&message.session) {
+            return cx.send_raw(from, EXPIRED, message.encode());
         }
-        let session = self.sessions.entry(word.session).or_insert_with(|| Session {
+        let session = self.sessions.entry(message.session).or_insert_with(|| Session {
             client: from.clone(),
-            heard: cx.now(),
-            said: 0,
+            last_heartbeat: cx.now(),
+            sent_at: 0,
             candidate: None,
         });
-        session.heard = cx.now();
-        session.said = session.said.max(word.said);
+        session.last_heartbeat = cx.now();
+        session.sent_at = session.sent_at.max(message.sent_at);
         if session.candidate.is_none()
-            && let Some(master) = word.master
+            && let Some(master) = message.master
         {
             self.candidates += 1;
             session.candidate = Some((self.candidates, master));
             self.elect(cx);
         }
-        self.tell(cx, word.session);
+        self.send_state(cx, message.session);
     }
 
     fn watch_sessions(cx: &mut Context<Self>) {
         cx.delay(EXPIRY_INTERVAL, |ensemble, cx| {
             let now = cx.now();
             ensemble.end(cx, |session| {
-                now - session.heard > if session.candidate.is_some() { MASTER_SESSION } else { OTHER_SESSION }
+                now - session.last_heartbeat
+                    > if session.candidate.is_some() { MASTER_SESSION } else { OTHER_SESSION }
             });
             Self::watch_sessions(cx);
         });
@@ -141,15 +143,19 @@ impl Ensemble {
         if self.leader != leader {
             self.leader = leader;
             self.version += 1;
-            self.sessions.keys().for_each(|id| self.tell(cx, *id));
+            self.sessions.keys().for_each(|id| self.send_state(cx, *id));
         }
     }
 
-    fn tell(&self, cx: &Context<Self>, id: u64) {
+    fn send_state(&self, cx: &Context<Self>, id: u64) {
         let Some(session) = self.sessions.get(&id) else { return };
-        let word =
-            Word { session: id, said: session.said, version: self.version, master: self.leader.clone() };
-        cx.send_raw(&session.client, STATE, word.encode());
+        let message = Message {
+            session: id,
+            sent_at: session.sent_at,
+            version: self.version,
+            master: self.leader.clone(),
+        };
+        cx.send_raw(&session.client, STATE, message.encode());
     }
 }
 
@@ -159,7 +165,7 @@ struct Client {
     timeout: Duration,
     session: u64,
     /// The send time of the latest acknowledged heartbeat.
-    answered: Option<u64>,
+    acknowledged: Option<u64>,
     version: u64,
     leader: Option<Candidate>,
     watchers: Vec<Tell>,
@@ -171,9 +177,9 @@ impl Process for Client {
     const ID_PREFIX: &'static str = "zookeeper-client";
 
     fn initialize(&mut self, cx: &mut Context<Self>) {
-        cx.install_raw(STATE, |client, cx, _from, body| client.state(cx, Word::decode(body)));
+        cx.install_raw(STATE, |client, cx, _from, body| client.state(cx, Message::decode(body)));
         cx.install_raw(EXPIRED, |client, cx, _from, body| {
-            client.lose(cx, Word::decode(body).session, "the session has expired");
+            client.lose(cx, Message::decode(body).session, "the session has expired");
         });
         self.beat(cx);
     }
@@ -191,21 +197,21 @@ impl Client {
 
     fn hello(&self, cx: &Context<Self>) {
         let master = self.candidate.as_ref().map(|(master, _)| master.clone());
-        let word = Word { session: self.session, said: nanos(cx.now()), version: 0, master };
-        cx.send_raw(&self.ensemble, HELLO, word.encode());
+        let message = Message { session: self.session, sent_at: nanos(cx.now()), version: 0, master };
+        cx.send_raw(&self.ensemble, HELLO, message.encode());
     }
 
-    fn state(&mut self, cx: &mut Context<Self>, word: Word) {
-        if word.session != self.session {
+    fn state(&mut self, cx: &mut Context<Self>, message: Message) {
+        if message.session != self.session {
             return;
         }
-        if self.answered.is_none_or(|answered| answered < word.said) {
-            self.answered = Some(word.said);
-            let silent = Duration::from_nanos(nanos(cx.now()).saturating_sub(word.said));
+        if self.acknowledged.is_none_or(|acknowledged| acknowledged < message.sent_at) {
+            self.acknowledged = Some(message.sent_at);
+            let silent = Duration::from_nanos(nanos(cx.now()).saturating_sub(message.sent_at));
             // With an accurate clock, the client gives up before the ensemble expires the session.
             cx.delay((self.timeout * 9 / 10).saturating_sub(silent), move |client, cx| {
-                if client.answered == Some(word.said) {
-                    client.lose(cx, word.session, "ZooKeeper did not respond");
+                if client.acknowledged == Some(message.sent_at) {
+                    client.lose(cx, message.session, "ZooKeeper did not respond");
                 }
             });
         }
@@ -215,9 +221,9 @@ impl Client {
             tell(Candidacy::Entered);
         }
         // The reply to an older heartbeat may arrive late.
-        if word.version >= self.version {
-            self.version = word.version;
-            self.follow(word.master);
+        if message.version >= self.version {
+            self.version = message.version;
+            self.follow(message.master);
         }
     }
 
@@ -227,7 +233,7 @@ impl Client {
             return;
         }
         self.session = self.session.wrapping_add(1);
-        self.answered = None;
+        self.acknowledged = None;
         if let Some((_, tell)) = &mut self.candidate
             && std::mem::take(&mut self.entered)
         {
@@ -261,7 +267,7 @@ impl Election {
             ensemble: Upid::new(ENSEMBLE, ensemble),
             timeout,
             session: seed,
-            answered: None,
+            acknowledged: None,
             version: 0,
             leader: None,
             watchers: Vec::new(),

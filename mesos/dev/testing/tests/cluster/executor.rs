@@ -96,7 +96,7 @@ impl Executor {
         self.machine.set_task(&self.container, Some(id.value.clone()));
         self.running.insert(id.value.clone());
         self.tasks.insert(id.value.clone(), task);
-        self.tell(cx, &id, TaskState::TaskRunning);
+        self.send_update(cx, &id, TaskState::TaskRunning);
         if let Some(seconds) = plan.seconds {
             let end = if plan.fails { TaskState::TaskFailed } else { TaskState::TaskFinished };
             cx.delay(Duration::from_secs(seconds.into()), move |executor, cx| {
@@ -108,11 +108,11 @@ impl Executor {
     fn end_task(&mut self, cx: &mut Context<Self>, id: &TaskId, state: TaskState) {
         if self.running.remove(&id.value) {
             self.machine.set_task(&self.container, None);
-            self.tell(cx, id, state);
+            self.send_update(cx, id, state);
         }
     }
 
-    fn tell(&mut self, cx: &mut Context<Self>, id: &TaskId, state: TaskState) {
+    fn send_update(&mut self, cx: &mut Context<Self>, id: &TaskId, state: TaskState) {
         self.count += 1;
         let update = StatusUpdate {
             framework_id: self.framework.clone(),
@@ -128,7 +128,7 @@ impl Executor {
             uuid: Some(self.uuid()),
             latest_state: None,
         };
-        self.ledger.lock().make(&update);
+        self.ledger.lock().record_update(&update);
         self.updates.push(update.clone());
         cx.send(&self.agent, &StatusUpdateMessage { update, pid: Some(cx.upid().to_string()) });
     }
@@ -157,7 +157,7 @@ impl Executor {
         cx.terminate();
     }
 
-    fn come_back(&mut self, cx: &mut Context<Self>, agent: &Upid) {
+    fn reregister(&mut self, cx: &mut Context<Self>, agent: &Upid) {
         self.agent = agent.clone();
         cx.link(agent);
         let message = ReregisterExecutorMessage {
@@ -176,7 +176,7 @@ impl Process for Executor {
     fn initialize(&mut self, cx: &mut Context<Self>) {
         cx.install(|executor, _cx, _from, _: ExecutorRegisteredMessage| executor.connected = true);
         cx.install(|executor, _cx, _from, _: ExecutorReregisteredMessage| executor.connected = true);
-        cx.install(|executor, cx, from, _: ReconnectExecutorMessage| executor.come_back(cx, from));
+        cx.install(|executor, cx, from, _: ReconnectExecutorMessage| executor.reregister(cx, from));
         cx.install(|executor, cx, _from, message: RunTaskMessage| executor.run_task(cx, message.task));
         cx.install(|executor, cx, _from, message: KillTaskMessage| {
             executor.end_task(cx, &message.task_id, TaskState::TaskKilled);

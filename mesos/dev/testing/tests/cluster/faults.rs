@@ -28,7 +28,7 @@ enum Victim {
     /// The leader, or any master if there is none.
     Leader,
     /// A machine with a log replica.
-    Logger,
+    Replica,
 }
 
 /// The possible faults, each equally likely.
@@ -37,26 +37,26 @@ const FAULTS: &[(Victim, Fault)] = &[
     (Victim::Agent, crash_with_containers),
     (Victim::Scheduler, crash),
     (Victim::Leader, crash),
-    (Victim::Logger, crash_while_writing),
-    (Victim::Logger, |sim, cluster, _| cut_power(sim, cluster)),
+    (Victim::Replica, crash_while_writing),
+    (Victim::Replica, |sim, cluster, _| cut_power(sim, cluster)),
     (Victim::Any, isolate),
     (Victim::Agent, isolate),
     (Victim::Leader, isolate),
     (Victim::Leader, cut_one_way),
-    (Victim::Logger, cut_one_way),
+    (Victim::Replica, cut_one_way),
     (Victim::Leader, |sim, cluster, id| sim.partition(id, cluster.zookeeper)),
     (Victim::Any, |sim, cluster, _| split(sim, cluster)),
     (Victim::Any, expire_session),
     (Victim::Leader, expire_session),
     (Victim::Agent, slow_disk),
-    (Victim::Logger, slow_disk),
-    (Victim::Logger, break_disk),
+    (Victim::Replica, slow_disk),
+    (Victim::Replica, break_disk),
     (Victim::Any, set_date),
     (Victim::Leader, set_date),
     (Victim::Any, leap),
     (Victim::Leader, leap),
     (Victim::Any, |sim, _, _| sim.heal()),
-    (Victim::Any, |sim, cluster, _| mend(sim, cluster)),
+    (Victim::Any, |sim, cluster, _| repair(sim, cluster)),
 ];
 
 /// Sets up the initial conditions: clock skew, disk loss behavior and possibly a lossy network.
@@ -74,7 +74,7 @@ pub(crate) fn prepare(sim: &mut Simulation, cluster: &Cluster) {
 }
 
 /// Injects `count` faults in sequence, then repairs those still in effect.
-pub(crate) fn inflict(sim: &mut Simulation, cluster: &Cluster, operator: &mut Operator, count: u32) {
+pub(crate) fn inject(sim: &mut Simulation, cluster: &Cluster, operator: &mut Operator, count: u32) {
     let pause = |sim: &mut Simulation, longest| {
         let pause = sim.draw_duration(Duration::ZERO..longest);
         cluster.run_for(sim, pause);
@@ -83,7 +83,7 @@ pub(crate) fn inflict(sim: &mut Simulation, cluster: &Cluster, operator: &mut Op
         pause(sim, PAUSE_MAX);
         let (victim, fault) = sim.pick(FAULTS).expect("FAULTS is not empty");
         let id = victim.draw(sim, cluster);
-        if cluster.loggers().contains(&id) {
+        if cluster.replica_hosts().contains(&id) {
             operator.write(sim, cluster);
             pause(sim, WRITE_TIME);
             fault(sim, cluster, id);
@@ -95,7 +95,7 @@ pub(crate) fn inflict(sim: &mut Simulation, cluster: &Cluster, operator: &mut Op
         }
     }
     pause(sim, PAUSE_MAX);
-    mend(sim, cluster);
+    repair(sim, cluster);
 }
 
 impl Victim {
@@ -105,7 +105,7 @@ impl Victim {
             Self::Agent => cluster.agents.clone(),
             Self::Scheduler => cluster.schedulers.clone(),
             Self::Leader => cluster.leader(sim).map_or_else(|| cluster.masters.clone(), |id| vec![id]),
-            Self::Logger => cluster.loggers(),
+            Self::Replica => cluster.replica_hosts(),
         };
         sim.pick(&among).expect("a cluster has machines of each kind")
     }
@@ -129,7 +129,7 @@ fn crash_while_writing(sim: &mut Simulation, _: &Cluster, id: NodeId) {
 
 /// Crashes all replicas at once, so that they all lose their unsynced data.
 fn cut_power(sim: &mut Simulation, cluster: &Cluster) {
-    cluster.loggers().into_iter().for_each(|id| sim.crash(id));
+    cluster.replica_hosts().into_iter().for_each(|id| sim.crash(id));
 }
 
 /// Partitions a machine from the network. An agent can still reach its containers.
@@ -139,7 +139,7 @@ fn isolate(sim: &mut Simulation, cluster: &Cluster, id: NodeId) {
 }
 
 fn cut_one_way(sim: &mut Simulation, cluster: &Cluster, id: NodeId) {
-    let kind = sim.pick(&[Victim::Agent, Victim::Scheduler, Victim::Logger]).expect("the list is not empty");
+    let kind = sim.pick(&[Victim::Agent, Victim::Scheduler, Victim::Replica]).expect("the list is not empty");
     let other = kind.draw(sim, cluster);
     if sim.chance(0.5) { sim.cut(id, other) } else { sim.cut(other, id) }
 }
@@ -188,7 +188,7 @@ fn leap(sim: &mut Simulation, _: &Cluster, id: NodeId) {
 }
 
 /// Repairs all faults except clock errors. A machine whose disk was failing is restarted.
-fn mend(sim: &mut Simulation, cluster: &Cluster) {
+fn repair(sim: &mut Simulation, cluster: &Cluster) {
     sim.heal();
     for id in std::mem::take(&mut *cluster.broken_disks.lock()) {
         sim.set_disk_failing(id, false);

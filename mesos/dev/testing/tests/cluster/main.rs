@@ -28,13 +28,13 @@ use std::time::Duration;
 use libprocess_test::{Simulation, check, find, sweep};
 use mesos_cluster::Snapshot;
 
-use cluster::{Cluster, PATIENCE_MAX, Shape, quota};
+use cluster::{Cluster, Shape, TIMEOUT_MAX, quota};
 use operator::Operator;
-use scheduler::Wish;
+use scheduler::Demand;
 
 /// Returns the demand of a scheduler with its own role.
-fn wish(role: &'static str, tasks: usize) -> Wish {
-    Wish { role, tasks, services: 0.1, partition_aware: true }
+fn demand(role: &'static str, tasks: usize) -> Demand {
+    Demand { role, tasks, services: 0.1, partition_aware: true }
 }
 
 fn small() -> Shape {
@@ -43,7 +43,7 @@ fn small() -> Shape {
         replicas: 0,
         quorum: 1,
         agents: 2,
-        schedulers: vec![wish("web", 3)],
+        schedulers: vec![demand("web", 3)],
         quotas: Vec::new(),
     }
 }
@@ -55,9 +55,9 @@ fn large() -> Shape {
         quorum: 3,
         agents: 20,
         schedulers: vec![
-            Wish { services: 0.0, ..wish("limited", 20) },
-            wish("guaranteed", 24),
-            Wish { partition_aware: false, ..wish("others", 100) },
+            Demand { services: 0.0, ..demand("limited", 20) },
+            demand("guaranteed", 24),
+            Demand { partition_aware: false, ..demand("others", 100) },
         ],
         // A fair share would exceed the limit of the first role and fall short of the guarantee of the
         // second.
@@ -71,7 +71,7 @@ fn survive(sim: &mut Simulation, shape: Shape, faults: u32) {
     faults::prepare(sim, &cluster);
     cluster.all().into_iter().for_each(|id| sim.start(id));
     let mut operator = Operator::default();
-    faults::inflict(sim, &cluster, &mut operator, faults);
+    faults::inject(sim, &cluster, &mut operator, faults);
     settle(sim, &cluster);
     operator.check(&read_registry(sim, &cluster));
 }
@@ -79,18 +79,20 @@ fn survive(sim: &mut Simulation, shape: Shape, faults: u32) {
 /// Waits for all components to recover and the work to finish, then checks that the state is stable.
 fn settle(sim: &mut Simulation, cluster: &Cluster) {
     sim.note("all faults repaired");
-    cluster.run_until(sim, |sim, cluster| quotas::met(&cluster.shape.quotas, &*checks::whole(sim, cluster)?));
-    checks::books(sim, cluster);
+    cluster.run_until(sim, |sim, cluster| {
+        quotas::met(&cluster.shape.quotas, &*checks::fully_recovered(sim, cluster)?)
+    });
+    checks::check_accounting(sim, cluster);
     sim.note("launches stopped");
     cluster.ledger.lock().closed = true;
     cluster.run_until(sim, checks::tasks);
     sim.note("all work finished");
-    let told = cluster.ledger.lock().told;
+    let delivered = cluster.ledger.lock().delivered;
     // Wait longer than any timer that a fault may have left behind, even on a slow clock.
-    cluster.run_for(sim, PATIENCE_MAX * 4 / 3);
-    assert_eq!(cluster.ledger.lock().told, told, "acknowledged updates were redelivered");
+    cluster.run_for(sim, TIMEOUT_MAX * 4 / 3);
+    assert_eq!(cluster.ledger.lock().delivered, delivered, "acknowledged updates were redelivered");
     assert_eq!(checks::tasks(sim, cluster), Ok(()));
-    checks::books(sim, cluster);
+    checks::check_accounting(sim, cluster);
 }
 
 /// Returns the state that a master recovers after a power failure. Agents and schedulers stay down, so it
@@ -99,13 +101,13 @@ fn read_registry(sim: &mut Simulation, cluster: &Cluster) -> Arc<Snapshot> {
     for id in cluster.all() {
         sim.crash(id);
         faults::expire_session(sim, cluster, id);
-        cluster.returns.lock().insert(id, Duration::MAX);
+        cluster.restart_times.lock().insert(id, Duration::MAX);
     }
-    for id in cluster.loggers() {
-        cluster.returns.lock().remove(&id);
+    for id in cluster.replica_hosts() {
+        cluster.restart_times.lock().remove(&id);
         sim.start(id);
     }
-    cluster.run_until(sim, checks::leading)
+    cluster.run_until(sim, checks::leader_state)
 }
 
 #[test]
@@ -128,11 +130,11 @@ fn cluster_survives_the_faults_of_200_seeds() {
 
 #[test]
 fn cluster_survives_the_regression_seeds() {
-    sweep(stored(), |sim| survive(sim, large(), 12));
+    sweep(regression_seeds(), |sim| survive(sim, large(), 12));
 }
 
 /// Returns the seeds in `seeds.txt`.
-fn stored() -> impl Iterator<Item = u64> {
+fn regression_seeds() -> impl Iterator<Item = u64> {
     let lines = include_str!("seeds.txt").lines().filter(|line| !line.starts_with('#'));
     lines.filter_map(|line| line.split_whitespace().next()).map(|seed| seed.parse().expect("a seed"))
 }
@@ -154,10 +156,10 @@ fn simulation_detects_registry_loss_without_a_majority_quorum() {
 
 #[test]
 fn same_seed_produces_the_same_trace() {
-    let course = || {
+    let trace = || {
         let mut sim = Simulation::new(1);
         survive(&mut sim, small(), 5);
         sim.trace()
     };
-    assert_eq!(course().difference(&course()), None);
+    assert_eq!(trace().difference(&trace()), None);
 }

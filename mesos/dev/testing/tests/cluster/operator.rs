@@ -13,23 +13,23 @@ use crate::cluster::Cluster;
 /// Sets the weight of a new, unused role on each write.
 #[derive(Default)]
 pub(crate) struct Operator {
-    answers: Vec<(String, Future<Result<bool, OperationError>>)>,
+    replies: Vec<(String, Future<Result<bool, OperationError>>)>,
 }
 
 impl Operator {
     /// Writes through every running master, including one that does not yet know that it was deposed.
     pub(crate) fn write(&mut self, sim: &Simulation, cluster: &Cluster) {
         for (_, running) in cluster.running.lock().masters.iter().filter(|(id, _)| sim.is_up(**id)) {
-            let role = format!("role-{}", self.answers.len());
+            let role = format!("role-{}", self.replies.len());
             let weight = WeightInfo { role: Some(role.clone()), weight: 2.0 };
-            self.answers.push((role, running.registrar.apply(Operation::UpdateWeights(vec![weight]))));
+            self.replies.push((role, running.registrar.apply(Operation::UpdateWeights(vec![weight]))));
         }
     }
 
     /// Asserts that `state`, recovered from the registry afterward, contains every acknowledged write.
     pub(crate) fn check(self, state: &Snapshot) {
-        for (role, answer) in self.answers {
-            let acknowledged = matches!(answer.now_or_never(), Some(Ok(Ok(_))));
+        for (role, reply) in self.replies {
+            let acknowledged = matches!(reply.now_or_never(), Some(Ok(Ok(_))));
             assert!(
                 !acknowledged || state.weights.contains_key(&role),
                 "the registry has lost the weight of {role}"

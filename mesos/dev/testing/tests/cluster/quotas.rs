@@ -13,28 +13,28 @@ use mesos_cluster::Snapshot;
 use crate::containers::CPUS;
 
 /// A limit on the combined CPUs of a set of roles.
-struct Bound<'a> {
+struct Limit<'a> {
     roles: BTreeSet<&'a str>,
     cpus: f64,
 }
 
 /// Returns the quota limits, plus a limit on the roles without a guarantee: the capacity that the guarantees
 /// leave.
-fn bounds<'a>(quotas: &'a [QuotaConfig], state: &'a Snapshot, agents: usize) -> Vec<Bound<'a>> {
+fn limits<'a>(quotas: &'a [QuotaConfig], state: &'a Snapshot, agents: usize) -> Vec<Limit<'a>> {
     let mut rest =
-        Bound { roles: state.roles.keys().map(String::as_str).collect(), cpus: (agents * CPUS) as f64 };
-    let mut bounds = Vec::new();
+        Limit { roles: state.roles.keys().map(String::as_str).collect(), cpus: (agents * CPUS) as f64 };
+    let mut limits = Vec::new();
     for quota in quotas {
         let role = quota.role.as_str();
-        bounds.extend(quota.limits.iter().map(|limit| Bound { roles: [role].into(), cpus: limit.value }));
+        limits.extend(quota.limits.iter().map(|limit| Limit { roles: [role].into(), cpus: limit.value }));
         for guarantee in &quota.guarantees {
             rest.roles.remove(role);
             rest.cpus -= guarantee.value;
         }
     }
     rest.cpus = rest.cpus.max(0.0);
-    bounds.push(rest);
-    bounds
+    limits.push(rest);
+    limits
 }
 
 /// Returns the CPUs used by or offered to `roles`, on the agents for which `counts` is true.
@@ -54,7 +54,7 @@ fn admitted(state: &Snapshot, agent: &AgentId) -> Option<Time> {
 /// Asserts that a master allocated nothing in violation of a quota between two snapshots.
 pub(crate) fn check(quotas: &[QuotaConfig], before: &Snapshot, now: &Snapshot) {
     let stayed = |agent: &AgentId| admitted(before, agent) == admitted(now, agent);
-    for Bound { roles, cpus } in bounds(quotas, now, now.agents.len()) {
+    for Limit { roles, cpus } in limits(quotas, now, now.agents.len()) {
         if held(now, &roles, |_| true) <= cpus {
             continue;
         }

@@ -33,11 +33,11 @@ const REFUSE_SECONDS: f64 = 3.0;
 const TASK: &str = "cpus:1;mem:64";
 
 /// Longer than any run.
-const FOR_EVER_SECONDS: f64 = 604_800.0;
+const FOREVER_SECONDS: f64 = 604_800.0;
 
 /// A scheduler's demand.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Wish {
+pub(crate) struct Demand {
     /// The scheduler's name and role.
     pub(crate) role: &'static str,
     /// Number of concurrent tasks.
@@ -48,14 +48,14 @@ pub(crate) struct Wish {
 }
 
 pub(crate) struct Scheduler {
-    wish: Wish,
+    demand: Demand,
     election: Election,
     ledger: SharedLedger,
-    draws: Xoshiro256PlusPlus,
+    rng: Xoshiro256PlusPlus,
     /// Resources per task.
     needed: Resources,
     /// The restart count, which keeps task IDs unique across restarts.
-    life: u32,
+    restarts: u32,
     launched: u32,
     leader: Option<Leader>,
     registered: bool,
@@ -64,15 +64,21 @@ pub(crate) struct Scheduler {
 }
 
 impl Scheduler {
-    pub(crate) fn new(wish: Wish, election: Election, ledger: SharedLedger, seed: u64, life: u32) -> Self {
-        let draws = Xoshiro256PlusPlus::seed_from_u64(seed);
+    pub(crate) fn new(
+        demand: Demand,
+        election: Election,
+        ledger: SharedLedger,
+        seed: u64,
+        restarts: u32,
+    ) -> Self {
+        let rng = Xoshiro256PlusPlus::seed_from_u64(seed);
         Self {
-            wish,
+            demand,
             election,
             ledger,
-            draws,
+            rng,
             needed: Resources::parse(TASK, "*").expect("invalid resource string"),
-            life,
+            restarts,
             launched: 0,
             leader: None,
             registered: false,
@@ -81,7 +87,7 @@ impl Scheduler {
     }
 
     fn id(&self) -> Option<FrameworkId> {
-        self.ledger.lock().frameworks.get(self.wish.role).cloned()
+        self.ledger.lock().frameworks.get(self.demand.role).cloned()
     }
 
     fn is_leader(&self, pid: &Upid) -> bool {
@@ -99,14 +105,14 @@ impl Scheduler {
         let Some(leader) = self.leader.as_ref().filter(|_| !self.registered) else { return };
         cx.link(&leader.pid);
         let mut capabilities = vec![capability::Type::MultiRole];
-        capabilities.extend(self.wish.partition_aware.then_some(capability::Type::PartitionAware));
+        capabilities.extend(self.demand.partition_aware.then_some(capability::Type::PartitionAware));
         let capabilities = capabilities.into_iter().map(|one| Capability { r#type: Some(one as i32) });
         let framework = FrameworkInfo {
             user: "nobody".to_owned(),
-            name: self.wish.role.to_owned(),
+            name: self.demand.role.to_owned(),
             id: self.id(),
-            roles: vec![self.wish.role.to_owned()],
-            failover_timeout: Some(FOR_EVER_SECONDS),
+            roles: vec![self.demand.role.to_owned()],
+            failover_timeout: Some(FOREVER_SECONDS),
             checkpoint: Some(true),
             capabilities: capabilities.collect(),
             ..FrameworkInfo::default()
@@ -128,8 +134,8 @@ impl Scheduler {
             return;
         }
         (self.registered, self.known) = (true, true);
-        let before = self.ledger.lock().frameworks.insert(self.wish.role.to_owned(), id.clone());
-        assert!(before.is_none_or(|before| before == id), "the framework ID of {} changed", self.wish.role);
+        let before = self.ledger.lock().frameworks.insert(self.demand.role.to_owned(), id.clone());
+        assert!(before.is_none_or(|before| before == id), "the framework ID of {} changed", self.demand.role);
         self.reconcile(cx);
     }
 
@@ -143,14 +149,14 @@ impl Scheduler {
             let tasks = self.tasks_for(&offer.agent_id, &mut left);
             // Declined resources are offered again as soon as they grow.
             let of_use = left.contains(&self.needed) && !self.ledger.lock().closed;
-            let refuse_seconds = if of_use { REFUSE_SECONDS } else { FOR_EVER_SECONDS };
-            let answer = LaunchTasksMessage {
+            let refuse_seconds = if of_use { REFUSE_SECONDS } else { FOREVER_SECONDS };
+            let reply = LaunchTasksMessage {
                 framework_id: offer.framework_id,
                 tasks,
                 filters: Filters { refuse_seconds: Some(refuse_seconds) },
                 offer_ids: vec![offer.id],
             };
-            cx.send(from, &answer);
+            cx.send(from, &reply);
         }
     }
 
@@ -161,18 +167,17 @@ impl Scheduler {
         let ledger = &mut *ledger.lock();
         let mut wanted = match ledger.closed || !left.contains(&needed) {
             true => 0,
-            false => self.wish.tasks.saturating_sub(ledger.live(self.wish.role).count()),
+            false => self.demand.tasks.saturating_sub(ledger.live(self.demand.role).count()),
         };
         let mut tasks = Vec::new();
         while wanted > 0 && left.contains(&needed) {
             *left -= &needed;
             wanted -= 1;
             self.launched += 1;
-            let id = format!("{}-{}-{}", self.wish.role, self.life, self.launched);
-            let seconds =
-                (!self.draws.random_bool(self.wish.services)).then(|| self.draws.random_range(1..40));
-            ledger.launch(&id, self.wish.role, agent.clone(), seconds.is_none());
-            let plan = Plan { seconds, fails: self.draws.random_bool(0.1) };
+            let id = format!("{}-{}-{}", self.demand.role, self.restarts, self.launched);
+            let seconds = (!self.rng.random_bool(self.demand.services)).then(|| self.rng.random_range(1..40));
+            ledger.launch(&id, self.demand.role, agent.clone(), seconds.is_none());
+            let plan = Plan { seconds, fails: self.rng.random_bool(0.1) };
             tasks.push(TaskInfo {
                 name: id.clone(),
                 task_id: id.into(),
@@ -193,7 +198,7 @@ impl Scheduler {
         }
         let StatusUpdateMessage { update, pid } = message;
         let by_agent = pid.is_some_and(|pid| pid.parse::<Upid>().is_ok_and(|pid| !pid.is_nobody()));
-        self.ledger.lock().tell(&update, by_agent);
+        self.ledger.lock().record_delivery(&update, by_agent);
         if let (true, Some(slave_id), Some(uuid)) = (by_agent, update.slave_id, update.uuid) {
             let (framework_id, task_id) = (update.framework_id, update.status.task_id);
             cx.send(from, &StatusUpdateAcknowledgementMessage { slave_id, framework_id, task_id, uuid });
@@ -209,7 +214,7 @@ impl Scheduler {
             agent_id: Some(entry.agent.clone()),
             ..TaskStatus::default()
         };
-        let statuses: Vec<_> = self.ledger.lock().open(self.wish.role).map(status).collect();
+        let statuses: Vec<_> = self.ledger.lock().open(self.demand.role).map(status).collect();
         // An empty list would request implicit reconciliation.
         if !statuses.is_empty() {
             cx.send(&leader.pid, &ReconcileTasksMessage { framework_id, statuses, framework: None });
@@ -227,12 +232,13 @@ impl Scheduler {
     fn kill_one(&mut self, cx: &mut Context<Self>) {
         let (Some(leader), Some(framework_id)) = (&self.leader, self.id()) else { return };
         let ledger = self.ledger.lock();
-        let running = ledger.live(self.wish.role).filter(|(_, entry)| entry.state == TaskState::TaskRunning);
+        let running =
+            ledger.live(self.demand.role).filter(|(_, entry)| entry.state == TaskState::TaskRunning);
         let running: Vec<&String> = running.map(|(task, _)| task).collect();
         if running.is_empty() || ledger.closed {
             return;
         }
-        let task_id = running[self.draws.random_range(0..running.len())].as_str().into();
+        let task_id = running[self.rng.random_range(0..running.len())].as_str().into();
         cx.send(&leader.pid, &KillTaskMessage { framework_id, task_id, kill_policy: None });
     }
 }
@@ -248,7 +254,7 @@ impl Process for Scheduler {
         cx.install(|scheduler, cx, from, message| scheduler.offered(cx, from, message));
         cx.install(|scheduler, cx, from, message| scheduler.updated(cx, from, message));
         cx.install(|scheduler: &mut Self, cx, from, message: FrameworkErrorMessage| {
-            let role = scheduler.wish.role;
+            let role = scheduler.demand.role;
             assert_eq!(message.message, "Framework disconnected", "{from} rejected {role}");
             // Only the master's side of the connection broke. A real driver would exit, and the framework
             // would start a new one.

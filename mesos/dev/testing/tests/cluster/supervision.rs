@@ -14,15 +14,15 @@ use crate::quotas;
 const SUPERVISION_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Maximum downtime of a crashed machine.
-const DOWN_MAX: Duration = Duration::from_secs(20);
+const DOWNTIME_MAX: Duration = Duration::from_secs(20);
 
 /// Timeout for a fault-free cluster to reach an expected state.
-const WAIT_MAX: Duration = Duration::from_secs(180);
+const PROGRESS_TIMEOUT: Duration = Duration::from_secs(180);
 
 /// Resolves a reply without advancing time. Returns `None` if the actor has terminated.
-pub(crate) fn now<T>(sim: &mut Simulation, answer: Future<T>) -> Option<T> {
+pub(crate) fn now<T>(sim: &mut Simulation, reply: Future<T>) -> Option<T> {
     sim.settle();
-    answer.now_or_never()?.ok()
+    reply.now_or_never()?.ok()
 }
 
 impl Cluster {
@@ -32,17 +32,19 @@ impl Cluster {
         self.masters.iter().copied().find(|id| sim.address(*id) == leader.address())
     }
 
-    /// Advances time until `look` succeeds. Panics with its last error on timeout.
+    /// Advances time until `condition` succeeds. Panics with its last error on timeout.
     pub(crate) fn run_until<T>(
         &self,
         sim: &mut Simulation,
-        look: impl Fn(&mut Simulation, &Self) -> Result<T, String>,
+        condition: impl Fn(&mut Simulation, &Self) -> Result<T, String>,
     ) -> T {
-        let end = sim.elapsed() + WAIT_MAX;
+        let end = sim.elapsed() + PROGRESS_TIMEOUT;
         loop {
-            match look(sim, self) {
+            match condition(sim, self) {
                 Ok(found) => return found,
-                Err(reason) => assert!(sim.elapsed() < end, "after {WAIT_MAX:?} without a fault: {reason}"),
+                Err(reason) => {
+                    assert!(sim.elapsed() < end, "after {PROGRESS_TIMEOUT:?} without a fault: {reason}")
+                }
             }
             self.run_for(sim, SUPERVISION_INTERVAL);
         }
@@ -68,16 +70,16 @@ impl Cluster {
                 continue;
             }
             let now = sim.elapsed();
-            let due = self.returns.lock().get(&id).copied();
+            let due = self.restart_times.lock().get(&id).copied();
             match due {
                 Some(due) if due > now => {}
                 Some(_) => {
-                    self.returns.lock().remove(&id);
+                    self.restart_times.lock().remove(&id);
                     sim.start(id);
                 }
                 None => {
-                    let wait = sim.draw_duration(Duration::ZERO..DOWN_MAX);
-                    self.returns.lock().insert(id, now + wait);
+                    let wait = sim.draw_duration(Duration::ZERO..DOWNTIME_MAX);
+                    self.restart_times.lock().insert(id, now + wait);
                 }
             }
         }
@@ -100,10 +102,10 @@ impl Cluster {
 
     /// Checks each master's allocations since the previous check against the quotas.
     fn watch_masters(&self, sim: &mut Simulation) {
-        let answers: Vec<_> = self.running.lock().masters.values().map(|it| it.master.snapshot()).collect();
+        let replies: Vec<_> = self.running.lock().masters.values().map(|it| it.master.snapshot()).collect();
         sim.settle();
-        for (running, answer) in self.running.lock().masters.values_mut().zip(answers) {
-            let Some(Ok(state)) = answer.now_or_never() else { continue };
+        for (running, reply) in self.running.lock().masters.values_mut().zip(replies) {
+            let Some(Ok(state)) = reply.now_or_never() else { continue };
             if let Some(before) = running.seen.replace(Arc::clone(&state)) {
                 quotas::check(&self.shape.quotas, &before, &state);
             }

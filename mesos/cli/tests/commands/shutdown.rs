@@ -6,7 +6,7 @@ use nix::sys::signal::Signal;
 use serde_json::Value;
 
 use super::call;
-use super::run::assert_nothing_is_left;
+use super::run::assert_cleaned_up;
 use crate::harness::{Cluster, Daemon, Scratch, get_json, mesos, mesos_on_a_terminal, until};
 
 /// A task that prints `started` and ignores SIGTERM and SIGINT.
@@ -34,7 +34,7 @@ fn second_ctrl_c_stops_everything_immediately() {
     until_logged(&run, "TASK_KILLING");
     run.signal(Signal::SIGINT);
     assert_eq!(run.wait().code(), Some(130), "{}", run.log());
-    assert_nothing_is_left(&scratch);
+    assert_cleaned_up(&scratch);
 }
 
 #[test]
@@ -62,7 +62,7 @@ fn hangup_stops_a_local_cluster_and_cleans_up() {
         local.until_printed("'ready'", |output| output.contains("ready\n").then_some(()));
         local.signal(signal);
         assert_eq!(local.wait().code(), Some(0), "{}", local.log());
-        assert_nothing_is_left(&scratch);
+        assert_cleaned_up(&scratch);
     }
 }
 
@@ -75,7 +75,7 @@ fn startup_of_many_agents_can_be_interrupted() {
     until("startup to begin", || begun().then_some(()));
     local.signal(Signal::SIGINT);
     assert_eq!(local.wait().code(), Some(0), "{}", local.log());
-    assert_nothing_is_left(&scratch);
+    assert_cleaned_up(&scratch);
 }
 
 #[test]
@@ -86,7 +86,7 @@ fn too_many_agents_are_rejected_with_the_limit() {
     for part in ["100000 agents are too many", "allow"] {
         assert!(done.stderr.contains(part), "{}", done.stderr);
     }
-    assert_nothing_is_left(&scratch);
+    assert_cleaned_up(&scratch);
 }
 
 #[test]

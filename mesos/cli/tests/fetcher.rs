@@ -14,12 +14,12 @@ use crate::harness::{
     Cluster, Daemon, Framework, Scratch, command_task, framework_info, get_json, processes_of, until,
 };
 
-struct Site {
+struct Fixture {
     framework: Framework,
     cluster: Cluster,
 }
 
-impl Site {
+impl Fixture {
     fn new(agent_flags: &[&str]) -> Self {
         let cluster = Cluster::separate(1, &["--allocation_interval=50ms"], agent_flags);
         Self { framework: Framework::subscribe(cluster.master(), framework_info("fetching")), cluster }
@@ -37,7 +37,7 @@ impl Site {
     }
 
     #[track_caller]
-    fn ends(&mut self, id: &str, state: &str) -> Value {
+    fn expect_terminal(&mut self, id: &str, state: &str) -> Value {
         let last = self.framework.updates_to_end(id).pop().unwrap();
         assert_eq!(last["state"], state, "{last}");
         last
@@ -50,7 +50,7 @@ impl Site {
 
     /// Waits until a process is blocked on the lock of the only cache file, and returns the PID of the lock
     /// holder.
-    fn until_one_waits(&self) -> Pid {
+    fn until_lock_is_contended(&self) -> Pid {
         let file = fs::read_dir(self.cluster.scratch.join("agent-0/fetch/cached")).unwrap().next().unwrap();
         let inode = format!(":{} ", file.unwrap().metadata().unwrap().ino());
         until("a fetch to wait for another", || {
@@ -78,28 +78,28 @@ fn next_request(server: &TcpListener) -> TcpStream {
 
 #[test]
 fn tasks_share_one_download_even_if_the_first_of_them_is_killed() {
-    let mut site = Site::new(&["--fetcher_cache_size=1KB"]);
+    let mut fixture = Fixture::new(&["--fetcher_cache_size=1KB"]);
     let server = TcpListener::bind("127.0.0.1:0").unwrap();
     let uri = format!("http://{}/file", server.local_addr().unwrap());
-    site.launch("killed", &uri, None);
+    fixture.launch("killed", &uri, None);
     let _unanswered = next_request(&server);
-    site.launch("heir", &uri, None);
-    kill(site.until_one_waits(), Signal::SIGKILL).unwrap();
+    fixture.launch("heir", &uri, None);
+    kill(fixture.until_lock_is_contended(), Signal::SIGKILL).unwrap();
     let mut download = next_request(&server);
     drop(server);
-    site.launch("guest", &uri, None);
-    site.until_one_waits();
+    fixture.launch("guest", &uri, None);
+    fixture.until_lock_is_contended();
     // The response need not have a Content-Length.
     download.write_all(b"HTTP/1.0 200 OK\r\n\r\nhello").unwrap();
     drop(download);
-    site.ends("heir", "TASK_FINISHED");
-    site.ends("guest", "TASK_FINISHED");
+    fixture.expect_terminal("heir", "TASK_FINISHED");
+    fixture.expect_terminal("guest", "TASK_FINISHED");
     let metrics = ["cache_size_total_bytes", "cache_size_used_bytes", "task_fetches_succeeded"];
-    assert_eq!(metrics.map(|name| site.metric(name)), [1024.0, 5.0, 2.0]);
+    assert_eq!(metrics.map(|name| fixture.metric(name)), [1024.0, 5.0, 2.0]);
 
-    site.cluster.agent_daemon(0).kill();
-    site.cluster.restart_agent(0);
-    let cached = site.cluster.scratch.join("agent-0/fetch/cached");
+    fixture.cluster.agent_daemon(0).kill();
+    fixture.cluster.restart_agent(0);
+    let cached = fixture.cluster.scratch.join("agent-0/fetch/cached");
     until("the cache to be emptied", || (fs::read_dir(&cached).unwrap().count() == 0).then_some(()));
 }
 
@@ -108,21 +108,21 @@ fn cache_is_not_shared_between_users() {
     if !nix::unistd::geteuid().is_root() {
         return mesos_testing::skip("switching users requires root");
     }
-    let mut site = Site::new(&[]);
-    let file = site.cluster.scratch.file("file", "hello");
+    let mut fixture = Fixture::new(&[]);
+    let file = fixture.cluster.scratch.file("file", "hello");
     fs::set_permissions(&file, Permissions::from_mode(0o600)).unwrap();
-    site.launch("owner", &file, None);
-    site.ends("owner", "TASK_FINISHED");
-    site.launch("stranger", &file, Some("nobody"));
-    let last = site.ends("stranger", "TASK_FAILED");
+    fixture.launch("owner", &file, None);
+    fixture.expect_terminal("owner", "TASK_FINISHED");
+    fixture.launch("stranger", &file, Some("nobody"));
+    let last = fixture.expect_terminal("stranger", "TASK_FAILED");
     assert!(last["message"].as_str().unwrap().contains("file': Permission denied"), "{last}");
 
-    fs::set_permissions(site.cluster.scratch.path(), Permissions::from_mode(0o755)).unwrap();
+    fs::set_permissions(fixture.cluster.scratch.path(), Permissions::from_mode(0o755)).unwrap();
     fs::set_permissions(&file, Permissions::from_mode(0o644)).unwrap();
-    site.launch("allowed", &file, Some("nobody"));
+    fixture.launch("allowed", &file, Some("nobody"));
     // Accept any terminal state: this user may lack access to the executor binary.
-    site.framework.updates_to_end("allowed");
-    assert_eq!(site.metric("cache_size_used_bytes"), 10.0);
+    fixture.framework.updates_to_end("allowed");
+    assert_eq!(fixture.metric("cache_size_used_bytes"), 10.0);
 }
 
 #[test]
@@ -143,9 +143,9 @@ fn server_certificate_must_be_trusted_by_the_agent() {
         (&[trusting.as_str()], "localhost", "TASK_FAILED"),
         (&["--no-fetcher_verify_tls"], "localhost", "TASK_FINISHED"),
     ] {
-        let mut site = Site::new(flags);
-        site.launch("secure", &format!("https://{host}:{port}/file"), None);
-        let last = site.ends("secure", state);
+        let mut fixture = Fixture::new(flags);
+        fixture.launch("secure", &format!("https://{host}:{port}/file"), None);
+        let last = fixture.expect_terminal("secure", state);
         assert_eq!(
             last["message"].as_str().unwrap().contains("certificate"),
             state == "TASK_FAILED",
@@ -159,11 +159,12 @@ fn flags_set_the_hadoop_client_and_the_stall_timeout() {
     let home = Scratch::new();
     fs::create_dir(home.join("bin")).unwrap();
     symlink("/bin/false", home.join("bin/hadoop")).unwrap();
-    let mut site = Site::new(&[&format!("--hadoop_home={}", home.join("")), "--fetcher_stall_timeout=50ms"]);
+    let mut fixture =
+        Fixture::new(&[&format!("--hadoop_home={}", home.join("")), "--fetcher_stall_timeout=50ms"]);
     let silent = TcpListener::bind("127.0.0.1:0").unwrap();
     for (scheme, text) in [("hdfs", "bin/hadoop' ended with"), ("http", "nothing arrived for 50ms")] {
-        site.launch(scheme, &format!("{scheme}://{}/file", silent.local_addr().unwrap()), None);
-        let last = site.ends(scheme, "TASK_FAILED");
+        fixture.launch(scheme, &format!("{scheme}://{}/file", silent.local_addr().unwrap()), None);
+        let last = fixture.expect_terminal(scheme, "TASK_FAILED");
         assert_eq!(last["reason"], "REASON_CONTAINER_LAUNCH_FAILED");
         assert!(last["message"].as_str().unwrap().contains(text), "{last}");
     }

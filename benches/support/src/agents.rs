@@ -11,10 +11,10 @@ use stout::WireMessage;
 use tokio::sync::Semaphore;
 
 /// Timeout for all agents to reregister.
-const PATIENCE: Duration = Duration::from_secs(600);
+const TIMEOUT: Duration = Duration::from_secs(600);
 
 /// Number of agents that send at once. Their messages must stay well below a connection's send queue limit.
-const AT_ONCE: usize = 500;
+const CONCURRENCY: usize = 500;
 
 /// A set of simulated agents on one node.
 #[derive(Debug)]
@@ -42,31 +42,31 @@ impl Agents {
     ///
     /// Panics if that takes more than ten minutes.
     pub async fn reregister(&self) -> Duration {
-        let begun = Instant::now();
-        for some in self.pids.chunks(AT_ONCE) {
-            let said = some.iter().map(|pid| {
+        let started = Instant::now();
+        for some in self.pids.chunks(CONCURRENCY) {
+            let sent = some.iter().map(|pid| {
                 pid.ask(|agent, cx| {
                     let message = std::mem::take(&mut agent.message);
                     cx.send_raw(&agent.master, ReregisterSlaveMessage::wire_name(), message);
                 })
             });
-            for said in said.collect::<Vec<_>>() {
-                said.await.expect("the agents' node has shut down");
+            for sent in sent.collect::<Vec<_>>() {
+                sent.await.expect("the agents' node has shut down");
             }
             // Real agents have one connection each. These share one, which is dropped with its messages if
             // the send queue overflows.
             self.node.room(&self.master).await;
         }
         let count = u32::try_from(self.pids.len()).expect("too many agents");
-        let all = tokio::time::timeout(PATIENCE, self.reregistered.acquire_many(count)).await;
+        let all = tokio::time::timeout(TIMEOUT, self.reregistered.acquire_many(count)).await;
         all.expect("timed out waiting for the agents to reregister")
             .expect("the semaphore is never closed")
             .forget();
-        begun.elapsed()
+        started.elapsed()
     }
 
     /// Sends a message to the master from the agent at index `agent`, modulo the number of agents.
-    pub fn say<M: WireMessage>(&self, agent: usize, message: &M) {
+    pub fn send<M: WireMessage>(&self, agent: usize, message: &M) {
         let message = message.encode_wire();
         self.pids[agent % self.pids.len()].tell(|agent, cx| {
             cx.send_raw(&agent.master, M::wire_name(), message);

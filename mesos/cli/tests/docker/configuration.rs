@@ -7,7 +7,7 @@ use mesos_testing::{Access, Registry};
 use serde_json::{Value, json};
 
 use super::engine::{Engine, IMAGE};
-use super::{UNTIL_GO, cluster, ends, file, name, read, running, task};
+use super::{UNTIL_GO, cluster, expect_terminal, file, name, read, running, task};
 use crate::harness::{Cluster, Executor, Framework, executor_task, get, get_json, launch, mesos, until};
 use crate::rotation;
 
@@ -17,11 +17,11 @@ fn command_tasks_run_with_the_requested_configuration() {
     let resources = "--resources=cpus:2;mem:2048;disk(web):64;ports:[31000-31000]";
     let flags = [[resources, "--docker_remove_delay=0secs"], rotation::FLAGS].concat();
     let (cluster, mut framework) = cluster(&engine.socket(), &flags);
-    task_has_its_files_variables_and_user_and_is_removed(&engine, &cluster, &mut framework);
-    server_is_checked_within_reached_from_outside_and_measured(&engine, &cluster, &mut framework);
+    task_gets_its_files_variables_and_user_and_is_removed(&engine, &cluster, &mut framework);
+    server_is_health_checked_reachable_and_measured(&engine, &cluster, &mut framework);
     check_that_hangs_makes_the_task_unhealthy(&mut framework);
-    memory_is_the_reason_if_it_runs_out(&engine, &cluster, &mut framework);
-    rotation::check_own_rotation(&mut framework, json!({ "type": "DOCKER", "docker": { "image": IMAGE } }));
+    oom_is_reported_as_a_memory_limitation(&engine, &cluster, &mut framework);
+    rotation::check_task_rotation(&mut framework, json!({ "type": "DOCKER", "docker": { "image": IMAGE } }));
     drop(framework);
     let mut execute = mesos(&cluster.scratch);
     execute.args([
@@ -36,7 +36,7 @@ fn command_tasks_run_with_the_requested_configuration() {
     assert!(output.status.success(), "{output:?}");
 }
 
-fn task_has_its_files_variables_and_user_and_is_removed(
+fn task_gets_its_files_variables_and_user_and_is_removed(
     engine: &Engine,
     cluster: &Cluster,
     framework: &mut Framework,
@@ -60,7 +60,7 @@ fn task_has_its_files_variables_and_user_and_is_removed(
     task["resources"].as_array_mut().unwrap().push(volume.clone());
     framework
         .accept(&offer, &[json!({ "type": "CREATE", "create": { "volumes": [volume] } }), launch(&[task])]);
-    let status = ends(framework, "files", "TASK_FAILED", "Container exited with status 3");
+    let status = expect_terminal(framework, "files", "TASK_FAILED", "Container exited with status 3");
     engine.until_removed(&name(&status));
     assert_eq!(read(&file(cluster, framework, &status, "stdout")), "hi evil.so 65534 one two\n");
     let stderr = read(&file(cluster, framework, &status, "stderr"));
@@ -76,7 +76,7 @@ fn task_has_its_files_variables_and_user_and_is_removed(
     });
 }
 
-fn server_is_checked_within_reached_from_outside_and_measured(
+fn server_is_health_checked_reachable_and_measured(
     engine: &Engine,
     cluster: &Cluster,
     framework: &mut Framework,
@@ -114,7 +114,7 @@ fn server_is_checked_within_reached_from_outside_and_measured(
     );
     assert_eq!(usage["mem_limit_bytes"], 64 << 20);
     framework.kill("web");
-    ends(framework, "web", "TASK_KILLED", "status 7");
+    expect_terminal(framework, "web", "TASK_KILLED", "status 7");
 }
 
 fn check(mut check: Value) -> Value {
@@ -137,10 +137,10 @@ fn check_that_hangs_makes_the_task_unhealthy(framework: &mut Framework) {
         "consecutive_failures": 2,
     }));
     framework.launch(&offer, &[task]);
-    assert_eq!(ends(framework, "sick", "TASK_KILLED", "status 137")["healthy"], false);
+    assert_eq!(expect_terminal(framework, "sick", "TASK_KILLED", "status 137")["healthy"], false);
 }
 
-fn memory_is_the_reason_if_it_runs_out(engine: &Engine, cluster: &Cluster, framework: &mut Framework) {
+fn oom_is_reported_as_a_memory_limitation(engine: &Engine, cluster: &Cluster, framework: &mut Framework) {
     let script = format!("busybox dd if=/dev/zero of=/dev/null bs=500M count=1; {UNTIL_GO}; exit 1");
     let status = framework.run(|offer| task("hog", offer, &script));
     // The engine can miss the OOM event if the container exits at the same moment.
@@ -148,7 +148,7 @@ fn memory_is_the_reason_if_it_runs_out(engine: &Engine, cluster: &Cluster, frame
         engine.docker("events --since 1 --until 0s").contains(" oom ").then_some(())
     });
     fs::write(file(cluster, framework, &status, "go"), "").unwrap();
-    let status = ends(framework, "hog", "TASK_FAILED", "Memory limit exceeded: Requested: 64MB");
+    let status = expect_terminal(framework, "hog", "TASK_FAILED", "Memory limit exceeded: Requested: 64MB");
     assert_eq!(status["reason"], "REASON_CONTAINER_LIMITATION_MEMORY");
 }
 
@@ -173,12 +173,12 @@ fn images_are_pulled_with_credentials_and_executors_are_resized_for_their_tasks(
         task["container"]["docker"] =
             json!({ "image": registry.host() + "/private:1", "force_pull_image": force });
         framework.launch(&offer, &[task]);
-        ends(&mut framework, id, state, words);
+        expect_terminal(&mut framework, id, state, words);
     }
-    executor_grows_and_shrinks_and_its_exit_status_is_told(&engine, &cluster, &mut framework);
+    executor_is_resized_and_its_exit_status_is_reported(&engine, &cluster, &mut framework);
 }
 
-fn executor_grows_and_shrinks_and_its_exit_status_is_told(
+fn executor_is_resized_and_its_exit_status_is_reported(
     engine: &Engine,
     cluster: &Cluster,
     framework: &mut Framework,

@@ -12,13 +12,13 @@ const SESSION: &str = "--zk_session_timeout=6secs";
 const PORT: u16 = 5050;
 
 /// A network with one machine per daemon. ZooKeeper runs on the test's own machine.
-pub(super) struct Site {
+pub(super) struct Testbed {
     pub(super) scratch: Scratch,
     pub(super) zookeeper: ZooKeeper,
     pub(super) lan: Lan,
 }
 
-impl Site {
+impl Testbed {
     /// Creates the network, or reports a skip and returns `None` if a prerequisite is missing.
     pub(super) fn new(machines: usize) -> Option<Self> {
         let scratch = Scratch::new();
@@ -72,7 +72,7 @@ pub(super) fn address(machine: usize) -> String {
 
 /// Waits until a machine's master is the leader and has recovered the registry. Returns its address.
 #[track_caller]
-pub(super) fn until_leads(machine: usize) -> String {
+pub(super) fn until_leader(machine: usize) -> String {
     let address = address(machine);
     until("the master to lead", || {
         TcpStream::connect(&address).ok()?;

@@ -6,7 +6,7 @@ use std::net::{TcpListener, TcpStream};
 use mesos_api::v1::FrameworkInfo;
 use mesos_api::{internal, json, protobuf};
 
-use crate::harness::{Connection, PATIENCE, framework_info, get, get_json, shared};
+use crate::harness::{Connection, TIMEOUT, framework_info, get, get_json, shared};
 
 /// A fake libprocess peer that receives messages on its own port.
 struct Peer {
@@ -24,7 +24,7 @@ impl Peer {
     /// Accepts a connection and reads one request. Returns the stream, the head lines and the body.
     fn receive(&self) -> (TcpStream, Vec<String>, Vec<u8>) {
         let (mut stream, _) = self.listener.accept().expect("a connection");
-        stream.set_read_timeout(Some(PATIENCE)).expect("failed to set the read timeout");
+        stream.set_read_timeout(Some(TIMEOUT)).expect("failed to set the read timeout");
         let mut received = Vec::new();
         let end = |received: &[u8]| received.windows(5).position(|part| part == b"0\r\n\r\n");
         while end(&received).is_none() {
@@ -39,7 +39,7 @@ impl Peer {
         let size = chunk.windows(2).position(|part| part == b"\r\n").expect("a size");
         let length = usize::from_str_radix(&String::from_utf8_lossy(&chunk[..size]), 16).expect("a size");
         let body = chunk[size + 2..][..length].to_vec();
-        stream.write_all(b"HTTP/1.1 202 Accepted\r\nContent-Length: 0\r\n\r\n").expect("an answer");
+        stream.write_all(b"HTTP/1.1 202 Accepted\r\nContent-Length: 0\r\n\r\n").expect("a response");
         (stream, lines, body)
     }
 }
@@ -80,7 +80,7 @@ fn reply_to_a_message_arrives_on_a_new_connection() {
         }
         let mut connection = Connection::open(cluster.master());
         connection.send(&request);
-        assert_eq!(connection.answer().expect("an answer").status, 202);
+        assert_eq!(connection.response().expect("a response").status, 202);
 
         let (_stream, lines, body) = peer.receive();
         let id = pid.split('@').next().expect("an id");
@@ -114,8 +114,8 @@ fn messages_get_202_or_404() {
     ] {
         let mut connection = Connection::open(cluster.master());
         connection.send(head.as_bytes());
-        let answer = connection.answer().expect("an answer");
-        assert_eq!((answer.status, answer.body.len()), (status, 0), "{head}");
+        let response = connection.response().expect("a response");
+        assert_eq!((response.status, response.body.len()), (status, 0), "{head}");
     }
     assert_eq!(get(cluster.master(), "/state").status, 200);
 }

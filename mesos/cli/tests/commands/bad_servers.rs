@@ -21,18 +21,18 @@ fn server(serve: impl Fn(TcpStream, &str) + Send + 'static) -> String {
 }
 
 /// Starts a server that sends the same response to every request.
-fn answering(answer: &'static str) -> String {
+fn responding(response: &'static str) -> String {
     server(move |mut stream, own| {
         let _ = stream.read(&mut [0; 65536]);
-        let _ = stream.write_all(answer.replace("OWN", own).as_bytes());
+        let _ = stream.write_all(response.replace("OWN", own).as_bytes());
     })
 }
 
-/// Starts a server that sends `answer` and then stalls with the connection open.
-fn silent(answer: &'static str) -> String {
+/// Starts a server that sends `response` and then stalls with the connection open.
+fn stalling(response: &'static str) -> String {
     server(move |mut stream, _| {
         let _ = stream.read(&mut [0; 65536]);
-        let _ = stream.write_all(answer.as_bytes());
+        let _ = stream.write_all(response.as_bytes());
         std::mem::forget(stream);
     })
 }
@@ -52,16 +52,16 @@ fn server_that_is_not_a_master_is_diagnosed() {
     let scratch = Scratch::new();
     for (address, found) in [
         ("127.0.0.1:1".to_owned(), "cannot reach"),
-        (silent(""), "--timeout"),
-        (silent("HTTP/1.1 200 OK\r\nContent-Length: 1000\r\n\r\nabc"), "in the middle of its answer"),
-        (answering("HTTP/1.1 200 OK\r\nContent-Length: 1000\r\n\r\nabc"), "cut its answer short"),
-        (answering("HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\nhello"), "as a Mesos master does"),
-        (answering("SSH-2.0-OpenSSH_9.9\r\n"), "does not answer"),
-        (answering("HTTP/1.1 404 Not Found\r\nContent-Length: 0\r\n\r\n"), "404"),
-        (answering("HTTP/1.1 503 Service Unavailable\r\nContent-Length: 7\r\n\r\na\x1b[31mb"), "503"),
-        (answering("HTTP/1.1 307 Temporary Redirect\r\nContent-Length: 0\r\n\r\n"), "knows no leader"),
+        (stalling(""), "--timeout"),
+        (stalling("HTTP/1.1 200 OK\r\nContent-Length: 1000\r\n\r\nabc"), "in the middle of its answer"),
+        (responding("HTTP/1.1 200 OK\r\nContent-Length: 1000\r\n\r\nabc"), "cut its answer short"),
+        (responding("HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\nhello"), "as a Mesos master does"),
+        (responding("SSH-2.0-OpenSSH_9.9\r\n"), "does not answer"),
+        (responding("HTTP/1.1 404 Not Found\r\nContent-Length: 0\r\n\r\n"), "404"),
+        (responding("HTTP/1.1 503 Service Unavailable\r\nContent-Length: 7\r\n\r\na\x1b[31mb"), "503"),
+        (responding("HTTP/1.1 307 Temporary Redirect\r\nContent-Length: 0\r\n\r\n"), "knows no leader"),
         (
-            answering(
+            responding(
                 "HTTP/1.1 307 Temporary Redirect\r\nLocation: //OWN/api/v1\r\nContent-Length: 0\r\n\r\n",
             ),
             "redirect to each other",
@@ -77,8 +77,8 @@ fn run_times_out_when_it_cannot_subscribe() {
     let scratch = Scratch::new();
     for (address, found) in [
         ("127.0.0.1:1".to_owned(), "Connection refused"),
-        (silent(""), "no answer"),
-        (answering("HTTP/1.1 503 Service Unavailable\r\nContent-Length: 0\r\n\r\n"), "503"),
+        (stalling(""), "no answer"),
+        (responding("HTTP/1.1 503 Service Unavailable\r\nContent-Length: 0\r\n\r\n"), "503"),
         ("nohost.invalid:5050".to_owned(), "failed to lookup address"),
     ] {
         let done = call(&scratch, &["run", "--timeout", "700ms", "--master", &address, "true"]);

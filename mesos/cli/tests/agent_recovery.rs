@@ -46,8 +46,8 @@ fn agent_killed_twenty_times_with_a_hundred_tasks_loses_none() {
         cluster.restart_agent(0);
         until("the agent to recover", || {
             std::net::TcpStream::connect(cluster.agent(0)).ok()?;
-            let answer = get(cluster.agent(0), "/state");
-            (answer.status == 200 && answer.json()["id"] == agent["value"]).then_some(())
+            let response = get(cluster.agent(0), "/state");
+            (response.status == 200 && response.json()["id"] == agent["value"]).then_some(())
         });
         cluster.until_agents(1);
         let states = task_states(cluster.master());

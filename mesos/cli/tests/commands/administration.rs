@@ -125,8 +125,8 @@ fn api_call_sends_arbitrary_calls() {
     let cluster = shared();
     let ask = |arguments: &[&str]| call(&cluster.scratch, &[&["api", "call"][..], arguments].concat());
     let flags = ask(&["get-flags", "--master", cluster.master()]);
-    let answer: Value = serde_json::from_str(&flags.stdout).expect("JSON");
-    assert_eq!(answer["type"], "GET_FLAGS", "{}", flags.stderr);
+    let response: Value = serde_json::from_str(&flags.stdout).expect("JSON");
+    assert_eq!(response["type"], "GET_FLAGS", "{}", flags.stderr);
     let containers = ask(&["GET_CONTAINERS", r#"{"show_nested": true}"#, "--agent", cluster.agent(0)]);
     assert!(containers.stdout.contains("GET_CONTAINERS"), "{}", containers.stderr);
     let wrong = ask(&["GET_FLAG", "--master", cluster.master()]);

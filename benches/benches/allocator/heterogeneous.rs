@@ -36,7 +36,7 @@ pub(crate) fn measure(plan: Plan, bars: &mut Bars) {
     }
     report("quota on half of the roles", Roles::Each, frameworks / 2, &|_| resources(AGENT));
     let labels: String = (0..200).map(|n| format!("{{key{n}: value{n}}}")).collect::<Vec<_>>().join(",");
-    let reserved: Vec<Resources> = (0..frameworks).map(|framework| labelled(framework, &labels)).collect();
+    let reserved: Vec<Resources> = (0..frameworks).map(|framework| labeled(framework, &labels)).collect();
     report("200 labels on reservations", Roles::Each, 0, &|agent| reserved[agent % frameworks].clone());
     report("shared volumes", Roles::Each, 0, &|agent| resources(AGENT) + shared(agent % frameworks, agent));
 }
@@ -47,7 +47,7 @@ fn uneven(agent: usize) -> Resources {
     resources(&format!("cpus:{cpus};mem:{mem};disk:{disk};ports:[31000-32000]"))
 }
 
-fn labelled(framework: usize, labels: &str) -> Resources {
+fn labeled(framework: usize, labels: &str) -> Resources {
     let json = |name: &str, amount: u32| {
         let labels = labels.replace('{', "{\"key\":\"").replace(": ", "\",\"value\":\"").replace('}', "\"}");
         format!(

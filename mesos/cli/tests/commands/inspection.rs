@@ -18,9 +18,9 @@ fn agents_are_listed_as_a_table_and_as_json() {
     assert!(lines[0].starts_with("ID ") && lines.len() == 3, "{}", table.stdout);
     assert!(lines[1].contains("cpus:2"), "{}", table.stdout);
     let json = call(&cluster.scratch, &["agents", "--json", "--master", cluster.master()]);
-    let answer: Value = serde_json::from_str(&json.stdout).expect("JSON");
-    assert_eq!(answer["type"], "GET_AGENTS");
-    let agents = answer["get_agents"]["agents"].as_array().expect("agents");
+    let response: Value = serde_json::from_str(&json.stdout).expect("JSON");
+    assert_eq!(response["type"], "GET_AGENTS");
+    let agents = response["get_agents"]["agents"].as_array().expect("agents");
     assert_eq!(agents.len(), 2);
     for agent in agents {
         let id = agent["agent_info"]["id"]["value"].as_str().expect("an id");
@@ -34,9 +34,9 @@ fn agent_address_is_rejected_as_a_master() {
     for command in ["agents", "frameworks", "tasks"] {
         for more in [&[][..], &["--json"]] {
             let arguments = [&[command, "--master", cluster.agent(0)][..], more].concat();
-            let told = call(&cluster.scratch, &arguments);
-            assert_eq!((told.code, told.stdout.as_str()), (Some(1), ""), "{arguments:?}");
-            assert!(told.stderr.contains("(--master) is none"), "{}", told.stderr);
+            let result = call(&cluster.scratch, &arguments);
+            assert_eq!((result.code, result.stdout.as_str()), (Some(1), ""), "{arguments:?}");
+            assert!(result.stderr.contains("(--master) is none"), "{}", result.stderr);
         }
     }
 }

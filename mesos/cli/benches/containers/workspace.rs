@@ -33,10 +33,10 @@ pub(crate) const READ_ONLY: [&str; 2] = ["proc/sys", "proc/sysrq-trigger"];
 pub(crate) const SANDBOX: &str = "mnt/mesos/sandbox";
 
 /// The on-disk work directory.
-pub(crate) struct Site(pub(crate) PathBuf);
+pub(crate) struct Workspace(pub(crate) PathBuf);
 
-impl Site {
-    pub(crate) fn of_environment() -> Option<Self> {
+impl Workspace {
+    pub(crate) fn from_env() -> Option<Self> {
         std::env::var_os(VARIABLE).map(|path| Self(path.into()))
     }
 
@@ -55,7 +55,7 @@ impl Site {
     }
 
     /// Prepares the runtime directory, and an unpacked image for the baselines, which cannot pull one.
-    pub(crate) fn furnish(&self, image: &TestImage) -> Result<()> {
+    pub(crate) fn prepare(&self, image: &TestImage) -> Result<()> {
         // crun rejects hosts with controllers in both cgroup versions. The unmount only affects this
         // namespace.
         let second = Path::new("/sys/fs/cgroup/unified");
@@ -65,7 +65,7 @@ impl Site {
         fs::create_dir(self.run())?;
         mounts::virtual_file_system("tmpfs", &self.run(), "")?;
         let image = format!("{}:test", image.layout().display());
-        crate::succeed(
+        crate::run_checked(
             Command::new("umoci").args(["raw", "unpack", "--image", &image]).arg(self.0.join("lower")),
         )
     }
@@ -85,8 +85,9 @@ impl Site {
             for directory in ["", "upper", "work", "rootfs", "sandbox"] {
                 fs::create_dir(bundle.join(directory))?;
             }
-            let (site, own, rootfs) = (self.0.display(), bundle.display(), bundle.join("rootfs"));
-            let options = format!("lowerdir={site}/lower,upperdir={own}/upper,workdir={own}/work,volatile");
+            let (workspace, own, rootfs) = (self.0.display(), bundle.display(), bundle.join("rootfs"));
+            let options =
+                format!("lowerdir={workspace}/lower,upperdir={own}/upper,workdir={own}/work,volatile");
             mount(Some("overlay"), &rootfs, Some("overlay"), MsFlags::empty(), Some(options.as_str()))?;
             run(&name, &bundle)?;
             mounts::unmount(&rootfs)?;

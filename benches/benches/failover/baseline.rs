@@ -14,7 +14,7 @@ use crate::shape::Shape;
 /// tasks into maps.
 pub(crate) fn decode_and_insert(shape: Shape) -> Duration {
     let messages: Vec<Vec<u8>> = (0..shape.agents).map(|agent| shape.message(agent)).collect();
-    let begun = now();
+    let started = now();
     let mut agents = HashMap::new();
     let mut tasks = HashMap::new();
     for message in &messages {
@@ -24,7 +24,7 @@ pub(crate) fn decode_and_insert(shape: Shape) -> Duration {
         }
         agents.insert(message.slave.id.clone().expect("the agent has no ID").value, message.slave);
     }
-    let elapsed = now() - begun;
+    let elapsed = now() - started;
     black_box((agents, tasks));
     elapsed
 }

@@ -8,7 +8,7 @@ use nix::unistd::Pid;
 use serde_json::{Value, json};
 
 use super::engine::{Engine, IMAGE};
-use super::{UNTIL_GO, cluster, ends, file, name, read, running, task};
+use super::{UNTIL_GO, cluster, expect_terminal, file, name, read, running, task};
 use crate::harness::{Scratch, command_task, executor_task, get_json, post_json, until};
 
 fn pid(number: &Value) -> Pid {
@@ -25,14 +25,14 @@ fn tasks_survive_an_agent_crash_and_orphans_are_removed() {
     let (mut cluster, mut framework) = cluster(&engine.socket(), &flags);
     let (offer, ids) = (framework.offer_of(1.0), ["stays", "ends", "bereft"]);
     framework.launch(&offer, &ids.map(|id| task(id, &offer, &format!("{UNTIL_GO}; echo done; exit 6"))));
-    let [stays, ending, bereft] = ids.map(|id| running(&mut framework, id));
+    let [stays, ending, orphaned] = ids.map(|id| running(&mut framework, id));
 
     cluster.agent_daemon(0).kill();
     fs::write(file(&cluster, &framework, &ending, "go"), "").unwrap();
     until("output without an agent", || {
         (read(&file(&cluster, &framework, &ending, "stdout")) == "done\n").then_some(())
     });
-    kill(pid(&bereft["container_status"]["executor_pid"]), Signal::SIGKILL).unwrap();
+    kill(pid(&orphaned["container_status"]["executor_pid"]), Signal::SIGKILL).unwrap();
     for (name, agent) in [("mesos-foreign", "other"), ("mesos-orphan", "agent-0")] {
         let label = format!("org.apache.mesos.work_dir={}", cluster.scratch.join(agent));
         engine.docker(&format!(
@@ -41,9 +41,9 @@ fn tasks_survive_an_agent_crash_and_orphans_are_removed() {
     }
     cluster.restart_agent(0);
 
-    ends(&mut framework, "ends", "TASK_FAILED", "status 6");
+    expect_terminal(&mut framework, "ends", "TASK_FAILED", "status 6");
     framework.updates_to_end("bereft");
-    assert_eq!(engine.inspect(&name(&bereft))["State"]["Running"], false);
+    assert_eq!(engine.inspect(&name(&orphaned))["State"]["Running"], false);
     engine.until_removed("mesos-orphan");
     assert_eq!(engine.inspect("mesos-foreign")["State"]["Running"], true);
 
@@ -51,11 +51,11 @@ fn tasks_survive_an_agent_crash_and_orphans_are_removed() {
     let id = json!({ "value": "inner", "parent": stays["container_status"]["container_id"] });
     let nested = json!({ "container_id": id, "command": { "value": "true" } });
     let call = json!({ "type": "LAUNCH_NESTED_CONTAINER", "launch_nested_container": nested });
-    let answer = post_json(cluster.agent(0), "/api/v1", &call);
-    assert!(answer.text().contains("nothing can be nested"), "{answer:?}");
+    let response = post_json(cluster.agent(0), "/api/v1", &call);
+    assert!(response.text().contains("nothing can be nested"), "{response:?}");
 
     fs::write(file(&cluster, &framework, &stays, "go"), "").unwrap();
-    ends(&mut framework, "stays", "TASK_FAILED", "status 6");
+    expect_terminal(&mut framework, "stays", "TASK_FAILED", "status 6");
 }
 
 #[test]
@@ -77,7 +77,7 @@ fn task_survives_an_engine_restart_and_can_be_killed_while_the_engine_hangs() {
     framework.kill("t");
     until("the container to be gone", || kill(process, None).err());
     engine.daemon.signal(Signal::SIGCONT);
-    ends(&mut framework, "t", "TASK_KILLED", "status 137");
+    expect_terminal(&mut framework, "t", "TASK_KILLED", "status 137");
 }
 
 #[test]
@@ -93,19 +93,19 @@ fn unresponsive_engine_blocks_only_docker_containers() {
     custom["executor"]["container"] = command["container"].clone();
     framework.launch(&offer, &[command, pulling, odd, custom, command_task("plain", &offer, "true")]);
 
-    ends(&mut framework, "plain", "TASK_FINISHED", "Command exited");
+    expect_terminal(&mut framework, "plain", "TASK_FINISHED", "Command exited");
     for (id, words) in
         [("command", "no answer within 200ms"), ("custom", "no answer within 200ms"), ("odd", "'rm'")]
     {
         assert_eq!(
-            ends(&mut framework, id, "TASK_FAILED", words)["reason"],
+            expect_terminal(&mut framework, id, "TASK_FAILED", words)["reason"],
             "REASON_CONTAINER_LAUNCH_FAILED"
         );
     }
     framework.updates_to("pulling", "TASK_STARTING");
     assert!(get_json(cluster.agent(0), "/containers").to_string().contains("pulling"));
     framework.kill("pulling");
-    ends(&mut framework, "pulling", "TASK_KILLED", "being pulled");
+    expect_terminal(&mut framework, "pulling", "TASK_KILLED", "being pulled");
     until("all containers to be gone", || {
         (get_json(cluster.agent(0), "/containers") == json!([])).then_some(())
     });

@@ -10,20 +10,20 @@ use tempfile::TempDir;
 
 use crate::Result;
 use crate::framework::Framework;
-use crate::plugin::Served;
+use crate::plugin::PluginServer;
 
 const ADAPTOR: &str = "org_apache_mesos_UriDiskProfileAdaptor";
 
-pub(crate) struct World {
+pub(crate) struct Testbed {
     pub(crate) framework: Framework,
-    pub(crate) plugin: Served,
+    pub(crate) plugin: PluginServer,
     pub(crate) directory: TempDir,
     cluster: Cluster,
     client: Client,
     starts: usize,
 }
 
-impl World {
+impl Testbed {
     /// Starts a cluster without a provider and waits for the first offer.
     pub(crate) async fn start(allocation_interval: Duration) -> Result<Self> {
         // Avoid the system's temporary directory, which may be in memory.
@@ -44,7 +44,7 @@ impl World {
         options.agent.disk_profile_adaptor = Some(ADAPTOR.to_owned());
         options.agent.modules.listed.modules =
             Some(ModuleList(json!({ "libraries": [{ "modules": [module] }] })));
-        let (cluster, plugin) = (Box::pin(Cluster::start(options)).await?, Served::start().await?);
+        let (cluster, plugin) = (Box::pin(Cluster::start(options)).await?, PluginServer::start().await?);
         let mut framework = Framework::start(&plugin.node, cluster.master().to_string());
         framework.offer().await?;
         Ok(Self { framework, plugin, directory, cluster, client: Client::new(), starts: 0 })
@@ -68,7 +68,7 @@ impl World {
         if status.is_success() { Ok(()) } else { Err(format!("{kind} failed with {status}").into()) }
     }
 
-    pub(crate) async fn end(self) {
+    pub(crate) async fn shutdown(self) {
         self.framework.driver.stop();
         self.cluster.shutdown().await;
         self.plugin.node.shutdown().await;
