@@ -1,6 +1,6 @@
-//! The web page, in a real browser.
+//! Tests of the web UI in a real browser.
 //!
-//! Pictures of the pages are left in `target/tmp/webui`.
+//! Screenshots are saved in `target/tmp/webui`.
 
 mod load;
 
@@ -12,11 +12,12 @@ use crate::harness::{
     Browser, Cluster, Framework, command_task, framework_info, get, post_json, request, until,
 };
 
-/// Names and output that would do something if they were taken for HTML, or for codes of a terminal.
+/// A name and task output that would have side effects if interpreted as HTML or as terminal escape
+/// sequences.
 const NAME: &str = "<img src=x onerror=alert(1)>";
 const OUTPUT: &str = r"printf '<script>alert(1)</script> \033[31mred\033]0;title\007\n'; sleep 1000";
 
-/// A cluster with something to see on each page.
+/// A cluster that has content for every page.
 struct Scene {
     browser: Browser,
     cluster: Cluster,
@@ -38,7 +39,7 @@ impl Scene {
             task["name"] = NAME.into();
             task
         });
-        let agent = status["agent_id"]["value"].as_str().expect("an agent").to_owned();
+        let agent = status["agent_id"]["value"].as_str().expect("an agent ID").to_owned();
         Some(Self { browser, cluster, framework, agent })
     }
 
@@ -56,16 +57,16 @@ impl Scene {
             ("/frameworks".to_owned(), NAME),
             (format!("/frameworks/{framework}"), "javascript:alert(1)"),
             ("/roles".to_owned(), "web"),
-            ("/roles/web".to_owned(), "Standing"),
+            ("/roles/web".to_owned(), "dominant share of the cluster"),
             ("/offers".to_owned(), "Offers"),
-            ("/maintenance".to_owned(), "No maintenance is planned"),
+            ("/maintenance".to_owned(), "No maintenance is scheduled"),
             ("/events".to_owned(), "Live"),
             ("/master".to_owned(), "allocation_interval"),
         ]
     }
 }
 
-/// Opens a page and waits until it shows a text, and nothing that is still to come.
+/// Opens a page and waits until it contains `text` and has finished loading.
 #[track_caller]
 fn show(browser: &Browser, path: &str, text: &str) {
     browser.run(&format!("location.hash = {}", Value::from(path)));
@@ -80,21 +81,22 @@ fn show(browser: &Browser, path: &str, text: &str) {
 
 fn pictures() -> PathBuf {
     let directory = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join("webui");
-    std::fs::create_dir_all(&directory).expect("a directory for pictures");
+    std::fs::create_dir_all(&directory).expect("a screenshot directory");
     directory
 }
 
-/// What somebody with a keyboard or a reader of the screen needs of each page.
+/// Script that returns the accessibility, HTML injection and overflow problems of the current page, and any
+/// error alerts.
 const FAULTS: &str = r"
     const faults = [];
     const named = (element) => element.ariaLabel || element.innerText || element.closest('label') || element.title;
     for (const element of document.querySelectorAll('button, input, a[href]')) {
-        if (element.checkVisibility() && !named(element)) faults.push('no name: ' + element.outerHTML);
+        if (element.checkVisibility() && !named(element)) faults.push('no accessible name: ' + element.outerHTML);
     }
     for (const element of document.querySelectorAll('main img, main script, main [onerror]')) {
-        faults.push('a text became an element: ' + element.outerHTML);
+        faults.push('text was interpreted as HTML: ' + element.outerHTML);
     }
-    if (document.querySelectorAll('h1').length !== 1) faults.push('not one h1');
+    if (document.querySelectorAll('h1').length !== 1) faults.push('expected exactly one h1');
     if (document.querySelector('[href^=javascript]')) faults.push('a link to a script');
     const wide = document.documentElement.scrollWidth - document.documentElement.clientWidth;
     if (wide > 0) faults.push('wider than the window by ' + wide);
@@ -102,7 +104,7 @@ const FAULTS: &str = r"
     return faults;";
 
 #[test]
-fn every_page_shows_what_it_is_about_in_every_size() {
+fn every_page_renders_at_every_viewport_size() {
     let Some(scene) = Scene::start() else { return };
     scene.browser.open(&format!("http://{}/", scene.cluster.master()));
     let sizes = [("laptop", 1366, 768), ("phone", 390, 844), ("wide", 1920, 1080)];
@@ -121,16 +123,19 @@ fn every_page_shows_what_it_is_about_in_every_size() {
 }
 
 #[test]
-fn page_is_used_by_keyboard_and_changes_what_it_says() {
+fn keyboard_navigation_filter_and_teardown_work() {
     let Some(scene) = Scene::start() else { return };
     let browser = &scene.browser;
     browser.open(&format!("http://{}/master", scene.cluster.master()));
     browser.until("return document.querySelector('h1')");
     browser.keys("gt");
     show(&scene.browser, "/tasks", NAME);
-    // What does not fit the filter goes; the field keeps the focus while the list is brought up to date.
+    // The filter hides rows that do not match, and the input keeps the focus while the list refreshes.
     browser.keys("/nobody");
-    browser.until("return document.activeElement.value === 'nobody' && document.body.innerText.includes('No task is like this')");
+    browser.until(
+        "return document.activeElement.value === 'nobody' && document.body.innerText.includes('No \
+         matching tasks')",
+    );
     show(&scene.browser, &format!("/frameworks/{}", scene.framework.id()), "Tear down");
     browser.run(
         "[...document.querySelectorAll('button')].find((it) => it.innerText.startsWith('Tear down')).click()",
@@ -141,7 +146,7 @@ fn page_is_used_by_keyboard_and_changes_what_it_says() {
 }
 
 #[test]
-fn plan_that_is_given_up_takes_no_other_with_it() {
+fn removing_a_maintenance_window_keeps_the_others() {
     let Some(browser) = Browser::start() else { return };
     let cluster = Cluster::local(1);
     let call = |kind: &str, content: Value| {
@@ -160,13 +165,14 @@ fn plan_that_is_given_up_takes_no_other_with_it() {
     };
     plan(&["first"]);
     browser.open(&format!("http://{}/#/maintenance", cluster.master()));
-    let button = "[...document.querySelectorAll('button')].find((it) => it.innerText.startsWith('Give up'))";
+    let button =
+        "[...document.querySelectorAll('button')].find((it) => it.innerText.startsWith('Remove window'))";
     browser.until(&format!("return {button}"));
     browser.run(&format!("{button}.click()"));
-    // Somebody else plans while this one still thinks about it.
+    // Another operator updates the schedule while the confirmation dialog is open.
     plan(&["first", "second"]);
     browser.run("document.querySelector('dialog button[type=submit]').click()");
-    until("the first plan to go", || {
+    until("the first window to be removed", || {
         let answer = call("GET_MAINTENANCE_SCHEDULE", json!({})).json();
         let windows = answer["get_maintenance_schedule"]["schedule"]["windows"].as_array().cloned();
         let windows = windows.unwrap_or_default();
@@ -175,17 +181,17 @@ fn plan_that_is_given_up_takes_no_other_with_it() {
 }
 
 #[test]
-fn page_of_another_site_changes_nothing() {
+fn cross_site_requests_cannot_change_state() {
     let cluster = crate::harness::shared();
     let form = b"frameworkId=x";
     let post =
         |headers: &[(&str, &str)]| request(cluster.master(), "POST", "/teardown", headers, form).status;
     assert_eq!(post(&[("Origin", "http://evil.example")]), 403);
     assert_eq!(post(&[("Sec-Fetch-Site", "cross-site")]), 403);
-    // There is no such framework: it was looked for.
+    // These requests pass the origin check and fail only because the framework does not exist.
     assert_eq!(post(&[("Origin", "http://test")]), 400);
     assert_eq!(post(&[]), 400);
-    // As for a picture: with TLS, without, and typed by the user.
+    // GET requests: a cross-site image load with TLS, one without TLS, and a URL typed by the user.
     let toggle = |headers: &[(&str, &str)]| {
         request(cluster.master(), "GET", "/logging/toggle?level=0&duration=1secs", headers, b"").status
     };

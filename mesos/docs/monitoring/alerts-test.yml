@@ -1,8 +1,8 @@
-# What the alerts say of made-up numbers: promtool test rules alerts-test.yml
+# Unit tests for the alerting rules. Run with: promtool test rules alerts-test.yml
 rule_files: [alerts.yml]
 evaluation_interval: 1m
 tests:
-- name: a cluster that is well alerts nobody
+- name: a healthy cluster fires no alerts
   interval: 1m
   input_series:
   - {series: 'up{job="mesos",instance="m1:5050"}', values: '1x30'}
@@ -21,7 +21,7 @@ tests:
   - {eval_time: 30m, alertname: MesosTasksLost}
   - {eval_time: 30m, alertname: MesosAgentDiskNearlyFull}
 
-- name: a master that leads no more is told after a minute, also when it is gone altogether
+- name: loss of the leader fires after a minute, even if the master disappears
   interval: 1m
   input_series:
   - {series: 'mesos_master_elected{job="mesos",instance="m1:5050"}', values: '1x4 0x5 _x5'}
@@ -32,17 +32,17 @@ tests:
     exp_alerts:
     - exp_labels: {severity: critical}
       exp_annotations:
-        summary: No master leads
-        description: Tasks go on, but nothing new is launched, and no framework hears of what ends.
+        summary: No leading master
+        description: Tasks keep running, but no new tasks launch and frameworks receive no status updates.
   - eval_time: 14m
     alertname: MesosWithoutLeader
     exp_alerts:
     - exp_labels: {severity: critical}
       exp_annotations:
-        summary: No master leads
-        description: Tasks go on, but nothing new is launched, and no framework hears of what ends.
+        summary: No leading master
+        description: Tasks keep running, but no new tasks launch and frameworks receive no status updates.
 
-- name: tasks that are lost are told with their number
+- name: the lost tasks alert reports the count
   interval: 1m
   input_series:
   - {series: 'mesos_master_tasks_ended_total{job="mesos",instance="m1:5050",state="lost"}', values: '0+1x20'}
@@ -53,5 +53,5 @@ tests:
     exp_alerts:
     - exp_labels: {severity: warning, job: mesos}
       exp_annotations:
-        summary: 10 tasks were lost in ten minutes
-        description: They did not end by themselves, and nobody killed them.
+        summary: 10 tasks were lost in the last ten minutes
+        description: These tasks became lost, gone or dropped instead of exiting or being killed.

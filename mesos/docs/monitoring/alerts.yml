@@ -1,5 +1,5 @@
-# Alerts for masters and agents. Prometheus reads this file by 'rule_files'; what to do about each is in
-# ../operating.md. Whoever has other names for jobs than 'mesos' changes the first one.
+# Prometheus alerting rules for masters and agents. Add this file to 'rule_files'. See ../operating.md for how to
+# respond to each alert. If your scrape job is not named 'mesos', change the job in the first rule.
 groups:
 - name: mesos
   rules:
@@ -8,100 +8,100 @@ groups:
     for: 2m
     labels: {severity: warning}
     annotations:
-      summary: "{{ $labels.instance }} does not answer"
-      description: The master or agent there has not given its numbers for two minutes.
+      summary: "{{ $labels.instance }} is down"
+      description: Prometheus has been unable to scrape this master or agent for two minutes.
 
   - alert: MesosWithoutLeader
     expr: absent(mesos_master_elected == 1)
     for: 1m
     labels: {severity: critical}
     annotations:
-      summary: No master leads
-      description: Tasks go on, but nothing new is launched, and no framework hears of what ends.
+      summary: No leading master
+      description: Tasks keep running, but no new tasks launch and frameworks receive no status updates.
 
   - alert: MesosSeveralLeaders
     expr: sum by (job) (mesos_master_elected) > 1
     for: 1m
     labels: {severity: critical}
     annotations:
-      summary: "{{ $value }} masters lead at a time"
-      description: They are not of one cluster (compare their --zk), or one has lost ZooKeeper and does not end.
+      summary: "{{ $value }} masters claim to be the leader"
+      description: They belong to different clusters (compare their --zk flags), or one lost its ZooKeeper session and did not exit.
 
   - alert: MesosLogReplicaOut
     expr: mesos_registrar_log_recovered == 0
     for: 5m
     labels: {severity: warning}
     annotations:
-      summary: The replica of the registry at {{ $labels.instance }} takes no part
-      description: One more failure may cost the quorum, without which no master can lead.
+      summary: The registry replica at {{ $labels.instance }} has not recovered
+      description: The replica is not voting. One more failure may break the quorum and leave the cluster without a leader.
 
   - alert: MesosRegistrySlow
     expr: mesos_registrar_store_seconds{quantile="0.99"} > 1
     for: 5m
     labels: {severity: warning}
     annotations:
-      summary: Writing the registry takes {{ $value | humanizeDuration }}
-      description: Agents wait for it to register. A master gives up leading after --registry_store_timeout.
+      summary: Registry write latency (p99) is {{ $value | humanizeDuration }}
+      description: Slow writes delay agent registration. The master gives up leadership if a write exceeds --registry_store_timeout.
 
   - alert: MesosMasterBusy
     expr: sum by (instance) (mesos_master_event_queue) > 1000
     for: 5m
     labels: {severity: warning}
     annotations:
-      summary: "{{ $value }} events wait for the master at {{ $labels.instance }}"
-      description: It gets more than it can work off; offers and updates are late.
+      summary: "{{ $value }} events are queued on the master at {{ $labels.instance }}"
+      description: The master is overloaded. Offers and status updates are delayed.
 
   - alert: MesosAgentsUnreachable
     expr: sum by (job) (mesos_master_agents{state="unreachable"}) > 0
     for: 5m
     labels: {severity: warning}
     annotations:
-      summary: "{{ $value }} agents are out of reach"
-      description: Their machines or networks are down. Frameworks may have their tasks run elsewhere already.
+      summary: "{{ $value }} agents are unreachable"
+      description: Their machines or networks are down. Frameworks may already have rescheduled their tasks.
 
   - alert: MesosAgentNotRegistered
     expr: mesos_agent_registered == 0
     for: 5m
     labels: {severity: warning}
     annotations:
-      summary: The agent at {{ $labels.instance }} has no master
-      description: Its log says why the master refuses it, or that it finds none.
+      summary: The agent at {{ $labels.instance }} is not registered
+      description: The master rejected the agent, or the agent cannot find a master. Check the agent log.
 
   - alert: MesosTasksLost
     expr: sum by (job) (increase(mesos_master_tasks_ended_total{state=~"lost|gone|dropped"}[10m])) > 0
     labels: {severity: warning}
     annotations:
-      summary: "{{ $value | humanize }} tasks were lost in ten minutes"
-      description: They did not end by themselves, and nobody killed them.
+      summary: "{{ $value | humanize }} tasks were lost in the last ten minutes"
+      description: These tasks became lost, gone or dropped instead of exiting or being killed.
 
   - alert: MesosClusterFull
     expr: max by (job, resource) (mesos_master_allocated_ratio{resource=~"cpus|mem",revocable="no"}) > 0.95
     for: 30m
     labels: {severity: info}
     annotations:
-      summary: "{{ $value | humanizePercentage }} of {{ $labels.resource }} are allocated"
-      description: Frameworks wait for offers. 'mesos explain role ROLE' tells what each role may still get.
+      summary: "{{ $value | humanizePercentage }} of {{ $labels.resource }} capacity is allocated"
+      description: Frameworks may be waiting for offers. Run 'mesos explain role ROLE' to see the resources still available to a role.
 
   - alert: MesosContainersNotLaunched
     expr: increase(mesos_agent_container_launch_errors_total[10m]) > 3
     labels: {severity: warning}
     annotations:
-      summary: Containers cannot be launched at {{ $labels.instance }}
-      description: The log of the agent, and the last message of the tasks, say why.
+      summary: Containers are failing to launch on {{ $labels.instance }}
+      description: Check the agent log and the last status message of the affected tasks.
 
   - alert: MesosContainersNotCleanedUp
     expr: increase(mesos_containerizer_destroy_errors_total[1h]) > 0
     labels: {severity: warning}
     annotations:
-      summary: Something is left of containers at {{ $labels.instance }}
-      description: Their resources are offered again, while processes, mounts or cgroups may still be there.
+      summary: Container cleanup failed on {{ $labels.instance }}
+      description: The resources are being offered again, but processes, mounts or cgroups may remain.
 
   - alert: MesosAgentNotRecovered
     expr: mesos_agent_recovery_errors_total > 0
     labels: {severity: warning}
     annotations:
-      summary: The agent at {{ $labels.instance }} could not read all that it had written
-      description: Tasks whose files are damaged were not taken over. See its log.
+      summary: The agent at {{ $labels.instance }} failed to recover some of its checkpointed state
+      description: Tasks with corrupt checkpoint files were not recovered. Check the agent log.
 
   - alert: MesosAgentDiskNearlyFull
     expr: mesos_agent_sandbox_age_max_seconds < 86400
@@ -109,4 +109,4 @@ groups:
     labels: {severity: warning}
     annotations:
       summary: Sandboxes at {{ $labels.instance }} are deleted after {{ $value | humanizeDuration }}
-      description: The disk of --work_dir is so full that what ended yesterday cannot be looked into.
+      description: The --work_dir disk is so full that sandboxes are garbage collected in less than a day.

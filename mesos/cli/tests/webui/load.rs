@@ -1,4 +1,4 @@
-//! The web page of a cluster that is large, or busy.
+//! Tests of the web UI on large and busy clusters.
 
 use std::net::TcpListener;
 use std::process::Command;
@@ -15,7 +15,7 @@ use crate::harness::{Browser, Cluster, Daemon, finish, get, get_json, interprete
 const AGENTS: usize = 100;
 const TASKS_OF_EACH: usize = 1000;
 
-/// What an agent tells a master that it comes back to.
+/// Returns an agent's encoded `ReregisterSlaveMessage`.
 fn report(agent: usize) -> Vec<u8> {
     let resources = |text| Resources::parse(text, "*").expect("resources").to_protos();
     let (id, little) = (format!("large-S{agent}"), resources("mem:1"));
@@ -58,12 +58,13 @@ fn report(agent: usize) -> Vec<u8> {
     ReregisterSlaveMessage { slave, tasks, frameworks, version, ..Default::default() }.encode_wire()
 }
 
-/// Times are those of the browser. They are printed, and not held to anything: run it with `--release --nocapture`.
+/// Prints timings measured in the browser, without asserting on them. Run with `--release --nocapture` to see
+/// them.
 #[test]
-fn hundred_thousand_tasks_are_listed_scrolled_and_filtered_with_few_rows() {
+fn task_list_scrolls_and_filters_100_000_tasks_with_few_dom_rows() {
     let Some(browser) = Browser::start() else { return };
     let cluster = Cluster::separate(0, &["--agent_ping_timeout=10mins"], &[]);
-    // What the master tells the agents waits there.
+    // Receives the master's messages to the simulated agents. Nothing reads them.
     let agents = TcpListener::bind("127.0.0.1:0").expect("a free port");
     let path = format!("/master/{}", ReregisterSlaveMessage::wire_name());
     for agent in 0..AGENTS {
@@ -73,13 +74,13 @@ fn hundred_thousand_tasks_are_listed_scrolled_and_filtered_with_few_rows() {
             202
         );
     }
-    until("all tasks to be known", || {
+    until("all tasks to be running", || {
         let running = get_json(cluster.master(), "/metrics/snapshot")["master/tasks_running"].as_f64();
         (running == Some((AGENTS * TASKS_OF_EACH) as f64)).then_some(())
     });
     browser.look(1366, 768, "light");
     browser.open(&format!("http://{}/#/tasks", cluster.master()));
-    // When a task is first seen, since the page was opened.
+    // Returns the time from page load until a task is first displayed.
     let shown = |task: &str, more: &str| {
         let rows = "document.querySelectorAll('tbody tr')";
         let script = format!(
@@ -104,14 +105,14 @@ fn hundred_thousand_tasks_are_listed_scrolled_and_filtered_with_few_rows() {
          return Math.max(0, ...seen.takeRecords().map((task) => task.duration))",
     );
     println!(
-        "100,000 tasks: usable after {usable:.0} ms, the end after {scrolled:.0} ms, filtered after {filtered:.0} ms; \
-         the longest pause of more than 50 ms: {frozen} ms"
+        "100,000 tasks: usable after {usable:.0} ms, scrolled to the end in {scrolled:.0} ms, filtered in \
+         {filtered:.0} ms; longest pause over 50 ms: {frozen} ms"
     );
     assert_eq!(browser.complaints(), Vec::<String>::new());
 }
 
 #[test]
-fn pages_and_metrics_are_sound_while_pymesos_has_tasks_run() {
+fn pages_and_metrics_are_valid_under_pymesos_load() {
     let (Some(interpreter), Some(browser)) = (interpreter(), Browser::start()) else { return };
     let cluster = Cluster::local(1);
     let (scratch, master) = (&cluster.scratch, cluster.master());
@@ -141,10 +142,10 @@ fn pages_and_metrics_are_sound_while_pymesos_has_tasks_run() {
     assert_eq!(summary["odd"], json!({}));
     assert_eq!(browser.complaints(), Vec::<String>::new());
     if Command::new("promtool").arg("--version").output().is_err() {
-        return mesos_testing::skip("there is no promtool (Debian: prometheus)");
+        return mesos_testing::skip("promtool is not installed (Debian package: prometheus)");
     }
     for page in pages {
-        assert!(!page.contains("in /metrics/snapshot"), "nobody has described one of these:\n{page}");
+        assert!(!page.contains("in /metrics/snapshot"), "a metric has no description:\n{page}");
         let file = scratch.file("metrics", &page);
         let checked = finish(Command::new("sh").args(["-c", "promtool check metrics < \"$0\"", &file]));
         assert_eq!(checked.code, Some(0), "{checked:?}");

@@ -1,4 +1,4 @@
-//! Feeds the parser that `FUZZ_TARGET` names.
+//! Fuzzes the parser selected by `FUZZ_TARGET`.
 
 #![no_main]
 
@@ -7,8 +7,8 @@ use std::sync::LazyLock;
 use libprocess::fuzz::{Feed, TARGETS};
 
 static FEED: LazyLock<Feed> = LazyLock::new(|| {
-    let target = std::env::var("FUZZ_TARGET").expect("FUZZ_TARGET names the parser");
-    TARGETS.into_iter().find(|(name, _)| *name == target).expect("FUZZ_TARGET is the name of a parser").1
+    let target = std::env::var("FUZZ_TARGET").expect("FUZZ_TARGET must be set");
+    TARGETS.into_iter().find(|(name, _)| *name == target).expect("FUZZ_TARGET must name a parser").1
 });
 
 libfuzzer_sys::fuzz_target!(|bytes: &[u8]| FEED(bytes));

@@ -1,9 +1,9 @@
-//! Which of our packages may depend on which: only downwards.
+//! Dependency layering rules for the workspace: a package may depend only on lower layers.
 
 use crate::workspace::Package;
 
-/// The layers, from the ground up. A package may depend on those of lower layers, and within a
-/// layer only where [`SIDEWAYS`] says so.
+/// The layers, lowest first. A package may depend on packages in lower layers, and on those in its own layer
+/// only if [`SAME_LAYER`] lists the dependency.
 pub const LAYERS: [&[&str]; 12] = [
     &["stout", "mesos-heap", "mesos-webui", "bars"],
     &["libprocess", "mesos-api"],
@@ -55,28 +55,32 @@ pub const LAYERS: [&[&str]; 12] = [
     ],
 ];
 
-/// Arrows within a layer, each with its reason.
+/// Permitted dependencies within a layer, each with its reason.
 pub const SIDEWAYS: [(&str, &str, &str); 6] = [
-    ("mesos-cluster", "mesos-registry", "the effects of the master's model speak the registry's vocabulary"),
-    ("mesos-cluster", "mesos-allocation", "and the allocator's, rather than copies of them"),
+    ("mesos-cluster", "mesos-registry", "the effects of the master's model use the registry's types"),
+    ("mesos-cluster", "mesos-allocation", "they also use the allocator's types, to avoid duplicating them"),
     (
         "mesos-cluster",
         "mesos-access",
-        "what the authorizer is asked is said in the table's actions and objects",
+        "authorization requests use the actions and objects of the access table",
     ),
-    ("mesos-workload", "mesos-updates", "the agent's model holds the streams of its tasks' updates"),
-    ("mesos-modules", "mesos-auth", "a module can be who decides what somebody may do"),
-    ("mesos-resource-provider", "mesos-daemon", "providers get their events as frameworks and executors do"),
+    ("mesos-workload", "mesos-updates", "the agent's model holds the status update streams of its tasks"),
+    ("mesos-modules", "mesos-auth", "a module can act as the authorizer"),
+    (
+        "mesos-resource-provider",
+        "mesos-daemon",
+        "resource providers use the same event streams as frameworks and executors",
+    ),
 ];
 
-/// What a pure package may not use.
+/// Crates that a pure package must not depend on.
 pub const IMPURE: [&str; 7] = ["libprocess", "tokio", "futures", "hyper", "rand", "nix", "tempfile"];
 
-/// What is wrong with the arrows of a package.
+/// Returns the layering rules that a package's dependencies violate.
 pub fn faults(package: &Package) -> Vec<String> {
     let layer = |name: &str| LAYERS.iter().position(|layer| layer.contains(&name));
     let Some(own) = layer(&package.name) else {
-        return vec![format!("{} is in no layer", package.name)];
+        return vec![format!("{} is not assigned to a layer", package.name)];
     };
     let mut faults = Vec::new();
     for dependency in &package.dependencies {
@@ -88,7 +92,9 @@ pub fn faults(package: &Package) -> Vec<String> {
     }
     if package.directory.starts_with("mesos/core") || package.name == "mesos-api" {
         let impure = package.dependencies.iter().filter(|name| IMPURE.contains(&name.as_str()));
-        faults.extend(impure.map(|name| format!("{} is pure, and must not use {name}", package.name)));
+        faults.extend(
+            impure.map(|name| format!("{} is a pure package and must not depend on {name}", package.name)),
+        );
     }
     faults
 }
@@ -99,13 +105,13 @@ mod tests {
     use crate::workspace::packages;
 
     #[test]
-    fn all_arrows_point_downwards() {
+    fn all_dependencies_respect_the_layers() {
         let faults: Vec<String> = packages().iter().flat_map(faults).collect();
         assert!(faults.is_empty(), "{faults:#?}");
     }
 
     #[test]
-    fn an_arrow_upwards_is_found() {
+    fn upward_and_impure_dependencies_are_reported() {
         let mut package = packages().into_iter().find(|package| package.name == "mesos-cluster").unwrap();
         package.dependencies.extend(["mesos-master".to_owned(), "tokio".to_owned()]);
         assert_eq!(faults(&package).len(), 2);

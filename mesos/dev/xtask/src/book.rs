@@ -1,24 +1,25 @@
-//! The pages for users hang together, and quote programs that run.
+//! Checks the user documentation: the summary is complete, links resolve, and code samples come from the
+//! examples.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use crate::workspace::{read, root};
 
-/// The pages below a directory of the workspace.
+/// Returns the Markdown files in a workspace directory.
 fn pages(directory: &str) -> Vec<PathBuf> {
     let entries = std::fs::read_dir(root().join(directory)).unwrap().flatten();
     let names = entries.map(|entry| Path::new(directory).join(entry.file_name()));
     names.filter(|path| path.extension().is_some_and(|end| end == "md")).collect()
 }
 
-/// Where the links of a page lead, but for those to other hosts.
+/// Returns the link targets of a page, excluding external URLs.
 fn links(page: &str) -> Vec<&str> {
     let links = page.split("](").skip(1).filter_map(|rest| Some(rest.split_once(')')?.0));
     links.filter(|link| !link.contains("://")).collect()
 }
 
-/// The headings of a page, as links name them.
+/// Returns the anchors of a page's headings.
 fn anchors(page: &str) -> BTreeSet<String> {
     let headings = page.lines().filter(|line| line.starts_with('#'));
     let letters = |c: char| match c {
@@ -30,7 +31,7 @@ fn anchors(page: &str) -> BTreeSet<String> {
 }
 
 #[test]
-fn summary_has_each_page_once() {
+fn summary_lists_each_page_once() {
     let summary = read("mesos/docs/SUMMARY.md");
     let mut listed = links(&summary);
     listed.sort_unstable();
@@ -42,7 +43,7 @@ fn summary_has_each_page_once() {
 }
 
 #[test]
-fn links_lead_somewhere() {
+fn internal_links_resolve() {
     let mut faults = Vec::new();
     for path in pages("").into_iter().chain(pages("mesos/docs")) {
         let page = read(&path);
@@ -59,13 +60,13 @@ fn links_lead_somewhere() {
     assert!(faults.is_empty(), "{faults:#?}");
 }
 
-/// The lines of a program, however deep they stand.
+/// Strips the indentation from each line.
 fn lines(text: &str) -> String {
     text.lines().map(|line| format!("{}\n", line.trim())).collect()
 }
 
 #[test]
-fn programs_on_pages_are_parts_of_the_examples() {
+fn code_samples_come_from_the_examples() {
     let examples = std::fs::read_dir(root().join("examples")).unwrap().flatten();
     let examples: Vec<String> = examples
         .filter_map(|entry| std::fs::read_to_string(entry.path()).ok())
@@ -76,7 +77,7 @@ fn programs_on_pages_are_parts_of_the_examples() {
         for block in read(&path).split("```rust\n").skip(1) {
             let program = lines(block.split("```").next().unwrap_or_default());
             let known = examples.iter().any(|example| example.contains(&program));
-            assert!(known, "{} quotes what is in no example:\n{program}", path.display());
+            assert!(known, "{} has a code sample that is not in any example:\n{program}", path.display());
             quoted += 1;
         }
     }

@@ -1,11 +1,11 @@
-//! What the features of libprocess are, and what a program without them builds.
+//! Checks the Cargo features of libprocess and its dependency count without them.
 
 use std::collections::BTreeSet;
 use std::process::Command;
 
 use crate::workspace::{read, root};
 
-/// The features of libprocess, without `default`.
+/// Returns the features of libprocess, excluding `default`.
 pub fn names() -> Vec<String> {
     let manifest = read("libprocess/Cargo.toml");
     let section = manifest.lines().skip_while(|line| *line != "[features]").skip(1);
@@ -14,11 +14,11 @@ pub fn names() -> Vec<String> {
     names.filter(|name| name != "default").collect()
 }
 
-/// The crates that a program with libprocess and none of its features is built of, libprocess included.
+/// Returns the crates needed to build libprocess without default features, including libprocess itself.
 ///
 /// # Errors
 ///
-/// What cargo says when it cannot tell.
+/// Returns an error message if `cargo tree` cannot be run or fails.
 pub fn crates_without() -> Result<BTreeSet<String>, String> {
     let cargo = std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into());
     let told = Command::new(cargo)
@@ -26,12 +26,12 @@ pub fn crates_without() -> Result<BTreeSet<String>, String> {
         .args(["-e", "normal", "--prefix", "none", "--format", "{p}"])
         .current_dir(root())
         .output()
-        .map_err(|error| format!("cannot run cargo: {error}"))?;
+        .map_err(|error| format!("failed to run cargo: {error}"))?;
     if !told.status.success() {
         return Err(String::from_utf8_lossy(&told.stderr).into_owned());
     }
     let lines = String::from_utf8_lossy(&told.stdout);
-    // A package that was told before has a mark behind it.
+    // `cargo tree` marks repeated packages with `(*)`.
     Ok(lines.lines().map(|line| line.trim_end_matches(" (*)").to_owned()).collect())
 }
 
@@ -40,7 +40,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn actors_alone_are_built_of_few_crates() {
+    fn minimal_build_needs_fewer_than_40_crates() {
         let crates = crates_without().unwrap();
         assert!(crates.iter().any(|name| name.starts_with("libprocess ")), "{crates:?}");
         assert!(crates.len() < 40, "{} crates: {crates:#?}", crates.len());

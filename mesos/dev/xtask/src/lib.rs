@@ -1,9 +1,8 @@
-//! What `cargo test --workspace` checks of the workspace as a whole: that dependencies point
-//! downwards, that each outside crate has its note and each of ours its row, that what is written in
-//! two places agrees.
+//! Workspace-wide checks, run by `cargo test --workspace`: dependencies respect the layers, each third-party
+//! crate has a note, each workspace crate is listed in `ARCHITECTURE.md`, and duplicated information is
+//! consistent.
 //!
-//! A page that is made from the code differs from the committed one? `MESOS_UPDATE_PAGES=1 cargo test
-//! -p mesos-xtask` writes it anew.
+//! To regenerate the generated documentation pages, run `MESOS_UPDATE_PAGES=1 cargo test -p mesos-xtask`.
 
 #![forbid(unsafe_code)]
 

@@ -1,4 +1,5 @@
-//! The dashboard and the alerts in `mesos/docs/monitoring` ask for nothing that no daemon tells.
+//! Checks that the dashboard and alerts in `mesos/docs/monitoring` query only metrics that the daemons
+//! export.
 
 mod cluster;
 mod queries;
@@ -12,10 +13,10 @@ use mesos_daemon::monitoring::METRICS;
 use crate::workspace::root;
 use queries::{Query, alerts, dashboard, told};
 
-/// What Prometheus adds to each series.
+/// Labels that Prometheus adds to every series.
 const OF_THE_TARGET: [&str; 2] = ["instance", "job"];
 
-/// The labels of each name that Prometheus reads, as the table of the metrics has them.
+/// Returns the labels of each Prometheus metric, according to the metrics table.
 fn labels() -> BTreeMap<String, BTreeSet<&'static str>> {
     let mut names = BTreeMap::from([("up".to_owned(), BTreeSet::from(OF_THE_TARGET))]);
     for row in METRICS.iter().filter(|row| !row.name.is_empty()) {
@@ -37,12 +38,12 @@ fn labels() -> BTreeMap<String, BTreeSet<&'static str>> {
     names
 }
 
-/// What a query asks for that no daemon ever tells.
+/// Returns an error for each metric or label in a query that no daemon exports.
 fn faults(query: &Query, known: &BTreeMap<String, BTreeSet<&'static str>>) -> Vec<String> {
     let mut faults = Vec::new();
     for series in &query.series {
         let Some(known) = known.get(&series.name) else {
-            faults.push(format!("{}: there is no metric {}", query.place, series.name));
+            faults.push(format!("{}: unknown metric {}", query.place, series.name));
             continue;
         };
         let asked = series.labels.iter().map(|(label, _)| label).chain(&query.grouped_by);
@@ -53,14 +54,14 @@ fn faults(query: &Query, known: &BTreeMap<String, BTreeSet<&'static str>>) -> Ve
 }
 
 #[test]
-fn queries_ask_for_metrics_and_labels_that_there_are() {
+fn queries_use_only_known_metrics_and_labels() {
     let known = labels();
     let queries = dashboard().into_iter().chain(alerts());
     let found: Vec<String> = queries.flat_map(|query| faults(&query, &known)).collect();
     assert!(found.is_empty(), "{found:#?}");
-    // And what there is not is found.
+    // Unknown metrics and labels are detected.
     for (text, part) in [
-        ("sum(mesos_master_agent)", "no metric mesos_master_agent"),
+        ("sum(mesos_master_agent)", "unknown metric mesos_master_agent"),
         ("rate(mesos_master_agents{status=\"active\"}[5m])", "no label status"),
         ("sum by (status) (mesos_master_agents)", "no label status"),
         ("mesos_master_agents / on (role) mesos_master_elected", "no label role"),
@@ -71,9 +72,9 @@ fn queries_ask_for_metrics_and_labels_that_there_are() {
     }
 }
 
-/// A state or a resource that is written wrongly would show nothing, for ever.
+/// A query with a misspelled state or resource would silently never match.
 #[tokio::test]
-async fn values_of_labels_are_those_that_daemons_tell() {
+async fn queries_use_only_exported_label_values() {
     let cluster = cluster::Running::start().await;
     let mut known: BTreeMap<String, BTreeSet<(String, String)>> = BTreeMap::new();
     for series in cluster.pages().await.iter().flat_map(|page| told(page)) {
@@ -83,13 +84,18 @@ async fn values_of_labels_are_those_that_daemons_tell() {
     let mut compared = 0;
     for query in dashboard().into_iter().chain(alerts()) {
         for series in query.series {
-            // What comes only with roles, frameworks and the like has no values of ours.
+            // Skip series that exist only per role, framework and so on: their label values are not fixed.
             let Some(known) = known.get(&series.name) else { continue };
             let labels = series.labels.into_iter();
             for (label, values) in labels.filter(|(label, _)| !OF_THE_TARGET.contains(&label.as_str())) {
                 for value in values.split('|') {
                     let one = (label.clone(), value.to_owned());
-                    assert!(known.contains(&one), "{}: no {} has {one:?}", query.place, series.name);
+                    assert!(
+                        known.contains(&one),
+                        "{}: no series of {} has the label {one:?}",
+                        query.place,
+                        series.name
+                    );
                     compared += 1;
                 }
             }
@@ -99,11 +105,11 @@ async fn values_of_labels_are_those_that_daemons_tell() {
 }
 
 #[test]
-fn alerts_are_sound_and_say_what_they_should() {
+fn alert_rules_pass_promtool_checks_and_tests() {
     let directory = root().join("mesos/docs/monitoring");
     for arguments in [["check", "rules", "alerts.yml"], ["test", "rules", "alerts-test.yml"]] {
         let Ok(run) = Command::new("promtool").args(arguments).current_dir(&directory).output() else {
-            return mesos_testing::skip("there is no promtool (Debian: prometheus)");
+            return mesos_testing::skip("promtool is not installed (Debian package: prometheus)");
         };
         let said = [run.stdout, run.stderr].concat();
         assert!(run.status.success(), "{}", String::from_utf8_lossy(&said));
@@ -111,17 +117,17 @@ fn alerts_are_sound_and_say_what_they_should() {
 }
 
 #[tokio::test]
-async fn prometheus_has_an_answer_to_each_query() {
+async fn prometheus_evaluates_every_query() {
     let cluster = cluster::Running::start().await;
     let Some(prometheus) = cluster::Prometheus::start(&cluster) else {
         cluster.end().await;
-        return mesos_testing::skip("there is no prometheus (Debian: prometheus)");
+        return mesos_testing::skip("prometheus is not installed (Debian package: prometheus)");
     };
     prometheus.until_rules_are_well(alerts().len()).await;
     let pages = cluster.pages().await;
     let told: BTreeSet<String> = pages.iter().flat_map(|page| told(page)).map(|series| series.name).collect();
     for query in dashboard() {
-        // What a cluster without frameworks has nothing to say of must be understood all the same.
+        // A query for series that a cluster without frameworks does not export must still be valid.
         let is_due = query.series.iter().all(|series| told.contains(&series.name));
         prometheus.until_answered(&query, is_due).await;
     }

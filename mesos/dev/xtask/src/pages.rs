@@ -1,4 +1,4 @@
-//! Pages that are made from the code.
+//! Documentation pages generated from the code.
 
 mod coverage;
 mod monitoring;
@@ -10,11 +10,11 @@ pub(crate) use coverage::until_ready;
 
 use crate::workspace::root;
 
-/// The pages, each with its place in the workspace.
+/// Returns the workspace-relative path and the content of each generated page.
 pub fn pages() -> Vec<(&'static str, String)> {
     vec![
-        ("mesos/docs/master-flags.md", flags("master", &stout::flags::docs_table::<mesos_master::Flags>())),
-        ("mesos/docs/agent-flags.md", flags("agent", &stout::flags::docs_table::<mesos_agent::AgentFlags>())),
+        ("mesos/docs/master-flags.md", flags("Master", &stout::flags::docs_table::<mesos_master::Flags>())),
+        ("mesos/docs/agent-flags.md", flags("Agent", &stout::flags::docs_table::<mesos_agent::AgentFlags>())),
         ("mesos/docs/agent-reconfiguration.md", reconfiguration::page()),
         ("mesos/docs/monitoring.md", monitoring::page()),
         ("mesos/docs/api-coverage.md", coverage::page()),
@@ -22,16 +22,18 @@ pub fn pages() -> Vec<(&'static str, String)> {
     ]
 }
 
-fn flags(daemon: &str, table: &str) -> String {
+fn flags(title: &str, table: &str) -> String {
+    let daemon = title.to_lowercase();
     format!(
-        "# Flags of `mesos {daemon}`\n\nMade from the code; `mesos {daemon} --help` says the same.\n\nA flag is given as \
-         `--name=value`, in the environment as `MESOS_NAME`, or in a file as `--name=file:///path`. The command line \
-         wins over the environment.\n\n{}\n",
+        "# {title} flags\n\nThis page is generated from the code. `mesos {daemon} --help` lists the same flags.\n\n\
+         Set a flag with `--name=value` or with the environment variable `MESOS_NAME`. To read its value from a file, use \
+         `--name=file:///path`. The command line takes precedence over the environment.\n\n{}\n",
         table.trim_end()
     )
 }
 
-/// Whether the committed page is the one that the code makes; `MESOS_UPDATE_PAGES=1` writes it.
+/// Returns whether the committed page matches the generated one. With `MESOS_UPDATE_PAGES=1`, overwrites the
+/// file instead.
 pub fn in_step(path: &str, page: &str) -> bool {
     let file = root().join(path);
     if std::env::var_os("MESOS_UPDATE_PAGES").is_some() {
@@ -45,12 +47,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn committed_pages_are_those_that_the_code_makes() {
+    fn generated_pages_are_up_to_date() {
         for (path, page) in pages() {
-            assert!(
-                in_step(path, &page),
-                "{path} is not what the code makes: MESOS_UPDATE_PAGES=1 writes it anew"
-            );
+            assert!(in_step(path, &page), "{path} is out of date; regenerate it with MESOS_UPDATE_PAGES=1");
         }
     }
 }

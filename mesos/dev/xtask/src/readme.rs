@@ -1,16 +1,16 @@
-//! The first program that a user of libprocess sees.
+//! Checks the first example in the libprocess README.
 
 use crate::workspace::read;
 
-/// The program in the README of libprocess.
+/// Returns the first Rust code block in the libprocess README.
 ///
 /// # Panics
 ///
-/// Panics when there is none.
+/// Panics if the README has none.
 pub fn first_program() -> String {
     let page = read("libprocess/README.md");
-    let (_, rest) = page.split_once("```rust\n").expect("the README has a program");
-    let (program, _) = rest.split_once("```\n").expect("the program ends");
+    let (_, rest) = page.split_once("```rust\n").expect("the README has a Rust code block");
+    let (program, _) = rest.split_once("```\n").expect("the code block is closed");
     program.to_owned()
 }
 
@@ -22,15 +22,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn guide_begins_with_the_program_of_the_readme() {
+    fn guide_contains_the_readme_example() {
         let lines = first_program()
             .lines()
             .map(|line| format!("//! {line}").trim_end().to_owned() + "\n")
             .collect::<String>();
-        assert!(read("libprocess/src/guide.rs").contains(&lines), "the guide lacks:\n{lines}");
+        assert!(read("libprocess/src/guide.rs").contains(&lines), "the guide is missing:\n{lines}");
     }
 
-    /// The newest build of libprocess beside this test: one that this test was linked with, or a later one.
+    /// Returns the newest libprocess rlib in `directory`: the one that this test was linked with, or a later
+    /// build.
     fn libprocess(directory: &Path) -> Option<PathBuf> {
         let entries = std::fs::read_dir(directory).ok()?.flatten().map(|entry| entry.path());
         let is_libprocess = |path: &PathBuf| {
@@ -41,7 +42,7 @@ mod tests {
     }
 
     #[test]
-    fn program_needs_nothing_but_libprocess() {
+    fn readme_example_compiles_with_only_libprocess() {
         let test = std::env::current_exe().unwrap();
         let directory = test.parent().unwrap();
         let libprocess = libprocess(directory).expect("libprocess was built for this test");
@@ -53,7 +54,7 @@ mod tests {
             .args(["--edition=2024", "--emit=metadata", "-Dwarnings", "--out-dir"])
             .arg(scratch.path())
             .arg(&source)
-            // What libprocess itself needs is found there, and is not to be had for the program.
+            // Resolves the dependencies of libprocess without making them available to the example.
             .arg(format!("-Ldependency={}", directory.display()))
             .arg(format!("--extern=libprocess={}", libprocess.display()))
             .output()

@@ -1,41 +1,42 @@
-//! The packages of the workspace, read from their manifests.
+//! The workspace's packages, parsed from their manifests.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
-/// One package.
+/// A workspace package.
 #[derive(Debug, Clone)]
 pub struct Package {
-    /// Its name, such as `mesos-cluster`.
+    /// The package name, such as `mesos-cluster`.
     pub name: String,
-    /// Its directory, from the root of the workspace.
+    /// The package directory, relative to the workspace root.
     pub directory: PathBuf,
     /// The names under `[dependencies]`.
     pub dependencies: BTreeSet<String>,
-    /// The names under `[dev-dependencies]`, `[build-dependencies]` and those of a target.
+    /// The names under `[dev-dependencies]`, `[build-dependencies]` and target-specific dependency sections.
     pub other_dependencies: BTreeSet<String>,
 }
 
-/// Where the workspace is.
+/// Returns the workspace root.
 pub fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../../..")
 }
 
-/// A file of the workspace, as text.
+/// Reads a workspace file as text.
 ///
 /// # Panics
 ///
-/// Panics when it cannot be read: this is for checks of files that must be there.
+/// Panics if the file cannot be read. The checks call this only for files that must exist.
 pub fn read(path: impl AsRef<Path>) -> String {
     let path = root().join(path);
-    std::fs::read_to_string(&path).unwrap_or_else(|error| panic!("cannot read {}: {error}", path.display()))
+    std::fs::read_to_string(&path)
+        .unwrap_or_else(|error| panic!("failed to read {}: {error}", path.display()))
 }
 
-/// All packages of the workspace.
+/// Returns all workspace packages.
 ///
 /// # Panics
 ///
-/// Panics when a manifest cannot be read.
+/// Panics if a manifest cannot be read.
 pub fn packages() -> Vec<Package> {
     let mut packages = Vec::new();
     let manifest = read("Cargo.toml");
@@ -73,7 +74,7 @@ fn package(directory: PathBuf) -> Package {
             "package" if key == "name" => package.name = value.trim().trim_matches('"').to_owned(),
             "dependencies" => drop(package.dependencies.insert(key)),
             "dev-dependencies" | "build-dependencies" => drop(package.other_dependencies.insert(key)),
-            // Of one system, or of one way to build.
+            // Dependencies specific to a platform or build configuration.
             _ if section.starts_with("target.") && section.ends_with("dependencies") => {
                 package.other_dependencies.insert(key);
             }
@@ -88,9 +89,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_outside_dependency_has_its_note_and_each_note_its_dependency() {
+    fn third_party_notes_match_the_dependencies() {
         let ours: BTreeSet<String> = packages().into_iter().map(|package| package.name).collect();
-        // Not of the workspace, but with an outside dependency of its own.
+        // The fuzzer is not a workspace member, but has a third-party dependency of its own.
         let fuzz = package("mesos/dev/xtask/fuzz".into());
         let used: BTreeSet<String> = packages()
             .into_iter()
@@ -102,7 +103,7 @@ mod tests {
         let noted: BTreeSet<String> = notes
             .filter_map(|entry| entry.file_name().to_str()?.strip_suffix(".md").map(str::to_owned))
             .collect();
-        // One note covers the parts of a crate that is split up.
+        // Related crates share one note.
         let covered = |name: &String| match name.as_str() {
             "clap_complete" | "clap_mangen" => "clap".to_owned(),
             "prost-build" | "prost-types" => "prost".to_owned(),
@@ -118,11 +119,11 @@ mod tests {
             _ => name.clone(),
         };
         let wanted: BTreeSet<String> = used.iter().map(covered).collect();
-        assert_eq!(noted, wanted, "left: the notes, right: what is used");
+        assert_eq!(noted, wanted, "left: the notes, right: the dependencies");
     }
 
     #[test]
-    fn each_dependency_is_declared_once_for_all() {
+    fn every_workspace_dependency_is_used() {
         let manifest = read("Cargo.toml");
         let declared: BTreeSet<&str> = manifest
             .lines()
@@ -136,11 +137,11 @@ mod tests {
             .flat_map(|package| package.dependencies.into_iter().chain(package.other_dependencies))
             .collect();
         let unused: Vec<_> = declared.iter().filter(|name| !used.contains(**name)).collect();
-        assert!(unused.is_empty(), "declared in the root manifest, and used by no package: {unused:?}");
+        assert!(unused.is_empty(), "declared in the root manifest but unused: {unused:?}");
     }
 
     #[test]
-    fn each_package_has_its_row_in_the_architecture() {
+    fn every_package_is_listed_in_the_architecture() {
         let page = read("ARCHITECTURE.md");
         for package in packages() {
             let row = format!("| `{}` |", package.directory.display());
@@ -149,7 +150,7 @@ mod tests {
     }
 
     #[test]
-    fn no_package_but_the_ground_may_hold_unsafe_code() {
+    fn only_low_level_packages_allow_unsafe_code() {
         for package in packages() {
             let lib = root().join(&package.directory).join("src/lib.rs");
             let main = root().join(&package.directory).join("src/main.rs");
@@ -163,12 +164,12 @@ mod tests {
     }
 
     #[test]
-    fn versions_and_lints_are_those_of_the_workspace() {
+    fn packages_inherit_version_license_and_lints() {
         for package in packages() {
             let manifest = read(package.directory.join("Cargo.toml"));
             for line in ["version.workspace = true", "license.workspace = true", "[lints]\nworkspace = true"]
             {
-                assert!(manifest.contains(line), "{} lacks '{line}'", package.name);
+                assert!(manifest.contains(line), "{} is missing '{line}'", package.name);
             }
         }
     }

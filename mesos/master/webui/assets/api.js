@@ -12,12 +12,12 @@ export class ApiError extends Error {
 }
 
 const MEANINGS = {
-  401: 'The master wants to know who you are, and did not accept what the browser told it.',
-  403: 'You are not allowed to do or see this.',
-  404: 'There is no such thing (any more).',
-  502: 'The other end could not be reached.',
+  401: 'Authentication failed. Check your username and password.',
+  403: 'Permission denied.',
+  404: 'Not found. It may have been removed.',
+  502: 'The upstream server is unreachable.',
   503: 'The master is not ready.',
-  504: 'The other end did not answer in time.',
+  504: 'The upstream server timed out.',
 };
 
 async function send(path, options = {}) {
@@ -26,12 +26,12 @@ async function send(path, options = {}) {
     response = await fetch(ROOT + path, { credentials: 'same-origin', redirect: 'manual', ...options });
   } catch (error) {
     if (error.name === 'AbortError') throw error;
-    throw new ApiError('The master does not answer. It may have ended, or the network is down.', 0);
+    throw new ApiError('The master is not responding. It may have stopped, or the network may be down.', 0);
   }
-  if (response.type === 'opaqueredirect') throw new ApiError('This master does not lead.', 307);
+  if (response.type === 'opaqueredirect') throw new ApiError('This master is not the leader.', 307);
   if (!response.ok) {
     const text = (await response.text().catch(() => '')).trim().slice(0, 2000);
-    const meaning = MEANINGS[response.status] ?? `The master answered with status ${response.status}.`;
+    const meaning = MEANINGS[response.status] ?? `The master returned status ${response.status}.`;
     throw new ApiError(text || meaning, response.status);
   }
   return response;

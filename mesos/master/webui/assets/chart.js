@@ -17,7 +17,7 @@ export function line(series, { top, label, tone = '' }) {
   const span = Math.max((series.at(-1)?.[0] ?? 0) - from, 1);
   const point = ([at, value]) =>
     `${(((at - from) / span) * WIDTH).toFixed(1)} ${(HEIGHT - 1.5 - (value / highest) * (HEIGHT - 4)).toFixed(1)}`;
-  const text = series.length > 1 ? `${label}, the last ${duration(span)}` : `${label}: not enough is known yet`;
+  const text = series.length > 1 ? `${label}, last ${duration(span)}` : `${label}: not enough data yet`;
   // Nothing is no reason for a colour.
   const props = { class: `chart ${values.some((value) => value > 0) ? tone : 'flat'}`, viewBox: `0 0 ${WIDTH} ${HEIGHT}`, preserveAspectRatio: 'none', role: 'img', 'aria-label': text };
   if (series.length < 2) {

@@ -88,20 +88,20 @@ export function resource({ name, scalar, ranges, set }) {
 }
 
 export const STATES = {
-  TASK_STAGING: ['Staging', 'wait', 'Its agent prepares it.'],
-  TASK_STARTING: ['Starting', 'wait', 'Its executor starts it.'],
-  TASK_RUNNING: ['Running', 'good', 'It runs.'],
-  TASK_KILLING: ['Killing', 'wait', 'It is being killed.'],
-  TASK_FINISHED: ['Finished', 'done', 'It ended by itself, with success.'],
-  TASK_FAILED: ['Failed', 'bad', 'It ended without success.'],
-  TASK_KILLED: ['Killed', 'off', 'It was killed.'],
-  TASK_ERROR: ['Error', 'bad', 'Its description is wrong: it never ran.'],
-  TASK_LOST: ['Lost', 'bad', 'Nobody knows what has become of it, or it never started.'],
-  TASK_DROPPED: ['Dropped', 'bad', 'It never reached its executor.'],
-  TASK_UNREACHABLE: ['Unreachable', 'warn', 'Its agent is not heard of: it may still run.'],
-  TASK_GONE: ['Gone', 'bad', 'It ended with its agent.'],
-  TASK_GONE_BY_OPERATOR: ['Gone by operator', 'bad', 'An operator has said that its agent is gone.'],
-  TASK_UNKNOWN: ['Unknown', 'warn', 'The master does not know it.'],
+  TASK_STAGING: ['Staging', 'wait', 'The agent is preparing to launch the task.'],
+  TASK_STARTING: ['Starting', 'wait', 'The executor is starting the task.'],
+  TASK_RUNNING: ['Running', 'good', 'The task is running.'],
+  TASK_KILLING: ['Killing', 'wait', 'The task is being killed.'],
+  TASK_FINISHED: ['Finished', 'done', 'The task completed successfully.'],
+  TASK_FAILED: ['Failed', 'bad', 'The task terminated with a failure.'],
+  TASK_KILLED: ['Killed', 'off', 'The task was killed.'],
+  TASK_ERROR: ['Error', 'bad', 'The task description is invalid, so the task never ran.'],
+  TASK_LOST: ['Lost', 'bad', 'The state of the task is unknown, or it never started.'],
+  TASK_DROPPED: ['Dropped', 'bad', 'The task never reached its executor.'],
+  TASK_UNREACHABLE: ['Unreachable', 'warn', 'The agent is unreachable. The task may still be running.'],
+  TASK_GONE: ['Gone', 'bad', 'The task terminated along with its agent.'],
+  TASK_GONE_BY_OPERATOR: ['Gone by operator', 'bad', 'An operator marked the agent as gone.'],
+  TASK_UNKNOWN: ['Unknown', 'warn', 'The task is unknown to the master.'],
 };
 
 export const ACTIVE_STATES = ['TASK_STAGING', 'TASK_STARTING', 'TASK_RUNNING', 'TASK_KILLING', 'TASK_UNREACHABLE'];

@@ -74,12 +74,12 @@ async function go() {
       if (signal.aborted) return;
       console.error(error);
       main.replaceChildren(body);
-      show(body, heading('This page does not work'), problem(error, 'It could not be loaded'));
+      show(body, heading('Page error'), problem(error, 'Failed to load the page'));
     }
     settle(first);
     return;
   }
-  main.replaceChildren(h('div', { class: 'page' }, heading('No such page'), h('p', {}, `There is no page ${path}. `, h('a', { href: '#/' }, 'To the overview'))));
+  main.replaceChildren(h('div', { class: 'page' }, heading('Page not found'), h('p', {}, `The page ${path} does not exist. `, h('a', { href: '#/' }, 'Go to the overview'))));
   settle(first);
 }
 
@@ -97,11 +97,11 @@ function drawMenu() {
   show(document.getElementById('nav'), h('ul', {}, MENU.map((entry) => {
     const [to, name, key] = entry;
     const here = to === '/' ? path === '/' : path === to || path.startsWith(`${to}/`);
-    return h('li', {}, h('a', { href: `#${to}`, 'aria-current': here && 'page', title: `Keys: g ${key}` }, name, counted(entry)));
+    return h('li', {}, h('a', { href: `#${to}`, 'aria-current': here && 'page', title: `Shortcut: g ${key}` }, name, counted(entry)));
   })));
 }
 
-const THEMES = { auto: ['Light or dark as the system', '◐'], light: ['Light', '☀'], dark: ['Dark', '☾'] };
+const THEMES = { auto: ['System', '◐'], light: ['Light', '☀'], dark: ['Dark', '☾'] };
 
 function theme(next) {
   let chosen = 'auto';
@@ -120,22 +120,22 @@ function drawTop(chosen = theme()) {
   const names = Object.keys(THEMES);
   const other = names[(names.indexOf(chosen) + 1) % names.length];
   const trouble = pulse.error && (pulse.error.status === 307
-    ? ['This master does not lead', h('a', { href: address('redirect') }, 'Go to the one that does')]
-    : [pulse.error.message, h('button', { type: 'button', onclick: () => pulse.look() }, 'Try again')]);
-  const health = pulse.error ? ['bad', 'not connected'] : pulse.now.size === 0 ? ['off', 'connecting'] : leads ? ['good', 'live'] : ['warn', 'not leading'];
+    ? ['This master is not the leader', h('a', { href: address('redirect') }, 'Go to the leader')]
+    : [pulse.error.message, h('button', { type: 'button', onclick: () => pulse.look() }, 'Retry')]);
+  const health = pulse.error ? ['bad', 'disconnected'] : pulse.now.size === 0 ? ['off', 'connecting'] : leads ? ['good', 'live'] : ['warn', 'not leader'];
   show(document.getElementById('top'),
     h('a', { class: 'brand', href: '#/' }, h('img', { src: address('static/icon.svg'), alt: '', width: 26, height: 26 }), h('span', {}, 'Mesos')),
     h('span', { class: 'grow' }),
     h('span', { class: `health ${health[0]}` }, h('i', { 'aria-hidden': 'true' }), health[1]),
-    h('button', { type: 'button', class: 'plain', title: `${THEMES[chosen][0]}. Next: ${THEMES[other][0].toLowerCase()}`, 'aria-label': `Colours: ${THEMES[chosen][0]}`, onclick: () => drawTop(theme(other)) }, THEMES[chosen][1]),
-    h('button', { type: 'button', class: 'plain', title: 'Keys (?)', 'aria-label': 'Keys', onclick: help }, '?'),
+    h('button', { type: 'button', class: 'plain', title: `Theme: ${THEMES[chosen][0]}. Switch to ${THEMES[other][0].toLowerCase()}`, 'aria-label': `Theme: ${THEMES[chosen][0]}`, onclick: () => drawTop(theme(other)) }, THEMES[chosen][1]),
+    h('button', { type: 'button', class: 'plain', title: 'Keyboard shortcuts (?)', 'aria-label': 'Keyboard shortcuts', onclick: help }, '?'),
     trouble && h('p', { class: 'trouble', role: 'alert' }, trouble));
 }
 
 function help() {
-  const keys = [['/', 'Filter the list'], ['?', 'This list'], ...MENU.map(([, name, key]) => [`g ${key}`, name])];
-  const dialog = h('dialog', { 'aria-label': 'Keys', onclose: () => dialog.remove(), onclick: (event) => event.target === dialog && dialog.close() },
-    h('form', { method: 'dialog' }, h('h2', {}, 'Keys'),
+  const keys = [['/', 'Filter the list'], ['?', 'Show keyboard shortcuts'], ...MENU.map(([, name, key]) => [`g ${key}`, name])];
+  const dialog = h('dialog', { 'aria-label': 'Keyboard shortcuts', onclose: () => dialog.remove(), onclick: (event) => event.target === dialog && dialog.close() },
+    h('form', { method: 'dialog' }, h('h2', {}, 'Keyboard shortcuts'),
       h('dl', { class: 'keys' }, keys.map(([key, name]) => h('div', {}, h('dt', {}, key.split(' ').map((one) => h('kbd', {}, one))), h('dd', {}, name)))),
       h('div', { class: 'actions' }, h('button', { class: 'primary' }, 'Close'))));
   document.body.append(dialog);

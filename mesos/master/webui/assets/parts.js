@@ -7,7 +7,7 @@ import { amount, RESOURCES, shortId } from './format.js';
 /** The beginning of a page: where it is, what it shows, and what can be done there. */
 export function heading(title, { path = [], note, actions } = {}) {
   return h('header', { class: 'heading' },
-    path.length > 0 && h('nav', { class: 'path', 'aria-label': 'Above this page' }, path.map(([text, href]) => [h('a', { href }, text), h('span', { 'aria-hidden': 'true' }, ' / ')])),
+    path.length > 0 && h('nav', { class: 'path', 'aria-label': 'Breadcrumb' }, path.map(([text, href]) => [h('a', { href }, text), h('span', { 'aria-hidden': 'true' }, ' / ')])),
     h('div', { class: 'row' }, h('h1', { tabindex: -1 }, title), note, actions && h('div', { class: 'actions' }, actions)));
 }
 
@@ -21,7 +21,7 @@ export function facts(all) {
   return h('dl', { class: 'facts' }, known.map(([name, value]) => h('div', {}, h('dt', {}, name), h('dd', {}, value))));
 }
 
-export function problem(error, what = 'This cannot be shown') {
+export function problem(error, what = 'Failed to load data') {
   return h('div', { class: 'problem', role: 'alert' }, h('strong', {}, what), h('p', {}, error.message));
 }
 
@@ -69,7 +69,7 @@ export function ask({ title, text, action, danger = true, fields = [], columns =
       await run(Object.fromEntries(new FormData(form)));
       dialog.close();
     } catch (error) {
-      show(note, problem(error, 'That did not work'));
+      show(note, problem(error, 'Request failed'));
     }
     submit.disabled = false;
   } },

@@ -1,7 +1,7 @@
-//! The web page of the master, as files that the program carries with it.
+//! The master's web UI, as static files embedded in the binary.
 //!
-//! They are what the browser gets: nothing builds or packs them, and they ask no other host for anything. The
-//! page knows the cluster by the master's HTTP API alone.
+//! The files are served as they are, with no build or bundling step, and load nothing from other hosts. The
+//! UI gets all cluster state from the master's HTTP API.
 //!
 //! ```
 //! let page = mesos_webui::find("index.html").unwrap();
@@ -12,23 +12,23 @@
 
 #![forbid(unsafe_code)]
 
-/// One file.
+/// An embedded file.
 #[derive(Clone, Copy, Debug)]
 pub struct Asset {
-    /// Its path, such as `pages/tasks.js`.
+    /// The relative path, such as `pages/tasks.js`.
     pub path: &'static str,
-    /// Its type, for the browser.
+    /// The value of the `Content-Type` header.
     pub media_type: &'static str,
-    /// What is in it.
+    /// The file contents.
     pub bytes: &'static [u8],
 }
 
-/// What the page may do, as the header `Content-Security-Policy` says it to the browser: load what comes from
-/// where it came from itself, and nothing else. A text that was taken for HTML by mistake could not do anything.
+/// The UI's `Content-Security-Policy` header. It allows only same-origin resources, so text that is
+/// mistakenly interpreted as HTML cannot run scripts.
 pub const SECURITY_POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; \
      connect-src 'self'; manifest-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
-/// The file with this path.
+/// Returns the asset at `path`, if there is one.
 #[must_use]
 pub fn find(path: &str) -> Option<&'static Asset> {
     ASSETS.iter().find(|asset| asset.path == path)
@@ -36,7 +36,7 @@ pub fn find(path: &str) -> Option<&'static Asset> {
 
 macro_rules! assets {
     ($($path:literal: $media_type:expr,)*) => {
-        /// All files.
+        /// All embedded files.
         pub const ASSETS: &[Asset] = &[$(Asset {
             path: $path,
             media_type: $media_type,
@@ -98,22 +98,22 @@ mod tests {
     }
 
     #[test]
-    fn every_file_is_carried() {
+    fn every_asset_is_embedded() {
         let mut found = BTreeSet::new();
         files(&Path::new(env!("CARGO_MANIFEST_DIR")).join("assets"), "", &mut found);
         let carried: BTreeSet<String> = ASSETS.iter().map(|asset| asset.path.to_owned()).collect();
-        assert_eq!(found, carried, "left: what is in assets, right: what lib.rs names");
+        assert_eq!(found, carried, "left: the files in assets, right: those listed in lib.rs");
     }
 
-    /// What is loaded, by a link or an import, has a place of its own among the files.
+    /// No asset refers to an external URL, and every import resolves to an embedded file.
     #[test]
-    fn files_load_only_each_other() {
+    fn assets_load_only_other_assets() {
         for asset in ASSETS.iter().filter(|asset| asset.media_type != SVG) {
             let text = std::str::from_utf8(asset.bytes).unwrap();
             let urls = text.split(['\'', '"', '`', ' ']).filter(|part| part.contains("://"));
-            // A name, and no address, for all that it looks like one.
-            let told: Vec<&str> = urls.filter(|url| *url != "http://www.w3.org/2000/svg").collect();
-            assert!(told.is_empty(), "{} names {told:?}", asset.path);
+            // The SVG namespace is an identifier and is never fetched.
+            let external: Vec<&str> = urls.filter(|url| *url != "http://www.w3.org/2000/svg").collect();
+            assert!(external.is_empty(), "{} refers to {external:?}", asset.path);
             let fixed = text.lines().filter_map(|line| line.split_once(" from '")?.1.strip_suffix("';"));
             let later = text.split("import('").skip(1).filter_map(|rest| rest.split('\'').next());
             let imports = fixed.chain(later);
@@ -126,14 +126,14 @@ mod tests {
                         if directory.is_empty() { here.to_owned() } else { format!("{directory}/{here}") }
                     }
                 };
-                assert!(find(&target).is_some(), "{} imports {import}, which is not there", asset.path);
+                assert!(find(&target).is_some(), "{} imports {import}, which does not exist", asset.path);
             }
         }
     }
 
-    /// These would not work under the policy, and so nobody must rely on them.
+    /// The content security policy blocks inline scripts and styles, so the UI must not rely on them.
     #[test]
-    fn page_has_no_scripts_or_styles_between_its_lines() {
+    fn assets_have_no_inline_code_or_html_injection() {
         let page = std::str::from_utf8(find("index.html").unwrap().bytes).unwrap();
         for forbidden in ["<style", "style=", "onclick", "javascript:", "<script>"] {
             assert!(!page.contains(forbidden), "{forbidden}");
@@ -141,7 +141,11 @@ mod tests {
         for asset in ASSETS.iter().filter(|asset| asset.media_type == SCRIPT) {
             let text = std::str::from_utf8(asset.bytes).unwrap();
             for forbidden in ["innerHTML", "outerHTML", "insertAdjacentHTML", "document.write", "eval("] {
-                assert!(!text.contains(forbidden), "{} has {forbidden}: texts must stay texts", asset.path);
+                assert!(
+                    !text.contains(forbidden),
+                    "{} uses {forbidden}, which can interpret text as markup or code",
+                    asset.path
+                );
             }
         }
     }

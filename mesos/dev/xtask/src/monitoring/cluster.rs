@@ -1,4 +1,4 @@
-//! A cluster, and a Prometheus that reads its numbers.
+//! A test cluster and a Prometheus server that scrapes it.
 
 use std::path::Path;
 use std::process::Stdio;
@@ -16,16 +16,16 @@ use super::queries::Query;
 use crate::pages::until_ready;
 use crate::workspace::root;
 
-/// How much an answer may have.
+/// Maximum size of a response body.
 const ANSWER_BYTES_MAX: usize = 16 << 20;
 
-/// After so long whatever is waited for is not coming.
+/// Timeout for waiting on a condition.
 const WAIT_MAX: Duration = Duration::from_secs(60);
 
-/// How often it is looked for.
+/// Interval between checks of a condition.
 const LOOK_INTERVAL: Duration = Duration::from_millis(50);
 
-/// A master and an agent.
+/// A running cluster with one master and one agent.
 pub(super) struct Running {
     cluster: Cluster,
     client: Client,
@@ -45,13 +45,13 @@ impl Running {
         running
     }
 
-    /// Where the daemons listen.
+    /// Returns the daemons' listen addresses.
     fn daemons(&self) -> Vec<String> {
         let agents = self.cluster.agents();
         [self.cluster.master()].into_iter().chain(agents).map(|address| address.to_string()).collect()
     }
 
-    /// What each daemon tells Prometheus.
+    /// Returns the `/metrics` response of each daemon.
     pub(super) async fn pages(&self) -> Vec<String> {
         let mut pages = Vec::new();
         for daemon in self.daemons() {
@@ -65,7 +65,7 @@ impl Running {
     }
 }
 
-/// Killed when it is dropped.
+/// A Prometheus server, killed on drop.
 pub(super) struct Prometheus {
     url: String,
     client: Client,
@@ -74,7 +74,8 @@ pub(super) struct Prometheus {
 }
 
 impl Prometheus {
-    /// Starts one that reads the cluster each second, with our alerts; none where it is not installed.
+    /// Starts a server that scrapes the cluster every second and evaluates the alert rules. Returns `None` if
+    /// Prometheus is not installed.
     pub(super) fn start(cluster: &Running) -> Option<Self> {
         let directory = tempfile::tempdir().expect("a directory");
         let config = directory.path().join("prometheus.yml");
@@ -97,7 +98,7 @@ impl Prometheus {
         })
     }
 
-    /// Waits until all alerts have been worked out without an error.
+    /// Waits until all alert rules have been evaluated without errors.
     pub(super) async fn until_rules_are_well(&self, count: usize) {
         self.until("the alerts", "/rules", |data| {
             let rules: Vec<&Value> = data["groups"].as_array()?.iter().flat_map(rules).collect();
@@ -108,7 +109,7 @@ impl Prometheus {
         .await;
     }
 
-    /// Waits until a query is answered, with numbers if these are due.
+    /// Waits until a query succeeds and, if `expect_data` is set, returns a non-empty result.
     pub(super) async fn until_answered(&self, query: &Query, with_numbers: bool) {
         let path = format!("/query?query={}", utf8_percent_encode(&query.text, NON_ALPHANUMERIC));
         self.until(&format!("{}: {}", query.place, query.text), &path, |data| {
@@ -122,7 +123,7 @@ impl Prometheus {
         let end = Instant::now() + WAIT_MAX;
         let mut last = None;
         while Instant::now() < end {
-            // It does not listen at once.
+            // Requests fail until Prometheus starts listening.
             last = get(&self.client, &format!("{}{path}", self.url)).await;
             let answer: Value =
                 last.as_deref().and_then(|it| serde_json::from_str(it).ok()).unwrap_or_default();
@@ -132,7 +133,7 @@ impl Prometheus {
             }
             sleep(LOOK_INTERVAL).await;
         }
-        panic!("{what}: the last answer was {last:?}");
+        panic!("{what}: timed out; the last response was {last:?}");
     }
 }
 

@@ -1,23 +1,23 @@
-//! What the queries of the dashboard and of the alerts ask for. Whether they are written as Prometheus has it, it is
-//! asked itself.
+//! Extracts the series and labels from the dashboard and alert queries. PromQL syntax is validated
+//! separately, by Prometheus itself.
 
 use serde_json::Value;
 
 use crate::workspace::read;
 
-/// A name that Prometheus reads, with labels and their values: as it is told, or asked for.
+/// A Prometheus metric name with its label values, either exported or queried.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct Series {
     pub(super) name: String,
     pub(super) labels: Vec<(String, String)>,
 }
 
-/// A query, and where it stands.
+/// A PromQL query and the panel or alert that contains it.
 pub(super) struct Query {
     pub(super) place: String,
     pub(super) text: String,
     pub(super) series: Vec<Series>,
-    /// The labels that it groups by, or joins on.
+    /// The labels that the query groups by or joins on.
     pub(super) grouped_by: Vec<String>,
 }
 
@@ -40,7 +40,7 @@ impl Query {
                 _ => {}
             }
         }
-        assert!(!series.is_empty(), "{place} asks for nothing: {text}");
+        assert!(!series.is_empty(), "{place} does not query any metric: {text}");
         Self { place: place.to_owned(), text: text.to_owned(), series, grouped_by }
     }
 }
@@ -49,7 +49,7 @@ fn is_of_name(c: char) -> bool {
     c.is_ascii_alphanumeric() || c == '_'
 }
 
-/// Reads `name{label="value"}` at the beginning of a text; gives what follows, too.
+/// Parses `name{label="value"}` at the start of `text` and returns it with the remaining text.
 fn one_series(text: &str) -> (Series, &str) {
     let (name, mut rest) = text.split_at(text.find(|c: char| !is_of_name(c)).unwrap_or(text.len()));
     let mut labels = Vec::new();
@@ -63,7 +63,7 @@ fn one_series(text: &str) -> (Series, &str) {
                 escaped = c == '\\' && !escaped;
                 ends
             });
-            let end = end.unwrap_or_else(|| panic!("a value without an end: {text}"));
+            let end = end.unwrap_or_else(|| panic!("unterminated label value: {text}"));
             labels.push((label.trim_matches(|c: char| !is_of_name(c)).to_owned(), value[..end].to_owned()));
             rest = value[end + 1..].trim_start_matches([',', ' ']);
         }
@@ -72,7 +72,7 @@ fn one_series(text: &str) -> (Series, &str) {
     (Series { name: name.to_owned(), labels }, rest)
 }
 
-/// The queries of the dashboard, with what Grafana puts in for its variables.
+/// Returns the dashboard's queries, with the Grafana variables substituted.
 pub(super) fn dashboard() -> Vec<Query> {
     let board: Value = serde_json::from_str(&read("mesos/docs/monitoring/dashboard.json")).expect("JSON");
     let panels = board["panels"].as_array().expect("panels");
@@ -87,24 +87,24 @@ pub(super) fn dashboard() -> Vec<Query> {
     queries.collect()
 }
 
-/// The queries of the alerts. Each stands on the line of its name `expr`.
+/// Returns the alert queries. Each must be on the same line as its `expr` key.
 pub(super) fn alerts() -> Vec<Query> {
     let page = read("mesos/docs/monitoring/alerts.yml");
     let after = |key: &str| -> Vec<String> {
         page.lines().filter_map(|line| line.trim_start().strip_prefix(key)).map(str::to_owned).collect()
     };
     let (names, queries) = (after("- alert: "), after("expr: "));
-    assert!(!names.is_empty() && names.len() == queries.len(), "an alert has no 'expr' on a line of its own");
+    assert!(!names.is_empty() && names.len() == queries.len(), "each alert must have a single-line 'expr'");
     names.iter().zip(&queries).map(|(name, text)| Query::new(name, text)).collect()
 }
 
-/// What a page tells that Prometheus reads.
+/// Parses the series in a `/metrics` response.
 pub(super) fn told(page: &str) -> Vec<Series> {
     page.lines().filter(|line| !line.starts_with('#')).map(|line| one_series(line).0).collect()
 }
 
 #[test]
-fn queries_are_taken_apart() {
+fn query_is_parsed_into_series_and_grouping_labels() {
     let query =
         Query::new("here", r#"topk(3, max by (a, b) (mesos_x{c=~"d|\"e}", f!="g"}[1m])) / on (h) up"#);
     let labels = vec![("c".to_owned(), r#"d|\"e}"#.to_owned()), ("f".to_owned(), "g".to_owned())];

@@ -1,4 +1,4 @@
-//! What of Mesos' HTTP APIs is answered: asked of a cluster that runs.
+//! Generates the API coverage page by probing a running cluster.
 
 mod rows;
 
@@ -14,19 +14,19 @@ use rows::{
     MASTER_PATHS, NODE_PATHS,
 };
 
-/// How much an answer may have.
+/// Maximum size of a response body.
 const ANSWER_BYTES_MAX: usize = 16 << 20;
 
-/// The page, with a row for each call and each endpoint of Mesos 1.5.
+/// Returns the page, with a row for each call and endpoint of Mesos 1.5.
 ///
 /// # Panics
 ///
-/// Panics when no cluster can be started, or the rows are not those of Mesos.
+/// Panics if the cluster fails to start or the rows do not match the calls of Mesos.
 pub(super) fn page() -> String {
     on_cluster(tables)
 }
 
-/// What is written of a cluster that runs.
+/// Starts a cluster, runs `write` against it, and returns the generated text.
 pub(super) fn on_cluster(write: impl AsyncFnOnce(&Cluster) -> String) -> String {
     let runtime = tokio::runtime::Runtime::new().expect("a runtime");
     runtime.block_on(async {
@@ -52,18 +52,19 @@ async fn tables(cluster: &Cluster) -> String {
     let agent = format!("http://{}", cluster.agents()[0]);
     let client = Client::new();
     let mut page = String::from(
-        "# HTTP APIs of Mesos 1.5, and what is answered here\n\n\
-         Made from the tables of the wire and from the routes of a running cluster, which was asked each of these. A row names\n\
-         the test that holds its answers to those of Mesos. What is different on purpose is in\n\
-         [differences.md](differences.md); calls that Mesos does not have are at `/api/ext/v1` (`mesos api descriptors`).\n",
+        "# API coverage\n\n\
+         This page lists the HTTP calls and endpoints of Mesos 1.5 and whether each is supported. It is generated from the wire\n\
+         format tables and by probing a running cluster. Each row names the test that checks the responses for compatibility with\n\
+         Mesos. Intentional differences are listed in [differences.md](differences.md). Calls that Mesos does not have are served\n\
+         at `/api/ext/v1` (see `mesos api descriptors`).\n",
     );
     page += &calls(&client, "Master", &master, "mesos.v1.master", MASTER_CALLS).await;
     page += &calls(&client, "Agent", &agent, "mesos.v1.agent", AGENT_CALLS).await;
-    page += &table(&client, "Master: calls of later versions", &master, LATER_MASTER_CALLS).await;
-    page += &table(&client, "Agent: calls of later versions", &agent, LATER_AGENT_CALLS).await;
+    page += &table(&client, "Master: calls from later versions", &master, LATER_MASTER_CALLS).await;
+    page += &table(&client, "Agent: calls from later versions", &agent, LATER_AGENT_CALLS).await;
     page += &endpoints(&client, "Master", &master, "master", MASTER_PATHS).await;
     page += &endpoints(&client, "Agent", &agent, "slave(1)", AGENT_PATHS).await;
-    page += &endpoints(&client, "Each of them", &master, "", NODE_PATHS).await;
+    page += &endpoints(&client, "Master and agent", &master, "", NODE_PATHS).await;
     page
 }
 
@@ -71,11 +72,11 @@ async fn calls(client: &Client, daemon: &str, url: &str, package: &str, rows: &[
     let wire = types(package);
     let named: Vec<&str> = rows.iter().map(|(name, ..)| *name).collect();
     assert_eq!(named, wire, "left: the rows, right: {package}");
-    table(client, &format!("{daemon}: calls of `/api/v1`"), url, rows).await
+    table(client, &format!("{daemon}: `/api/v1` calls"), url, rows).await
 }
 
 async fn table(client: &Client, title: &str, url: &str, rows: &[Call]) -> String {
-    let mut text = format!("\n## {title}\n\n| Call | Answered | Test |\n|---|---|---|\n");
+    let mut text = format!("\n## {title}\n\n| Call | Supported | Test |\n|---|---|---|\n");
     for (name, content, test) in rows {
         let body = match *content {
             "" => format!(r#"{{"type":"{name}"}}"#),
@@ -88,7 +89,7 @@ async fn table(client: &Client, title: &str, url: &str, rows: &[Call]) -> String
     text
 }
 
-/// The types of calls in the tables of the wire, but for UNKNOWN.
+/// Returns the call types in the wire format tables, excluding `UNKNOWN`.
 fn types(package: &str) -> Vec<String> {
     let table = read(format!("mesos/api/tests/wire/{package}.tsv"));
     let scope = format!("{package}.Call.Type");
@@ -102,7 +103,7 @@ fn types(package: &str) -> Vec<String> {
 
 async fn endpoints(client: &Client, daemon: &str, url: &str, process: &str, rows: &[Endpoint]) -> String {
     let routes = routes(client, url).await;
-    let mut text = format!("\n## {daemon}: endpoints\n\n| Endpoint | Answered | Test |\n|---|---|---|\n");
+    let mut text = format!("\n## {daemon}: endpoints\n\n| Endpoint | Supported | Test |\n|---|---|---|\n");
     for (path, test) in rows {
         let is_routed = routes.contains_key(*path) || routes.contains_key(&format!("/{process}{path}"));
         let answered = if !test.is_empty() && is_routed { "yes" } else { "not yet" };
@@ -111,7 +112,7 @@ async fn endpoints(client: &Client, daemon: &str, url: &str, process: &str, rows
     text
 }
 
-/// A test as the page names it: it must be there.
+/// Formats a test reference for the page. Panics if the test does not exist.
 fn shown(test: &str) -> String {
     if test.is_empty() {
         return "none yet".to_owned();
@@ -130,7 +131,7 @@ fn has_test(path: &std::path::Path, text: &str) -> bool {
         && std::fs::read_to_string(path).is_ok_and(|source| source.contains(text))
 }
 
-/// All paths that a node answers, with what its help says of each.
+/// Returns every path that a node serves, with its help text.
 pub(super) async fn routes(client: &Client, url: &str) -> BTreeMap<String, String> {
     let answer = client.request(Method::GET, &format!("{url}/help?format=json"), HeaderMap::new(), "").await;
     let help = answer.expect("help").bytes(ANSWER_BYTES_MAX).await.expect("all of it");
@@ -149,10 +150,10 @@ pub(super) async fn routes(client: &Client, url: &str) -> BTreeMap<String, Strin
 
 async fn post(client: &Client, url: &str, body: String) -> u16 {
     let json = HeaderMap::from_iter([(CONTENT_TYPE, HeaderValue::from_static("application/json"))]);
-    client.request(Method::POST, url, json, body).await.expect("an answer").status.as_u16()
+    client.request(Method::POST, url, json, body).await.expect("a response").status.as_u16()
 }
 
-/// Waits until a daemon has recovered what it knew.
+/// Waits until a daemon has finished recovery.
 pub(crate) async fn until_ready(client: &Client, url: &str) {
     while post(client, &format!("{url}/api/v1"), r#"{"type":"GET_HEALTH"}"#.to_owned()).await == 503 {
         tokio::task::yield_now().await;

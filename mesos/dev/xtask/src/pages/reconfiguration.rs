@@ -1,12 +1,13 @@
-//! Which changes of an agent's configuration each policy permits: a table that the check itself is held against.
+//! Generates the agent reconfiguration page from a table of the changes that each policy permits. A test
+//! verifies the table against the agent's compatibility check.
 
-// Under which of the policies `equal`, `additive` and `any` an agent is kept.
+// Whether the policies `equal`, `additive` and `any` permit a change.
 const ALL: [bool; 3] = [true, true, true];
 const ADDITIVE: [bool; 3] = [false, true, true];
 const ANY: [bool; 3] = [false, false, true];
 const NONE: [bool; 3] = [false, false, false];
 
-/// What is changed, from what, to what, and which policies permit that.
+/// Each change: the setting, its old value, its new value, and the policies that permit it.
 const CHANGES: [(&str, &str, &str, [bool; 3]); 32] = [
     ("hostname", "a.example", "b.example", NONE),
     ("port", "5051", "5052", NONE),
@@ -42,39 +43,41 @@ const CHANGES: [(&str, &str, &str, [bool; 3]); 32] = [
     ("attributes", "rack:a;rack:b", "rack:a", ANY),
 ];
 
-/// The page, with a row for each change.
+/// Returns the page, with a row for each change.
 pub(super) fn page() -> String {
     let mut page = String::from(
-        "# Restarting an agent with another configuration\n\n\
-         An agent that starts again in the same `--work_dir` keeps its id, and its tasks go on, if\n\
-         `--reconfiguration_policy` permits what has changed meanwhile. Otherwise it ends at once, says what has changed and which\n\
-         policy permits it, and nothing is lost: start it as it was, or with that policy.\n\n\
-         A test holds the agent to this table.\n\n\
-         | What | Before | After | `equal` | `additive` | `any` |\n|---|---|---|---|---|---|\n",
+        "# Agent reconfiguration\n\n\
+         An agent that restarts with the same `--work_dir` keeps its ID and its running tasks if `--reconfiguration_policy` permits\n\
+         the configuration changes. Otherwise it exits immediately and reports what changed and which policy would permit it. No\n\
+         state is lost: restart the agent with its previous configuration, or with that policy.\n\n\
+         The table shows which changes each policy allows. A test verifies it against the agent's compatibility check.\n\n\
+         | Setting | Before | After | `equal` | `additive` | `any` |\n\
+         |---|---|---|---|---|---|\n",
     );
     for (what, before, after, kept) in CHANGES {
         let shown =
             [before, after].map(|value| if value.is_empty() { "-".to_owned() } else { format!("`{value}`") });
-        let verdicts = kept.map(|kept| if kept { "kept" } else { "refused" });
+        let verdicts = kept.map(|kept| if kept { "allowed" } else { "rejected" });
         page += &format!("| {what} | {} | {} | {} |\n", shown[0], shown[1], verdicts.join(" | "));
     }
     page += "\n\
-         Whatever the policy:\n\n\
-         * The IP address must stay: executors call the old one, and the master shuts an agent down that comes back from another.\n  \
-         The agent refuses to start and names both. Start it with the `--ip` or `--advertise_ip` that it had; or, to move it,\n  \
-         `rm -f WORK_DIR/meta/slaves/latest`, which makes it a new agent and ends its tasks. Mesos does not write the address down,\n  \
-         so the first start after an agent of Mesos is not checked.\n\
-         * A second `mesos agent` in the same `--work_dir` is refused while the first one runs.\n\
-         * Reservations and volumes that were made on the agent must fit its new resources. If one would vanish, the agent\n  \
-         refuses to start and names it. Give the resources back, or remove the volume and the reservation first.\n\
-         * Tasks are never killed by a change. Where they use more than the agent has now, they go on, and nothing of that kind is\n  \
-         offered until enough of them have ended.\n\
-         * The master hears of the new configuration when the agent registers again: offers, the API and the registry follow.\n  \
-         Frameworks that had declined the agent are offered it again when its attributes have changed.\n\
-         * After a reboot nothing runs that could be kept: an agent whose change is not permitted then starts as a new one,\n  \
-         with a new id.\n\n\
-         Resources that `--resources` does not name are found out at each start, and may differ: name them all where the policy\n\
-         is `equal`.\n";
+        These rules apply under every policy:\n\n\
+        * The IP address cannot change. Executors connect to the old address, and the master shuts down an agent that reregisters\n\
+        \x20 from a different one. The agent refuses to start and reports both addresses. Restart it with its previous `--ip` or\n\
+        \x20 `--advertise_ip`. To change the address anyway, run `rm -f WORK_DIR/meta/slaves/latest`, which makes it register as a new\n\
+        \x20 agent and terminates its tasks. Apache Mesos does not record the address, so the first start after migrating from it is\n\
+        \x20 not checked.\n\
+        * A second `mesos agent` cannot start with the same `--work_dir` while the first is running.\n\
+        * Existing reservations and volumes must fit in the new resources. If one does not, the agent refuses to start and reports\n\
+        \x20 it. Restore the resources, or remove the volume and the reservation first.\n\
+        * A permitted change never kills tasks. If tasks hold more of a resource than the agent now has, they keep running, and that\n\
+        \x20 resource is not offered until enough of them have terminated.\n\
+        * The master receives the new configuration when the agent reregisters, and updates offers, the API and the registry.\n\
+        \x20 If the attributes changed, frameworks that had declined the agent receive offers for it again.\n\
+        * After a host reboot there are no running tasks to preserve, so an agent whose change is not permitted starts as a new\n\
+        \x20 agent with a new ID.\n\n\
+        Resources that are not listed in `--resources` are detected at each start and may vary. With the `equal` policy, list all\n\
+        of them explicitly.\n";
     page
 }
 
@@ -88,14 +91,14 @@ mod tests {
     use mesos_workload::compatible::{Policy, check};
 
     #[test]
-    fn each_policy_permits_what_the_table_says() {
+    fn policies_match_the_table() {
         for (what, before, after, kept) in super::CHANGES {
             let permits = |policy| check(policy, &agent(what, before), &agent(what, after)).is_ok();
             assert_eq!(Policy::ALL.map(permits), kept, "{what} from '{before}' to '{after}'");
         }
     }
 
-    /// An agent that has this value where `what` says.
+    /// Returns an `AgentInfo` with `setting` set to `value`.
     fn agent(what: &str, value: &str) -> AgentInfo {
         let mut info = AgentInfo { hostname: "host".to_owned(), ..AgentInfo::default() };
         match what {

@@ -1,5 +1,5 @@
-//! The reference of the operator API: from the descriptors of its messages, a sentence for each call, and the routes of a
-//! cluster that runs.
+//! Generates the operator API reference from the protobuf descriptors, a description of each call, and the
+//! routes of a running cluster.
 
 mod calls;
 
@@ -14,10 +14,11 @@ use prost_types::{DescriptorProto, FieldDescriptorProto, FileDescriptorSet};
 use super::coverage::{on_cluster, routes};
 use calls::{AGENT, AGENT_EXTENSION, BOTH, Call, Effect, MASTER, MASTER_EXTENSION};
 
-const HEAD: &str = r#"# Reference of the operator API
+const HEAD: &str = r#"# Operator API reference
 
-Made from the code. A call is a POST, as `application/json` or `application/x-protobuf`; `Accept` says in which of these it is
-answered. What it says is in the member that is named after its type, and so is what the answer says:
+This page is generated from the code. Send each call as a POST request in `application/json` or `application/x-protobuf`.
+The `Accept` header selects the response format. In both the request and the response, the payload is in the field named
+after the call type:
 
 ```sh
 curl -H 'Content-Type: application/json' http://10.0.0.1:5050/api/v1 \
@@ -25,25 +26,26 @@ curl -H 'Content-Type: application/json' http://10.0.0.1:5050/api/v1 \
 mesos api call GET_METRICS '{"timeout": {"nanoseconds": 1000000000}}'
 ```
 
-Fields that are required are **bold**, and lists have `[]`. `mesos api descriptors` prints all messages for programs.
+Required fields are **bold**, and repeated fields are marked `[]`. `mesos api descriptors` prints all message definitions in
+machine-readable form.
 
-| Status | |
+| Status | Meaning |
 |---|---|
-| 200, 202 | Done. |
-| 307 | This master does not lead: ask the one in `Location`. |
-| 400 | The call cannot be read or makes no sense; the text says why. |
-| 401, 403 | Who asks [is not known, or may not](security.md). |
-| 404, 409 | What it is about is not there, or is in use. |
-| 405, 406, 413, 415 | Another method, `Accept`, size or `Content-Type` is wanted. |
-| 501 | The type is `UNKNOWN`. |
-| 503 | The daemon is starting or ending, or no master leads: ask again. |
+| 200, 202 | Success. |
+| 307 | This master is not the leader. Retry at the URL in `Location`. |
+| 400 | The call is malformed or invalid. The response body gives the reason. |
+| 401, 403 | The client is [not authenticated or not authorized](security.md). |
+| 404, 409 | The object does not exist, or is in use. |
+| 405, 406, 413, 415 | The method, `Accept` header, body size or `Content-Type` is not supported. |
+| 501 | The call type is `UNKNOWN`. |
+| 503 | The daemon is starting or shutting down, or no leader is elected. Retry later. |
 "#;
 
-/// The page.
+/// Returns the page.
 ///
 /// # Panics
 ///
-/// Panics when no cluster can be started, or a call has no row.
+/// Panics if the cluster fails to start or a call has no row.
 pub(super) fn page() -> String {
     let messages = Messages::read();
     let mut page = HEAD.to_owned();
@@ -59,12 +61,12 @@ pub(super) fn page() -> String {
     page + &on_cluster(endpoints)
 }
 
-/// All messages, by their whole names.
+/// All message descriptors, by fully qualified name.
 struct Messages(BTreeMap<String, DescriptorProto>);
 
 impl Messages {
     fn read() -> Self {
-        let set = FileDescriptorSet::decode(mesos_api::descriptors()).expect("our own descriptors");
+        let set = FileDescriptorSet::decode(mesos_api::descriptors()).expect("valid descriptors");
         let mut all = Self(BTreeMap::new());
         set.file.iter().for_each(|file| all.add(&format!(".{}", file.package()), &file.message_type));
         all
@@ -83,8 +85,9 @@ impl Messages {
             self.0[call].enum_type.iter().filter(|one| one.name() == "Type").flat_map(|one| &one.value);
         let types: Vec<_> = types.filter(|value| value.name() != "UNKNOWN").collect();
         assert_eq!(types.len(), rows.len(), "left: the types of {call}, right: their rows");
-        let mut text =
-            "| Call | | It says | Its answer says | [Audited](logs.md) |\n|---|---|---|---|---|\n".to_owned();
+        let mut text = "| Call | Description | Request fields | Response fields | [Audited](logs.md) \
+             |\n|---|---|---|---|---|\n"
+            .to_owned();
         for value in types {
             let row = rows.iter().find(|(name, ..)| *name == value.name());
             let (name, effect, sentence) = row.unwrap_or_else(|| panic!("{} has no row", value.name()));
@@ -96,7 +99,8 @@ impl Messages {
         text
     }
 
-    /// The fields of a member of a message, if it has that one.
+    /// Formats the fields of the submessage `name` of `message`. Returns an empty string if there is no such
+    /// submessage.
     fn member(&self, message: &str, name: &str) -> String {
         let member = self.0[message].field.iter().find(|field| field.name() == name);
         let fields = member.into_iter().flat_map(|member| &self.0[member.type_name()].field);
@@ -121,8 +125,8 @@ async fn endpoints(cluster: &Cluster) -> String {
     let mut text = String::new();
     for (daemon, address) in [("Master", cluster.master()), ("Agent", cluster.agents()[0])] {
         text += &format!(
-            "\n## {daemon}: endpoints\n\nAs its `/help` tells them. The name of the daemon's own process may be left out.\n\n\
-             | Path | |\n|---|---|\n"
+            "\n## {daemon}: endpoints\n\nThese endpoints are also listed at `/help`. The daemon's own process ID can be omitted from a path.\n\n\
+             | Path | Description |\n|---|---|\n"
         );
         for (path, help) in routes(&client, &format!("http://{address}")).await {
             text += &format!("| `{path}` | {} |\n", help.replace('\n', " "));

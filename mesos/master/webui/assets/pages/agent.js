@@ -16,8 +16,8 @@ export default function page(body, { arguments: [agentId], signal }) {
   poll(4000, () => get('slaves', { slave_id: agentId }, signal), ({ slaves: [agent], recovered_slaves: [recovered] }) => {
     if (!agent) {
       show(top, heading(recovered?.hostname ?? agentId, above), h('div', { class: 'problem' }, h('strong', {}, 'This agent is not registered'),
-        h('p', {}, recovered ? 'The registry knows it from before this master was elected. It has some time to come back; then it counts as unreachable.'
-          : 'It was removed, is unreachable, or never was there. An unreachable agent registers again by itself when it can.')));
+        h('p', {}, recovered ? 'The agent was registered before this master was elected. It will be marked unreachable unless it reregisters in time.'
+          : 'The agent was removed, is unreachable, or never registered. An unreachable agent reregisters automatically when it reconnects.')));
       return;
     }
     show(top, heading(agent.hostname, { ...above, note: agentState(agent), actions: actions(agent) }), details(agent));
@@ -26,26 +26,26 @@ export default function page(body, { arguments: [agentId], signal }) {
   poll(3000, () => get(agentPath(agentId, 'monitor/statistics'), {}, signal), (all) => {
     show(executors, usageOfExecutors(agentId, all, before));
     before = new Map(all.map((one) => [one.framework_id + one.executor_id, one.statistics]));
-  }, (error) => show(executors, error.status !== 404 && card('Executors', problem(error, 'What they use is not known'))), signal);
+  }, (error) => show(executors, error.status !== 404 && card('Executors', problem(error, 'Failed to load resource usage'))), signal);
 }
 
 function details(agent) {
   const place = agent.domain?.fault_domain;
   return h('div', { class: 'cards two' },
-    card('In use', usage(agent.used_resources, agent.resources, agent.offered_resources), reservations(agent)),
+    card('Allocated resources', usage(agent.used_resources, agent.resources, agent.offered_resources), reservations(agent)),
     card('Details', facts([
-      ['Agent id', id(agent.id)],
+      ['Agent ID', id(agent.id)],
       ['Address', h('code', {}, agent.pid)],
       ['Version', agent.version],
       ['Registered', ago(agent.registered_time)],
-      ['Registered again', agent.reregistered_time && ago(agent.reregistered_time)],
+      ['Reregistered', agent.reregistered_time && ago(agent.reregistered_time)],
       ['Region and zone', place && `${place.region?.name}, ${place.zone?.name}`],
       ['Attributes', Object.keys(agent.attributes ?? {}).length > 0 && labels({ attributes: agent.attributes })],
       ['Ports', agent.resources.ports],
       ['Capabilities', agent.capabilities?.map((name) => h('span', { class: 'label' }, name.toLowerCase().replaceAll('_', ' ')))],
     ]), h('p', { class: 'actions left' },
-      h('a', { class: 'button', href: `#/agents/${encodeURIComponent(agent.id)}/log` }, 'Log of the agent'),
-      h('a', { class: 'button', href: address(agentPath(agent.id, 'state')), target: '_blank', rel: 'noopener' }, 'State as JSON'))));
+      h('a', { class: 'button', href: `#/agents/${encodeURIComponent(agent.id)}/log` }, 'Agent log'),
+      h('a', { class: 'button', href: address(agentPath(agent.id, 'state')), target: '_blank', rel: 'noopener' }, 'State (JSON)'))));
 }
 
 function reservations(agent) {
@@ -61,31 +61,31 @@ function actions(agent) {
   return [
     agent.deactivated ? h('button', { type: 'button', onclick: () => ask({
       title: `Reactivate ${agent.hostname}?`,
-      text: 'Its resources are offered again. Tasks that were told to end do so all the same.',
+      text: 'Its resources will be offered again. Tasks that are already being killed will still terminate.',
       action: 'Reactivate',
       danger: false,
       run: async () => {
         await call('REACTIVATE_AGENT', { agent_id });
-        tell(`${agent.hostname} is reactivated.`);
+        tell(`${agent.hostname} was reactivated.`);
       },
     }) }, 'Reactivate…') : h('button', { type: 'button', onclick: () => ask({
       title: `Drain ${agent.hostname}?`,
-      text: 'All that runs there is ended, and nothing new is let in, until somebody reactivates it.',
+      text: 'All tasks on this agent will be killed, and no new tasks will launch until it is reactivated.',
       action: 'Drain',
-      fields: [{ label: 'Seconds that tasks have to end', hint: 'Without a number, each has its own time.', name: 'seconds', type: 'number', min: 0, step: 1 }],
+      fields: [{ label: 'Maximum grace period (seconds)', hint: 'Leave empty to use the grace period of each task.', name: 'seconds', type: 'number', min: 0, step: 1 }],
       run: async ({ seconds }) => {
         await call('DRAIN_AGENT', { agent_id, ...(seconds && { max_grace_period: { nanoseconds: seconds * 1e9 } }) });
-        tell(`${agent.hostname} is being drained.`);
+        tell(`${agent.hostname} is draining.`);
       },
     }) }, 'Drain…'),
     h('a', { class: 'button', href: `#/maintenance?hostname=${encodeURIComponent(machine.hostname)}&ip=${encodeURIComponent(machine.ip)}` }, 'Maintenance…'),
     h('button', { type: 'button', class: 'danger', onclick: () => ask({
       title: `Mark ${agent.hostname} as gone?`,
-      text: 'Say so only of a machine that will never come back: all of its tasks count as gone, and the agent is told to end should it ever register again. This cannot be taken back.',
+      text: 'Do this only if the machine will never return. All of its tasks will be marked as gone, and the agent will be shut down if it reregisters. This cannot be undone.',
       action: 'Mark as gone',
       run: async () => {
         await call('MARK_AGENT_GONE', { agent_id });
-        tell(`${agent.hostname} is marked as gone.`);
+        tell(`${agent.hostname} was marked as gone.`);
       },
     }) }, 'Mark as gone…'),
   ];
@@ -100,9 +100,9 @@ function usageOfExecutors(agentId, all, before) {
     return { ...one, cpus: passed > 0 ? (cpuTime(now) - cpuTime(last)) / passed : undefined, mem: now.mem_rss_bytes ?? now.mem_total_bytes };
   }).sort((a, b) => (b.mem ?? 0) - (a.mem ?? 0));
   const share = (part, whole) => (part === undefined || !whole ? '' : ` · ${percent(part / whole)}`);
-  return h('section', { class: 'card flush' }, h('h2', {}, 'Executors', h('small', { class: 'dim' }, `what ${count(rows.length)} of them use now`)),
+  return h('section', { class: 'card flush' }, h('h2', {}, 'Executors', h('small', { class: 'dim' }, `${count(rows.length)} running, current usage`)),
     h('div', { class: 'scroll' }, h('table', { 'aria-label': 'Executors' },
-      h('thead', {}, h('tr', {}, ['Executor', 'CPUs', 'Memory', 'CPU time', 'Sandbox'].map((title, index) => h('th', { class: index > 0 && 'end', scope: 'col' }, title)))),
+      h('thead', {}, h('tr', {}, ['Executor', 'CPU usage', 'Memory usage', 'CPU time', 'Sandbox'].map((title, index) => h('th', { class: index > 0 && 'end', scope: 'col' }, title)))),
       h('tbody', {}, rows.slice(0, 200).map((one) => h('tr', { 'data-key': one.framework_id + one.executor_id },
         h('td', { class: 'wide' }, one.executor_id),
         h('td', { class: 'end' }, one.cpus === undefined ? '…' : count(one.cpus), h('span', { class: 'dim low1' }, share(one.cpus, one.statistics.cpus_limit))),

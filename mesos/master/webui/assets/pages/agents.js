@@ -15,7 +15,7 @@ export default function page(body, { query, signal }) {
   const trouble = h('div');
   const table = new Table([
     { name: 'host', title: 'Host', wide: true, by: (agent) => agent.hostname, cell: (agent) => h('a', { href: link.agent(agent.id) }, agent.hostname, h('span', { class: 'dim' }, `:${agent.port}`)) },
-    { name: 'id', title: 'Id', low: 1, by: (agent) => agent.id, cell: (agent) => h('code', { title: agent.id }, shortId(agent.id)) },
+    { name: 'id', title: 'ID', low: 1, by: (agent) => agent.id, cell: (agent) => h('code', { title: agent.id }, shortId(agent.id)) },
     { name: 'state', title: 'State', by: (agent) => `${agent.active}${agent.deactivated ?? ''}`, cell: agentState },
     ...['cpus', 'mem', 'disk'].map((name) => ({
       name, title: RESOURCES[name], low: name === 'disk' ? 1 : undefined,
@@ -25,7 +25,7 @@ export default function page(body, { query, signal }) {
     { name: 'tasks', title: 'Tasks', end: true, by: (agent) => agent.TASK_RUNNING, cell: (agent) => count(agent.TASK_RUNNING + agent.TASK_STAGING + agent.TASK_STARTING + agent.TASK_KILLING) },
     { name: 'attributes', title: 'Attributes', low: 2, wide: true, cell: (agent) => labels(agent) },
     { name: 'since', title: 'Registered', end: true, low: 2, by: (agent) => agent.registered_time, cell: (agent) => ago(agent.reregistered_time ?? agent.registered_time) },
-  ], { label: 'Agents', key: (agent) => agent.id, link: (agent) => link.agent(agent.id), empty: () => (all.length > 0 ? 'No agent is like this.' : ['No agent is registered. One begins with ', h('code', {}, `mesos agent --master=${location.host} --work_dir=/var/lib/mesos-agent`)]) }, signal);
+  ], { label: 'Agents', key: (agent) => agent.id, link: (agent) => link.agent(agent.id), empty: () => (all.length > 0 ? 'No matching agents.' : ['No agents are registered. Start one with ', h('code', {}, `mesos agent --master=${location.host} --work_dir=/var/lib/mesos-agent`)]) }, signal);
   const draw = () => {
     if (!all) return;
     const fits = (agent) => (kind !== 'Inactive' || !agent.active) && matches(words, agent.hostname, agent.id, agent.pid, ...labelTexts(agent));
@@ -37,8 +37,8 @@ export default function page(body, { query, signal }) {
     { name: 'state', title: 'State', by: (agent) => agent.state, cell: (agent) => badge(...(ABSENT[agent.state] ?? ['Unknown', 'off'])) },
     { name: 'why', title: '', low: 1, wide: true, cell: (agent) => h('span', { class: 'dim' }, ABSENT[agent.state]?.[2]) },
     { name: 'since', title: 'Since', end: true, by: (agent) => agent.since ?? 0, cell: (agent) => ago(agent.since) },
-  ], { label: 'Absent agents', key: (agent) => agent.agent_id.value, link: (agent) => link.agent(agent.agent_id.value), order: ['since', -1], empty: () => 'Every agent that is known is registered.' }, signal);
-  const tabs = h('div', { class: 'tabs', role: 'group', 'aria-label': 'Which agents' });
+  ], { label: 'Absent agents', key: (agent) => agent.agent_id.value, link: (agent) => link.agent(agent.agent_id.value), order: ['since', -1], empty: () => 'All known agents are registered.' }, signal);
+  const tabs = h('div', { class: 'tabs', role: 'group', 'aria-label': 'Agent status' });
   const list = h('div');
   const choose = (next) => { kind = next; drawTabs(); };
   const drawTabs = () => {
@@ -48,34 +48,34 @@ export default function page(body, { query, signal }) {
     if (list.firstChild !== shown.element) list.replaceChildren(shown.element);
     draw();
   };
-  show(body, heading('Agents'), h('div', { class: 'bar' }, filter('Filter by host, id or attribute', '', (text) => { words = text; draw(); }), tabs), trouble, list);
+  show(body, heading('Agents', { note: h('span', { class: 'dim' }, 'Resource columns show allocation, not usage') }), h('div', { class: 'bar' }, filter('Filter by host, ID or attribute', '', (text) => { words = text; draw(); }), tabs), trouble, list);
   drawTabs();
   poll(4000, () => Promise.all([get('state-summary', {}, signal), extra('LIST_ABSENT_AGENTS', {}, signal)]), ([{ slaves }, { agents = [] }]) => {
     show(trouble);
     all = slaves;
     absent = agents;
     drawTabs();
-  }, (error) => show(trouble, problem(error, 'The agents cannot be listed')), signal);
+  }, (error) => show(trouble, problem(error, 'Failed to load agents')), signal);
 }
 
 const ABSENT = {
-  EXPECTED: ['Expected', 'wait', 'It was registered with the last master, and has some time to come back.'],
-  UNREACHABLE: ['Unreachable', 'bad', 'It has not answered for long. Its tasks may still run; it comes back by itself.'],
-  GONE: ['Gone', 'off', 'An operator has said that it never comes back.'],
+  EXPECTED: ['Expected', 'wait', 'The agent was registered with the previous leader and has not reregistered yet.'],
+  UNREACHABLE: ['Unreachable', 'bad', 'The agent stopped responding. Its tasks may still be running. It reregisters automatically.'],
+  GONE: ['Gone', 'off', 'An operator marked the agent as permanently gone.'],
 };
 
 export function agentState({ active, deactivated, drain_info: drain }) {
   if (deactivated) {
-    if (drain?.state === 'DRAINING') return badge('Draining', 'warn', 'An operator wants it empty: its tasks are being ended, and nothing of it is offered.');
-    if (drain?.state === 'DRAINED') return badge('Drained', 'off', 'Nothing runs there, and nothing of it is offered, until an operator reactivates it.');
-    return badge('Deactivated', 'off', 'An operator lets nothing new run there. What runs goes on.');
+    if (drain?.state === 'DRAINING') return badge('Draining', 'warn', 'An operator is draining the agent. Its tasks are being killed and its resources are not offered.');
+    if (drain?.state === 'DRAINED') return badge('Drained', 'off', 'The agent has no tasks. Its resources are not offered until an operator reactivates it.');
+    return badge('Deactivated', 'off', 'An operator deactivated the agent. Existing tasks keep running, but no new tasks launch.');
   }
-  return active ? badge('Active', 'good', 'It is connected, and its resources are offered.') : badge('Inactive', 'warn', 'It is not connected now: nothing is offered of it.');
+  return active ? badge('Active', 'good', 'The agent is connected and its resources are offered.') : badge('Inactive', 'warn', 'The agent is disconnected and its resources are not offered.');
 }
 
 function used(name, agent) {
   const [part, whole] = [agent.used_resources[name] ?? 0, agent.resources[name] ?? 0];
-  const text = `${amount(name, part)} of ${amount(name, whole)}`;
+  const text = `${amount(name, part)} of ${amount(name, whole)} allocated`;
   return h('span', { class: 'used' }, meter(part, whole, { label: name, more: agent.offered_resources[name] ?? 0, text }), h('small', {}, amount(name, part), h('span', { class: 'dim low1' }, ` / ${amount(name, whole)}`)));
 }
 

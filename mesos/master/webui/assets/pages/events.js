@@ -20,10 +20,10 @@ export default function page(body, { signal }) {
   const table = new Table([
     { name: 'time', title: 'Time', cell: (event) => h('time', { title: exact(event.at) }, exact(event.at).slice(11)) },
     { name: 'kind', title: 'Event', low: 1, cell: (event) => h('span', { class: 'label' }, event.type.toLowerCase().replace('_', ' ')) },
-    { name: 'what', title: 'What', wide: true, cell: (event) => event.href ? h('a', { href: event.href }, event.text) : event.text },
+    { name: 'what', title: 'Subject', wide: true, cell: (event) => event.href ? h('a', { href: event.href }, event.text) : event.text },
     { name: 'state', title: 'State', cell: (event) => event.state ? state(event.state) : event.badge && badge(...event.badge) },
     { name: 'more', title: 'Message', low: 2, wide: true, cell: (event) => h('span', { class: 'dim', title: event.message }, event.message) },
-  ], { label: 'Events', key: (event) => String(event.number), link: (event) => event.href, empty: () => (all.length > 0 ? 'No event is like this.' : 'Nothing has happened since this page was opened.') }, signal);
+  ], { label: 'Events', key: (event) => String(event.number), link: (event) => event.href, empty: () => (all.length > 0 ? 'No matching events.' : 'No events since this page was opened.') }, signal);
   let drawn = false;
   const draw = () => {
     if (drawn) return;
@@ -37,7 +37,7 @@ export default function page(body, { signal }) {
     held = !held;
     hold.setAttribute('aria-pressed', String(held));
     draw();
-  } }, 'Hold');
+  } }, 'Pause');
   show(body, heading('Events', { note }), h('div', { class: 'bar' }, filter('Filter', '', (text) => { filterWords = text; draw(); }), h('div', { class: 'tabs' }, hold)), trouble, table.element);
   draw();
   const follow = async () => {
@@ -45,7 +45,7 @@ export default function page(body, { signal }) {
       for await (const event of events(signal)) {
         show(trouble);
         if (event.type === 'SUBSCRIBED') {
-          note.title = `The state of the cluster came first, ${bytes(event.bytes)} of it.`;
+          note.title = `Initial state snapshot: ${bytes(event.bytes)}`;
           show(note, 'Live');
         }
         const told = read(event);
@@ -53,14 +53,14 @@ export default function page(body, { signal }) {
         seen += 1;
         number += 1;
         all = [{ ...told, number, type: event.type, at: Date.now() / 1000 }, ...all].slice(0, KEPT);
-        show(note, `Live, ${count(seen)} so far`);
+        show(note, `Live, ${count(seen)} received`);
         draw();
       }
-      throw new Error('The master has ended the stream.');
+      throw new Error('The master closed the event stream.');
     } catch (error) {
       if (signal.aborted) return;
-      show(note, 'Not connected');
-      show(trouble, problem(error, 'There are no events now'), notice('It is tried again every few seconds; what happens meanwhile is not shown.'));
+      show(note, 'Disconnected');
+      show(trouble, problem(error, 'Event stream unavailable'), notice('Retrying every few seconds. Events that occur while disconnected are not shown.'));
       setTimeout(() => signal.aborted || follow(), 3000);
     }
   };

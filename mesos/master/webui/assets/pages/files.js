@@ -19,9 +19,9 @@ export default function page(body, { arguments: [agent], query, signal }) {
     { name: 'size', title: 'Size', end: true, by: (file) => file.size, cell: (file) => (isDirectory(file) ? '' : bytes(file.size)) },
     { name: 'mode', title: 'Mode', low: 1, cell: (file) => h('code', {}, file.mode) },
     { name: 'owner', title: 'Owner', low: 1, by: (file) => file.uid, cell: (file) => `${file.uid}:${file.gid}` },
-    { name: 'changed', title: 'Changed', end: true, by: (file) => file.mtime, cell: (file) => ago(file.mtime) },
+    { name: 'changed', title: 'Modified', end: true, by: (file) => file.mtime, cell: (file) => ago(file.mtime) },
     { name: 'download', title: '', end: true, cell: (file) => !isDirectory(file) && h('a', { href: address(agentPath(agent, 'files/download'), { path: file.path }), download: leaf(file), 'aria-label': `Download ${leaf(file)}` }, '↓') },
-  ], { label: `Files in ${path}`, key: (file) => file.path, link: (file) => to(agent, file), empty: () => (words ? 'No file has such a name.' : 'There is nothing in it.') }, signal);
+  ], { label: `Files in ${path}`, key: (file) => file.path, link: (file) => to(agent, file), empty: () => (words ? 'No matching files.' : 'This directory is empty.') }, signal);
   const draw = () => table.set(all.filter((file) => matches(words, leaf(file))));
   show(body, head(), h('div', { class: 'bar' }, filter('Filter by name', '', (text) => { words = text; draw(); })), trouble, table.element);
   poll(5000, () => get(agentPath(agent, 'files/browse'), { path }, signal), (files) => {
@@ -32,7 +32,7 @@ export default function page(body, { arguments: [agent], query, signal }) {
   }, (error) => {
     const gone = error.status === 404 && !/agent/i.test(error.message);
     table.element.hidden = true;
-    show(trouble, problem(gone ? { message: 'There is no such directory (any more). Sandboxes are deleted some time after their executor has ended, sooner where disk is short.' } : error, 'This directory cannot be read'));
+    show(trouble, problem(gone ? { message: 'Directory not found. Sandboxes are garbage collected after their executor terminates, sooner when disk space is low.' } : error, 'Failed to read the directory'));
   }, signal);
 }
 

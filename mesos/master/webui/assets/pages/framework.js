@@ -17,8 +17,8 @@ export default function page(body, { arguments: [frameworkId], signal }) {
     const over = completed.find(is);
     const found = frameworks.find(is) ?? (over && { ...over, over: true });
     if (!found) {
-      show(top, heading(frameworkId, above), h('div', { class: 'problem' }, h('strong', {}, 'The master does not know this framework'),
-        h('p', {}, 'It remembers the newest ones that are over, as many as ', h('code', {}, '--max_completed_frameworks'), ' says.')));
+      show(top, heading(frameworkId, above), h('div', { class: 'problem' }, h('strong', {}, 'Framework not found'),
+        h('p', {}, 'The master retains only the most recently completed frameworks, up to ', h('code', {}, '--max_completed_frameworks'), '.')));
       return;
     }
     show(top, heading(found.framework_info.name || frameworkId, { ...above, note: frameworkState(found), actions: !found.over && teardown(found) }), details(found));
@@ -28,25 +28,25 @@ export default function page(body, { arguments: [frameworkId], signal }) {
 function details(framework) {
   const info = framework.framework_info;
   const [used, offered] = [sums(framework.allocated_resources), sums(framework.offered_resources)];
-  const has = (all) => Object.entries(all).map(([name, value]) => named(name, value)).join(', ') || 'nothing';
+  const has = (all) => Object.entries(all).map(([name, value]) => named(name, value)).join(', ') || 'none';
   return h('div', { class: 'cards two' },
-    card('What it has', facts([
-      ['In use', has(used)],
-      ['Offered to it now', framework.offered_resources?.length > 0 ? h('a', { href: `#/offers?framework=${encodeURIComponent(info.id.value)}` }, has(offered)) : 'nothing'],
-      ['Roles', rolesOf(info).map((role) => h('span', { class: 'row' }, h('a', { href: link.role(role) }, role), h('a', { class: 'dim', href: link.role(role) }, 'why no offers?')))],
+    card('Resources and status', facts([
+      ['Allocated', has(used)],
+      ['Offered', framework.offered_resources?.length > 0 ? h('a', { href: `#/offers?framework=${encodeURIComponent(info.id.value)}` }, has(offered)) : 'none'],
+      ['Roles', rolesOf(info).map((role) => h('span', { class: 'row' }, h('a', { href: link.role(role) }, role), h('a', { class: 'dim', href: link.role(role) }, 'offer diagnostics')))],
       ['Registered', ago(nanoseconds(framework.registered_time))],
-      ['Subscribed again', framework.reregistered_time?.nanoseconds !== framework.registered_time?.nanoseconds && ago(nanoseconds(framework.reregistered_time))],
-      ['Over', framework.over && ago(nanoseconds(framework.unregistered_time))],
+      ['Resubscribed', framework.reregistered_time?.nanoseconds !== framework.registered_time?.nanoseconds && ago(nanoseconds(framework.reregistered_time))],
+      ['Completed', framework.over && ago(nanoseconds(framework.unregistered_time))],
     ])),
-    card('What it says of itself', facts([
-      ['Framework id', id(info.id.value)],
+    card('Details', facts([
+      ['Framework ID', id(info.id.value)],
       // It may lead anywhere; what is no address of the web is shown, and leads nowhere.
-      ['Its own page', info.webui_url && (/^https?:/i.test(info.webui_url) && safeUrl(info.webui_url) ? h('a', { href: info.webui_url, rel: 'noreferrer noopener', target: '_blank' }, info.webui_url) : info.webui_url)],
+      ['Web UI', info.webui_url && (/^https?:/i.test(info.webui_url) && safeUrl(info.webui_url) ? h('a', { href: info.webui_url, rel: 'noreferrer noopener', target: '_blank' }, info.webui_url) : info.webui_url)],
       ['User', info.user],
       ['Principal', info.principal],
       ['Host', info.hostname],
-      ['Failover timeout', info.failover_timeout ? duration(info.failover_timeout) : 'none: its tasks end with it'],
-      ['Checkpoints', info.checkpoint ? 'yes: its tasks survive a restart of their agent' : 'no'],
+      ['Failover timeout', info.failover_timeout ? duration(info.failover_timeout) : 'none (tasks are killed on disconnect)'],
+      ['Checkpointing', info.checkpoint ? 'enabled (tasks survive agent restarts)' : 'disabled'],
       ['Capabilities', info.capabilities?.map(({ type }) => h('span', { class: 'label' }, type.toLowerCase().replaceAll('_', ' ')))],
       ['Labels', info.labels?.labels?.map(({ key, value }) => h('span', { class: 'label' }, key, value !== undefined && `=${value}`))],
     ])));
@@ -55,12 +55,12 @@ function details(framework) {
 function teardown(framework) {
   const info = framework.framework_info;
   return h('button', { type: 'button', class: 'danger', onclick: () => ask({
-    title: `Tear ${info.name || info.id.value} down?`,
-    text: `All of its tasks are killed, and it may not come back under its id. It uses ${count(sums(framework.allocated_resources).cpus)} CPUs now.`,
+    title: `Tear down ${info.name || info.id.value}?`,
+    text: `All of its tasks will be killed, and it cannot resubscribe with the same ID. It has ${count(sums(framework.allocated_resources).cpus)} CPUs allocated.`,
     action: 'Tear down',
     run: async () => {
       await call('TEARDOWN', { framework_id: info.id });
-      tell(`${info.name} is torn down.`);
+      tell(`${info.name} was torn down.`);
     },
   }) }, 'Tear down…');
 }

@@ -22,8 +22,8 @@ export default function page(body, { arguments: [agent], query, signal }) {
 }
 
 const WHY = {
-  404: 'There is no such file (any more). Sandboxes are deleted some time after their executor has ended, sooner where disk is short.',
-  403: 'You are not allowed to read it.',
+  404: 'File not found. Sandboxes are garbage collected after their executor terminates, sooner when disk space is low.',
+  403: 'You do not have permission to read this file.',
 };
 
 /** How many bytes a text was. What was none is told with a mark in the place of bytes that are lost. */
@@ -47,9 +47,9 @@ export function tail({ agent, path, tall }, signal) {
     const plain = codes ? all.replace(/\u001b\[[0-9;]*m/g, '') : all;
     const top = text.scrollTop;
     text.replaceChildren(document.createTextNode(''));
-    show(text, plain || h('span', { class: 'dim' }, 'Nothing is in it yet.'));
+    show(text, plain || h('span', { class: 'dim' }, 'This file is empty.'));
     text.scrollTop = follow ? text.scrollHeight : top;
-    show(note, `${bytes(to ?? 0)}${from > 0 ? `, shown from ${bytes(from)} on` : ''}`);
+    show(note, `${bytes(to ?? 0)}${from > 0 ? `, showing from ${bytes(from)}` : ''}`);
     earlier.hidden = !(from > 0);
   };
   const ask = async () => {
@@ -80,7 +80,7 @@ export function tail({ agent, path, tall }, signal) {
   };
   const fail = (error) => {
     text.hidden = !all;
-    show(trouble, problem({ message: error.status === 404 && /No agent/.test(error.message) ? `${error.message}: its files cannot be read.` : WHY[error.status] ?? error.message }, 'This file cannot be read'));
+    show(trouble, problem({ message: error.status === 404 && /No agent/.test(error.message) ? `${error.message}: its files are unavailable.` : WHY[error.status] ?? error.message }, 'Failed to read the file'));
   };
   poll(1000, ask, take, fail, signal);
 
@@ -98,7 +98,7 @@ export function tail({ agent, path, tall }, signal) {
       fail(error);
     }
   };
-  const earlier = h('button', { type: 'button', onclick: more, hidden: true }, 'Show what was before');
+  const earlier = h('button', { type: 'button', onclick: more, hidden: true }, 'Load earlier output');
   const toggle = (name, title, is, flip) => {
     const button = h('button', { type: 'button', title, 'aria-pressed': String(is()), onclick: () => {
       flip();
@@ -107,7 +107,7 @@ export function tail({ agent, path, tall }, signal) {
     } }, name);
     return button;
   };
-  const following = toggle('Follow', 'Stay at the end as more is written', () => follow, () => { follow = !follow; });
+  const following = toggle('Follow', 'Scroll to new output automatically', () => follow, () => { follow = !follow; });
   text.addEventListener('scroll', () => {
     const end = text.scrollHeight - text.scrollTop - text.clientHeight < 30;
     if (end !== follow) {
@@ -116,7 +116,7 @@ export function tail({ agent, path, tall }, signal) {
     }
   }, { passive: true });
   return h('div', { 'data-own': 'log' },
-    h('div', { class: 'bar inner' }, following, toggle('Hide colour codes', 'Leave out the codes for colours of terminals', () => codes, () => { codes = !codes; }), earlier, h('span', { class: 'grow' }), note,
+    h('div', { class: 'bar inner' }, following, toggle('Hide color codes', 'Strip ANSI color escape sequences', () => codes, () => { codes = !codes; }), earlier, h('span', { class: 'grow' }), note,
       h('a', { href: address(base('download'), { path }), download: path.split('/').at(-1) }, 'Download')),
     trouble, text);
 }

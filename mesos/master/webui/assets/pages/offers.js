@@ -22,15 +22,15 @@ export default function page(body, { query, signal }) {
     { name: 'agent', title: 'Agent', by: (offer) => offer.hostname, cell: (offer) => h('a', { href: link.agent(offer.agent_id.value), title: offer.agent_id.value }, offer.hostname) },
     ...['cpus', 'mem', 'disk'].map((name) => ({ name, title: RESOURCES[name], end: true, low: name === 'disk' ? 1 : undefined, by: (offer) => sums(offer.resources)[name] ?? 0, cell: (offer) => amount(name, sums(offer.resources)[name]) })),
     { name: 'id', title: 'Offer', low: 2, by: (offer) => offer.id.value, cell: (offer) => h('code', { title: offer.id.value }, shortId(offer.id.value)) },
-  ], { label: 'Offers', key: (offer) => offer.id.value, empty: () => (all.length > 0 ? 'No offer is like this.' : 'Nothing is offered now. Frameworks answer most offers at once; the page of a role tells why it gets none.') }, signal);
+  ], { label: 'Offers', key: (offer) => offer.id.value, empty: () => (all.length > 0 ? 'No matching offers.' : 'No outstanding offers. Frameworks usually respond to offers immediately. Open a role to see why it is not receiving offers.') }, signal);
   const draw = () => table.set(all.filter((offer) => matches(words, offer.framework_id.value, frameworkName(offer.framework_id.value), offer.hostname, offer.agent_id.value, offer.allocation_info?.role ?? '')));
-  show(body, heading('Offers', { note }), notice('What is in an offer is kept for its framework until that answers. A framework that leaves offers lying keeps them from all others.'),
+  show(body, heading('Offers', { note }), notice('Offered resources are held for a framework until it responds. Other frameworks cannot use them in the meantime.'),
     h('div', { class: 'bar' }, filter('Filter by framework, role or host', '', (text) => { words = text; draw(); })), trouble, table.element);
   poll(2000, () => extra('LIST_OFFERS', { limit: SHOWN_MAX, framework_id: framework ? { value: framework } : undefined }, signal), ({ total, offers = [], frameworks }) => {
     show(trouble);
     frameworkName = nameOf(frameworks);
     all = offers;
-    show(note, `${count(total)} outstanding`, total > SHOWN_MAX && `, the first ${count(SHOWN_MAX)} shown`);
+    show(note, `${count(total)} outstanding`, total > SHOWN_MAX && `, showing the first ${count(SHOWN_MAX)}`);
     draw();
-  }, (error) => show(trouble, problem(error, 'The offers cannot be listed')), signal);
+  }, (error) => show(trouble, problem(error, 'Failed to load offers')), signal);
 }

@@ -14,7 +14,7 @@ export default function page(body, { signal }) {
   show(body, head, numbers, latest);
   let told = {};
   const drawHead = () => show(head, heading(told.cluster ?? 'Overview', { note: told.master && h('span', { class: 'dim' },
-    `master ${told.master.master_info.hostname}:${told.master.master_info.port}, leading for `,
+    `master ${told.master.master_info.hostname}:${told.master.master_info.port}, leader for `,
     duration(Date.now() / 1000 - told.master.elected_time)) }));
   drawHead();
   call('GET_MASTER', {}, signal).then((master) => { told = { ...told, master }; drawHead(); }, () => {});
@@ -22,10 +22,10 @@ export default function page(body, { signal }) {
   get('flags', {}, signal).then(({ flags }) => { told = { ...told, cluster: flags.cluster }; drawHead(); }, () => {});
   pulse.each(() => {
     if (pulse.now.size > 0) show(numbers, attention(), resources(), work());
-    else if (pulse.error) show(numbers, problem(pulse.error, 'There are no numbers'));
+    else if (pulse.error) show(numbers, problem(pulse.error, 'Failed to load metrics'));
   }, signal);
   poll(4000, () => extra('LIST_TASKS', { limit: 8 }, signal), ({ tasks = [] }) => show(latest, newest(tasks)),
-    (error) => show(latest, problem(error, 'The newest tasks cannot be listed')), signal);
+    (error) => show(latest, problem(error, 'Failed to load recent tasks')), signal);
 }
 
 /** What an operator would look at first, each with the way there. */
@@ -33,23 +33,23 @@ function attention() {
   const found = [];
   const add = (value, tone, text, href) => value > 0 && found.push([tone, text(value), href]);
   const many = (value, one, more) => `${count(value)} ${value === 1 ? one : more}`;
-  add(pulse.get('master/slaves_unreachable'), 'bad', (n) => `${many(n, 'agent is', 'agents are')} unreachable: no answer to the master's pings. Their tasks may still run.`, '#/agents?show=absent');
-  add(pulse.get('master/slaves_disconnected'), 'warn', (n) => `${many(n, 'agent has', 'agents have')} lost the connection and may come back; nothing is offered of them.`, '#/agents?show=inactive');
+  add(pulse.get('master/slaves_unreachable'), 'bad', (n) => `${many(n, 'agent is', 'agents are')} unreachable (not responding to pings). Affected tasks may still be running.`, '#/agents?show=absent');
+  add(pulse.get('master/slaves_disconnected'), 'warn', (n) => `${many(n, 'agent is', 'agents are')} disconnected and may reconnect. Affected resources are not offered.`, '#/agents?show=inactive');
   add(pulse.get('master/tasks_unreachable'), 'warn', (n) => `${many(n, 'task is', 'tasks are')} on unreachable agents.`, '#/tasks?state=TASK_UNREACHABLE');
-  add(pulse.get('master/frameworks_disconnected'), 'warn', (n) => `${many(n, 'framework is', 'frameworks are')} disconnected: the tasks go on until the failover timeout.`, '#/frameworks');
-  for (const [name, text] of [['failed', 'failed'], ['lost', 'were lost'], ['error', 'were refused as wrong']]) {
+  add(pulse.get('master/frameworks_disconnected'), 'warn', (n) => `${many(n, 'framework is', 'frameworks are')} disconnected. Tasks keep running until the failover timeout expires.`, '#/frameworks');
+  for (const [name, text] of [['failed', 'failed'], ['lost', 'reported lost'], ['error', 'failed validation']]) {
     const rate = pulse.perMinute(`master/tasks_${name}`).at(-1)?.[1] ?? 0;
     add(Math.round(rate), name === 'lost' ? 'bad' : 'warn', (n) => `${many(n, 'task', 'tasks')} ${text} in the last minute.`, `#/tasks?state=TASK_${name.toUpperCase()}`);
   }
   for (const name of ['cpus', 'mem', 'disk']) {
     const share = pulse.get(`master/${name}_percent`);
-    add(share > 0.95 ? share : 0, 'warn', () => `${percent(share)} of ${RESOURCES[name] === 'CPUs' ? 'the CPUs' : `the ${name === 'mem' ? 'memory' : 'disk'}`} is allocated: what wants much may wait for long.`, '#/roles');
+    add(share > 0.95 ? share : 0, 'warn', () => `${percent(share)} of ${RESOURCES[name] === 'CPUs' ? 'CPU capacity' : `total ${name === 'mem' ? 'memory' : 'disk'}`} is allocated. Large tasks may have to wait for resources.`, '#/roles');
   }
   if (pulse.get('master/slaves_connected') + pulse.get('master/slaves_disconnected') === 0) {
-    found.push(['warn', 'No agent is registered: there is nothing to run tasks on.', '#/agents']);
+    found.push(['warn', 'No agents are registered, so tasks cannot run.', '#/agents']);
   }
-  if (found.length === 0) return h('p', { class: 'calm' }, h('span', { 'aria-hidden': 'true' }, '✓ '), 'All agents and frameworks are connected, and nothing failed in the last minute.');
-  return h('ul', { class: 'attention', 'aria-label': 'Wants attention' }, found.map(([tone, text, href]) => h('li', { class: tone }, h('a', { href }, text))));
+  if (found.length === 0) return h('p', { class: 'calm' }, h('span', { 'aria-hidden': 'true' }, '✓ '), 'All agents and frameworks are connected, and no tasks failed in the last minute.');
+  return h('ul', { class: 'attention', 'aria-label': 'Warnings' }, found.map(([tone, text, href]) => h('li', { class: tone }, h('a', { href }, text))));
 }
 
 function resources() {
@@ -57,10 +57,10 @@ function resources() {
   return h('div', { class: 'cards' }, names.map((name) => {
     const [used, total] = [pulse.get(`master/${name}_used`), pulse.get(`master/${name}_total`)];
     const text = `${amount(name, used)} of ${amount(name, total)}`;
-    return card(RESOURCES[name],
+    return card(`${RESOURCES[name]} allocated`,
       h('p', { class: 'big' }, percent(used / total), h('small', {}, text)),
-      meter(used, total, { label: RESOURCES[name], text }),
-      line(pulse.series(`master/${name}_used`), { top: total, label: `${RESOURCES[name]} in use` }));
+      meter(used, total, { label: `${RESOURCES[name]} allocated`, text }),
+      line(pulse.series(`master/${name}_used`), { top: total, label: `${RESOURCES[name]} allocated` }));
   }));
 }
 
@@ -77,32 +77,32 @@ function work() {
   return h('div', { class: 'cards wide' },
     card('Tasks',
       h('p', { class: 'big' }, count(pulse.get('master/tasks_running')), h('small', {}, 'running')),
-      parts(live, 'Tasks now'),
+      parts(live, 'Active tasks'),
       h('ul', { class: 'legend' }, live.filter(([, value]) => value > 0).map(([name, value, tone]) => h('li', {}, h('a', { href: `#/tasks?state=TASK_${name.toUpperCase()}` }, h('i', { class: tone }), `${count(value)} ${name}`)))),
       line(running, { label: 'Running tasks' })),
-    card('Ended in the last minute',
+    card('Terminated in the last minute',
       h('ul', { class: 'rates' }, OVER.map(([name, tone]) => {
         const rates = pulse.perMinute(`master/tasks_${name}`);
         const now = rates.at(-1)?.[1] ?? 0;
-        return h('li', {}, h('a', { href: `#/tasks?state=TASK_${name.toUpperCase()}` }, name), line(rates, { label: `Tasks ${name} a minute`, tone, top: 3 }), h('b', { class: now >= 0.5 ? tone : 'dim' }, count(Math.round(now))));
+        return h('li', {}, h('a', { href: `#/tasks?state=TASK_${name.toUpperCase()}` }, name), line(rates, { label: `Tasks ${name} per minute`, tone, top: 3 }), h('b', { class: now >= 0.5 ? tone : 'dim' }, count(Math.round(now))));
       }))),
-    card('Shares of roles',
-      shares.length === 0 ? h('p', { class: 'dim' }, 'No framework is subscribed to a role.') : h('ul', { class: 'usage' }, shares.map(([role, share]) => h('li', {},
-        h('a', { href: link.role(role) }, role), h('span', { class: 'end' }, percent(share)), meter(share, 1, { label: `Share of ${role}`, text: percent(share) }))))),
-    card('Allocation',
+    card('Dominant share by role',
+      shares.length === 0 ? h('p', { class: 'dim' }, 'No frameworks are subscribed to any role.') : h('ul', { class: 'usage' }, shares.map(([role, share]) => h('li', {},
+        h('a', { href: link.role(role) }, role), h('span', { class: 'end' }, percent(share)), meter(share, 1, { label: `Dominant share of ${role}`, text: percent(share) }))))),
+    card('Allocator',
       h('dl', { class: 'facts narrow' }, [
         ['Outstanding offers', h('a', { href: '#/offers' }, count(pulse.get('master/outstanding_offers')))],
-        ['One cycle takes', duration(pulse.get('allocator/mesos/allocation_run_ms/p50') / 1000 || pulse.get('allocator/mesos/allocation_run_ms') / 1000)],
-        ['Messages that wait', count(pulse.get('master/event_queue_messages'))],
-        ['Master up for', duration(pulse.get('master/uptime_secs'))],
+        ['Cycle time', duration(pulse.get('allocator/mesos/allocation_run_ms/p50') / 1000 || pulse.get('allocator/mesos/allocation_run_ms') / 1000)],
+        ['Queued messages', count(pulse.get('master/event_queue_messages'))],
+        ['Master uptime', duration(pulse.get('master/uptime_secs'))],
       ].map(([name, value]) => h('div', {}, h('dt', {}, name), h('dd', {}, value)))),
-      line(pulse.series('allocator/mesos/allocation_run_ms'), { label: 'Time of an allocation cycle' })));
+      line(pulse.series('allocator/mesos/allocation_run_ms'), { label: 'Allocation cycle time' })));
 }
 
 function newest(tasks) {
-  return h('section', { class: 'card flush' }, h('h2', {}, 'Newest tasks', h('a', { class: 'more', href: '#/tasks' }, 'All tasks')),
-    tasks.length === 0 ? h('p', { class: 'dim pad' }, 'Nothing has run yet. ', h('code', {}, `mesos run --master ${location.host} 'echo hello'`), ' changes that.')
-      : h('table', { 'aria-label': 'Newest tasks' }, h('tbody', {}, tasks.map((task) => h('tr', { 'data-key': task.framework_id.value + task.task_id.value },
+  return h('section', { class: 'card flush' }, h('h2', {}, 'Recent tasks', h('a', { class: 'more', href: '#/tasks' }, 'All tasks')),
+    tasks.length === 0 ? h('p', { class: 'dim pad' }, 'No tasks yet. Run ', h('code', {}, `mesos run --master ${location.host} 'echo hello'`), ' to launch one.')
+      : h('table', { 'aria-label': 'Recent tasks' }, h('tbody', {}, tasks.map((task) => h('tr', { 'data-key': task.framework_id.value + task.task_id.value },
         h('td', {}, h('a', { href: link.task(task.framework_id.value, task.task_id.value) }, task.name || task.task_id.value)),
         h('td', {}, state(task.state)),
         h('td', { class: 'low1 wide dim' }, task.statuses?.at(-1)?.message),

@@ -16,14 +16,14 @@ export default function page(body, { signal }) {
   const share = (role) => pulse.get(`allocator/mesos/roles/${role.name}/shares/dominant`);
   const table = new Table([
     { name: 'name', title: 'Role', wide: true, by: (role) => role.name, cell: (role) => h('a', { href: link.role(role.name) }, role.name) },
-    { name: 'share', title: 'Share', by: share, cell: (role) => h('span', { class: 'used' }, meter(share(role), 1, { label: 'Share', text: percent(share(role)) }), h('small', {}, percent(share(role)))) },
+    { name: 'share', title: 'Share', by: share, cell: (role) => h('span', { class: 'used' }, meter(share(role), 1, { label: 'Dominant share', text: percent(share(role)) }), h('small', {}, percent(share(role)))) },
     { name: 'weight', title: 'Weight', end: true, low: 1, by: (role) => role.weight, cell: (role) => count(role.weight) },
-    { name: 'cpus', title: 'CPUs', end: true, by: (role) => sums(role.resources).cpus ?? 0, cell: (role) => count(sums(role.resources).cpus) },
-    { name: 'mem', title: 'Memory', end: true, low: 1, by: (role) => sums(role.resources).mem ?? 0, cell: (role) => amount('mem', sums(role.resources).mem) },
-    { name: 'guarantee', title: 'Guaranteed', low: 1, cell: (role) => amounts(role.quota?.guarantees) },
-    { name: 'limit', title: 'At most', low: 2, cell: (role) => amounts(limitsOf(role.quota)) },
+    { name: 'cpus', title: 'CPUs alloc.', end: true, by: (role) => sums(role.resources).cpus ?? 0, cell: (role) => count(sums(role.resources).cpus) },
+    { name: 'mem', title: 'Memory alloc.', end: true, low: 1, by: (role) => sums(role.resources).mem ?? 0, cell: (role) => amount('mem', sums(role.resources).mem) },
+    { name: 'guarantee', title: 'Guarantee', low: 1, cell: (role) => amounts(role.quota?.guarantees) },
+    { name: 'limit', title: 'Limit', low: 2, cell: (role) => amounts(limitsOf(role.quota)) },
     { name: 'frameworks', title: 'Frameworks', end: true, low: 1, by: (role) => role.frameworks?.length ?? 0, cell: (role) => count(role.frameworks?.length) },
-  ], { label: 'Roles', key: (role) => role.name, link: (role) => link.role(role.name), order: ['share', -1], empty: () => (all.length > 0 ? 'No role is like this.' : 'There are no roles: a role is there while a framework, a weight or a quota has it.') }, signal);
+  ], { label: 'Roles', key: (role) => role.name, link: (role) => link.role(role.name), order: ['share', -1], empty: () => (all.length > 0 ? 'No matching roles.' : 'No roles. A role appears when it has a framework, a weight or a quota.') }, signal);
   const draw = () => {
     show(note, count(all.length));
     table.set(all.filter((role) => matches(words, role.name)));
@@ -35,7 +35,7 @@ export default function page(body, { signal }) {
     const byRole = new Map(quotas.map((quota) => [quota.role, quota]));
     all = roles.map((role) => ({ ...role, quota: byRole.get(role.name) }));
     draw();
-  }, (error) => show(trouble, problem(error, 'The roles cannot be listed')), signal);
+  }, (error) => show(trouble, problem(error, 'Failed to load roles')), signal);
 }
 
 /** What a role may have at most: of a quota that Mesos itself has set, that is what it guarantees. */

@@ -17,11 +17,11 @@ export default function page(body, { arguments: [framework, task], signal }) {
   const take = ({ tasks = [], frameworks, agents }) => {
     const told = tasks[0];
     if (!told) {
-      show(top, heading(task, above), h('div', { class: 'problem' }, h('strong', {}, 'The master does not know this task'),
-        h('p', {}, 'It remembers only the newest tasks of each framework that are over, as many as ', h('code', {}, '--max_completed_tasks_per_framework'), ' says, and none from before its own start that were over then.')));
+      show(top, heading(task, above), h('div', { class: 'problem' }, h('strong', {}, 'Task not found'),
+        h('p', {}, 'The master retains only the most recently completed tasks of each framework, up to ', h('code', {}, '--max_completed_tasks_per_framework'), '. Tasks that completed before the master started are not listed.')));
       return;
     }
-    show(top, heading(told.name || task, { ...above, note: state(told.state) }), details(told, nameOf(frameworks), nameOf(agents)), tasks.length > 1 && h('p', { class: 'notice' }, 'Other tasks of this framework had the same id; this is the newest.'));
+    show(top, heading(told.name || task, { ...above, note: state(told.state) }), details(told, nameOf(frameworks), nameOf(agents)), tasks.length > 1 && h('p', { class: 'notice' }, 'This framework has reused this task ID. Showing the most recent task.'));
     const run = `${told.agent_id.value} ${sandbox(told)}`;
     if (followed !== run && told.statuses?.length > 0) {
       followed = run;
@@ -51,12 +51,12 @@ function details(task, framework, agent) {
   return h('div', { class: 'cards two' },
     h('div', { class: 'column' }, card('Timeline', timeline(task)), h('div', { 'data-own': 'use' })),
     card('Details', facts([
-      ['Task id', id(task.task_id.value)],
+      ['Task ID', id(task.task_id.value)],
       ['Framework', h('a', { href: link.framework(task.framework_id.value), title: task.framework_id.value }, framework(task.framework_id.value))],
       ['Agent', h('a', { href: link.agent(task.agent_id.value), title: task.agent_id.value }, agent(task.agent_id.value))],
       ['Executor', task.executor_id && id(task.executor_id.value)],
       ['User', task.user],
-      ['CPUs and memory', `${used.cpus ?? 0} CPUs, ${amount('mem', used.mem)}`],
+      ['Allocated', `${used.cpus ?? 0} CPUs, ${amount('mem', used.mem)}`],
       ['Other resources', task.resources?.filter(({ name }) => !['cpus', 'mem'].includes(name)).map(resource).join('; ')],
       ['Role', task.resources?.[0]?.allocation_info?.role],
       ['Healthy', healthy === undefined ? undefined : healthy ? 'yes' : h('b', { class: 'bad' }, 'no')],
@@ -65,13 +65,13 @@ function details(task, framework, agent) {
       ['Ports', ports?.join(', ')],
       ['Image', task.container?.docker?.image ?? task.container?.mesos?.image?.docker?.name],
       ['Labels', task.labels?.labels?.map(({ key, value }) => h('span', { class: 'label' }, key, value !== undefined && `=${value}`))],
-    ]), h('p', {}, h('a', { class: 'button', href: link.files(task.agent_id.value, sandbox(task)) }, 'Browse the sandbox'))));
+    ]), h('p', {}, h('a', { class: 'button', href: link.files(task.agent_id.value, sandbox(task)) }, 'Browse sandbox'))));
 }
 
 /** The states of a task in their order, each with its reason and how long it lasted. */
 function timeline(task) {
   const statuses = task.statuses ?? [];
-  if (statuses.length === 0) return h('p', { class: 'dim' }, 'Its agent has not said anything yet: it fetches what the task needs, or waits for an executor.');
+  if (statuses.length === 0) return h('p', { class: 'dim' }, 'No status updates yet. The agent is fetching artifacts or waiting for the executor.');
   const now = Date.now() / 1000;
   return h('ol', { class: 'timeline' }, statuses.map((status, index) => {
     const next = statuses[index + 1]?.timestamp ?? (ACTIVE_STATES.includes(status.state) ? now : undefined);
@@ -100,7 +100,7 @@ function use(task, signal) {
     if (last && now.timestamp > last.timestamp) cpus.push([now.timestamp, (cpuTime(now) - cpuTime(last)) / (now.timestamp - last.timestamp)]);
     last = now;
     const row = (name, value, limit, series, top) => h('li', {}, h('span', {}, name), line(series, { label: name, top }), h('span', { class: 'end' }, value, limit && h('small', { class: 'dim' }, ` of ${limit}`)));
-    show(box, card('Uses now', h('ul', { class: 'uses' },
+    show(box, card('Resource usage', h('ul', { class: 'uses' },
       row('CPUs', cpus.length > 0 ? count(cpus.at(-1)[1]) : '…', now.cpus_limit && count(now.cpus_limit), cpus, now.cpus_limit),
       row('Memory', bytes(held), now.mem_limit_bytes && bytes(now.mem_limit_bytes), memory, now.mem_limit_bytes))));
   }, () => show(box), signal);

@@ -40,7 +40,7 @@ export function taskList({ only = {}, states = [], search = '', remember = false
     link: (task) => link.task(task.framework_id.value, task.task_id.value),
     order: ['begun', -1],
     sorted: ([, direction]) => { oldestFirst = direction > 0; restart(); },
-    empty: () => (search || chosen.size > 0 ? 'No task is like this.' : 'There are no tasks.'),
+    empty: () => (search || chosen.size > 0 ? 'No matching tasks.' : 'No tasks.'),
   }, signal);
 
   const at = (index) => parts.get(Math.floor(index / PART))?.[index % PART];
@@ -66,11 +66,11 @@ export function taskList({ only = {}, states = [], search = '', remember = false
     frameworks = nameOf(told.flatMap((part) => part.frameworks ?? []));
     agents = nameOf(told.flatMap((part) => part.agents ?? []));
     drawTabs(told[0].counts ?? []);
-    show(note, `${count(total)} ${total === 1 ? 'task' : 'tasks'}`, total > SHOWN_MAX && `, of which the first ${count(SHOWN_MAX)} are shown: filter to see others`);
+    show(note, `${count(total)} ${total === 1 ? 'task' : 'tasks'}`, total > SHOWN_MAX && `, showing the first ${count(SHOWN_MAX)} (filter to see others)`);
     redraw();
     return undefined;
   };
-  const refresh = poll(2500, ask, take, (error) => show(trouble, problem(error, 'The tasks cannot be listed')), signal);
+  const refresh = poll(2500, ask, take, (error) => show(trouble, problem(error, 'Failed to load tasks')), signal);
   // After the round that is under way, if there is one.
   const look = () => setTimeout(refresh, 0);
   const restart = () => {
@@ -99,7 +99,7 @@ export function taskList({ only = {}, states = [], search = '', remember = false
   drawTabs([]);
 
   let typing;
-  const field = filter('Filter by name or id', search, (text) => {
+  const field = filter('Filter by name or ID', search, (text) => {
     clearTimeout(typing);
     typing = setTimeout(() => { search = text.trim(); restart(); }, 150);
   });
@@ -109,12 +109,12 @@ export function taskList({ only = {}, states = [], search = '', remember = false
 function columns(only, framework, agent) {
   return [
     { name: 'name', title: 'Task', wide: true, cell: (task) => h('a', { href: link.task(task.framework_id.value, task.task_id.value), title: task.task_id.value }, task.name || task.task_id.value) },
-    { name: 'id', title: 'Id', low: 1, cell: (task) => h('code', { title: task.task_id.value }, shortId(task.task_id.value)) },
+    { name: 'id', title: 'ID', low: 1, cell: (task) => h('code', { title: task.task_id.value }, shortId(task.task_id.value)) },
     { name: 'state', title: 'State', cell: (task) => state(task.state) },
     !only.framework_id && { name: 'framework', title: 'Framework', low: 2, cell: (task) => h('a', { href: link.framework(task.framework_id.value), title: task.framework_id.value }, framework(task.framework_id.value)) },
     !only.agent_id && { name: 'agent', title: 'Agent', low: 2, cell: (task) => h('a', { href: link.agent(task.agent_id.value), title: task.agent_id.value }, agent(task.agent_id.value)) },
-    { name: 'cpus', title: 'CPUs', end: true, low: 1, cell: (task) => count(sums(task.resources).cpus) },
-    { name: 'mem', title: 'Memory', end: true, low: 1, cell: (task) => amount('mem', sums(task.resources).mem) },
+    { name: 'cpus', title: 'CPUs alloc.', end: true, low: 1, cell: (task) => count(sums(task.resources).cpus) },
+    { name: 'mem', title: 'Memory alloc.', end: true, low: 1, cell: (task) => amount('mem', sums(task.resources).mem) },
     { name: 'begun', title: 'Started', end: true, by: () => 0, cell: (task) => ago(task.statuses?.[0]?.timestamp) },
   ].filter(Boolean);
 }

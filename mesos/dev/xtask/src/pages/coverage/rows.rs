@@ -1,9 +1,9 @@
-//! The calls and endpoints of Mesos 1.5, and who tests them.
+//! The calls and endpoints of Mesos 1.5, with the test that covers each.
 
-/// A call of a v1 API: its type, what it needs, and its test as directory and name.
+/// A v1 API call: its type, its JSON payload, and its test as `directory name`.
 pub(super) type Call = (&'static str, &'static str, &'static str);
 
-/// An endpoint: its path, and its test as directory and name.
+/// An endpoint: its path, and its test as `directory name`.
 pub(super) type Endpoint = (&'static str, &'static str);
 
 const NOBODY: &str = r#"{"agent_id":{"value":"none"},"resources":[],"volumes":[]}"#;
