@@ -18,14 +18,14 @@ const NAME: &str = "<img src=x onerror=alert(1)>";
 const OUTPUT: &str = r"printf '<script>alert(1)</script> \033[31mred\033]0;title\007\n'; sleep 1000";
 
 /// A cluster that has content for every page.
-struct Scene {
+struct Fixture {
     browser: Browser,
     cluster: Cluster,
     framework: Framework,
     agent: String,
 }
 
-impl Scene {
+impl Fixture {
     fn start() -> Option<Self> {
         let browser = Browser::start()?;
         let cluster = Cluster::local(1);
@@ -79,7 +79,7 @@ fn show(browser: &Browser, path: &str, text: &str) {
     ));
 }
 
-fn pictures() -> PathBuf {
+fn screenshot_dir() -> PathBuf {
     let directory = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join("webui");
     std::fs::create_dir_all(&directory).expect("a screenshot directory");
     directory
@@ -87,7 +87,7 @@ fn pictures() -> PathBuf {
 
 /// Script that returns the accessibility, HTML injection and overflow problems of the current page, and any
 /// error alerts.
-const FAULTS: &str = r"
+const FIND_PROBLEMS: &str = r"
     const faults = [];
     const named = (element) => element.ariaLabel || element.innerText || element.closest('label') || element.title;
     for (const element of document.querySelectorAll('button, input, a[href]')) {
@@ -105,38 +105,38 @@ const FAULTS: &str = r"
 
 #[test]
 fn every_page_renders_at_every_viewport_size() {
-    let Some(scene) = Scene::start() else { return };
-    scene.browser.open(&format!("http://{}/", scene.cluster.master()));
+    let Some(fixture) = Fixture::start() else { return };
+    fixture.browser.open(&format!("http://{}/", fixture.cluster.master()));
     let sizes = [("laptop", 1366, 768), ("phone", 390, 844), ("wide", 1920, 1080)];
-    let looks = ["light", "dark"].map(|colours| sizes.map(|size| (size, colours))).concat();
-    for (number, (path, text)) in scene.pages().into_iter().enumerate() {
-        show(&scene.browser, &path, text);
-        for &((name, width, height), colours) in &looks {
-            scene.browser.look(width, height, colours);
-            let faults = scene.browser.run(FAULTS);
+    let variants = ["light", "dark"].map(|theme| sizes.map(|size| (size, theme))).concat();
+    for (number, (path, text)) in fixture.pages().into_iter().enumerate() {
+        show(&fixture.browser, &path, text);
+        for &((name, width, height), theme) in &variants {
+            fixture.browser.look(width, height, theme);
+            let faults = fixture.browser.run(FIND_PROBLEMS);
             assert_eq!(faults, json!([]), "{path} on {name}");
             let part = path.trim_matches('/').split(['/', '?']).next().unwrap_or_default();
-            scene.browser.picture(&pictures().join(format!("{number:02}-{part}-{name}-{colours}.png")));
+            fixture.browser.picture(&screenshot_dir().join(format!("{number:02}-{part}-{name}-{theme}.png")));
         }
     }
-    assert_eq!(scene.browser.complaints(), Vec::<String>::new());
+    assert_eq!(fixture.browser.complaints(), Vec::<String>::new());
 }
 
 #[test]
 fn keyboard_navigation_filter_and_teardown_work() {
-    let Some(scene) = Scene::start() else { return };
-    let browser = &scene.browser;
-    browser.open(&format!("http://{}/master", scene.cluster.master()));
+    let Some(fixture) = Fixture::start() else { return };
+    let browser = &fixture.browser;
+    browser.open(&format!("http://{}/master", fixture.cluster.master()));
     browser.until("return document.querySelector('h1')");
     browser.keys("gt");
-    show(&scene.browser, "/tasks", NAME);
+    show(&fixture.browser, "/tasks", NAME);
     // The filter hides rows that do not match, and the input keeps the focus while the list refreshes.
     browser.keys("/nobody");
     browser.until(
         "return document.activeElement.value === 'nobody' && document.body.innerText.includes('No \
          matching tasks')",
     );
-    show(&scene.browser, &format!("/frameworks/{}", scene.framework.id()), "Tear down");
+    show(&fixture.browser, &format!("/frameworks/{}", fixture.framework.id()), "Tear down");
     browser.run(
         "[...document.querySelectorAll('button')].find((it) => it.innerText.startsWith('Tear down')).click()",
     );
@@ -150,10 +150,10 @@ fn removing_a_maintenance_window_keeps_the_others() {
     let Some(browser) = Browser::start() else { return };
     let cluster = Cluster::local(1);
     let call = |kind: &str, content: Value| {
-        let answer =
+        let response =
             post_json(cluster.master(), "/api/v1", &json!({ "type": kind, kind.to_lowercase(): content }));
-        assert_eq!(answer.status, 200, "{}", answer.text());
-        answer
+        assert_eq!(response.status, 200, "{}", response.text());
+        response
     };
     let plan = |hosts: &[&str]| {
         let begin = json!({ "start": { "nanoseconds": 1 } });
@@ -173,8 +173,8 @@ fn removing_a_maintenance_window_keeps_the_others() {
     plan(&["first", "second"]);
     browser.run("document.querySelector('dialog button[type=submit]').click()");
     until("the first window to be removed", || {
-        let answer = call("GET_MAINTENANCE_SCHEDULE", json!({})).json();
-        let windows = answer["get_maintenance_schedule"]["schedule"]["windows"].as_array().cloned();
+        let response = call("GET_MAINTENANCE_SCHEDULE", json!({})).json();
+        let windows = response["get_maintenance_schedule"]["schedule"]["windows"].as_array().cloned();
         let windows = windows.unwrap_or_default();
         (windows.len() == 1 && windows[0]["machine_ids"][0]["hostname"] == "second").then_some(())
     });

@@ -9,16 +9,16 @@ use mesos_resources::Resources;
 use serde_json::{Value, json};
 use stout::WireMessage;
 
-use super::{FAULTS, pictures};
+use super::{FIND_PROBLEMS, screenshot_dir};
 use crate::harness::{Browser, Cluster, Daemon, finish, get, get_json, interpreter, python, request, until};
 
 const AGENTS: usize = 100;
-const TASKS_OF_EACH: usize = 1000;
+const TASKS_PER_AGENT: usize = 1000;
 
 /// Returns an agent's encoded `ReregisterSlaveMessage`.
-fn report(agent: usize) -> Vec<u8> {
+fn reregistration(agent: usize) -> Vec<u8> {
     let resources = |text| Resources::parse(text, "*").expect("resources").to_protos();
-    let (id, little) = (format!("large-S{agent}"), resources("mem:1"));
+    let (id, task_resources) = (format!("large-S{agent}"), resources("mem:1"));
     let task = |number: usize| {
         let (name, state) = (format!("task-{number:06}"), TaskState::TaskRunning as i32);
         let timestamp = Some(1.5e9 + number as f64);
@@ -27,7 +27,7 @@ fn report(agent: usize) -> Vec<u8> {
             framework_id: "large".into(),
             agent_id: id.as_str().into(),
             state,
-            resources: little.clone(),
+            resources: task_resources.clone(),
             statuses: vec![TaskStatus {
                 task_id: name.as_str().into(),
                 state,
@@ -53,7 +53,7 @@ fn report(agent: usize) -> Vec<u8> {
         checkpoint: Some(true),
         ..AgentInfo::default()
     };
-    let tasks = (agent * TASKS_OF_EACH..).take(TASKS_OF_EACH).map(task).collect();
+    let tasks = (agent * TASKS_PER_AGENT..).take(TASKS_PER_AGENT).map(task).collect();
     let (frameworks, version) = (vec![framework], Some("1.5.2".to_owned()));
     ReregisterSlaveMessage { slave, tasks, frameworks, version, ..Default::default() }.encode_wire()
 }
@@ -70,13 +70,14 @@ fn task_list_scrolls_and_filters_100_000_tasks_with_few_dom_rows() {
     for agent in 0..AGENTS {
         let from = format!("slave({agent})@{}", agents.local_addr().expect("an address"));
         assert_eq!(
-            request(cluster.master(), "POST", &path, &[("Libprocess-From", &from)], &report(agent)).status,
+            request(cluster.master(), "POST", &path, &[("Libprocess-From", &from)], &reregistration(agent))
+                .status,
             202
         );
     }
     until("all tasks to be running", || {
         let running = get_json(cluster.master(), "/metrics/snapshot")["master/tasks_running"].as_f64();
-        (running == Some((AGENTS * TASKS_OF_EACH) as f64)).then_some(())
+        (running == Some((AGENTS * TASKS_PER_AGENT) as f64)).then_some(())
     });
     browser.look(1366, 768, "light");
     browser.open(&format!("http://{}/#/tasks", cluster.master()));
@@ -94,7 +95,7 @@ fn task_list_scrolls_and_filters_100_000_tasks_with_few_dom_rows() {
         |script: &str| browser.run(&format!("{script}; return performance.now()")).as_f64().expect("a time");
     let usable = shown("task-099999", "");
     let scrolled = -begin("scrollTo(0, document.documentElement.scrollHeight)") + shown("task-000000", "");
-    browser.picture(&pictures().join("large-tasks.png"));
+    browser.picture(&screenshot_dir().join("large-tasks.png"));
     let typed = begin(
         "scrollTo(0, 0); const field = document.querySelector('.filter'); field.value = '054321'; \
          field.dispatchEvent(new Event('input'))",
@@ -132,8 +133,8 @@ fn pages_and_metrics_are_valid_under_pymesos_load() {
         ("/roles", "*"),
     ] {
         super::show(&browser, path, text);
-        assert_eq!(browser.run(FAULTS), json!([]), "{path}");
-        browser.picture(&pictures().join(format!("busy-{}.png", path.trim_matches('/'))));
+        assert_eq!(browser.run(FIND_PROBLEMS), json!([]), "{path}");
+        browser.picture(&screenshot_dir().join(format!("busy-{}.png", path.trim_matches('/'))));
     }
     let pages = [master, cluster.agent(0)].map(|address| get(address, "/metrics").text());
     scratch.file("enough", "");

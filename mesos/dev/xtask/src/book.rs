@@ -44,20 +44,20 @@ fn summary_lists_each_page_once() {
 
 #[test]
 fn internal_links_resolve() {
-    let mut faults = Vec::new();
+    let mut broken = Vec::new();
     for path in pages("").into_iter().chain(pages("mesos/docs")) {
         let page = read(&path);
         for link in links(&page) {
             let (file, anchor) = link.split_once('#').unwrap_or((link, ""));
             let target = if file.is_empty() { path.clone() } else { path.with_file_name("").join(file) };
-            let leads = root().join(&target).exists()
+            let resolves = root().join(&target).exists()
                 && (anchor.is_empty() || anchors(&read(&target)).contains(anchor));
-            if !leads {
-                faults.push(format!("{}: {link}", path.display()));
+            if !resolves {
+                broken.push(format!("{}: {link}", path.display()));
             }
         }
     }
-    assert!(faults.is_empty(), "{faults:#?}");
+    assert!(broken.is_empty(), "{broken:#?}");
 }
 
 /// Strips the indentation from each line.

@@ -19,18 +19,18 @@ pub fn names() -> Vec<String> {
 /// # Errors
 ///
 /// Returns an error message if `cargo tree` cannot be run or fails.
-pub fn crates_without() -> Result<BTreeSet<String>, String> {
+pub fn minimal_crates() -> Result<BTreeSet<String>, String> {
     let cargo = std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into());
-    let told = Command::new(cargo)
+    let output = Command::new(cargo)
         .args(["tree", "--locked", "-p", "libprocess", "--no-default-features"])
         .args(["-e", "normal", "--prefix", "none", "--format", "{p}"])
         .current_dir(root())
         .output()
         .map_err(|error| format!("failed to run cargo: {error}"))?;
-    if !told.status.success() {
-        return Err(String::from_utf8_lossy(&told.stderr).into_owned());
+    if !output.status.success() {
+        return Err(String::from_utf8_lossy(&output.stderr).into_owned());
     }
-    let lines = String::from_utf8_lossy(&told.stdout);
+    let lines = String::from_utf8_lossy(&output.stdout);
     // `cargo tree` marks repeated packages with `(*)`.
     Ok(lines.lines().map(|line| line.trim_end_matches(" (*)").to_owned()).collect())
 }
@@ -41,7 +41,7 @@ mod tests {
 
     #[test]
     fn minimal_build_needs_fewer_than_40_crates() {
-        let crates = crates_without().unwrap();
+        let crates = minimal_crates().unwrap();
         assert!(crates.iter().any(|name| name.starts_with("libprocess ")), "{crates:?}");
         assert!(crates.len() < 40, "{} crates: {crates:#?}", crates.len());
     }

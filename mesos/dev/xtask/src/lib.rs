@@ -6,10 +6,10 @@
 
 #![forbid(unsafe_code)]
 
-pub mod arrows;
 #[cfg(test)]
 mod book;
 pub mod features;
+pub mod layers;
 #[cfg(test)]
 mod monitoring;
 pub mod pages;

@@ -34,7 +34,7 @@ fn flags(title: &str, table: &str) -> String {
 
 /// Returns whether the committed page matches the generated one. With `MESOS_UPDATE_PAGES=1`, overwrites the
 /// file instead.
-pub fn in_step(path: &str, page: &str) -> bool {
+pub fn is_up_to_date(path: &str, page: &str) -> bool {
     let file = root().join(path);
     if std::env::var_os("MESOS_UPDATE_PAGES").is_some() {
         return std::fs::write(file, page).is_ok();
@@ -49,7 +49,10 @@ mod tests {
     #[test]
     fn generated_pages_are_up_to_date() {
         for (path, page) in pages() {
-            assert!(in_step(path, &page), "{path} is out of date; regenerate it with MESOS_UPDATE_PAGES=1");
+            assert!(
+                is_up_to_date(path, &page),
+                "{path} is out of date; regenerate it with MESOS_UPDATE_PAGES=1"
+            );
         }
     }
 }

@@ -7,7 +7,7 @@ use crate::workspace::read;
 /// # Panics
 ///
 /// Panics if the README has none.
-pub fn first_program() -> String {
+pub fn first_example() -> String {
     let page = read("libprocess/README.md");
     let (_, rest) = page.split_once("```rust\n").expect("the README has a Rust code block");
     let (program, _) = rest.split_once("```\n").expect("the code block is closed");
@@ -23,7 +23,7 @@ mod tests {
 
     #[test]
     fn guide_contains_the_readme_example() {
-        let lines = first_program()
+        let lines = first_example()
             .lines()
             .map(|line| format!("//! {line}").trim_end().to_owned() + "\n")
             .collect::<String>();
@@ -48,7 +48,7 @@ mod tests {
         let libprocess = libprocess(directory).expect("libprocess was built for this test");
         let scratch = tempfile::tempdir().unwrap();
         let source = scratch.path().join("program.rs");
-        std::fs::write(&source, first_program()).unwrap();
+        std::fs::write(&source, first_example()).unwrap();
         let rustc = std::env::var_os("RUSTC").unwrap_or_else(|| "rustc".into());
         let compiled = Command::new(rustc)
             .args(["--edition=2024", "--emit=metadata", "-Dwarnings", "--out-dir"])

@@ -101,8 +101,8 @@ mod tests {
     fn every_asset_is_embedded() {
         let mut found = BTreeSet::new();
         files(&Path::new(env!("CARGO_MANIFEST_DIR")).join("assets"), "", &mut found);
-        let carried: BTreeSet<String> = ASSETS.iter().map(|asset| asset.path.to_owned()).collect();
-        assert_eq!(found, carried, "left: the files in assets, right: those listed in lib.rs");
+        let embedded: BTreeSet<String> = ASSETS.iter().map(|asset| asset.path.to_owned()).collect();
+        assert_eq!(found, embedded, "left: the files in assets, right: those listed in lib.rs");
     }
 
     /// No asset refers to an external URL, and every import resolves to an embedded file.

@@ -17,22 +17,22 @@ use crate::pages::until_ready;
 use crate::workspace::root;
 
 /// Maximum size of a response body.
-const ANSWER_BYTES_MAX: usize = 16 << 20;
+const RESPONSE_BYTES_MAX: usize = 16 << 20;
 
 /// Timeout for waiting on a condition.
-const WAIT_MAX: Duration = Duration::from_secs(60);
+const WAIT_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// Interval between checks of a condition.
-const LOOK_INTERVAL: Duration = Duration::from_millis(50);
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 /// A running cluster with one master and one agent.
-pub(super) struct Running {
+pub(super) struct TestCluster {
     cluster: Cluster,
     client: Client,
     _directory: TempDir,
 }
 
-impl Running {
+impl TestCluster {
     pub(super) async fn start() -> Self {
         let directory = tempfile::tempdir().expect("a directory");
         let mut options = Options::new(directory.path());
@@ -60,7 +60,7 @@ impl Running {
         pages
     }
 
-    pub(super) async fn end(self) {
+    pub(super) async fn shutdown(self) {
         self.cluster.shutdown().await;
     }
 }
@@ -76,7 +76,7 @@ pub(super) struct Prometheus {
 impl Prometheus {
     /// Starts a server that scrapes the cluster every second and evaluates the alert rules. Returns `None` if
     /// Prometheus is not installed.
-    pub(super) fn start(cluster: &Running) -> Option<Self> {
+    pub(super) fn start(cluster: &TestCluster) -> Option<Self> {
         let directory = tempfile::tempdir().expect("a directory");
         let config = directory.path().join("prometheus.yml");
         std::fs::write(&config, configuration(&cluster.daemons(), &root())).expect("a file");
@@ -99,7 +99,7 @@ impl Prometheus {
     }
 
     /// Waits until all alert rules have been evaluated without errors.
-    pub(super) async fn until_rules_are_well(&self, count: usize) {
+    pub(super) async fn until_rules_are_healthy(&self, count: usize) {
         self.until("the alerts", "/rules", |data| {
             let rules: Vec<&Value> = data["groups"].as_array()?.iter().flat_map(rules).collect();
             let bad = rules.iter().find(|rule| rule["health"] == "err");
@@ -110,28 +110,28 @@ impl Prometheus {
     }
 
     /// Waits until a query succeeds and, if `expect_data` is set, returns a non-empty result.
-    pub(super) async fn until_answered(&self, query: &Query, with_numbers: bool) {
+    pub(super) async fn until_query_succeeds(&self, query: &Query, expect_data: bool) {
         let path = format!("/query?query={}", utf8_percent_encode(&query.text, NON_ALPHANUMERIC));
-        self.until(&format!("{}: {}", query.place, query.text), &path, |data| {
+        self.until(&format!("{}: {}", query.source, query.text), &path, |data| {
             let result = data["result"].as_array()?;
-            (!with_numbers || !result.is_empty()).then_some(())
+            (!expect_data || !result.is_empty()).then_some(())
         })
         .await;
     }
 
     async fn until(&self, what: &str, path: &str, check: impl Fn(&Value) -> Option<()>) {
-        let end = Instant::now() + WAIT_MAX;
+        let end = Instant::now() + WAIT_TIMEOUT;
         let mut last = None;
         while Instant::now() < end {
             // Requests fail until Prometheus starts listening.
             last = get(&self.client, &format!("{}{path}", self.url)).await;
-            let answer: Value =
+            let response: Value =
                 last.as_deref().and_then(|it| serde_json::from_str(it).ok()).unwrap_or_default();
-            assert!(answer["status"] != "error", "{what}: {answer}");
-            if check(&answer["data"]).is_some() {
+            assert!(response["status"] != "error", "{what}: {response}");
+            if check(&response["data"]).is_some() {
                 return;
             }
-            sleep(LOOK_INTERVAL).await;
+            sleep(POLL_INTERVAL).await;
         }
         panic!("{what}: timed out; the last response was {last:?}");
     }
@@ -153,7 +153,7 @@ fn configuration(daemons: &[String], root: &Path) -> String {
 }
 
 async fn get(client: &Client, url: &str) -> Option<String> {
-    let answer = client.request(Method::GET, url, HeaderMap::new(), "").await.ok()?;
-    let body = answer.bytes(ANSWER_BYTES_MAX).await.ok()?;
+    let response = client.request(Method::GET, url, HeaderMap::new(), "").await.ok()?;
+    let body = response.bytes(RESPONSE_BYTES_MAX).await.ok()?;
     Some(String::from_utf8_lossy(&body).into_owned())
 }

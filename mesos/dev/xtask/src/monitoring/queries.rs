@@ -14,7 +14,7 @@ pub(super) struct Series {
 
 /// A PromQL query and the panel or alert that contains it.
 pub(super) struct Query {
-    pub(super) place: String,
+    pub(super) source: String,
     pub(super) text: String,
     pub(super) series: Vec<Series>,
     /// The labels that the query groups by or joins on.
@@ -22,16 +22,16 @@ pub(super) struct Query {
 }
 
 impl Query {
-    pub(super) fn new(place: &str, text: &str) -> Self {
+    pub(super) fn new(source: &str, text: &str) -> Self {
         let (mut series, mut grouped_by) = (Vec::new(), Vec::new());
         let mut rest = text;
-        while let Some(at) = rest.find(is_of_name) {
-            let (found, after) = one_series(&rest[at..]);
+        while let Some(at) = rest.find(is_name_char) {
+            let (found, after) = parse_series(&rest[at..]);
             rest = after;
             match found.name.as_str() {
                 "by" | "without" | "on" | "ignoring" => {
                     let labels = after.split_once('(').and_then(|(_, labels)| labels.split_once(')'));
-                    let (labels, after) = labels.unwrap_or_else(|| panic!("{place}: no labels: {text}"));
+                    let (labels, after) = labels.unwrap_or_else(|| panic!("{source}: no labels: {text}"));
                     grouped_by.extend(labels.split(',').map(|label| label.trim().to_owned()));
                     rest = after;
                 }
@@ -40,18 +40,18 @@ impl Query {
                 _ => {}
             }
         }
-        assert!(!series.is_empty(), "{place} does not query any metric: {text}");
-        Self { place: place.to_owned(), text: text.to_owned(), series, grouped_by }
+        assert!(!series.is_empty(), "{source} does not query any metric: {text}");
+        Self { source: source.to_owned(), text: text.to_owned(), series, grouped_by }
     }
 }
 
-fn is_of_name(c: char) -> bool {
+fn is_name_char(c: char) -> bool {
     c.is_ascii_alphanumeric() || c == '_'
 }
 
 /// Parses `name{label="value"}` at the start of `text` and returns it with the remaining text.
-fn one_series(text: &str) -> (Series, &str) {
-    let (name, mut rest) = text.split_at(text.find(|c: char| !is_of_name(c)).unwrap_or(text.len()));
+fn parse_series(text: &str) -> (Series, &str) {
+    let (name, mut rest) = text.split_at(text.find(|c: char| !is_name_char(c)).unwrap_or(text.len()));
     let mut labels = Vec::new();
     if let Some(inner) = rest.strip_prefix('{') {
         rest = inner;
@@ -64,7 +64,7 @@ fn one_series(text: &str) -> (Series, &str) {
                 ends
             });
             let end = end.unwrap_or_else(|| panic!("unterminated label value: {text}"));
-            labels.push((label.trim_matches(|c: char| !is_of_name(c)).to_owned(), value[..end].to_owned()));
+            labels.push((label.trim_matches(|c: char| !is_name_char(c)).to_owned(), value[..end].to_owned()));
             rest = value[end + 1..].trim_start_matches([',', ' ']);
         }
         rest = &rest[1..];
@@ -77,11 +77,11 @@ pub(super) fn dashboard() -> Vec<Query> {
     let board: Value = serde_json::from_str(&read("mesos/docs/monitoring/dashboard.json")).expect("JSON");
     let panels = board["panels"].as_array().expect("panels");
     let queries = panels.iter().flat_map(|panel| {
-        let place = panel["title"].as_str().unwrap_or_default();
+        let source = panel["title"].as_str().unwrap_or_default();
         let targets = panel["targets"].as_array().into_iter().flatten();
         targets.map(move |target| {
             let text = target["expr"].as_str().expect("an expression");
-            Query::new(place, &text.replace("$job", ".+").replace("$__rate_interval", "1m"))
+            Query::new(source, &text.replace("$job", ".+").replace("$__rate_interval", "1m"))
         })
     });
     queries.collect()
@@ -99,8 +99,8 @@ pub(super) fn alerts() -> Vec<Query> {
 }
 
 /// Parses the series in a `/metrics` response.
-pub(super) fn told(page: &str) -> Vec<Series> {
-    page.lines().filter(|line| !line.starts_with('#')).map(|line| one_series(line).0).collect()
+pub(super) fn parse_exposition(page: &str) -> Vec<Series> {
+    page.lines().filter(|line| !line.starts_with('#')).map(|line| parse_series(line).0).collect()
 }
 
 #[test]

@@ -15,7 +15,7 @@ use rows::{
 };
 
 /// Maximum size of a response body.
-const ANSWER_BYTES_MAX: usize = 16 << 20;
+const RESPONSE_BYTES_MAX: usize = 16 << 20;
 
 /// Returns the page, with a row for each call and endpoint of Mesos 1.5.
 ///
@@ -83,8 +83,8 @@ async fn table(client: &Client, title: &str, url: &str, rows: &[Call]) -> String
             content => format!(r#"{{"type":"{name}","{}":{content}}}"#, name.to_lowercase()),
         };
         let status = post(client, &format!("{url}/api/v1"), body).await;
-        let answered = if test.is_empty() || matches!(status, 500 | 501) { "not yet" } else { "yes" };
-        text += &format!("| `{name}` | {answered} | {} |\n", shown(test));
+        let supported = if test.is_empty() || matches!(status, 500 | 501) { "not yet" } else { "yes" };
+        text += &format!("| `{name}` | {supported} | {} |\n", test_reference(test));
     }
     text
 }
@@ -106,14 +106,14 @@ async fn endpoints(client: &Client, daemon: &str, url: &str, process: &str, rows
     let mut text = format!("\n## {daemon}: endpoints\n\n| Endpoint | Supported | Test |\n|---|---|---|\n");
     for (path, test) in rows {
         let is_routed = routes.contains_key(*path) || routes.contains_key(&format!("/{process}{path}"));
-        let answered = if !test.is_empty() && is_routed { "yes" } else { "not yet" };
-        text += &format!("| `{path}` | {answered} | {} |\n", shown(test));
+        let supported = if !test.is_empty() && is_routed { "yes" } else { "not yet" };
+        text += &format!("| `{path}` | {supported} | {} |\n", test_reference(test));
     }
     text
 }
 
 /// Formats a test reference for the page. Panics if the test does not exist.
-fn shown(test: &str) -> String {
+fn test_reference(test: &str) -> String {
     if test.is_empty() {
         return "none yet".to_owned();
     }
@@ -133,8 +133,9 @@ fn has_test(path: &std::path::Path, text: &str) -> bool {
 
 /// Returns every path that a node serves, with its help text.
 pub(super) async fn routes(client: &Client, url: &str) -> BTreeMap<String, String> {
-    let answer = client.request(Method::GET, &format!("{url}/help?format=json"), HeaderMap::new(), "").await;
-    let help = answer.expect("help").bytes(ANSWER_BYTES_MAX).await.expect("all of it");
+    let response =
+        client.request(Method::GET, &format!("{url}/help?format=json"), HeaderMap::new(), "").await;
+    let help = response.expect("help").bytes(RESPONSE_BYTES_MAX).await.expect("all of it");
     let help: serde_json::Value = serde_json::from_slice(&help).expect("JSON");
     let processes = help["processes"].as_array().expect("processes");
     let paths = processes.iter().flat_map(|process| {

@@ -54,11 +54,11 @@ pub(super) fn page() -> String {
          | Setting | Before | After | `equal` | `additive` | `any` |\n\
          |---|---|---|---|---|---|\n",
     );
-    for (what, before, after, kept) in CHANGES {
+    for (setting, before, after, permitted) in CHANGES {
         let shown =
             [before, after].map(|value| if value.is_empty() { "-".to_owned() } else { format!("`{value}`") });
-        let verdicts = kept.map(|kept| if kept { "allowed" } else { "rejected" });
-        page += &format!("| {what} | {} | {} | {} |\n", shown[0], shown[1], verdicts.join(" | "));
+        let verdicts = permitted.map(|permitted| if permitted { "allowed" } else { "rejected" });
+        page += &format!("| {setting} | {} | {} | {} |\n", shown[0], shown[1], verdicts.join(" | "));
     }
     page += "\n\
         These rules apply under every policy:\n\n\
@@ -92,16 +92,16 @@ mod tests {
 
     #[test]
     fn policies_match_the_table() {
-        for (what, before, after, kept) in super::CHANGES {
-            let permits = |policy| check(policy, &agent(what, before), &agent(what, after)).is_ok();
-            assert_eq!(Policy::ALL.map(permits), kept, "{what} from '{before}' to '{after}'");
+        for (setting, before, after, permitted) in super::CHANGES {
+            let permits = |policy| check(policy, &agent(setting, before), &agent(setting, after)).is_ok();
+            assert_eq!(Policy::ALL.map(permits), permitted, "{setting} from '{before}' to '{after}'");
         }
     }
 
     /// Returns an `AgentInfo` with `setting` set to `value`.
-    fn agent(what: &str, value: &str) -> AgentInfo {
+    fn agent(setting: &str, value: &str) -> AgentInfo {
         let mut info = AgentInfo { hostname: "host".to_owned(), ..AgentInfo::default() };
-        match what {
+        match setting {
             "hostname" => info.hostname = value.to_owned(),
             "port" => info.port = value.parse().ok(),
             "domain" => info.domain = value.split_once('/').map(|(region, zone)| domain(region, zone)),

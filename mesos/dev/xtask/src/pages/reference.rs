@@ -90,11 +90,14 @@ impl Messages {
             .to_owned();
         for value in types {
             let row = rows.iter().find(|(name, ..)| *name == value.name());
-            let (name, effect, sentence) = row.unwrap_or_else(|| panic!("{} has no row", value.name()));
-            let [says, answer] = [call, response].map(|message| self.member(message, &name.to_lowercase()));
+            let (name, effect, description) = row.unwrap_or_else(|| panic!("{} has no row", value.name()));
+            let [request_fields, response_fields] =
+                [call, response].map(|message| self.member(message, &name.to_lowercase()));
             let audited = if *effect == Effect::Changes { "yes" } else { "" };
-            text +=
-                &format!("| `{name}` ({}) | {sentence} | {says} | {answer} | {audited} |\n", value.number());
+            text += &format!(
+                "| `{name}` ({}) | {description} | {request_fields} | {response_fields} | {audited} |\n",
+                value.number()
+            );
         }
         text
     }

@@ -6,7 +6,7 @@ pub(super) type Call = (&'static str, &'static str, &'static str);
 /// An endpoint: its path, and its test as `directory name`.
 pub(super) type Endpoint = (&'static str, &'static str);
 
-const NOBODY: &str = r#"{"agent_id":{"value":"none"},"resources":[],"volumes":[]}"#;
+const UNKNOWN_AGENT: &str = r#"{"agent_id":{"value":"none"},"resources":[],"volumes":[]}"#;
 
 pub(super) const MASTER_CALLS: &[Call] = &[
     ("GET_HEALTH", "", "mesos/master what_the_master_says_of_itself"),
@@ -31,10 +31,10 @@ pub(super) const MASTER_CALLS: &[Call] = &[
     ("UPDATE_WEIGHTS", r#"{"weight_infos":[]}"#, "mesos/master weights_are_set_and_shown"),
     ("GET_MASTER", "", "mesos/master what_the_master_says_of_itself"),
     ("SUBSCRIBE", "", "mesos/master operator_hears_of_the_whole_state_and_then_of_every_change"),
-    ("RESERVE_RESOURCES", NOBODY, "mesos/master resources_are_reserved_where_they_are_free"),
-    ("UNRESERVE_RESOURCES", NOBODY, "mesos/master resources_are_reserved_where_they_are_free"),
-    ("CREATE_VOLUMES", NOBODY, "mesos/master resources_are_reserved_where_they_are_free"),
-    ("DESTROY_VOLUMES", NOBODY, "mesos/master resources_are_reserved_where_they_are_free"),
+    ("RESERVE_RESOURCES", UNKNOWN_AGENT, "mesos/master resources_are_reserved_where_they_are_free"),
+    ("UNRESERVE_RESOURCES", UNKNOWN_AGENT, "mesos/master resources_are_reserved_where_they_are_free"),
+    ("CREATE_VOLUMES", UNKNOWN_AGENT, "mesos/master resources_are_reserved_where_they_are_free"),
+    ("DESTROY_VOLUMES", UNKNOWN_AGENT, "mesos/master resources_are_reserved_where_they_are_free"),
     ("GET_MAINTENANCE_STATUS", "", "mesos/master machines_go_down_for_maintenance_and_come_up_again"),
     ("GET_MAINTENANCE_SCHEDULE", "", "mesos/master machines_go_down_for_maintenance_and_come_up_again"),
     (
@@ -57,9 +57,9 @@ pub(super) const MASTER_CALLS: &[Call] = &[
 
 pub(super) const LATER_MASTER_CALLS: &[Call] = &[
     ("GET_OPERATIONS", "", "mesos/cli resources_are_reserved_made_a_volume_and_given_back"),
-    ("DRAIN_AGENT", NOBODY, "mesos/cli agent_is_deactivated_drained_reactivated_and_gone"),
-    ("DEACTIVATE_AGENT", NOBODY, "mesos/cli agent_is_deactivated_drained_reactivated_and_gone"),
-    ("REACTIVATE_AGENT", NOBODY, "mesos/cli agent_is_deactivated_drained_reactivated_and_gone"),
+    ("DRAIN_AGENT", UNKNOWN_AGENT, "mesos/cli agent_is_deactivated_drained_reactivated_and_gone"),
+    ("DEACTIVATE_AGENT", UNKNOWN_AGENT, "mesos/cli agent_is_deactivated_drained_reactivated_and_gone"),
+    ("REACTIVATE_AGENT", UNKNOWN_AGENT, "mesos/cli agent_is_deactivated_drained_reactivated_and_gone"),
 ];
 
 pub(super) const LATER_AGENT_CALLS: &[Call] = &[

@@ -56,7 +56,7 @@ pub const LAYERS: [&[&str]; 12] = [
 ];
 
 /// Permitted dependencies within a layer, each with its reason.
-pub const SIDEWAYS: [(&str, &str, &str); 6] = [
+pub const SAME_LAYER: [(&str, &str, &str); 6] = [
     ("mesos-cluster", "mesos-registry", "the effects of the master's model use the registry's types"),
     ("mesos-cluster", "mesos-allocation", "they also use the allocator's types, to avoid duplicating them"),
     (
@@ -77,26 +77,26 @@ pub const SIDEWAYS: [(&str, &str, &str); 6] = [
 pub const IMPURE: [&str; 7] = ["libprocess", "tokio", "futures", "hyper", "rand", "nix", "tempfile"];
 
 /// Returns the layering rules that a package's dependencies violate.
-pub fn faults(package: &Package) -> Vec<String> {
+pub fn violations(package: &Package) -> Vec<String> {
     let layer = |name: &str| LAYERS.iter().position(|layer| layer.contains(&name));
     let Some(own) = layer(&package.name) else {
         return vec![format!("{} is not assigned to a layer", package.name)];
     };
-    let mut faults = Vec::new();
+    let mut violations = Vec::new();
     for dependency in &package.dependencies {
-        let Some(below) = layer(dependency) else { continue };
-        let sideways = SIDEWAYS.iter().any(|(from, to, _)| *from == package.name && to == dependency);
-        if below >= own && !sideways {
-            faults.push(format!("{} must not depend on {dependency}", package.name));
+        let Some(dependency_layer) = layer(dependency) else { continue };
+        let is_exempt = SAME_LAYER.iter().any(|(from, to, _)| *from == package.name && to == dependency);
+        if dependency_layer >= own && !is_exempt {
+            violations.push(format!("{} must not depend on {dependency}", package.name));
         }
     }
     if package.directory.starts_with("mesos/core") || package.name == "mesos-api" {
         let impure = package.dependencies.iter().filter(|name| IMPURE.contains(&name.as_str()));
-        faults.extend(
+        violations.extend(
             impure.map(|name| format!("{} is a pure package and must not depend on {name}", package.name)),
         );
     }
-    faults
+    violations
 }
 
 #[cfg(test)]
@@ -106,14 +106,14 @@ mod tests {
 
     #[test]
     fn all_dependencies_respect_the_layers() {
-        let faults: Vec<String> = packages().iter().flat_map(faults).collect();
-        assert!(faults.is_empty(), "{faults:#?}");
+        let violations: Vec<String> = packages().iter().flat_map(violations).collect();
+        assert!(violations.is_empty(), "{violations:#?}");
     }
 
     #[test]
     fn upward_and_impure_dependencies_are_reported() {
         let mut package = packages().into_iter().find(|package| package.name == "mesos-cluster").unwrap();
         package.dependencies.extend(["mesos-master".to_owned(), "tokio".to_owned()]);
-        assert_eq!(faults(&package).len(), 2);
+        assert_eq!(violations(&package).len(), 2);
     }
 }
