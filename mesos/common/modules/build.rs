@@ -1,4 +1,4 @@
-//! Generates the services of modules. Messages of Mesos itself are those of `mesos-api`.
+//! Generates the module services. Mesos messages refer to the types in `mesos-api`.
 
 use std::error::Error;
 use std::path::PathBuf;
@@ -6,7 +6,8 @@ use std::path::PathBuf;
 use prost::Message;
 use tonic_prost_build::{Config, configure};
 
-/// Fields of messages that take kilobytes: whoever passes these on by value needs a large stack.
+/// Message fields that are several kilobytes in size. They are boxed, because passing them by value requires
+/// a large stack.
 const LARGE: [&str; 9] = [
     "DecorateTaskRequest.task",
     "DecorateTaskRequest.framework",

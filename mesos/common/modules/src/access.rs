@@ -1,4 +1,4 @@
-//! Modules that find out who people are, and that decide what they may do.
+//! Authenticator and authorizer modules.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -18,23 +18,24 @@ use crate::remote::{Remote, Remotes};
 use crate::wire::{self, AuthenticateRequest, AuthenticateResponse, GetApproverRequest};
 use crate::{Authenticator, Authorizer, Catalogue, ModuleError, OnFailure};
 
-/// So many answers of an authorizer are kept at most.
+/// The maximum number of cached authorizer responses.
 const KEPT_MAX: usize = 10_000;
 
-/// An answer counts no longer than this, whatever the module says.
+/// The maximum time that a response is cached, regardless of the validity that the module requests.
 const VALID_MAX: Duration = Duration::from_hours(1);
 
-/// Who finds out who people are, and who decides what they may do, where modules do that. The default has none.
+/// The modules that provide authentication and authorization. Empty by default.
 #[derive(Clone, Default)]
 pub struct AccessModules {
-    /// Those that look at HTTP requests, by name.
+    /// The HTTP authenticators, by module name.
     pub authenticators: BTreeMap<String, Arc<dyn http::Authenticator>>,
-    /// The one that decides.
+    /// The authorizer, if a module provides it.
     pub authorizer: Option<Arc<dyn mesos_auth::Authorizer>>,
 }
 
 impl AccessModules {
-    /// The modules of these names. Names that no module has are left out: they may be of something built in.
+    /// Loads the named modules. Names that are not in the catalog are skipped, because they may refer to
+    /// built-in implementations.
     pub(crate) async fn load_among(
         remotes: &mut Remotes,
         node: &Node,
@@ -69,19 +70,19 @@ impl fmt::Debug for AccessModules {
     }
 }
 
-/// Whoever guards something cannot be done without.
+/// Rejects `on_failure=open`, because authentication and authorization must fail closed.
 pub(crate) fn strict(module: &str, remote: Arc<Remote>) -> Result<Arc<Remote>, ModuleError> {
     match remote.on_failure() {
         OnFailure::Closed => Ok(remote),
         OnFailure::Open => Err(ModuleError::Parameter {
             module: module.to_owned(),
             parameter: "on_failure".to_owned(),
-            reason: "it must be 'closed': whoever does not answer lets nobody in".to_owned(),
+            reason: "must be 'closed': authentication and authorization modules cannot fail open".to_owned(),
         }),
     }
 }
 
-/// Has a module find out who sends a request.
+/// An HTTP authenticator that delegates to a module.
 struct AskedForPrincipals<A: ?Sized> {
     module: String,
     service: Arc<A>,
@@ -106,15 +107,15 @@ impl<A: Authenticator + ?Sized> AskedForPrincipals<A> {
     }
 
     fn failed(&self, status: &Status) -> Failure {
-        format!("module '{}' does not answer: {}", self.module, status.message()).into()
+        format!("call to module '{}' failed: {}", self.module, status.message()).into()
     }
 }
 
-/// What an answer means.
+/// Converts a module's response to an authentication result.
 fn principal(answer: AuthenticateResponse) -> Result<Authentication, &'static str> {
     if let Some(wire::Principal { value, claims }) = answer.principal {
         if value.as_deref().unwrap_or_default().is_empty() && claims.is_empty() {
-            return Err("says that somebody is there, and not who");
+            return Err("returned a principal with neither a value nor claims");
         }
         let claims = claims.into_iter().collect();
         return Ok(Authentication::Authenticated(Principal { value, claims }));
@@ -122,7 +123,7 @@ fn principal(answer: AuthenticateResponse) -> Result<Authentication, &'static st
     match (answer.forbidden, answer.challenges.is_empty()) {
         (Some(reason), _) => Ok(Authentication::Forbidden(reason)),
         (None, false) => Ok(Authentication::Unauthorized(answer.challenges)),
-        (None, true) => Err("says neither who is there nor what it wants to be shown"),
+        (None, true) => Err("returned none of 'principal', 'challenges' and 'forbidden'"),
     }
 }
 
@@ -139,7 +140,7 @@ impl<A: Authenticator + ?Sized> http::Authenticator for AskedForPrincipals<A> {
     }
 }
 
-/// Has a module say what somebody may do, and remembers that for as long as the module says.
+/// An authorizer that delegates to a module and caches each response for the time that the module specifies.
 struct AskedForLeave<A: ?Sized> {
     node: Node,
     module: String,
@@ -173,10 +174,9 @@ impl<A: Authorizer + ?Sized> mesos_auth::Authorizer for AskedForLeave<A> {
             let question = GetApproverRequest { subject: known, action: action.name().to_owned() };
             let answer = service.get_approver(Request::new(question)).await;
             let answer = answer
-                .map_err(|status| format!("module '{module}' does not answer: {}", status.message()))?
+                .map_err(|status| format!("call to module '{module}' failed: {}", status.message()))?
                 .into_inner();
-            let wrong =
-                |problem: String| format!("module '{module}' gives no access control lists: {problem}");
+            let wrong = |problem: String| format!("module '{module}' returned invalid ACLs: {problem}");
             let json = serde_json::from_str(&answer.acls).map_err(|error| wrong(error.to_string()))?;
             let acls = Acls::from_json(&json).map_err(|error| wrong(error.to_string()))?;
             let approver: Arc<dyn Approver> = Arc::new(acls.approver(subject, *action));
@@ -206,7 +206,7 @@ mod tests {
     use crate::wire::GetApproverResponse;
 
     #[test]
-    fn answer_says_who_is_there_or_what_is_missing() {
+    fn response_maps_to_an_authentication_result_or_an_error() {
         let named = |value: Option<&str>| wire::Principal {
             value: value.map(str::to_owned),
             claims: BTreeMap::new(),
@@ -215,9 +215,11 @@ mod tests {
         let ann = principal(answer(Some(named(Some("ann")))));
         assert_eq!(ann, Ok(Authentication::Authenticated(Principal::new("ann"))));
         for nobody in [None, Some("")] {
-            assert!(principal(answer(Some(named(nobody)))).unwrap_err().contains("not who"));
+            assert!(
+                principal(answer(Some(named(nobody)))).unwrap_err().contains("neither a value nor claims")
+            );
         }
-        assert!(principal(answer(None)).unwrap_err().contains("neither"));
+        assert!(principal(answer(None)).unwrap_err().contains("returned none of"));
         let challenges = vec!["Basic realm=\"r\"".to_owned()];
         let asked = AuthenticateResponse { challenges: challenges.clone(), ..Default::default() };
         assert_eq!(principal(asked), Ok(Authentication::Unauthorized(challenges)));
@@ -225,7 +227,7 @@ mod tests {
         assert_eq!(principal(refused), Ok(Authentication::Forbidden("never".into())));
     }
 
-    /// Counts how often it was asked.
+    /// An authorizer that counts its calls.
     #[derive(Default)]
     struct Counts(Mutex<u32>);
 
@@ -247,7 +249,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn answer_of_an_authorizer_counts_for_as_long_as_it_says() {
+    async fn authorizer_response_is_cached_until_it_expires() {
         let clock = Clock::paused(Time::EPOCH);
         let node = Node::builder().clock(clock.clone()).start().await.unwrap();
         let counts = Arc::new(Counts::default());
@@ -265,7 +267,7 @@ mod tests {
         assert_eq!(*counts.0.lock(), 3);
         let wrong = authorizer.approver(&Subject::unknown(), Action::RunTask).await;
         let wrong = wrong.err().unwrap().to_string();
-        assert!(wrong.contains("module 'counts' gives no access control lists: 'run_task'"), "{wrong}");
+        assert!(wrong.contains("module 'counts' returned invalid ACLs: 'run_task'"), "{wrong}");
         node.shutdown().await;
     }
 }

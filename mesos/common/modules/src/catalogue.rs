@@ -1,4 +1,4 @@
-//! What `--modules` and `--modules_dir` say.
+//! Parsing of `--modules` and `--modules_dir`.
 
 use std::collections::BTreeMap;
 
@@ -6,21 +6,22 @@ use mesos_api::v0;
 
 use crate::{FixedResourceEstimator, ListedFlags, LoadQosController, ModuleError};
 
-/// The modules that a daemon was told of, by name.
+/// The modules configured for a daemon, by name.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct Catalogue {
     modules: BTreeMap<String, Vec<(String, String)>>,
 }
 
-/// The longest file that is read: parameters, and no data.
+/// The size limit for a module list file, which holds only parameters.
 const FILE_BYTES_MAX: u64 = 1 << 20;
 
 impl Catalogue {
-    /// Reads the flags. `elsewhere` are the modules that are built into the daemon beside those of this crate.
+    /// Parses the flags. `elsewhere` names the daemon's built-in modules that are defined outside this crate.
     ///
     /// # Errors
     ///
-    /// When the JSON is not what Mesos takes, names a module twice, or one of a native library.
+    /// Fails if the JSON is not in the Mesos format, lists a module twice, or lists a module that requires a
+    /// native library.
     pub fn read(flags: &ListedFlags, elsewhere: &[&str]) -> Result<Self, ModuleError> {
         let wrong = |text: String| ModuleError::Catalogue(text);
         let mut lists = Vec::new();
@@ -29,9 +30,9 @@ impl Catalogue {
         }
         if let Some(directory) = &flags.modules_dir {
             if flags.modules.is_some() {
-                return Err(wrong("--modules and --modules_dir exclude each other".to_owned()));
+                return Err(wrong("--modules and --modules_dir are mutually exclusive".to_owned()));
             }
-            let failed = |error| wrong(format!("cannot read {}: {error}", directory.display()));
+            let failed = |error| wrong(format!("failed to read '{}': {error}", directory.display()));
             let entries: Result<Vec<_>, _> = std::fs::read_dir(directory).map_err(failed)?.collect();
             let mut files: Vec<_> = entries.map_err(failed)?.into_iter().map(|entry| entry.path()).collect();
             files.sort();
@@ -69,19 +70,19 @@ impl Catalogue {
         Ok(())
     }
 
-    /// The parameters of a module, names and values; none for one that is not listed.
+    /// Returns a module's parameters as name-value pairs, or an empty slice if the module is not listed.
     #[must_use]
     pub fn parameters(&self, name: &str) -> &[(String, String)] {
         self.modules.get(name).map_or(&[], Vec::as_slice)
     }
 
-    /// Whether a module is listed.
+    /// Returns whether a module is listed.
     #[must_use]
     pub fn has(&self, name: &str) -> bool {
         self.modules.contains_key(name)
     }
 
-    /// The parameters of a module that must be listed.
+    /// Returns a module's parameters, or an error if the module is not listed.
     pub(crate) fn listed(&self, name: &str) -> Result<&[(String, String)], ModuleError> {
         self.modules.get(name).map(Vec::as_slice).ok_or_else(|| {
             let known: Vec<&str> = self.modules.keys().map(String::as_str).collect();
@@ -116,10 +117,10 @@ mod tests {
     }
 
     #[test]
-    fn what_cannot_be_had_is_refused_by_name() {
+    fn native_duplicate_and_malformed_modules_are_rejected() {
         let error = read(one("org_native", json!([]))).unwrap_err();
         assert!(
-            error.contains("'org_native' is of a native library") && error.contains("org_logger"),
+            error.contains("'org_native' requires a native library") && error.contains("org_logger"),
             "{error}"
         );
         let module = json!({ "name": "org_logger" });
@@ -129,7 +130,7 @@ mod tests {
     }
 
     #[test]
-    fn files_of_a_directory_are_read_in_order_and_name_the_bad_one() {
+    fn modules_dir_is_read_and_errors_name_the_invalid_file() {
         let directory = tempfile::tempdir().unwrap();
         let write = |name: &str, text: String| std::fs::write(directory.path().join(name), text).unwrap();
         write("a.json", one("org_logger", json!([])).to_string());
@@ -139,6 +140,6 @@ mod tests {
         let error = Catalogue::read(&flags, &["org_logger"]).unwrap_err().to_string();
         assert!(error.contains("b.json"), "{error}");
         let both = ListedFlags { modules: Some(ModuleList(json!({}))), ..flags };
-        assert!(Catalogue::read(&both, &[]).unwrap_err().to_string().contains("exclude"));
+        assert!(Catalogue::read(&both, &[]).unwrap_err().to_string().contains("mutually exclusive"));
     }
 }

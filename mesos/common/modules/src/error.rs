@@ -1,75 +1,75 @@
-//! Why there is no module.
+//! Errors from loading modules.
 
 use crate::remote::START_MAX;
 
-/// Why an extension cannot be had.
+/// An error from loading an extension.
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
 pub enum ModuleError {
-    /// `--modules` cannot be read.
+    /// The module list could not be read or parsed.
     #[error("{0}")]
     Catalogue(String),
     /// A flag names a module that `--modules` does not list.
-    #[error("there is no module '{name}': --modules lists {}", if .known.is_empty() { "none" } else { .known })]
+    #[error("unknown module '{name}': --modules lists {}", if .known.is_empty() { "none" } else { .known })]
     Unknown {
-        /// The name.
+        /// The requested module name.
         name: String,
-        /// Those that there are.
+        /// The names of the listed modules.
         known: String,
     },
-    /// A module is a library for the C++ daemons.
+    /// The module is a native library built for the C++ daemons.
     #[error(
-        "module '{name}' is of a native library, which cannot be loaded; built in are {built_in}, and one that \
-         speaks gRPC has the parameter 'endpoint' or 'command'"
+        "module '{name}' requires a native library, which is not supported; use a built-in module ({built_in}), \
+         or a gRPC module with the 'endpoint' or 'command' parameter"
     )]
     Native {
         /// The module.
         name: String,
-        /// What there is without a library.
+        /// The names of the built-in modules.
         built_in: String,
     },
-    /// A parameter of a module makes no sense.
-    #[error("parameter '{parameter}' of module '{module}': {reason}")]
+    /// A module parameter is missing or invalid.
+    #[error("invalid parameter '{parameter}' for module '{module}': {reason}")]
     Parameter {
         /// The module.
         module: String,
         /// The parameter.
         parameter: String,
-        /// What is wrong with it.
+        /// The reason that the parameter was rejected.
         reason: String,
     },
-    /// A built-in module is for something else.
-    #[error("module '{name}' is no {service}")]
+    /// A built-in module does not implement the required service.
+    #[error("module '{name}' does not implement {service}")]
     Kind {
         /// The module.
         name: String,
-        /// What it was wanted for.
+        /// The required service.
         service: &'static str,
     },
-    /// The program of a module cannot be started.
-    #[error("module '{module}' cannot be started: {reason}")]
+    /// The module's program could not be started.
+    #[error("failed to start module '{module}': {reason}")]
     Start {
         /// The module.
         module: String,
-        /// What the system says.
+        /// The operating system error.
         reason: String,
     },
-    /// A module does not say who it is.
-    #[error("module '{module}' did not answer within {}: {reason}", stout::duration::format(START_MAX))]
+    /// The module did not respond to `GetInfo` at startup.
+    #[error("module '{module}' did not respond within {}: {reason}", stout::duration::format(START_MAX))]
     Silent {
         /// The module.
         module: String,
-        /// What came instead of an answer.
+        /// The error that the call returned.
         reason: String,
     },
-    /// A module is for something else.
-    #[error("module '{module}' has no service {service}, but {has}")]
+    /// A remote module does not implement the required service.
+    #[error("module '{module}' does not implement {service}; it implements: {has}")]
     Service {
         /// The module.
         module: String,
-        /// What it was wanted for.
+        /// The required service.
         service: &'static str,
-        /// What it has.
+        /// The services that the module implements.
         has: String,
     },
 }

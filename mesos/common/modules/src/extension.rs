@@ -1,4 +1,4 @@
-//! One extension, and what it means when it does not answer.
+//! A single extension and its failure policy.
 
 use std::fmt;
 use std::sync::Arc;
@@ -6,31 +6,32 @@ use std::sync::Arc;
 use tonic::{Code, Response, Status};
 use tracing::warn;
 
-/// What becomes of a question that a module does not answer.
+/// The policy for a module call that fails or times out.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum OnFailure {
-    /// All goes on as if the module was not there.
+    /// Fail open: continue as if the module were not configured.
     Open,
-    /// What it was asked about does not happen.
+    /// Fail closed: the operation that required the call fails.
     Closed,
 }
 
-/// An extension of one kind, here or elsewhere.
+/// An extension that implements one service, either in process or over gRPC.
 pub struct Extension<T: ?Sized> {
-    /// What errors call it.
+    /// The module name, used in error messages.
     pub module: String,
-    /// What becomes of a question that it does not answer.
+    /// The policy for failed calls.
     pub on_failure: OnFailure,
-    /// Who answers.
+    /// The service implementation.
     pub service: Arc<T>,
 }
 
 impl<T: ?Sized> Extension<T> {
-    /// What an answer means: the call may be one that the module does not have, or one that it may miss.
+    /// Applies the failure policy to the result of a call. Returns the default response if the module does
+    /// not implement the method, or if the call failed and the module fails open.
     ///
     /// # Errors
     ///
-    /// The module had to answer, and did not, or it has said no.
+    /// Fails if the call failed or was rejected and the module fails closed.
     pub fn settle<A: Default>(&self, answer: Result<Response<A>, Status>) -> Result<A, String> {
         match answer {
             Ok(answer) => Ok(answer.into_inner()),
@@ -39,11 +40,11 @@ impl<T: ?Sized> Extension<T> {
                 warn!(
                     module = self.module,
                     reason = status.message(),
-                    "going on without the answer of a module"
+                    "module call failed; continuing because on_failure is 'open'"
                 );
                 Ok(A::default())
             }
-            Err(status) => Err(format!("module '{}' did not agree: {}", self.module, status.message())),
+            Err(status) => Err(format!("call to module '{}' failed: {}", self.module, status.message())),
         }
     }
 }

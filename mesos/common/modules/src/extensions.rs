@@ -1,4 +1,4 @@
-//! All extensions of an agent.
+//! The extensions of an agent.
 
 use std::fmt;
 use std::sync::Arc;
@@ -12,53 +12,54 @@ use crate::{
     Isolator, LoadQosController, ModuleError, ModuleFlags, QosController, ResourceEstimator, Secrets,
 };
 
-/// The least time between two questions to a controller: each is answered by measuring all containers.
+/// The minimum interval between calls to the QoS controller. Each call requires measuring the usage of every
+/// container.
 const CORRECTION_INTERVAL_MIN: Duration = Duration::from_secs(1);
 
-/// The extensions of an agent. The default has none.
+/// The extensions of an agent. Empty by default.
 #[derive(Clone, Default)]
 pub struct Extensions {
-    /// What is added to tasks and executors.
+    /// The hooks that decorate tasks and executors.
     pub hooks: Hooks,
-    /// Who knows secrets that are only named.
+    /// The resolver for secret references.
     pub secrets: Option<Secrets>,
-    /// Isolators beside those that there are.
+    /// Isolators to run in addition to the built-in ones.
     pub isolators: Vec<Extension<dyn Isolator>>,
-    /// Who gets a copy of what containers print.
+    /// The logger that receives a copy of container output.
     pub logger: Option<Extension<dyn ContainerLogger>>,
-    /// Who says what kinds of disks there are.
+    /// The source of disk profiles.
     pub disk_profile_adaptor: Option<Arc<dyn DiskProfileAdaptor>>,
-    /// Who lends what is not used, and takes it back.
+    /// The resource estimator and QoS controller for oversubscription.
     pub lending: Lending,
-    /// Who finds out who people are, and decides what they may do.
+    /// The authentication and authorization modules.
     pub access: AccessModules,
 }
 
-/// What other flags say that can name modules.
+/// The values of other agent flags that can name modules.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct OtherFlags<'a> {
-    /// `--isolation`: those that are listed as modules are, the others are not looked at.
+    /// `--isolation`. Names that are not listed as modules are ignored.
     pub isolation: &'a str,
-    /// `--container_logger`, if that is not built in.
+    /// `--container_logger`, unless it names a built-in logger.
     pub container_logger: Option<&'a str>,
-    /// `--disk_profile_adaptor`, if that is not built in.
+    /// `--disk_profile_adaptor`, unless it names a built-in adaptor.
     pub disk_profile_adaptor: Option<&'a str>,
-    /// `--http_authenticators`: those that are listed as modules are.
+    /// `--http_authenticators`. Names that are not listed as modules are ignored.
     pub http_authenticators: &'a str,
-    /// `--authorizer`, if that is listed as a module.
+    /// `--authorizer`. Ignored unless it is listed as a module.
     pub authorizer: &'a str,
 }
 
-/// Who lends the resources of an agent that are not used, and takes them back.
+/// The extensions that offer an agent's unused resources as revocable and reclaim them (oversubscription).
 #[derive(Clone, Default)]
 pub struct Lending {
-    /// Says what can be lent.
+    /// The estimator of resources that are available for oversubscription.
     pub estimator: Option<Arc<dyn ResourceEstimator>>,
-    /// How often it is asked.
+    /// The polling interval of the estimator.
     pub estimate_interval: Duration,
-    /// Says which containers are in the way of others.
+    /// The QoS controller, which selects containers to kill when they interfere with others.
     pub controller: Option<Arc<dyn QosController>>,
-    /// How often it is asked.
+    /// The polling interval of the QoS controller.
     pub correction_interval: Duration,
 }
 
@@ -85,11 +86,13 @@ impl fmt::Debug for Extensions {
 }
 
 impl Extensions {
-    /// The extensions that the flags name; modules that run elsewhere are started, and asked who they are.
+    /// Loads the extensions that the flags name. Remote modules are started if necessary and queried with
+    /// `GetInfo`.
     ///
     /// # Errors
     ///
-    /// When a module is not listed, is for something else, makes no sense, or does not answer.
+    /// Fails if a module is not listed, lacks the required service, has invalid parameters, or does not
+    /// respond.
     pub async fn load(
         node: &Node,
         flags: &ModuleFlags,

@@ -1,4 +1,4 @@
-//! An estimator for machines whose owner knows what can be lent.
+//! A resource estimator that offers a fixed amount of revocable resources.
 
 use mesos_resources::Resources;
 use tonic::{Request, Response, Status};
@@ -6,21 +6,22 @@ use tonic::{Request, Response, Status};
 use crate::wire::{EstimateRequest, EstimateResponse};
 use crate::{ModuleError, ResourceEstimator};
 
-/// Lends always the same: Mesos' module `org_apache_mesos_FixedResourceEstimator`.
+/// Offers a fixed amount of revocable resources. Equivalent to the Mesos module
+/// `org_apache_mesos_FixedResourceEstimator`.
 #[derive(Debug, Clone)]
 pub struct FixedResourceEstimator {
     all: Resources,
 }
 
 impl FixedResourceEstimator {
-    /// What Mesos calls the module.
+    /// The Mesos name of the module.
     pub const NAME: &'static str = "org_apache_mesos_FixedResourceEstimator";
 
-    /// Reads the parameter `resources`, such as `cpus:2;mem:512`.
+    /// Creates an estimator from the `resources` parameter, such as `cpus:2;mem:512`.
     ///
     /// # Errors
     ///
-    /// When it is missing, or names no resources.
+    /// Fails if the parameter is missing or is not a valid resource list.
     pub fn from_parameters(parameters: &[(String, String)]) -> Result<Self, ModuleError> {
         let wrong = |reason: String| ModuleError::Parameter {
             module: Self::NAME.to_owned(),
@@ -28,7 +29,7 @@ impl FixedResourceEstimator {
             reason,
         };
         let text = parameters.iter().find(|(name, _)| name == "resources").map(|(_, value)| value);
-        let text = text.ok_or_else(|| wrong("it is missing".to_owned()))?;
+        let text = text.ok_or_else(|| wrong("a value is required".to_owned()))?;
         let mut protos = Resources::parse(text, "*").map_err(|error| wrong(error.to_string()))?.to_protos();
         protos.iter_mut().for_each(|resource| resource.revocable = Some(Default::default()));
         let all = Resources::from_protos(protos).map_err(|error| wrong(error.to_string()))?;
@@ -63,7 +64,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn what_is_lent_already_is_not_there_again() {
+    async fn estimate_excludes_allocated_revocable_resources() {
         let estimator = estimator("cpus:2;mem:512").unwrap();
         let lent = Resources::parse("cpus:0.5", "*").unwrap().to_protos();
         let lent = lent.into_iter().map(|mut resource| {
@@ -81,9 +82,9 @@ mod tests {
     }
 
     #[test]
-    fn resources_must_be_said() {
+    fn resources_parameter_is_required_and_validated() {
         assert!(estimator("cpus:x").unwrap_err().to_string().contains("'resources'"));
         let error = FixedResourceEstimator::from_parameters(&[]).unwrap_err();
-        assert!(error.to_string().contains("missing"));
+        assert!(error.to_string().contains("required"));
     }
 }

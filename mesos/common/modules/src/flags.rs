@@ -1,4 +1,4 @@
-//! How an agent is told which extensions it has.
+//! Flags that configure modules.
 
 use std::path::PathBuf;
 use std::time::Duration;
@@ -18,7 +18,7 @@ impl FlagValue for ModuleList {
         Value::from_text(text).map(Self)
     }
 
-    /// Flags are shown to many, and parameters can be secrets.
+    /// Redacts parameter values, because flags are widely visible and parameters can contain secrets.
     fn to_text(&self) -> Option<String> {
         let mut shown = self.0.clone();
         hide(&mut shown, &["libraries", "modules", "parameters"]);
@@ -26,7 +26,7 @@ impl FlagValue for ModuleList {
     }
 }
 
-/// Hides the values at the end of a path of arrays.
+/// Redacts the `value` fields of the objects at the end of a path of nested arrays.
 fn hide(value: &mut Value, path: &[&str]) {
     let Some((name, below)) = path.split_first() else {
         if let Some(value) = value.get_mut("value") {
@@ -39,46 +39,48 @@ fn hide(value: &mut Value, path: &[&str]) {
 }
 
 stout::flags! {
-    /// Which modules there are.
+    /// Flags that list the available modules.
     pub struct ListedFlags {
         "Modules" {
-            /// Modules and their parameters, as the JSON that Mesos takes. Some of Mesos' own are built in; others are
-            /// programs that speak gRPC, reached by the parameter endpoint, or started by the parameter command. The page on
-            /// modules has more.
+            /// Modules and their parameters, in the Mesos JSON format. Some Mesos modules are built in. Any
+            /// other module is a gRPC server: set its 'endpoint' parameter to connect to it, or its 'command'
+            /// parameter to launch it. See the modules documentation for details.
             #[flag(file)]
             modules: Option<ModuleList>,
 
-            /// Directory whose files are read in the place of --modules, in alphabetical order.
+            /// Directory of module list files, read in alphabetical order. Cannot be used with --modules.
             modules_dir: Option<PathBuf>,
         }
     }
 }
 
 stout::flags! {
-    /// Which extensions an agent has, by Mesos' names.
+    /// Flags that select an agent's extensions. They have the same names as in Mesos.
     pub struct ModuleFlags {
         use listed: ListedFlags;
 
         "Modules" {
-            /// Modules that add labels to tasks and variables to executors, separated by commas; each sees what those
-            /// before it have made.
+            /// Comma-separated hook modules, which add labels to tasks and environment variables to
+            /// executors. Each hook sees the changes made by the previous ones.
             hooks: Option<String>,
 
-            /// The module that knows the values of secrets that are only named.
+            /// Module that resolves secret references to their values.
             secret_resolver: Option<String>,
 
-            /// Says what of the agent can be lent to those who do without it at any time:
-            /// org_apache_mesos_FixedResourceEstimator, or another module. Without it, nothing.
+            /// Module that estimates the unused resources to offer as revocable (oversubscription), such as
+            /// org_apache_mesos_FixedResourceEstimator. If unset, no revocable resources are offered.
             resource_estimator: Option<String>,
 
-            /// How often the estimator is asked.
+            /// Interval at which the resource estimator is polled.
             #[flag(check(at_least(Duration::from_millis(1))))]
             oversubscribed_resources_interval: Duration = Duration::from_secs(15),
 
-            /// Takes back what was lent: org_apache_mesos_LoadQoSController, or another module. Without it, nobody.
+            /// Module that reclaims revocable resources by killing containers, such as
+            /// org_apache_mesos_LoadQoSController. If unset, no QoS corrections are made.
             qos_controller: Option<String>,
 
-            /// The least time between two questions to it; it is at least a second.
+            /// Minimum interval between polls of the QoS controller. Values below one second are treated as
+            /// one second.
             qos_correction_interval_min: Duration = Duration::ZERO,
         }
     }
@@ -89,7 +91,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn values_of_parameters_are_not_shown() {
+    fn parameter_values_are_redacted() {
         let text =
             r#"{"libraries":[{"modules":[{"name":"m","parameters":[{"key":"token","value":"hunter2"}]}]}]}"#;
         let list = ModuleList::from_text(text).unwrap();

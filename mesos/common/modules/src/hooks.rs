@@ -1,4 +1,4 @@
-//! Labels of tasks and variables of executors, as several modules in a row make them.
+//! The chain of hooks that decorates task labels and executor environments.
 
 use std::collections::BTreeMap;
 
@@ -10,31 +10,32 @@ use tracing::warn;
 use crate::wire::{DecorateExecutorRequest, DecorateTaskRequest, ExecutorRemovedRequest};
 use crate::{Extension, Hook};
 
-/// The hooks of an agent, in order. A call that one does not have changes nothing.
+/// The hooks of an agent, in call order. A hook that does not implement a method has no effect on that call.
 #[derive(Debug, Clone, Default)]
 pub struct Hooks {
     hooks: Vec<Extension<dyn Hook>>,
 }
 
 impl Hooks {
-    /// Adds a hook behind the others.
+    /// Appends a hook to the chain.
     #[must_use]
     pub fn with(mut self, hook: Extension<dyn Hook>) -> Self {
         self.hooks.push(hook);
         self
     }
 
-    /// Whether there is none, so that nobody need wait for them.
+    /// Returns whether the chain is empty, in which case callers need not wait for it.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.hooks.is_empty()
     }
 
-    /// The labels of tasks that are about to run, by task id, for those whose labels change.
+    /// Runs the hooks on tasks that are about to launch. Returns the new labels, by task ID, of the tasks
+    /// whose labels were replaced.
     ///
     /// # Errors
     ///
-    /// A module that must answer did not.
+    /// Fails if a call to a module that fails closed is unsuccessful.
     pub async fn decorate_tasks(
         &self,
         tasks: &[TaskInfo],
@@ -60,11 +61,11 @@ impl Hooks {
         Ok(changed)
     }
 
-    /// The variables that an executor gets beside its own. The later wins.
+    /// Returns the environment variables to add to an executor. Later variables override earlier ones.
     ///
     /// # Errors
     ///
-    /// A module that must answer did not.
+    /// Fails if a call to a module that fails closed is unsuccessful.
     pub async fn decorate_executor(
         &self,
         executor: &ExecutorInfo,
@@ -83,13 +84,13 @@ impl Hooks {
         Ok(added)
     }
 
-    /// Tells that an executor is gone.
+    /// Notifies the hooks that an executor was removed.
     pub async fn executor_removed(&self, executor: &ExecutorInfo, framework: &FrameworkInfo) {
         for hook in &self.hooks {
             let (executor, framework) = (Some(Box::new(executor.clone())), Some(Box::new(framework.clone())));
             let request = ExecutorRemovedRequest { executor, framework };
             if let Err(reason) = hook.settle(hook.service.executor_removed(Request::new(request)).await) {
-                warn!(reason, "a module does not know that an executor is gone");
+                warn!(reason, "failed to notify hook of executor removal");
             }
         }
     }
@@ -106,7 +107,7 @@ mod tests {
     use crate::OnFailure;
     use crate::wire::{DecorateExecutorResponse, DecorateTaskResponse};
 
-    /// Adds a label, and knows nothing of executors.
+    /// A hook that adds a task label and does not implement the executor methods.
     struct Adds(&'static str);
 
     #[tonic::async_trait]
@@ -122,7 +123,8 @@ mod tests {
         }
     }
 
-    /// Says no to tasks, and repeats to executors what they have.
+    /// A hook that rejects tasks and gives each executor a variable with the number of variables that it
+    /// already has.
     struct Refuses;
 
     #[tonic::async_trait]
@@ -159,7 +161,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn each_hook_sees_what_those_before_it_made() {
+    async fn each_hook_sees_the_changes_of_earlier_hooks() {
         let both = Hooks::default().with(hook("a", OnFailure::Closed, Adds("first")));
         let both = both.with(hook("b", OnFailure::Closed, Adds("second")));
         assert_eq!(labels(both).await.unwrap(), ["first", "second"]);
@@ -171,16 +173,16 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn hook_that_does_not_answer_counts_as_it_was_told() {
+    async fn hook_failure_follows_the_on_failure_policy() {
         let with = |on_failure| Hooks::default().with(hook("no", on_failure, Refuses));
         let closed = labels(with(OnFailure::Closed)).await.unwrap_err();
-        assert_eq!(closed, "module 'no' did not agree: not today");
+        assert_eq!(closed, "call to module 'no' failed: not today");
         let open = with(OnFailure::Open).with(hook("a", OnFailure::Closed, Adds("first")));
         assert_eq!(labels(open).await.unwrap(), ["first"]);
     }
 
     #[tokio::test]
-    async fn call_that_a_hook_does_not_have_changes_nothing() {
+    async fn unimplemented_hook_method_changes_nothing() {
         let hooks = Hooks::default().with(hook("a", OnFailure::Closed, Adds("first")));
         assert_eq!(
             hooks.decorate_executor(&ExecutorInfo::default(), &FrameworkInfo::default()).await,

@@ -1,11 +1,12 @@
-//! Extensions of master and agent: what they are asked, those that are built in, and modules of any language over gRPC.
+//! Extension points of the master and agent, the built-in modules, and gRPC modules written in any language.
 //!
-//! Each kind of extension is a trait, named as in Mesos: [`SecretResolver`], [`Hook`], [`Isolator`], [`ContainerLogger`],
-//! [`DiskProfileAdaptor`], [`ResourceEstimator`], [`QosController`], [`Allocator`], [`Authenticator`] and [`Authorizer`].
-//! A [`Module`] that runs elsewhere is reached through the same traits; so whoever embeds an agent can give it an extension without any
-//! gRPC ([`Extensions`]), and whoever has written one can serve it ([`serve`]).
+//! Each extension point is a trait with the same name as in Mesos: [`SecretResolver`], [`Hook`],
+//! [`Isolator`], [`ContainerLogger`], [`DiskProfileAdaptor`], [`ResourceEstimator`], [`QosController`],
+//! [`Allocator`], [`Authenticator`] and [`Authorizer`]. A [`Module`] in another process is called through the
+//! same traits. An application that embeds an agent can therefore supply an implementation directly, without
+//! gRPC ([`Extensions`]), and the same implementation can run as a standalone module ([`serve`]).
 //!
-//! A module in Rust:
+//! A module written in Rust:
 //!
 //! ```no_run
 //! use std::error::Error;
@@ -90,8 +91,8 @@ pub use wire::qos_controller_server::{QosController, QosControllerServer};
 pub use wire::resource_estimator_server::{ResourceEstimator, ResourceEstimatorServer};
 pub use wire::secret_resolver_server::{SecretResolver, SecretResolverServer};
 
-/// The serialized `FileDescriptorSet` of [`wire`]; what it refers to is in that of `mesos_api::descriptors`. Both, one after the
-/// other, are one set.
+/// Returns the serialized `FileDescriptorSet` of [`wire`]. Its imports are in `mesos_api::descriptors`;
+/// concatenate the two to get a complete set.
 #[must_use]
 pub fn descriptors() -> &'static [u8] {
     include_bytes!(concat!(env!("OUT_DIR"), "/descriptors.bin"))

@@ -1,37 +1,37 @@
-//! A controller that looks at how busy the machine is.
+//! A QoS controller based on the system load average.
 
 use tonic::{Request, Response, Status};
 
 use crate::wire::{GetCorrectionsRequest, GetCorrectionsResponse};
 use crate::{ModuleError, QosController};
 
-/// Ends all that runs on lent resources when the machine has too much to do: Mesos' module
-/// `org_apache_mesos_LoadQoSController`.
+/// Kills all executors that use revocable resources when the load average exceeds a threshold. Equivalent to
+/// the Mesos module `org_apache_mesos_LoadQoSController`.
 #[derive(Debug, Clone, Copy)]
 pub struct LoadQosController {
     five_minutes_max: Option<f64>,
     fifteen_minutes_max: Option<f64>,
-    /// Reads the load of the last five and fifteen minutes.
+    /// Returns the 5-minute and 15-minute load averages.
     loads: fn() -> Result<[f64; 2], String>,
 }
 
 impl LoadQosController {
-    /// What Mesos calls the module.
+    /// The Mesos name of the module.
     pub const NAME: &'static str = "org_apache_mesos_LoadQoSController";
 
-    /// Reads the parameters `load_threshold_5min` and `load_threshold_15min`: how many threads may want to run at a time, on
-    /// average.
+    /// Creates a controller from the parameters `load_threshold_5min` and `load_threshold_15min`, which are
+    /// load averages (the average number of runnable threads).
     ///
     /// # Errors
     ///
-    /// When one is no number, or both are missing.
+    /// Fails if a threshold is not a non-negative number, or if both are missing.
     pub fn from_parameters(parameters: &[(String, String)]) -> Result<Self, ModuleError> {
         let threshold = |parameter: &'static str| {
             let text = parameters.iter().find(|(name, _)| name == parameter).map(|(_, value)| value);
             let wrong = |text: &str| ModuleError::Parameter {
                 module: Self::NAME.to_owned(),
                 parameter: parameter.to_owned(),
-                reason: format!("'{text}' is no load"),
+                reason: format!("expected a non-negative number, got '{text}'"),
             };
             let number = |text: &String| {
                 text.parse().ok().filter(|load: &f64| *load >= 0.0).ok_or_else(|| wrong(text))
@@ -44,7 +44,7 @@ impl LoadQosController {
             return Err(ModuleError::Parameter {
                 module: Self::NAME.to_owned(),
                 parameter: "load_threshold_5min".to_owned(),
-                reason: "it is missing, and load_threshold_15min too".to_owned(),
+                reason: "a value is required unless 'load_threshold_15min' is set".to_owned(),
             });
         }
         Ok(Self { five_minutes_max, fifteen_minutes_max, loads })
@@ -76,11 +76,11 @@ impl QosController for LoadQosController {
 
 fn loads() -> Result<[f64; 2], String> {
     let text = std::fs::read_to_string("/proc/loadavg")
-        .map_err(|error| format!("the load of the machine cannot be read: {error}"))?;
+        .map_err(|error| format!("failed to read the load average from /proc/loadavg: {error}"))?;
     let mut numbers = text.split_whitespace().skip(1).map_while(|word| word.parse().ok());
     match (numbers.next(), numbers.next()) {
         (Some(five), Some(fifteen)) => Ok([five, fifteen]),
-        _ => Err(format!("/proc/loadavg says '{}'", text.trim_end())),
+        _ => Err(format!("failed to parse /proc/loadavg: '{}'", text.trim_end())),
     }
 }
 
@@ -110,7 +110,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn busy_machine_ends_what_runs_on_lent_resources() {
+    async fn high_load_kills_executors_with_revocable_resources() {
         let five = [("load_threshold_5min", "6")];
         let both = [("load_threshold_5min", "6"), ("load_threshold_15min", "4")];
         assert!(killed(&five, || Ok([5.0, 50.0])).await.is_empty());
@@ -126,9 +126,9 @@ mod tests {
             LoadQosController::from_parameters(&parameters).map(drop).map_err(|error| error.to_string())
         };
         assert_eq!(read("5.5"), Ok(()));
-        assert!(read("much").unwrap_err().contains("'much' is no load"));
+        assert!(read("much").unwrap_err().contains("expected a non-negative number, got 'much'"));
         assert!(read("-1").is_err() && read("NaN").is_err());
-        assert!(LoadQosController::from_parameters(&[]).unwrap_err().to_string().contains("missing"));
+        assert!(LoadQosController::from_parameters(&[]).unwrap_err().to_string().contains("required"));
         assert!(loads().is_ok());
     }
 }

@@ -1,4 +1,4 @@
-//! All extensions of a master.
+//! The extensions of a master.
 
 use std::fmt;
 use std::sync::Arc;
@@ -12,19 +12,19 @@ use crate::remote::{Remote, Remotes, extension};
 use crate::wire::VerifyDigestRequest;
 use crate::{AccessModules, Allocator, Authenticator, Catalogue, Extension, ModuleError};
 
-/// The extensions of a master. The default has none.
+/// The extensions of a master. Empty by default.
 #[derive(Debug, Clone, Default)]
 pub struct MasterExtensions {
-    /// Who finds out who sends a request, and decides what people may do.
+    /// The HTTP authentication and authorization modules.
     pub access: AccessModules,
-    /// Who knows the secrets of agents and drivers.
+    /// The verifier of CRAM-MD5 digests from agents and scheduler drivers.
     pub verifier: Option<Arc<dyn Verifier>>,
-    /// Who sees offers before they are made.
+    /// The module that reviews offers before they are sent.
     pub allocator: Option<Extension<dyn Allocator>>,
 }
 
-/// What the flags of a master say that can name modules. Names that no module has are passed over: they may be of something
-/// built in.
+/// The values of the master flags that can name modules. Names that are not listed as modules are skipped,
+/// because they may refer to built-in implementations.
 #[derive(Debug, Clone, Copy)]
 pub struct MasterFlags<'a> {
     /// `--http_authenticators` and `--http_framework_authenticators`.
@@ -38,11 +38,11 @@ pub struct MasterFlags<'a> {
 }
 
 impl MasterExtensions {
-    /// The extensions that the flags name; modules are started, and asked who they are.
+    /// Loads the extensions that the flags name. Modules are started if necessary and queried with `GetInfo`.
     ///
     /// # Errors
     ///
-    /// When a module is for something else, makes no sense, or does not answer.
+    /// Fails if a module lacks the required service, has invalid parameters, or does not respond.
     pub async fn load(
         node: &Node,
         flags: MasterFlags<'_>,
@@ -68,7 +68,7 @@ impl MasterExtensions {
     }
 }
 
-/// Has a module say whether a challenge was answered right. The secrets stay with it.
+/// A CRAM-MD5 verifier that delegates to a module, so that the secrets never leave the module.
 struct AskedAboutDigests {
     node: Node,
     module: String,
@@ -86,7 +86,7 @@ impl Verifier for AskedAboutDigests {
                 .await
             {
                 Ok(answer) => Ok(answer.into_inner().valid),
-                Err(status) => Err(format!("module '{module}' does not answer: {}", status.message())),
+                Err(status) => Err(format!("call to module '{module}' failed: {}", status.message())),
             }
         }));
         future

@@ -1,4 +1,4 @@
-//! Programs that a daemon starts for its modules.
+//! Supervision of the module programs that a daemon launches.
 
 use std::collections::BTreeMap;
 use std::process::{Command, Stdio};
@@ -16,17 +16,18 @@ use tracing::warn;
 use crate::remote::START_MAX;
 use crate::{ENDPOINT_VARIABLE, PARAMETERS_VARIABLE};
 
-/// The wait before a program that has ended is started again; it doubles while that keeps happening.
+/// The initial delay before restarting a program that has exited. It doubles with each consecutive restart.
 const RESTART_WAIT: Duration = Duration::from_secs(1);
 const RESTART_WAIT_MAX: Duration = Duration::from_mins(1);
 
-/// How long a program may take to end when it is told to.
+/// How long a program has to exit after SIGTERM.
 const END_MAX: Duration = Duration::from_secs(5);
 
-/// A program hangs when so many questions have passed their deadline one after the other, and none was answered meanwhile.
+/// The number of consecutive call timeouts, with no response in between, after which a program is considered
+/// hung.
 const MISSES_MAX: u32 = 3;
 
-/// Whether a program answers. Clones speak of the same program.
+/// Tracks whether a program responds to calls. Clones share the same state.
 #[derive(Clone)]
 pub(crate) struct Health {
     node: Node,
@@ -35,7 +36,8 @@ pub(crate) struct Health {
 
 struct Silence {
     misses: u32,
-    /// Questions that were asked earlier do not count: the program was starting, or they waited beside one that has counted.
+    /// Calls that started before this time are not counted: either the program was still starting, or they
+    /// were concurrent with a call whose timeout was already counted.
     counts_from: Time,
 }
 
@@ -46,22 +48,22 @@ impl Silence {
 }
 
 impl Health {
-    /// The time, for [`missed`](Self::missed).
+    /// Returns the current time, to pass to [`missed`](Self::missed).
     pub(crate) fn now(&self) -> Time {
         self.node.now()
     }
 
-    /// A question has got an answer, good or bad.
+    /// Records that a call received a response, whether successful or not.
     pub(crate) fn answered(&self) {
         let now = self.now();
-        // Nobody has to wake up for this.
+        // Resetting the count does not need to wake the supervisor.
         self.silence.send_if_modified(|silence| {
             *silence = Silence { misses: 0, counts_from: silence.counts_from.min(now) };
             false
         });
     }
 
-    /// A question that was asked then has passed its deadline.
+    /// Records that a call timed out, given the time at which it started.
     pub(crate) fn missed(&self, asked: Time) {
         let now = self.now();
         self.silence.send_modify(|silence| {
@@ -76,32 +78,33 @@ impl Health {
     }
 }
 
-/// The program of a module, which is started again whenever it ends or hangs. It ends when this is dropped.
+/// A module's program, which is restarted whenever it exits or hangs. Dropping this value stops it.
 pub(crate) struct Program {
     endpoint: String,
     pub(crate) health: Health,
     _stop: watch::Sender<()>,
-    /// Where its socket is. It goes at once: the daemon may end before the program does.
+    /// The directory of the socket. It is removed immediately on drop, because the daemon may exit before the
+    /// program does.
     _directory: TempDir,
 }
 
-/// How it is started.
+/// The command and environment used to launch a program.
 struct Recipe {
     command: String,
     endpoint: String,
-    /// As JSON.
+    /// The module parameters, as JSON.
     parameters: String,
 }
 
 impl Program {
-    /// Starts it, and says to it where it is to listen.
+    /// Starts the program and passes it the endpoint to listen on.
     pub(crate) fn start(
         node: &Node,
         module: &str,
         command: String,
         parameters: &BTreeMap<String, String>,
     ) -> Result<Self, String> {
-        // Only this user can get at what is in it.
+        // Restrict the socket directory to the current user.
         let mut directory = tempfile::Builder::new();
         #[cfg(unix)]
         directory.permissions(std::os::unix::fs::PermissionsExt::from_mode(0o700));
@@ -118,7 +121,7 @@ impl Program {
         Ok(Self { endpoint, health, _stop: stop, _directory: directory })
     }
 
-    /// Where it listens, once it does.
+    /// Returns the endpoint that the program listens on once it is ready.
     pub(crate) fn endpoint(&self) -> &str {
         &self.endpoint
     }
@@ -141,8 +144,8 @@ async fn keep_running(
                 status = running.program.status() => {
                     status.map_or_else(|error| error.to_string(), |status| status.to_string())
                 }
-                // It is killed when it is dropped.
-                () = health.hangs() => format!("it was killed: {MISSES_MAX} questions in a row got no answer"),
+                // Dropping `running` kills the program.
+                () = health.hangs() => format!("killed after {MISSES_MAX} consecutive calls timed out"),
                 _ = stopped.changed() => return running.end(node).await,
             },
         };
@@ -150,7 +153,7 @@ async fn keep_running(
             backoff.reset();
         }
         let wait = backoff.advance();
-        warn!(module, reason, ?wait, "the program of a module has ended, and is started again");
+        warn!(module, reason, ?wait, "module program exited; restarting it");
         tokio::select! {
             _ = node.clock().sleep(wait) => {}
             _ = stopped.changed() => return,
@@ -160,20 +163,20 @@ async fn keep_running(
     }
 }
 
-/// One run of it.
+/// A running instance of the program.
 struct Running {
     program: Subprocess,
-    /// Its standard input: it ends when the daemon is gone, however that came about.
+    /// The program's standard input. It reaches end of file when the daemon exits for any reason.
     _alive: Option<ChildStdin>,
 }
 
 impl Running {
     fn start(recipe: &Recipe) -> Result<Self, String> {
-        // Not every program can listen where one that was killed did.
+        // Remove a stale socket, because not every program can bind to a path that already exists.
         let _ = std::fs::remove_file(recipe.endpoint.trim_start_matches("unix://"));
         let mut shell = Command::new("/bin/sh");
         shell.args(["-c", &recipe.command]).stdin(Stdio::piped());
-        // What the daemon was told is not for others.
+        // Do not leak the daemon's configuration to the module.
         for (name, _) in std::env::vars_os() {
             let text = name.to_string_lossy();
             if text.starts_with("MESOS_") || text.starts_with("LIBPROCESS_") {
@@ -186,7 +189,7 @@ impl Running {
         Ok(Self { program, _alive })
     }
 
-    /// Lets it end by itself, and ends it if it does not.
+    /// Sends SIGTERM, and kills the program if it does not exit in time.
     async fn end(self, node: &Node) {
         let _ = self.program.signal(TERMINATE);
         let _ = node.clock().timeout(END_MAX, self.program.status()).await;

@@ -1,4 +1,4 @@
-//! Modules that run elsewhere, behind the traits of extensions.
+//! gRPC clients that implement the extension traits for out-of-process modules.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -23,33 +23,33 @@ macro_rules! path {
     };
 }
 
-/// How long a module may take to say who it is when the daemon starts.
+/// How long a module has to respond to `GetInfo` when the daemon starts.
 pub(crate) const START_MAX: Duration = Duration::from_secs(30);
 
-/// How long it may take for an answer, if nobody says.
+/// The default call timeout.
 const DEADLINE: Duration = Duration::from_secs(5);
 
-/// A module that is reached by gRPC, and started if that is the daemon's matter.
+/// A module that is called over gRPC, and launched by the daemon if it has a `command` parameter.
 pub(crate) struct Remote {
     way: Way,
     on_failure: OnFailure,
-    /// What it has, if it has said so.
+    /// The services that the module implements, if it responded to `GetInfo`.
     services: Option<Vec<String>>,
     _program: Option<Program>,
 }
 
-/// How a module is reached.
+/// The gRPC client for a module.
 #[derive(Clone)]
 struct Way {
     module: String,
     runtime: Runtime,
     channel: Channel,
     deadline: Duration,
-    /// Is told what becomes of questions, if the daemon has started the module.
+    /// Records responses and timeouts, if the daemon launched the module.
     health: Option<Health>,
 }
 
-/// What the parameters of a module say to the daemon.
+/// The module parameters that the daemon itself interprets.
 #[derive(Debug, PartialEq)]
 struct Reach {
     place: Place,
@@ -59,14 +59,15 @@ struct Reach {
 
 #[derive(Debug, PartialEq)]
 enum Place {
-    /// It runs there.
+    /// The module is already running at this endpoint.
     Endpoint(String),
-    /// It is started so, with the parameters that are not for the daemon.
+    /// The module is launched with this command and receives the parameters that the daemon does not
+    /// interpret.
     Command(String, BTreeMap<String, String>),
 }
 
 impl Reach {
-    /// Nothing for a module that says neither where it is nor how it is started.
+    /// Parses the parameters. Returns `None` if they contain neither `endpoint` nor `command`.
     fn read(module: &str, parameters: &[(String, String)]) -> Result<Option<Self>, ModuleError> {
         let mut parameters: BTreeMap<String, String> = parameters.iter().cloned().collect();
         let wrong = |parameter: &str, reason: String| ModuleError::Parameter {
@@ -82,20 +83,29 @@ impl Reach {
             None => DEADLINE,
             Some(text) => match stout::duration::parse(&text) {
                 Ok(deadline) if !deadline.is_zero() => deadline,
-                _ => return Err(wrong("deadline", format!("'{text}' is no time, such as '5secs'"))),
+                _ => {
+                    return Err(wrong(
+                        "deadline",
+                        format!("expected a positive duration such as '5secs', got '{text}'"),
+                    ));
+                }
             },
         };
         let on_failure = match parameters.remove("on_failure").as_deref() {
             None | Some("closed") => OnFailure::Closed,
             Some("open") => OnFailure::Open,
-            Some(other) => return Err(wrong("on_failure", format!("'{other}' is neither open nor closed"))),
+            Some(other) => {
+                return Err(wrong("on_failure", format!("expected 'open' or 'closed', got '{other}'")));
+            }
         };
         let place = match (endpoint, command) {
-            (Some(_), Some(_)) => return Err(wrong("command", "it excludes 'endpoint'".to_owned())),
+            (Some(_), Some(_)) => {
+                return Err(wrong("command", "cannot be combined with 'endpoint'".to_owned()));
+            }
             (None, command) => Place::Command(command.unwrap_or_default(), parameters),
             (Some(endpoint), None) => match parameters.into_keys().next() {
                 Some(other) => {
-                    let reason = "only a module that is started with 'command' can be told".to_owned();
+                    let reason = "only modules launched with 'command' accept custom parameters".to_owned();
                     return Err(wrong(&other, reason));
                 }
                 None => Place::Endpoint(endpoint),
@@ -106,8 +116,8 @@ impl Reach {
 }
 
 impl Remote {
-    /// Reaches a module, after it was started if it has a command, and waits until it has said who it is. Nothing if its
-    /// parameters say neither where it is nor how it is started.
+    /// Connects to a module, launching it first if it has a command, and waits for its `GetInfo` response.
+    /// Returns `None` if the parameters contain neither `endpoint` nor `command`.
     pub(crate) async fn connect(
         node: &Node,
         module: &str,
@@ -132,11 +142,15 @@ impl Remote {
         let way = Way { module: module.to_owned(), runtime, channel, deadline: reach.deadline, health };
         let services = match way.introduce().await {
             Ok(answer) => {
-                info!(module, name = answer.name, version = answer.version, "a module has answered");
+                info!(module, name = answer.name, version = answer.version, "connected to module");
                 Some(answer.services)
             }
             Err(status) if reach.on_failure == OnFailure::Open => {
-                warn!(module, reason = status.message(), "going on without a module, until it answers");
+                warn!(
+                    module,
+                    reason = status.message(),
+                    "module is unavailable; continuing without it until it responds"
+                );
                 None
             }
             Err(status) => {
@@ -147,12 +161,12 @@ impl Remote {
         Ok(Some(Self { way, on_failure: reach.on_failure, services, _program: program }))
     }
 
-    /// What its parameters say of questions that it does not answer.
+    /// Returns the module's policy for failed calls.
     pub(crate) fn on_failure(&self) -> OnFailure {
         self.on_failure
     }
 
-    /// Checks that the module is good for something.
+    /// Checks that the module implements `service`.
     pub(crate) fn check_has(&self, service: &'static str) -> Result<(), ModuleError> {
         match &self.services {
             Some(services) if !services.iter().any(|has| has == service) => Err(ModuleError::Service {
@@ -170,7 +184,7 @@ impl Way {
         self.call(START_MAX, path!(Module, GetInfo), GetInfoRequest {}).await
     }
 
-    /// Calls a method. If the module dies meanwhile, the call is repeated once when it is back.
+    /// Calls a method. If the module becomes unavailable during the call, retries once when it is back.
     async fn call<Q, A>(&self, deadline: Duration, path: &'static str, question: Q) -> CallResult<A>
     where
         Q: prost::Message + Clone + 'static,
@@ -188,7 +202,7 @@ impl Way {
         };
         if let Some((health, asked)) = watched {
             match answer.as_ref().map_err(Status::code) {
-                // A server that keeps the deadline itself may cancel the call.
+                // A server that enforces the deadline itself may cancel the call.
                 Err(Code::DeadlineExceeded | Code::Cancelled) => health.missed(asked),
                 Err(Code::Unavailable) => {}
                 _ => health.answered(),
@@ -198,7 +212,7 @@ impl Way {
     }
 }
 
-/// Passes the calls of a trait on to the module.
+/// Implements a service trait by forwarding each call to the module.
 macro_rules! pass_on {
     ($($service:ident { $($method:ident $name:ident($request:ident) -> $response:ident;)* })*) => {$(
         #[tonic::async_trait]
@@ -249,17 +263,17 @@ pass_on! {
     }
 }
 
-/// A module as an extension of one kind.
+/// Wraps a remote module as an extension for one service.
 pub(crate) fn extension<T: ?Sized>(remote: Arc<Remote>, service: fn(Arc<Remote>) -> Arc<T>) -> Extension<T> {
     Extension { module: remote.way.module.clone(), on_failure: remote.on_failure, service: service(remote) }
 }
 
-/// Those that were reached, so that a module with several services is started once.
+/// The connected modules, cached so that a module with several services is started only once.
 #[derive(Default)]
 pub(crate) struct Remotes(BTreeMap<String, Arc<Remote>>);
 
 impl Remotes {
-    /// A module with this service.
+    /// Returns the module, connecting to it if necessary, and checks that it implements `service`.
     pub(crate) async fn get(
         &mut self,
         node: &Node,
@@ -289,7 +303,7 @@ mod tests {
     }
 
     #[test]
-    fn parameters_are_for_the_daemon_or_for_the_module() {
+    fn daemon_parameters_are_separated_from_module_parameters() {
         let reach = read(&[("command", "m"), ("deadline", "2secs"), ("on_failure", "open"), ("realm", "x")]);
         let parameters = BTreeMap::from([("realm".to_owned(), "x".to_owned())]);
         let (place, deadline) = (Place::Command("m".to_owned(), parameters), Duration::from_secs(2));
@@ -298,13 +312,13 @@ mod tests {
     }
 
     #[test]
-    fn what_makes_no_sense_is_refused_with_its_name() {
+    fn invalid_parameter_is_rejected_by_name() {
         for (parameters, part) in [
-            (&[("endpoint", "a:1"), ("command", "m")][..], "'command' of module 'm': it excludes"),
-            (&[("endpoint", "a:1"), ("realm", "x")], "'realm' of module 'm': only"),
+            (&[("endpoint", "a:1"), ("command", "m")][..], "'command' for module 'm': cannot be combined"),
+            (&[("endpoint", "a:1"), ("realm", "x")], "'realm' for module 'm': only"),
             (&[("endpoint", "a:1"), ("deadline", "soon")], "'deadline'"),
             (&[("endpoint", "a:1"), ("deadline", "0secs")], "'deadline'"),
-            (&[("endpoint", "a:1"), ("on_failure", "ignore")], "neither open nor closed"),
+            (&[("endpoint", "a:1"), ("on_failure", "ignore")], "expected 'open' or 'closed'"),
         ] {
             let error = read(parameters).unwrap_err();
             assert!(error.contains(part), "{error}");

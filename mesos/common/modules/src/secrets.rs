@@ -1,4 +1,4 @@
-//! Secrets that are only named, and what they stand for.
+//! Resolution of secret references.
 
 use std::fmt;
 use std::sync::Arc;
@@ -9,7 +9,7 @@ use tonic::Request;
 use crate::SecretResolver;
 use crate::wire::ResolveSecretRequest;
 
-/// Puts values in the place of secrets that are only named.
+/// Replaces secret references with their values.
 #[derive(Clone)]
 pub struct Secrets {
     module: String,
@@ -17,17 +17,17 @@ pub struct Secrets {
 }
 
 impl Secrets {
-    /// Has `resolver` asked; `module` is what errors call it.
+    /// Wraps `resolver`. `module` is the name to use in error messages.
     pub fn new(module: impl Into<String>, resolver: Arc<dyn SecretResolver>) -> Self {
         Self { module: module.into(), resolver }
     }
 
-    /// Resolves the variables of a command, and what volumes and images of its container need.
+    /// Resolves the secrets in a command's environment and in its container's volumes and images.
     ///
     /// # Errors
     ///
-    /// Names the secret that cannot be resolved, and why. Whatever a module does about other failures, nothing is launched
-    /// without its secrets.
+    /// Returns a message with the name of the secret that could not be resolved and the cause. This applies
+    /// regardless of the module's `on_failure` policy, so that nothing is launched without its secrets.
     pub async fn resolve(
         &self,
         command: &mut CommandInfo,
@@ -40,7 +40,7 @@ impl Secrets {
             let name = secret.reference.as_ref().map(|reference| reference.name.clone()).unwrap_or_default();
             let request = ResolveSecretRequest { secret: Some(secret.clone()) };
             let answer = self.resolver.resolve_secret(Request::new(request)).await.map_err(|status| {
-                format!("module '{}' did not resolve the secret '{name}': {}", self.module, status.message())
+                format!("module '{}' failed to resolve secret '{name}': {}", self.module, status.message())
             })?;
             let data = answer.into_inner().value;
             *secret = Secret {
@@ -59,7 +59,7 @@ impl fmt::Debug for Secrets {
     }
 }
 
-/// All secrets of a container, of any type.
+/// Returns all secrets of a command and its container, of any type.
 fn secrets<'a>(
     command: &'a mut CommandInfo,
     container: Option<&'a mut ContainerInfo>,
@@ -111,7 +111,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn all_that_is_named_gets_its_value_and_the_rest_stays() {
+    async fn references_are_resolved_in_variables_images_and_volumes() {
         let named =
             |key: &str| format!(r#"{{"type":"REFERENCE","reference":{{"name":"db","key":"{key}"}}}}"#);
         let command = format!(
@@ -135,11 +135,11 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn secret_that_nobody_knows_is_named() {
+    async fn error_names_the_unknown_secret() {
         let text = r#"{"environment":{"variables":[{"name":"A","type":"SECRET",
             "secret":{"type":"REFERENCE","reference":{"name":"mail"}}}]}}"#;
         let mut command: CommandInfo = json::from_str(text).unwrap();
         let error = Secrets::new("safe", Arc::new(Safe)).resolve(&mut command, None).await.unwrap_err();
-        assert_eq!(error, "module 'safe' did not resolve the secret 'mail': nothing of that name");
+        assert_eq!(error, "module 'safe' failed to resolve secret 'mail': nothing of that name");
     }
 }

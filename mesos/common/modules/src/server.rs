@@ -1,4 +1,4 @@
-//! What a module in Rust ends with.
+//! The server entry point for modules written in Rust.
 
 use std::io;
 use std::net::SocketAddr;
@@ -7,35 +7,35 @@ use libprocess::Node;
 use libprocess_grpc::{ServerBuilder, ServerError};
 use tokio::sync::oneshot;
 
-/// Says to a module where it is to listen: `unix:///PATH`, or `IP:PORT`. A daemon that starts it sets this.
+/// The environment variable with the endpoint that a module must listen on: `unix:///PATH` or `IP:PORT`. The
+/// daemon sets it when it launches the module.
 pub const ENDPOINT_VARIABLE: &str = "MESOS_MODULE_ENDPOINT";
 
-/// Says to a module what `--modules` says about it, but for what is meant for the daemon: a JSON object of strings.
+/// The environment variable with a module's parameters from `--modules`, as a JSON object of strings.
+/// Parameters that the daemon itself interprets are omitted.
 pub const PARAMETERS_VARIABLE: &str = "MESOS_MODULE_PARAMETERS";
 
-/// Why a module cannot be served.
+/// An error from serving a module.
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
 pub enum ServeError {
-    /// Nobody has said where.
-    #[error(
-        "{ENDPOINT_VARIABLE} does not say where to listen: it must be unix:///PATH or IP:PORT, not '{0}'"
-    )]
+    /// The endpoint variable is unset or invalid.
+    #[error("invalid {ENDPOINT_VARIABLE} '{0}': expected unix:///PATH or IP:PORT")]
     Endpoint(String),
-    /// It cannot be listened there.
+    /// The server could not listen on the endpoint.
     #[error(transparent)]
     Server(#[from] ServerError),
-    /// The library cannot be started.
+    /// The libprocess node could not be started.
     #[error("failed to start: {0}")]
     Start(String),
 }
 
-/// Serves a module where [`ENDPOINT_VARIABLE`] says, until the daemon that started it is gone; one that was started by
-/// somebody else serves for ever.
+/// Serves a module on the endpoint in [`ENDPOINT_VARIABLE`] until the daemon that launched it exits. A module
+/// that was not launched by a daemon runs indefinitely.
 ///
 /// # Errors
 ///
-/// When it cannot listen there.
+/// Fails if the endpoint is invalid or the server cannot listen on it.
 pub async fn serve(server: ServerBuilder) -> Result<(), ServeError> {
     let endpoint = std::env::var(ENDPOINT_VARIABLE).unwrap_or_default();
     let node = Node::builder().bind(([127, 0, 0, 1], 0).into()).start().await;
@@ -51,11 +51,12 @@ pub async fn serve(server: ServerBuilder) -> Result<(), ServeError> {
     Ok(())
 }
 
-/// Ready when the standard input ends, if that is a pipe: a daemon holds the other end.
+/// Completes when standard input reaches end of file, if it is a pipe. The daemon holds the write end.
 async fn parent_gone() {
     let (gone, told) = oneshot::channel::<()>();
     if is_pipe() {
-        // A thread that reads would keep tokio from shutting down.
+        // Use a plain thread, because a blocking read on one of tokio's threads would prevent the runtime
+        // from shutting down.
         std::thread::spawn(move || {
             let _ = io::copy(&mut io::stdin(), &mut io::sink());
             let _ = gone.send(());

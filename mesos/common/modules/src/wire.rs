@@ -1,6 +1,6 @@
-//! Package `mesos.ext.modules.v1`: what modules are asked, and answer.
+//! The `mesos.ext.modules.v1` package: the services and messages of the module API.
 //!
-//! `proto/mesos/ext/modules/v1/modules.proto` is the same for other languages.
+//! For other languages, generate bindings from `proto/mesos/ext/modules/v1/modules.proto`.
 
 #![allow(missing_docs, unreachable_pub, rustdoc::all, clippy::all)]
 

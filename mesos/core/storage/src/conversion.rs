@@ -1,4 +1,4 @@
-//! What operations ask of a plugin, and what they make of resources.
+//! Planning of operations: the plugin calls that they require and the resource conversions that they produce.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -15,57 +15,57 @@ use mesos_resources::{Resource, Resources};
 use crate::disks::{FoundVolume, bytes, labels};
 use crate::profiles::Mapping;
 
-/// What an operation asks for.
+/// The work that an operation requires.
 #[derive(Debug, Clone, PartialEq)]
 pub enum Plan {
-    /// Nothing of the plugin: reservations and persistent volumes are only names for what is there.
+    /// No plugin call is needed: reservations and persistent volumes only change resource metadata.
     Rename,
-    /// A volume that a container can use.
+    /// Create a volume that a container can use.
     Create(Box<Create>),
-    /// The end of one.
+    /// Destroy a volume.
     Destroy(Box<Destroy>),
 }
 
-/// A disk that is to become usable.
+/// A plan to convert a RAW disk into a usable one.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Create {
-    /// What it is now.
+    /// The RAW disk to convert.
     pub source: v1::Resource,
-    /// What it is to be.
+    /// The target disk type.
     pub target: Type,
-    /// How it will be used.
+    /// The access type and access mode of the volume.
     pub capability: VolumeCapability,
-    /// What the plugin is told.
+    /// The parameters to pass to the plugin.
     pub parameters: BTreeMap<String, String>,
-    /// The volume that it is to be.
+    /// The volume that will back the disk.
     pub volume: Wanted,
 }
 
-/// The volume that a disk is to be.
+/// The volume that will back a disk.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Wanted {
-    /// One that is there.
+    /// A pre-existing volume.
     Existing(FoundVolume),
-    /// A new one of this size in bytes.
+    /// A new volume of this size in bytes.
     New(u64),
 }
 
-/// A volume that nobody needs any more.
+/// A plan to convert a disk back to RAW.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Destroy {
-    /// What it is now.
+    /// The disk to convert.
     pub source: v1::Resource,
-    /// What the plugin calls it.
+    /// The CSI volume ID.
     pub id: String,
-    /// Whether it goes back into a pool; otherwise it was there before, and stays.
+    /// Whether the volume is deleted and its capacity returned to the pool. Pre-existing volumes are kept.
     pub is_deleted: bool,
 }
 
-/// Finds out what an operation asks for.
+/// Plans an operation.
 ///
 /// # Errors
 ///
-/// When it cannot be done with these disks and profiles. The text is for the framework.
+/// Fails if the operation is invalid for these disks and profiles. The message is reported to the framework.
 pub fn plan(operation: &Operation, profiles: &Mapping) -> Result<Plan, String> {
     let missing = || "the operation has no resource".to_owned();
     match operation.r#type() {
@@ -77,10 +77,7 @@ pub fn plan(operation: &Operation, profiles: &Mapping) -> Result<Plan, String> {
             let create = operation.create_volume.as_ref().ok_or_else(missing)?;
             match create.target_type() {
                 target @ (Type::Mount | Type::Path) => plan_create(&create.source, target, profiles),
-                other => Err(format!(
-                    "a volume can be made a MOUNT or a PATH disk, and not {}",
-                    other.as_str_name()
-                )),
+                other => Err(format!("invalid target type {}: expected MOUNT or PATH", other.as_str_name())),
             }
         }
         OperationType::CreateBlock => {
@@ -95,19 +92,19 @@ pub fn plan(operation: &Operation, profiles: &Mapping) -> Result<Plan, String> {
             let destroy = operation.destroy_block.as_ref().ok_or_else(missing)?;
             plan_destroy(&destroy.block, &[Type::Block])
         }
-        other => Err(format!("{} is no operation of a resource provider", other.as_str_name())),
+        other => Err(format!("resource providers do not support the {} operation", other.as_str_name())),
     }
 }
 
 fn source_of(resource: &v1::Resource) -> Result<&Source, String> {
     let source = resource.disk.as_ref().and_then(|disk| disk.source.as_ref());
-    source.ok_or_else(|| format!("the resource '{}' is no disk with a source", resource.name))
+    source.ok_or_else(|| format!("resource '{}' is not a disk with a source", resource.name))
 }
 
 fn plan_create(resource: &v1::Resource, target: Type, profiles: &Mapping) -> Result<Plan, String> {
     let source = source_of(resource)?;
     if source.r#type() != Type::Raw {
-        return Err(format!("the disk is {} already, and not RAW", source.r#type().as_str_name()));
+        return Err(format!("invalid disk type {}: expected RAW", source.r#type().as_str_name()));
     }
     let size = Resource::from_proto(resource.clone()).map_err(|error| error.to_string())?;
     let size = bytes(size.scalar().unwrap_or_default());
@@ -115,7 +112,7 @@ fn plan_create(resource: &v1::Resource, target: Type, profiles: &Mapping) -> Res
         None => None,
         Some(name) => {
             let profile = profiles.get(name);
-            Some(profile.ok_or_else(|| format!("the profile '{name}' is not known"))?)
+            Some(profile.ok_or_else(|| format!("unknown disk profile '{name}'"))?)
         }
     };
     let volume = match (&source.id, profile) {
@@ -125,7 +122,7 @@ fn plan_create(resource: &v1::Resource, target: Type, profiles: &Mapping) -> Res
             Wanted::Existing(FoundVolume { id: id.clone(), bytes: size, context: context.collect() })
         }
         (None, Some(_)) => Wanted::New(size),
-        (None, None) => return Err("the disk has neither a profile nor an id".to_owned()),
+        (None, None) => return Err("the disk has neither a profile nor a volume ID".to_owned()),
     };
     let (capability, parameters) = match profile {
         Some(profile) => (profile.capability.clone(), profile.parameters.clone()),
@@ -134,12 +131,15 @@ fn plan_create(resource: &v1::Resource, target: Type, profiles: &Mapping) -> Res
     let is_block = matches!(capability.access_type, Some(AccessType::Block(_)));
     if is_block != (target == Type::Block) {
         let profile = source.profile.as_deref().unwrap_or_default();
-        return Err(format!("disks of the profile '{profile}' cannot be {}", target.as_str_name()));
+        return Err(format!(
+            "disks with profile '{profile}' cannot be converted to {}",
+            target.as_str_name()
+        ));
     }
     Ok(Plan::Create(Box::new(Create { source: resource.clone(), target, capability, parameters, volume })))
 }
 
-/// How a volume without a profile is used.
+/// Returns the default capability for a volume without a profile.
 fn plain(target: Type) -> VolumeCapability {
     let access_type = match target {
         Type::Block => AccessType::Block(BlockVolume {}),
@@ -153,18 +153,23 @@ fn plan_destroy(resource: &v1::Resource, types: &[Type]) -> Result<Plan, String>
     let source = source_of(resource)?;
     if !types.contains(&source.r#type()) {
         let names: Vec<_> = types.iter().map(Type::as_str_name).collect();
-        return Err(format!("the disk is {}, and not {}", source.r#type().as_str_name(), names.join(" or ")));
+        return Err(format!(
+            "invalid disk type {}: expected {}",
+            source.r#type().as_str_name(),
+            names.join(" or ")
+        ));
     }
     if resource.disk.as_ref().is_some_and(|disk| disk.persistence.is_some()) {
-        return Err("there is a persistent volume on the disk: destroy that first".to_owned());
+        return Err("the disk contains a persistent volume: destroy the persistent volume first".to_owned());
     }
-    let id = source.id.clone().ok_or("the disk has no id")?;
+    let id = source.id.clone().ok_or("the disk has no volume ID")?;
     let destroy = Destroy { source: resource.clone(), id, is_deleted: source.profile.is_some() };
     Ok(Plan::Destroy(Box::new(destroy)))
 }
 
 impl Create {
-    /// The disk once its volume is there; `root` is where containers find it, below the work directory of the agent.
+    /// Returns the converted disk after its volume has been created. `root` is the mount root, relative to
+    /// the agent's work directory.
     #[must_use]
     pub fn created(&self, volume: &FoundVolume, root: &str) -> v1::Resource {
         let mut resource = self.source.clone();
@@ -185,7 +190,7 @@ impl Create {
 }
 
 impl Destroy {
-    /// The disk once its volume is gone, or left alone.
+    /// Returns the RAW disk that remains after the volume has been deleted or released.
     #[must_use]
     pub fn destroyed(&self) -> v1::Resource {
         let mut resource = self.source.clone();
@@ -200,7 +205,7 @@ impl Destroy {
     }
 }
 
-/// How a disk that containers can use was made of its volume; nothing for a RAW one.
+/// Reconstructs the plan that created a usable disk from its volume. Returns `None` for a RAW disk.
 #[must_use]
 pub fn origin(disk: &Resource, profiles: &Mapping) -> Option<Box<Create>> {
     let target = disk.disk_source().filter(|target| *target != Type::Raw)?;
@@ -214,22 +219,22 @@ pub fn origin(disk: &Resource, profiles: &Mapping) -> Option<Box<Create>> {
     }
 }
 
-/// The profiles that disks were made by, or can be made by.
+/// Returns the profiles that these disks and storage pools refer to.
 #[must_use]
 pub fn profiles_of(resources: &Resources) -> BTreeSet<String> {
     let source = |resource: &Resource| resource.disk().and_then(|disk| disk.source.clone());
     resources.iter().filter_map(|resource| source(resource)?.profile).collect()
 }
 
-/// What a provider has after one disk has become another.
+/// Returns a provider's total resources after converting one disk into another.
 ///
 /// # Errors
 ///
-/// When the first is not there (any more).
+/// Fails if `total` does not contain `from`.
 pub fn replace(total: &Resources, from: &v1::Resource, to: &v1::Resource) -> Result<Resources, String> {
     let read = |resource: &v1::Resource| {
         let resource = Resource::from_proto(resource.clone()).map_err(|error| error.to_string())?;
-        // To whom it is allocated is not the provider's matter.
+        // The provider does not track allocations.
         Ok::<Resources, String>(resource.unallocated().into())
     };
     let conversion = mesos_resources::Conversion::new(read(from)?, read(to)?);
@@ -276,7 +281,7 @@ mod tests {
     }
 
     #[test]
-    fn a_piece_of_a_pool_becomes_a_volume_and_goes_back() {
+    fn pool_capacity_converts_to_a_volume_and_back() {
         let total: Resources =
             Resource::from_proto(owner().pool("fs", Scalar::from_f64(100.0))).unwrap().into();
         let piece = owner().pool("fs", Scalar::from_f64(10.0));
@@ -299,7 +304,7 @@ mod tests {
     }
 
     #[test]
-    fn a_volume_that_was_there_keeps_its_id() {
+    fn preexisting_volume_keeps_its_id() {
         let there = owner().volume(&volume("old"));
         let Ok(Plan::Create(plan_create)) = plan(&create(there.clone(), Type::Path), &profiles()) else {
             panic!()
@@ -312,7 +317,7 @@ mod tests {
     }
 
     #[test]
-    fn what_cannot_be_done_is_said() {
+    fn invalid_operations_are_rejected_with_a_reason() {
         let pool = |profile: &str| owner().pool(profile, Scalar::from_f64(1.0));
         let mut nothing = pool("fs");
         nothing.disk = None;
@@ -322,13 +327,13 @@ mod tests {
             disk.source.as_mut().unwrap().set_type(Type::Mount);
         }
         let rows = [
-            (create(pool("raw"), Type::Mount), "disks of the profile 'raw' cannot be MOUNT"),
-            (create(pool("gone"), Type::Mount), "the profile 'gone' is not known"),
-            (create(pool("fs"), Type::Block), "and not BLOCK"),
-            (create(nothing, Type::Mount), "is no disk with a source"),
-            (destroy(pool("fs")), "the disk is RAW, and not MOUNT or PATH"),
-            (destroy(persistent), "destroy that first"),
-            (Operation::default(), "is no operation of a resource provider"),
+            (create(pool("raw"), Type::Mount), "disks with profile 'raw' cannot be converted to MOUNT"),
+            (create(pool("gone"), Type::Mount), "unknown disk profile 'gone'"),
+            (create(pool("fs"), Type::Block), "invalid target type BLOCK"),
+            (create(nothing, Type::Mount), "is not a disk with a source"),
+            (destroy(pool("fs")), "invalid disk type RAW: expected MOUNT or PATH"),
+            (destroy(persistent), "destroy the persistent volume first"),
+            (Operation::default(), "resource providers do not support the"),
         ];
         for (operation, expected) in rows {
             let error = plan(&operation, &profiles()).unwrap_err();

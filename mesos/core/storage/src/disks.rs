@@ -1,4 +1,4 @@
-//! What a plugin has, as resources.
+//! Conversion of a plugin's storage pools and volumes to disk resources.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,54 +9,54 @@ use mesos_api::v1::value::Scalar as ScalarProto;
 use mesos_api::v1::{self, Label, Labels, ResourceProviderId};
 use mesos_resources::{Resource, Resources, Scalar};
 
-/// The most volumes that a provider has.
+/// The maximum number of volumes per provider.
 pub const VOLUMES_MAX: usize = 10_000;
 
-/// What a plugin has now.
+/// The storage pools and volumes that a plugin currently reports.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Found {
-    /// How many bytes can still be made into volumes, by profile. What is not here was not asked for.
+    /// The available capacity in bytes, by profile. Profiles that were not queried are absent.
     pub pools: BTreeMap<String, u64>,
-    /// The volumes that there are; `None` when the plugin does not tell, or was not asked.
+    /// The existing volumes, or `None` if the plugin does not list volumes or was not queried.
     pub volumes: Option<Vec<FoundVolume>>,
-    /// Whether an answer made no sense, and was left out: the plugin is to be asked again.
+    /// Whether an invalid response was discarded, in which case the plugin must be queried again.
     pub is_doubtful: bool,
 }
 
-/// A volume that a plugin has.
+/// A volume reported by a plugin.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct FoundVolume {
-    /// What the plugin calls it.
+    /// The CSI volume ID.
     pub id: String,
-    /// Its size in bytes.
+    /// The capacity in bytes.
     pub bytes: u64,
-    /// What the plugin says about it.
+    /// The CSI volume context.
     pub context: BTreeMap<String, String>,
 }
 
-/// Whose disks they are.
+/// The provider that owns a set of disks.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Owner {
-    /// The provider.
+    /// The provider ID.
     pub id: ResourceProviderId,
-    /// The reservations that all its disks have from the start.
+    /// The default reservations of all its disks.
     pub reservations: Vec<ReservationInfo>,
 }
 
-/// What the plugin calls the volume that a disk is; a pool is none.
+/// Returns the CSI volume ID of a disk, or `None` for a storage pool.
 #[must_use]
 pub fn volume_id(disk: &Resource) -> Option<&str> {
     disk.disk()?.source.as_ref()?.id.as_deref()
 }
 
-/// Bytes as megabytes in thousandths: never more than there is.
+/// Converts bytes to megabytes, rounding down to a thousandth so that capacity is never overstated.
 #[must_use]
 pub fn megabytes(bytes: u64) -> Scalar {
     let thousandths = (u128::from(bytes) * 1000) >> 20;
     Scalar::from_thousandths(i64::try_from(thousandths).unwrap_or(i64::MAX))
 }
 
-/// Megabytes as bytes.
+/// Converts megabytes to bytes.
 #[must_use]
 pub fn bytes(megabytes: Scalar) -> u64 {
     let thousandths = u128::from(megabytes.thousandths().unsigned_abs());
@@ -76,7 +76,7 @@ impl Owner {
         }
     }
 
-    /// Room that volumes of a profile can be made of.
+    /// Returns the RAW disk that represents a profile's storage pool.
     #[must_use]
     pub fn pool(&self, profile: &str, size: Scalar) -> v1::Resource {
         let source =
@@ -84,7 +84,7 @@ impl Owner {
         self.disk(size, source)
     }
 
-    /// A volume that nobody uses yet.
+    /// Returns the RAW disk that represents an unused volume.
     #[must_use]
     pub fn volume(&self, volume: &FoundVolume) -> v1::Resource {
         let source = Source {
@@ -96,16 +96,17 @@ impl Owner {
         self.disk(megabytes(volume.bytes), source)
     }
 
-    /// Whether a disk is as the provider first offered it.
+    /// Returns whether a disk is unchanged since the provider first offered it.
     fn is_untouched(&self, resource: &Resource) -> bool {
         let raw = resource.disk_source() == Some(Type::Raw);
         raw && resource.reservations() == self.reservations.as_slice() && resource.persistence_id().is_none()
     }
 
-    /// What the provider has, from what it had and what the plugin has now.
+    /// Returns the provider's new total resources, given its previous resources and the plugin's current
+    /// report.
     ///
-    /// Disks that frameworks have reserved or converted are kept, also when the plugin does not know them (any more): they
-    /// may hold data. The rest is what the plugin says.
+    /// Disks that frameworks have reserved or converted are kept even if the plugin does not report them,
+    /// because they may contain data. All other disks follow the plugin's report.
     #[must_use]
     pub fn reconcile(&self, had: &Resources, found: &Found) -> Resources {
         let mut total = Resources::new();
@@ -131,7 +132,7 @@ impl Owner {
                     }
                     is_kept
                 }
-                // A pool that nobody asked the plugin about.
+                // The plugin was not queried about this pool.
                 (None, _) => true,
             };
             if is_kept {
@@ -139,19 +140,20 @@ impl Owner {
             }
         }
         let pools = found.pools.iter().map(|(profile, bytes)| {
-            // What frameworks have reserved is a part of what is free in the storage.
+            // The plugin's available capacity includes the capacity that frameworks have reserved.
             let reserved = taken.get(profile.as_str()).copied().unwrap_or_default();
             self.pool(profile, megabytes(*bytes) - reserved)
         });
         let new = found.volumes.iter().flatten().filter(|volume| !seen.contains(volume.id.as_str()));
         let resources = pools.chain(new.map(|volume| self.volume(volume)));
-        // Empty ones disappear, and all of ours are valid but for reservations, which were checked.
+        // Empty disks are dropped. The others are always valid, because their reservations were validated
+        // earlier.
         total.extend(resources.filter_map(|resource| Resource::from_proto(resource).ok()));
         total
     }
 }
 
-/// What a plugin says about a volume, for frameworks.
+/// Converts a volume context to labels for frameworks.
 pub(crate) fn labels(context: &BTreeMap<String, String>) -> Option<Labels> {
     let label = |(key, value): (&String, &String)| Label { key: key.clone(), value: Some(value.clone()) };
     (!context.is_empty()).then(|| Labels { labels: context.iter().map(label).collect() })
@@ -201,7 +203,7 @@ mod tests {
     }
 
     #[test]
-    fn megabytes_never_promise_more_than_there_is() {
+    fn megabytes_never_overstate_capacity() {
         for bytes_there in [0, 1, 1048, 1049, MB, MB + 1, 123_456_789, u64::MAX >> 12] {
             let promised = bytes(megabytes(bytes_there));
             assert!(promised <= bytes_there && bytes_there - promised <= 1100, "{bytes_there} {promised}");
@@ -217,12 +219,12 @@ mod tests {
         assert!(
             total.iter().all(|disk| disk.disk_source() == Some(Type::Raw) && disk.provider_id() == Some("p"))
         );
-        // It stays the same.
+        // Reconciliation is idempotent.
         assert_eq!(owner().reconcile(&total, &found(&[("a", 2048 * MB)], &[("v", 512 * MB)])), total);
     }
 
     #[test]
-    fn what_frameworks_have_changed_is_kept() {
+    fn reserved_disks_survive_reconciliation() {
         let owner = owner();
         let mut had = owner.reconcile(&Resources::new(), &found(&[("a", 100 * MB)], &[("v", MB), ("w", MB)]));
         let volume = FoundVolume { id: "v".into(), bytes: MB, context: BTreeMap::new() };
@@ -230,17 +232,17 @@ mod tests {
         had.insert(reserve(owner.volume(&volume)));
         had.remove(&Resource::from_proto(owner.pool("a", Scalar::from_f64(30.0))).unwrap());
         had.insert(reserve(owner.pool("a", Scalar::from_f64(30.0))));
-        // The plugin has lost both volumes, and has a new one; there is less room.
+        // The plugin has lost both volumes, and reports a new volume and less capacity.
         let total = owner.reconcile(&had, &found(&[("a", 80 * MB)], &[("x", MB)]));
         let expected = [("a", 50.0), ("a reserved", 30.0), ("v reserved", 1.0), ("x", 1.0)];
         assert_eq!(sizes(&total), expected.map(|(name, size)| (name.to_owned(), size)));
-        // There is less room than was reserved.
+        // The available capacity is less than the reserved amount.
         let total = owner.reconcile(&had, &found(&[("a", 10 * MB)], &[]));
         assert_eq!(sizes(&total), [("a reserved".to_owned(), 30.0), ("v reserved".to_owned(), 1.0)]);
     }
 
     #[test]
-    fn what_the_plugin_was_not_asked_about_stays() {
+    fn unqueried_pools_and_volumes_are_kept() {
         let owner = owner();
         let had = owner.reconcile(&Resources::new(), &found(&[("a", 100 * MB)], &[("v", MB)]));
         let only_b = Found { pools: [("b".to_owned(), MB)].into(), ..Found::default() };

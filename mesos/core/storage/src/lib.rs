@@ -1,16 +1,17 @@
-//! What becomes of volumes and disks.
+//! State machines for storage volumes and disk resources.
 //!
-//! A storage provider has room, and volumes in it. Frameworks see both as RAW disks: a pool for each [profile](profiles)
-//! that can be cut into pieces, and each volume as a disk of its own. Operations turn them into disks that a container can
-//! use, and back.
+//! A storage provider manages capacity and the volumes created from it. Frameworks see both as RAW disks: one
+//! divisible storage pool per [profile](profiles), and one disk per volume. Operations convert RAW disks into
+//! disks that a container can use, and back.
 //!
-//! - [`volume`] knows the way of one volume to a container and back;
-//! - [`profiles`] says what kinds of disks there are, and what they mean to a plugin;
-//! - [`disks`] makes resources of what a plugin has, and keeps those that frameworks have changed;
-//! - [`conversion`] says what an operation asks of the plugin, and what it makes of a resource;
-//! - [`provider`] says what is written down, done and told, and in which order.
+//! - [`volume`] models the CSI lifecycle of a single volume.
+//! - [`profiles`] maps disk profiles to volume capabilities and plugin parameters.
+//! - [`disks`] converts a plugin's pools and volumes to resources, preserving those that frameworks have
+//!   changed.
+//! - [`conversion`] plans the plugin calls and the resource conversion for an operation.
+//! - [`provider`] orders checkpoints, plugin calls and status updates.
 //!
-//! Nothing here reads a clock, a disk or a socket.
+//! This crate performs no I/O and does not read the clock.
 
 #![forbid(unsafe_code)]
 

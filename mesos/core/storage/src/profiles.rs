@@ -1,4 +1,4 @@
-//! Kinds of disks, as an operator names them.
+//! Disk profiles: operator-defined names for classes of storage.
 
 use std::collections::BTreeMap;
 
@@ -7,25 +7,25 @@ use mesos_api::csi::v1::volume_capability::access_mode::Mode;
 use mesos_api::csi::v1::volume_capability::{AccessMode, AccessType, BlockVolume, MountVolume};
 use serde_json::{Map, Value};
 
-/// The most that `mount_flags` may have together, in bytes.
+/// The limit on the combined size of `mount_flags`, in bytes.
 const MOUNT_FLAGS_MAX: usize = 4096;
 
-/// What a profile stands for.
+/// The definition of a disk profile.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Profile {
-    /// How its volumes are used.
+    /// The access type and access mode of the profile's volumes.
     pub capability: VolumeCapability,
-    /// What the plugin is told when one is made.
+    /// The parameters passed to the plugin when a volume is created.
     pub parameters: BTreeMap<String, String>,
     selector: Selector,
 }
 
-/// Which providers have a profile.
+/// The resource providers that a profile applies to.
 #[derive(Debug, Clone, PartialEq, Eq)]
 enum Selector {
-    /// Those of Mesos 1.5.0 have no selector.
+    /// All providers. Profiles written for Mesos 1.5.0 have no selector.
     All,
-    /// By type and name.
+    /// The listed providers, by type and name.
     Providers(Vec<(String, String)>),
     PluginType(String),
 }
@@ -34,13 +34,13 @@ enum Selector {
 pub type Mapping = BTreeMap<String, Profile>;
 
 impl Profile {
-    /// A profile that all providers have.
+    /// Creates a profile that applies to all providers.
     #[must_use]
     pub fn new(capability: VolumeCapability, parameters: BTreeMap<String, String>) -> Self {
         Self { capability, parameters, selector: Selector::All }
     }
 
-    /// Whether a provider of this type and name, with a plugin of this type, has the profile.
+    /// Returns whether the profile applies to the provider with this type and name, and this plugin type.
     #[must_use]
     pub fn is_for(&self, provider: (&str, &str), plugin_type: &str) -> bool {
         match &self.selector {
@@ -53,8 +53,8 @@ impl Profile {
     }
 }
 
-/// Reads the file of the URI disk profile adaptor: `{"profile_matrix": {NAME: {"volume_capabilities": {...},
-/// "create_parameters": {...}}}}`, by protobuf's own rules for JSON. Unknown keys are ignored.
+/// Parses the file format of the URI disk profile adaptor, `{"profile_matrix": {NAME: {"volume_capabilities":
+/// {...}, "create_parameters": {...}}}}`, using the protobuf JSON mapping. Unknown keys are ignored.
 ///
 /// ```
 /// let mapping = mesos_storage::profiles::parse(r#"{"profile_matrix": {"fast": {"volume_capabilities": {
@@ -65,37 +65,40 @@ impl Profile {
 ///
 /// # Errors
 ///
-/// Names the profile and what is wrong with it.
+/// Returns a message that names the invalid profile and the cause.
 pub fn parse(text: &str) -> Result<Mapping, String> {
-    let value: Value =
-        serde_json::from_str(text).map_err(|error| format!("the profiles are no JSON: {error}"))?;
-    let all = value.as_object().ok_or("the profiles are no JSON object")?;
+    let value: Value = serde_json::from_str(text)
+        .map_err(|error| format!("failed to parse disk profiles as JSON: {error}"))?;
+    let all = value.as_object().ok_or("invalid disk profiles: expected a JSON object")?;
     let Some(matrix) = field(all, "profile_matrix") else { return Ok(Mapping::new()) };
-    let matrix = matrix.as_object().ok_or("'profile_matrix' is no object")?;
+    let matrix = matrix.as_object().ok_or("'profile_matrix' must be an object")?;
     let profile = |(name, manifest): (&String, &Value)| {
-        let manifest = manifest.as_object().ok_or("it is no object".to_owned()).and_then(read_profile);
-        Ok((name.clone(), manifest.map_err(|error| format!("the profile '{name}' is invalid: {error}"))?))
+        let manifest = manifest.as_object().ok_or("expected an object".to_owned()).and_then(read_profile);
+        Ok((name.clone(), manifest.map_err(|error| format!("invalid disk profile '{name}': {error}"))?))
     };
     matrix.iter().map(profile).collect()
 }
 
-/// What comes of newly read profiles when these are known already. Profiles stay, and stay what they are: disks have been
-/// made by them.
+/// Checks that newly read profiles are compatible with the known ones. Profiles cannot be changed or removed,
+/// because existing disks may have been created from them.
 ///
 /// # Errors
 ///
-/// When one is missing or has changed. All that was read is to be ignored then.
+/// Fails if a known profile is missing or has changed. The caller must then ignore the entire update.
 pub fn check_update(known: &Mapping, new: &Mapping) -> Result<(), String> {
     known.iter().try_for_each(|(name, profile)| match new.get(name) {
         Some(same) if same == profile => Ok(()),
-        Some(_) => {
-            Err(format!("the profile '{name}' has changed, which disks that it was used for cannot follow"))
-        }
-        None => Err(format!("the profile '{name}' is missing, and may be in use")),
+        Some(_) => Err(format!(
+            "disk profile '{name}' has changed; profiles are immutable because existing disks may use \
+                 them"
+        )),
+        None => Err(format!(
+            "disk profile '{name}' is missing; profiles cannot be removed because they may be in use"
+        )),
     })
 }
 
-/// A field by its name in the `.proto` file, or in the form that protobuf writes.
+/// Looks up a field by its `.proto` name or by its camel-case JSON name.
 fn field<'a>(object: &'a Map<String, Value>, name: &str) -> Option<&'a Value> {
     let mut camel = String::new();
     for part in name.split('_') {
@@ -111,7 +114,7 @@ fn field<'a>(object: &'a Map<String, Value>, name: &str) -> Option<&'a Value> {
 
 fn read_profile(manifest: &Map<String, Value>) -> Result<Profile, String> {
     let capability = field(manifest, "volume_capabilities").and_then(Value::as_object);
-    let capability = read_capability(capability.ok_or("'volume_capabilities' is missing")?)?;
+    let capability = read_capability(capability.ok_or("'volume_capabilities' is required")?)?;
     let parameters = match field(manifest, "create_parameters") {
         Some(value) => strings("create_parameters", value)?,
         None => BTreeMap::new(),
@@ -128,12 +131,12 @@ fn strings(name: &str, value: &Value) -> Result<BTreeMap<String, String>, String
 fn text(object: &Map<String, Value>, name: &str) -> Result<String, String> {
     match field(object, name) {
         None => Ok(String::new()),
-        Some(value) => value.as_str().map(str::to_owned).ok_or_else(|| format!("'{name}' is no text")),
+        Some(value) => value.as_str().map(str::to_owned).ok_or_else(|| format!("'{name}' must be a string")),
     }
 }
 
 fn read_capability(object: &Map<String, Value>) -> Result<VolumeCapability, String> {
-    let mode = field(object, "access_mode").and_then(Value::as_object).ok_or("'access_mode' is missing")?;
+    let mode = field(object, "access_mode").and_then(Value::as_object).ok_or("'access_mode' is required")?;
     let mode = match field(mode, "mode") {
         Some(Value::String(name)) => Mode::from_str_name(name),
         Some(Value::Number(number)) => number
@@ -143,28 +146,28 @@ fn read_capability(object: &Map<String, Value>) -> Result<VolumeCapability, Stri
         _ => None,
     };
     let mode =
-        mode.filter(|mode| *mode != Mode::Unknown).ok_or("'access_mode.mode' is missing or not known")?;
+        mode.filter(|mode| *mode != Mode::Unknown).ok_or("'access_mode.mode' is missing or unknown")?;
     let access_type = match (field(object, "block"), field(object, "mount")) {
-        (Some(_), Some(_)) => return Err("'block' and 'mount' are both there".to_owned()),
+        (Some(_), Some(_)) => return Err("'block' and 'mount' are mutually exclusive".to_owned()),
         (Some(_), None) => Some(AccessType::Block(BlockVolume {})),
         (None, Some(mount)) => Some(AccessType::Mount(read_mount(mount)?)),
-        (None, None) => return Err("'access_type' is missing: 'block' or 'mount'".to_owned()),
+        (None, None) => return Err("'access_type' is required: set 'block' or 'mount'".to_owned()),
     };
     Ok(VolumeCapability { access_mode: Some(AccessMode { mode: mode.into() }), access_type })
 }
 
 fn read_mount(mount: &Value) -> Result<MountVolume, String> {
-    let mount = mount.as_object().ok_or("'mount' is no object")?;
+    let mount = mount.as_object().ok_or("'mount' must be an object")?;
     let flags = match field(mount, "mount_flags") {
         None => Vec::new(),
         Some(flags) => {
-            let flags = flags.as_array().ok_or("'mount_flags' is no list")?.iter();
+            let flags = flags.as_array().ok_or("'mount_flags' must be a list")?.iter();
             let flags = flags.map(|flag| flag.as_str().map(str::to_owned));
             flags.collect::<Option<Vec<_>>>().ok_or("'mount_flags' must be a list of strings")?
         }
     };
     if flags.iter().map(String::len).sum::<usize>() > MOUNT_FLAGS_MAX {
-        return Err(format!("'mount_flags' has more than {MOUNT_FLAGS_MAX} bytes"));
+        return Err(format!("'mount_flags' exceeds the limit of {MOUNT_FLAGS_MAX} bytes"));
     }
     Ok(MountVolume { fs_type: text(mount, "fs_type")?, mount_flags: flags, ..MountVolume::default() })
 }
@@ -173,17 +176,21 @@ fn read_selector(manifest: &Map<String, Value>) -> Result<Selector, String> {
     let providers = field(manifest, "resource_provider_selector");
     match (providers, field(manifest, "csi_plugin_type_selector")) {
         (None, None) => Ok(Selector::All),
-        (Some(_), Some(_)) => Err("there are two selectors".to_owned()),
+        (Some(_), Some(_)) => {
+            Err("'resource_provider_selector' and 'csi_plugin_type_selector' are mutually exclusive"
+                .to_owned())
+        }
         (None, Some(selector)) => {
-            let selector = selector.as_object().ok_or("'csi_plugin_type_selector' is no object")?;
+            let selector = selector.as_object().ok_or("'csi_plugin_type_selector' must be an object")?;
             Ok(Selector::PluginType(text(selector, "plugin_type")?))
         }
         (Some(selector), None) => {
-            let selector = selector.as_object().ok_or("'resource_provider_selector' is no object")?;
+            let selector = selector.as_object().ok_or("'resource_provider_selector' must be an object")?;
             let none = Vec::new();
             let list = field(selector, "resource_providers").and_then(Value::as_array).unwrap_or(&none);
             let one = |provider: &Value| {
-                let provider = provider.as_object().ok_or("a selected provider is no object")?;
+                let provider =
+                    provider.as_object().ok_or("each entry of 'resource_providers' must be an object")?;
                 Ok::<_, String>((text(provider, "type")?, text(provider, "name")?))
             };
             Ok(Selector::Providers(list.iter().map(one).collect::<Result<_, _>>()?))
@@ -203,7 +210,7 @@ mod tests {
     const MOUNT: &str = r#""volume_capabilities":{"mount":{"mount_flags":["ro"]},"access_mode":{"mode":"SINGLE_NODE_WRITER"}}"#;
 
     #[test]
-    fn both_forms_of_names_are_read_and_unknown_ones_ignored() {
+    fn snake_and_camel_case_keys_are_accepted_and_unknown_keys_ignored() {
         let snake = manifest(&format!(r#"{MOUNT},"create_parameters":{{"a":"b"}},"color":"red""#)).unwrap();
         let camel = r#""volumeCapabilities":{"mount":{"mountFlags":["ro"]},"accessMode":{"mode":1}},
             "createParameters":{"a":"b"}"#;
@@ -212,27 +219,27 @@ mod tests {
     }
 
     #[test]
-    fn what_is_wrong_with_a_profile_is_named() {
+    fn invalid_profile_error_names_the_field() {
         let long = "x".repeat(5000);
         let flags = format!(
             r#""volume_capabilities":{{"mount":{{"mount_flags":["{long}"]}},"access_mode":{{"mode":1}}}}"#
         );
         let rows = [
-            ("", "'volume_capabilities' is missing"),
-            (r#""volume_capabilities":{"mount":{}}"#, "'access_mode' is missing"),
-            (r#""volume_capabilities":{"mount":{},"access_mode":{"mode":"UNKNOWN"}}"#, "not known"),
-            (r#""volume_capabilities":{"access_mode":{"mode":1}}"#, "'access_type' is missing"),
-            (flags.as_str(), "more than 4096 bytes"),
+            ("", "'volume_capabilities' is required"),
+            (r#""volume_capabilities":{"mount":{}}"#, "'access_mode' is required"),
+            (r#""volume_capabilities":{"mount":{},"access_mode":{"mode":"UNKNOWN"}}"#, "missing or unknown"),
+            (r#""volume_capabilities":{"access_mode":{"mode":1}}"#, "'access_type' is required"),
+            (flags.as_str(), "exceeds the limit of 4096 bytes"),
         ];
         for (text, expected) in rows {
             let error = manifest(text).unwrap_err();
-            assert!(error.starts_with("the profile 'p' is invalid") && error.contains(expected), "{error}");
+            assert!(error.starts_with("invalid disk profile 'p'") && error.contains(expected), "{error}");
         }
         assert!(parse("[").is_err() && parse("[]").is_err());
     }
 
     #[test]
-    fn selectors_limit_who_has_a_profile() {
+    fn selectors_restrict_a_profile_to_matching_providers() {
         let is_for = |selector: &str| {
             manifest(&format!("{MOUNT}{selector}")).unwrap().is_for(("type", "name"), "plugin")
         };
@@ -253,7 +260,7 @@ mod tests {
     }
 
     #[test]
-    fn profiles_are_added_and_never_changed() {
+    fn profiles_can_be_added_but_not_changed_or_removed() {
         let known: Mapping = [("a".to_owned(), manifest(MOUNT).unwrap())].into();
         let mut new = known.clone();
         new.insert("b".into(), manifest(MOUNT).unwrap());

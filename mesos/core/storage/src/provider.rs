@@ -1,7 +1,8 @@
-//! What a storage provider does when something happens.
+//! The state machine of a storage resource provider.
 //!
-//! One rule makes it safe to kill a provider at any moment: no [`Effect`] leaves before all that has changed until then is on
-//! disk. Changes that come while a write is under way share the next one.
+//! A provider can safely be killed at any time because of one invariant: no [`Effect`] is released until all
+//! preceding state changes are on disk. Changes made while a write is in flight are batched into the next
+//! write.
 
 mod events;
 mod journal;
@@ -28,28 +29,30 @@ use operations::End;
 use outbox::Outbox;
 use work::Waiting;
 
-/// The wait before a status is told again; it doubles up to the longest.
+/// The initial delay before a status update is resent. It doubles with each retry, up to a limit.
 const RETRY_WAIT: Duration = Duration::from_secs(10);
 const RETRY: Backoff = Backoff::new(RETRY_WAIT, Duration::from_mins(10));
 
-/// The wait before a plugin that does not say what it has is asked again.
+/// The delay before retrying a failed query of the plugin's capacity and volumes.
 const LOOK_AGAIN_WAIT: Duration = Duration::from_secs(5);
 
-/// The wait before one is asked again that has answered nonsense in part. Operations that come while it is asked are dropped.
+/// The delay before querying again after a partly invalid response. Operations that arrive during a query are
+/// dropped.
 const DOUBT_WAIT: Duration = Duration::from_secs(30);
 
-/// Where the provider is.
+/// The lifecycle phase of the provider.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Phase {
     Disconnected,
-    /// Earlier operations are being finished, then the plugin is asked what it has.
+    /// Finishing the operations from before the subscription, then querying the plugin's capacity and
+    /// volumes.
     Recovering,
-    /// There are new profiles, or doubts, and the plugin is asked about its room.
+    /// Querying the plugin's capacity, because the profiles changed or the last response was partly invalid.
     Resizing,
     Ready,
 }
 
-/// A storage provider: its disks, and the operations on them.
+/// The state of a storage provider: its disks and the operations on them.
 #[derive(Debug)]
 pub struct Model {
     owner: Owner,
@@ -57,28 +60,30 @@ pub struct Model {
     stored: Stored,
     version: Uuid,
     phase: Phase,
-    /// Whether the master takes something for done that is not: it must hear what there is.
+    /// Whether a state update must be sent, for example because the master assumes that an operation
+    /// succeeded when it did not.
     owes_state: bool,
-    /// What has not begun, in the order in which it came: it may build on what came before.
+    /// Work that has not started, in arrival order, because it may depend on earlier work.
     waiting: VecDeque<Waiting>,
-    /// What the plugin works on, by the UUID of the operation.
+    /// The operations in flight at the plugin, by operation UUID.
     running: BTreeMap<Vec<u8>, Plan>,
-    /// The disks that these turn into others.
+    /// The disks that the running operations are converting.
     claimed: Resources,
-    /// Whether a persistent volume is being emptied. Nothing begins meanwhile.
+    /// Whether a persistent volume is being wiped. No other work starts until it finishes.
     is_wiping: bool,
-    /// Numbers the subscriptions: timers of an earlier one are void.
+    /// The number of the current subscription. Timers from earlier subscriptions are ignored.
     subscription: u64,
-    /// The question to the plugin whose answer counts.
+    /// The ID of the current plugin query. Responses to other queries are ignored.
     look: Option<Uuid>,
-    /// The last question that was answered, if that made no sense in part.
+    /// The ID of the last completed query, if its response was partly invalid.
     doubt: Option<Uuid>,
     last_uuid: u128,
     outbox: Outbox,
 }
 
 impl Model {
-    /// A provider that has not subscribed. Its UUIDs are counted from `seed`, which must be random, and new at each start.
+    /// Creates an unsubscribed provider. Its UUIDs count up from `seed`, which must be a fresh random value
+    /// on every start.
     #[must_use]
     pub fn new(owner: Owner, stored: Stored, profiles: Mapping, seed: u128) -> Self {
         Self {
@@ -100,7 +105,7 @@ impl Model {
         }
     }
 
-    /// Takes in what has happened, and says what is to be done now, in order.
+    /// Handles an input and returns the effects to execute, in order.
     pub fn apply(&mut self, input: Input) -> Vec<Effect> {
         match input {
             Input::Subscribed(id) => self.subscribed(id),
@@ -170,9 +175,9 @@ impl Model {
         }
         if self.phase != Phase::Ready {
             self.owes_state = true;
-            self.refuse(apply, "the resource provider is finding out what it has");
+            self.refuse(apply, "the resource provider is reconciling its resources");
         } else if apply.resource_version_uuid != self.version {
-            self.refuse(apply, "the resources have changed meanwhile");
+            self.refuse(apply, "the resource version is out of date");
         } else {
             let operation = operations::pending(apply);
             self.outbox.record(operation.clone());
@@ -184,7 +189,7 @@ impl Model {
     fn reconcile(&mut self, operation_uuid: Uuid) {
         if self.stored.operations.get(&operation_uuid.value).is_none() {
             let unknown = ApplyOperation { operation_uuid, ..ApplyOperation::default() };
-            self.refuse(unknown, "the resource provider does not know the operation");
+            self.refuse(unknown, "the operation is unknown to the resource provider");
         }
     }
 
@@ -202,7 +207,8 @@ impl Model {
         self.tell_status(uuid, RETRY_WAIT);
     }
 
-    /// Tells how an operation ended, again and again until that is acknowledged.
+    /// Sends an operation's terminal status and schedules a retry, which repeats until the status is
+    /// acknowledged.
     fn tell_status(&mut self, uuid: &[u8], wait: Duration) {
         let Some(update) = self.stored.operations.update(uuid) else { return };
         self.outbox.push(Effect::Status(Box::new(update)));
@@ -210,7 +216,8 @@ impl Model {
         self.outbox.push(Effect::After(wait, again));
     }
 
-    /// Not while reservations or persistent volumes wait: whoever hears the state takes them for a part of it.
+    /// Sends a pending state update, unless reservation or persistent volume operations are still queued: the
+    /// receiver would assume that the state already includes them.
     fn tell_state_if_owed(&mut self) {
         if self.phase == Phase::Ready && !self.is_wiping && std::mem::take(&mut self.owes_state) {
             self.version = self.new_uuid();
@@ -229,7 +236,8 @@ impl Model {
         }
     }
 
-    /// Asks the plugin what it has, once it works on nothing: volumes that are being made are nobody's yet.
+    /// Queries the plugin once no operations are in flight, because a volume that is still being created
+    /// belongs to no resource yet.
     fn look_when_idle(&mut self) {
         let is_wanted = matches!(self.phase, Phase::Recovering | Phase::Resizing) && self.look.is_none();
         if is_wanted && self.running.is_empty() {
@@ -265,7 +273,7 @@ impl Model {
 mod tests {
     use super::*;
 
-    /// What comes of an input, with all that waits for the disk.
+    /// Applies an input and returns its effects, including those that wait for a write.
     fn step(model: &mut Model, input: Input) -> Vec<Effect> {
         let mut effects = model.apply(input);
         if effects.iter().any(|effect| matches!(effect, Effect::Write(_))) {
@@ -275,7 +283,7 @@ mod tests {
     }
 
     #[test]
-    fn plugin_that_has_answered_nonsense_is_asked_again_until_it_does_not() {
+    fn plugin_is_queried_again_until_its_response_is_valid() {
         let owner = Owner { id: "p".into(), reservations: Vec::new() };
         let mut model = Model::new(owner, Stored::default(), Mapping::default(), 1);
         let mut effects = step(&mut model, Input::Subscribed("p".into()));

@@ -1,4 +1,4 @@
-//! How far a volume is on its way to a container, and what is to be done next.
+//! The CSI lifecycle of a single volume.
 
 use std::collections::BTreeMap;
 
@@ -6,11 +6,12 @@ use mesos_api::csi::state::VolumeState;
 use mesos_api::csi::state::volume_state::State;
 use mesos_api::csi::v1::VolumeCapability;
 
-/// One volume of a plugin: its record, which is on disk before anything is done.
+/// The state of a CSI volume, which is checkpointed before each call to the plugin.
 ///
-/// On its way to a container a volume is made available to the node, staged there, and published; then all of that is
-/// undone in reverse. While a step is being taken, the record says so. Whoever comes back to such a record does not
-/// know whether the step was taken: it is repeated, or undone, which plugins allow.
+/// Before a container can use a volume, the controller publishes it to the node, and the node stages and
+/// publishes it. Teardown undoes these steps in reverse order. While a call is in flight, the record holds a
+/// transitional state. After a crash it is unknown whether that call took effect, so the call is repeated or
+/// undone, which is safe because CSI calls are idempotent.
 ///
 /// ```
 /// use mesos_storage::volume::{Action, Goal, Steps, Volume};
@@ -19,7 +20,7 @@ use mesos_api::csi::v1::VolumeCapability;
 /// let steps = Steps { controller_publish: false, node_stage: true };
 /// let mut taken = Vec::new();
 /// while let Some(action) = volume.next(Goal::Published, steps, "boot-1") {
-///     // Here the record is written, and the plugin called.
+///     // Checkpoint the record and call the plugin here.
 ///     volume.finish(action, "boot-1");
 ///     taken.push(action);
 /// }
@@ -30,16 +31,16 @@ pub struct Volume {
     record: VolumeState,
 }
 
-/// What a volume is to become.
+/// The target state of a volume.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Goal {
-    /// Ready for a container.
+    /// Published on the node and ready for a container.
     Published,
-    /// Nowhere but in the storage: it can be deleted then.
+    /// Not published to any node, so that it can be deleted.
     Created,
 }
 
-/// A call that brings a volume on. Each is named after it.
+/// A CSI call that changes the state of a volume. Each variant is named after its call.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[allow(missing_docs)]
 pub enum Action {
@@ -51,12 +52,12 @@ pub enum Action {
     ControllerUnpublish,
 }
 
-/// Which of the steps a plugin has; publishing on the node is there always.
+/// The optional lifecycle steps that a plugin supports. `NodePublishVolume` is always required.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Steps {
-    /// Its controller publishes volumes to nodes.
+    /// Whether the controller service publishes volumes to nodes.
     pub controller_publish: bool,
-    /// Its node service stages them.
+    /// Whether the node service stages volumes.
     pub node_stage: bool,
 }
 
@@ -70,13 +71,13 @@ impl Steps {
     }
 }
 
-/// A record that nobody can go on with.
+/// The error for a volume record whose state is unknown.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error("the record of the volume has no state that is known: {0}")]
+#[error("the volume record has an unknown state: {0}")]
 pub struct UnknownState(pub i32);
 
 impl Volume {
-    /// A volume that has been made, or was found, to be used in one way.
+    /// Returns the initial state of a newly created or adopted volume with the given capability.
     #[must_use]
     pub fn created(
         capability: VolumeCapability,
@@ -93,11 +94,11 @@ impl Volume {
         Self { record }
     }
 
-    /// Takes up a record. After another boot nothing is mounted any more.
+    /// Restores a volume from its record. After a reboot, the volume is treated as no longer mounted.
     ///
     /// # Errors
     ///
-    /// When the record does not say where the volume is.
+    /// Fails if the record's state is unknown.
     pub fn recover(mut record: VolumeState, boot_id: &str) -> Result<Self, UnknownState> {
         use State::{
             ControllerPublish, ControllerUnpublish, Created, NodePublish, NodeReady, NodeStage,
@@ -108,7 +109,8 @@ impl Volume {
             Ok(Created | NodeReady | ControllerPublish | ControllerUnpublish) => {}
             Ok(Published | NodePublish | NodeUnpublish | VolReady | NodeStage | NodeUnstage) => {
                 if !record.boot_id.is_empty() && record.boot_id != boot_id {
-                    // The old boot id stays, and says that the plugin may remember the volume on the node.
+                    // Keep the old boot ID as a sign that the plugin may still have state for the volume on
+                    // this node.
                     record.set_state(NodeReady);
                 }
             }
@@ -116,33 +118,33 @@ impl Volume {
         Ok(Self { record })
     }
 
-    /// What is written to disk.
+    /// Returns the record to checkpoint.
     #[must_use]
     pub fn record(&self) -> &VolumeState {
         &self.record
     }
 
-    /// Whether a container can use it now.
+    /// Returns whether the volume is ready for a container.
     #[must_use]
     pub fn is_published(&self) -> bool {
         self.record.state() == State::Published
     }
 
-    /// How the volume is used.
+    /// Returns the volume capability.
     #[must_use]
     pub fn capability(&self) -> Option<&VolumeCapability> {
         self.record.volume_capability.as_ref()
     }
 
-    /// Remembers what the controller says that the node must be told.
+    /// Stores the publish context, which the controller returns for use in node calls.
     pub fn set_publish_context(&mut self, context: BTreeMap<String, String>) {
         self.record.publish_volume_info = context;
     }
 
-    /// The next call on the way to the goal; `None` when it is reached.
+    /// Returns the next call needed to reach the goal, or `None` if it has been reached.
     ///
-    /// The record says from now on that the call is being made, and must be on disk before it is. Steps that the
-    /// plugin does not have are passed over.
+    /// The record enters the call's transitional state and must be checkpointed before the call is made.
+    /// Steps that the plugin does not support are skipped.
     pub fn next(&mut self, goal: Goal, steps: Steps, boot_id: &str) -> Option<Action> {
         loop {
             let action = self.wanted(goal)?;
@@ -168,9 +170,9 @@ impl Volume {
             (Goal::Published, Created | ControllerPublish | Unknown) => Some(Action::ControllerPublish),
             (Goal::Published, NodeReady | NodeStage) => Some(Action::NodeStage),
             (Goal::Published, VolReady | NodePublish) => Some(Action::NodePublish),
-            // It was here before the machine was started anew.
+            // The volume was staged or published before a reboot.
             (Goal::Created, NodeReady) if !self.record.boot_id.is_empty() => Some(Action::NodeUnpublish),
-            // What was begun is undone in full before it is done anew.
+            // An interrupted teardown step is completed before the volume is set up again.
             (_, NodeUnpublish) | (Goal::Created, Published | NodePublish) => Some(Action::NodeUnpublish),
             (_, NodeUnstage) | (Goal::Created, VolReady | NodeStage) => Some(Action::NodeUnstage),
             (_, ControllerUnpublish) | (Goal::Created, NodeReady | ControllerPublish) => {
@@ -179,8 +181,8 @@ impl Volume {
         }
     }
 
-    /// A call has succeeded. If it failed, nothing is to be done: it may have had an effect, and the record says that
-    /// it was begun.
+    /// Records that a call succeeded. A failed call needs no handling: it may have taken effect, and the
+    /// record already shows that it was started.
     pub fn finish(&mut self, action: Action, boot_id: &str) {
         let (_, after) = states(action);
         self.record.set_state(after);
@@ -193,7 +195,7 @@ impl Volume {
     }
 }
 
-/// The states while a call is being made, and after it.
+/// Returns the states during and after a call.
 fn states(action: Action) -> (State, State) {
     match action {
         Action::ControllerPublish => (State::ControllerPublish, State::NodeReady),
@@ -241,19 +243,19 @@ mod tests {
     }
 
     #[test]
-    fn a_call_that_failed_is_repeated_alone() {
+    fn only_the_failed_call_is_retried() {
         let mut volume = volume();
         volume.next(Goal::Published, ALL, "boot");
         volume.finish(Action::ControllerPublish, "boot");
         volume.next(Goal::Published, ALL, "boot");
         volume.finish(Action::NodeStage, "boot");
         assert_eq!(volume.next(Goal::Published, ALL, "boot"), Some(Action::NodePublish));
-        // It fails.
+        // The call fails, so `finish` is not called.
         assert_eq!(volume.next(Goal::Published, ALL, "boot"), Some(Action::NodePublish));
     }
 
     #[test]
-    fn after_another_boot_the_volume_is_staged_and_published_anew() {
+    fn volume_is_staged_and_published_again_after_a_reboot() {
         let mut published = volume();
         walk(&mut published, Goal::Published, ALL);
         let same = Volume::recover(published.record().clone(), "boot").unwrap();
@@ -265,7 +267,7 @@ mod tests {
     }
 
     #[test]
-    fn after_another_boot_the_plugin_is_told_of_all_that_is_undone() {
+    fn teardown_after_a_reboot_makes_every_call() {
         let mut published = volume();
         walk(&mut published, Goal::Published, ALL);
         let mut other = Volume::recover(published.record().clone(), "later").unwrap();
@@ -274,12 +276,12 @@ mod tests {
     }
 
     proptest! {
-        /// Whatever was begun and broke off, each way ends where it should, and nothing stays behind: what was begun
-        /// and is not known to have failed is undone.
+        /// Regardless of which calls are interrupted, the calls stay in a valid order, and teardown undoes
+        /// every step that may have taken effect.
         #[test]
-        fn nothing_stays_behind(tries in prop::collection::vec((any::<bool>(), 0..7_usize), 1..20)) {
+        fn teardown_leaves_no_plugin_state_after_interruptions(tries in prop::collection::vec((any::<bool>(), 0..7_usize), 1..20)) {
             let mut volume = volume();
-            // What the plugin may hold: made available, staged, published.
+            // The state that the plugin may hold: controller-published, staged, node-published.
             let mut held = [false; 3];
             let mut call = |action: Action| match action {
                 Action::ControllerPublish => held[0] = true,
@@ -294,7 +296,7 @@ mod tests {
                 for step in 0.. {
                     let Some(action) = volume.next(goal, ALL, "boot") else { break };
                     call(action);
-                    // Its answer is lost, and the agent starts anew.
+                    // The response is lost and the agent restarts.
                     if step == breaks_after {
                         volume = Volume::recover(volume.record().clone(), "boot").unwrap();
                         break;

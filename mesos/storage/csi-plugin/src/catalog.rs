@@ -1,4 +1,4 @@
-//! Which volumes and snapshots there are, and the rules for new ones.
+//! The catalog of volumes and snapshots, and the validation of new ones.
 
 use std::collections::BTreeMap;
 
@@ -10,22 +10,22 @@ use crate::options::Backing;
 use crate::record::{Snapshot, Source, Usage, Volume};
 use crate::request::{self, Range};
 
-/// The size of a volume for which nobody asks for one: 1 GiB.
+/// The default volume size: 1 GiB.
 const SIZE: i64 = 1 << 30;
 
-/// The smallest image, in bytes: a file system wants some room for itself.
+/// The minimum image size in bytes, which leaves space for file system metadata.
 const IMAGE_MIN: i64 = 1 << 20;
 
-/// Which volumes and snapshots there are.
+/// The existing volumes and snapshots.
 #[derive(Debug, Default)]
 pub(crate) struct Catalog {
     pub(crate) volumes: BTreeMap<String, Volume>,
     pub(crate) snapshots: BTreeMap<String, Snapshot>,
-    /// The last number that was given.
+    /// The last serial number assigned.
     pub(crate) serial: u64,
 }
 
-/// A volume that is asked for.
+/// A validated `CreateVolume` request.
 #[derive(Debug)]
 pub(crate) struct Wanted {
     name: String,
@@ -52,20 +52,22 @@ impl Wanted {
     }
 }
 
-/// What the parameters say. There is only one that means something.
+/// Parses the parameters. `backing` is the only supported key.
 pub(crate) fn backing(parameters: &BTreeMap<String, String>) -> Result<Option<Backing>, Status> {
     request::map("parameters", parameters)?;
     let unknown = parameters.keys().find(|key| *key != "backing");
     if let Some(key) = unknown {
         return Err(Status::invalid_argument(format!(
-            "'parameters' has '{key}', and may only have 'backing'"
+            "unknown key '{key}' in 'parameters': only 'backing' is supported"
         )));
     }
     let backing = parameters.get("backing").map(|text| text.parse());
-    backing.transpose().map_err(|error| Status::invalid_argument(format!("'parameters.backing': {error}")))
+    backing
+        .transpose()
+        .map_err(|error| Status::invalid_argument(format!("invalid 'parameters.backing': {error}")))
 }
 
-/// The kind of volume that can be used in all these ways.
+/// Selects a backing that supports all the requested capabilities.
 pub(crate) fn backing_for(
     usages: &[Usage],
     asked: Option<Backing>,
@@ -75,19 +77,19 @@ pub(crate) fn backing_for(
     match asked {
         Some(backing) => fits(backing).map(|()| backing).map_err(Status::invalid_argument),
         None if fits(default).is_ok() => Ok(default),
-        // An image is good for everything.
+        // An image supports every capability.
         None => Ok(Backing::Image),
     }
 }
 
 impl Catalog {
-    /// The volume, or that there is none.
+    /// Returns the volume, or `NOT_FOUND`.
     pub(crate) fn volume(&mut self, id: &str) -> Result<&mut Volume, Status> {
         request::required("volume_id", id)?;
-        self.volumes.get_mut(id).ok_or_else(|| Status::not_found(format!("there is no volume '{id}'")))
+        self.volumes.get_mut(id).ok_or_else(|| Status::not_found(format!("volume '{id}' not found")))
     }
 
-    /// How many bytes volumes and snapshots have together.
+    /// Returns the combined size of all volumes and snapshots, in bytes.
     pub(crate) fn used(&self) -> i64 {
         let volumes = self.volumes.values().map(|volume| volume.capacity);
         volumes.chain(self.snapshots.values().map(|snapshot| snapshot.size)).fold(0, i64::saturating_add)
@@ -98,42 +100,43 @@ impl Catalog {
         self.serial
     }
 
-    /// The volume of this name, if there is one, and it is what is wanted.
+    /// Returns the existing volume with the requested name, if any, or `ALREADY_EXISTS` if it is incompatible
+    /// with the request.
     pub(crate) fn existing(&self, wanted: &Wanted) -> Result<Option<&Volume>, Status> {
         let Some(volume) = self.volumes.values().find(|volume| volume.name == wanted.name) else {
             return Ok(None);
         };
         let differs = if !wanted.range.holds(volume.capacity) {
-            format!("has {} bytes", volume.capacity)
+            format!("has a capacity of {} bytes", volume.capacity)
         } else if volume.parameters != wanted.parameters {
-            "was made with other parameters".to_owned()
+            "was created with different parameters".to_owned()
         } else if volume.source != wanted.source {
-            "has another source".to_owned()
+            "has a different content source".to_owned()
         } else if let Some(reason) = wanted.usages.iter().find_map(|usage| usage.fits(volume.backing).err()) {
-            format!("cannot be used so: {reason}")
+            format!("does not support the requested capability: {reason}")
         } else {
             return Ok(Some(volume));
         };
-        Err(Status::already_exists(format!("the volume '{}' is there already, and {differs}", volume.name)))
+        Err(Status::already_exists(format!("volume '{}' already exists and {differs}", volume.name)))
     }
 
-    /// What is to be made, with so many bytes left.
+    /// Plans a new volume, given the available capacity in bytes.
     pub(crate) fn plan(&mut self, wanted: Wanted, default: Backing, room: i64) -> Result<Volume, Status> {
         let source = match &wanted.source {
             None => None,
             Some(Source::Snapshot(id)) => match self.snapshots.get(id) {
                 Some(snapshot) => Some((snapshot.backing, snapshot.size, snapshot.fs_type.clone())),
-                None => return Err(Status::not_found(format!("there is no snapshot '{id}'"))),
+                None => return Err(Status::not_found(format!("snapshot '{id}' not found"))),
             },
             Some(Source::Volume(id)) => match self.volumes.get(id) {
                 Some(volume) => Some((volume.backing, volume.capacity, volume.fs_type.clone())),
-                None => return Err(Status::not_found(format!("there is no volume '{id}' to copy"))),
+                None => return Err(Status::not_found(format!("source volume '{id}' not found"))),
             },
         };
         let asked = wanted.backing.or(source.as_ref().map(|(backing, _, _)| *backing));
         let backing = backing_for(&wanted.usages, asked, default)?;
         if source.as_ref().is_some_and(|(of_source, _, _)| *of_source != backing) {
-            return Err(Status::invalid_argument("the source of the volume has another 'backing'"));
+            return Err(Status::invalid_argument("the content source has a different 'backing'"));
         }
         let least = source.as_ref().map_or(0, |(_, size, _)| *size);
         let capacity = match wanted.range.required {
@@ -143,13 +146,17 @@ impl Catalog {
         };
         let range = |text| Err(Status::out_of_range(text));
         if capacity < least || !wanted.range.holds(capacity) {
-            return range(format!("the source of the volume has {least} bytes, which do not fit"));
+            return range(format!(
+                "the content source is {least} bytes, which does not fit the requested capacity range"
+            ));
         }
         if backing == Backing::Image && capacity < IMAGE_MIN {
-            return range(format!("an image has at least {IMAGE_MIN} bytes, and not {capacity}"));
+            return range(format!(
+                "an image must be at least {IMAGE_MIN} bytes, but {capacity} were requested"
+            ));
         }
         if capacity > room {
-            let text = format!("{capacity} bytes are asked for, and {room} are left");
+            let text = format!("insufficient capacity: {capacity} bytes requested, {room} available");
             return Err(Status::resource_exhausted(text));
         }
         Ok(Volume {
@@ -168,10 +175,10 @@ impl Catalog {
     }
 }
 
-/// A page of what is in the order of its serial numbers, and the token of the next one.
+/// Returns one page of items in serial number order, and the token for the next page.
 ///
-/// A token is the number of the last one on its page: it stays good when that one is deleted, and what is made
-/// meanwhile comes on the last page.
+/// The token is the serial number of the last item on the page. It remains valid if that item is deleted, and
+/// items created during pagination appear on the last page.
 pub(crate) fn page<T>(
     all: impl Iterator<Item = T>,
     serial: impl Fn(&T) -> u64,
@@ -184,7 +191,7 @@ pub(crate) fn page<T>(
     let after = match starting_token {
         "" => 0,
         token => token.parse().ok().filter(|after| *after <= last_serial).ok_or_else(|| {
-            Status::aborted(format!("'starting_token' {token:?} is none: begin with the first page again"))
+            Status::aborted(format!("invalid 'starting_token' {token:?}: restart from the first page"))
         })?,
     };
     let mut rest: Vec<T> = all.filter(|item| serial(item) > after).collect();
@@ -202,12 +209,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn pages_hold_all_once_whatever_is_deleted_meanwhile() {
+    fn pagination_returns_each_item_once_despite_deletions() {
         let get = |all: &[u64], max, token: &str| {
             page(all.iter().copied(), |it| *it, 9, max, token).map_err(|status| status.code())
         };
         assert_eq!(get(&[3, 1, 2, 5], 2, ""), Ok((vec![1, 2], "2".to_owned())));
-        // 2 is deleted, 6 is made.
+        // Item 2 is deleted and item 6 is created.
         assert_eq!(get(&[3, 1, 5, 6], 2, "2"), Ok((vec![3, 5], "5".to_owned())));
         assert_eq!(get(&[3, 1, 5, 6], 2, "5"), Ok((vec![6], String::new())));
         assert_eq!(get(&[1, 2], 0, ""), Ok((vec![1, 2], String::new())));

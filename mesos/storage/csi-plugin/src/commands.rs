@@ -1,4 +1,4 @@
-//! Programs of the system that do the work: they know more about file systems than we would.
+//! Execution of the system utilities to which the plugin delegates file system work.
 
 use std::ffi::OsStr;
 use std::io::ErrorKind;
@@ -6,10 +6,10 @@ use std::process::{Command, Stdio};
 
 use libprocess_grpc::Status;
 
-/// The longest text of a failed program that is passed on.
+/// The limit on the length of a failed command's output in an error message.
 const TEXT_MAX: usize = 1000;
 
-/// Runs a program to its end, and gives what it writes.
+/// Runs a program to completion and returns its standard output.
 pub(crate) fn run<S: AsRef<OsStr>>(
     program: &str,
     arguments: impl IntoIterator<Item = S>,
@@ -18,9 +18,9 @@ pub(crate) fn run<S: AsRef<OsStr>>(
     command.args(arguments).stdin(Stdio::null()).env("LC_ALL", "C");
     let output = command.output().map_err(|error| match error.kind() {
         ErrorKind::NotFound => {
-            Status::failed_precondition(format!("the program '{program}' is not installed, and is needed"))
+            Status::failed_precondition(format!("required program '{program}' is not installed"))
         }
-        _ => Status::internal(format!("cannot run '{program}': {error}")),
+        _ => Status::internal(format!("failed to run '{program}': {error}")),
     })?;
     if output.status.success() {
         return Ok(String::from_utf8_lossy(&output.stdout).trim().to_owned());

@@ -1,4 +1,4 @@
-//! What is done with volumes from anywhere. Here that is this machine, too.
+//! The CSI Controller service. In this plugin it runs on the same node as the volumes.
 
 use std::time::{SystemTime, UNIX_EPOCH};
 
@@ -26,7 +26,7 @@ use crate::plugin::Local;
 use crate::record::{Attached, Snapshot, Source, Usage, Volume};
 use crate::request::{self, Range};
 
-/// The calls that not every plugin has.
+/// The optional controller capabilities that this plugin supports.
 const CAPABILITIES: [Rpc; 11] = [
     Rpc::CreateDeleteVolume,
     Rpc::PublishUnpublishVolume,
@@ -57,8 +57,8 @@ impl Controller for Local {
         let reachable = self.is_reachable(request.accessibility_requirements.as_ref());
         let wanted = Wanted::read(request)?;
         if !reachable {
-            let text =
-                "volumes can only be had on this machine, which 'accessibility_requirements' rules out";
+            let text = "'accessibility_requirements' excludes this node, the only one on which the plugin can \
+                 create volumes";
             return Err(Status::resource_exhausted(text));
         }
         self.work(move |local, catalog, store| {
@@ -87,7 +87,7 @@ impl Controller for Local {
                 return Ok(DeleteVolumeResponse {});
             };
             if volume.is_in_use() {
-                return Err(Status::failed_precondition(format!("the volume '{}' is in use", volume.id)));
+                return Err(Status::failed_precondition(format!("volume '{}' is in use", volume.id)));
             }
             store.remove_volume(&volume.id)?;
             catalog.volumes.remove(&request.volume_id);
@@ -109,13 +109,17 @@ impl Controller for Local {
         self.work(move |local, catalog, store| {
             let volume = catalog.volume(&request.volume_id)?;
             if request.node_id != local.options.node_id {
-                return Err(Status::not_found(format!("there is no node '{}'", request.node_id)));
+                return Err(Status::not_found(format!("node '{}' not found", request.node_id)));
             }
             wanted.usage.fits(volume.backing).map_err(Status::invalid_argument)?;
             match &volume.attached {
                 Some(attached) if *attached == wanted => {}
                 Some(_) => {
-                    let text = format!("the volume '{}' is published to this node in another way", volume.id);
+                    let text = format!(
+                        "volume '{}' is already published to this node with a different capability or \
+                         read-only flag",
+                        volume.id
+                    );
                     return Err(Status::already_exists(text));
                 }
                 None => change(volume, store, |volume| volume.attached = Some(wanted))?,
@@ -131,11 +135,11 @@ impl Controller for Local {
     ) -> Result<ControllerUnpublishVolumeResponse, Status> {
         request::required("volume_id", &request.volume_id)?;
         self.work(move |local, catalog, store| {
-            // Without a node all are meant. On others there is never anything.
+            // An empty node ID means all nodes. Volumes are never published to other nodes.
             let is_here = request.node_id.is_empty() || request.node_id == local.options.node_id;
             if let Some(volume) = catalog.volumes.get_mut(&request.volume_id).filter(|_| is_here) {
                 if volume.staged.is_some() || !volume.published.is_empty() {
-                    let text = format!("the volume '{}' is still used on the node", volume.id);
+                    let text = format!("volume '{}' is still staged or published on the node", volume.id);
                     return Err(Status::failed_precondition(text));
                 }
                 change(volume, store, |volume| volume.attached = None)?;
@@ -151,7 +155,7 @@ impl Controller for Local {
     ) -> Result<ValidateVolumeCapabilitiesResponse, Status> {
         request::required("volume_id", &request.volume_id)?;
         if request.volume_capabilities.is_empty() {
-            return Err(Status::invalid_argument("'volume_capabilities' is missing"));
+            return Err(Status::invalid_argument("'volume_capabilities' is required"));
         }
         self.work(move |local, catalog, _| {
             let volume = catalog.volume(&request.volume_id)?;
@@ -162,11 +166,11 @@ impl Controller for Local {
             });
             let wrong = wrong.or_else(|| {
                 let other = !request.volume_context.is_empty() && request.volume_context != context;
-                other.then(|| "'volume_context' is not that of the volume".to_owned())
+                other.then(|| "'volume_context' does not match the volume".to_owned())
             });
             let wrong = wrong.or_else(|| {
                 let other = !request.parameters.is_empty() && request.parameters != volume.parameters;
-                other.then(|| "'parameters' are not those of the volume".to_owned())
+                other.then(|| "'parameters' does not match the volume".to_owned())
             });
             let confirmed = wrong.is_none().then_some(Confirmed {
                 volume_context: request.volume_context,
@@ -198,7 +202,7 @@ impl Controller for Local {
         let asked = backing(&request.parameters)?;
         let elsewhere = request.accessible_topology.is_some_and(|asked| !self.is_here(&asked));
         self.work(move |local, catalog, _| {
-            // What cannot be made has no capacity.
+            // Report zero capacity for volumes that cannot be created.
             let usages: Result<Vec<Usage>, _> = request.volume_capabilities.iter().map(Usage::read).collect();
             let kind = usages.and_then(|usages| backing_for(&usages, asked, local.options.backing));
             let can_be_made = kind.and_then(|backing| local.can_have(backing)).is_ok();
@@ -216,21 +220,27 @@ impl Controller for Local {
         request::required("name", &request.name)?;
         request::required("source_volume_id", &request.source_volume_id)?;
         if let Some(key) = request.parameters.keys().next() {
-            return Err(Status::invalid_argument(format!("'parameters' has '{key}', and may have nothing")));
+            return Err(Status::invalid_argument(format!(
+                "unknown key '{key}' in 'parameters': snapshots take no parameters"
+            )));
         }
         self.work(move |local, catalog, store| {
             if let Some(snapshot) = catalog.snapshots.values().find(|it| it.name == request.name) {
                 if snapshot.volume == request.source_volume_id {
                     return Ok(CreateSnapshotResponse { snapshot: Some(snapshot.write()) });
                 }
-                let text = format!("the snapshot '{}' is there already, of another volume", request.name);
+                let text =
+                    format!("snapshot '{}' already exists with a different source volume", request.name);
                 return Err(Status::already_exists(text));
             }
             let room = local.largest(catalog)?;
             let serial = catalog.next_serial();
             let volume = catalog.volume(&request.source_volume_id)?;
             if volume.capacity > room {
-                let text = format!("the snapshot would have {} bytes, and {room} are left", volume.capacity);
+                let text = format!(
+                    "insufficient capacity for the snapshot: {} bytes required, {room} available",
+                    volume.capacity
+                );
                 return Err(Status::resource_exhausted(text));
             }
             let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
@@ -287,7 +297,7 @@ impl Controller for Local {
     ) -> Result<ControllerExpandVolumeResponse, Status> {
         request::required("volume_id", &request.volume_id)?;
         if request.capacity_range.is_none() {
-            return Err(Status::invalid_argument("'capacity_range' is missing"));
+            return Err(Status::invalid_argument("'capacity_range' is required"));
         }
         let range = Range::read(request.capacity_range.as_ref())?;
         let usage = request.volume_capability.as_ref().map(Usage::read).transpose()?;
@@ -297,17 +307,19 @@ impl Controller for Local {
             let fits = usage.map_or(Ok(()), |usage| usage.fits(volume.backing));
             fits.map_err(Status::invalid_argument)?;
             if volume.capacity > range.limit {
-                let text = format!("the volume has {} bytes already, and cannot shrink", volume.capacity);
+                let text = format!("the volume is already {} bytes and cannot shrink", volume.capacity);
                 return Err(Status::out_of_range(text));
             }
             if range.required > volume.capacity {
                 if range.required - volume.capacity > room {
-                    return Err(Status::out_of_range(format!("the volume can only grow by {room} bytes")));
+                    return Err(Status::out_of_range(format!(
+                        "insufficient capacity: the volume can grow by at most {room} bytes"
+                    )));
                 }
                 change(volume, store, |volume| volume.capacity = range.required)?;
             }
             if volume.backing == Backing::Image {
-                // Also when an earlier try has broken off here.
+                // Always resize, in case an earlier attempt was interrupted after it updated the record.
                 store.set_size(volume)?;
             }
             Ok(ControllerExpandVolumeResponse {
@@ -319,7 +331,7 @@ impl Controller for Local {
     }
 }
 
-/// Changes what is known of a volume, on disk first.
+/// Updates a volume's record, on disk first and then in memory.
 pub(crate) fn change(
     volume: &mut Volume,
     store: &crate::store::Store,
@@ -335,12 +347,12 @@ pub(crate) fn change(
 }
 
 impl Local {
-    /// Whether volumes on this machine are what is asked for.
+    /// Returns whether volumes on this node satisfy the topology requirement.
     fn is_reachable(&self, requirement: Option<&TopologyRequirement>) -> bool {
         requirement.is_none_or(|it| it.requisite.is_empty() || it.requisite.iter().any(|it| self.is_here(it)))
     }
 
-    /// Whether this machine is one of those that a topology names.
+    /// Returns whether this node matches the topology.
     fn is_here(&self, topology: &mesos_api::csi::v1::Topology) -> bool {
         let own = self.topology();
         topology.segments.iter().all(|(key, value)| own.segments.get(key) == Some(value))
@@ -348,9 +360,9 @@ impl Local {
 
     fn can_have(&self, backing: Backing) -> Result<(), Status> {
         match (backing, self.options.publish_by) {
-            (Backing::Image, PublishBy::Link) => {
-                Err(Status::invalid_argument("images must be mounted, which this plugin may not do"))
-            }
+            (Backing::Image, PublishBy::Link) => Err(Status::invalid_argument(
+                "image volumes require mounting, but this plugin publishes by symbolic link",
+            )),
             _ => Ok(()),
         }
     }

@@ -1,4 +1,4 @@
-//! Who the plugin is.
+//! The CSI Identity service.
 
 use libprocess_grpc::Status;
 use mesos_api::csi::v1::plugin_capability::{Service, Type, VolumeExpansion, service, volume_expansion};
@@ -40,7 +40,7 @@ impl Identity for Local {
             true => Ok(ProbeResponse { ready: Some(true) }),
             false => {
                 let root = self.options.root.display();
-                Err(Status::failed_precondition(format!("the directory of the volumes, {root}, is gone")))
+                Err(Status::failed_precondition(format!("the volume root directory '{root}' does not exist")))
             }
         }
     }

@@ -1,9 +1,10 @@
-//! A CSI plugin for the disks of one machine.
+//! A CSI plugin for node-local storage.
 //!
-//! A volume is a directory, or an image: a file with a file system, or without one for whoever wants a block device.
-//! Directories cost nothing and keep to no size; images keep to theirs, and need root and loop devices. The plugin has
-//! both services and everything that CSI 1.x has for volumes on one node: snapshots, clones, growing, statistics. It is
-//! the command `mesos csi-plugin`, and an example of how a plugin answers in each case that the specification names.
+//! A volume is either a directory or an image file. An image contains a file system, or is left unformatted
+//! for use as a block device. Directories have no overhead but do not enforce their capacity; images enforce
+//! it, but require root and loop devices. The plugin implements the controller and node services and all CSI
+//! 1.x features for single-node volumes: snapshots, cloning, expansion and statistics. It runs as
+//! `mesos csi-plugin`, and also serves as an example of how to handle each case in the specification.
 //!
 //! ```
 //! use libprocess::Node;
@@ -56,5 +57,5 @@ mod usage;
 pub use options::{Backing, Options, PublishBy};
 pub use plugin::{LocalPlugin, StartError};
 
-/// The name of the plugin, as the specification wants it: a domain.
+/// The plugin name, in the domain name notation that the specification requires.
 pub const NAME: &str = "local.csi.mesos.apache.org";

@@ -1,4 +1,4 @@
-//! Mounts and loop devices, by the programs of util-linux.
+//! Mounts and loop devices, managed with util-linux commands.
 
 use std::fs;
 use std::io::ErrorKind;
@@ -9,12 +9,13 @@ use libprocess_grpc::Status;
 
 use crate::commands::run;
 
-/// Whether something is mounted exactly there.
+/// Returns whether `path` is a mount point.
 pub(crate) fn is_mounted(path: &Path) -> Result<bool, Status> {
-    let failed =
-        |error| Status::internal(format!("cannot see what is mounted at {}: {error}", path.display()));
+    let failed = |error| {
+        Status::internal(format!("failed to check whether '{}' is a mount point: {error}", path.display()))
+    };
     let (Some(parent), Some(name)) = (path.parent(), path.file_name()) else { return Ok(false) };
-    // The table has no links, and the way there may lead through some.
+    // The mount table has canonical paths, but the parent directory may contain symbolic links.
     let path = match parent.canonicalize() {
         Err(error) if error.kind() == ErrorKind::NotFound => return Ok(false),
         parent => parent.map_err(failed)?.join(name),
@@ -26,7 +27,8 @@ pub(crate) fn is_mounted(path: &Path) -> Result<bool, Status> {
     Ok(points.map(unescape).any(|point| point == path.as_os_str().as_bytes()))
 }
 
-/// Blanks and the like are written as a backslash and three octal digits.
+/// Decodes the octal escapes (a backslash and three digits) that `mountinfo` uses for whitespace and other
+/// special characters.
 fn unescape(field: &[u8]) -> Vec<u8> {
     let mut out = Vec::with_capacity(field.len());
     let mut rest = field;
@@ -46,7 +48,7 @@ fn unescape(field: &[u8]) -> Vec<u8> {
     out
 }
 
-/// Shows at `to` what is at `from`.
+/// Bind-mounts `from` at `to`.
 pub(crate) fn bind(from: &Path, to: &Path, flags: &[String], readonly: bool) -> Result<(), Status> {
     run("mount", ["--bind".as_ref(), from.as_os_str(), to.as_os_str()])?;
     let mut options: Vec<&str> = flags.iter().map(String::as_str).collect();
@@ -59,16 +61,16 @@ pub(crate) fn bind(from: &Path, to: &Path, flags: &[String], readonly: bool) -> 
     let options = format!("remount,bind,{}", options.join(","));
     let changed = run("mount", ["-o".as_ref(), options.as_ref(), to.as_os_str()]);
     changed.map(drop).inspect_err(|_| {
-        // Nothing half done stays behind.
+        // Roll back the bind mount.
         let _ = unmount(to);
     })
 }
 
-/// Mounts a device with a file system.
+/// Mounts the file system on a device.
 pub(crate) fn mount(device: &str, to: &Path, fs_type: &str, flags: &[String]) -> Result<(), Status> {
     let mut options: Vec<&str> = flags.iter().map(String::as_str).collect();
     if fs_type == "xfs" {
-        // A clone has the identity of its source.
+        // A clone has the same file system UUID as its source.
         options.push("nouuid");
     }
     let options = if options.is_empty() { "defaults".to_owned() } else { options.join(",") };
@@ -77,16 +79,16 @@ pub(crate) fn mount(device: &str, to: &Path, fs_type: &str, flags: &[String]) ->
     run("mount", arguments).map(drop)
 }
 
-/// Takes away what is mounted there, if anything is.
+/// Unmounts `path` if it is a mount point.
 pub(crate) fn unmount(path: &Path) -> Result<(), Status> {
-    // It may have been mounted several times.
+    // Several mounts may be stacked on the same path.
     while is_mounted(path)? {
         run("umount", [path])?;
     }
     Ok(())
 }
 
-/// Removes the mount point or link that was made for a container.
+/// Removes the mount point or symbolic link at a target path.
 pub(crate) fn remove_target(path: &Path) -> Result<(), Status> {
     let removed = match fs::symlink_metadata(path) {
         Ok(found) if found.is_dir() => fs::remove_dir(path),
@@ -95,13 +97,13 @@ pub(crate) fn remove_target(path: &Path) -> Result<(), Status> {
     };
     match removed {
         Err(error) if error.kind() != ErrorKind::NotFound => {
-            Err(Status::internal(format!("cannot remove {}: {error}", path.display())))
+            Err(Status::internal(format!("failed to remove '{}': {error}", path.display())))
         }
         _ => Ok(()),
     }
 }
 
-/// The loop device of an image, if it has one.
+/// Returns the loop device attached to an image, if any.
 pub(crate) fn loop_of(image: &Path) -> Result<Option<String>, Status> {
     let devices = run(
         "losetup",
@@ -110,7 +112,7 @@ pub(crate) fn loop_of(image: &Path) -> Result<Option<String>, Status> {
     Ok(devices.lines().map(str::trim).find(|name| !name.is_empty()).map(str::to_owned))
 }
 
-/// The loop device of an image, made if there is none.
+/// Returns the loop device of an image, attaching one if necessary.
 pub(crate) fn attach(image: &Path) -> Result<String, Status> {
     match loop_of(image)? {
         Some(device) => Ok(device),
@@ -118,7 +120,7 @@ pub(crate) fn attach(image: &Path) -> Result<String, Status> {
     }
 }
 
-/// Gives back the loop device of an image.
+/// Detaches the loop device of an image.
 pub(crate) fn detach(image: &Path) -> Result<(), Status> {
     match loop_of(image)? {
         Some(device) => run("losetup", ["--detach", &device]).map(drop),
@@ -126,7 +128,7 @@ pub(crate) fn detach(image: &Path) -> Result<(), Status> {
     }
 }
 
-/// Makes a device, and what is mounted from it, as large as its image.
+/// Expands a loop device, and the file system mounted from it, to the size of its image.
 pub(crate) fn grow(device: &str, fs_type: Option<&str>, mounted_at: Option<&Path>) -> Result<(), Status> {
     run("losetup", ["--set-capacity", device])?;
     match (fs_type, mounted_at) {
@@ -136,9 +138,10 @@ pub(crate) fn grow(device: &str, fs_type: Option<&str>, mounted_at: Option<&Path
     }
 }
 
-/// Makes a file system of the ext family, which is not mounted, as large as its device.
+/// Expands an unmounted ext file system to the size of its device.
 pub(crate) fn grow_unmounted(device: &str) -> Result<(), Status> {
-    // It fails when it has mended something, too. What is still damaged, the next program refuses.
+    // `e2fsck` also exits with an error after a successful repair. If the file system is still corrupt,
+    // `resize2fs` rejects it.
     let _ = run("e2fsck", ["-fp", device]);
     run("resize2fs", [device]).map(drop)
 }
@@ -148,7 +151,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn mount_points_are_found_whatever_they_are_called() {
+    fn mount_points_are_detected_despite_escapes_and_symlinks() {
         assert_eq!(unescape(br"/mnt/a\040b\134c\x"), br"/mnt/a b\c\x");
         assert!(is_mounted(Path::new("/proc")).unwrap());
         assert!(!is_mounted(Path::new("/proc/self")).unwrap());

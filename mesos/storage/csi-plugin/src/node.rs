@@ -1,4 +1,4 @@
-//! What is done with volumes where they are used.
+//! The CSI Node service.
 
 use std::fs::{self, File};
 use std::io::ErrorKind;
@@ -28,10 +28,11 @@ use crate::request::{self, Range};
 use crate::store::Store;
 use crate::usage;
 
-/// The file system that an image gets when nobody asks for one.
+/// The default file system for images.
 const FILE_SYSTEM: &str = "ext4";
 
-/// Stands for the file system of an image that somebody has had as a device: he may have written anything.
+/// The placeholder file system type of an image that has been used as a block device and may contain
+/// anything.
 const UNKNOWN: &str = "unknown";
 
 #[mesos_csi::async_trait]
@@ -75,12 +76,15 @@ impl Node for Local {
             }
             let wanted = Staged { path: request.staging_target_path, usage };
             if volume.staged.as_ref().is_some_and(|staged| *staged != wanted) {
-                let text = format!("the volume '{}' is staged elsewhere, or in another way", volume.id);
+                let text = format!(
+                    "volume '{}' is already staged at a different path or with a different capability",
+                    volume.id
+                );
                 return Err(Status::already_exists(text));
             }
             change(volume, store, |volume| volume.staged = Some(wanted.clone()))?;
             local.stage(volume, store, &wanted).inspect_err(|_| {
-                // What failed is not staged.
+                // Roll back the failed staging.
                 let _ = local.unstage(volume, store, Path::new(&wanted.path));
                 let _ = change(volume, store, |volume| volume.staged = None);
             })?;
@@ -102,7 +106,9 @@ impl Node for Local {
                 return Ok(NodeUnstageVolumeResponse {});
             }
             if let Some(path) = volume.published.keys().next() {
-                return Err(Status::failed_precondition(format!("the volume is still published at {path}")));
+                return Err(Status::failed_precondition(format!(
+                    "the volume is still published at '{path}'"
+                )));
             }
             local.unstage(volume, store, Path::new(&request.staging_target_path))?;
             change(volume, store, |volume| volume.staged = None)?;
@@ -126,29 +132,31 @@ impl Node for Local {
             usage.fits(volume.backing).map_err(Status::failed_precondition)?;
             let Some(staged) = volume.staged.clone().filter(|it| it.path == request.staging_target_path)
             else {
-                let text = format!("the volume '{}' is not staged at 'staging_target_path'", volume.id);
+                let text = format!("volume '{}' is not staged at 'staging_target_path'", volume.id);
                 return Err(Status::failed_precondition(text));
             };
             if staged.usage.access.is_block() != usage.access.is_block() {
-                return Err(Status::failed_precondition("the volume is staged in another way".to_owned()));
+                return Err(Status::failed_precondition("the volume is staged with a different access type".to_owned()));
             }
             if taken {
                 return Err(Status::already_exists("another volume is published at 'target_path'"));
             }
             let readonly = request.readonly || volume.attached.as_ref().is_some_and(|it| it.readonly);
             if readonly && usage.access.is_block() {
-                // A mount that is read-only keeps nobody from writing to the device on it.
+                // A read-only mount of a device node does not prevent writes to the device.
                 return Err(Status::failed_precondition("a block device cannot be published read-only"));
             }
             let wanted = Attached { usage, readonly };
             match volume.published.get(&request.target_path) {
                 Some(published) if *published == wanted => {}
                 Some(_) => {
-                    let text = "the volume is published at 'target_path' in another way";
+                    let text = "the volume is already published at 'target_path' with a different capability or \
+                         read-only flag";
                     return Err(Status::already_exists(text));
                 }
                 None if !wanted.usage.shared && !volume.published.is_empty() => {
-                    let text = "the volume is published at another place, and only one may write";
+                    let text = "the volume is already published at another path, and the access mode allows only \
+                         one";
                     return Err(Status::failed_precondition(text));
                 }
                 None => {
@@ -218,11 +226,15 @@ impl Node for Local {
             let volume = catalog.volume(&request.volume_id)?;
             let access = access_at(volume, &request.volume_path)?;
             if usage.is_some_and(|usage| usage.access.is_block() != access.is_block()) {
-                return Err(Status::invalid_argument("the volume is not used like 'volume_capability'"));
+                return Err(Status::invalid_argument(
+                    "'volume_capability' does not match the volume's access type",
+                ));
             }
             if !range.holds(volume.capacity) {
-                let text =
-                    format!("the volume has {} bytes: let the controller expand it first", volume.capacity);
+                let text = format!(
+                    "volume capacity ({} bytes) is out of range: call ControllerExpandVolume first",
+                    volume.capacity
+                );
                 return Err(Status::out_of_range(text));
             }
             if let (Backing::Image, Some(device)) = (volume.backing, mounts::loop_of(&store.content(volume))?)
@@ -236,17 +248,22 @@ impl Node for Local {
     }
 }
 
-/// How the volume is used at a path, which must be one where it is.
+/// Returns the access type of the volume at `path`, or `NOT_FOUND` if it is neither staged nor published
+/// there.
 fn access_at(volume: &Volume, path: &str) -> Result<Access, Status> {
     let published = volume.published.get(path).map(|published| &published.usage);
     let staged = volume.staged.as_ref().filter(|staged| staged.path == path).map(|staged| &staged.usage);
     let usage = published.or(staged);
     usage.map(|usage| usage.access.clone()).ok_or_else(|| {
-        Status::not_found(format!("the volume '{}' is not at 'volume_path' {path}", volume.id))
+        Status::not_found(format!(
+            "volume '{}' is not staged or published at 'volume_path' {path}",
+            volume.id
+        ))
     })
 }
 
-/// What the user of a device has left on its image: nothing, or a file system. All else would be lost by making one.
+/// Detects the file system on an image that was used as a block device. Returns `None` if the image is empty,
+/// and fails for any other content, which formatting would destroy.
 fn file_system_on(image: &Path) -> Result<Option<String>, Status> {
     if fs::metadata(image).is_ok_and(|found| found.blocks() == 0) {
         return Ok(None);
@@ -255,13 +272,14 @@ fn file_system_on(image: &Path) -> Result<Option<String>, Status> {
     match run("blkid", options.into_iter().chain([image])) {
         Ok(found) if FILE_SYSTEMS.contains(&found.as_str()) => Ok(Some(found)),
         _ => Err(Status::failed_precondition(format!(
-            "the volume was written to as a block device, and blkid finds none of {} on it: use it as a device",
+            "the volume was written as a block device and has no supported file system ({}): use block \
+             access",
             FILE_SYSTEMS.join(", ")
         ))),
     }
 }
 
-/// Undoes what was done at a path for a container.
+/// Unmounts and removes a target path.
 fn unpublish(target: &Path) -> Result<(), Status> {
     mounts::unmount(target)?;
     mounts::remove_target(target)
@@ -269,11 +287,11 @@ fn unpublish(target: &Path) -> Result<(), Status> {
 
 fn create_directory(path: &Path) -> Result<(), Status> {
     fs::create_dir_all(path)
-        .map_err(|error| Status::internal(format!("cannot create {}: {error}", path.display())))
+        .map_err(|error| Status::internal(format!("failed to create '{}': {error}", path.display())))
 }
 
 impl Local {
-    /// Makes a volume ready for publishing. What is done already, before a crash or a restart, is found.
+    /// Stages a volume. Steps that were completed before a crash or restart are detected and skipped.
     fn stage(&self, volume: &mut Volume, store: &Store, staged: &Staged) -> Result<(), Status> {
         let (path, content) = (Path::new(&staged.path), store.content(volume));
         if self.options.publish_by == PublishBy::Link {
@@ -298,13 +316,13 @@ impl Local {
         let fs_type = if fs_type.is_empty() { None } else { Some(fs_type.clone()) };
         let fs_type = match (&volume.fs_type, fs_type) {
             (Some(there), Some(wanted)) if *there != wanted => {
-                let text = format!("the volume has a file system of type {there}, and not {wanted}");
+                let text = format!("the volume has file system type {there}, but {wanted} was requested");
                 return Err(Status::failed_precondition(text));
             }
             (Some(there), _) => there.clone(),
             (None, wanted) => {
                 let wanted = wanted.unwrap_or_else(|| FILE_SYSTEM.to_owned());
-                // All that can be on it is a file system that was being made.
+                // Forcing is safe: the image can only contain the remains of an interrupted `mkfs`.
                 let anyway = if wanted == "xfs" { "-qf" } else { "-qF" };
                 run(&format!("mkfs.{wanted}"), [anyway, &device])?;
                 change(volume, store, |volume| volume.fs_type = Some(wanted.clone()))?;
@@ -312,12 +330,13 @@ impl Local {
             }
         };
         mounts::mount(&device, path, &fs_type, flags)?;
-        // A copy may be larger than what it was copied from, and the volume may have grown while it was nowhere.
+        // A clone may be larger than its source, and the volume may have been expanded while it was not
+        // staged.
         let grown = mounts::grow(&device, Some(&fs_type), Some(path));
         if grown.is_ok() || fs_type == "xfs" {
             return grown;
         }
-        // What is mounted grows only for who has CAP_SYS_RESOURCE.
+        // Online resizing requires `CAP_SYS_RESOURCE`, so fall back to resizing offline.
         mounts::unmount(path)?;
         mounts::grow_unmounted(&device)?;
         mounts::mount(&device, path, &fs_type, flags)
@@ -352,7 +371,7 @@ impl Local {
         match &wanted.usage.access {
             Access::Mount { .. } => {
                 create_directory(target)?;
-                // After a restart of the machine nothing is staged, whatever the record says.
+                // After a reboot nothing is staged, regardless of the record.
                 if !mounts::is_mounted(Path::new(&staged.path))? {
                     return Err(Status::failed_precondition("the volume must be staged again"));
                 }
@@ -368,7 +387,7 @@ impl Local {
                 create_directory(parent)?;
                 let made = File::options().create(true).append(true).open(target);
                 made.map_err(|error| {
-                    Status::internal(format!("cannot create {}: {error}", target.display()))
+                    Status::internal(format!("failed to create '{}': {error}", target.display()))
                 })?;
                 mounts::bind(Path::new(&device), target, &[], wanted.readonly)
             }
@@ -376,17 +395,20 @@ impl Local {
     }
 }
 
-/// Puts a link to a directory where a container looks for it.
+/// Publishes a directory by creating a symbolic link to it at the target path.
 fn link(content: &Path, target: &Path, readonly: bool) -> Result<(), Status> {
     if readonly {
-        return Err(Status::failed_precondition("a link cannot be read-only: let the plugin mount volumes"));
+        return Err(Status::failed_precondition(
+            "a symbolic link cannot be read-only: configure the plugin to mount volumes",
+        ));
     }
     if fs::read_link(target).is_ok_and(|to| to == content) {
         return Ok(());
     }
-    // Before CSI 1 callers make the directory themselves.
-    let failed =
-        |error: std::io::Error| Status::internal(format!("cannot link {}: {error}", target.display()));
+    // Before CSI 1.0, the caller creates the target directory, which must be removed first.
+    let failed = |error: std::io::Error| {
+        Status::internal(format!("failed to create link '{}': {error}", target.display()))
+    };
     match fs::remove_dir(target) {
         Err(error) if error.kind() != ErrorKind::NotFound => return Err(failed(error)),
         _ => {}

@@ -1,4 +1,4 @@
-//! What the plugin is told at its start.
+//! Plugin configuration.
 
 use std::fmt;
 use std::path::PathBuf;
@@ -6,24 +6,25 @@ use std::str::FromStr;
 
 use serde::{Deserialize, Serialize};
 
-/// What the plugin is told at its start.
+/// The startup configuration of the plugin.
 #[derive(Debug, Clone)]
 pub struct Options {
-    /// Where volumes and snapshots are kept.
+    /// The directory in which volumes and snapshots are stored.
     pub root: PathBuf,
-    /// What this machine is called: the node id of CSI.
+    /// The CSI node ID of this machine.
     pub node_id: String,
-    /// How many bytes volumes and snapshots may have together. Without a limit each may be as large as the file system:
-    /// they take only what is written to them.
+    /// The limit on the combined size of volumes and snapshots, in bytes. Without a limit, each may be as
+    /// large as the file system, because they consume space only as data is written.
     pub capacity: Option<u64>,
-    /// What a volume is, unless its parameter `backing` says otherwise.
+    /// The default backing, which a volume's `backing` parameter overrides.
     pub backing: Backing,
-    /// How volumes get to where containers look for them.
+    /// The method of publishing volumes at their target paths.
     pub publish_by: PublishBy,
 }
 
 impl Options {
-    /// Keeps directories below `root`, and mounts them if this process may.
+    /// Returns options that store directory volumes under `root` and, if this process runs as root, publish
+    /// them by mounting.
     pub fn new(root: impl Into<PathBuf>, node_id: impl Into<String>) -> Self {
         let may_mount = nix::unistd::geteuid().is_root();
         Self {
@@ -36,13 +37,13 @@ impl Options {
     }
 }
 
-/// What a volume is.
+/// The storage that backs a volume.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Backing {
-    /// A directory, which keeps to no size.
+    /// A directory. Its capacity is not enforced.
     Directory,
-    /// A file with a file system, or a block device.
+    /// An image file, which contains a file system or is used as a block device.
     Image,
 }
 
@@ -53,7 +54,7 @@ impl FromStr for Backing {
         match text {
             "directory" => Ok(Self::Directory),
             "image" => Ok(Self::Image),
-            _ => Err(format!("'{text}' is neither 'directory' nor 'image'")),
+            _ => Err(format!("expected 'directory' or 'image', got '{text}'")),
         }
     }
 }
@@ -67,12 +68,12 @@ impl fmt::Display for Backing {
     }
 }
 
-/// How volumes get to where containers look for them.
+/// The method of publishing volumes at their target paths.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum PublishBy {
-    /// They are mounted there, which only root may do.
+    /// Mount the volume. Requires root.
     Mount,
-    /// There is a symbolic link to them. Only directories can be used so, and never read-only.
+    /// Create a symbolic link. Supports only directory volumes, and not read-only access.
     Link,
 }
 
@@ -83,7 +84,7 @@ impl FromStr for PublishBy {
         match text {
             "mount" => Ok(Self::Mount),
             "link" => Ok(Self::Link),
-            _ => Err(format!("'{text}' is neither 'mount' nor 'link'")),
+            _ => Err(format!("expected 'mount' or 'link', got '{text}'")),
         }
     }
 }

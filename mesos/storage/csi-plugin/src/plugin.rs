@@ -1,4 +1,4 @@
-//! Starting and ending the plugin.
+//! Plugin startup and shutdown, and the state shared by its services.
 
 use std::collections::BTreeMap;
 use std::fs::File;
@@ -16,48 +16,49 @@ use crate::catalog::Catalog;
 use crate::options::Options;
 use crate::store::Store;
 
-/// A plugin that serves. Dropping the handle does not end it.
+/// A handle to a running plugin. Dropping it does not stop the plugin.
 #[derive(Debug)]
 pub struct LocalPlugin {
     server: Server,
     lock: Arc<File>,
 }
 
-/// Why the plugin does not start.
+/// An error from starting the plugin.
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
 pub enum StartError {
-    /// What is kept cannot be read.
-    #[error("cannot take up the volumes in {}: {reason}", root.display())]
+    /// The root directory could not be locked or read.
+    #[error("failed to load volumes from '{}': {reason}", root.display())]
     Root {
-        /// Where they are kept.
+        /// The root directory.
         root: PathBuf,
-        /// What is wrong.
+        /// The cause of the failure.
         reason: String,
     },
-    /// The socket.
+    /// The server could not listen on the socket.
     #[error(transparent)]
     Serve(#[from] ServerError),
 }
 
-/// What answers: all three services are this.
+/// The implementation of all three CSI services.
 #[derive(Clone)]
 pub(crate) struct Local {
     pub(crate) options: Arc<Options>,
     node: Node,
     store: Store,
-    /// One call at a time works with volumes: nobody sees one that is half made.
+    /// The lock serializes calls, so that no call observes a partly created volume.
     catalog: Mutex<Catalog>,
-    /// Held for as long as anything answers.
+    /// The lock on the root directory, held as long as any service is running.
     _lock: Arc<File>,
 }
 
 impl LocalPlugin {
-    /// Serves CSI at a unix socket.
+    /// Starts serving CSI on a Unix socket.
     ///
     /// # Errors
     ///
-    /// When what is kept in [`Options::root`] cannot be read, another plugin serves it, or nobody can listen at the socket.
+    /// Fails if [`Options::root`] cannot be read or is in use by another plugin, or if the socket cannot be
+    /// bound.
     pub async fn start(node: &Node, options: Options, socket: &Path) -> Result<Self, StartError> {
         let store = Store::new(options.root.clone());
         let wrong = |reason: String| StartError::Root { root: options.root.clone(), reason };
@@ -81,41 +82,41 @@ impl LocalPlugin {
         Ok(Self { server, lock })
     }
 
-    /// Ends it after the calls that are under way. Volumes stay as they are, mounted ones as well.
+    /// Stops the plugin after the calls in flight have finished. Volumes are left unchanged and stay mounted.
     pub async fn stop(self) {
         self.server.shutdown().await;
-        // If that fails, the lock goes with the process.
+        // If unlocking fails, the lock is released when the process exits.
         let _ = self.lock.unlock();
     }
 }
 
 impl Local {
-    /// Does something with volumes, on a thread where it may take its time. Once begun it comes to its end, also when
-    /// the caller has gone.
+    /// Runs `work` on a blocking thread with the catalog locked. Once started, it runs to completion even if
+    /// the call is canceled.
     pub(crate) async fn work<T: Send + 'static>(
         &self,
         work: impl FnOnce(&Self, &mut Catalog, &Store) -> Result<T, Status> + Send + 'static,
     ) -> Result<T, Status> {
-        let ending = |_| Status::unavailable("the plugin is ending");
+        let ending = |_| Status::unavailable("the plugin is shutting down");
         let mut catalog = self.catalog.lock().await.map_err(ending)?;
         let local = self.clone();
         let done = self.node.run_blocking(move || work(&local, &mut catalog, &local.store));
         done.await.map_err(ending)?
     }
 
-    /// Where volumes can be reached: on this machine.
+    /// Returns the topology from which volumes are accessible: this node.
     pub(crate) fn topology(&self) -> Topology {
         let segments = [(format!("{}/node", crate::NAME), self.options.node_id.clone())];
         Topology { segments: BTreeMap::from(segments) }
     }
 
-    /// How many bytes nobody has been promised yet.
+    /// Returns the number of bytes not yet allocated to volumes or snapshots.
     pub(crate) fn room(&self, catalog: &Catalog) -> Result<i64, Status> {
         Ok(self.size()?.saturating_sub(catalog.used()).max(0))
     }
 
-    /// How large a new volume or snapshot may be. Most use less than they are promised: as long as nobody says how much
-    /// there is for all, each may have as much as there is.
+    /// Returns the maximum size of a new volume or snapshot. Most volumes use less than their capacity, so
+    /// without a configured limit the disk is overcommitted and each may be as large as the file system.
     pub(crate) fn largest(&self, catalog: &Catalog) -> Result<i64, Status> {
         match self.options.capacity {
             Some(_) => self.room(catalog),
@@ -129,7 +130,8 @@ impl Local {
             None => {
                 let root = &self.options.root;
                 let size = nix::sys::statvfs::statvfs(root).map_err(|error| {
-                    let text = format!("cannot see how large the disk of {} is: {error}", root.display());
+                    let text =
+                        format!("failed to get the size of the file system at '{}': {error}", root.display());
                     Status::internal(text)
                 })?;
                 size.blocks().saturating_mul(size.fragment_size())

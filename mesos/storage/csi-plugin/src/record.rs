@@ -1,4 +1,4 @@
-//! What is remembered of volumes and snapshots.
+//! The persistent records of volumes and snapshots.
 
 use std::collections::BTreeMap;
 
@@ -11,29 +11,29 @@ use serde::{Deserialize, Serialize};
 
 use crate::options::Backing;
 
-/// A volume.
+/// The record of a volume.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Volume {
     pub(crate) id: String,
-    /// Counts what was made, in order: pages of lists go by it.
+    /// The creation sequence number, which orders list pages.
     pub(crate) serial: u64,
-    /// What it was asked for as.
+    /// The name from the `CreateVolume` request.
     pub(crate) name: String,
-    /// In bytes.
+    /// The capacity in bytes.
     pub(crate) capacity: i64,
     pub(crate) backing: Backing,
     pub(crate) parameters: BTreeMap<String, String>,
     pub(crate) source: Option<Source>,
-    /// The file system on an image, once there is one.
+    /// The file system type of an image, once it is formatted.
     pub(crate) fs_type: Option<String>,
-    /// The controller has made it available here.
+    /// Set if the controller has published the volume to this node.
     pub(crate) attached: Option<Attached>,
     pub(crate) staged: Option<Staged>,
-    /// Where containers find it, by path.
+    /// The publications on this node, by target path.
     pub(crate) published: BTreeMap<String, Attached>,
 }
 
-/// What the first content of a volume was.
+/// The source of a volume's initial content.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub(crate) enum Source {
@@ -41,41 +41,41 @@ pub(crate) enum Source {
     Volume(String),
 }
 
-/// How a volume is available somewhere.
+/// The capability and read-only flag with which a volume is published.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Attached {
     pub(crate) usage: Usage,
     pub(crate) readonly: bool,
 }
 
-/// Where and how a volume is staged.
+/// The path and capability with which a volume is staged.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Staged {
     pub(crate) path: String,
     pub(crate) usage: Usage,
 }
 
-/// A snapshot.
+/// The record of a snapshot.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Snapshot {
     pub(crate) id: String,
     pub(crate) serial: u64,
     pub(crate) name: String,
-    /// Of which volume.
+    /// The ID of the source volume.
     pub(crate) volume: String,
-    /// The size of that volume, in bytes.
+    /// The size of the source volume, in bytes.
     pub(crate) size: i64,
     pub(crate) backing: Backing,
     pub(crate) fs_type: Option<String>,
-    /// Seconds since 1970.
+    /// The creation time, in seconds since the Unix epoch.
     pub(crate) created: i64,
 }
 
-/// A capability that was understood.
+/// A validated volume capability.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Usage {
     pub(crate) access: Access,
-    /// Whether several may write at different places of the machine.
+    /// Whether the volume may be published for writing at several paths on the node.
     pub(crate) shared: bool,
 }
 
@@ -92,29 +92,29 @@ impl Access {
     }
 }
 
-/// The file systems that images get.
+/// The file system types supported for images.
 pub(crate) const FILE_SYSTEMS: [&str; 3] = ["ext4", "ext3", "xfs"];
 
 impl Usage {
-    /// Reads a capability.
+    /// Parses and validates a volume capability.
     pub(crate) fn read(capability: &v1::VolumeCapability) -> Result<Self, Status> {
         let wrong = |text: String| Status::invalid_argument(text);
         let mode = capability.access_mode.as_ref().map_or(Mode::Unknown, |mode| mode.mode());
         let shared = match mode {
             Mode::SingleNodeWriter | Mode::SingleNodeReaderOnly | Mode::SingleNodeSingleWriter => false,
             Mode::SingleNodeMultiWriter => true,
-            Mode::Unknown => return Err(wrong("'access_mode' is missing or not known".into())),
+            Mode::Unknown => return Err(wrong("'access_mode' is missing or unknown".into())),
             Mode::MultiNodeReaderOnly | Mode::MultiNodeSingleWriter | Mode::MultiNodeMultiWriter => {
-                return Err(wrong("the disks of a machine are of no use on others".into()));
+                return Err(wrong("multi-node access modes are not supported for node-local volumes".into()));
             }
         };
         let access = match &capability.access_type {
-            None => return Err(wrong("'access_type' is missing: 'block' or 'mount'".into())),
+            None => return Err(wrong("'access_type' is required: set 'block' or 'mount'".into())),
             Some(AccessType::Block(_)) => Access::Block,
             Some(AccessType::Mount(MountVolume { fs_type, mount_flags, volume_mount_group })) => {
                 if !fs_type.is_empty() && !FILE_SYSTEMS.contains(&fs_type.as_str()) {
                     return Err(wrong(format!(
-                        "'fs_type' may be {}, and not '{fs_type}'",
+                        "unsupported 'fs_type' '{fs_type}': expected one of {}",
                         FILE_SYSTEMS.join(", ")
                     )));
                 }
@@ -127,12 +127,14 @@ impl Usage {
         Ok(Self { access, shared })
     }
 
-    /// Whether volumes of this kind can be used so.
+    /// Checks that volumes with this backing support the capability.
     pub(crate) fn fits(&self, backing: Backing) -> Result<(), String> {
         match (&self.access, backing) {
-            (Access::Block, Backing::Directory) => Err("a directory is no block device".into()),
+            (Access::Block, Backing::Directory) => {
+                Err("directory volumes do not support block access".into())
+            }
             (Access::Mount { fs_type, .. }, Backing::Directory) if !fs_type.is_empty() => {
-                Err("a directory has no file system of its own: leave 'fs_type' out, or take images".into())
+                Err("directory volumes do not support 'fs_type': omit it or use an image volume".into())
             }
             _ => Ok(()),
         }
@@ -142,7 +144,7 @@ impl Usage {
 impl Source {
     pub(crate) fn read(source: Option<&VolumeContentSource>) -> Result<Option<Self>, Status> {
         let Some(source) = source else { return Ok(None) };
-        let missing = |field| Err(Status::invalid_argument(format!("'{field}' is missing")));
+        let missing = |field| Err(Status::invalid_argument(format!("'{field}' is required")));
         match &source.r#type {
             Some(SourceType::Snapshot(SnapshotSource { snapshot_id })) if snapshot_id.is_empty() => {
                 missing("volume_content_source.snapshot.snapshot_id")
@@ -166,12 +168,12 @@ impl Source {
 }
 
 impl Volume {
-    /// Whether anybody has it on this machine.
+    /// Returns whether the volume is attached, staged or published on this node.
     pub(crate) fn is_in_use(&self) -> bool {
         self.attached.is_some() || self.staged.is_some() || !self.published.is_empty()
     }
 
-    /// What others are told.
+    /// Converts the record to a CSI `Volume` message.
     pub(crate) fn write(&self, topology: v1::Topology) -> v1::Volume {
         v1::Volume {
             capacity_bytes: self.capacity,
@@ -184,7 +186,7 @@ impl Volume {
 }
 
 impl Snapshot {
-    /// What others are told.
+    /// Converts the record to a CSI `Snapshot` message.
     pub(crate) fn write(&self) -> v1::Snapshot {
         v1::Snapshot {
             size_bytes: self.size,

@@ -1,4 +1,4 @@
-//! What every request is checked for.
+//! Validation of request fields.
 
 use std::collections::BTreeMap;
 use std::path::{Component, Path};
@@ -8,16 +8,16 @@ use mesos_api::csi::v1::{CapacityRange, VolumeCapability};
 
 use crate::record::Usage;
 
-/// The longest name or id.
+/// The length limit for names and IDs.
 const TEXT_MAX: usize = 128;
 
-/// The longest path.
+/// The length limit for paths.
 const PATH_MAX: usize = 4096;
 
-/// The longest that the keys and values of a map may be together.
+/// The limit on the combined size of a map's keys and values.
 const MAP_MAX: usize = 4096;
 
-/// A name or id that must be there.
+/// Validates a required name or ID.
 pub(crate) fn required<'a>(field: &str, value: &'a str) -> Result<&'a str, Status> {
     text(field, value, TEXT_MAX)
 }
@@ -25,19 +25,22 @@ pub(crate) fn required<'a>(field: &str, value: &'a str) -> Result<&'a str, Statu
 fn text<'a>(field: &str, value: &'a str, max: usize) -> Result<&'a str, Status> {
     let wrong = |what: String| Err(Status::invalid_argument(format!("'{field}' {what}")));
     match value {
-        "" => wrong("is missing".into()),
-        _ if value.len() > max => wrong(format!("has {} bytes, and may have {max} at most", value.len())),
+        "" => wrong("is required".into()),
+        _ if value.len() > max => {
+            wrong(format!("is {} bytes long, exceeding the limit of {max}", value.len()))
+        }
         _ if value.chars().any(|letter| letter.is_control()) => wrong("contains control characters".into()),
         _ => Ok(value),
     }
 }
 
-/// Where a volume is said to be: it is compared with where it is, and never opened if it is another.
+/// Validates a `volume_path`. It is only compared with the volume's recorded paths, and is never opened
+/// unless it matches one.
 pub(crate) fn place<'a>(field: &str, value: &'a str) -> Result<&'a str, Status> {
     text(field, value, PATH_MAX)
 }
 
-/// A path that must be there, and lead somewhere in one way only.
+/// Validates a required path, which must be absolute and contain no `..`.
 pub(crate) fn path<'a>(field: &str, value: &'a str) -> Result<&'a Path, Status> {
     let path = Path::new(text(field, value, PATH_MAX)?);
     let plain = path.components().all(|part| matches!(part, Component::RootDir | Component::Normal(_)));
@@ -47,15 +50,15 @@ pub(crate) fn path<'a>(field: &str, value: &'a str) -> Result<&'a Path, Status> 
     Err(Status::invalid_argument(format!("'{field}' must be an absolute path without '..'")))
 }
 
-/// The one way in which a volume is to be used.
+/// Parses a required volume capability.
 pub(crate) fn usage(capability: Option<&VolumeCapability>) -> Result<Usage, Status> {
-    Usage::read(capability.ok_or_else(|| Status::invalid_argument("'volume_capability' is missing"))?)
+    Usage::read(capability.ok_or_else(|| Status::invalid_argument("'volume_capability' is required"))?)
 }
 
-/// The ways in which it is to be usable: at least one.
+/// Parses a list of volume capabilities, which must not be empty.
 pub(crate) fn usages(capabilities: &[VolumeCapability]) -> Result<Vec<Usage>, Status> {
     if capabilities.is_empty() {
-        return Err(Status::invalid_argument("'volume_capabilities' is missing"));
+        return Err(Status::invalid_argument("'volume_capabilities' is required"));
     }
     capabilities.iter().map(Usage::read).collect()
 }
@@ -63,13 +66,13 @@ pub(crate) fn usages(capabilities: &[VolumeCapability]) -> Result<Vec<Usage>, St
 pub(crate) fn map(field: &str, value: &BTreeMap<String, String>) -> Result<(), Status> {
     let length: usize = value.iter().map(|(key, value)| key.len() + value.len()).sum();
     if length > MAP_MAX {
-        let text = format!("'{field}' has {length} bytes, and may have {MAP_MAX} at most");
+        let text = format!("'{field}' is {length} bytes long, exceeding the limit of {MAP_MAX}");
         return Err(Status::invalid_argument(text));
     }
     Ok(())
 }
 
-/// Bounds in bytes. Nothing is as good as no bound.
+/// A capacity range in bytes. An unset end of the range is unlimited.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Range {
     pub(crate) required: i64,
@@ -81,8 +84,8 @@ impl Range {
         let Some(range) = range else { return Ok(Self { required: 0, limit: i64::MAX }) };
         let wrong = |text: &str| Err(Status::invalid_argument(format!("'capacity_range' {text}")));
         match (range.required_bytes, range.limit_bytes) {
-            (0, 0) => wrong("has neither 'required_bytes' nor 'limit_bytes'"),
-            (required, limit) if required < 0 || limit < 0 => wrong("is negative"),
+            (0, 0) => wrong("must set 'required_bytes' or 'limit_bytes'"),
+            (required, limit) if required < 0 || limit < 0 => wrong("must not be negative"),
             (required, limit) if limit != 0 && required > limit => {
                 wrong("has a 'limit_bytes' below its 'required_bytes'")
             }
@@ -101,7 +104,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn paths_lead_to_one_place() {
+    fn paths_must_be_absolute_and_unambiguous() {
         for good in ["/a", "/var/lib/x y/target"] {
             assert!(path("p", good).is_ok(), "{good}");
         }
@@ -111,7 +114,7 @@ mod tests {
     }
 
     #[test]
-    fn ranges_have_a_bound_that_can_be_kept() {
+    fn capacity_range_must_be_set_and_satisfiable() {
         let read = |required_bytes, limit_bytes| {
             let range = CapacityRange { required_bytes, limit_bytes };
             Range::read(Some(&range)).map_err(|status| status.message().to_owned())

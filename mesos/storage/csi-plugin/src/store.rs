@@ -1,4 +1,4 @@
-//! Volumes and snapshots on disk.
+//! On-disk storage of volumes and snapshots.
 
 use std::ffi::OsStr;
 use std::fs::{self, File, TryLockError};
@@ -16,17 +16,17 @@ use crate::commands::run;
 use crate::options::Backing;
 use crate::record::{Snapshot, Volume};
 
-/// The longest record, in bytes.
+/// The size limit for a record, in bytes.
 const RECORD_MAX: u64 = 1 << 20;
 
-/// Where volumes and snapshots are kept: a directory each, with a record. What has none was being made or removed when
-/// the plugin ended, and is removed at its next start.
+/// The on-disk store, in which each volume and snapshot has a directory with a record. A directory without a
+/// record was being created or deleted when the plugin exited, and is removed at the next start.
 #[derive(Debug, Clone)]
 pub(crate) struct Store {
     root: PathBuf,
 }
 
-/// Volumes and snapshots lie in directories of their own.
+/// The subdirectory of the root that an item is stored in.
 #[derive(Debug, Clone, Copy)]
 enum Kind {
     Volumes,
@@ -43,7 +43,7 @@ impl Kind {
 }
 
 fn failed(what: &str, path: &Path, error: &io::Error) -> Status {
-    Status::internal(format!("cannot {what} {}: {error}", path.display()))
+    Status::internal(format!("failed to {what} '{}': {error}", path.display()))
 }
 
 impl Store {
@@ -55,25 +55,28 @@ impl Store {
         self.root.join(kind.name()).join(id)
     }
 
-    /// The directory or the image of a volume.
+    /// Returns the path of a volume's data directory or image.
     pub(crate) fn content(&self, volume: &Volume) -> PathBuf {
         self.directory(Kind::Volumes, &volume.id).join(name_of(volume.backing))
     }
 
-    /// Keeps other plugins out: one would not know of the other's volumes, and remove those that are being made.
+    /// Locks the root directory. A second plugin would be unaware of this one's volumes, and would remove
+    /// those that are being created.
     pub(crate) fn lock(&self) -> Result<File, String> {
         let root = fs::create_dir_all(&self.root).and_then(|()| File::open(&self.root));
         let root = root.map_err(|error| error.to_string())?;
         match root.try_lock() {
             Err(TryLockError::WouldBlock) => {
-                Err("another plugin serves them: end that one, or take another directory".to_owned())
+                Err("the directory is in use by another plugin: stop that plugin or choose another \
+                     directory"
+                    .to_owned())
             }
-            // Not every file system has locks.
+            // Not every file system supports locks.
             Ok(()) | Err(TryLockError::Error(_)) => Ok(root),
         }
     }
 
-    /// Reads what there is.
+    /// Loads all volume and snapshot records.
     pub(crate) fn load(&self) -> Result<Catalog, String> {
         let mut catalog = Catalog::default();
         for volume in self.read::<Volume>(Kind::Volumes)? {
@@ -95,17 +98,17 @@ impl Store {
         for entry in fs::read_dir(&directory).map_err(|error| wrong(&directory, &error))? {
             let path = entry.map_err(|error| wrong(&directory, &error))?.path();
             let record = path.join("record.json");
-            // What cannot be looked at is not known to be missing.
+            // An error from the existence check must not be mistaken for a missing record.
             if !record.try_exists().map_err(|error| wrong(&record, &error))? {
-                // Others have a directory `volumes`, too: an agent does, and Docker.
+                // Other programs, such as the agent and Docker, also use a directory named `volumes`.
                 if path.file_name().and_then(OsStr::to_str).is_none_or(|name| Uuid::try_parse(name).is_err())
                 {
-                    warn!(path = %path.display(), "leaving alone what this plugin has not made");
+                    warn!(path = %path.display(), "ignoring entry that was not created by this plugin");
                     continue;
                 }
-                warn!(path = %path.display(), "removing what is left of a volume or snapshot that has no record");
+                warn!(path = %path.display(), "removing incomplete volume or snapshot that has no record");
                 if let Err(error) = stout::fs::remove_dir(&path) {
-                    warn!(path = %path.display(), %error, "it cannot be removed");
+                    warn!(path = %path.display(), %error, "failed to remove incomplete volume or snapshot");
                 }
                 continue;
             }
@@ -115,7 +118,7 @@ impl Store {
         Ok(records)
     }
 
-    /// Writes what is known of a volume.
+    /// Writes a volume's record.
     pub(crate) fn save(&self, volume: &Volume) -> Result<(), Status> {
         self.write(Kind::Volumes, &volume.id, volume)
     }
@@ -126,7 +129,7 @@ impl Store {
         stout::fs::write_atomic(&path, &text).map_err(|error| failed("write", &path, &error))
     }
 
-    /// Makes a volume: an empty one, or a copy.
+    /// Creates a volume, either empty or as a copy of `source`.
     pub(crate) fn make(&self, volume: &Volume, source: Option<PathBuf>) -> Result<(), Status> {
         let path = self.content(volume);
         let made = self.fill(&path, volume.backing, source).and_then(|()| {
@@ -138,7 +141,7 @@ impl Store {
         made.inspect_err(|_| self.discard(Kind::Volumes, &volume.id))
     }
 
-    /// Copies a volume as it is now.
+    /// Creates a snapshot by copying the volume's current content.
     pub(crate) fn snap(&self, snapshot: &Snapshot, volume: &Volume) -> Result<(), Status> {
         let path = self.directory(Kind::Snapshots, &snapshot.id).join(name_of(volume.backing));
         let made = self.fill(&path, volume.backing, Some(self.content(volume)));
@@ -146,7 +149,7 @@ impl Store {
         made.inspect_err(|_| self.discard(Kind::Snapshots, &snapshot.id))
     }
 
-    /// The content of a snapshot.
+    /// Returns the path of a snapshot's content.
     pub(crate) fn content_of_snapshot(&self, snapshot: &Snapshot) -> PathBuf {
         self.directory(Kind::Snapshots, &snapshot.id).join(name_of(snapshot.backing))
     }
@@ -156,8 +159,8 @@ impl Store {
         stout::fs::create_dir_durable(parent).map_err(|error| failed("create", parent, &error))?;
         if let Some(source) = source {
             if backing == Backing::Image {
-                // What programs have written must be in the file that is copied: it gets there when the file system on the
-                // image is written out, and not only the one that the image is on.
+                // Flush all file systems. Recent writes reach the image file only when the file system inside
+                // the image is flushed, so syncing the one that contains the image is not enough.
                 run("sync", [""; 0])?;
             }
             let options = ["--archive", "--sparse=always", "--reflink=auto", "--no-target-directory"];
@@ -174,7 +177,7 @@ impl Store {
         made.map_err(|error| failed("create", path, &error))
     }
 
-    /// Makes an image as large as its volume.
+    /// Resizes an image to its volume's capacity.
     pub(crate) fn set_size(&self, volume: &Volume) -> Result<(), Status> {
         let path = self.content(volume);
         let size = u64::try_from(volume.capacity).unwrap_or_default();
@@ -183,20 +186,20 @@ impl Store {
             file.set_len(size)?;
             file.sync_all()
         });
-        sized.map_err(|error| failed("size", &path, &error))
+        sized.map_err(|error| failed("resize", &path, &error))
     }
 
-    /// Removes a volume for good.
+    /// Permanently deletes a volume.
     pub(crate) fn remove_volume(&self, id: &str) -> Result<(), Status> {
         self.remove(Kind::Volumes, id)
     }
 
-    /// Removes a snapshot for good.
+    /// Permanently deletes a snapshot.
     pub(crate) fn remove_snapshot(&self, id: &str) -> Result<(), Status> {
         self.remove(Kind::Snapshots, id)
     }
 
-    /// The record goes first: without it the rest is removed at the next start at the latest.
+    /// Removes the record first, so that any remaining data is cleaned up by the next start at the latest.
     fn remove(&self, kind: Kind, id: &str) -> Result<(), Status> {
         let path = self.directory(kind, id).join("record.json");
         stout::fs::remove_file(&path).map_err(|error| failed("remove", &path, &error))?;
@@ -207,7 +210,7 @@ impl Store {
     fn discard(&self, kind: Kind, id: &str) {
         let path = self.directory(kind, id);
         if let Err(error) = stout::fs::remove_dir(&path) {
-            warn!(path = %path.display(), %error, "cannot remove what is left of a volume or snapshot");
+            warn!(path = %path.display(), %error, "failed to remove the data of a volume or snapshot");
         }
     }
 }

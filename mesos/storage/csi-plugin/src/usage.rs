@@ -1,4 +1,4 @@
-//! How full a volume is.
+//! Volume usage statistics.
 
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
@@ -8,10 +8,11 @@ use libprocess_grpc::Status;
 use mesos_api::csi::v1::VolumeUsage;
 use mesos_api::csi::v1::volume_usage::Unit;
 
-/// How full a file system is.
+/// Returns the byte and inode usage of a file system.
 pub(crate) fn of_file_system(path: &Path) -> Result<Vec<VolumeUsage>, Status> {
-    let stat = nix::sys::statvfs::statvfs(path)
-        .map_err(|error| Status::internal(format!("cannot see how full {} is: {error}", path.display())))?;
+    let stat = nix::sys::statvfs::statvfs(path).map_err(|error| {
+        Status::internal(format!("failed to get the usage of '{}': {error}", path.display()))
+    })?;
     let number = |value: u64| i64::try_from(value).unwrap_or(i64::MAX);
     let unit = stat.fragment_size();
     let bytes = |blocks: u64| number(blocks.saturating_mul(unit));
@@ -33,10 +34,11 @@ pub(crate) fn of_file_system(path: &Path) -> Result<Vec<VolumeUsage>, Status> {
     ])
 }
 
-/// How much a directory holds, of what it was given.
+/// Returns the byte and inode usage of a directory, relative to the volume's capacity.
 pub(crate) fn of_directory(path: &Path, capacity: i64) -> Result<Vec<VolumeUsage>, Status> {
-    let (used, files) = sum(path)
-        .map_err(|error| Status::internal(format!("cannot see how full {} is: {error}", path.display())))?;
+    let (used, files) = sum(path).map_err(|error| {
+        Status::internal(format!("failed to get the usage of '{}': {error}", path.display()))
+    })?;
     let available = capacity.saturating_sub(used).max(0);
     Ok(vec![
         VolumeUsage { available, total: capacity, used, unit: Unit::Bytes.into() },
@@ -44,7 +46,8 @@ pub(crate) fn of_directory(path: &Path, capacity: i64) -> Result<Vec<VolumeUsage
     ])
 }
 
-/// The bytes on disk, and the number of files, below a directory. Files may come and go meanwhile.
+/// Returns the disk usage in bytes and the number of files under a directory. Tolerates concurrent creation
+/// and deletion of files.
 fn sum(root: &Path) -> io::Result<(i64, i64)> {
     let (mut bytes, mut files) = (0_i64, 0_i64);
     let mut directories: Vec<PathBuf> = vec![root.to_owned()];

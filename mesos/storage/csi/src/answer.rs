@@ -1,22 +1,24 @@
-//! What a plugin may answer. It is somebody else's program: what makes no sense is refused where it comes in.
+//! Validation of plugin responses. Plugins are third-party programs, so invalid responses are rejected on
+//! receipt.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use mesos_api::csi::v1;
 
-/// The longest text that CSI allows, where it does not say otherwise. We take twice as much, as node ids grew.
+/// The string size limit. It is twice the default limit in CSI, because node IDs may be longer.
 const TEXT_MAX: usize = 256;
 
-/// The longest that the keys and values of a map may be together.
+/// The limit on the combined size of a map's keys and values.
 const MAP_MAX: usize = 4096;
 
-/// An answer of a plugin that can be looked through.
+/// A plugin response that can be validated.
 pub trait Answer {
-    /// Says what is wrong with it, naming the field.
+    /// Validates the response.
     ///
     /// # Errors
     ///
-    /// When the specification forbids such an answer, and believing it would do harm.
+    /// Returns a message that names the invalid field if the response violates the specification in a way
+    /// that would be harmful to accept.
     fn check(&self) -> Result<(), String> {
         Ok(())
     }
@@ -28,7 +30,7 @@ macro_rules! any {
     };
 }
 
-// What is not said, or not understood, is as good as unset.
+// These responses need no validation: absent or unrecognized values are treated as unset.
 any! {
     GetPluginCapabilitiesResponse ProbeResponse DeleteVolumeResponse ControllerUnpublishVolumeResponse
     ValidateVolumeCapabilitiesResponse ControllerGetCapabilitiesResponse DeleteSnapshotResponse
@@ -61,7 +63,7 @@ impl Answer for v1::ListVolumesResponse {
             volume(entry.volume.as_ref())?;
             let id = entry.volume.as_ref().map(|volume| &volume.volume_id);
             if !seen.insert(id) {
-                return Err(format!("'volume_id' {:?} is there twice", id.map_or("", |id| id)));
+                return Err(format!("duplicate 'volume_id' {:?}", id.map_or("", |id| id)));
             }
         }
         Ok(())
@@ -131,9 +133,9 @@ fn text(field: &str, value: &str) -> Result<(), String> {
     match value.len() {
         0 => Err(format!("'{field}' is missing")),
         length if length > TEXT_MAX => {
-            Err(format!("'{field}' has {length} bytes, and may have {TEXT_MAX} at most"))
+            Err(format!("'{field}' is {length} bytes long, exceeding the limit of {TEXT_MAX}"))
         }
-        _ if value.contains('\0') => Err(format!("'{field}' contains a zero byte")),
+        _ if value.contains('\0') => Err(format!("'{field}' contains a NUL byte")),
         _ => Ok(()),
     }
 }
@@ -145,7 +147,7 @@ fn size(field: &str, value: i64) -> Result<(), String> {
 fn map(field: &str, value: &BTreeMap<String, String>) -> Result<(), String> {
     let length: usize = value.iter().map(|(key, value)| key.len() + value.len()).sum();
     if length > MAP_MAX {
-        return Err(format!("'{field}' has {length} bytes, and may have {MAP_MAX} at most"));
+        return Err(format!("'{field}' is {length} bytes long, exceeding the limit of {MAP_MAX}"));
     }
     Ok(())
 }
@@ -160,11 +162,11 @@ mod tests {
     }
 
     #[test]
-    fn what_makes_no_sense_is_refused_by_field() {
+    fn invalid_response_error_names_the_field() {
         let list = |entries| v1::ListVolumesResponse { entries, next_token: String::new() }.check();
         assert_eq!(list(vec![entry("a", 0), entry("b", 1)]), Ok(()));
         let rows = [
-            (list(vec![entry("a", 0), entry("a", 0)]), "'volume_id' \"a\" is there twice"),
+            (list(vec![entry("a", 0), entry("a", 0)]), "duplicate 'volume_id' \"a\""),
             (list(vec![entry("", 0)]), "'volume.volume_id' is missing"),
             (list(vec![entry("a", -1)]), "'volume.capacity_bytes' is negative: -1"),
             (v1::CreateVolumeResponse { volume: None }.check(), "'volume' is missing"),
@@ -174,7 +176,7 @@ mod tests {
             ),
             (
                 v1::NodeGetInfoResponse { node_id: "n".repeat(300), ..Default::default() }.check(),
-                "'node_id' has 300 bytes, and may have 256 at most",
+                "'node_id' is 300 bytes long, exceeding the limit of 256",
             ),
         ];
         for (checked, expected) in rows {

@@ -1,4 +1,4 @@
-//! The calls of CSI, each said once: what it asks, what is answered, and how older versions say it.
+//! The table of CSI calls: their request and response types, and their translation to older versions.
 
 use mesos_api::csi::v1;
 
@@ -6,81 +6,82 @@ use crate::answer::Answer;
 use crate::older::{v0_1, v0_2};
 use crate::wire::{Sent, Version, Wire};
 
-/// A call of CSI: its request, in the words of version 1.
+/// A CSI call, represented by its version 1 request message.
 ///
-/// Every request of `mesos_api::csi::v1` is one. [`Plugin::call`](crate::Plugin::call) makes it, to a plugin of any
-/// version.
+/// Implemented for every request in `mesos_api::csi::v1`. [`Plugin::call`](crate::Plugin::call) sends it to a
+/// plugin of any supported version.
 pub trait Call: prost::Message + Clone + Default + 'static {
-    /// What the plugin answers.
+    /// The response message.
     type Response: Answer + prost::Message + Default + 'static;
 
-    /// Its name in the specification, such as `CreateVolume`.
+    /// The RPC name in the specification, such as `CreateVolume`.
     const NAME: &'static str;
 
     #[doc(hidden)]
     fn send(self, wire: &Wire) -> Sent<Self::Response>;
 }
 
-/// Names of all calls, for whoever counts them.
+/// The names of all calls, for registering metrics.
 pub(crate) const NAMES: &[&str] = &names();
 
-/// Writes the client's side of each call, and calls `$then!` with the same table.
+/// Invokes `$then!` with the table of all calls, from which both the client and the server are generated.
 macro_rules! table {
     ($then:ident) => {
         $then! {
-            /// Who a plugin is, and what it can do.
+            /// The CSI Identity service, which reports a plugin's name, capabilities and health.
             Identity IdentityServer "csi.v1.Identity" {
-                /// Its name and version.
+                /// Returns the plugin's name and version.
                 get_plugin_info GetPluginInfo(GetPluginInfoRequest) -> GetPluginInfoResponse;
-                /// Which services it has.
+                /// Returns the services and features that the plugin supports.
                 get_plugin_capabilities GetPluginCapabilities(GetPluginCapabilitiesRequest) -> GetPluginCapabilitiesResponse;
-                /// Whether it is well and ready.
+                /// Returns whether the plugin is healthy and ready.
                 probe Probe(ProbeRequest) -> ProbeResponse;
             }
-            /// What is done with volumes from anywhere.
+            /// The CSI Controller service, which manages volumes and can run on any node.
             Controller ControllerServer "csi.v1.Controller" {
-                /// Makes a volume, or finds the one that has been made under this name.
+                /// Creates a volume. Idempotent: returns the existing volume if one was already created with
+                /// this name.
                 create_volume CreateVolume(CreateVolumeRequest) -> CreateVolumeResponse;
-                /// Removes a volume; one that is not there is removed.
+                /// Deletes a volume. Idempotent: succeeds if the volume does not exist.
                 delete_volume DeleteVolume(DeleteVolumeRequest) -> DeleteVolumeResponse;
                 /// Makes a volume available on a node.
                 controller_publish_volume ControllerPublishVolume(ControllerPublishVolumeRequest) -> ControllerPublishVolumeResponse;
-                /// Takes a volume from a node.
+                /// Makes a volume unavailable on a node, reversing `ControllerPublishVolume`.
                 controller_unpublish_volume ControllerUnpublishVolume(ControllerUnpublishVolumeRequest) -> ControllerUnpublishVolumeResponse;
-                /// Whether a volume can be used in some ways.
+                /// Checks whether a volume supports the given capabilities.
                 validate_volume_capabilities ValidateVolumeCapabilities(ValidateVolumeCapabilitiesRequest) -> ValidateVolumeCapabilitiesResponse;
-                /// The volumes that there are, page by page.
+                /// Returns a page of the existing volumes.
                 list_volumes ListVolumes(ListVolumesRequest) -> ListVolumesResponse;
-                /// How much can still be made.
+                /// Returns the capacity available for new volumes.
                 get_capacity GetCapacity(GetCapacityRequest) -> GetCapacityResponse;
-                /// Which of these calls it has.
+                /// Returns the optional controller calls that the plugin supports.
                 controller_get_capabilities ControllerGetCapabilities(ControllerGetCapabilitiesRequest) -> ControllerGetCapabilitiesResponse;
-                /// Copies a volume as it is now.
+                /// Creates a point-in-time snapshot of a volume.
                 create_snapshot CreateSnapshot(CreateSnapshotRequest) -> CreateSnapshotResponse;
-                /// Removes a snapshot; one that is not there is removed.
+                /// Deletes a snapshot. Idempotent: succeeds if the snapshot does not exist.
                 delete_snapshot DeleteSnapshot(DeleteSnapshotRequest) -> DeleteSnapshotResponse;
-                /// The snapshots that there are, page by page.
+                /// Returns a page of the existing snapshots.
                 list_snapshots ListSnapshots(ListSnapshotsRequest) -> ListSnapshotsResponse;
-                /// Makes a volume larger.
+                /// Increases the capacity of a volume.
                 controller_expand_volume ControllerExpandVolume(ControllerExpandVolumeRequest) -> ControllerExpandVolumeResponse;
             }
-            /// What is done with volumes on the node where they are used.
+            /// The CSI Node service, which runs on the node where a volume is used.
             Node NodeServer "csi.v1.Node" {
-                /// Prepares a volume on the node, once for all who use it there.
+                /// Stages a volume on the node, once for all workloads that use it there.
                 node_stage_volume NodeStageVolume(NodeStageVolumeRequest) -> NodeStageVolumeResponse;
-                /// Undoes that.
+                /// Unstages a volume, reversing `NodeStageVolume`.
                 node_unstage_volume NodeUnstageVolume(NodeUnstageVolumeRequest) -> NodeUnstageVolumeResponse;
-                /// Puts a volume where a container finds it.
+                /// Publishes a volume at the target path, where a container can use it.
                 node_publish_volume NodePublishVolume(NodePublishVolumeRequest) -> NodePublishVolumeResponse;
-                /// Takes it away from there.
+                /// Removes a volume from the target path, reversing `NodePublishVolume`.
                 node_unpublish_volume NodeUnpublishVolume(NodeUnpublishVolumeRequest) -> NodeUnpublishVolumeResponse;
-                /// How full a volume is.
+                /// Returns the usage statistics of a volume.
                 node_get_volume_stats NodeGetVolumeStats(NodeGetVolumeStatsRequest) -> NodeGetVolumeStatsResponse;
-                /// Makes what is on a volume as large as the volume.
+                /// Expands the file system on a volume to fill the volume.
                 node_expand_volume NodeExpandVolume(NodeExpandVolumeRequest) -> NodeExpandVolumeResponse;
-                /// Which of these calls it has.
+                /// Returns the optional node calls that the plugin supports.
                 node_get_capabilities NodeGetCapabilities(NodeGetCapabilitiesRequest) -> NodeGetCapabilitiesResponse;
-                /// What the plugin calls the node.
+                /// Returns the plugin's ID for the node.
                 node_get_info NodeGetInfo(NodeGetInfoRequest) -> NodeGetInfoResponse;
             }
         }

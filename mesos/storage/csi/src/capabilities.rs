@@ -1,4 +1,4 @@
-//! What a plugin can do.
+//! Discovery of plugin capabilities.
 
 use mesos_api::csi::v1::controller_service_capability::{self, rpc::Type as ControllerRpc};
 use mesos_api::csi::v1::node_service_capability::{self, rpc::Type as NodeRpc};
@@ -11,35 +11,35 @@ use crate::error::CallError;
 use crate::plugin::Plugin;
 use crate::wire::Version;
 
-/// What a plugin can do, and what it calls this machine.
+/// The capabilities of a plugin, and its ID for this node.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct Capabilities {
     /// The name of the plugin.
     pub name: String,
-    /// The version that its vendor gives it.
+    /// The vendor's version of the plugin.
     pub vendor_version: String,
-    /// It makes and deletes volumes.
+    /// Whether the plugin can create and delete volumes.
     pub create_delete_volume: bool,
-    /// Its controller must be asked before a volume is used on a node.
+    /// Whether the controller must publish a volume to a node before it is used there.
     pub publish_unpublish_volume: bool,
-    /// It lists its volumes.
+    /// Whether the plugin can list its volumes.
     pub list_volumes: bool,
-    /// It says how much room there is.
+    /// Whether the plugin reports its available capacity.
     pub get_capacity: bool,
-    /// Volumes are staged before they are published.
+    /// Whether volumes must be staged before they are published.
     pub stage_unstage_volume: bool,
-    /// What it calls this machine; empty if nobody needs to know.
+    /// The plugin's ID for this node, or an empty string if it is not needed.
     pub node_id: String,
-    /// Where this machine is, if volumes can be reached from some machines only.
+    /// The topology of this node, if the plugin has volume accessibility constraints.
     pub topology: Option<Topology>,
 }
 
 impl Capabilities {
-    /// Asks the controller.
+    /// Queries the capabilities of the controller service.
     ///
     /// # Errors
     ///
-    /// When it fails.
+    /// Fails if the call to the plugin fails.
     pub async fn of_controller(controller: &Plugin) -> Result<Self, CallError> {
         let answer = controller.call(ControllerGetCapabilitiesRequest::default()).await?;
         let has = |wanted: ControllerRpc| {
@@ -60,21 +60,21 @@ impl Capabilities {
         })
     }
 
-    /// Asks the service on this machine, too. It may be another process of the same plugin.
+    /// Adds the capabilities of the node service, which may run in a separate process of the same plugin.
     ///
     /// # Errors
     ///
-    /// When it fails.
+    /// Fails if a call to the plugin fails.
     pub async fn and_node(mut self, node_service: &Plugin) -> Result<Self, CallError> {
         let info = node_service.info();
         if (&self.name, &self.vendor_version) != (&info.name, &info.vendor_version) {
             warn!(
                 controller = %self.name, controller_version = %self.vendor_version,
                 node = %info.name, node_version = %info.vendor_version,
-                "the two services of a CSI plugin are not the same plugin"
+                "CSI controller and node services report different plugin names or versions"
             );
         }
-        // Version 0.1 has the call, but no capability that it could tell.
+        // CSI 0.1 has this call but defines no node capabilities.
         if node_service.version() != Version::V0_1 {
             let answer = node_service.call(NodeGetCapabilitiesRequest::default()).await?;
             self.stage_unstage_volume =

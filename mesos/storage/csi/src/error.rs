@@ -1,4 +1,4 @@
-//! Why a plugin did not do what it was asked for.
+//! Errors from connecting to and calling a plugin.
 
 use std::time::Duration;
 
@@ -6,42 +6,42 @@ use libprocess_grpc::{ChannelError, Code};
 
 use crate::wire::Version;
 
-/// Why a call has no answer that one can go on with.
+/// An error from a CSI call.
 #[derive(Debug, Clone, thiserror::Error)]
 #[non_exhaustive]
 pub enum CallError {
-    /// The plugin says that it could not, or said nothing in time.
-    #[error("{call} failed with {code:?} after {tries} tries: {message}")]
+    /// The plugin returned an error status, or the call timed out.
+    #[error("{call} failed with {code:?} on attempt {tries}: {message}")]
     Status {
-        /// The call.
+        /// The RPC name.
         call: &'static str,
-        /// What the plugin says.
+        /// The gRPC status code.
         code: Code,
-        /// And why.
+        /// The gRPC status message.
         message: String,
-        /// How often it was asked.
+        /// The number of attempts made.
         tries: u32,
     },
-    /// The plugin's answer breaks the specification.
-    #[error("the plugin's answer to {call} makes no sense: {reason}")]
+    /// The plugin's response violates the specification.
+    #[error("invalid {call} response from the plugin: {reason}")]
     Answer {
-        /// The call.
+        /// The RPC name.
         call: &'static str,
-        /// What is wrong with the answer.
+        /// The reason that the response was rejected.
         reason: String,
     },
-    /// No calls are made any more.
-    #[error("{call} was not made: {reason}")]
+    /// The client has shut down and makes no more calls.
+    #[error("failed to send {call}: {reason}")]
     Ended {
-        /// The call.
+        /// The RPC name.
         call: &'static str,
-        /// What has ended.
+        /// The cause of the shutdown.
         reason: String,
     },
 }
 
 impl CallError {
-    /// The status, if the plugin gave one.
+    /// Returns the gRPC status code, if the call failed with one.
     #[must_use]
     pub fn code(&self) -> Option<Code> {
         match self {
@@ -51,40 +51,40 @@ impl CallError {
     }
 }
 
-/// Why there is no plugin to talk to.
+/// An error from connecting to a plugin.
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
 pub enum ConnectError {
-    /// The address is none.
+    /// The endpoint is not a valid address.
     #[error(transparent)]
     Address(#[from] ChannelError),
-    /// Nobody answered.
-    #[error("no plugin was ready at {endpoint} within {} seconds: {reason}", patience.as_secs())]
+    /// The plugin did not become ready in time.
+    #[error("timed out after {} seconds waiting for the CSI plugin at {endpoint}: {reason}", patience.as_secs())]
     Silent {
-        /// Where it should be.
+        /// The plugin's endpoint.
         endpoint: String,
-        /// How long we waited.
+        /// The timeout that expired.
         patience: Duration,
-        /// What happened last.
+        /// The last error.
         reason: String,
     },
-    /// It speaks another language.
+    /// The server implements none of the supported CSI versions.
     #[error(
-        "what listens at {endpoint} speaks none of the versions {}, {} and {} of CSI",
+        "the server at {endpoint} implements none of the supported CSI versions ({}, {} and {})",
         Version::V1,
         Version::V0_2,
         Version::V0_1
     )]
     Version {
-        /// Where it is.
+        /// The server's endpoint.
         endpoint: String,
     },
-    /// It answers, but fails.
-    #[error("the plugin at {endpoint} does not get ready")]
+    /// The plugin responded to a startup call with an error.
+    #[error("the CSI plugin at {endpoint} failed its readiness check")]
     Probe {
-        /// Where it is.
+        /// The plugin's endpoint.
         endpoint: String,
-        /// What it says.
+        /// The error from the call.
         source: CallError,
     },
 }

@@ -1,9 +1,10 @@
-//! The container storage interface, from both sides.
+//! Client and server support for the Container Storage Interface (CSI).
 //!
-//! - [`Plugin`] talks to a plugin of any version, 0.1 to 1.x, in the words of version 1: the request is the call.
-//!   It repeats what may be repeated, counts, and refuses answers that make no sense.
-//! - [`Volumes`] brings the volumes of a plugin to containers and back, and remembers on disk how far it is.
-//! - [`service`] is what a plugin in Rust implements: three traits, whose calls are all optional.
+//! - [`Plugin`] is a client for plugins of any version from 0.1 to 1.x, using version 1 messages; the request
+//!   type selects the call. It retries transient failures, records metrics and rejects invalid responses.
+//! - [`Volumes`] manages the lifecycle of a plugin's volumes and checkpoints their state.
+//! - [`service`] has the three traits that a plugin written in Rust implements. All of their methods are
+//!   optional.
 //!
 //! ```
 //! use libprocess::Node;

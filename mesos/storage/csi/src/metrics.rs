@@ -1,4 +1,4 @@
-//! What is counted of calls.
+//! Metrics for CSI calls.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -8,9 +8,9 @@ use libprocess::metrics::{Counter, Gauge};
 
 use crate::calls::NAMES;
 
-/// The numbers of one plugin's calls. Clones share them.
+/// The call metrics of one plugin. Clones share the same counters.
 ///
-/// Of several with one prefix, the first one's numbers are shown.
+/// If several instances are registered with the same prefix, only the first is exported.
 #[derive(Debug, Clone, Default)]
 pub struct Metrics {
     calls: Arc<BTreeMap<&'static str, OfCall>>,
@@ -25,7 +25,7 @@ struct OfCall {
 }
 
 impl Metrics {
-    /// Shows the numbers as `PREFIX/csi_plugin/rpcs/CALL/successes`, and so on.
+    /// Registers the metrics under names such as `PREFIX/csi_plugin/rpcs/CALL/successes`.
     #[must_use]
     pub fn register(node: &Node, prefix: &str) -> Self {
         let metrics = node.metrics();
@@ -42,7 +42,8 @@ impl Metrics {
         Self { calls: Arc::new(NAMES.iter().map(of_call).collect()) }
     }
 
-    /// A try begins. What is not told of its end was cancelled.
+    /// Records the start of an attempt. If the guard is dropped without a result, the attempt counts as
+    /// canceled.
     pub(crate) fn begin(&self, call: &'static str) -> Try {
         let this = Try { metrics: self.clone(), call, ended: false };
         if let Some(gauge) = this.numbers().and_then(|numbers| numbers.pending.as_ref()) {
@@ -52,7 +53,7 @@ impl Metrics {
     }
 }
 
-/// A try that is under way.
+/// The guard for an attempt in flight.
 pub(crate) struct Try {
     metrics: Metrics,
     call: &'static str,

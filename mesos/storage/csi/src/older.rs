@@ -1,15 +1,15 @@
-//! How versions before 1 say the same.
+//! Translation of version 1 calls to earlier CSI versions.
 
 use prost::Message;
 
 pub(crate) mod v0_1;
 pub(crate) mod v0_2;
 
-/// The same bytes as another message: of versions that gave the same fields other names.
+/// Re-encodes a message as its counterpart in another version, in which the same fields have different names.
 ///
-/// What lies inside, such as a capability of a volume, has not changed its numbers in any version.
+/// The field numbers of nested messages, such as `VolumeCapability`, are the same in all versions.
 fn recast<A: Message, B: Message + Default>(message: &A) -> B {
-    // Bytes that prost has written for fields of the same numbers and types.
+    // Decoding succeeds because prost encoded these bytes from fields with the same numbers and types.
     let mut converted = B::default();
     converted.merge(message.encode_to_vec().as_slice()).map(|()| converted).unwrap_or_default()
 }
@@ -26,15 +26,15 @@ mod tests {
 
     use super::*;
 
-    /// A name for each field, as a plugin of any version may name it: the numbers are compared through them.
+    /// Fields are compared by number, because their names differ between versions.
     #[test]
-    fn what_is_recast_has_the_same_fields_in_all_versions() {
+    fn transcoded_messages_have_the_same_fields_in_all_versions() {
         let files = prost_types::FileDescriptorSet::decode(mesos_api::descriptors()).unwrap();
         let message = |package: &str, name: &str| {
             let file = files.file.iter().find(|file| file.package() == package).unwrap();
             let message = file.message_type.iter().find(|message| message.name() == name).unwrap();
             let fields = message.field.iter();
-            // By number: kind, and whether it is a list.
+            // Map each field number to its type and label.
             fields.map(|field| (field.number(), (field.r#type, field.label))).collect::<BTreeMap<_, _>>()
         };
         let pairs = [
@@ -71,7 +71,7 @@ mod tests {
     }
 
     #[test]
-    fn a_capability_is_the_same_in_all_versions() {
+    fn volume_capability_round_trips_through_all_versions() {
         let mut capability = v1::VolumeCapability::default();
         let mut mode = v1::volume_capability::AccessMode::default();
         mode.set_mode(v1::volume_capability::access_mode::Mode::MultiNodeMultiWriter);

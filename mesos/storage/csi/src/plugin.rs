@@ -1,4 +1,4 @@
-//! Talking to a plugin.
+//! The CSI plugin client.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
@@ -17,21 +17,21 @@ use crate::older::v0_1::is_supported;
 use crate::retry::Retry;
 use crate::wire::{Service, Version, Wire};
 
-/// How one talks to a plugin.
+/// Options for a plugin client.
 #[derive(Debug, Clone)]
 pub struct PluginOptions {
-    /// How long a try of a call may take.
+    /// The timeout for each attempt of a call.
     pub deadline: Duration,
-    /// When a call that failed is made again.
+    /// The retry policy for failed calls.
     pub retry: Retry,
-    /// How long a plugin may take to listen and to get ready.
+    /// The timeout for the plugin to start listening and become ready.
     pub start_max: Duration,
-    /// Where calls are counted.
+    /// The metrics in which calls are recorded.
     pub metrics: Metrics,
 }
 
 impl Default for PluginOptions {
-    /// A minute for each try, and for the start.
+    /// Returns options with one-minute timeouts for each attempt and for startup.
     fn default() -> Self {
         Self {
             deadline: Duration::from_mins(1),
@@ -42,39 +42,39 @@ impl Default for PluginOptions {
     }
 }
 
-/// One service of a plugin, whatever version of CSI it speaks. Clones share the connection.
+/// A client for one service of a plugin, for any supported CSI version. Clones share the connection.
 ///
-/// It connects anew when the plugin was restarted.
+/// The client reconnects if the plugin restarts.
 #[derive(Debug, Clone)]
 pub struct Plugin {
     node: Node,
     wire: Wire,
     options: PluginOptions,
     identity: Arc<Identity>,
-    /// How many tries in a row have had no answer by their deadline.
+    /// The number of consecutive attempts that timed out.
     missed: Arc<AtomicU32>,
 }
 
-/// What a plugin says about itself.
+/// The information that a plugin reports about itself.
 #[derive(Debug, Default)]
 struct Identity {
     info: v1::GetPluginInfoResponse,
     capabilities: Vec<v1::PluginCapability>,
 }
 
-/// The wait between two looks at a plugin that is starting.
+/// The interval between probes of a plugin that is starting.
 const PROBE_WAIT: Duration = Duration::from_millis(100);
 
-/// A plugin that lets so many tries in a row pass their deadline hangs, whatever it says to probes.
+/// The number of consecutive timeouts after which a plugin is considered hung, even if it responds to probes.
 const MISSED_MAX: u32 = 3;
 
 impl Plugin {
-    /// Connects to a plugin, finds out which version it speaks, and waits until it is ready.
+    /// Connects to a plugin, detects its CSI version and waits until it is ready.
     ///
     /// # Errors
     ///
-    /// When nobody listens at `endpoint` (`unix:///PATH` or `HOST:PORT`) in time, the version is not known, or the
-    /// plugin says that it fails.
+    /// Fails if no plugin is ready at `endpoint` (`unix:///PATH` or `HOST:PORT`) within the startup timeout,
+    /// if its version is unsupported, or if it reports an error.
     pub async fn connect(
         node: &Node,
         endpoint: &str,
@@ -111,12 +111,12 @@ impl Plugin {
         match node.clock().timeout(options.start_max, plugin.get_ready()).await {
             Some(Ok(identity)) => plugin.identity = Arc::new(identity),
             Some(Err(source)) => return Err(ConnectError::Probe { endpoint: endpoint.to_owned(), source }),
-            None => return Err(silent("it says that it is not ready".to_owned())),
+            None => return Err(silent("the plugin reports that it is not ready".to_owned())),
         }
         Ok(plugin)
     }
 
-    /// Asks who it is, and waits until it is ready.
+    /// Queries the plugin's identity and probes it until it is ready.
     async fn get_ready(&self) -> Result<Identity, CallError> {
         let capabilities = self.call(v1::GetPluginCapabilitiesRequest::default()).await?.capabilities;
         let info = self.call(v1::GetPluginInfoRequest::default()).await?;
@@ -126,13 +126,13 @@ impl Plugin {
         Ok(Identity { info, capabilities })
     }
 
-    /// The plugin's name and version, as it says.
+    /// Returns the name and version that the plugin reports.
     #[must_use]
     pub fn info(&self) -> &v1::GetPluginInfoResponse {
         &self.identity.info
     }
 
-    /// Whether its volumes can be reached from some machines only.
+    /// Returns whether the plugin's volumes are accessible from only some nodes.
     #[must_use]
     pub fn has_accessibility_constraints(&self) -> bool {
         use v1::plugin_capability::{Type, service};
@@ -142,17 +142,18 @@ impl Plugin {
         })
     }
 
-    /// The version of CSI that the plugin speaks.
+    /// Returns the CSI version that the plugin implements.
     #[must_use]
     pub fn version(&self) -> Version {
         self.wire.version
     }
 
-    /// Ready when the plugin hangs: it has answered no probe for `patience`, or three tries of other calls in a row have passed
-    /// their deadline. One that says that it is not well does not hang.
+    /// Completes when the plugin is hung: it has not responded to a probe within `timeout`, or three
+    /// consecutive attempts of other calls have timed out. A plugin that reports itself as unhealthy is not
+    /// considered hung.
     pub async fn hangs(&self, patience: Duration) {
         self.missed.store(0, Ordering::Relaxed);
-        // Two probes, since one may be missed because this process itself was held up.
+        // Require two missed probes, because one may time out when this process itself is stalled.
         let wire = Wire { deadline: patience / 2, ..self.wire.clone() };
         let mut silent = 0;
         while silent < 2 && self.missed.load(Ordering::Relaxed) < MISSED_MAX {
@@ -163,24 +164,24 @@ impl Plugin {
         }
     }
 
-    /// Makes a call, and repeats it as the [options](PluginOptions::retry) say.
+    /// Makes a call, retrying according to the [retry policy](PluginOptions::retry).
     ///
     /// # Errors
     ///
-    /// When the plugin refuses, does not answer in time, or answers nonsense.
+    /// Fails if the plugin returns an error or an invalid response, or if the call times out.
     ///
     /// # Cancel safety
     ///
-    /// Dropping the future cancels the call. What the plugin did meanwhile is not known then.
+    /// Dropping the future cancels the call. The plugin may or may not have executed it.
     pub async fn call<C: Call>(&self, call: C) -> Result<C::Response, CallError> {
         self.call_with(call, self.options.retry).await
     }
 
-    /// Like [`call`](Self::call), with another rule for repeating it.
+    /// Like [`call`](Self::call), but with the given retry policy.
     ///
     /// # Errors
     ///
-    /// As [`call`](Self::call).
+    /// See [`call`](Self::call).
     pub async fn call_with<C: Call>(&self, call: C, retry: Retry) -> Result<C::Response, CallError> {
         let mut tries = 0;
         loop {
@@ -203,7 +204,7 @@ impl Plugin {
                         Err(reason) => Err(CallError::Answer { call: C::NAME, reason }),
                     };
                 }
-                // Servers have different codes for a call that they have given up at its deadline.
+                // Servers differ in the status code that they return for a call that exceeds its deadline.
                 Err(status) if is_missed => {
                     self.missed.fetch_add(1, Ordering::Relaxed);
                     Status::deadline_exceeded(status.message())
@@ -214,8 +215,8 @@ impl Plugin {
             let Some(wait) = retry.after(status.code(), tries, rand::random()) else {
                 return Err(failed::<C>(&status, tries));
             };
-            // Neither the request nor the answer: there may be secrets in them.
-            debug!(call = C::NAME, code = ?status.code(), ?wait, "a call to a CSI plugin is to be repeated");
+            // Do not log the request or the response, which may contain secrets.
+            debug!(call = C::NAME, code = ?status.code(), ?wait, "CSI call failed; retrying");
             let _ = self.node.clock().sleep(wait).await;
         }
     }
@@ -225,7 +226,8 @@ fn failed<C: Call>(status: &Status, tries: u32) -> CallError {
     CallError::Status { call: C::NAME, code: status.code(), message: status.message().to_owned(), tries }
 }
 
-/// The newest version that a plugin knows, once it listens; `None` if it knows none of ours.
+/// Waits for the plugin to listen and returns the newest CSI version that it implements, or `None` if it
+/// implements no supported version.
 async fn spoken(wire: &Wire) -> Result<Option<Version>, Status> {
     for (version, path) in
         [(Version::V1, "/csi.v1.Identity/Probe"), (Version::V0_2, "/csi.v0.Identity/Probe")]
@@ -233,11 +235,11 @@ async fn spoken(wire: &Wire) -> Result<Option<Version>, Status> {
         let answer = wire.unary::<_, v1::ProbeResponse>(path, v1::ProbeRequest::default());
         match answer.await.map_err(|error| Status::unavailable(error.to_string()))? {
             Err(status) if status.code() == Code::Unimplemented => {}
-            // Nobody is there at all.
+            // The plugin is unreachable.
             Err(status) if matches!(status.code(), Code::Unavailable | Code::DeadlineExceeded) => {
                 return Err(status);
             }
-            // Any other answer is one of somebody who knows the call.
+            // Any other response means that the plugin implements the call.
             _ => return Ok(Some(version)),
         }
     }

@@ -1,43 +1,43 @@
-//! When a call that failed is made again.
+//! The retry policy for CSI calls.
 
 use std::time::Duration;
 
 use libprocess_grpc::Code;
 use stout::Backoff;
 
-/// When a call that failed is made again, and after how long.
+/// A policy for retrying failed calls with exponential backoff and jitter.
 ///
-/// All calls of CSI may be repeated: a plugin that has done already what it is asked for says so. What is worth
-/// repeating is what may have another end the next time: a plugin that was not there, took too long, or is still
-/// busy with the same volume.
+/// All CSI calls are idempotent and therefore safe to retry. Only transient failures are retried: the plugin
+/// was unavailable, the call timed out, or another operation was pending for the same volume.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Retry {
-    /// The longest wait before the second try. It doubles with each further one.
+    /// The maximum delay before the first retry. It doubles with each further retry.
     pub wait: Duration,
-    /// The longest wait at all.
+    /// The upper limit on any delay.
     pub wait_max: Duration,
-    /// How many tries there are, the first one included.
+    /// The maximum number of attempts, including the first.
     pub tries: u32,
 }
 
 impl Default for Retry {
-    /// Five tries within about half a minute.
+    /// Returns a policy of five attempts within about half a minute.
     fn default() -> Self {
         Self { wait: Duration::from_secs(1), wait_max: Duration::from_mins(1), tries: 5 }
     }
 }
 
 impl Retry {
-    /// One try, and no more.
+    /// A single attempt with no retries.
     pub const NEVER: Retry = Retry { wait: Duration::ZERO, wait_max: Duration::ZERO, tries: 1 };
 
-    /// Until there is an answer: for calls after which nobody would know whether there is a volume. The first wait
-    /// is up to a second, the longest ten minutes.
+    /// Retries until the plugin responds. Use it for calls where giving up would leave it unknown whether a
+    /// volume exists. The first delay is at most one second, and the longest is ten minutes.
     pub const UNTIL_ANSWERED: Retry =
         Retry { wait: Duration::from_secs(1), wait_max: Duration::from_mins(10), tries: u32::MAX };
 
-    /// The wait before the next try, when `tries` have been made and the last one ended with `code`; `None` when
-    /// there is to be none. `random`, from 0 to 1, spreads the tries of many.
+    /// Returns the delay before the next attempt, given that `tries` attempts were made and the last one
+    /// failed with `code`, or `None` if the call should not be retried. `random` is a jitter factor between 0
+    /// and 1.
     pub fn after(&self, code: Code, tries: u32, random: f64) -> Option<Duration> {
         if tries >= self.tries || !is_worth_repeating(code) {
             return None;
@@ -46,7 +46,7 @@ impl Retry {
     }
 }
 
-/// Whether the same call may end otherwise without anybody changing it.
+/// Returns whether the error is transient, so that the same call may succeed later.
 fn is_worth_repeating(code: Code) -> bool {
     matches!(code, Code::Unavailable | Code::DeadlineExceeded | Code::Aborted)
 }
@@ -56,7 +56,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn waits_double_up_to_a_bound_until_the_tries_are_used_up() {
+    fn delay_doubles_up_to_the_limit_until_attempts_are_exhausted() {
         let retry = Retry { wait: Duration::from_secs(1), wait_max: Duration::from_secs(5), tries: 6 };
         let waits: Vec<_> = (1..=6).map(|tries| retry.after(Code::Unavailable, tries, 1.0)).collect();
         let seconds = |seconds| Some(Duration::from_secs(seconds));
@@ -67,7 +67,7 @@ mod tests {
     }
 
     #[test]
-    fn only_what_may_end_otherwise_is_repeated() {
+    fn only_transient_errors_are_retried() {
         let repeated: Vec<i32> =
             (0..=16).filter(|code| Retry::default().after(Code::from_i32(*code), 1, 0.0).is_some()).collect();
         assert_eq!(repeated, [Code::DeadlineExceeded as i32, Code::Aborted as i32, Code::Unavailable as i32]);

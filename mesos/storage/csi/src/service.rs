@@ -1,4 +1,4 @@
-//! Serving CSI: what a plugin in Rust implements.
+//! The server side of CSI: the traits that a plugin written in Rust implements.
 
 use std::convert::Infallible;
 use std::future::Future;
@@ -25,24 +25,25 @@ macro_rules! server {
     )*) => {$(
         $(#[$about])*
         ///
-        /// A plugin writes the calls that its capabilities promise; to all others it answers `UNIMPLEMENTED`, as CSI asks.
+        /// Implement the methods that the plugin's capabilities advertise. All others return `UNIMPLEMENTED`,
+        /// as the specification requires.
         #[tonic::async_trait]
         pub trait $service: Send + Sync + 'static {
             $(
                 $(#[$doc])*
                 async fn $method(&self, request: v1::$request) -> Result<v1::$response, Status> {
                     let _ = request;
-                    Err(Status::unimplemented(concat!("this plugin has no ", stringify!($name))))
+                    Err(Status::unimplemented(concat!("this plugin does not implement ", stringify!($name))))
                 }
             )*
         }
 
-        #[doc = concat!("[`", stringify!($service), "`] as a service that a [`Server`](libprocess_grpc::Server) hosts.")]
+        #[doc = concat!("[`", stringify!($service), "`] as a gRPC service, to add to a [`Server`](libprocess_grpc::Server).")]
         #[derive(Debug)]
         pub struct $server<T>(Arc<T>);
 
         impl<T: $service> $server<T> {
-            /// Serves what implements the trait.
+            /// Wraps an implementation of the trait as a gRPC service.
             pub fn new(service: T) -> Self {
                 Self(Arc::new(service))
             }
@@ -78,7 +79,7 @@ macro_rules! server {
                             };
                             serve_unary(request, answer).await
                         })*
-                        path => Status::unimplemented(format!("CSI has no {path}")).into_http(),
+                        path => Status::unimplemented(format!("unknown CSI method {path}")).into_http(),
                     })
                 })
             }

@@ -1,4 +1,4 @@
-//! The volumes of one plugin on this machine, and what is known of them.
+//! Lifecycle management for the volumes of one plugin on this node.
 
 mod layout;
 mod process;
@@ -30,115 +30,117 @@ use crate::wire::Version;
 pub use layout::Layout;
 use process::{Entry, VolumesProcess};
 
-/// How many volumes are asked for at a time, if all of them are too much for one message.
+/// The page size to use if the full volume list does not fit in one message.
 const PAGE: i32 = 500;
 
-/// The plugin, and where its volumes are kept on this machine.
+/// The plugin clients and local paths that [`Volumes`] uses.
 #[derive(Clone)]
 pub struct VolumesOptions {
-    /// What is done from anywhere.
+    /// The client for the controller service.
     pub controller: Plugin,
-    /// What is done here. It may be the same plugin.
+    /// The client for the node service. It may be the same plugin as the controller.
     pub node_service: Plugin,
-    /// What the two can do.
+    /// The combined capabilities of both services.
     pub capabilities: Capabilities,
-    /// Where records and mounts are.
+    /// The paths of state records and mount points.
     pub layout: Layout,
-    /// Names the time since the machine was started.
+    /// The ID of the current boot of this node.
     pub boot_id: String,
-    /// Sent with every call that may need them.
+    /// The secrets sent with every call that accepts them.
     pub secrets: BTreeMap<String, String>,
 }
 
 impl fmt::Debug for VolumesOptions {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        // Not the secrets.
+        // Omit the secrets.
         f.debug_struct("VolumesOptions").field("layout", &self.layout).finish_non_exhaustive()
     }
 }
 
-/// The volumes of one plugin: makes and deletes them, and brings them to containers.
+/// A volume manager that creates, publishes and deletes the volumes of one plugin.
 ///
-/// What is done with one volume is done in order; different ones do not wait for each other. Each step is on disk
-/// before it is taken, so that an agent that was killed goes on where it was. A volume has no record before its
-/// first step: whoever had it made [recalls](Self::recall) it after a restart. Clones are the same volumes.
+/// Operations on the same volume are serialized, and operations on different volumes run concurrently. Each
+/// step is checkpointed before it is taken, so an agent that was killed resumes where it stopped. A volume
+/// has no record before its first step, so its creator must [register](Self::register) it again after a
+/// restart. Clones share the same state.
 #[derive(Debug, Clone)]
 pub struct Volumes {
     options: VolumesOptions,
     pid: Pid<VolumesProcess>,
 }
 
-/// A volume, as its plugin tells of it.
+/// A volume as reported by its plugin.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct VolumeInfo {
-    /// What the plugin calls it.
+    /// The CSI volume ID.
     pub id: String,
-    /// Its size in bytes; 0 if the plugin does not say.
+    /// The capacity in bytes, or 0 if unknown.
     pub capacity: u64,
-    /// What the plugin wants to be told with each call.
+    /// The volume context, which is passed back to the plugin in later calls.
     pub context: BTreeMap<String, String>,
 }
 
-/// What went wrong with a volume.
+/// An error from a volume operation.
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
 pub enum VolumesError {
-    /// The plugin failed.
+    /// A call to the plugin failed.
     #[error(transparent)]
     Call(#[from] CallError),
-    /// The plugin cannot do this at all.
-    #[error("the CSI plugin has no {0}")]
+    /// The plugin lacks the required capability.
+    #[error("the CSI plugin lacks the {0} capability")]
     Incapable(&'static str),
-    /// Nothing is known of the volume.
-    #[error("volume '{0}' is not known")]
+    /// The volume is not registered.
+    #[error("unknown volume '{0}'")]
     Unknown(String),
-    /// The volume cannot be used like that.
-    #[error("volume '{id}' cannot be used so: {reason}")]
+    /// The volume does not support the requested capability.
+    #[error("volume '{id}' does not support the requested capability: {reason}")]
     Unusable {
-        /// The volume.
+        /// The volume ID.
         id: String,
-        /// What the plugin says.
+        /// The reason, usually as reported by the plugin.
         reason: String,
     },
-    /// A record or a directory.
+    /// A file system operation on a state record or a directory failed.
     #[error("{0}")]
     Disk(String),
-    /// The agent is ending.
-    #[error("the volumes are no longer looked after")]
+    /// The volume manager has stopped, typically because the agent is shutting down.
+    #[error("the volume manager has stopped")]
     Ended,
 }
 
 impl Volumes {
-    /// Takes up the records of volumes.
+    /// Recovers the checkpointed volumes and starts the manager.
     ///
     /// # Errors
     ///
-    /// When one cannot be read.
+    /// Fails if a state record cannot be read.
     pub async fn start(node: &Node, options: VolumesOptions) -> Result<Self, VolumesError> {
         let (layout, boot_id) = (options.layout.clone(), options.boot_id.clone());
         let read = node.run_blocking(move || layout.read(&boot_id)).await.map_err(|_| VolumesError::Ended)?;
         let volumes = read.map_err(VolumesError::Disk)?;
-        info!(volumes = volumes.len(), plugin = %options.capabilities.name, "took up the volumes of a CSI plugin");
+        info!(volumes = volumes.len(), plugin = %options.capabilities.name, "recovered CSI volumes");
         let pid = node.spawn(VolumesProcess::new(volumes));
         Ok(Self { options, pid })
     }
 
-    /// Ends looking after the volumes. They stay as they are.
+    /// Stops the manager. The volumes remain in their current state.
     pub fn stop(&self) {
         self.pid.terminate();
     }
 
-    /// What the plugin can do.
+    /// Returns the plugin's capabilities.
     #[must_use]
     pub fn capabilities(&self) -> &Capabilities {
         &self.options.capabilities
     }
 
-    /// All volumes that the plugin has, whoever made them; none if it does not tell.
+    /// Returns all of the plugin's volumes, including those created by others, or an empty list if the plugin
+    /// cannot list volumes.
     ///
     /// # Errors
     ///
-    /// When the plugin fails, or answers nonsense, such as pages without an end.
+    /// Fails if the plugin returns an error or an invalid response, such as pagination that never ends.
     pub async fn list(&self) -> Result<Vec<VolumeInfo>, VolumesError> {
         let mut volumes = BTreeMap::new();
         let mut starting_token = String::new();
@@ -146,9 +148,9 @@ impl Volumes {
             return Ok(Vec::new());
         }
         let nonsense = |reason: String| CallError::Answer { call: "ListVolumes", reason };
-        // All at once where that can be: some plugins end their list after the first page.
+        // Request the full list if possible, because some plugins stop after the first page.
         let mut max_entries = 0;
-        // Pages may be empty, and must end all the same.
+        // Limit the number of pages, because empty pages could otherwise continue forever.
         for _ in 0..VOLUMES_MAX {
             let request = ListVolumesRequest { max_entries, starting_token: starting_token.clone() };
             let page = match self.options.controller.call(request).await {
@@ -164,11 +166,11 @@ impl Volumes {
             for volume in page.entries.into_iter().filter_map(|entry| entry.volume) {
                 let info = VolumeInfo::from(volume);
                 if let Some(twice) = volumes.insert(info.id.clone(), info) {
-                    return Err(nonsense(format!("volume {:?} is on two pages", twice.id)).into());
+                    return Err(nonsense(format!("volume {:?} appears on two pages", twice.id)).into());
                 }
             }
             if volumes.len() > VOLUMES_MAX {
-                return Err(nonsense(format!("it has more than {VOLUMES_MAX} volumes")).into());
+                return Err(nonsense(format!("the list exceeds the limit of {VOLUMES_MAX} volumes")).into());
             }
             if page.next_token.is_empty() {
                 self.spare(volumes.keys().cloned().collect());
@@ -179,15 +181,15 @@ impl Volumes {
             }
             starting_token = page.next_token;
         }
-        Err(nonsense(format!("its pages do not end after {} volumes", volumes.len())).into())
+        Err(nonsense(format!("pagination does not terminate (volumes listed: {})", volumes.len())).into())
     }
 
-    /// How many bytes can still be made into volumes of this kind here; 0 if the plugin does not tell, or knows
-    /// no such kind.
+    /// Returns the capacity in bytes available on this node for new volumes with this capability and these
+    /// parameters. Returns 0 if the plugin does not report capacity or rejects the arguments.
     ///
     /// # Errors
     ///
-    /// When the plugin fails.
+    /// Fails if the call to the plugin fails.
     pub async fn capacity(
         &self,
         capability: &VolumeCapability,
@@ -202,23 +204,23 @@ impl Volumes {
             accessible_topology: self.options.capabilities.topology.clone(),
         };
         let answer = match self.options.controller.call(request).await {
-            // Profiles are never taken back, and one may be meant for another plugin.
+            // Profiles are never removed, and this one may be intended for another plugin.
             Err(error) if error.code() == Some(Code::InvalidArgument) => {
-                warn!(%error, "the plugin has no room for a kind of volume that it does not understand");
+                warn!(%error, "plugin rejected the volume capability or parameters; assuming zero capacity");
                 return Ok(0);
             }
             answer => answer?,
         };
-        // The answer was checked: it is not negative.
+        // Response validation has already rejected negative values.
         Ok(u64::try_from(answer.available_capacity).unwrap_or_default())
     }
 
-    /// Makes a volume of this many bytes that can be used here. The same name gives the same volume, however often it
-    /// is asked for; the plugin is asked until it answers.
+    /// Creates a volume of `bytes` bytes that is accessible from this node. The call is idempotent: the same
+    /// name always yields the same volume. It is retried until the plugin responds.
     ///
     /// # Errors
     ///
-    /// When the plugin refuses, or gives too little.
+    /// Fails if the plugin rejects the request or returns a volume that is too small.
     pub async fn create(
         &self,
         name: &str,
@@ -247,8 +249,8 @@ impl Volumes {
         let info = VolumeInfo::from(answer.volume.unwrap_or_default());
         if info.capacity != 0 && info.capacity < bytes {
             let reason =
-                format!("'volume.capacity_bytes' is {}, although {bytes} were asked for", info.capacity);
-            // It is of no use to anybody, unless the plugin has named one that was there before.
+                format!("'volume.capacity_bytes' is {}, but {bytes} bytes were requested", info.capacity);
+            // Delete the useless volume, unless the plugin returned the ID of a pre-existing one.
             let id = info.id.clone();
             let is_old = self.pid.ask(move |process, _cx| process.is_old(&id));
             if !is_old.await.map_err(|_| VolumesError::Ended)? {
@@ -261,11 +263,11 @@ impl Volumes {
         Ok(info)
     }
 
-    /// Takes in a volume that was there before, if the plugin says that it can be used like this.
+    /// Registers a pre-existing volume if the plugin confirms that it supports the capability.
     ///
     /// # Errors
     ///
-    /// When it cannot, or the plugin fails.
+    /// Fails if the volume does not support the capability, or if the call to the plugin fails.
     pub async fn adopt(
         &self,
         info: &VolumeInfo,
@@ -277,9 +279,9 @@ impl Volumes {
         if let Some(entry) = self.find(&info.id).await? {
             let volume = entry.lock().await.map_err(|_| VolumesError::Ended)?;
             return match volume.as_ref().and_then(Volume::capability) {
-                // One that was made by a profile, for an agent of another id, is used as that profile said.
+                // A volume created from a profile under an earlier agent ID keeps that profile's capability.
                 Some(known) if is_block(known) == is_block(capability) => Ok(()),
-                _ => Err(unusable("it is in use in another way")),
+                _ => Err(unusable("it is already in use with a different access type")),
             };
         }
         let request = ValidateVolumeCapabilitiesRequest {
@@ -297,22 +299,23 @@ impl Volumes {
         Ok(())
     }
 
-    /// Takes in a volume that was made or adopted before. One that is known stays as it is.
+    /// Registers a volume that was created or adopted earlier. Does nothing if it is already registered.
     pub fn recall(&self, id: &str, volume: Volume) {
         let id = id.to_owned();
         self.pid.tell(move |process, _cx| process.add(id, volume));
     }
 
-    /// Says which volumes are there, in use or not. None of them is deleted because the plugin gives it for a new one.
+    /// Sets the IDs of the volumes known to exist, whether in use or not. They are never deleted if the
+    /// plugin wrongly returns one of them as a new volume.
     pub fn spare(&self, ids: BTreeSet<String>) {
         self.pid.tell(move |process, _cx| process.spare(ids));
     }
 
-    /// Brings a volume to where a container finds it, and says where that is.
+    /// Publishes a volume on this node and returns its target path.
     ///
     /// # Errors
     ///
-    /// When a step fails. What was done stays, and the next try goes on from there.
+    /// Fails if a step fails. Completed steps are kept, and a retry resumes at the failed step.
     pub async fn publish(&self, id: &str) -> Result<PathBuf, VolumesError> {
         let entry = self.find(id).await?.ok_or_else(|| VolumesError::Unknown(id.to_owned()))?;
         let mut volume = entry.lock().await.map_err(|_| VolumesError::Ended)?;
@@ -321,15 +324,15 @@ impl Volumes {
         Ok(self.options.layout.target(id))
     }
 
-    /// Removes what is in a volume, or in a directory of it: whoever gets it next must not see it. Nothing is in one
-    /// that has vanished.
+    /// Deletes the contents of a volume, or of a directory in it, so that the next user cannot read them.
+    /// Succeeds if the volume no longer exists.
     ///
     /// # Errors
     ///
-    /// When the volume cannot be brought here, or something cannot be removed.
+    /// Fails if the volume cannot be published or a file cannot be removed.
     pub async fn wipe(&self, id: &str, directory: Option<&Path>) -> Result<(), VolumesError> {
         let entry = self.find(id).await?.ok_or_else(|| VolumesError::Unknown(id.to_owned()))?;
-        // Held to the end: nobody is given the volume meanwhile.
+        // Hold the lock throughout, so that the volume is not published to a container during the wipe.
         let mut slot = entry.lock().await.map_err(|_| VolumesError::Ended)?;
         let volume = slot.as_mut().ok_or_else(|| VolumesError::Unknown(id.to_owned()))?;
         if let Err(error) = self.bring(id, volume, Goal::Published).await {
@@ -341,11 +344,11 @@ impl Volumes {
         self.on_disk(move || stout::fs::empty_dir(path).map_err(|error| error.to_string())).await
     }
 
-    /// Takes a volume away from this machine.
+    /// Unpublishes a volume from this node.
     ///
     /// # Errors
     ///
-    /// When a step fails.
+    /// Fails if a step fails.
     pub async fn unpublish(&self, id: &str) -> Result<(), VolumesError> {
         let Some(entry) = self.find(id).await? else { return Ok(()) };
         let mut volume = entry.lock().await.map_err(|_| VolumesError::Ended)?;
@@ -353,12 +356,12 @@ impl Volumes {
         self.bring(id, volume, Goal::Created).await
     }
 
-    /// Takes a volume away, forgets it, and deletes it in the storage if `in_storage` says so. The plugin is asked
-    /// until it answers.
+    /// Unpublishes and unregisters a volume. If `in_storage` is true, also deletes it with `DeleteVolume`,
+    /// which is retried until the plugin responds.
     ///
     /// # Errors
     ///
-    /// When a step fails.
+    /// Fails if a step fails.
     pub async fn delete(&self, id: &str, in_storage: bool) -> Result<(), VolumesError> {
         if in_storage && !self.options.capabilities.create_delete_volume {
             return Err(VolumesError::Incapable("CREATE_DELETE_VOLUME"));
@@ -375,7 +378,7 @@ impl Volumes {
                     move || layout.forget(&id)
                 })
                 .await?;
-                // Whoever waits for the lock finds nothing.
+                // Callers waiting for the lock will see that the volume was deleted.
                 *slot = None;
                 let id = id.to_owned();
                 self.pid.tell(move |process, _cx| process.forget(&id));
@@ -388,23 +391,24 @@ impl Volumes {
         Ok(())
     }
 
-    /// Where containers find a volume once it is published.
+    /// Returns the target path at which a volume is published.
     #[must_use]
     pub fn target(&self, id: &str) -> PathBuf {
         self.options.layout.target(id)
     }
 
-    /// The volumes that can be published.
+    /// Returns the IDs of the registered volumes, which can be published.
     ///
     /// # Errors
     ///
-    /// When the volumes are no longer looked after.
+    /// Fails if the manager has stopped.
     pub async fn known(&self) -> Result<Vec<String>, VolumesError> {
         self.pid.ask(|process, _cx| process.ids()).await.map_err(|_| VolumesError::Ended)
     }
 
-    /// Other calls say NOT_FOUND of a node, too, and the data would be there for the next one then. This one says it of
-    /// the volume only.
+    /// Returns whether the plugin reports that the volume no longer exists. Other calls also return
+    /// `NOT_FOUND` for a missing node, and trusting that would expose the data to the next user.
+    /// `ValidateVolumeCapabilities` returns it only for a missing volume.
     async fn has_vanished(&self, id: &str, volume: &Volume) -> bool {
         let request = ValidateVolumeCapabilitiesRequest {
             volume_id: id.to_owned(),
@@ -439,7 +443,7 @@ impl Volumes {
         done.map_err(VolumesError::Disk)
     }
 
-    /// Takes steps until the goal is reached.
+    /// Makes lifecycle calls until the volume reaches the goal.
     async fn bring(&self, id: &str, volume: &mut Volume, goal: Goal) -> Result<(), VolumesError> {
         let steps = Steps {
             controller_publish: self.options.capabilities.publish_unpublish_volume,
@@ -449,7 +453,7 @@ impl Volumes {
         while let Some(action) = volume.next(goal, steps, &self.options.boot_id) {
             self.write(id, volume).await?;
             if let Err(error) = self.take(id, volume, action).await {
-                warn!(volume = id, ?action, %error, "a volume does not come on");
+                warn!(volume = id, ?action, %error, "volume state transition failed");
                 return Err(error);
             }
             volume.finish(action, &self.options.boot_id);
@@ -499,7 +503,7 @@ impl Volumes {
                 node_service.call(request).await?;
             }
             Action::NodePublish => {
-                // From version 1 on the plugin makes the last directory itself.
+                // Since CSI 1.0, the plugin creates the last component of the target path.
                 let own = node_service.version() == Version::V1;
                 let directory = if own { parent(&target) } else { target.clone() };
                 self.on_disk(move || layout::create_directory(&directory)).await?;
@@ -535,7 +539,8 @@ impl Volumes {
     }
 }
 
-/// Of a volume that has vanished, nothing is left to undo. Its disk could never be destroyed otherwise.
+/// Treats `NOT_FOUND` as success, because a missing volume needs no teardown. Otherwise its disk could never
+/// be destroyed.
 fn undone<T>(answer: Result<T, CallError>) -> Result<(), VolumesError> {
     match answer {
         Err(error) if error.code() != Some(Code::NotFound) => Err(error.into()),
@@ -553,7 +558,9 @@ fn parent(path: &Path) -> PathBuf {
 
 fn text(path: &Path) -> Result<String, VolumesError> {
     let text = path.to_str().map(str::to_owned);
-    text.ok_or_else(|| VolumesError::Disk(format!("{} is no UTF-8, which CSI wants", path.display())))
+    text.ok_or_else(|| {
+        VolumesError::Disk(format!("path '{}' is not valid UTF-8, which CSI requires", path.display()))
+    })
 }
 
 impl From<v1::Volume> for VolumeInfo {
@@ -566,15 +573,16 @@ impl From<v1::Volume> for VolumeInfo {
     }
 }
 
-/// How long the boot id file may be.
+/// The size limit for the boot ID file.
 const BOOT_ID_MAX: u64 = 128;
 
-/// Names the time since this machine was started, if the system does.
+/// Returns the ID of the current boot, or an empty string if the system does not provide one.
 #[must_use]
 pub fn boot_id() -> String {
     let id = stout::fs::read_text("/proc/sys/kernel/random/boot_id", BOOT_ID_MAX);
     id.map(|id| id.trim().to_owned()).unwrap_or_default()
 }
 
-/// How long a call of a plugin that is used by containers may take: mounting can mean checking a file system.
+/// The call timeout for a plugin that serves containers. It is long because mounting may involve a file
+/// system check.
 pub const MOUNT_MAX: Duration = Duration::from_mins(5);

@@ -1,4 +1,4 @@
-//! How a request leaves.
+//! The gRPC transport for CSI calls.
 
 use std::fmt;
 use std::time::Duration;
@@ -6,17 +6,17 @@ use std::time::Duration;
 use libprocess::Future;
 use libprocess_grpc::{CallOptions, CallResult, Channel, Runtime, Status};
 
-/// The answer to one try of a call.
+/// The pending response to one attempt of a call.
 pub(crate) type Sent<T> = Future<CallResult<T>>;
 
-/// The versions of CSI that are spoken.
+/// A supported CSI version.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Version {
-    /// 0.1, which Mesos 1.5 spoke.
+    /// CSI 0.1, the version that Mesos 1.5 used.
     V0_1,
-    /// 0.2 and 0.3.
+    /// CSI 0.2 and 0.3.
     V0_2,
-    /// 1.0 and all that came later.
+    /// CSI 1.0 and later.
     V1,
 }
 
@@ -30,16 +30,16 @@ impl fmt::Display for Version {
     }
 }
 
-/// The part of a plugin that one talks to. In version 0.1 each has a probe of its own.
+/// The plugin service that a client connects to. In CSI 0.1, each service has its own probe call.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Service {
-    /// What is done with volumes from anywhere.
+    /// The controller service, which manages volumes from any node.
     Controller,
-    /// What is done with them on this machine.
+    /// The node service, which stages and publishes volumes on this node.
     Node,
 }
 
-/// The way to one plugin, and the version that is spoken on it.
+/// A connection to a plugin, with the CSI version in use.
 #[derive(Debug, Clone)]
 pub struct Wire {
     pub(crate) runtime: Runtime,
@@ -67,8 +67,8 @@ impl Wire {
         self.runtime.call(&self.channel, path, request, options)
     }
 
-    /// What is answered when the plugin's version has no such call, without asking it.
+    /// Returns `UNIMPLEMENTED`, without contacting the plugin, for a call that its CSI version lacks.
     pub(crate) fn absent<T: Send + 'static>(&self, call: &str) -> Sent<T> {
-        Future::ready(Err(Status::unimplemented(format!("CSI {} has no {call}", self.version))))
+        Future::ready(Err(Status::unimplemented(format!("CSI {} does not support {call}", self.version))))
     }
 }

@@ -1,4 +1,4 @@
-//! The containers of plugins.
+//! Management of CSI plugin containers.
 
 use std::os::unix::fs::{MetadataExt, symlink};
 use std::path::{Path, PathBuf};
@@ -12,10 +12,10 @@ use mesos_api::v1::{
 use tokio::net::UnixStream;
 use tracing::{info, warn};
 
-/// Runs containers that belong to no executor: an agent does.
+/// A launcher for standalone containers, which belong to no executor. The agent implements it.
 pub trait Containers: Send + Sync + 'static {
-    /// Starts a container, or finds that one of this id runs. What it mounts below the directories `shared` must show on the
-    /// machine.
+    /// Launches a container, or succeeds if one with this ID is already running. Mounts that the container
+    /// makes under the `shared` directories must propagate to the host.
     fn launch(
         &self,
         id: &ContainerId,
@@ -23,43 +23,45 @@ pub trait Containers: Send + Sync + 'static {
         shared: &[PathBuf],
     ) -> Future<Result<(), String>>;
 
-    /// Ready when no container of this id runs (any more).
+    /// Completes when no container with this ID is running.
     fn ended(&self, id: &ContainerId) -> Future<()>;
 
-    /// Ends a container, if it runs; ready when it is gone.
+    /// Destroys a container if it is running. Completes when it has terminated.
     fn destroy(&self, id: &ContainerId) -> Future<()>;
 }
 
-/// The longest path of a unix socket that every system takes.
+/// The longest Unix socket path that all systems support.
 const SOCKET_PATH_MAX: usize = 100;
 
-/// The name of the socket in its directory.
+/// The file name of the socket.
 const SOCKET: &str = "endpoint.sock";
 
-/// What the names of the sockets' directories begin with.
+/// The name prefix of socket directories.
 const DIRECTORY_PREFIX: &str = "mesos-csi-";
 
-/// The container of a plugin, and its place: below `csi/TYPE/NAME/containers` in the agent's work directory.
+/// A plugin container and its state directory, under `csi/TYPE/NAME/containers` in the agent's work
+/// directory.
 #[derive(Debug, Clone)]
 pub(crate) struct PluginContainer {
     pub(crate) id: ContainerId,
     pub(crate) info: CsiPluginContainerInfo,
-    /// Its directory.
+    /// The container's state directory.
     pub(crate) directory: PathBuf,
-    /// Where the agent's plugins listen, if that has a short name.
+    /// The parent of the agent's plugin socket directories, used if the resulting path is short enough.
     pub(crate) sockets: PathBuf,
-    /// Where it mounts volumes.
+    /// The directories under which the plugin mounts volumes.
     pub(crate) shared: Vec<PathBuf>,
 }
 
 impl PluginContainer {
-    /// What the configuration says of a variable.
+    /// Returns the configured value of an environment variable.
     pub(crate) fn variable(&self, name: &str) -> Option<&str> {
         let variables = &self.info.command.as_ref()?.environment.as_ref()?.variables;
         variables.iter().find(|variable| variable.name == name)?.value.as_deref()
     }
 
-    /// Where a plugin listens that somebody else runs: its configuration has an endpoint, and nothing to start.
+    /// Returns the endpoint of an externally managed plugin: one whose configuration has an endpoint but
+    /// nothing to launch.
     pub(crate) fn running_at(&self) -> Option<&str> {
         let has_program = self.info.command.as_ref()?.value.is_some() || self.info.container.is_some();
         self.variable("CSI_ENDPOINT").filter(|_| !has_program)
@@ -69,8 +71,10 @@ impl PluginContainer {
         self.directory.join("container.info")
     }
 
-    /// Where the plugin is to listen. The directory has a short name, since sockets cannot have long ones, and a link to it
-    /// lies with the record. It is in the work directory, so that it goes when that does, unless that is too deep.
+    /// Returns the socket path for the plugin, creating its directory if necessary. The directory has a short
+    /// name because socket paths are limited in length, and a link to it is stored next to the container's
+    /// record. Unless the path would be too long, it is inside the work directory, so that both are removed
+    /// together.
     fn socket(&self) -> io::Result<PathBuf> {
         if let Some(there) = self.endpoint() {
             return Ok(there.join(SOCKET));
@@ -85,11 +89,11 @@ impl PluginContainer {
         let socket = directory.join(SOCKET);
         if !is_short(&directory) {
             let text =
-                format!("{} is too long for a unix socket: set TMPDIR to a shorter one", socket.display());
+                format!("'{}' is too long for a Unix socket: set TMPDIR to a shorter path", socket.display());
             return Err(io::Error::new(io::ErrorKind::InvalidInput, text));
         }
         fs::create_dir(&directory)?;
-        // Only this user may talk to the plugin.
+        // Restrict access to the plugin to the current user.
         fs::set_permissions(&directory, std::os::unix::fs::PermissionsExt::from_mode(0o700))?;
         let link = self.directory.join("endpoint");
         let _ = fs::remove_file(&link);
@@ -97,8 +101,8 @@ impl PluginContainer {
         Ok(socket)
     }
 
-    /// The directory where the plugin was told to listen, if it is still there, and of who runs the agent: once the
-    /// temporary directory was cleaned, anybody may have taken the name.
+    /// Returns the plugin's socket directory if it still exists and is owned by the agent's user. After the
+    /// temporary directory has been cleaned, another user may have taken the name.
     fn endpoint(&self) -> Option<PathBuf> {
         let owner =
             |path: &Path| path.symlink_metadata().ok().filter(fs::Metadata::is_dir).map(|it| it.uid());
@@ -106,10 +110,12 @@ impl PluginContainer {
         (owner(&there)? == owner(&self.directory)?).then_some(there)
     }
 
-    /// Whether the container that may be running is the one that is wanted.
+    /// Returns whether the recorded configuration, which a running container would have, matches the desired
+    /// one.
     fn is_as_recorded(&self) -> bool {
         let bytes = stout::fs::read_if_exists(self.record()).ok().flatten();
-        // As JSON, which has defaults written out: a configuration that was stored in a file comes back with them.
+        // Compare as JSON, which includes default values, because a configuration read from a file has them
+        // filled in.
         let text = |info: &CsiPluginContainerInfo| mesos_api::json::to_string(info);
         bytes.is_some_and(|bytes| {
             mesos_api::protobuf::decode(&bytes).is_ok_and(|known| text(&known) == text(&self.info))
@@ -121,7 +127,7 @@ impl PluginContainer {
         stout::fs::write_atomic(self.record(), &mesos_api::protobuf::encode(&self.info))
     }
 
-    /// What is launched: it learns by its environment where to listen.
+    /// Returns the configuration to launch, with the endpoint passed in `CSI_ENDPOINT`.
     fn with_endpoint(&self, endpoint: &str) -> CsiPluginContainerInfo {
         let mut info = self.info.clone();
         let command = info.command.get_or_insert_with(CommandInfo::default);
@@ -132,7 +138,7 @@ impl PluginContainer {
         let has_image =
             |it: &&mut ContainerInfo| it.mesos.as_ref().is_some_and(|mesos| mesos.image.is_some());
         if let Some(container) = info.container.as_mut().filter(has_image) {
-            // Or it would listen where nobody else can see.
+            // Without this volume, the socket would be visible only inside the container.
             let directory =
                 endpoint.trim_start_matches("unix://").trim_end_matches(SOCKET).trim_end_matches('/');
             let (container_path, host_path) = (directory.to_owned(), Some(directory.to_owned()));
@@ -142,7 +148,8 @@ impl PluginContainer {
         info
     }
 
-    /// Starts the container, or finds it running if it is as it should be, and says where the plugin listens.
+    /// Launches the container, or reuses a running one with the same configuration, and returns the plugin's
+    /// endpoint.
     pub(crate) async fn start(&self, node: &Node, containers: &dyn Containers) -> Result<String, String> {
         if let Some(endpoint) = self.running_at() {
             // An earlier configuration may have had a command.
@@ -150,9 +157,9 @@ impl PluginContainer {
             return Ok(endpoint.to_owned());
         }
         let this = self.clone();
-        let on_disk = |error: io::Error| format!("cannot prepare the container {}: {error}", this.id);
+        let on_disk = |error: io::Error| format!("failed to prepare container {}: {error}", this.id);
         let known = self.clone();
-        // One that listens where nobody can find it is of no use.
+        // A running container is useless if its socket directory is lost.
         let same = node.run_blocking(move || known.is_as_recorded() && known.endpoint().is_some());
         if !same.await.map_err(|error| error.to_string())? {
             containers.destroy(&self.id).await.map_err(|error| error.to_string())?;
@@ -168,26 +175,27 @@ impl PluginContainer {
         Ok(endpoint)
     }
 
-    /// Starts the container, if it does not run.
+    /// Launches the container unless it is already running.
     pub(crate) async fn launch(&self, containers: &dyn Containers, endpoint: &str) -> Result<(), String> {
         remove_stale(Path::new(endpoint.trim_start_matches("unix://"))).await;
         let launched = containers.launch(&self.id, self.with_endpoint(endpoint), &self.shared);
         launched.await.map_err(|error| error.to_string())?
     }
 
-    /// Ends the container, and removes what was for it.
+    /// Destroys the container and removes its state and socket directories.
     pub(crate) async fn remove(&self, node: &Node, containers: &dyn Containers) {
         let _ = containers.destroy(&self.id).await;
         let directory = self.directory.clone();
         let removed = node.run_blocking(move || forget(&directory));
         if let Ok(Err(error)) = removed.await {
-            warn!(container = %self.id, %error, "cannot remove what is left of the container of a plugin");
+            warn!(container = %self.id, %error, "failed to remove the directories of a CSI plugin container");
         }
-        info!(container = %self.id, "the container of a plugin was removed");
+        info!(container = %self.id, "removed CSI plugin container");
     }
 }
 
-/// Removes the socket of a plugin that was killed: not every one can listen where another did.
+/// Removes the stale socket of a killed plugin, because not every plugin can bind to a path that already
+/// exists.
 async fn remove_stale(socket: &Path) {
     if UnixStream::connect(socket).await.is_err_and(|error| error.kind() == io::ErrorKind::ConnectionRefused)
     {
@@ -205,7 +213,7 @@ fn forget(directory: &Path) -> io::Result<()> {
     stout::fs::remove_dir(directory)
 }
 
-/// The containers that an earlier configuration has left, by their directories.
+/// Returns the IDs of the containers that have a state directory, possibly from an earlier configuration.
 pub(crate) fn recorded(directory: &Path) -> Vec<ContainerId> {
     let entries = fs::read_dir(directory).into_iter().flatten().flatten();
     let names = entries.filter_map(|entry| entry.file_name().into_string().ok());
@@ -217,7 +225,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn container_is_told_where_to_listen_and_found_again() {
+    fn container_gets_an_endpoint_and_is_recovered_from_its_record() {
         let directory = tempfile::tempdir().unwrap();
         let container = PluginContainer {
             id: ContainerId { value: "a".into(), parent: None },
@@ -247,7 +255,7 @@ mod tests {
     }
 
     #[test]
-    fn plugin_with_an_image_sees_the_directory_of_its_socket() {
+    fn socket_directory_is_mounted_into_a_container_with_an_image() {
         let info =
             r#"{"container":{"type":"MESOS","mesos":{"image":{"type":"DOCKER","docker":{"name":"a"}}}}}"#;
         let container = PluginContainer {
@@ -262,7 +270,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn only_the_socket_of_a_plugin_that_was_killed_is_removed() {
+    async fn only_a_stale_socket_is_removed() {
         let directory = tempfile::tempdir().unwrap();
         let socket = directory.path().join(SOCKET);
         let plugin = tokio::net::UnixListener::bind(&socket).unwrap();
@@ -274,7 +282,7 @@ mod tests {
     }
 
     #[test]
-    fn plugin_of_an_agent_in_a_deep_place_listens_below_the_temporary_directory() {
+    fn long_socket_path_falls_back_to_the_temporary_directory() {
         let directory = tempfile::tempdir().unwrap();
         let container = PluginContainer {
             id: ContainerId { value: "a".into(), parent: None },

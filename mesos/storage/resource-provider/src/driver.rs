@@ -1,4 +1,4 @@
-//! Keeps a provider subscribed at its agent.
+//! The driver that keeps a resource provider subscribed to its agent.
 
 mod connection;
 
@@ -18,29 +18,30 @@ use tracing::{info, warn};
 use crate::Provider;
 use connection::{Connection, Events, Refused};
 
-/// How a provider connects.
+/// The connection settings of a resource provider.
 #[derive(Debug, Clone)]
 pub struct Config {
-    /// The agent: `http://HOST:PORT`, maybe with the name of its process, as in `http://HOST:PORT/slave(1)`.
+    /// The agent URL: `http://HOST:PORT`, optionally with a process ID, as in `http://HOST:PORT/slave(1)`.
     pub agent: String,
-    /// The provider; with the id that it was given, if it had one before.
+    /// The provider's description, including its ID if it was assigned one earlier.
     pub info: ResourceProviderInfo,
-    /// What it shows to prove who it is.
+    /// The bearer token to authenticate with.
     pub token: Option<String>,
-    /// The wait before it tries to subscribe again.
+    /// The delay between subscription attempts.
     pub retry_wait: Duration,
 }
 
 impl Config {
-    /// Without a token, and a second between tries.
+    /// Creates a configuration with no token and a one-second retry delay.
     pub fn new(agent: impl Into<String>, info: ResourceProviderInfo) -> Self {
         Self { agent: agent.into(), info, token: None, retry_wait: Duration::from_secs(1) }
     }
 }
 
-/// What a provider says to its agent. Clones speak for the same provider.
+/// A handle through which a provider sends calls to its agent. Clones refer to the same provider.
 ///
-/// A call made while there is no connection is dropped: after the next subscription everything is told anew.
+/// Calls made while disconnected are dropped, because the provider resends its full state after the next
+/// subscription.
 #[derive(Debug)]
 pub struct Driver<P: Provider> {
     pid: Pid<ProviderProcess<P>>,
@@ -52,7 +53,8 @@ impl<P: Provider> Clone for Driver<P> {
     }
 }
 
-/// Starts a provider on `node`; it goes on until it is [stopped](Driver::stop), or [disowned](Provider::disowned).
+/// Starts a provider on `node`. It runs until it is [stopped](Driver::stop) or the agent [rejects its
+/// ID](Provider::disowned).
 pub fn start<P: Provider>(node: &Node, config: Config, provider: P) -> Driver<P> {
     let process = ProviderProcess {
         config,
@@ -65,18 +67,19 @@ pub fn start<P: Provider>(node: &Node, config: Config, provider: P) -> Driver<P>
 }
 
 impl<P: Provider> Driver<P> {
-    /// Tells all that the provider has: its resources, which must name it, the operations that are not over, and the
-    /// version, which must be another when resources have changed without an operation.
+    /// Sends the provider's full state: its resources, which must carry its ID, its pending operations, and
+    /// the resource version. The version must change whenever the resources change other than through an
+    /// operation.
     pub fn update_state(&self, state: UpdateState) {
         self.call(Call { update_state: Some(state), ..of(Type::UpdateState) });
     }
 
-    /// Tells what became of an operation.
+    /// Sends an operation status update.
     pub fn update_status(&self, update: UpdateOperationStatus) {
         self.call(Call { update_operation_status: Some(update), ..of(Type::UpdateOperationStatus) });
     }
 
-    /// Answers [`Provider::publish`]: containers can use the resources, or they cannot.
+    /// Responds to [`Provider::publish`], reporting whether the resources are ready for containers.
     pub fn published(&self, uuid: Uuid, ready: bool) {
         let status = if ready { Status::Ok } else { Status::Failed }.into();
         let update = UpdatePublishResourcesStatus { uuid, status };
@@ -90,13 +93,13 @@ impl<P: Provider> Driver<P> {
         self.pid.tell(move |process, _cx| process.send(call));
     }
 
-    /// Does something with the provider, after what it is doing now.
+    /// Queues `f` to run on the provider, after the work that is already queued.
     pub fn tell(&self, f: impl FnOnce(&mut P, &Self) + Send + 'static) {
         let driver = self.clone();
         self.pid.tell(move |process, _cx| f(&mut process.provider, &driver));
     }
 
-    /// Runs a future beside the provider, and brings its output back.
+    /// Runs a future concurrently with the provider, then calls `f` on the provider with its output.
     pub fn run<F>(&self, future: F, f: impl FnOnce(&mut P, &Self, F::Output) + Send + 'static)
     where
         F: Future + Send + 'static,
@@ -108,7 +111,7 @@ impl<P: Provider> Driver<P> {
         });
     }
 
-    /// Does something with the provider once `wait` has passed.
+    /// Calls `f` on the provider after the delay `wait`.
     pub fn after(&self, wait: Duration, f: impl FnOnce(&mut P, &Self) + Send + 'static) {
         let driver = self.clone();
         self.pid.tell(move |_, cx| {
@@ -116,17 +119,17 @@ impl<P: Provider> Driver<P> {
         });
     }
 
-    /// The node that the provider runs on.
+    /// Returns the node that the provider runs on.
     pub fn node(&self) -> &Node {
         self.pid.node()
     }
 
-    /// Disconnects, and ends the provider. Its agent has none of its resources then.
+    /// Disconnects and stops the provider. Its resources become unavailable on the agent.
     pub fn stop(&self) {
         self.pid.terminate();
     }
 
-    /// Waits until the provider has ended.
+    /// Waits until the provider has stopped.
     pub async fn ended(&self) {
         let _ = self.pid.wait().await;
     }
@@ -136,20 +139,20 @@ fn of(kind: Type) -> Call {
     Call { r#type: Some(kind.into()), ..Call::default() }
 }
 
-/// The actor that a provider is in.
+/// The actor that hosts a provider.
 pub(crate) struct ProviderProcess<P> {
     config: Config,
     provider: P,
     client: Client,
     link: Option<Link>,
-    /// Numbers the subscriptions, so that what comes late from an old one is told apart.
+    /// The number of the current subscription, used to ignore late events from earlier ones.
     subscriptions: u64,
 }
 
-/// A subscription that stands.
+/// An active subscription.
 struct Link {
     calls: mpsc::UnboundedSender<Call>,
-    /// Dropped with the link, it ends the reading of events and so the connection.
+    /// Dropping this stops the event reader, which closes the connection.
     _reading: oneshot::Sender<()>,
 }
 
@@ -165,7 +168,7 @@ impl<P: Provider> ProviderProcess<P> {
     fn send(&mut self, call: Call) {
         if let Some(link) = &self.link {
             let resource_provider_id = self.config.info.id.clone();
-            // Who takes them is gone when the connection is, which is told, too.
+            // Sending fails only if the connection is lost, which is reported separately.
             let _ = link.calls.send(Call { resource_provider_id, ..call });
         }
     }
@@ -182,7 +185,7 @@ impl<P: Provider> ProviderProcess<P> {
             Ok(events) => process.listen(cx, connection, events),
             Err(Refused::ForNow(reason)) => process.try_again(cx, &reason),
             Err(Refused::ForGood(reason)) => {
-                warn!(name = %process.config.info.name, reason, "the resource provider ends: its id is refused");
+                warn!(name = %process.config.info.name, reason, "agent rejected the resource provider's ID; stopping");
                 process.provider.disowned();
                 cx.terminate();
             }
@@ -196,7 +199,7 @@ impl<P: Provider> ProviderProcess<P> {
         self.link = Some(Link { calls, _reading: reading });
         let stream_id = events.stream_id.clone();
         let (calls, process) = (connection.call_in_order(stream_id, waiting), pid.clone());
-        // On the node, so that what was said last arrives although the provider has ended.
+        // Run on the node, so that the last calls are delivered even after the provider has stopped.
         cx.node().run(async move {
             if let Err(reason) = calls.await {
                 process.tell(move |process, cx| process.lost(cx, subscription, &reason));
@@ -206,7 +209,7 @@ impl<P: Provider> ProviderProcess<P> {
             loop {
                 let next = tokio::select! {
                     next = events.next() => next,
-                    _ = &mut stopped => return "it was stopped".to_owned(),
+                    _ = &mut stopped => return "the subscription was closed".to_owned(),
                 };
                 match next {
                     Ok(event) => pid.tell(move |process, cx| process.event(cx, subscription, event)),
@@ -225,7 +228,7 @@ impl<P: Provider> ProviderProcess<P> {
     }
 
     fn try_again(&mut self, cx: &mut Context<Self>, reason: &str) {
-        info!(name = %self.config.info.name, reason, "the resource provider is not subscribed");
+        info!(name = %self.config.info.name, reason, "resource provider is not subscribed; retrying");
         let wait = self.config.retry_wait;
         cx.delay(wait, |process, cx| process.connect(cx));
     }
@@ -253,12 +256,12 @@ impl<P: Provider> ProviderProcess<P> {
             Event { reconcile_operations: Some(it), .. } if kind == event::Type::ReconcileOperations => {
                 self.provider.reconcile(&driver, it);
             }
-            _ => warn!(kind = kind.as_str_name(), "ignoring an event that lacks its part, or is not known"),
+            _ => warn!(kind = kind.as_str_name(), "ignoring unknown or incomplete event"),
         }
     }
 
     fn subscribed(&mut self, driver: &Driver<P>, id: ResourceProviderId) {
-        info!(%id, name = %self.config.info.name, "the resource provider is subscribed");
+        info!(%id, name = %self.config.info.name, "resource provider subscribed");
         self.config.info.id = Some(id.clone());
         self.provider.subscribed(driver, id);
     }

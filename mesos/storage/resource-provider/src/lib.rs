@@ -1,8 +1,11 @@
-//! Resource providers: who contributes resources to an agent beside the agent itself.
+//! Resource providers, which contribute resources to an agent in addition to the agent's own.
 //!
-//! - [`Manager`] is their counterpart in the agent: they subscribe at it over HTTP, and it passes on what the two say;
-//! - [`Provider`] and [`start`] are the library to write one: it keeps the provider subscribed, and hands it a [`Driver`];
-//! - [`storage`] is the provider for disks of CSI plugins, and [`LocalProviders`] those of an agent's configuration.
+//! - [`Manager`] is the agent side. Providers subscribe to it over HTTP, and it relays messages between them
+//!   and the agent.
+//! - [`Provider`] and [`start`] are the library for writing a provider. It keeps the provider subscribed and
+//!   gives it a [`Driver`].
+//! - [`storage`] is the provider for CSI storage, and [`LocalProviders`] runs the providers in an agent's
+//!   configuration.
 //!
 //! ```no_run
 //! use libprocess::Node;
@@ -13,7 +16,7 @@
 //! use mesos_api::v1::{ResourceProviderId, ResourceProviderInfo};
 //! use mesos_resource_provider::{Config, Driver, Provider};
 //!
-//! /// Has nothing to give.
+//! /// A provider with no resources.
 //! struct Empty;
 //!
 //! impl Provider for Empty {

@@ -1,4 +1,4 @@
-//! The providers that an agent's configuration names: a file each, in `--resource_provider_config_dir`.
+//! Local resource providers, each configured by one file in `--resource_provider_config_dir`.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -14,30 +14,30 @@ use tracing::{error, info};
 use crate::storage::{self, StorageOptions, StorageProvider};
 use crate::{Containers, DiskProfiles};
 
-/// The longest file of a provider.
+/// The size limit for a provider's configuration file.
 const FILE_BYTES_MAX: u64 = 1 << 20;
 
-/// How long a plugin may answer no probe.
+/// How long a plugin may leave probes unanswered before it is considered hung.
 const PLUGIN_PATIENCE: Duration = Duration::from_secs(30);
 
-/// What all local providers of an agent have in common.
+/// Options shared by all local providers of an agent.
 #[derive(Clone)]
 pub struct LocalOptions {
-    /// The agent: `http://HOST:PORT/PROCESS`.
+    /// The agent URL: `http://HOST:PORT/PROCESS`.
     pub agent: String,
-    /// What providers show to the agent, where they must show anything.
+    /// The token that providers authenticate with, if the agent requires one.
     pub token: Option<String>,
     /// The work directory of the agent.
     pub work_dir: PathBuf,
-    /// Where providers keep what they have, once the agent has an id.
+    /// The directory in which providers checkpoint their state. It depends on the agent ID.
     pub meta: PathBuf,
-    /// Runs the containers of plugins.
+    /// The launcher for plugin containers.
     pub containers: Arc<dyn Containers>,
-    /// Kinds of disks.
+    /// The disk profiles.
     pub profiles: DiskProfiles,
 }
 
-/// The providers of an agent's configuration, and the files they are in. Clones are the same providers.
+/// The local providers of an agent and their configuration files. Clones share the same state.
 #[derive(Clone)]
 pub struct LocalProviders {
     node: Node,
@@ -47,9 +47,9 @@ pub struct LocalProviders {
 
 #[derive(Default)]
 struct Table {
-    /// By type and name.
+    /// The providers, by type and name.
     known: BTreeMap<(String, String), Entry>,
-    /// Set once providers may run.
+    /// Set once providers are allowed to run.
     options: Option<LocalOptions>,
 }
 
@@ -59,31 +59,31 @@ struct Entry {
     running: Option<StorageProvider>,
 }
 
-/// Why a configuration was not changed.
+/// An error from changing the provider configuration.
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
 pub enum ConfigError {
-    /// The id is the agent's to give.
-    #[error("'info.id' must not be set: the agent gives it")]
+    /// The configuration has an ID, which only the agent may assign.
+    #[error("'info.id' must not be set: it is assigned by the agent")]
     HasId,
-    /// There is one of this type and name.
-    #[error("there is a resource provider '{name}' of type '{kind}' already, with another configuration")]
+    /// A provider with this type and name already exists.
+    #[error("resource provider '{name}' of type '{kind}' already exists with a different configuration")]
     Exists {
-        /// Its type.
+        /// The provider type.
         kind: String,
-        /// Its name.
+        /// The provider name.
         name: String,
     },
-    /// There is none of this type and name.
-    #[error("there is no resource provider '{name}' of type '{kind}'")]
+    /// No provider has this type and name.
+    #[error("resource provider '{name}' of type '{kind}' not found")]
     Missing {
-        /// Its type.
+        /// The provider type.
         kind: String,
-        /// Its name.
+        /// The provider name.
         name: String,
     },
-    /// The file.
-    #[error("the configuration cannot be written: {0}")]
+    /// The configuration file could not be written or removed.
+    #[error("failed to update the resource provider configuration: {0}")]
     Disk(String),
 }
 
@@ -92,20 +92,20 @@ fn key(info: &ResourceProviderInfo) -> (String, String) {
 }
 
 impl LocalProviders {
-    /// Reads the configuration. A file that makes no sense is passed over with an error in the log.
+    /// Loads the configuration files. Invalid files are logged as errors and skipped.
     ///
     /// # Errors
     ///
-    /// When the directory cannot be read.
+    /// Fails if the directory cannot be read.
     pub async fn load(node: &Node, directory: &Path) -> Result<Self, String> {
         let from = directory.to_owned();
         let read = node.run_blocking(move || read(&from)).await.map_err(|error| error.to_string())?;
-        let known = read.map_err(|error| format!("cannot read {}: {error}", directory.display()))?;
+        let known = read.map_err(|error| format!("failed to read '{}': {error}", directory.display()))?;
         let table = Table { known, options: None };
         Ok(Self { node: node.clone(), directory: directory.to_owned(), table: Mutex::new(table) })
     }
 
-    /// Lets the providers run. The agent has an id now; later calls change nothing.
+    /// Starts the providers. Call this once the agent has an ID; later calls have no effect.
     pub async fn start(&self, options: LocalOptions) {
         let Ok(mut table) = self.table.lock().await else { return };
         if table.options.is_none() {
@@ -116,7 +116,7 @@ impl LocalProviders {
         }
     }
 
-    /// Ends all providers, and leaves their plugins running.
+    /// Stops all providers and leaves their plugins running.
     pub async fn stop(&self) {
         let Ok(mut table) = self.table.lock().await else { return };
         table.options = None;
@@ -127,11 +127,11 @@ impl LocalProviders {
         }
     }
 
-    /// Adds a provider. The same one may be added again.
+    /// Adds a provider. Adding the same configuration again has no effect.
     ///
     /// # Errors
     ///
-    /// When there is another one of its type and name, or it cannot be written down.
+    /// Fails if a different provider has the same type and name, or if the configuration cannot be written.
     pub async fn add(&self, info: ResourceProviderInfo) -> Result<(), ConfigError> {
         check_id(&info)?;
         let mut table = self.table.lock().await.map_err(ending)?;
@@ -144,7 +144,7 @@ impl LocalProviders {
             };
         }
         let name = format!("{}.{}.{}.json", info.r#type, info.name, uuid::Uuid::new_v4());
-        // Neither may lead elsewhere.
+        // Prevent the type and name from escaping the directory.
         let path = self.directory.join(name.replace('/', "_"));
         self.write(&path, &info).await?;
         let running = table.options.as_ref().and_then(|options| launch(&self.node, options, &info));
@@ -152,11 +152,11 @@ impl LocalProviders {
         Ok(())
     }
 
-    /// Changes a provider: the one that runs is ended first.
+    /// Updates a provider's configuration. If the provider is running, it is stopped and restarted.
     ///
     /// # Errors
     ///
-    /// When there is none of this type and name, or it cannot be written down.
+    /// Fails if no provider has this type and name, or if the configuration cannot be written.
     pub async fn update(&self, info: ResourceProviderInfo) -> Result<(), ConfigError> {
         check_id(&info)?;
         let mut table = self.table.lock().await.map_err(ending)?;
@@ -175,17 +175,17 @@ impl LocalProviders {
         Ok(())
     }
 
-    /// Whether there is a provider of this type and name, running or not.
+    /// Returns whether a provider with this type and name is configured, whether or not it is running.
     pub async fn has(&self, kind: &str, name: &str) -> bool {
         let key = (kind.to_owned(), name.to_owned());
         self.table.lock().await.is_ok_and(|table| table.known.contains_key(&key))
     }
 
-    /// Removes a provider, if there is one. Its plugin runs on for those who use volumes of it.
+    /// Removes a provider if it exists. Its plugin keeps running for the containers that use its volumes.
     ///
     /// # Errors
     ///
-    /// When its file cannot be removed.
+    /// Fails if the configuration file cannot be removed.
     pub async fn remove(&self, kind: &str, name: &str) -> Result<(), ConfigError> {
         let mut table = self.table.lock().await.map_err(ending)?;
         let key = (kind.to_owned(), name.to_owned());
@@ -200,7 +200,7 @@ impl LocalProviders {
         Ok(())
     }
 
-    /// Writes beside the directory's files first: nobody reads half of one.
+    /// Writes to a staging directory and then renames the file, so that readers never see a partial file.
     async fn write(&self, path: &Path, info: &ResourceProviderInfo) -> Result<(), ConfigError> {
         let (path, text) = (path.to_owned(), mesos_api::json::to_string(info));
         let staging = self.directory.join(".staging");
@@ -220,7 +220,8 @@ fn ending(error: libprocess::FutureError) -> ConfigError {
     ConfigError::Disk(error.to_string())
 }
 
-/// Whether two configurations say the same. One that was read from its file has all defaults written out.
+/// Returns whether two configurations are equivalent, given that one read from a file has its default values
+/// filled in.
 fn is_same(one: &ResourceProviderInfo, other: &ResourceProviderInfo) -> bool {
     mesos_api::json::to_string(one) == mesos_api::json::to_string(other)
 }
@@ -229,17 +230,17 @@ fn check_id(info: &ResourceProviderInfo) -> Result<(), ConfigError> {
     if info.id.is_some() { Err(ConfigError::HasId) } else { Ok(()) }
 }
 
-/// Starts a provider, if its type is known and its configuration makes sense.
+/// Starts a provider if its type is known and its configuration is valid.
 fn launch(node: &Node, options: &LocalOptions, info: &ResourceProviderInfo) -> Option<StorageProvider> {
     let known = match info.r#type.as_str() {
         storage::TYPE => storage::check(info),
-        other => Err(format!("the type '{other}' is not known")),
+        other => Err(format!("unknown resource provider type '{other}'")),
     };
     if let Err(reason) = known {
-        error!(name = %info.name, reason, "a resource provider cannot be started");
+        error!(name = %info.name, reason, "failed to start resource provider");
         return None;
     }
-    info!(name = %info.name, r#type = %info.r#type, "starting a resource provider");
+    info!(name = %info.name, r#type = %info.r#type, "starting resource provider");
     let options = options.clone();
     let options = StorageOptions {
         info: info.clone(),
@@ -267,13 +268,15 @@ fn read(directory: &Path) -> io::Result<BTreeMap<(String, String), Entry>> {
                 mesos_api::json::from_slice(text.as_bytes()).map_err(|error| error.to_string())?;
             check_id(&info).map_err(|error| error.to_string())?;
             match known.contains_key(&key(&info)) {
-                true => Err(format!("there is another file for '{}' of type '{}'", info.name, info.r#type)),
+                true => Err(format!("duplicate configuration for '{}' of type '{}'", info.name, info.r#type)),
                 false => Ok(info),
             }
         });
         match info {
             Ok(info) => drop(known.insert(key(&info), Entry { info, path, running: None })),
-            Err(reason) => error!(path = %path.display(), reason, "ignoring the file of a resource provider"),
+            Err(reason) => {
+                error!(path = %path.display(), reason, "ignoring invalid resource provider configuration file")
+            }
         }
     }
     Ok(known)
@@ -291,7 +294,7 @@ mod tests {
     const ATTRIBUTE: &str = r#"{"name":"rack","type":"TEXT","text":{"value":"a"}}"#;
 
     #[tokio::test]
-    async fn configuration_is_files_that_are_read_back() {
+    async fn configuration_is_persisted_in_files_and_reloaded() {
         let directory = tempfile::tempdir().unwrap();
         let node = Node::builder().start().await.unwrap();
         let load = async || LocalProviders::load(&node, directory.path()).await.unwrap();
@@ -316,7 +319,7 @@ mod tests {
         let plugin: ResourceProviderInfo = mesos_api::json::from_slice(plugin.as_bytes()).unwrap();
         providers.add(plugin.clone()).await.unwrap();
 
-        // One that is malformed and one that repeats another are passed over.
+        // A malformed file and a duplicate are skipped.
         fs::write(directory.path().join("0.json"), "{").unwrap();
         fs::copy(&files[0], directory.path().join("zzz.json")).unwrap();
         let again = load().await;
@@ -329,7 +332,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn directory_that_is_not_there_is_named() {
+    async fn error_names_the_missing_directory() {
         let node = Node::builder().start().await.unwrap();
         let error = LocalProviders::load(&node, Path::new("/no/such/directory")).await.err().unwrap();
         assert!(error.contains("/no/such/directory"), "{error}");

@@ -1,4 +1,4 @@
-//! Who provides resources to an agent, and what the two say to each other.
+//! The resource provider manager, which relays messages between an agent and its providers.
 
 mod process;
 mod registry;
@@ -20,58 +20,59 @@ use process::ManagerProcess;
 use registry::Registry;
 pub use registry::RemovalError;
 
-/// The header that ties calls to the subscription they belong to.
+/// The header that associates a call with its subscription.
 pub(crate) const STREAM_ID: &str = "Mesos-Stream-Id";
 
-/// What the agent is told of providers.
+/// A notification from the manager to the agent.
 #[derive(Debug, Clone, PartialEq)]
 pub enum Report {
-    /// All that a provider has now.
+    /// The full current state of a provider.
     State(Box<ProviderState>),
-    /// What became of an operation.
+    /// An operation status update.
     Status(ResourceProviderId, Box<UpdateOperationStatus>),
-    /// A provider is gone; it may come back.
+    /// A provider disconnected. It may resubscribe.
     Disconnected(ResourceProviderId),
-    /// These providers never come back: an operator has said so, now or before the agent was started.
+    /// An operator permanently removed these providers, either just now or before the agent started.
     Removed(Vec<ResourceProviderId>),
 }
 
-/// All that a provider has.
+/// The full state of a provider.
 #[derive(Debug, Clone, PartialEq)]
 pub struct ProviderState {
-    /// Who it is; with its id.
+    /// The provider's description, including its ID.
     pub info: ResourceProviderInfo,
-    /// Changes whenever the resources do in a way that nobody asked for.
+    /// The resource version, which changes whenever the resources change other than through an operation.
     pub version: Uuid,
-    /// Its resources.
+    /// The provider's total resources.
     pub resources: Resources,
-    /// The operations that are not over.
+    /// The pending operations.
     pub operations: Vec<Operation>,
 }
 
-/// The resource providers of an agent: an actor that they subscribe at, by
-/// `POST /api/v1/resource_provider`. Clones are the same manager.
+/// A handle to the actor that an agent's resource providers subscribe to with
+/// `POST /api/v1/resource_provider`. Clones refer to the same manager.
 #[derive(Clone, Debug)]
 pub struct Manager {
     pid: Pid<ManagerProcess>,
-    /// Held from the look at it until the actor knows the outcome: nobody subscribes while he is being removed.
+    /// Locked from the lookup until the actor has the result, so that a provider cannot subscribe while it is
+    /// being removed.
     registry: Mutex<Option<Registry>>,
 }
 
 impl Manager {
-    /// Starts a manager without providers; `report` is called with what they say, in order. It takes none before
-    /// it is [opened](Self::open).
+    /// Starts a manager with no providers. `report` is called with their updates, in order. Subscriptions are
+    /// rejected until the manager is [opened](Self::open).
     pub fn start(node: &Node, report: impl Fn(Report) + Send + 'static) -> Self {
         Self { pid: node.spawn(ManagerProcess::new(Box::new(report))), registry: Mutex::new(None) }
     }
 
-    /// Takes up the registry in `meta`, the directory of the agent's id, and takes providers from then on. Later calls
-    /// change nothing.
+    /// Loads the registry from `meta`, the metadata directory for the agent's ID, and starts accepting
+    /// subscriptions. Later calls have no effect.
     ///
-    /// If the agent `has_run_before` under this id and there is no registry, providers are believed the ids that they
-    /// bring, for as long as this manager runs.
+    /// If the agent `has_run_before` with this ID but there is no registry, the IDs that providers present
+    /// are trusted for the lifetime of this manager.
     ///
-    /// The future is ready with the reason when the registry cannot be read or written.
+    /// The future completes with an error if the registry cannot be read or written.
     pub fn open(&self, meta: PathBuf, has_run_before: bool) -> Future<Result<(), String>> {
         let this = self.clone();
         self.pid.node().run(async move {
@@ -88,7 +89,8 @@ impl Manager {
         })
     }
 
-    /// Removes a provider that is away, for good. That is on disk, and reported, when the future is ready.
+    /// Permanently removes a disconnected provider. The future completes after the removal has been persisted
+    /// and reported.
     pub fn remove(&self, id: ResourceProviderId) -> Future<Result<(), RemovalError>> {
         let this = self.clone();
         self.pid.node().run(async move {
@@ -106,18 +108,18 @@ impl Manager {
         })
     }
 
-    /// The type and the name of a provider that has subscribed at any time, and is not removed.
+    /// Returns the type and name of a provider that has ever subscribed and has not been removed.
     pub async fn name_of(&self, id: &ResourceProviderId) -> Option<(String, String)> {
         let slot = self.registry.lock().await.ok()?;
         slot.as_ref()?.find(id).map(|entry| (entry.r#type().to_owned(), entry.name().to_owned()))
     }
 
-    /// Ends it: all providers are disconnected.
+    /// Stops the manager and disconnects all providers.
     pub fn stop(&self) {
         self.pid.terminate();
     }
 
-    /// Answers a request of a provider.
+    /// Handles an HTTP request from a provider.
     pub async fn answer(&self, request: Request) -> Response {
         self.take(request).await.unwrap_or_else(|refused| refused)
     }
@@ -142,7 +144,8 @@ impl Manager {
             return Err(Response::bad_request(text));
         }
         let (this, info) = (self.clone(), call.subscribe.unwrap_or_default().resource_provider_info);
-        // On the node: a client that goes must not end it between the file and what is known of that.
+        // Run on the node, so that a client disconnect cannot cancel the task between the registry write and
+        // the in-memory update.
         let subscribed = self.pid.node().run(async move {
             let mut slot = this.registry.lock().await.map_err(ending)?;
             let closed = || Response::service_unavailable(RemovalError::Closed.to_string());
@@ -152,14 +155,14 @@ impl Manager {
         subscribed.await.map_err(ending)?
     }
 
-    /// Passes an operation on. One whose provider is not there is dropped: the master asks about it when the
-    /// provider is back.
+    /// Forwards an operation to its provider. If the provider is disconnected, the operation is dropped, and
+    /// the master reconciles it after the provider resubscribes.
     pub fn apply(&self, provider: ResourceProviderId, operation: ApplyOperation) {
         let event = Event { apply_operation: Some(operation), ..of(event::Type::ApplyOperation) };
         self.pid.tell(move |manager, _cx| manager.send(&provider, &event));
     }
 
-    /// Passes on that the master knows a status.
+    /// Forwards the master's acknowledgement of an operation status.
     pub fn acknowledge(&self, provider: ResourceProviderId, acknowledged: AcknowledgeOperationStatus) {
         let event = Event {
             acknowledge_operation_status: Some(acknowledged),
@@ -168,7 +171,7 @@ impl Manager {
         self.pid.tell(move |manager, _cx| manager.send(&provider, &event));
     }
 
-    /// Asks a provider about operations that the master knows and the agent does not.
+    /// Asks a provider to reconcile operations that are known to the master but not to the agent.
     pub fn reconcile(&self, provider: ResourceProviderId, operation_uuids: Vec<Uuid>) {
         let event = Event {
             reconcile_operations: Some(event::ReconcileOperations { operation_uuids }),
@@ -177,14 +180,15 @@ impl Manager {
         self.pid.tell(move |manager, _cx| manager.send(&provider, &event));
     }
 
-    /// Has providers make resources ready for containers. Those of the agent itself always are.
+    /// Asks providers to publish resources for use by containers. The agent's own resources need no
+    /// publishing.
     ///
-    /// The future is ready with the reason when a provider fails or is not there; it waits for as long as one takes.
+    /// The future completes with an error if a provider fails or is not connected. There is no timeout.
     pub fn publish(&self, resources: Vec<Resource>) -> Future<Result<(), String>> {
         self.pid.ask_future(move |manager, _cx| manager.publish(resources))
     }
 
-    /// Who is connected.
+    /// Returns the connected providers.
     pub fn providers(&self) -> Future<Vec<ResourceProviderInfo>> {
         self.pid.ask(|manager, _cx| manager.providers())
     }
@@ -194,11 +198,11 @@ fn of(kind: event::Type) -> Event {
     Event { r#type: Some(kind.into()), ..Event::default() }
 }
 
-/// Checks the type and the name of a provider or a plugin.
+/// Validates the type and name of a provider or a plugin.
 pub(crate) fn identifiers_are_sound(kind: &str, name: &str) -> Result<(), String> {
     validation::identifiers("type", kind)?;
     validation::identifier("name", name)
 }
 
-/// How reports leave.
+/// The callback that delivers reports to the agent.
 type Reporter = Box<dyn Fn(Report) + Send>;

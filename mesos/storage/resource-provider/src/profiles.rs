@@ -1,4 +1,4 @@
-//! Where the profiles of disks come from.
+//! Fetching of disk profiles from a file, a URL or a module.
 
 use std::fmt;
 use std::path::PathBuf;
@@ -13,16 +13,16 @@ use mesos_storage::profiles::{Mapping, check_update, parse};
 use tokio::sync::watch;
 use tracing::{info, warn};
 
-/// The largest file of profiles.
+/// The size limit for a profile file.
 const FILE_BYTES_MAX: usize = 16 << 20;
 
-/// How long fetching may take.
+/// The timeout for fetching profiles from a URL.
 const FETCH_MAX: Duration = Duration::from_secs(30);
 
-/// How often a module is asked.
+/// The polling interval for a module.
 const MODULE_POLL_INTERVAL: Duration = Duration::from_mins(1);
 
-/// Where profiles are.
+/// The source of disk profiles and its polling schedule.
 #[derive(Debug, Clone)]
 pub struct ProfileSource {
     place: Place,
@@ -48,19 +48,20 @@ impl fmt::Debug for Place {
 }
 
 impl ProfileSource {
-    /// Has a module asked, every minute.
+    /// Creates a source that polls a module every minute.
     #[must_use]
     pub fn from_module(module: Arc<dyn DiskProfileAdaptor>) -> Self {
         let (place, max_random_wait) = (Place::Module(module), Duration::ZERO);
         Self { place, poll_interval: Some(MODULE_POLL_INTERVAL), max_random_wait }
     }
 
-    /// Reads the parameters of the module `org_apache_mesos_UriDiskProfileAdaptor`: `uri`, an absolute path, `file://`,
-    /// `http://` or `https://`; `poll_interval`, without which it is fetched once; `max_random_wait`.
+    /// Creates a source from the parameters of the module `org_apache_mesos_UriDiskProfileAdaptor`: `uri` (an
+    /// absolute path or a `file://`, `http://` or `https://` URL), `poll_interval` (if unset, profiles are
+    /// fetched once) and `max_random_wait` (the maximum jitter added to the interval).
     ///
     /// # Errors
     ///
-    /// Names the parameter that makes no sense.
+    /// Returns a message that names the invalid parameter.
     pub fn from_parameters<'a>(
         parameters: impl IntoIterator<Item = (&'a str, &'a str)>,
     ) -> Result<Self, String> {
@@ -72,15 +73,15 @@ impl ProfileSource {
                 "poll_interval" => {
                     let interval = duration()?;
                     if interval.is_zero() {
-                        return Err("'poll_interval' must be more than nothing".to_owned());
+                        return Err("'poll_interval' must be greater than zero".to_owned());
                     }
                     poll_interval = Some(interval);
                 }
                 "max_random_wait" => max_random_wait = duration()?,
-                _ => return Err(format!("'{key}' is no parameter of the disk profile adaptor")),
+                _ => return Err(format!("unknown disk profile adaptor parameter '{key}'")),
             }
         }
-        let place = place.ok_or("'uri' is missing")?;
+        let place = place.ok_or("'uri' is required")?;
         Ok(Self { place, poll_interval, max_random_wait })
     }
 }
@@ -93,54 +94,54 @@ fn read_place(uri: &str) -> Result<Place, String> {
     if uri.starts_with("http://") || uri.starts_with("https://") {
         return Ok(Place::Url(uri.to_owned()));
     }
-    Err(format!("'uri' must be an absolute path, file://, http:// or https://, and not '{uri}'"))
+    Err(format!("'uri' must be an absolute path or a file://, http:// or https:// URL, got '{uri}'"))
 }
 
-/// The profiles that are known now, and news of them. Clones see the same.
+/// A handle for reading the current disk profiles and watching for new ones. Clones see the same profiles.
 #[derive(Debug, Clone)]
 pub struct DiskProfiles {
     known: watch::Receiver<Arc<Mapping>>,
 }
 
 impl DiskProfiles {
-    /// There are none, and never will be.
+    /// Returns a set of profiles that is always empty.
     #[must_use]
     pub fn none() -> Self {
         Self { known: watch::channel(Arc::default()).1 }
     }
 
-    /// Fetches profiles, again and again if the source says so. What is missing or changed in a later file is kept as it
-    /// was, and the file ignored.
+    /// Fetches profiles in the background, polling if the source has an interval. An update that removes or
+    /// changes a known profile is ignored entirely.
     #[must_use]
     pub fn fetch(node: &Node, source: ProfileSource) -> Self {
         let (tell, known) = watch::channel(Arc::default());
         let on = node.clone();
         node.run(async move {
             let client = Client::new();
-            // Until nobody wants to know any more.
+            // Poll until every handle has been dropped.
             while !tell.is_closed() {
                 match read(&on, &client, &source.place).await.and_then(|text| parse(&text)) {
                     Ok(new) => take(&tell, new),
-                    Err(reason) => warn!(source = ?source.place, reason, "cannot read the profiles of disks"),
+                    Err(reason) => warn!(source = ?source.place, reason, "failed to read disk profiles"),
                 }
                 let Some(interval) = source.poll_interval else { break };
-                // Many agents do not ask at once.
+                // Add jitter so that agents do not all poll at the same time.
                 let wait = interval + source.max_random_wait.mul_f64(rand::random());
                 let _ = on.clock().sleep(wait).await;
             }
-            // Whoever listens is not told that there is an end.
+            // Keep the channel open so that watchers do not see it close.
             tell.closed().await;
         });
         Self { known }
     }
 
-    /// The profiles that are known now.
+    /// Returns the current profiles.
     #[must_use]
     pub fn known(&self) -> Arc<Mapping> {
         Arc::clone(&self.known.borrow())
     }
 
-    /// Ready when there are more than this handle has been told of.
+    /// Waits until there are profiles that this handle has not seen, and returns all profiles.
     pub async fn changed(&mut self) -> Arc<Mapping> {
         if self.known.changed().await.is_err() {
             std::future::pending::<()>().await;
@@ -152,12 +153,12 @@ impl DiskProfiles {
 fn take(tell: &watch::Sender<Arc<Mapping>>, new: Mapping) {
     tell.send_if_modified(|known| {
         if let Err(reason) = check_update(known, &new) {
-            warn!(reason, "ignoring new profiles of disks");
+            warn!(reason, "ignoring incompatible disk profile update");
             return false;
         }
         let grew = new.len() > known.len();
         if grew {
-            info!(profiles = new.len(), "there are new profiles of disks");
+            info!(profiles = new.len(), "loaded new disk profiles");
             *known = Arc::new(new);
         }
         grew
@@ -179,12 +180,12 @@ async fn read(node: &Node, client: &Client, place: &Place) -> Result<String, Str
             let fetched = async {
                 let sent = client.request(Method::GET, url, HeaderMap::new(), Vec::new()).await;
                 let response = sent.map_err(|error| error.to_string())?;
-                // As in Mesos, the status does not count: the content does.
+                // As in Mesos, the HTTP status is ignored and only the body matters.
                 let body = response.bytes(FILE_BYTES_MAX).await.map_err(|error| error.to_string())?;
                 String::from_utf8(body.to_vec()).map_err(|error| error.to_string())
             };
             let in_time = tokio::time::timeout(FETCH_MAX, fetched).await;
-            in_time.unwrap_or_else(|_| Err(format!("no answer within {FETCH_MAX:?}")))
+            in_time.unwrap_or_else(|_| Err(format!("timed out after {FETCH_MAX:?}")))
         }
     }
 }
@@ -203,7 +204,7 @@ mod tests {
         "b":{"volume_capabilities":{"block":{},"access_mode":{"mode":1}}}}}"#;
 
     #[test]
-    fn parameters_are_those_of_the_module() {
+    fn uri_adaptor_parameters_are_parsed_and_validated() {
         let read = |parameters: &[(&'static str, &'static str)]| {
             ProfileSource::from_parameters(parameters.iter().copied())
         };
@@ -211,10 +212,10 @@ mod tests {
         assert!(matches!(source.place, Place::File(path) if path.as_os_str() == "/p"));
         assert_eq!(source.poll_interval, Some(Duration::from_secs(5)));
         for (parameters, expected) in [
-            (&[][..], "'uri' is missing"),
+            (&[][..], "'uri' is required"),
             (&[("uri", "relative")], "must be an absolute path"),
-            (&[("uri", "/p"), ("poll_interval", "0secs")], "more than nothing"),
-            (&[("uri", "/p"), ("color", "red")], "'color' is no parameter"),
+            (&[("uri", "/p"), ("poll_interval", "0secs")], "greater than zero"),
+            (&[("uri", "/p"), ("color", "red")], "unknown disk profile adaptor parameter 'color'"),
         ] {
             assert!(read(parameters).unwrap_err().contains(expected), "{parameters:?}");
         }
@@ -237,7 +238,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn module_is_asked_again_and_again() {
+    async fn module_is_polled_periodically() {
         let clock = Clock::paused(Time::EPOCH);
         let node = Node::builder().clock(clock.clone()).start().await.unwrap();
         let profiles = DiskProfiles::fetch(&node, ProfileSource::from_module(Arc::new(Grows(0.into()))));
@@ -250,7 +251,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn profiles_grow_and_never_change() {
+    async fn profiles_can_be_added_but_not_removed() {
         const INTERVAL: Duration = Duration::from_secs(5);
         let directory = tempfile::tempdir().unwrap();
         let path = directory.path().join("profiles.json");

@@ -1,4 +1,4 @@
-//! What a resource provider does when something happens.
+//! The trait that resource providers implement.
 
 use mesos_api::v1::ResourceProviderId;
 use mesos_api::v1::resource_provider::event::{
@@ -7,35 +7,36 @@ use mesos_api::v1::resource_provider::event::{
 
 use crate::Driver;
 
-/// A resource provider: what it does when something happens.
+/// The event handlers of a resource provider.
 ///
-/// The methods run one at a time and must not block; what takes time is [run](Driver::run) beside them.
+/// The methods are called one at a time and must not block. Use [`Driver::run`] for slow work.
 pub trait Provider: Sized + Send + 'static {
-    /// The agent has taken the provider in, for the first time or again. It must be told now what there is, by
-    /// [`Driver::update_state`]: what it heard earlier it has forgotten.
+    /// Called when the agent accepts a subscription, including after a reconnect. The provider must now send
+    /// its full state with [`Driver::update_state`], because the agent has discarded the previous state.
     fn subscribed(&mut self, driver: &Driver<Self>, id: ResourceProviderId);
 
-    /// The connection is lost; the library is trying to get it back.
+    /// Called when the connection is lost. The driver reconnects automatically.
     fn disconnected(&mut self, _driver: &Driver<Self>) {}
 
-    /// An operation is to be carried out. What becomes of it is told by [`Driver::update_status`], again and again until
-    /// it is [acknowledged](Self::acknowledged). One for another version of the resources than the last one told is to be
-    /// dropped: it was meant for what is not there any more.
+    /// Applies an operation. Report the outcome with [`Driver::update_status`], and resend it until it is
+    /// [acknowledged](Self::acknowledged). An operation whose resource version differs from the last one
+    /// reported must be dropped, because it refers to outdated resources.
     fn apply(&mut self, driver: &Driver<Self>, operation: ApplyOperation);
 
-    /// Containers are about to use resources: answered by [`Driver::published`].
+    /// Publishes resources that containers are about to use. Respond with [`Driver::published`].
     fn publish(&mut self, driver: &Driver<Self>, request: PublishResources) {
         driver.published(request.uuid, true);
     }
 
-    /// The master knows a status.
+    /// Called when the master has acknowledged an operation status.
     fn acknowledged(&mut self, driver: &Driver<Self>, acknowledged: AcknowledgeOperationStatus);
 
-    /// The master knows operations that the agent does not: those that the provider does not know either have been
-    /// dropped, and it must say so.
+    /// Reconciles operations that are known to the master but not to the agent. The provider must report
+    /// those that it does not know either as dropped.
     fn reconcile(&mut self, driver: &Driver<Self>, request: ReconcileOperations);
 
-    /// The agent refuses the provider's id for good: an operator has marked it gone, or the agent has another id itself.
-    /// The provider ends after this. One that is started without an id is taken for a new one.
+    /// Called when the agent permanently rejects the provider's ID, because an operator marked the provider
+    /// as gone or the agent's own ID has changed. The provider then stops. If restarted without an ID, it
+    /// subscribes as a new provider.
     fn disowned(&mut self) {}
 }

@@ -1,8 +1,9 @@
-//! The provider of disks that a CSI plugin has: `org.apache.mesos.rp.local.storage`.
+//! The storage local resource provider, `org.apache.mesos.rp.local.storage`, which offers the disks of a CSI
+//! plugin.
 //!
-//! It runs the plugin's containers, offers the plugin's room and volumes as RAW disks, carries out the operations that turn
-//! them into disks for containers, and brings volumes to those that use them. What it does is on disk before it is done, so
-//! that after a restart of the agent everything goes on, and nothing is made twice.
+//! It runs the plugin's containers, offers the plugin's capacity and volumes as RAW disks, applies the
+//! operations that convert them into usable disks, and publishes volumes for containers. Each action is
+//! checkpointed before it is taken, so work resumes after an agent restart and no volume is created twice.
 
 mod jobs;
 mod process;
@@ -35,52 +36,52 @@ use state::StateDirectory;
 /// The type of this provider.
 pub const TYPE: &str = "org.apache.mesos.rp.local.storage";
 
-/// The wait before a provider that could not start tries again.
+/// The initial delay before retrying a provider that failed to start.
 const START_WAIT: Duration = Duration::from_secs(10);
 const START_WAIT_MAX: Duration = Duration::from_mins(10);
 
-/// What a storage provider needs.
+/// The configuration of a storage provider.
 #[derive(Clone)]
 pub struct StorageOptions {
-    /// The provider and its plugin, without an id.
+    /// The description of the provider and its plugin, without an ID.
     pub info: ResourceProviderInfo,
-    /// The agent: `http://HOST:PORT/PROCESS`.
+    /// The agent URL: `http://HOST:PORT/PROCESS`.
     pub agent: String,
-    /// What the provider shows to prove who it is.
+    /// The token that the provider authenticates with.
     pub token: Option<String>,
     /// The work directory of the agent.
     pub work_dir: PathBuf,
-    /// Where providers of this agent keep what they have.
+    /// The directory in which this agent's providers checkpoint their state.
     pub meta: PathBuf,
-    /// Runs the plugin.
+    /// The launcher for the plugin's containers.
     pub containers: Arc<dyn Containers>,
-    /// Kinds of disks.
+    /// The disk profiles.
     pub profiles: DiskProfiles,
-    /// How long the plugin may answer no probe before it is killed, and started again.
+    /// The probe timeout: how long the plugin may be unresponsive before it is killed and restarted.
     pub patience: Duration,
 }
 
-/// A storage provider that runs. Dropping the handle does not end it.
+/// A handle to a running storage provider. Dropping it does not stop the provider.
 #[derive(Debug)]
 pub struct StorageProvider {
     stop: watch::Sender<bool>,
     stopped: watch::Receiver<()>,
 }
 
-/// Checks what a storage provider is told of itself.
+/// Validates the configuration of a storage provider.
 ///
 /// # Errors
 ///
-/// Names the field that makes no sense.
+/// Returns a message that names the invalid field.
 pub fn check(info: &ResourceProviderInfo) -> Result<(), String> {
     identifiers_are_sound(&info.r#type, &info.name)?;
-    let plugin = &info.storage.as_ref().ok_or("'storage' is missing")?.plugin;
+    let plugin = &info.storage.as_ref().ok_or("'storage' is required")?.plugin;
     identifiers_are_sound(&plugin.r#type, &plugin.name)
         .map_err(|error| format!("storage.plugin: {error}"))?;
     for service in [ContainerService::ControllerService, ContainerService::NodeService] {
         if container_of(plugin, service).is_none() {
             let name = service.as_str_name();
-            return Err(format!("none of 'storage.plugin.containers' offers {name}"));
+            return Err(format!("no container in 'storage.plugin.containers' provides {name}"));
         }
     }
     Ok(())
@@ -91,7 +92,7 @@ fn container_of(plugin: &CsiPluginInfo, service: ContainerService) -> Option<&Cs
 }
 
 impl StorageProvider {
-    /// Starts a provider. It goes on trying when its plugin does not come up.
+    /// Starts a provider. It keeps retrying if its plugin fails to start.
     #[must_use]
     pub fn start(node: &Node, options: StorageOptions) -> Self {
         let (stop, mut stopping) = watch::channel(false);
@@ -107,31 +108,31 @@ impl StorageProvider {
         Self { stop, stopped }
     }
 
-    /// Ends the provider. Its plugin runs on, and volumes stay where they are.
+    /// Stops the provider. Its plugin keeps running, and its volumes are left unchanged.
     pub async fn stop(mut self) {
         let _ = self.stop.send(true);
         while self.stopped.changed().await.is_ok() {}
     }
 }
 
-/// Runs a provider again whenever it cannot go on.
+/// Runs a provider and restarts it whenever it fails.
 async fn keep_running(node: &Node, options: &StorageOptions) {
     let mut backoff = Backoff::new(START_WAIT, START_WAIT_MAX);
     loop {
         let reason = match run(node, options, backoff.current()).await {
             Ok(reason) => {
-                info!(name = %options.info.name, reason, "a storage provider starts anew");
+                info!(name = %options.info.name, reason, "restarting storage provider");
                 continue;
             }
             Err(reason) => reason,
         };
         let wait = backoff.advance();
-        warn!(name = %options.info.name, reason, ?wait, "a storage provider cannot go on, and tries again");
+        warn!(name = %options.info.name, reason, ?wait, "storage provider failed; retrying");
         let _ = node.clock().sleep(wait).await;
     }
 }
 
-/// Ends what it holds when the provider does.
+/// A guard that stops the driver and the volume manager when the provider stops.
 struct Running {
     volumes: Volumes,
     driver: crate::Driver<StorageProcess>,
@@ -144,8 +145,8 @@ impl Drop for Running {
     }
 }
 
-/// Brings the plugin up, and serves until there is a reason to start anew at once, or something breaks that cannot be mended
-/// beside it.
+/// Starts the plugin and runs the provider. Returns the reason for an immediate restart, or an error if the
+/// provider cannot continue.
 async fn run(node: &Node, options: &StorageOptions, start_max: Duration) -> Result<&'static str, String> {
     check(&options.info)?;
     let info = &options.info;
@@ -160,7 +161,7 @@ async fn run(node: &Node, options: &StorageOptions, start_max: Duration) -> Resu
     let mut profiles = options.profiles.clone();
     let needed = profiles_of(stored.total());
     while let Some(missing) = needed.iter().find(|name| !profiles.known().contains_key(*name)) {
-        info!(profile = missing, "waiting for a profile that disks were made by");
+        info!(profile = missing, "waiting for a disk profile that existing disks use");
         profiles.changed().await;
     }
     let volumes = Volumes::start(node, services.volumes.clone()).await.map_err(|error| error.to_string())?;
@@ -183,7 +184,7 @@ async fn run(node: &Node, options: &StorageOptions, start_max: Duration) -> Resu
     config.token.clone_from(&options.token);
     let running = Running { volumes, driver: driver::start(node, config, process) };
     tokio::select! {
-        () = services.supervise() => return Ok("its plugin has other capabilities"),
+        () = services.supervise() => return Ok("the plugin's capabilities changed"),
         () = pass_profiles(profiles, info, &plugin, &running.driver) => {}
         () = running.driver.ended() => {}
     }
@@ -191,13 +192,13 @@ async fn run(node: &Node, options: &StorageOptions, start_max: Duration) -> Resu
         let forgotten =
             node.run_blocking(move || directory.forget()).await.map_err(|error| error.to_string())?;
         return forgotten
-            .map(|()| "it was marked gone, and gets another id")
+            .map(|()| "the provider was marked gone and needs a new ID")
             .map_err(|error| error.to_string());
     }
-    Err("the provider has ended by itself".to_owned())
+    Err("the provider stopped unexpectedly".to_owned())
 }
 
-/// Tells the provider whenever there are more profiles.
+/// Forwards profile updates to the provider.
 async fn pass_profiles(
     mut profiles: DiskProfiles,
     info: &ResourceProviderInfo,
@@ -211,7 +212,7 @@ async fn pass_profiles(
     }
 }
 
-/// The profiles that are for this provider.
+/// Returns the profiles that apply to this provider.
 fn own_profiles(
     profiles: &DiskProfiles,
     info: &ResourceProviderInfo,
@@ -222,7 +223,7 @@ fn own_profiles(
     own.map(|(name, profile)| (name.clone(), profile.clone())).collect()
 }
 
-/// What the containers of a provider begin with: it may touch no others.
+/// Returns the ID prefix of a provider's containers. The provider must not touch any other container.
 #[must_use]
 pub fn container_id_prefix(info: &ResourceProviderInfo) -> String {
     format!("{}-{}--", info.r#type.replace('.', "-"), info.name)
@@ -268,16 +269,16 @@ mod tests {
     }
 
     #[test]
-    fn what_is_wrong_with_a_configuration_is_named() {
+    fn configuration_error_names_the_invalid_field() {
         let rows = [
             (r#""name":"test""#, r#""name":"te-st""#, "'te-st'"),
             (r#""name":"local""#, r#""name":"""#, "storage.plugin: "),
-            (r#","NODE_SERVICE""#, "", "none of 'storage.plugin.containers' offers NODE_SERVICE"),
+            (r#","NODE_SERVICE""#, "", "no container in 'storage.plugin.containers' provides NODE_SERVICE"),
         ];
         for (from, to, expected) in rows {
             let error = check(&info(&GOOD.replace(from, to))).unwrap_err();
             assert!(error.contains(expected), "{error}");
         }
-        assert_eq!(check(&info(r#"{"type":"a","name":"b"}"#)), Err("'storage' is missing".to_owned()));
+        assert_eq!(check(&info(r#"{"type":"a","name":"b"}"#)), Err("'storage' is required".to_owned()));
     }
 }

@@ -1,4 +1,4 @@
-//! Modules as agents have them: a program that is started, asked, and started again.
+//! Tests of launching, calling and restarting modules as an agent does.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -15,7 +15,7 @@ use mesos_modules::{
 use mesos_testing::{Leftovers, processes_with};
 use serde_json::{Value, json};
 
-/// Longer than the program of a module takes to end.
+/// An upper limit on the time that a module program takes to exit.
 const PATIENCE: Duration = Duration::from_secs(30);
 
 fn listed(name: &str, parameters: &[(&str, &str)]) -> Value {
@@ -24,7 +24,7 @@ fn listed(name: &str, parameters: &[(&str, &str)]) -> Value {
     json!({ "libraries": [{ "modules": [{ "name": name, "parameters": parameters }] }] })
 }
 
-/// A daemon that knows these modules.
+/// Returns flags that list these modules.
 fn all(modules: Value) -> ListedFlags {
     ListedFlags { modules: Some(ModuleList(modules)), ..ListedFlags::default() }
 }
@@ -34,7 +34,7 @@ async fn load(node: &Node, flags: &ModuleFlags) -> Result<Extensions, String> {
     Extensions::load(node, flags, OtherFlags::default(), &catalogue).await.map_err(|error| error.to_string())
 }
 
-/// A command with a variable that is a named secret.
+/// Returns a command with an environment variable that references a secret.
 fn command(secret: &str) -> CommandInfo {
     let secret = json!({ "type": "REFERENCE", "reference": { "name": secret } });
     let variable = json!({ "name": "PASSWORD", "type": "SECRET", "secret": secret });
@@ -55,11 +55,11 @@ async fn until_gone(text: &str) {
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
     };
-    tokio::time::timeout(PATIENCE, gone).await.expect("the program of the module runs on");
+    tokio::time::timeout(PATIENCE, gone).await.expect("the module program did not exit");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn module_in_python_is_started_asked_and_started_again() {
+async fn python_module_is_launched_called_and_restarted() {
     let Some(python) = std::env::var("MESOS_TEST_PYTHON").ok().filter(|path| !path.is_empty()) else {
         return mesos_testing::skip("MESOS_TEST_PYTHON is not set");
     };
@@ -83,7 +83,7 @@ async fn module_in_python_is_started_asked_and_started_again() {
 
     assert_eq!(resolved(&extensions, "db").await.unwrap(), b"12345");
     let unknown = resolved(&extensions, "mail").await.unwrap_err();
-    assert_eq!(unknown, "module 'example' did not resolve the secret 'mail': there is no 'mail'");
+    assert_eq!(unknown, "module 'example' failed to resolve secret 'mail': there is no 'mail'");
     let task = TaskInfo { task_id: "t".into(), ..TaskInfo::default() };
     let framework = FrameworkInfo::default();
     let labels = extensions.hooks.decorate_tasks(&[task], &framework, &AgentInfo::default()).await.unwrap();
@@ -92,11 +92,11 @@ async fn module_in_python_is_started_asked_and_started_again() {
     let variables = extensions.hooks.decorate_executor(&executor, &framework).await.unwrap();
     assert_eq!((variables[0].name.as_str(), variables[0].value()), ("TEAM", "search"));
 
-    // The program dies, and the next one knows its parameters.
+    // Kill the program. Its replacement must receive the same parameters.
     let first = processes_with(&mark);
     assert_eq!(first.len(), 1, "one program for all services");
     drop(Leftovers(mark.clone()));
-    // This question may still go to the one that is dying.
+    // This call may still reach the process that is being killed.
     let _ = resolved(&extensions, "db").await;
     assert_eq!(resolved(&extensions, "db").await.unwrap(), b"12345");
     assert_ne!(processes_with(&mark), first);
@@ -107,7 +107,7 @@ async fn module_in_python_is_started_asked_and_started_again() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn program_that_hangs_is_killed_and_started_again() {
+async fn hung_program_is_killed_and_restarted() {
     let Some(python) = std::env::var("MESOS_TEST_PYTHON").ok().filter(|path| !path.is_empty()) else {
         return mesos_testing::skip("MESOS_TEST_PYTHON is not set");
     };
@@ -131,7 +131,7 @@ async fn program_that_hangs_is_killed_and_started_again() {
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
     };
-    tokio::time::timeout(2 * PATIENCE, replaced).await.expect("another program answers");
+    tokio::time::timeout(2 * PATIENCE, replaced).await.expect("a restarted program should respond");
     assert_eq!(processes_with(&mark).len(), 1);
     drop(extensions);
     until_gone(&mark).await;
@@ -163,7 +163,7 @@ impl SecretResolver for Safe {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn module_that_hangs_or_is_for_something_else_holds_nobody_up() {
+async fn slow_call_times_out_and_missing_service_is_rejected() {
     let node = Node::builder().start().await.unwrap();
     let server =
         Server::builder().add_service(ModuleServer::new(Safe)).add_service(SecretResolverServer::new(Safe));
@@ -179,16 +179,16 @@ async fn module_that_hangs_or_is_for_something_else_holds_nobody_up() {
     let hook = ModuleFlags { hooks: Some("safe".into()), ..flags.clone() };
     assert_eq!(
         load(&node, &hook).await.unwrap_err(),
-        "module 'safe' has no service Hook, but SecretResolver"
+        "module 'safe' does not implement Hook; it implements: SecretResolver"
     );
     let unknown = ModuleFlags { hooks: Some("other".into()), ..flags };
-    assert_eq!(load(&node, &unknown).await.unwrap_err(), "there is no module 'other': --modules lists safe");
+    assert_eq!(load(&node, &unknown).await.unwrap_err(), "unknown module 'other': --modules lists safe");
     server.shutdown().await;
     node.shutdown().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn extension_of_who_embeds_an_agent_needs_no_grpc() {
+async fn in_process_extension_works_without_grpc() {
     let secrets = mesos_modules::Secrets::new("safe", Arc::new(Safe));
     let extensions = Extensions { secrets: Some(secrets), ..Extensions::default() };
     assert_eq!(resolved(&extensions, "db").await.unwrap(), b"db");

@@ -1,4 +1,4 @@
-//! What happens to a storage provider, and what it wants done.
+//! The inputs and effects of the storage provider state machine.
 
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -13,91 +13,93 @@ use crate::conversion::{Create, Destroy};
 use crate::disks::{Found, FoundVolume};
 use crate::profiles::Mapping;
 
-/// What happens to a provider.
+/// An event that a provider handles.
 #[derive(Debug, Clone)]
 pub enum Input {
-    /// The agent has taken it in, by this id.
+    /// The agent accepted the subscription with this provider ID.
     Subscribed(ResourceProviderId),
-    /// The connection to the agent is lost.
+    /// The connection to the agent was lost.
     Disconnected,
-    /// An operation is to be carried out.
+    /// A request to apply an operation.
     Apply(Box<ApplyOperation>),
-    /// Containers are about to use disks.
+    /// A request to publish disks for containers that are about to use them.
     Publish(PublishResources),
-    /// A status need not be told again.
+    /// A status update was acknowledged and no longer needs to be resent.
     Acknowledged(AcknowledgeOperationStatus),
-    /// The master asks about these operations.
+    /// The master requests reconciliation of these operations.
     Reconcile(Vec<Uuid>),
-    /// These are the profiles now.
+    /// The current set of disk profiles.
     Profiles(Mapping),
-    /// The last [`Effect::Write`] is on disk.
+    /// The last [`Effect::Write`] is durable.
     Written,
-    /// How the [`Job`] of an operation has ended; one that creates has a volume.
+    /// The result of an operation's [`Job`]. A successful create job includes the volume.
     Done(Uuid, Result<Option<Made>, String>),
-    /// The answer to an [`Effect::Look`], if the plugin gave one.
+    /// The result of an [`Effect::Look`], or `None` if the query failed.
     Looked(Uuid, Option<Found>),
-    /// The time of an [`Effect::After`] has passed.
+    /// The timer of an [`Effect::After`] has expired.
     Timer(Timer),
 }
 
-/// A volume that can be used now.
+/// A volume that is ready for use.
 #[derive(Debug, Clone)]
 pub struct Made {
-    /// What the plugin says of it.
+    /// The volume as reported by the plugin.
     pub volume: FoundVolume,
-    /// Where containers will find it, below the work directory of the agent.
+    /// The mount root for containers, relative to the agent's work directory.
     pub root: String,
 }
 
-/// What is tried again after a while.
+/// A scheduled retry.
 #[derive(Debug, Clone)]
 pub enum Timer {
-    /// To tell how an operation has ended.
+    /// Resend an operation's terminal status.
     Status {
-        /// Its UUID.
+        /// The operation UUID.
         operation: Vec<u8>,
-        /// The subscription in which it was told.
+        /// The subscription during which the status was sent.
         subscription: u64,
-        /// How long ago that was.
+        /// The delay since the status was last sent.
         wait: Duration,
     },
-    /// To ask the plugin what it has.
+    /// Query the plugin's capacity and volumes again.
     Look(Uuid),
 }
 
-/// What a provider wants done.
+/// An action for the provider's actor to execute.
 #[derive(Debug, Clone)]
 pub enum Effect {
-    /// Write this, however many tries it takes, and answer [`Input::Written`]. There is one at a time.
+    /// Write this record, retrying until it succeeds, then respond with [`Input::Written`]. Only one write is
+    /// in flight at a time.
     Write(Write),
-    /// Tell the agent all that there is.
+    /// Send the provider's full state to the agent.
     State(UpdateState),
-    /// Tell the agent how an operation has ended.
+    /// Send an operation's terminal status to the agent.
     Status(Box<UpdateOperationStatus>),
-    /// Do this for the operation of that UUID, and answer [`Input::Done`]. After a restart it may come again.
+    /// Run the job for the operation with this UUID, then respond with [`Input::Done`]. The job may be
+    /// repeated after a restart.
     Do(Uuid, Job),
-    /// Bring the volumes to this machine, and tell the agent.
+    /// Publish the volumes on this node and report the result to the agent.
     Publish(PublishResources),
-    /// Ask the plugin what it has, and answer [`Input::Looked`].
+    /// Query the plugin's capacity and volumes, then respond with [`Input::Looked`].
     Look {
-        /// Names the question.
+        /// The query ID.
         look: Uuid,
-        /// For which it is to say how much room there is.
+        /// The profiles whose capacity is queried.
         profiles: Arc<Mapping>,
-        /// Whether it is to list its volumes, too.
+        /// Whether to list the volumes as well.
         with_volumes: bool,
     },
-    /// Answer [`Input::Timer`] after so long.
+    /// Respond with [`Input::Timer`] after this delay.
     After(Duration, Timer),
 }
 
-/// What an operation needs the plugin for.
+/// The plugin work that an operation requires.
 #[derive(Debug, Clone)]
 pub enum Job {
-    /// A volume; a new one is named after the operation, so that it is made once.
+    /// Create or adopt a volume. A new volume is named after the operation, which makes creation idempotent.
     Create(Box<Create>),
-    /// The end of one.
+    /// Destroy a volume.
     Destroy(Box<Destroy>),
-    /// To empty persistent volumes: each is a volume of the plugin, or a directory on one.
+    /// Wipe persistent volumes. Each is a CSI volume or a directory in one.
     Wipe(Vec<(String, Option<PathBuf>)>),
 }

@@ -1,4 +1,5 @@
-//! What a provider has on disk: a record of all that it had, and records of the operations that have changed since.
+//! The provider's journal: a snapshot of its state, followed by records of the operations that have changed
+//! since.
 
 use mesos_api::resource_provider::ResourceProviderState;
 use mesos_api::v1::{Operation, OperationState, Resource, ResourceProviderId, Uuid, offer};
@@ -7,16 +8,16 @@ use mesos_resources::{Resources, consumed, format};
 use super::operations::Operations;
 use crate::conversion::replace;
 
-/// A record to be written.
+/// A record to write to the journal.
 #[derive(Debug, Clone, PartialEq)]
 pub enum Write {
-    /// All that the provider of this id has. It takes the place of all records before it.
+    /// A snapshot of the provider with this ID. It replaces all earlier records.
     All(ResourceProviderId, ResourceProviderState),
-    /// What comes after the last record.
+    /// A record to append to the journal.
     More(ResourceProviderState),
 }
 
-/// What a provider knows after a restart. The default is that of a new one.
+/// The provider state that survives a restart. The default is the state of a new provider.
 #[derive(Debug, Default)]
 pub struct Stored {
     pub(super) total: Resources,
@@ -24,11 +25,11 @@ pub struct Stored {
 }
 
 impl Stored {
-    /// What records come to: that of a [`Write::All`], and those after it.
+    /// Rebuilds the state from a [`Write::All`] record and the records that follow it.
     ///
     /// # Errors
     ///
-    /// When resources are invalid, or an operation does not fit them.
+    /// Fails if the resources are invalid or an operation cannot be applied to them.
     pub fn replay(records: impl IntoIterator<Item = ResourceProviderState>) -> Result<Self, String> {
         let mut records = records.into_iter();
         let first = records.next().unwrap_or_default();
@@ -49,13 +50,14 @@ impl Stored {
         Ok(stored)
     }
 
-    /// The disks.
+    /// Returns the provider's total resources.
     #[must_use]
     pub fn total(&self) -> &Resources {
         &self.total
     }
 
-    /// The disks once an operation has succeeded; `made` is what it has turned one into, if it does that.
+    /// Returns the total resources after an operation succeeds. `made` is the converted disk, if the
+    /// operation converts one.
     pub(super) fn after(
         &self,
         operation: &offer::Operation,
@@ -74,7 +76,7 @@ impl Stored {
     }
 }
 
-/// Says in a record that the end of an operation was acknowledged: nothing is left of it but its UUID.
+/// Returns the tombstone for an operation whose terminal status was acknowledged. It contains only the UUID.
 pub(super) fn forgotten(uuid: Uuid) -> Operation {
     Operation { uuid, ..Operation::default() }
 }

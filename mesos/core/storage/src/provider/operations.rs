@@ -1,4 +1,4 @@
-//! The operations that a provider was given and whose end is not acknowledged.
+//! The operations that a provider has received and whose terminal status is not yet acknowledged.
 
 use std::collections::BTreeMap;
 
@@ -16,13 +16,13 @@ pub(super) struct Operations {
 #[derive(Debug)]
 struct Known {
     operation: Box<Operation>,
-    /// After a restart they are carried out in the order in which they came.
+    /// The arrival order, which is also the execution order after a restart.
     number: u64,
-    /// Whether it was accepted: what was dropped at once is not worth remembering over a restart.
+    /// Whether the operation was accepted. Operations that are dropped on arrival are not persisted.
     is_durable: bool,
 }
 
-/// How an operation ended.
+/// The terminal outcome of an operation.
 #[derive(Debug, Clone, PartialEq)]
 pub(super) enum End {
     Finished(Vec<Resource>),
@@ -30,7 +30,7 @@ pub(super) enum End {
     Dropped(String),
 }
 
-/// The operation of an event, under way.
+/// Creates a pending operation from an `ApplyOperation` event.
 pub(super) fn pending(apply: ApplyOperation) -> Operation {
     let mut latest_status =
         OperationStatus { operation_id: apply.info.id.clone(), ..OperationStatus::default() };
@@ -45,7 +45,7 @@ pub(super) fn pending(apply: ApplyOperation) -> Operation {
 }
 
 impl Operations {
-    /// Takes an operation in, in the place of what was known of it.
+    /// Inserts an operation, replacing any entry with the same UUID.
     pub(super) fn put(&mut self, operation: Operation, is_durable: bool) {
         self.count += 1;
         let known = Known { operation: Box::new(operation), number: self.count, is_durable };
@@ -56,7 +56,7 @@ impl Operations {
         self.known.get(uuid).map(|known| &*known.operation)
     }
 
-    /// Says how an operation ended, and gives it if that is to be written down.
+    /// Records an operation's outcome. Returns the operation if it must be persisted.
     pub(super) fn end(&mut self, uuid: &[u8], end: End, status: Uuid) -> Option<Operation> {
         let known = self.known.get_mut(uuid)?;
         let (state, message, converted_resources) = match end {
@@ -77,7 +77,8 @@ impl Operations {
         known.is_durable.then(|| Operation::clone(&known.operation))
     }
 
-    /// Forgets an operation whose end is acknowledged; whether that is to be written down.
+    /// Removes an operation whose terminal status is acknowledged. Returns whether the removal must be
+    /// persisted.
     pub(super) fn acknowledge(&mut self, uuid: &[u8], status: &Uuid) -> bool {
         let is_it = self.get(uuid).is_some_and(|known| known.latest_status.uuid.as_ref() == Some(status));
         is_it && self.known.remove(uuid).is_some_and(|known| known.is_durable)
@@ -93,27 +94,28 @@ impl Operations {
         which.into_iter().map(|known| &*known.operation)
     }
 
-    /// The operations that are to be carried out.
+    /// Returns the UUIDs of the pending operations.
     pub(super) fn pending(&self) -> impl Iterator<Item = Vec<u8>> {
         self.in_order(|known| known.operation.statuses.is_empty()).map(|it| it.uuid.value.clone())
     }
 
-    /// The operations whose end is to be told.
+    /// Returns the UUIDs of the terminal operations, whose status must be sent.
     pub(super) fn ended(&self) -> impl Iterator<Item = Vec<u8>> {
         self.in_order(|known| !known.operation.statuses.is_empty()).map(|it| it.uuid.value.clone())
     }
 
-    /// What is remembered over a restart.
+    /// Returns the operations that are persisted across restarts.
     pub(super) fn durable(&self) -> Vec<Operation> {
         self.in_order(|known| known.is_durable).cloned().collect()
     }
 
-    /// What the agent is told with the resources: those that it can make something of.
+    /// Returns the operations to include in a state update: those with a type, since the agent cannot use the
+    /// others.
     pub(super) fn told(&self) -> Vec<Operation> {
         self.in_order(|known| known.operation.info.r#type.is_some()).cloned().collect()
     }
 
-    /// The news about an operation, if it has ended.
+    /// Returns the status update for an operation, if it is terminal.
     pub(super) fn update(&self, uuid: &[u8]) -> Option<UpdateOperationStatus> {
         let operation = self.get(uuid)?;
         operation.latest_status.uuid.as_ref()?;
@@ -131,7 +133,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn operations_keep_their_order_and_go_when_their_very_status_is_acknowledged() {
+    fn operations_keep_their_order_and_are_removed_only_by_a_matching_acknowledgement() {
         let mut operations = Operations::default();
         for uuid in [2, 1] {
             let apply = ApplyOperation { operation_uuid: [uuid; 16].into(), ..ApplyOperation::default() };

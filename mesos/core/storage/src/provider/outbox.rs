@@ -1,4 +1,4 @@
-//! Holds effects back until what has led to them is on disk.
+//! A queue that delays effects until the state changes that caused them are on disk.
 
 use std::mem::take;
 
@@ -7,19 +7,20 @@ use mesos_api::v1::{Operation, ResourceProviderId};
 
 use super::{Effect, Stored, Write};
 
-/// After so many changes all is written anew: that bounds the file, and the time to read it.
+/// The number of changes after which a new snapshot is written. This limits the journal size and the recovery
+/// time.
 const CHANGES_MAX: usize = 1024;
 
 #[derive(Debug, Default)]
 pub(super) struct Outbox {
-    /// Operations that have changed, and are in no write yet.
+    /// Changed operations that are not yet part of a write.
     changes: Vec<Operation>,
-    /// Whether more has changed than operations can say.
+    /// Whether a snapshot is needed, because operation records cannot express the change.
     wants_all: bool,
     changes_since_all: usize,
-    /// What waits for the next write.
+    /// Effects that wait for the next write.
     later: Vec<Effect>,
-    /// What waits for the write that is under way, if one is.
+    /// Effects that wait for the write in flight, if there is one.
     writing: Option<Vec<Effect>>,
     ready: Vec<Effect>,
 }
@@ -48,7 +49,7 @@ impl Outbox {
         self.ready.extend(self.writing.take().unwrap_or_default());
     }
 
-    /// What can be done now.
+    /// Returns the effects that are ready to execute.
     pub(super) fn take(&mut self, id: &ResourceProviderId, stored: &Stored) -> Vec<Effect> {
         if self.writing.is_none() && self.has_changes() {
             let operations = take(&mut self.changes);

@@ -1,4 +1,4 @@
-//! How operations are carried out.
+//! Execution of operations.
 
 use std::path::{Path, PathBuf};
 
@@ -13,11 +13,12 @@ use super::{Effect, End, Job, Made, Model};
 use crate::conversion::{Create, Plan, Wanted, plan};
 use crate::disks::{VOLUMES_MAX, volume_id};
 
-/// What waits for its turn.
+/// A queued unit of work.
 #[derive(Debug)]
 pub(super) enum Waiting {
     Operation(Vec<u8>),
-    /// A container must not write on a volume that an earlier operation is still to empty.
+    /// Publishing is queued too, so that a container cannot write to a volume that an earlier operation has
+    /// yet to wipe.
     Publish(PublishResources),
 }
 
@@ -42,8 +43,9 @@ impl Model {
         let job = match plan.clone() {
             Plan::Create(create) => Job::Create(create),
             Plan::Destroy(destroy) => Job::Destroy(destroy),
-            // A persistent volume is empty before it is gone, and gone at the same moment as the operation ends: whenever
-            // the agent is killed, the next one begins anew or has nothing to do.
+            // A persistent volume is wiped before it is removed, and its removal is atomic with the end of
+            // the operation. If the agent is killed, the next run either repeats the wipe or has nothing left
+            // to do.
             Plan::Rename => match persistent_volumes(&operation) {
                 none if none.is_empty() => return self.conclude(uuid, &operation, Ok(None)),
                 destroyed => Job::Wipe(destroyed),
@@ -55,7 +57,7 @@ impl Model {
         self.outbox.push(Effect::Do(Uuid { value: uuid.to_vec() }, job));
     }
 
-    /// The plugin is only asked about disks that are there, and that no other operation works on.
+    /// Plans an operation, and checks that its disks exist and that no other operation is using them.
     fn check(&self, operation: &Operation) -> Result<Plan, String> {
         let plan = plan(operation, &self.profiles)?;
         let is_there = match plan {
@@ -66,11 +68,11 @@ impl Model {
             }
         };
         if !is_there {
-            return Err("the disk is not there, or another operation works on it".to_owned());
+            return Err("the disk does not exist or is in use by another operation".to_owned());
         }
         let is_new = matches!(&plan, Plan::Create(create) if matches!(create.volume, Wanted::New(_)));
         if is_new && self.stored.total.len() + self.running.len() > VOLUMES_MAX {
-            return Err(format!("a resource provider can have {VOLUMES_MAX} volumes at most"));
+            return Err(format!("the resource provider has reached its limit of {VOLUMES_MAX} volumes"));
         }
         Ok(plan)
     }
@@ -83,7 +85,7 @@ impl Model {
         let converted = outcome.and_then(|made| match plan {
             Plan::Rename => Ok(None),
             Plan::Create(create) => {
-                self.created(&create, &made.ok_or("the plugin gave no volume")?).map(Some)
+                self.created(&create, &made.ok_or("the plugin did not return a volume")?).map(Some)
             }
             Plan::Destroy(destroy) => Ok(Some(destroy.destroyed())),
         });
@@ -94,7 +96,9 @@ impl Model {
         let id = made.volume.id.as_str();
         let is_new = matches!(create.volume, Wanted::New(_));
         if is_new && self.stored.total.iter().any(|other| volume_id(other) == Some(id)) {
-            return Err(format!("the plugin gave the volume '{id}', which is in use, for a new one"));
+            return Err(format!(
+                "the plugin returned ID '{id}' for a new volume, but that ID is already in use"
+            ));
         }
         Ok(create.created(&made.volume, &made.root))
     }
@@ -106,7 +110,8 @@ impl Model {
                 self.end(uuid, End::Finished(made.into_iter().collect()));
             }
             Err(reason) => {
-                // The master takes it that reservations and persistent volumes succeed.
+                // The master applies reservation and persistent volume operations speculatively, so its view
+                // must be corrected.
                 self.owes_state |= consumed(operation).is_none();
                 self.end(uuid, End::Failed(reason));
             }
@@ -114,14 +119,15 @@ impl Model {
     }
 }
 
-/// The disk that an operation turns into another one, if it does.
+/// Returns the disk that an operation converts, if any.
 fn claim(operation: &Operation) -> Resources {
     let mut disk = Resources::from_protos(consumed(operation).cloned()).unwrap_or_default();
     disk.unallocate();
     disk
 }
 
-/// The persistent volumes that an operation destroys: the volume of the plugin, and the directory on it if it has several.
+/// Returns the persistent volumes that an operation destroys, each as a CSI volume ID and, for a PATH disk, a
+/// directory in that volume.
 fn persistent_volumes(operation: &Operation) -> Vec<(String, Option<PathBuf>)> {
     let destroyed = operation.destroy.iter().filter(|_| operation.r#type() == OperationType::Destroy);
     let volumes = destroyed.flat_map(|destroy| &destroy.volumes);

@@ -1,4 +1,4 @@
-//! What must hold when all is over.
+//! Invariants that must hold at the end of a run.
 
 use std::collections::BTreeSet;
 
@@ -12,9 +12,9 @@ use crate::world::World;
 
 #[derive(Default)]
 pub(crate) struct Findings {
-    /// Volumes that were made, and are nobody's.
+    /// The number of created volumes that have no owner.
     leaks: usize,
-    /// Volumes that were made more than once.
+    /// The number of volumes that were created more than once.
     doubles: usize,
     faults: Vec<String>,
 }
@@ -32,12 +32,7 @@ impl Findings {
 
     pub(crate) fn conclude(self, tried: &str) {
         println!("{tried}, leaks {}, doubles {}", self.leaks, self.doubles);
-        assert!(
-            self.faults.is_empty(),
-            "{} runs have failed:\n{}",
-            self.faults.len(),
-            self.faults.join("\n")
-        );
+        assert!(self.faults.is_empty(), "{} runs failed:\n{}", self.faults.len(), self.faults.join("\n"));
     }
 }
 
@@ -46,7 +41,7 @@ impl World {
         let disks = Stored::replay(self.journal.clone()).unwrap().total().clone();
         let mut found = self.check_volumes(&disks);
         found.expect(has_ended, || {
-            format!("there is no end; the framework waits for {:?}", self.framework.open)
+            format!("the run did not terminate; the framework is waiting for {:?}", self.framework.open)
         });
         let at_master = self.master.state().agent(self.agent.info().id.as_ref().unwrap()).unwrap();
         let at_agent = self.agent.total_with_providers();
@@ -55,20 +50,24 @@ impl World {
         {
             let mut seen = seen.filter(|it| it.provider_id().is_some());
             seen.unallocate();
-            found
-                .expect(seen == disks, || format!("the {who} has {} for {}", &seen - &disks, &disks - &seen));
+            found.expect(seen == disks, || {
+                format!("the {who} has {} instead of {}", &seen - &disks, &disks - &seen)
+            });
         }
-        // A report that crosses an acknowledgement brings the record of that operation back. If the second acknowledgement
-        // is lost in silence, nobody repeats anything, and the record stays until the provider's next report.
+        // A state update that races with an acknowledgement restores that operation's record. If the second
+        // acknowledgement is silently lost, nothing is retried, and the record remains until the provider's
+        // next state update.
         let left = (at_master.operations.len(), self.agent.operations().count());
         found.expect(left == (0, 0) || self.has_lost_in_silence, || {
-            format!("master and agent keep {left:?} operations")
+            format!("the master and agent still track {left:?} operations")
         });
         for id in self.finished.iter().chain(self.framework.ends.keys()) {
             let heard = self.framework.ends.get(id).cloned().unwrap_or_default();
             let is_done = self.finished.contains(id);
             let is_true = heard.len() == 1 && heard.contains(&OperationState::OperationFinished) == is_done;
-            found.expect(is_true, || format!("of {id} (done: {is_done}) the framework has heard {heard:?}"));
+            found.expect(is_true, || {
+                format!("the framework received {heard:?} for operation {id} (finished: {is_done})")
+            });
         }
         found
     }
@@ -79,12 +78,12 @@ impl World {
         let leaks = held.iter().filter(|id| **id != OLD && !is_used(**id)).count();
         let doubles = self.plugin.made.len() - self.plugin.made.iter().collect::<BTreeSet<_>>().len();
         let mut found = Findings { leaks, doubles, faults: Vec::new() };
-        found.expect(leaks + doubles == 0, || format!("{leaks} volumes are leaked, {doubles} doubled"));
+        found.expect(leaks + doubles == 0, || format!("{leaks} volumes leaked, {doubles} duplicated"));
         let is_same =
             held == disks.iter().filter_map(volume_id).collect() && disks.disk() == Some(MEGABYTES as f64);
-        found.expect(is_same, || format!("the plugin holds {held:?}, the provider {disks}"));
+        found.expect(is_same, || format!("the plugin has {held:?}, but the provider has {disks}"));
         found.expect(self.plugin.harmed.is_empty(), || {
-            format!("the data of {:?} are gone", self.plugin.harmed)
+            format!("the data in {:?} was lost", self.plugin.harmed)
         });
         found
     }

@@ -1,6 +1,7 @@
-//! What can go wrong.
+//! Fault injection.
 //!
-//! Any message is lost with its connection, as on TCP; statuses and acknowledgements also without anybody noticing.
+//! Any message can be lost when its connection breaks, as with TCP. Status updates and acknowledgements can
+//! also be lost silently.
 
 use mesos_allocation::Allocation;
 use mesos_api::v1::resource_provider::call::UpdateState;
@@ -27,7 +28,7 @@ pub(crate) enum Fault {
     MessagesAreLost,
     MessagesAreDoubled,
     PluginRefuses,
-    /// No faults, but what they lead to crosses operations that are on their way.
+    /// This and the next variant are not faults, but their effects race with operations in flight.
     OtherProviderSpeaks,
     ProfileIsAdded,
 }
@@ -50,7 +51,7 @@ impl Fault {
     }
 }
 
-/// Whether it is a status or an acknowledgement.
+/// Returns whether the event is a status update or an acknowledgement.
 fn is_feedback(event: &Event) -> bool {
     match event {
         Event::Framework(event) => matches!(event, SchedulerEvent::OperationUpdate(_)),

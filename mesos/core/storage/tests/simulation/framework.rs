@@ -1,5 +1,5 @@
-//! A framework that reserves room, makes disks of it and persistent volumes on them, keeps the first one and gives the others
-//! back. What it does next it reads from its offers.
+//! A framework that reserves capacity, creates disks from it and persistent volumes on them, keeps the first
+//! disk and destroys the others. It derives each step from its offers.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -19,15 +19,15 @@ use mesos_storage::disks::volume_id;
 #[derive(Default)]
 pub(crate) struct Framework {
     id: Option<FrameworkId>,
-    /// How many more disks it asks for.
+    /// The number of disks still to request.
     wanted: usize,
-    /// How many operations it has asked for.
+    /// The number of operations submitted.
     pub(crate) asked: usize,
-    /// Those whose end it has not heard of.
+    /// The operations with no terminal status yet.
     pub(crate) open: BTreeSet<String>,
-    /// All that it has heard of the ends of the others.
+    /// All terminal states received, by operation ID.
     pub(crate) ends: BTreeMap<String, BTreeSet<OperationState>>,
-    /// The volumes whose data it needs no more.
+    /// The volumes whose data the framework no longer needs.
     pub(crate) given_up: BTreeSet<String>,
     pub(crate) last_offer: Resources,
 }
@@ -76,7 +76,7 @@ impl Framework {
         if is_over(state) {
             self.ends.entry(operation_id.value.clone()).or_default().insert(state);
         }
-        // The latter is for one that was lost before anybody wrote it down.
+        // `OPERATION_UNKNOWN` means that the operation was lost before it was recorded anywhere.
         if is_over(state) || state == OperationState::OperationUnknown {
             self.open.remove(&operation_id.value);
         }

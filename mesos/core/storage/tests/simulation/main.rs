@@ -1,7 +1,8 @@
-//! A framework, the models of master, allocator, agent and storage provider, and a plugin, with faults between any two steps.
+//! A simulation of a framework, a plugin, and the master, allocator, agent and storage provider models, with
+//! faults injected between any two steps.
 //!
-//! A step is one message, one write of the provider, one call of the plugin, or the answer to one of these. In the end all
-//! parties must agree with what the plugin holds. `MESOS_TEST_SEED=N` runs one seed, and prints its steps.
+//! A step is a message, a provider write, a plugin call, or the response to one of these. At the end, every
+//! component must agree with the plugin's state. `MESOS_TEST_SEED=N` runs a single seed and prints its steps.
 
 mod checks;
 mod faults;
@@ -18,10 +19,14 @@ use rand::RngExt;
 use world::World;
 
 #[test]
-fn crash_of_anybody_before_any_step_neither_leaks_nor_doubles_a_volume() {
+fn crash_at_any_step_neither_leaks_nor_duplicates_a_volume() {
     let mut calm = World::new(0, 2);
     let mut all = calm.run(|_| None);
-    assert_eq!((calm.plugin.made.len(), calm.plugin.volumes.len()), (2, 2), "one is kept, and one was there");
+    assert_eq!(
+        (calm.plugin.made.len(), calm.plugin.volumes.len()),
+        (2, 2),
+        "expected one kept volume and one pre-existing volume"
+    );
     let mut points = 0;
     for step in 0..calm.steps {
         for fault in Fault::CRASHES {
@@ -53,18 +58,19 @@ fn run_seeds(seeds: Range<u64>) {
 }
 
 #[test]
-fn all_agree_after_messages_were_lost_and_doubled() {
+fn components_converge_after_lost_and_duplicated_messages() {
     run_seeds(0..30);
 }
 
-/// An acknowledgement came while the agent was away, of an end that the provider repeated no more.
+/// With these seeds, the agent is disconnected when an acknowledgement arrives for a terminal status that the
+/// provider no longer resends.
 #[test]
-fn no_operation_stays_with_the_seeds_with_which_one_did() {
+fn no_operation_leaks_with_regression_seeds() {
     [3919, 4713].into_iter().for_each(|seed| run_seeds(seed..seed + 1));
 }
 
 #[test]
-#[ignore = "takes minutes, unless MESOS_TEST_SEEDS names fewer than 10,000"]
+#[ignore = "takes minutes unless MESOS_TEST_SEEDS is set below 10,000"]
 fn all_agree_with_many_seeds() {
     run_seeds(0..std::env::var("MESOS_TEST_SEEDS").map_or(10_000, |count| count.parse().expect("a number")));
 }

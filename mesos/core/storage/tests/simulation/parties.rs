@@ -1,4 +1,4 @@
-//! What the actors around the models do: they turn effects into messages.
+//! Simulated actors that turn the effects of each model into messages.
 
 use mesos_api::resource_provider::ResourceProviderState;
 use mesos_api::v1::resource_provider::call::UpdateState;
@@ -21,7 +21,8 @@ pub(crate) fn master(seed: u64) -> Cluster {
     Cluster::new(options)
 }
 
-/// It remembers nothing but its id: not even the operations that it has dropped, as a real one would.
+/// Creates an agent that recovers only its ID. Unlike a real agent, it does not even remember the operations
+/// that it dropped.
 pub(crate) fn agent(id: Option<AgentId>, seed: [u8; 32]) -> Workload {
     let resources = "cpus:1;mem:1024".parse::<Resources>().unwrap().to_protos();
     let mut options = agent::Options::new("/work", "10.0.0.1:5051");
@@ -47,7 +48,7 @@ pub(crate) fn profiles(names: &[&str]) -> Mapping {
         .collect()
 }
 
-/// The agent hears what a provider has.
+/// Returns the agent input for a provider's state update.
 pub(crate) fn provided(id: &str, state: UpdateState) -> agent::Input {
     agent::Input::Provider(Box::new(Provided {
         info: ResourceProviderInfo { id: Some(id.into()), ..Default::default() },

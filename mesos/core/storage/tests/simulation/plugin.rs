@@ -1,4 +1,4 @@
-//! A plugin that keeps to the specification, and notes what it is made to do.
+//! A simulated plugin that conforms to the CSI specification and records its calls.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,18 +9,18 @@ use mesos_storage::provider::{Effect, Input, Job, Made};
 
 pub(crate) const MEGABYTES: u64 = 100;
 
-/// The volume that was there before.
+/// The ID of the pre-existing volume.
 pub(crate) const OLD: &str = "old";
 
 #[derive(Default)]
 pub(crate) struct Plugin {
-    /// By name.
+    /// The volumes, by name.
     pub(crate) volumes: BTreeMap<String, FoundVolume>,
-    /// The name of each volume that was made.
+    /// The name of each created volume.
     pub(crate) made: Vec<String>,
-    /// Volumes that were emptied or deleted although the framework has not given them up.
+    /// Volumes that were wiped or deleted although the framework had not released them.
     pub(crate) harmed: Vec<String>,
-    /// Whether the next job fails that it has not seen before.
+    /// Whether to fail the next job that is not a retry.
     pub(crate) refuses: bool,
     seen: BTreeSet<String>,
 }
@@ -58,7 +58,9 @@ impl Plugin {
         }
         let touched = match job {
             Job::Create(create) => {
-                let Wanted::New(bytes) = create.volume else { panic!("nobody wants the old volume") };
+                let Wanted::New(bytes) = create.volume else {
+                    panic!("the pre-existing volume is never requested")
+                };
                 let volume = self.volumes.entry(name.clone()).or_insert_with(|| {
                     self.made.push(name);
                     FoundVolume { id: format!("v{}", self.made.len()), bytes, context: BTreeMap::new() }

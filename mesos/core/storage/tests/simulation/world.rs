@@ -1,4 +1,4 @@
-//! Who there is, what is on its way between them, and what comes next.
+//! The simulated components, the messages in flight between them, and the scheduling of steps.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::time::Duration;
@@ -18,10 +18,10 @@ use crate::framework::Framework;
 use crate::parties;
 use crate::plugin::Plugin;
 
-/// A run that is not over by then never is.
+/// The step limit, after which a run is considered not to terminate.
 const STEPS_MAX: usize = 3000;
 
-/// What is in a lane keeps its order, but for the plugin's.
+/// An event queue. All queues except the plugin's preserve order.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Lane {
     FrameworkToMaster,
@@ -36,9 +36,9 @@ pub(crate) enum Lane {
     Plugin,
 }
 
-/// Something for somebody.
+/// An event to deliver to a component.
 #[derive(Debug, Clone)]
-#[allow(clippy::large_enum_variant)] // there are few at a time
+#[allow(clippy::large_enum_variant)] // only a few exist at a time
 pub(crate) enum Event {
     Framework(SchedulerEvent),
     Master(mesos_cluster::Input),
@@ -47,7 +47,7 @@ pub(crate) enum Event {
     ProviderSubscribes,
     Write(provider::Write),
     Call(provider::Effect),
-    /// With the call, which is made again if the answer is lost.
+    /// A plugin response, with the call to retry if the response is lost.
     Answer(provider::Effect, provider::Input),
 }
 
@@ -55,11 +55,11 @@ pub(crate) struct World {
     pub(crate) random: StdRng,
     pub(crate) steps: usize,
     pub(crate) is_traced: bool,
-    /// Whether messages were lost without anybody noticing, since the provider last subscribed.
+    /// Whether messages were silently lost since the provider last subscribed.
     pub(crate) has_lost_in_silence: bool,
     pub(crate) now: Time,
     pub(crate) lanes: BTreeMap<Lane, VecDeque<Event>>,
-    /// They are due when nothing else happens.
+    /// Pending timers, which fire when all queues are empty.
     pub(crate) timers: Vec<(Lane, Event)>,
     pub(crate) framework: Framework,
     pub(crate) framework_link: ConnectionId,
@@ -69,16 +69,18 @@ pub(crate) struct World {
     pub(crate) agent: Workload,
     pub(crate) agent_link: ConnectionId,
     pub(crate) provider: Model,
-    /// Whether the agent has the provider's connection, and whether the provider knows that.
+    /// Whether the agent has accepted the provider's connection, and whether the provider has received the
+    /// confirmation.
     pub(crate) provider_link: (bool, bool),
     pub(crate) journal: Vec<ResourceProviderState>,
-    /// The operations of which the journal has ever said that they have succeeded.
+    /// The operations that the journal has ever recorded as finished.
     pub(crate) finished: BTreeSet<String>,
     pub(crate) plugin: Plugin,
 }
 
 impl World {
-    /// The agent has an id, and the framework one too; it is about to ask for so many disks.
+    /// Creates a world in which the agent and the framework are registered, and the framework is about to
+    /// request `disks` disks.
     pub(crate) fn new(seed: u64, disks: usize) -> Self {
         let mut random = StdRng::seed_from_u64(seed);
         let mut world = Self {
@@ -113,7 +115,7 @@ impl World {
         self.lanes.entry(lane).or_default().push_back(event);
     }
 
-    /// Runs until time passes without anybody having anything to say.
+    /// Runs until time can advance without producing any more work.
     pub(crate) fn run(&mut self, mut fault: impl FnMut(&mut Self) -> Option<Fault>) -> Findings {
         let mut quiet_rounds = 0;
         while quiet_rounds < 3 && self.steps < STEPS_MAX {
@@ -143,7 +145,7 @@ impl World {
         self.call_master(calls);
     }
 
-    /// Whether there was anything on its way.
+    /// Delivers one event. Returns whether any was in flight.
     fn step(&mut self) -> bool {
         self.steps += 1;
         let mut busy: Vec<_> = self.lanes.iter_mut().filter(|(_, events)| !events.is_empty()).collect();

@@ -8,9 +8,9 @@ use crate::world::{
     MB, NODE, World, attach, block, capability, create, delete, detach, mount, parameters, range,
 };
 
-/// Requests that lack something, or have something that nobody can mean.
+/// Each request has one missing or invalid field.
 #[tokio::test]
-async fn create_volume_refuses_missing_and_invalid_fields() {
+async fn create_volume_rejects_missing_and_invalid_fields() {
     let world = World::new().await;
     let multi_node = capability(Mode::MultiNodeMultiWriter, AccessType::Mount(MountVolume::default()));
     let of_type = |fs_type: &str| {
@@ -19,7 +19,7 @@ async fn create_volume_refuses_missing_and_invalid_fields() {
     };
     let rows = [
         ("no name", CreateVolumeRequest { name: String::new(), ..create("a") }),
-        ("too long a name", create(&"n".repeat(129))),
+        ("name too long", create(&"n".repeat(129))),
         ("control characters", create("a\u{7}b")),
         ("no capabilities", CreateVolumeRequest { volume_capabilities: Vec::new(), ..create("a") }),
         (
@@ -40,11 +40,11 @@ async fn create_volume_refuses_missing_and_invalid_fields() {
         ("file system", CreateVolumeRequest { volume_capabilities: vec![of_type("fat")], ..create("a") }),
         ("negative range", CreateVolumeRequest { capacity_range: range(-1, 0), ..create("a") }),
         ("empty range", CreateVolumeRequest { capacity_range: range(0, 0), ..create("a") }),
-        ("turned range", CreateVolumeRequest { capacity_range: range(2, 1), ..create("a") }),
+        ("inverted range", CreateVolumeRequest { capacity_range: range(2, 1), ..create("a") }),
         ("parameter", CreateVolumeRequest { parameters: parameters("color", "red"), ..create("a") }),
         ("backing", CreateVolumeRequest { parameters: parameters("backing", "tape"), ..create("a") }),
         (
-            "a block device of a directory",
+            "block access to a directory",
             CreateVolumeRequest {
                 parameters: parameters("backing", "directory"),
                 volume_capabilities: vec![block()],
@@ -78,7 +78,7 @@ async fn create_volume_is_idempotent_by_name() {
 }
 
 #[tokio::test]
-async fn create_volume_says_already_exists_for_other_parameters() {
+async fn create_volume_returns_already_exists_for_an_incompatible_request() {
     let world = World::new().await;
     world.create("a").await;
     let rows = [
@@ -90,13 +90,13 @@ async fn create_volume_says_already_exists_for_other_parameters() {
     for (what, request) in rows {
         assert_eq!(world.code(request).await, Code::AlreadyExists, "{what}");
     }
-    // This one fits.
+    // This range includes the existing volume's capacity.
     world.ok(CreateVolumeRequest { capacity_range: range(MB, 10 * MB), ..create("a") }).await;
     world.end().await;
 }
 
 #[tokio::test]
-async fn create_volume_keeps_to_the_capacity() {
+async fn create_volume_enforces_the_capacity_limit() {
     let world = World::with(|options| {
         options.publish_by = PublishBy::Link;
         options.capacity = Some(25 * MB as u64);
@@ -112,7 +112,7 @@ async fn create_volume_keeps_to_the_capacity() {
 }
 
 #[tokio::test]
-async fn create_volume_knows_where_it_can_be_reached() {
+async fn create_volume_honors_accessibility_requirements() {
     let world = World::new().await;
     let here = world.ok(NodeGetInfoRequest::default()).await.accessible_topology.unwrap();
     let there = Topology { segments: parameters(here.segments.keys().next().unwrap(), "node-2") };
@@ -134,7 +134,7 @@ async fn create_volume_knows_where_it_can_be_reached() {
 }
 
 #[tokio::test]
-async fn create_volume_without_a_size_gives_one() {
+async fn create_volume_without_a_size_uses_the_default() {
     let world = World::new().await;
     let volume = world.ok(CreateVolumeRequest { capacity_range: None, ..create("a") }).await.volume.unwrap();
     assert_eq!(volume.capacity_bytes, 1024 * MB);
@@ -144,11 +144,11 @@ async fn create_volume_without_a_size_gives_one() {
 }
 
 #[tokio::test]
-async fn get_capacity_is_nothing_for_what_cannot_be_made() {
+async fn get_capacity_is_zero_for_unsupported_capabilities() {
     let world = World::new().await;
     let of = |capability| GetCapacityRequest { volume_capabilities: vec![capability], ..Default::default() };
     assert!(world.ok(of(mount())).await.available_capacity > 0);
-    // Block devices must be mounted, which this plugin may not do.
+    // Block volumes require mounting, but this plugin publishes by symbolic link.
     assert_eq!(world.ok(of(block())).await.available_capacity, 0);
     let unknown = GetCapacityRequest { parameters: parameters("color", "red"), ..Default::default() };
     assert_eq!(world.code(unknown).await, Code::InvalidArgument);
@@ -164,13 +164,13 @@ async fn delete_volume_is_idempotent_and_needs_an_id() {
     world.ok(delete(&volume.volume_id)).await;
     world.ok(delete(&volume.volume_id)).await;
     assert_eq!(world.ok(ListVolumesRequest::default()).await.entries, []);
-    // The name is free again.
+    // The name can be reused.
     assert_ne!(world.create("a").await.volume_id, volume.volume_id);
     world.end().await;
 }
 
 #[tokio::test]
-async fn delete_volume_refuses_one_in_use() {
+async fn delete_volume_rejects_a_volume_in_use() {
     let world = World::new().await;
     let id = world.create("a").await.volume_id;
     world.ok(attach(&id)).await;
@@ -181,7 +181,7 @@ async fn delete_volume_refuses_one_in_use() {
 }
 
 #[tokio::test]
-async fn controller_publish_volume_refuses_missing_fields_and_unknown_ids() {
+async fn controller_publish_volume_rejects_missing_fields_and_unknown_ids() {
     let world = World::new().await;
     let id = world.create("a").await.volume_id;
     let rows = [
@@ -192,7 +192,7 @@ async fn controller_publish_volume_refuses_missing_fields_and_unknown_ids() {
             Code::InvalidArgument,
         ),
         (
-            "no use",
+            "no capability",
             ControllerPublishVolumeRequest { volume_capability: None, ..attach(&id) },
             Code::InvalidArgument,
         ),
@@ -206,7 +206,7 @@ async fn controller_publish_volume_refuses_missing_fields_and_unknown_ids() {
 }
 
 #[tokio::test]
-async fn controller_publish_volume_is_idempotent_unless_used_in_another_way() {
+async fn controller_publish_volume_is_idempotent_and_rejects_incompatible_requests() {
     let world = World::new().await;
     let id = world.create("a").await.volume_id;
     world.ok(attach(&id)).await;
@@ -218,14 +218,14 @@ async fn controller_publish_volume_is_idempotent_unless_used_in_another_way() {
     world.ok(detach(&id)).await;
     world.ok(detach(&id)).await;
     world.ok(readonly).await;
-    // Without a node it is taken from all.
+    // An empty node ID unpublishes the volume from all nodes.
     world.ok(ControllerUnpublishVolumeRequest { node_id: String::new(), ..detach(&id) }).await;
     world.ok(delete(&id)).await;
     world.end().await;
 }
 
 #[tokio::test]
-async fn controller_unpublish_volume_is_done_for_what_is_not_there() {
+async fn controller_unpublish_volume_succeeds_for_unknown_volumes_and_nodes() {
     let world = World::new().await;
     assert_eq!(world.code(detach("")).await, Code::InvalidArgument);
     world.ok(detach("no such volume")).await;
@@ -237,7 +237,7 @@ async fn controller_unpublish_volume_is_done_for_what_is_not_there() {
 }
 
 #[tokio::test]
-async fn validate_volume_capabilities_confirms_only_what_fits() {
+async fn validate_volume_capabilities_confirms_only_supported_requests() {
     let world = World::new().await;
     let volume = world.create("a").await;
     let request = ValidateVolumeCapabilitiesRequest {
@@ -269,7 +269,7 @@ async fn validate_volume_capabilities_confirms_only_what_fits() {
 }
 
 #[tokio::test]
-async fn list_volumes_goes_page_by_page_whatever_happens_meanwhile() {
+async fn list_volumes_pagination_tolerates_concurrent_changes() {
     let world = World::new().await;
     for name in ["a", "b", "c"] {
         world.create(name).await;
@@ -311,7 +311,7 @@ async fn controller_expand_volume_grows_and_never_shrinks() {
     assert_eq!(world.ok(to(15 * MB, 0)).await.capacity_bytes, 20 * MB);
     let rows = [
         ("shrinking", to(1, 10 * MB), Code::OutOfRange),
-        ("more than there is", to(31 * MB, 0), Code::OutOfRange),
+        ("insufficient capacity", to(31 * MB, 0), Code::OutOfRange),
         (
             "no volume",
             ControllerExpandVolumeRequest { volume_id: String::new(), ..to(MB, 0) },
@@ -328,7 +328,7 @@ async fn controller_expand_volume_grows_and_never_shrinks() {
             Code::NotFound,
         ),
         (
-            "another use",
+            "different capability",
             ControllerExpandVolumeRequest { volume_capability: Some(block()), ..to(MB, 0) },
             Code::InvalidArgument,
         ),
@@ -340,7 +340,7 @@ async fn controller_expand_volume_grows_and_never_shrinks() {
 }
 
 #[tokio::test]
-async fn volumes_are_there_after_a_restart_and_what_was_half_made_is_not() {
+async fn restart_keeps_volumes_and_removes_incomplete_ones() {
     let mut world = World::new().await;
     let volume = world.create("a").await;
     let half = world.path("volumes/volumes/8b0e5f3c-2f0a-4c55-9d4e-0f6a1b2c3d4e");
@@ -353,7 +353,7 @@ async fn volumes_are_there_after_a_restart_and_what_was_half_made_is_not() {
 }
 
 #[tokio::test]
-async fn what_others_have_in_the_root_stays() {
+async fn foreign_directories_in_the_root_are_preserved() {
     let mut world = World::new().await;
     let of_an_agent = world.path("volumes/volumes/roles/db/data");
     std::fs::create_dir_all(&of_an_agent).unwrap();
@@ -368,6 +368,6 @@ async fn root_is_served_by_one_plugin_at_a_time() {
     let options = mesos_csi_plugin::Options::new(world.path("volumes"), "second");
     let second = mesos_csi_plugin::LocalPlugin::start(&world.node, options, &world.path("second.sock")).await;
     let error = second.unwrap_err().to_string();
-    assert!(error.contains("another plugin serves them"), "{error}");
+    assert!(error.contains("in use by another plugin"), "{error}");
     world.end().await;
 }

@@ -3,7 +3,7 @@ use mesos_api::csi::v1::*;
 use crate::world::World;
 
 #[tokio::test]
-async fn get_plugin_info_names_a_domain_and_a_version() {
+async fn get_plugin_info_returns_a_domain_name_and_a_version() {
     let world = World::new().await;
     let info = world.ok(GetPluginInfoRequest::default()).await;
     let is_domain = |name: &str| {
@@ -22,7 +22,7 @@ async fn get_plugin_info_names_a_domain_and_a_version() {
 }
 
 #[tokio::test]
-async fn get_plugin_capabilities_names_the_controller_and_the_place() {
+async fn get_plugin_capabilities_reports_controller_topology_and_expansion() {
     use plugin_capability::{Type, service, volume_expansion};
     let world = World::new().await;
     let answer = world.ok(GetPluginCapabilitiesRequest::default()).await;
@@ -40,7 +40,7 @@ async fn get_plugin_capabilities_names_the_controller_and_the_place() {
 }
 
 #[tokio::test]
-async fn probe_fails_when_the_disk_is_gone() {
+async fn probe_fails_when_the_root_directory_is_missing() {
     let world = World::new().await;
     assert_eq!(world.ok(ProbeRequest::default()).await.ready, Some(true));
     std::fs::remove_dir_all(world.path("volumes")).unwrap();

@@ -1,4 +1,4 @@
-//! Images and mounts: these need root, loop devices and e2fsprogs.
+//! Tests of images and mounts. They require root, loop devices and e2fsprogs.
 
 use std::io::{Read, Write};
 use std::process::Command;
@@ -9,7 +9,7 @@ use mesos_csi_plugin::{Backing, PublishBy};
 
 use crate::world::{MB, World, attach, block, create, delete, detach, parameters, range};
 
-/// Takes away, also after a failure, what is mounted below a directory, and its loop devices.
+/// A guard that removes the mounts and loop devices under a directory, even if the test fails.
 struct Mounts(String);
 
 impl Drop for Mounts {
@@ -22,7 +22,7 @@ impl Drop for Mounts {
     }
 }
 
-/// A plugin that mounts, or `None` where that cannot be tried.
+/// Starts a plugin that publishes by mounting, or returns `None` if the environment does not allow it.
 async fn world(backing: Backing) -> Option<(World, Mounts)> {
     let probe = "test $(id -u) = 0 && test -e /dev/loop-control && which mkfs.ext4 resize2fs losetup";
     if !Command::new("sh").args(["-c", probe]).output().is_ok_and(|output| output.status.success()) {
@@ -61,16 +61,16 @@ async fn directories_are_mounted_and_may_be_read_only() {
     world.end().await;
 }
 
-/// Whether this process has CAP_SYS_RESOURCE: in containers root often lacks it.
+/// Returns whether this process has `CAP_SYS_RESOURCE`, which root often lacks in a container.
 fn has_resource_rights() -> bool {
     let status = std::fs::read_to_string("/proc/self/status").unwrap();
     let rights = status.lines().find_map(|line| line.strip_prefix("CapEff:")).unwrap();
     u64::from_str_radix(rights.trim(), 16).unwrap() & (1 << 24) != 0
 }
 
-/// An image has a file system of its size, which grows with it, and what is on it stays.
+/// An image's file system matches its size, grows with it and keeps its data.
 #[tokio::test]
-async fn images_keep_to_their_size_and_grow() {
+async fn images_enforce_their_capacity_and_can_be_expanded() {
     let Some((mut world, _mounts)) = world(Backing::Image).await else { return };
     let id = world.create("a").await.volume_id;
     world.publish(&id).await;
@@ -95,7 +95,7 @@ async fn images_keep_to_their_size_and_grow() {
         capacity_range,
         ..Default::default()
     };
-    // What is mounted grows only for who has the right to use more than others.
+    // Online resizing requires `CAP_SYS_RESOURCE`.
     if has_resource_rights() {
         world.ok(node).await;
         let total = world.ok(stats()).await.usage[0].total;
@@ -104,7 +104,7 @@ async fn images_keep_to_their_size_and_grow() {
         assert_eq!(world.code(node).await, Code::Internal);
     }
 
-    // A plugin that starts anew finds everything mounted.
+    // A restarted plugin detects the existing mounts.
     world.restart(|options| options.backing = Backing::Image).await;
     world.ok(world.stage(&id)).await;
     world.ok(world.publishing(&id)).await;
@@ -113,9 +113,9 @@ async fn images_keep_to_their_size_and_grow() {
     world.end().await;
 }
 
-/// What was written a moment ago is still on its way to the image.
+/// Recent writes have not yet been flushed to the image file.
 #[tokio::test]
-async fn snapshots_of_mounted_images_have_what_was_written_before() {
+async fn snapshot_of_a_mounted_image_includes_unflushed_writes() {
     use volume_content_source::{SnapshotSource, Type};
     let Some((world, _mounts)) = world(Backing::Image).await else { return };
     let id = world.create("a").await.volume_id;
@@ -142,7 +142,7 @@ async fn block_volumes_are_devices() {
     assert_eq!(volume.volume_context, parameters("backing", "image"));
     let id = volume.volume_id;
     world.ok(NodeStageVolumeRequest { volume_capability: Some(block()), ..world.stage(&id) }).await;
-    // What is staged as a device is not mounted.
+    // A volume staged for block access cannot be published for mount access.
     assert_eq!(world.code(world.publishing(&id)).await, Code::FailedPrecondition);
     world.ok(NodePublishVolumeRequest { volume_capability: Some(block()), ..world.publishing(&id) }).await;
     let mut device = std::fs::File::options().read(true).write(true).open(world.path("target")).unwrap();
@@ -156,7 +156,7 @@ async fn block_volumes_are_devices() {
     world.end().await;
 }
 
-/// Lets somebody have a volume as a device.
+/// Publishes a volume as a block device, calls `user` with its path, and unstages it again.
 async fn use_as_device(world: &World, id: &str, user: impl FnOnce(&std::path::Path)) {
     world.ok(NodeStageVolumeRequest { volume_capability: Some(block()), ..world.stage(id) }).await;
     world.ok(NodePublishVolumeRequest { volume_capability: Some(block()), ..world.publishing(id) }).await;
@@ -167,7 +167,7 @@ async fn use_as_device(world: &World, id: &str, user: impl FnOnce(&std::path::Pa
 }
 
 #[tokio::test]
-async fn node_stage_volume_formats_nothing_that_was_written_to_a_device() {
+async fn node_stage_volume_never_formats_data_written_to_a_block_device() {
     let Some((world, _mounts)) = world(Backing::Image).await else { return };
     let id = world.create("a").await.volume_id;
     use_as_device(&world, &id, |device| std::fs::write(device, "raw").unwrap()).await;
@@ -188,7 +188,7 @@ async fn node_stage_volume_formats_nothing_that_was_written_to_a_device() {
 }
 
 #[tokio::test]
-async fn node_stage_volume_grows_what_was_expanded_while_it_was_nowhere() {
+async fn node_stage_volume_grows_a_volume_that_was_expanded_offline() {
     let Some((world, _mounts)) = world(Backing::Image).await else { return };
     let id = world.create("a").await.volume_id;
     world.ok(world.stage(&id)).await;
@@ -202,7 +202,7 @@ async fn node_stage_volume_grows_what_was_expanded_while_it_was_nowhere() {
 }
 
 #[tokio::test]
-async fn node_publish_volume_lets_nobody_write_to_what_is_read_only() {
+async fn node_publish_volume_enforces_read_only_access() {
     let Some((world, _mounts)) = world(Backing::Image).await else { return };
     let id = world.create("a").await.volume_id;
     world.ok(ControllerPublishVolumeRequest { readonly: true, ..attach(&id) }).await;

@@ -1,4 +1,4 @@
-//! What the specification of CSI asks of a plugin: one test for each call and rule.
+//! CSI conformance tests, one for each call and rule in the specification.
 
 mod controller;
 mod identity;

@@ -6,7 +6,7 @@ use mesos_api::csi::v1::*;
 use crate::world::{MB, NODE, World, attach, block, capability, mount, range};
 
 #[tokio::test]
-async fn node_get_info_names_the_node_and_its_place() {
+async fn node_get_info_returns_the_node_id_and_topology() {
     let world = World::new().await;
     let info = world.ok(NodeGetInfoRequest::default()).await;
     assert_eq!((info.node_id.as_str(), info.max_volumes_per_node), (NODE, 0));
@@ -15,7 +15,7 @@ async fn node_get_info_names_the_node_and_its_place() {
 }
 
 #[tokio::test]
-async fn node_stage_volume_refuses_missing_fields_and_is_idempotent() {
+async fn node_stage_volume_rejects_missing_fields_and_is_idempotent() {
     let world = World::new().await;
     let id = world.create("a").await.volume_id;
     let right = world.stage(&id);
@@ -33,13 +33,13 @@ async fn node_stage_volume_refuses_missing_fields_and_is_idempotent() {
         ),
         ("relative path", relative, Code::InvalidArgument),
         (
-            "no use",
+            "no capability",
             NodeStageVolumeRequest { volume_capability: None, ..right.clone() },
             Code::InvalidArgument,
         ),
         ("unknown volume", world.stage("no such volume"), Code::NotFound),
         (
-            "a use that it is not for",
+            "unsupported capability",
             NodeStageVolumeRequest { volume_capability: Some(block()), ..right.clone() },
             Code::FailedPrecondition,
         ),
@@ -56,7 +56,7 @@ async fn node_stage_volume_refuses_missing_fields_and_is_idempotent() {
 }
 
 #[tokio::test]
-async fn node_unstage_volume_refuses_missing_fields_and_is_idempotent() {
+async fn node_unstage_volume_rejects_missing_fields_and_is_idempotent() {
     let world = World::new().await;
     let id = world.create("a").await.volume_id;
     let right = world.unstage(&id);
@@ -75,11 +75,11 @@ async fn node_unstage_volume_refuses_missing_fields_and_is_idempotent() {
 }
 
 #[tokio::test]
-async fn node_publish_volume_refuses_missing_fields_and_unknown_ids() {
+async fn node_publish_volume_rejects_missing_fields_and_unknown_ids() {
     let world = World::new().await;
     let id = world.create("a").await.volume_id;
     let right = world.publishing(&id);
-    // It is not staged yet.
+    // The volume is not staged yet.
     assert_eq!(world.code(right.clone()).await, Code::FailedPrecondition);
     world.ok(attach(&id)).await;
     world.ok(world.stage(&id)).await;
@@ -100,7 +100,7 @@ async fn node_publish_volume_refuses_missing_fields_and_unknown_ids() {
             Code::InvalidArgument,
         ),
         (
-            "no use",
+            "no capability",
             NodePublishVolumeRequest { volume_capability: None, ..right.clone() },
             Code::InvalidArgument,
         ),
@@ -117,9 +117,10 @@ async fn node_publish_volume_refuses_missing_fields_and_unknown_ids() {
     world.end().await;
 }
 
-/// The table of the specification: the same place and use, another use, another place.
+/// Covers the table in the specification: the same path and capability, a different capability, and a
+/// different path.
 #[tokio::test]
-async fn node_publish_volume_is_for_one_place_unless_several_may_write() {
+async fn node_publish_volume_allows_several_paths_only_for_multi_writer_access() {
     let world = World::new().await;
     let id = world.create("a").await.volume_id;
     let there = world.publish(&id).await;
@@ -150,7 +151,7 @@ async fn node_publish_volume_is_for_one_place_unless_several_may_write() {
     }
     std::fs::write(world.path("one/file"), "shared").unwrap();
     assert_eq!(std::fs::read_to_string(world.path("two/file")).unwrap(), "shared");
-    // A place has one volume.
+    // A target path can hold only one volume.
     assert_eq!(world.code(at("target")).await, Code::AlreadyExists);
     assert_eq!(std::fs::read_to_string(world.path("target/file")).unwrap(), "text");
     world.end().await;
@@ -170,7 +171,7 @@ async fn node_unpublish_volume_removes_the_target_and_is_idempotent() {
     assert_eq!(world.code(world.unpublish("no such volume")).await, Code::NotFound);
     world.ok(right.clone()).await;
     assert!(std::fs::symlink_metadata(world.path("target")).is_err());
-    // What somebody else has there now stays.
+    // An unrelated file at the former target path is preserved.
     std::fs::write(world.path("target"), "mine").unwrap();
     world.ok(right).await;
     assert_eq!(std::fs::read_to_string(world.path("target")).unwrap(), "mine");
@@ -181,7 +182,7 @@ async fn node_unpublish_volume_removes_the_target_and_is_idempotent() {
 }
 
 #[tokio::test]
-async fn node_get_volume_stats_counts_where_the_volume_is() {
+async fn node_get_volume_stats_reports_usage_at_the_published_path() {
     let world = World::new().await;
     let id = world.create("a").await.volume_id;
     world.publish(&id).await;
@@ -206,7 +207,7 @@ async fn node_get_volume_stats_counts_where_the_volume_is() {
 }
 
 #[tokio::test]
-async fn node_expand_volume_follows_the_controller() {
+async fn node_expand_volume_requires_controller_expansion_first() {
     let world = World::new().await;
     let id = world.create("a").await.volume_id;
     world.publish(&id).await;
@@ -242,7 +243,7 @@ async fn node_expand_volume_follows_the_controller() {
 }
 
 #[tokio::test]
-async fn node_stage_volume_refuses_the_place_of_another_volume() {
+async fn node_stage_volume_rejects_the_staging_path_of_another_volume() {
     let world = World::new().await;
     let (first, second) = (world.create("a").await, world.create("b").await);
     world.ok(world.stage(&first.volume_id)).await;

@@ -19,7 +19,7 @@ fn from_volume(id: &str) -> Option<VolumeContentSource> {
 }
 
 #[tokio::test]
-async fn create_snapshot_is_idempotent_by_name_and_refuses_the_rest() {
+async fn create_snapshot_is_idempotent_by_name_and_rejects_invalid_requests() {
     let world = World::new().await;
     let (a, b) = (world.create("a").await.volume_id, world.create("b").await.volume_id);
     let first = world.ok(snapshot("s", &a)).await.snapshot.unwrap();
@@ -30,7 +30,7 @@ async fn create_snapshot_is_idempotent_by_name_and_refuses_the_rest() {
     let rows = [
         ("another volume", snapshot("s", &b), Code::AlreadyExists),
         ("no name", snapshot("", &a), Code::InvalidArgument),
-        ("too long a name", snapshot(&"n".repeat(129), &a), Code::InvalidArgument),
+        ("name too long", snapshot(&"n".repeat(129), &a), Code::InvalidArgument),
         ("no volume", snapshot("t", ""), Code::InvalidArgument),
         ("unknown volume", snapshot("t", "no such volume"), Code::NotFound),
         ("parameters", with, Code::InvalidArgument),
@@ -42,7 +42,7 @@ async fn create_snapshot_is_idempotent_by_name_and_refuses_the_rest() {
 }
 
 #[tokio::test]
-async fn list_snapshots_finds_by_id_and_by_volume() {
+async fn list_snapshots_filters_by_id_and_by_volume() {
     let world = World::new().await;
     let (a, b) = (world.create("a").await.volume_id, world.create("b").await.volume_id);
     let mut made = Vec::new();
@@ -83,7 +83,7 @@ async fn delete_snapshot_is_idempotent_and_needs_an_id() {
     world.end().await;
 }
 
-/// What is written after the copy does not get into it, and a copy outlives its source.
+/// A copy excludes later writes to its source and outlives the source.
 #[tokio::test]
 async fn create_volume_copies_volumes_and_snapshots() {
     let world = World::new().await;
@@ -111,7 +111,7 @@ async fn create_volume_copies_volumes_and_snapshots() {
 }
 
 #[tokio::test]
-async fn create_volume_refuses_sources_that_are_missing_or_too_large() {
+async fn create_volume_rejects_sources_that_are_missing_or_too_large() {
     let world = World::new().await;
     let id = world.create("a").await.volume_id;
     let of = |source| CreateVolumeRequest { volume_content_source: source, ..create("b") };

@@ -1,4 +1,4 @@
-//! A plugin in a directory of its own, and requests that are right until a test changes them.
+//! A test fixture with a plugin in a temporary directory, and valid requests for tests to modify.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -22,7 +22,7 @@ pub(crate) struct World {
 }
 
 impl World {
-    /// A plugin that needs no rights: volumes are directories, and linked to where they are wanted.
+    /// Starts an unprivileged plugin, which publishes directory volumes by symbolic link.
     pub(crate) async fn new() -> Self {
         Self::with(|options| options.publish_by = PublishBy::Link).await
     }
@@ -33,7 +33,7 @@ impl World {
         Self { node, directory, plugin: Some(plugin), client }
     }
 
-    /// Ends the plugin, and starts it on what it has left.
+    /// Restarts the plugin with its existing data.
     pub(crate) async fn restart(&mut self, change: impl Fn(&mut Options)) {
         if let Some(plugin) = self.plugin.take() {
             plugin.stop().await;
@@ -57,7 +57,7 @@ impl World {
         self.path(name).to_str().unwrap().to_owned()
     }
 
-    /// A call that must succeed.
+    /// Makes a call that must succeed.
     #[track_caller]
     pub(crate) fn ok<C: Call>(&self, call: C) -> impl Future<Output = C::Response> + use<C> {
         let (client, caller) = (self.client.clone(), std::panic::Location::caller());
@@ -67,7 +67,7 @@ impl World {
         }
     }
 
-    /// The code of a call that must fail.
+    /// Makes a call that must fail, and returns its status code.
     #[track_caller]
     pub(crate) fn code<C: Call>(&self, call: C) -> impl Future<Output = Code> + use<C> {
         let (client, caller) = (self.client.clone(), std::panic::Location::caller());
@@ -82,7 +82,7 @@ impl World {
         self.ok(create(name)).await.volume.unwrap()
     }
 
-    /// Brings a volume to `target`.
+    /// Attaches, stages and publishes a volume at `target`.
     pub(crate) async fn publish(&self, volume_id: &str) -> NodePublishVolumeRequest {
         self.ok(attach(volume_id)).await;
         self.ok(self.stage(volume_id)).await;
@@ -136,12 +136,12 @@ pub(crate) fn capability(mode: Mode, access: AccessType) -> VolumeCapability {
     VolumeCapability { access_mode: Some(AccessMode { mode: mode.into() }), access_type: Some(access) }
 }
 
-/// Mounted, and written to from one place.
+/// Returns a single-writer mount capability.
 pub(crate) fn mount() -> VolumeCapability {
     capability(Mode::SingleNodeWriter, AccessType::Mount(MountVolume::default()))
 }
 
-/// A block device, written to from one place.
+/// Returns a single-writer block capability.
 pub(crate) fn block() -> VolumeCapability {
     capability(Mode::SingleNodeWriter, AccessType::Block(BlockVolume {}))
 }
@@ -150,7 +150,7 @@ pub(crate) fn range(required_bytes: i64, limit_bytes: i64) -> Option<CapacityRan
     Some(CapacityRange { required_bytes, limit_bytes })
 }
 
-/// 10 MB, to be mounted.
+/// Returns a request for a 10 MB mount volume.
 pub(crate) fn create(name: &str) -> CreateVolumeRequest {
     CreateVolumeRequest {
         name: name.into(),

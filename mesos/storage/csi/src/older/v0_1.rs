@@ -1,4 +1,5 @@
-//! CSI 0.1, which Mesos 1.5 spoke: each request names the version, and so has its fields one number higher.
+//! CSI 0.1, the version that Mesos 1.5 used. Every request starts with a version field, so its other field
+//! numbers are one higher than in later versions.
 
 use libprocess::Future;
 use mesos_api::csi::{v0_1, v1};
@@ -7,15 +8,15 @@ use super::v0_2::{confirmed, sayable};
 use super::{recast, recast_all};
 use crate::wire::{Sent, Service, Wire};
 
-/// The version that requests name.
+/// The version sent in every request.
 const VERSION: Option<v0_1::Version> = Some(v0_1::Version { major: 0, minor: 1, patch: 0 });
 
-/// Whether a plugin that supports these versions is one of 0.1.
+/// Returns whether the plugin's supported versions include 0.1.
 pub(crate) fn is_supported(answer: &v0_1::GetSupportedVersionsResponse) -> bool {
     answer.supported_versions.iter().any(|version| (version.major, version.minor) == (0, 1))
 }
 
-/// Calls that came later.
+/// Defines the calls that were added after this version.
 macro_rules! absent {
     ($($method:ident($request:ident) -> $response:ident;)*) => {
         $(pub(crate) fn $method(wire: &Wire, _: v1::$request) -> Sent<v1::$response> {
@@ -39,7 +40,7 @@ pub(crate) fn get_plugin_info(wire: &Wire, _: v1::GetPluginInfoRequest) -> Sent<
     wire.unary("/csi.Identity/GetPluginInfo", v0_1::GetPluginInfoRequest { version: VERSION })
 }
 
-/// There was no such call: whoever has a controller's socket has a controller.
+/// CSI 0.1 has no such call, so the plugin is assumed to provide the controller service.
 pub(crate) fn get_plugin_capabilities(
     _: &Wire,
     _: v1::GetPluginCapabilitiesRequest,
@@ -71,7 +72,7 @@ pub(crate) fn create_volume(wire: &Wire, request: v1::CreateVolumeRequest) -> Se
         parameters: request.parameters,
         user_credentials: request.secrets,
     };
-    // The answer has the numbers of version 1.
+    // The response has the same field numbers as in version 1.
     wire.unary("/csi.Controller/CreateVolume", old)
 }
 

@@ -1,6 +1,7 @@
-//! CSI 0.2: mostly the bytes of version 1 at other paths.
+//! CSI 0.2, which mostly uses the version 1 wire format with different method paths.
 //!
-//! What only version 1 can say is refused before it is sent, since the plugin would not see it.
+//! Requests that use features of version 1 are rejected before they are sent, because the plugin would
+//! silently ignore those fields.
 
 use libprocess_grpc::Status;
 use mesos_api::csi::v1::validate_volume_capabilities_response::Confirmed;
@@ -9,7 +10,7 @@ use mesos_api::csi::{v0_2, v1};
 use super::{recast, recast_all};
 use crate::wire::{Sent, Wire};
 
-/// Calls whose fields have the same numbers in both versions.
+/// Defines the calls whose field numbers are the same in both versions.
 macro_rules! same {
     ($($method:ident($request:ident) -> $response:ident at $path:literal;)*) => {
         $(pub(crate) fn $method(wire: &Wire, request: v1::$request) -> Sent<v1::$response> {
@@ -18,7 +19,7 @@ macro_rules! same {
     };
 }
 
-/// Calls that came later.
+/// Defines the calls that were added after this version.
 macro_rules! absent {
     ($($method:ident($request:ident) -> $response:ident;)*) => {
         $(pub(crate) fn $method(wire: &Wire, _: v1::$request) -> Sent<v1::$response> {
@@ -77,13 +78,15 @@ pub(crate) fn create_volume(wire: &Wire, request: v1::CreateVolumeRequest) -> Se
     }
 }
 
-/// Refuses a volume with a source or a place: older plugins know neither.
+/// Rejects a request with a content source or accessibility requirements, which older plugins do not support.
 pub(super) fn sayable(request: &v1::CreateVolumeRequest) -> Result<(), Status> {
     if request.volume_content_source.is_some() {
-        return Err(Status::unimplemented("before CSI 1 no volume is made of another or of a snapshot"));
+        return Err(Status::unimplemented(
+            "creating a volume from a snapshot or another volume requires CSI 1.0 or later",
+        ));
     }
     if request.accessibility_requirements.is_some() {
-        return Err(Status::unimplemented("before CSI 1 nobody can say where a volume must be reachable"));
+        return Err(Status::unimplemented("volume accessibility requirements need CSI 1.0 or later"));
     }
     Ok(())
 }
@@ -104,7 +107,7 @@ pub(crate) fn validate_volume_capabilities(
     })
 }
 
-/// What version 1 says instead of `supported`.
+/// Converts the `supported` flag to the version 1 `confirmed` field.
 pub(super) fn confirmed(
     supported: bool,
     message: String,

@@ -1,4 +1,4 @@
-//! Where the records and mounts of a plugin's volumes are.
+//! The on-disk layout of volume state records and mount points.
 
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
@@ -8,46 +8,47 @@ use mesos_api::csi::state::VolumeState;
 use mesos_storage::volume::Volume;
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_decode_str, utf8_percent_encode};
 
-/// What stays as it is in the name of a directory.
+/// The characters that are percent-encoded in directory names.
 const ENCODED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'_').remove(b'.').remove(b'~');
 
-/// Where the records and mounts of a plugin's volumes are: below `csi/TYPE/NAME` in the agent's work directory.
+/// The paths of a plugin's volume records and mount points, under `csi/TYPE/NAME` in the agent's work
+/// directory.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Layout {
     root: PathBuf,
 }
 
 impl Layout {
-    /// Everything is below `root`.
+    /// Creates a layout under `root`.
     pub fn new(root: impl Into<PathBuf>) -> Self {
         Self { root: root.into() }
     }
 
-    /// Where everything is.
+    /// Returns the root directory.
     #[must_use]
     pub fn root(&self) -> &Path {
         &self.root
     }
 
-    /// Where all volumes are published: plugins must be able to mount there.
+    /// Returns the parent directory of all target paths. The plugin must be able to mount under it.
     #[must_use]
     pub fn mounts(&self) -> PathBuf {
         self.root.join("mounts")
     }
 
-    /// Where a volume is published.
+    /// Returns the target path of a volume.
     #[must_use]
     pub fn target(&self, id: &str) -> PathBuf {
         self.mounts().join(encode(id))
     }
 
-    /// Where all volumes are staged: plugins must be able to mount there, too.
+    /// Returns the parent directory of all staging paths. The plugin must be able to mount under it.
     #[must_use]
     pub fn stages(&self) -> PathBuf {
         self.root.join("staging")
     }
 
-    /// Where a volume is staged.
+    /// Returns the staging path of a volume.
     #[must_use]
     pub fn staging(&self, id: &str) -> PathBuf {
         self.stages().join(encode(id))
@@ -65,7 +66,7 @@ impl Layout {
             None => Ok(()),
         };
         written.and_then(|()| stout::fs::write_atomic(&path, &bytes)).map_err(|error| {
-            format!("cannot write the record of volume '{id}' at {}: {error}", path.display())
+            format!("failed to write the state of volume '{id}' to '{}': {error}", path.display())
         })
     }
 
@@ -73,13 +74,14 @@ impl Layout {
         let path = self.record(id);
         let directory = path.parent().unwrap_or(&path);
         stout::fs::remove_dir(directory)
-            .map_err(|error| format!("cannot remove the record of volume '{id}': {error}"))
+            .map_err(|error| format!("failed to remove the state of volume '{id}': {error}"))
     }
 
-    /// The volumes that have a record. A directory without one is what is left of a crash before anything was done.
+    /// Reads all volume records. A directory without a record was left by a crash before the first step, and
+    /// is skipped.
     pub(super) fn read(&self, boot_id: &str) -> Result<Vec<(String, Volume)>, String> {
         let directory = self.root.join("volumes");
-        let wrong = |error: io::Error| format!("cannot read {}: {error}", directory.display());
+        let wrong = |error: io::Error| format!("failed to read '{}': {error}", directory.display());
         let entries = match fs::read_dir(&directory) {
             Err(error) if error.kind() == ErrorKind::NotFound => return Ok(Vec::new()),
             entries => entries.map_err(wrong)?,
@@ -102,21 +104,21 @@ impl Layout {
     }
 }
 
-/// An id as the name of a directory: never one that leads elsewhere.
+/// Encodes a volume ID as a directory name that cannot escape its parent.
 fn encode(id: &str) -> String {
     let encoded = utf8_percent_encode(id, ENCODED).to_string();
     if encoded.bytes().all(|byte| byte == b'.') { encoded.replace('.', "%2E") } else { encoded }
 }
 
 pub(super) fn create_directory(path: &Path) -> Result<(), String> {
-    fs::create_dir_all(path).map_err(|error| format!("cannot create {}: {error}", path.display()))
+    fs::create_dir_all(path).map_err(|error| format!("failed to create '{}': {error}", path.display()))
 }
 
-/// Removes what is left of a mount point. Something that has content is not ours to remove.
+/// Removes a leftover mount point. A directory that is not empty is left in place and reported as an error.
 pub(super) fn remove_empty(path: &Path) -> Result<(), String> {
     match fs::remove_dir(path) {
         Err(error) if !matches!(error.kind(), ErrorKind::NotFound | ErrorKind::NotADirectory) => {
-            Err(format!("the plugin has left something at {}: {error}", path.display()))
+            Err(format!("failed to remove mount point '{}' left by the plugin: {error}", path.display()))
         }
         _ => Ok(()),
     }
@@ -127,7 +129,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn no_id_leads_out_of_the_directory() {
+    fn encoded_id_cannot_escape_the_directory() {
         let rows = [
             ("vol-1_a.b~c", "vol-1_a.b~c"),
             ("..", "%2E%2E"),
@@ -142,7 +144,7 @@ mod tests {
     }
 
     #[test]
-    fn records_are_read_back_and_forgotten() {
+    fn records_can_be_read_back_and_removed() {
         let directory = tempfile::tempdir().unwrap();
         let layout = Layout::new(directory.path());
         assert_eq!(layout.read("boot"), Ok(Vec::new()));
@@ -151,7 +153,7 @@ mod tests {
         assert_eq!(layout.read("boot"), Ok(vec![("a/b".to_owned(), volume)]));
         layout.write("bad", &VolumeState::default()).unwrap();
         let error = layout.read("boot").unwrap_err();
-        assert!(error.contains("bad/volume.state") && error.contains("no state"), "{error}");
+        assert!(error.contains("bad/volume.state") && error.contains("unknown state"), "{error}");
         layout.forget("bad").unwrap();
         layout.forget("a/b").unwrap();
         assert_eq!(layout.read("boot"), Ok(Vec::new()));

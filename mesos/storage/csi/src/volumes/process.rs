@@ -1,4 +1,4 @@
-//! Which volumes there are.
+//! The actor that owns the volume table.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -6,14 +6,14 @@ use libprocess::Process;
 use libprocess::sync::Mutex;
 use mesos_storage::volume::Volume;
 
-/// A volume, for one at a time. It is gone when it was deleted meanwhile.
+/// A volume behind its lock. It is `None` if the volume was deleted while the caller waited.
 pub(super) type Entry = Mutex<Option<Volume>>;
 
-/// Owns the table of volumes. What is done with one of them, its lock puts in order.
+/// The owner of the volume table. Each volume's lock serializes the operations on it.
 #[derive(Debug)]
 pub(super) struct VolumesProcess {
     volumes: BTreeMap<String, Entry>,
-    /// Those that were there when somebody last looked.
+    /// The IDs of the volumes that were most recently reported to exist.
     spared: BTreeSet<String>,
 }
 
@@ -41,7 +41,7 @@ impl VolumesProcess {
         self.volumes.get(id).cloned()
     }
 
-    /// Of two who bring the same volume at once, the first one counts.
+    /// Adds a volume. If the same volume is added concurrently, the first call wins.
     pub(super) fn add(&mut self, id: String, volume: Volume) {
         self.volumes.entry(id).or_insert_with(|| Mutex::new(Some(volume)));
     }

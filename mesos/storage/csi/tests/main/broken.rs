@@ -1,4 +1,4 @@
-//! Plugins that hang, crash, fail in every way, or answer nonsense.
+//! Tests with plugins that hang, crash, return errors or send invalid responses.
 
 use std::time::Duration;
 
@@ -9,7 +9,7 @@ use mesos_csi::{CallError, Metrics, PluginOptions, Retry};
 use crate::world::{Fault, World, mount, quick};
 
 #[tokio::test]
-async fn plugin_that_hangs_fails_the_call_at_its_deadline() {
+async fn call_to_a_hung_plugin_times_out() {
     let world = World::new().await;
     let options = PluginOptions { deadline: Duration::from_millis(200), retry: Retry::NEVER, ..quick() };
     let plugin = world.connect(options).await;
@@ -17,16 +17,16 @@ async fn plugin_that_hangs_fails_the_call_at_its_deadline() {
     let error = plugin.call(GetCapacityRequest::default()).await.unwrap_err();
     assert_eq!(error.code(), Some(Code::DeadlineExceeded), "{error}");
     assert!(
-        error.to_string().starts_with("GetCapacity failed with DeadlineExceeded after 1 tries"),
+        error.to_string().starts_with("GetCapacity failed with DeadlineExceeded on attempt 1"),
         "{error}"
     );
-    // The next one is answered.
+    // The next call succeeds.
     assert_eq!(plugin.call(GetCapacityRequest::default()).await.unwrap().available_capacity, 100);
     world.end().await;
 }
 
 #[tokio::test]
-async fn plugin_that_crashes_is_asked_again_when_it_is_back() {
+async fn call_is_retried_after_the_plugin_restarts() {
     let mut world = World::new().await;
     let plugin = world.connect(quick()).await;
     world.script.then("GetCapacity", Fault::Hang);
@@ -44,9 +44,9 @@ async fn plugin_that_crashes_is_asked_again_when_it_is_back() {
     world.end().await;
 }
 
-/// Three tries where another may help, one where it cannot.
+/// Transient errors get three attempts, and all others get one.
 #[tokio::test]
-async fn every_code_is_told_and_some_are_repeated() {
+async fn every_status_code_is_reported_and_transient_ones_are_retried() {
     let world = World::new().await;
     let plugin = world.connect(quick()).await;
     world.script.calls();
@@ -58,7 +58,7 @@ async fn every_code_is_told_and_some_are_repeated() {
         let repeated = matches!(code, Code::Unavailable | Code::DeadlineExceeded | Code::Aborted);
         let tries = world.script.calls().len();
         assert_eq!((error.code(), tries), (Some(code), if repeated { 3 } else { 1 }), "{error}");
-        // Those that nobody took.
+        // Consume the remaining faults.
         for _ in tries..3 {
             plugin.call_with(GetCapacityRequest::default(), Retry::NEVER).await.unwrap_err();
         }
@@ -68,12 +68,12 @@ async fn every_code_is_told_and_some_are_repeated() {
 }
 
 #[tokio::test]
-async fn answers_that_make_no_sense_are_refused_by_field() {
+async fn invalid_responses_are_rejected_with_the_field_name() {
     let world = World::new().await;
     let plugin = world.connect(quick()).await;
     world.script.then("GetCapacity", Fault::Size(-1));
     let error = plugin.call(GetCapacityRequest::default()).await.unwrap_err();
-    let expected = "the plugin's answer to GetCapacity makes no sense: 'available_capacity' is negative: -1";
+    let expected = "invalid GetCapacity response from the plugin: 'available_capacity' is negative: -1";
     assert_eq!(error.to_string(), expected);
     let volumes = world.volumes().await;
     world.script.then("CreateVolume", Fault::Id(""));
@@ -82,9 +82,9 @@ async fn answers_that_make_no_sense_are_refused_by_field() {
     world.end().await;
 }
 
-/// What is too small is of no use, and does not stay in the storage.
+/// An undersized volume is unusable and must not be leaked.
 #[tokio::test]
-async fn volume_that_is_too_small_is_deleted() {
+async fn undersized_volume_is_deleted() {
     let world = World::new().await;
     let volumes = world.volumes().await;
     world.script.then("CreateVolume", Fault::Size(99));
@@ -95,7 +95,7 @@ async fn volume_that_is_too_small_is_deleted() {
 }
 
 #[tokio::test]
-async fn volume_that_was_there_is_not_deleted_when_it_is_given_for_a_larger_one() {
+async fn undersized_preexisting_volume_is_not_deleted() {
     let world = World::new().await;
     let volumes = world.volumes().await;
     let old = volumes.create("a", 99, &mount(), &Default::default()).await.unwrap().id;
@@ -108,19 +108,19 @@ async fn volume_that_was_there_is_not_deleted_when_it_is_given_for_a_larger_one(
 }
 
 #[tokio::test]
-async fn pages_that_do_not_end_are_given_up() {
+async fn endless_pagination_is_rejected() {
     let world = World::new().await;
     let volumes = world.volumes().await;
     volumes.create("a", 100, &mount(), &Default::default()).await.unwrap();
     world.script.then("ListVolumes", Fault::Id("again")).then("ListVolumes", Fault::Id("again"));
     let error = volumes.list().await.unwrap_err();
-    assert!(error.to_string().contains("its pages do not end after 1 volumes"), "{error}");
+    assert!(error.to_string().contains("pagination does not terminate (volumes listed: 1)"), "{error}");
     assert_eq!(volumes.list().await.unwrap().len(), 1);
     world.end().await;
 }
 
 #[tokio::test]
-async fn calls_are_counted_by_their_end() {
+async fn calls_are_counted_by_outcome() {
     let world = World::new().await;
     let metrics = Metrics::register(&world.node, "resource_providers/a.b");
     let plugin = world.connect(PluginOptions { metrics, ..quick() }).await;
@@ -141,7 +141,7 @@ async fn calls_are_counted_by_their_end() {
 }
 
 #[tokio::test]
-async fn plugin_that_answers_nothing_but_probes_hangs() {
+async fn plugin_that_responds_only_to_probes_is_considered_hung() {
     let world = World::new().await;
     let plugin = world.connect(PluginOptions { deadline: Duration::from_millis(300), ..quick() }).await;
     for _ in 0..3 {
@@ -154,7 +154,7 @@ async fn plugin_that_answers_nothing_but_probes_hangs() {
 }
 
 #[tokio::test]
-async fn list_that_is_too_long_for_a_message_is_asked_for_again() {
+async fn oversized_volume_list_is_retried_with_pagination() {
     let world = World::new().await;
     let volumes = world.volumes().await;
     volumes.create("a", 100, &mount(), &Default::default()).await.unwrap();
@@ -164,7 +164,7 @@ async fn list_that_is_too_long_for_a_message_is_asked_for_again() {
 }
 
 #[tokio::test]
-async fn volume_that_has_vanished_needs_no_wiping_but_one_whose_node_is_not_found_does() {
+async fn wipe_skips_a_missing_volume_but_fails_for_a_missing_node() {
     let world = World::new().await;
     let volumes = world.volumes().await;
     let id = volumes.create("a", 100, &mount(), &Default::default()).await.unwrap().id;

@@ -1,4 +1,4 @@
-//! A plugin on grpcio, for each version of CSI.
+//! Interoperability tests with a grpcio plugin, for each CSI version.
 
 use std::path::Path;
 use std::process::{Child, Command};
@@ -8,7 +8,7 @@ use mesos_csi::{Layout, Plugin, Service, Version};
 
 use crate::world::{mount, quick, volumes};
 
-/// Ends the plugin, also when the test fails.
+/// A guard that kills the plugin, even if the test fails.
 struct Running(Child);
 
 impl Drop for Running {
@@ -33,7 +33,7 @@ fn start(version: &str, directory: &Path) -> Option<Running> {
     Some(Running(command.spawn().unwrap()))
 }
 
-/// Everything that a storage provider does with a plugin.
+/// Exercises every plugin call that a storage provider makes.
 async fn check(version: Version, text: &str, first_calls: &[&str]) {
     let directory = tempfile::tempdir().unwrap();
     let Some(_running) = start(text, directory.path()) else { return };

@@ -1,4 +1,4 @@
-//! The client against plugins: one that is well, ones that are not, and one that is none of ours.
+//! Tests of the CSI client against a healthy plugin, faulty plugins and an independent implementation.
 
 mod broken;
 mod foreign;

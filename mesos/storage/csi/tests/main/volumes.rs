@@ -1,4 +1,4 @@
-//! The way of volumes to containers and back.
+//! Tests of the volume lifecycle.
 
 use libprocess_grpc::Code;
 use mesos_api::csi::v1::volume_capability::{AccessType, BlockVolume, MountVolume};
@@ -7,7 +7,7 @@ use mesos_csi::VolumesError;
 use crate::world::{Fault, World, mount, quick, volumes};
 
 #[tokio::test]
-async fn volume_is_brought_to_a_container_once_and_back_before_it_is_deleted() {
+async fn volume_is_published_once_and_unpublished_before_deletion() {
     let world = World::new().await;
     let volumes = world.volumes().await;
     let volume = volumes.create("a", 100, &mount(), &Default::default()).await.unwrap();
@@ -27,7 +27,7 @@ async fn volume_is_brought_to_a_container_once_and_back_before_it_is_deleted() {
 }
 
 #[tokio::test]
-async fn step_that_fails_is_repeated_alone() {
+async fn only_the_failed_step_is_retried() {
     let world = World::new().await;
     let volumes = world.volumes().await;
     let id = volumes.create("a", 100, &mount(), &Default::default()).await.unwrap().id;
@@ -40,7 +40,7 @@ async fn step_that_fails_is_repeated_alone() {
 }
 
 #[tokio::test]
-async fn agent_that_starts_anew_goes_on_where_it_was() {
+async fn restarted_agent_resumes_at_the_interrupted_step() {
     let world = World::new().await;
     let first = world.volumes().await;
     let id = first.create("a", 100, &mount(), &Default::default()).await.unwrap().id;
@@ -52,7 +52,7 @@ async fn agent_that_starts_anew_goes_on_where_it_was() {
     second.publish(&id).await.unwrap();
     assert_eq!(world.script.calls(), ["NodeStageVolume", "NodePublishVolume"]);
     second.stop();
-    // The machine was started anew, too.
+    // Simulate a reboot as well.
     let plugin = world.connect(quick()).await;
     let third = volumes(&world.node, &plugin, world.layout(), "later").await;
     world.script.calls();
@@ -61,9 +61,9 @@ async fn agent_that_starts_anew_goes_on_where_it_was() {
     world.end().await;
 }
 
-/// The answer is lost, and the plugin is asked again by the same name.
+/// Simulates a lost response by repeating the request with the same name.
 #[tokio::test]
-async fn volume_is_made_once_however_often_it_is_asked_for() {
+async fn create_is_idempotent() {
     let world = World::new().await;
     let volumes = world.volumes().await;
     let first = volumes.create("a", 100, &mount(), &Default::default()).await.unwrap();
@@ -71,14 +71,14 @@ async fn volume_is_made_once_however_often_it_is_asked_for() {
     let again = volumes.create("a", 100, &mount(), &Default::default()).await.unwrap();
     assert_eq!((&again, world.script.volumes().len()), (&first, 1));
     world.script.calls();
-    // What is known of it has not changed.
+    // The volume's state is unchanged.
     volumes.publish(&first.id).await.unwrap();
     assert_eq!(world.script.calls(), [""; 0]);
     world.end().await;
 }
 
 #[tokio::test]
-async fn volume_that_was_there_is_adopted_and_not_deleted() {
+async fn preexisting_volume_is_adopted_and_not_deleted() {
     let world = World::new().await;
     let volumes = world.volumes().await;
     world.script.then("CreateVolume", Fault::Id("old"));
@@ -93,9 +93,9 @@ async fn volume_that_was_there_is_adopted_and_not_deleted() {
     world.end().await;
 }
 
-/// So it is offered to an agent that has got another id.
+/// An agent with a new ID offers such a volume without its profile.
 #[tokio::test]
-async fn volume_of_a_profile_is_adopted_without_one() {
+async fn volume_created_from_a_profile_is_adopted_without_it() {
     let world = World::new().await;
     let volumes = world.volumes().await;
     let (mut ext4, mut block) = (mount(), mount());
@@ -108,7 +108,7 @@ async fn volume_of_a_profile_is_adopted_without_one() {
 }
 
 #[tokio::test]
-async fn volume_that_has_vanished_can_be_deleted() {
+async fn deleting_a_missing_volume_succeeds() {
     let world = World::new().await;
     let volumes = world.volumes().await;
     let id = volumes.create("a", 100, &mount(), &Default::default()).await.unwrap().id;

@@ -1,4 +1,4 @@
-//! A plugin whose answers a test decides.
+//! A mock plugin with scripted responses.
 
 use std::collections::VecDeque;
 use std::path::PathBuf;
@@ -12,27 +12,27 @@ use mesos_csi::service::{Controller, ControllerServer, Identity, IdentityServer,
 use mesos_csi::{Capabilities, Layout, Plugin, PluginOptions, Retry, Service, Volumes, VolumesOptions};
 use tokio::runtime::Runtime;
 
-/// What one call is to do instead of answering well.
+/// A fault to inject into one call.
 #[derive(Debug, Clone)]
 pub(crate) enum Fault {
-    /// Never answer.
+    /// Never respond.
     Hang,
-    /// Answer with a code.
+    /// Respond with this status code.
     Code(Code),
-    /// Answer a volume with this id.
+    /// Respond with this volume ID.
     Id(&'static str),
-    /// Answer a size.
+    /// Respond with this size.
     Size(i64),
 }
 
-/// What the plugin has seen, and what it will do next. Both sides of a test look at it.
+/// The recorded calls and the queued faults, shared by the test and the plugin.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Script(Arc<Mutex<State>>);
 
 #[derive(Debug, Default)]
 struct State {
     calls: Vec<String>,
-    /// By call.
+    /// The queued faults, each with the name of its call.
     faults: VecDeque<(&'static str, Fault)>,
     volumes: Vec<Volume>,
 }
@@ -43,7 +43,7 @@ impl Script {
         self
     }
 
-    /// The calls since the last time.
+    /// Returns and clears the recorded calls.
     pub(crate) fn calls(&self) -> Vec<String> {
         std::mem::take(&mut self.0.lock().unwrap().calls)
     }
@@ -59,7 +59,8 @@ impl Script {
         state.faults.remove(index).map(|(_, fault)| fault)
     }
 
-    /// Does what the next fault says, if it is no answer.
+    /// Records the call and applies its next fault. Faults that only modify the response are returned to the
+    /// caller.
     async fn see(&self, call: &'static str) -> Result<Option<Fault>, Status> {
         match self.next(call) {
             Some(Fault::Hang) => std::future::pending().await,
@@ -140,7 +141,7 @@ impl Controller for Script {
         let volumes = self.0.lock().unwrap().volumes.clone();
         let entry = |volume| list_volumes_response::Entry { volume: Some(volume), status: None };
         let next_token = match fault {
-            // A page that leads to itself.
+            // Return a page token that refers to the same page.
             Some(Fault::Id(token)) => token.to_owned(),
             _ => String::new(),
         };
@@ -239,7 +240,7 @@ pub(crate) struct World {
     pub(crate) node: Node,
     pub(crate) directory: tempfile::TempDir,
     pub(crate) script: Script,
-    /// What the plugin runs on: when it goes, so do its connections.
+    /// The plugin's runtime. Shutting it down closes the plugin's connections.
     machine: Option<Runtime>,
 }
 
@@ -261,7 +262,7 @@ impl World {
 
     pub(crate) async fn serve(&mut self) {
         let machine = Runtime::new().unwrap();
-        // A plugin that crashed left it behind; those of others remove it when they start.
+        // Remove the socket left by a crash, as third-party plugins do at startup.
         let _ = std::fs::remove_file(self.socket());
         let (script, socket) = (self.script.clone(), self.socket());
         let started = machine.spawn(async move {
@@ -276,7 +277,7 @@ impl World {
         self.machine = Some(machine);
     }
 
-    /// Ends the plugin as a crash does: calls that are under way are cut off.
+    /// Simulates a plugin crash, which aborts the calls in flight.
     pub(crate) fn crash(&mut self) {
         if let Some(machine) = self.machine.take() {
             machine.shutdown_background();
@@ -288,7 +289,7 @@ impl World {
         Plugin::connect(&self.node, &endpoint, Service::Controller, options).await.unwrap()
     }
 
-    /// The volumes in this directory, as an agent has them after it starts.
+    /// Starts a volume manager on the test directory, as an agent does at startup.
     pub(crate) async fn volumes(&self) -> Volumes {
         let plugin = self.connect(quick()).await;
         volumes(&self.node, &plugin, self.layout(), "boot").await
@@ -317,7 +318,7 @@ pub(crate) async fn volumes(node: &Node, plugin: &Plugin, layout: Layout, boot_i
     Volumes::start(node, options).await.unwrap()
 }
 
-/// Tries that follow each other at once.
+/// Returns options with a minimal delay between attempts.
 pub(crate) fn quick() -> PluginOptions {
     let retry = Retry { wait: Duration::from_millis(1), wait_max: Duration::from_millis(1), tries: 3 };
     PluginOptions { retry, ..PluginOptions::default() }

@@ -1,4 +1,4 @@
-//! The API of the agent for resource providers, call by call.
+//! An HTTP client for the agent's resource provider API.
 
 use std::collections::VecDeque;
 use std::time::Duration;
@@ -14,23 +14,23 @@ use tracing::warn;
 use super::Config;
 use crate::manager::STREAM_ID;
 
-/// How long an answer may take.
+/// The response timeout.
 const ANSWER_WAIT_MAX: Duration = Duration::from_secs(30);
 
-/// An event longer than this ends the subscription.
+/// The event size limit. A larger event terminates the subscription.
 const EVENT_BYTES_MAX: usize = 64 << 20;
 
-/// The longest text of a refusal that is read.
+/// The limit on the size of an error response body.
 const REFUSAL_BYTES_MAX: usize = 64 << 10;
 
-/// The way to an agent.
+/// A connection to an agent.
 pub(super) struct Connection {
     client: Client,
     url: String,
     headers: HeaderMap,
 }
 
-/// The events of a subscription.
+/// The event stream of a subscription.
 pub(super) struct Events {
     response: ClientResponse,
     decoder: Decoder,
@@ -38,11 +38,11 @@ pub(super) struct Events {
     pub(super) stream_id: String,
 }
 
-/// Why there is no subscription.
+/// A failed subscription attempt.
 pub(super) enum Refused {
-    /// The next try may have more luck.
+    /// A later attempt may succeed.
     ForNow(String),
-    /// The agent will never take this id.
+    /// The agent has permanently rejected this provider ID.
     ForGood(String),
 }
 
@@ -63,8 +63,8 @@ impl Connection {
     async fn post(&self, headers: HeaderMap, call: &Call) -> Result<ClientResponse, String> {
         let body = ContentType::Protobuf.encode(call);
         match timeout(ANSWER_WAIT_MAX, self.client.request(Method::POST, &self.url, headers, body)).await {
-            Ok(answer) => answer.map_err(|error| format!("{} cannot be reached: {error}", self.url)),
-            Err(_) => Err(format!("{} did not answer within {ANSWER_WAIT_MAX:?}", self.url)),
+            Ok(answer) => answer.map_err(|error| format!("failed to connect to {}: {error}", self.url)),
+            Err(_) => Err(format!("request to {} timed out after {ANSWER_WAIT_MAX:?}", self.url)),
         }
     }
 
@@ -79,9 +79,10 @@ impl Connection {
         Ok(Events { response, decoder: Decoder::new(EVENT_BYTES_MAX), ready: VecDeque::new(), stream_id })
     }
 
-    /// Makes calls one after the other, each once the one before was answered, until nobody can make any more.
+    /// Sends calls one at a time, each after the response to the previous one, until the channel is closed.
     ///
-    /// Fails when the agent does not answer: it may not know what it was told, and has to be told everything anew.
+    /// Fails if the agent does not respond. It may then have missed a call, so the provider must resend its
+    /// full state.
     pub(super) async fn call_in_order(
         self,
         stream_id: String,
@@ -94,12 +95,12 @@ impl Connection {
         while let Some(call) = calls.recv().await {
             let response = self.post(headers.clone(), &call).await?;
             if response.status == StatusCode::ACCEPTED {
-                // Read to its end, the connection serves the next call.
+                // Drain the body so that the connection can be reused.
                 let _ = timeout(ANSWER_WAIT_MAX, response.bytes(REFUSAL_BYTES_MAX)).await;
                 continue;
             }
             let reason = refusal(response).await;
-            warn!(call = call.r#type().as_str_name(), reason, "the agent did not take a call");
+            warn!(call = call.r#type().as_str_name(), reason, "agent rejected a resource provider call");
         }
         Ok(())
     }
@@ -114,12 +115,12 @@ async fn refusal(response: ClientResponse) -> String {
 }
 
 impl Events {
-    /// The next event, or why there is none.
+    /// Returns the next event, or the reason that the stream ended.
     pub(super) async fn next(&mut self) -> Result<Event, String> {
         loop {
             if let Some(record) = self.ready.pop_front() {
                 let event = ContentType::Protobuf.decode(&record);
-                return event.map_err(|error| format!("the agent sent no event: {error}"));
+                return event.map_err(|error| format!("failed to decode an event from the agent: {error}"));
             }
             match self.response.chunk().await {
                 Some(Ok(chunk)) => {

@@ -1,4 +1,4 @@
-//! The actor that providers are connected to.
+//! The actor that holds the provider connections.
 
 use std::collections::BTreeMap;
 
@@ -15,10 +15,10 @@ use tracing::{info, warn};
 
 use super::{ProviderState, Report, Reporter, STREAM_ID, of};
 
-/// How much may wait for a provider that does not read before it is cut off.
+/// The limit on bytes buffered for a slow provider. A provider that exceeds it is disconnected.
 const STREAM_BYTES_MAX: usize = 64 << 20;
 
-/// The providers that are connected.
+/// The connected providers.
 pub(crate) struct ManagerProcess {
     report: Reporter,
     providers: BTreeMap<ResourceProviderId, Connected>,
@@ -28,7 +28,7 @@ struct Connected {
     info: ResourceProviderInfo,
     stream: EventStream,
     stream_id: String,
-    /// Who waits for resources, by the UUID of the request.
+    /// The pending publish requests, by request UUID.
     publishing: BTreeMap<Vec<u8>, Promise<Result<(), String>>>,
 }
 
@@ -49,7 +49,7 @@ impl ManagerProcess {
         self.providers.values().map(|provider| provider.info.clone()).collect()
     }
 
-    /// Takes a provider in. One that comes back takes the place of its own connection.
+    /// Subscribes a provider, replacing its previous connection if it has one.
     pub(super) fn subscribe(
         &mut self,
         cx: &mut Context<Self>,
@@ -70,36 +70,36 @@ impl ManagerProcess {
             let (id, stream_id) = (id.clone(), stream_id.clone());
             move |manager, _cx, ()| manager.disconnected(&id, &stream_id)
         });
-        info!(%id, name = %info.name, r#type = %info.r#type, "a resource provider has subscribed");
+        info!(%id, name = %info.name, r#type = %info.r#type, "resource provider subscribed");
         let connected = Connected { info, stream, stream_id, publishing: BTreeMap::new() };
         if let Some(earlier) = self.providers.insert(id, connected) {
-            earlier.fail("the resource provider has subscribed anew");
+            earlier.fail("the resource provider resubscribed");
         }
         response
     }
 
-    /// Tells the agent, after all that these providers have said.
+    /// Reports the removal to the agent, after all earlier reports from these providers.
     pub(super) fn removed(&self, ids: Vec<ResourceProviderId>) {
         (self.report)(Report::Removed(ids));
     }
 
     fn disconnected(&mut self, id: &ResourceProviderId, stream_id: &str) {
-        // A later connection may have taken its place.
+        // A newer connection may have replaced this one.
         if self.providers.get(id).is_none_or(|provider| provider.stream_id != stream_id) {
             return;
         }
-        warn!(%id, "a resource provider has gone");
+        warn!(%id, "resource provider disconnected");
         if let Some(provider) = self.providers.remove(id) {
-            provider.fail("the resource provider has gone");
+            provider.fail("the resource provider disconnected");
         }
         (self.report)(Report::Disconnected(id.clone()));
     }
 
-    /// Takes any call but SUBSCRIBE.
+    /// Handles any call except `SUBSCRIBE`.
     pub(super) fn call(&mut self, call: Call, stream_id: Option<&str>) -> Result<Response, Response> {
         let kind = call.r#type();
         if kind == Type::Unknown {
-            return Err(Response::not_implemented("The call type UNKNOWN means nothing"));
+            return Err(Response::not_implemented("Unknown call type"));
         }
         let id = call.resource_provider_id.unwrap_or_default();
         let Some(provider) = self.providers.get_mut(&id) else {
@@ -110,7 +110,7 @@ impl ManagerProcess {
             return Err(Response::bad_request(text));
         };
         if provider.stream_id != stream_id {
-            let text = format!("The stream ID '{stream_id}' is not that of the resource provider {id}");
+            let text = format!("The stream ID '{stream_id}' does not match that of resource provider {id}");
             return Err(Response::bad_request(text));
         }
         match kind {
@@ -137,7 +137,7 @@ impl ManagerProcess {
                 provider.stream.send(event);
             }
             None => {
-                warn!(%id, event = event.r#type().as_str_name(), "dropping an event: the provider is not there")
+                warn!(%id, event = event.r#type().as_str_name(), "dropping event: resource provider is not connected")
             }
         }
     }
@@ -152,7 +152,7 @@ impl ManagerProcess {
         let mut waiting = Vec::new();
         for (id, resources) in of_provider {
             let Some(provider) = self.providers.get_mut(&id) else {
-                return Future::ready(Err(format!("the resource provider {id} is not there")));
+                return Future::ready(Err(format!("resource provider {id} is not connected")));
             };
             let uuid = uuid::Uuid::new_v4().as_bytes().to_vec();
             let (promise, future) = Promise::pair();
@@ -167,7 +167,8 @@ impl ManagerProcess {
 }
 
 impl Connected {
-    /// What the provider has. It was checked that everything names it.
+    /// Converts an update to the provider's state. Validation has already checked that every resource carries
+    /// the provider's ID.
     fn state(&self, update: call::UpdateState) -> Result<ProviderState, String> {
         Ok(ProviderState {
             info: self.info.clone(),
@@ -180,12 +181,12 @@ impl Connected {
 
     fn published(&mut self, update: UpdatePublishResourcesStatus) {
         let Some(promise) = self.publishing.remove(&update.uuid.value) else {
-            warn!(name = %self.info.name, "a resource provider has published what nobody asked for");
+            warn!(name = %self.info.name, "ignoring publish status for an unknown request");
             return;
         };
         promise.set(match update.status() {
             call::update_publish_resources_status::Status::Ok => Ok(()),
-            _ => Err(format!("the resource provider '{}' could not publish the resources", self.info.name)),
+            _ => Err(format!("resource provider '{}' failed to publish the resources", self.info.name)),
         });
     }
 

@@ -1,4 +1,4 @@
-//! Whom an agent has given which id, and whom an operator has removed.
+//! The persistent registry of assigned and removed provider IDs.
 
 use std::path::{Path, PathBuf};
 use std::{fs, io};
@@ -8,50 +8,56 @@ use libprocess::http::{Response, StatusCode};
 use mesos_api::resource_provider::registry::{Registry as Record, ResourceProvider as Entry};
 use mesos_api::v1::{ResourceProviderId, ResourceProviderInfo};
 
-/// In JSON: it is where an operator finds the id of a provider that has been away since the agent started.
+/// The registry file. It is JSON so that an operator can look up the ID of a provider that has not connected
+/// since the agent started.
 const FILE: &str = "resource_provider_registry.json";
 
-/// Each subscription without an id adds one, and all of them are written each time.
+/// The limit on registered providers. Every subscription without an ID adds one and rewrites the whole file.
 const PROVIDERS_MAX: usize = 10_000;
 
-/// So many of those that were removed are remembered. The ids of earlier ones are refused as unknown.
+/// The number of removed providers that are remembered. Older IDs are rejected as unknown.
 const REMOVED_MAX: usize = 1_000;
 
-/// Why a provider was not removed.
+/// An error from removing a provider.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum RemovalError {
-    /// No provider has that id.
-    #[error("there is no resource provider {0}")]
+    /// No provider has this ID.
+    #[error("resource provider {0} not found")]
     Unknown(ResourceProviderId),
-    /// It is subscribed.
-    #[error("the resource provider {0} is connected: end it first")]
+    /// The provider is still subscribed.
+    #[error("resource provider {0} is connected: stop it first")]
     Connected(ResourceProviderId),
-    /// The agent has no id yet, or is ending.
+    /// The agent has no ID yet or is shutting down.
     #[error(
-        "the agent takes no resource providers: it must be registered, with the capability RESOURCE_PROVIDER"
+        "the agent is not accepting resource providers: it must be registered and have the \
+         RESOURCE_PROVIDER capability"
     )]
     Closed,
-    /// The file.
+    /// The registry file could not be written.
     #[error("{0}")]
     Disk(String),
 }
 
-/// What is on disk: it changes once that is so.
+/// The in-memory copy of the registry, which is updated only after a change is on disk.
 #[derive(Debug)]
 pub(super) struct Registry {
     path: PathBuf,
     record: Record,
-    /// The agent has run under its id without a registry: whom it gave ids then is not known.
+    /// Whether the agent has run with this ID but without a registry, so that earlier provider IDs are
+    /// unknown.
     is_incomplete: bool,
 }
 
 impl Registry {
-    /// Reads the one in the directory of an agent's id, or begins it. It blocks.
+    /// Reads or creates the registry in the metadata directory for an agent ID. This function blocks.
     pub(super) fn open(meta: &Path, has_run_before: bool) -> Result<Self, String> {
         let path = meta.join(FILE);
         let unreadable = |error: String| {
-            format!("cannot read {}: {error}; without this file, the agent makes another", path.display())
+            format!(
+                "failed to read '{}': {error}; remove the file to let the agent create a new one",
+                path.display()
+            )
         };
         let bytes = stout::fs::read_if_exists(&path).map_err(|error| unreadable(error.to_string()))?;
         let found = bytes.map(|bytes| mesos_api::json::from_slice::<Record>(&bytes)).transpose();
@@ -59,7 +65,7 @@ impl Registry {
         let mut record = found.clone().unwrap_or_default();
         let local = meta.join("resource_providers");
         let local =
-            local_providers(&local).map_err(|error| format!("cannot read {}: {error}", local.display()));
+            local_providers(&local).map_err(|error| format!("failed to read '{}': {error}", local.display()));
         for entry in local? {
             let mut all = record.resource_providers.iter().chain(&record.removed_resource_providers);
             if !all.any(|known| known.id == entry.id) {
@@ -80,7 +86,7 @@ impl Registry {
         self.record.removed_resource_providers.iter().map(|entry| &entry.id)
     }
 
-    /// The id of a provider that subscribes, once that is on disk.
+    /// Admits a subscribing provider and returns its ID once the ID is on disk.
     pub(super) async fn admit(
         &mut self,
         node: &Node,
@@ -88,8 +94,10 @@ impl Registry {
     ) -> Result<ResourceProviderId, Response> {
         if let Some(id) = &info.id {
             let gone = |why: &str| {
-                let text =
-                    format!("The resource provider {id} {why}: it can subscribe without an id, as a new one");
+                let text = format!(
+                    "Resource provider {id} {why}: subscribe without an ID to register as a new \
+                         provider"
+                );
                 Response::new(StatusCode::GONE).with_text(text)
             };
             match self.find(id) {
@@ -99,18 +107,21 @@ impl Registry {
                 Some(known) => {
                     let (kind, name) = (known.r#type(), known.name());
                     return Err(Response::bad_request(format!(
-                        "The resource provider {id} is '{name}' of type '{kind}', and not '{}' of type '{}'",
+                        "Resource provider {id} is registered as '{name}' of type '{kind}', not '{}' of \
+                         type '{}'",
                         info.name, info.r#type
                     )));
                 }
                 None if self.removed().any(|removed| removed == id) => return Err(gone("was marked gone")),
-                None if !self.is_incomplete => return Err(gone("is not known to this agent")),
+                None if !self.is_incomplete => return Err(gone("is unknown to this agent")),
                 None => {}
             }
         }
         if self.record.resource_providers.len() >= PROVIDERS_MAX {
-            let text =
-                format!("The agent knows {PROVIDERS_MAX} resource providers: some must be marked gone");
+            let text = format!(
+                "The agent has reached its limit of {PROVIDERS_MAX} resource providers: mark unused \
+                     ones as gone"
+            );
             return Err(Response::conflict(text));
         }
         let id =
@@ -122,12 +133,12 @@ impl Registry {
         Ok(id)
     }
 
-    /// Writes down that a provider cannot come back. That may be said again.
+    /// Records that a provider is permanently removed. Idempotent.
     pub(super) async fn remove(&mut self, node: &Node, id: &ResourceProviderId) -> Result<(), RemovalError> {
         let entry = match self.find(id) {
             Some(entry) => entry.clone(),
             None if self.removed().any(|removed| removed == id) => return Ok(()),
-            // The master may know operations of it.
+            // The master may still track operations of this provider.
             None if self.is_incomplete && uuid::Uuid::parse_str(&id.value).is_ok() => {
                 Entry { id: id.clone(), ..Entry::default() }
             }
@@ -151,10 +162,11 @@ impl Registry {
 
 fn write(path: &Path, record: &Record) -> Result<(), String> {
     let written = stout::fs::write_atomic(path, mesos_api::json::to_string(record).as_bytes());
-    written.map_err(|error| format!("cannot write the registry of resource providers: {error}"))
+    written.map_err(|error| format!("failed to write the resource provider registry: {error}"))
 }
 
-/// The agent's own providers, by the links `TYPE/NAME/latest` to their ids: they may be older than the registry.
+/// Finds the agent's local providers by their `TYPE/NAME/latest` links, because they may predate the
+/// registry.
 fn local_providers(root: &Path) -> io::Result<Vec<Entry>> {
     let directories = |of: &Path| -> io::Result<Vec<PathBuf>> {
         if !of.is_dir() {

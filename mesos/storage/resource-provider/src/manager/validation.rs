@@ -1,10 +1,10 @@
-//! What a provider's call has to say.
+//! Validation of resource provider calls.
 
 use mesos_api::v1::resource_provider::Call;
 use mesos_api::v1::resource_provider::call::{Type, UpdateState};
 use mesos_api::v1::{Resource, ResourceProviderId, Uuid};
 
-/// Checks that a call has the part that its type needs, and who makes it.
+/// Checks that a call has the field that its type requires and identifies its provider.
 pub(super) fn call(call: &Call) -> Result<(), String> {
     let expect = |present: bool, part: &str| match present {
         true => Ok(()),
@@ -29,7 +29,8 @@ pub(super) fn call(call: &Call) -> Result<(), String> {
     expect(call.resource_provider_id.is_some(), "resource_provider_id")?;
     match (&call.update_state, &call.update_operation_status, &call.resource_provider_id) {
         (Some(update), _, Some(id)) if call.r#type() == Type::UpdateState => state(update, id),
-        // What it made would pass for the agent's own, and stay when the provider is gone.
+        // Converted resources without the provider's ID would be mistaken for the agent's own and would
+        // outlive the provider.
         (_, Some(update), Some(id)) if call.r#type() == Type::UpdateOperationStatus => {
             own("update_operation_status.status.converted_resources", &update.status.converted_resources, id)
         }
@@ -38,29 +39,29 @@ pub(super) fn call(call: &Call) -> Result<(), String> {
 }
 
 fn info_is_sound(info: &mesos_api::v1::ResourceProviderInfo) -> Result<(), String> {
-    // The id becomes a directory.
+    // The ID is used as a directory name.
     if let Some(id) = info.id.as_ref().filter(|id| uuid::Uuid::parse_str(&id.value).is_err()) {
-        return Err(format!("'subscribe.resource_provider_info.id' is no UUID: '{id}'"));
+        return Err(format!("'subscribe.resource_provider_info.id' is not a UUID: '{id}'"));
     }
     identifiers("subscribe.resource_provider_info.type", &info.r#type)?;
     identifier("subscribe.resource_provider_info.name", &info.name)
 }
 
-/// Checks a name: it becomes a part of paths, of metrics and of the ids of containers.
+/// Validates a name, which becomes part of paths, metric names and container IDs.
 pub(super) fn identifier(field: &str, text: &str) -> Result<(), String> {
     let is_plain = |letter: char| letter.is_ascii_alphanumeric() || letter == '_';
     if !text.is_empty() && text.len() <= 128 && text.chars().all(is_plain) {
         return Ok(());
     }
-    Err(format!("'{field}' must be letters, digits and underscores, at most 128, and not '{text}'"))
+    Err(format!("'{field}' must be 1 to 128 letters, digits or underscores, got '{text}'"))
 }
 
-/// Checks a type, such as `org.apache.mesos.rp.local.storage`.
+/// Validates a dot-separated type, such as `org.apache.mesos.rp.local.storage`.
 pub(super) fn identifiers(field: &str, text: &str) -> Result<(), String> {
     text.split('.').try_for_each(|part| identifier(field, part))
 }
 
-/// Everything that a provider has must say whose it is.
+/// Validates the UUIDs of a state update, and checks that every resource carries the provider's ID.
 fn state(update: &UpdateState, id: &ResourceProviderId) -> Result<(), String> {
     is_uuid("update_state.resource_version_uuid", &update.resource_version_uuid)?;
     for operation in &update.operations {
@@ -71,7 +72,9 @@ fn state(update: &UpdateState, id: &ResourceProviderId) -> Result<(), String> {
 
 fn own(field: &str, resources: &[Resource], id: &ResourceProviderId) -> Result<(), String> {
     match resources.iter().find(|resource| resource.provider_id.as_ref() != Some(id)) {
-        Some(resource) => Err(format!("'{field}' has '{}' without the 'provider_id' {id}", resource.name)),
+        Some(resource) => {
+            Err(format!("resource '{}' in '{field}' must have 'provider_id' {id}", resource.name))
+        }
         None => Ok(()),
     }
 }
@@ -79,7 +82,7 @@ fn own(field: &str, resources: &[Resource], id: &ResourceProviderId) -> Result<(
 fn is_uuid(field: &str, uuid: &Uuid) -> Result<(), String> {
     match uuid.value.len() {
         16 => Ok(()),
-        length => Err(format!("'{field}' is no UUID: it has {length} bytes")),
+        length => Err(format!("'{field}' is not a UUID: expected 16 bytes, got {length}")),
     }
 }
 
@@ -88,7 +91,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_call_needs_its_part_and_a_provider_speaks_for_itself() {
+    fn calls_require_their_fields_and_the_providers_own_id() {
         let disk = |owner: &str| {
             format!(
                 r#"{{"name":"disk","type":"SCALAR","scalar":{{"value":1}},"provider_id":{{"value":"{owner}"}}}}"#
@@ -116,14 +119,17 @@ mod tests {
             ("{}".to_owned(), "Expecting 'type' to be present"),
             (r#"{"type":"SUBSCRIBE"}"#.into(), "Expecting 'subscribe' to be present"),
             (r#"{"type":"UPDATE_STATE"}"#.into(), "Expecting 'update_state' to be present"),
-            (subscribe(r#""type":"a.b","name":"c/d""#), "and not 'c/d'"),
+            (subscribe(r#""type":"a.b","name":"c/d""#), "got 'c/d'"),
             (subscribe(r#""type":"a..b","name":"c""#), "resource_provider_info.type"),
-            (subscribe(r#""type":"a","name":"c","id":{"value":"../x"}"#), "is no UUID: '../x'"),
+            (subscribe(r#""type":"a","name":"c","id":{"value":"../x"}"#), "is not a UUID: '../x'"),
             (subscribe(r#""type":"a.b","name":"c""#), ""),
-            (update("b", uuid), "without the 'provider_id' a"),
-            (update("a", "AAAA"), "it has 3 bytes"),
+            (update("b", uuid), "must have 'provider_id' a"),
+            (update("a", "AAAA"), "expected 16 bytes, got 3"),
             (update("a", uuid), ""),
-            (made("b"), "converted_resources' has 'disk' without the 'provider_id' a"),
+            (
+                made("b"),
+                "'disk' in 'update_operation_status.status.converted_resources' must have 'provider_id' a",
+            ),
             (made("a"), ""),
         ];
         for (json, expected) in rows {

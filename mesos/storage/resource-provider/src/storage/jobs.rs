@@ -1,4 +1,4 @@
-//! What the provider has its plugin do.
+//! Execution of the provider's jobs and queries through its plugin.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -38,7 +38,8 @@ pub(super) async fn perform(
     Ok(None)
 }
 
-/// Of volumes that no container has used yet, there is no record but the disks that they are.
+/// Registers the volumes of existing disks. A volume that no container has used yet has no state record, so
+/// its disk resource is the only trace of it.
 pub(super) fn recall(volumes: &Volumes, disks: &Resources, profiles: &Mapping) {
     volumes.spare(disks.iter().filter_map(volume_id).map(str::to_owned).collect());
     for create in disks.iter().filter_map(|disk| origin(disk, profiles)) {
@@ -56,16 +57,16 @@ pub(super) async fn publish(volumes: &Volumes, disks: &[Resource]) -> Result<(),
     Ok(())
 }
 
-/// The volume that a container is to use.
+/// Returns the ID of the volume that backs a usable disk.
 fn volume_of(resource: &Resource) -> Result<String, String> {
     let source = resource.disk.as_ref().and_then(|disk| disk.source.as_ref());
     let usable = source
         .filter(|source| matches!(source.r#type(), SourceType::Mount | SourceType::Path | SourceType::Block));
     let id = usable.and_then(|source| source.id.clone());
-    id.ok_or_else(|| "a RAW disk is of no use to a container: make a volume of it first".to_owned())
+    id.ok_or_else(|| "a RAW disk cannot be used by a container: create a volume from it first".to_owned())
 }
 
-/// Asks the plugin what it has.
+/// Queries the plugin's capacity and, optionally, its volumes.
 pub(super) async fn look(
     volumes: &Volumes,
     profiles: &Mapping,
@@ -84,11 +85,12 @@ pub(super) async fn look(
     Ok(found)
 }
 
-/// A plugin may answer the same nonsense for ever, such as less than no room: its other disks do not wait for that to end.
+/// Treats an invalid response as absent. A plugin may keep returning one, such as a negative capacity, and
+/// that must not block its other disks.
 fn sensible<T>(answer: Result<T, VolumesError>, found: &mut Found) -> Result<Option<T>, VolumesError> {
     match answer {
         Err(VolumesError::Call(error @ CallError::Answer { .. })) => {
-            warn!(%error, "going on without an answer of the plugin, which is asked again later");
+            warn!(%error, "ignoring invalid plugin response; will query again later");
             found.is_doubtful = true;
             Ok(None)
         }
@@ -100,7 +102,7 @@ fn of_plugin(info: VolumeInfo) -> FoundVolume {
     FoundVolume { id: info.id, bytes: info.capacity, context: info.context }
 }
 
-/// Has the plugin make a volume, or finds out that one can be used.
+/// Creates a new volume, or validates and adopts an existing one.
 async fn make(volumes: &Volumes, name: &str, create: &Create) -> Result<FoundVolume, VolumesError> {
     match &create.volume {
         Wanted::New(bytes) => {

@@ -1,4 +1,4 @@
-//! The provider as an actor: it tells its model what happens, and does what that says.
+//! The storage provider actor, which feeds events to the state machine and executes its effects.
 
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -18,17 +18,17 @@ use super::jobs;
 use super::state::{StateDirectory, Tail};
 use crate::{Driver, Provider};
 
-/// The wait before a write that has failed is tried again.
+/// The delay before retrying a failed write.
 const WRITE_AGAIN_WAIT: Duration = Duration::from_secs(5);
 
 pub(super) struct StorageProcess {
     pub(super) model: Model,
     pub(super) volumes: Volumes,
     pub(super) directory: StateDirectory,
-    /// Where the last write has ended.
+    /// The position at which the last write ended.
     pub(super) tail: Option<Tail>,
     pub(super) work_dir: PathBuf,
-    /// Says, once the provider has ended, that its id is of no use any more.
+    /// Set if the agent rejected the provider's ID. Read after the provider has stopped.
     pub(super) is_disowned: Arc<AtomicBool>,
 }
 
@@ -79,7 +79,7 @@ impl StorageProcess {
                 });
             }
             Effect::State(state) => {
-                info!(disks = state.resources.len(), "a storage provider tells what it has");
+                info!(disks = state.resources.len(), "sending storage provider state update");
                 driver.update_state(state);
             }
             Effect::Status(update) => driver.update_status(*update),
@@ -90,8 +90,7 @@ impl StorageProcess {
                 let (volumes, work_dir) = (self.volumes.clone(), self.work_dir.clone());
                 let done = async move {
                     let done = jobs::perform(&volumes, &work_dir, &operation, job).await;
-                    let done = done
-                        .inspect_err(|error| warn!(%operation, %error, "an operation on disks has failed"));
+                    let done = done.inspect_err(|error| warn!(%operation, %error, "disk operation failed"));
                     Input::Done(operation, done.map_err(|error| error.to_string()))
                 };
                 driver.run(done, Self::step);
@@ -100,8 +99,9 @@ impl StorageProcess {
                 let volumes = self.volumes.clone();
                 let looked = async move {
                     let found = jobs::look(&volumes, &profiles, with_volumes).await;
-                    let found =
-                        found.inspect_err(|error| warn!(%error, "the plugin does not say what it has"));
+                    let found = found.inspect_err(
+                        |error| warn!(%error, "failed to query the plugin's capacity and volumes"),
+                    );
                     Input::Looked(look, found.ok())
                 };
                 driver.run(looked, Self::step);
@@ -109,7 +109,7 @@ impl StorageProcess {
             Effect::Publish(PublishResources { uuid, resources }) => {
                 let volumes = self.volumes.clone();
                 driver.run(async move { jobs::publish(&volumes, &resources).await }, |_, driver, outcome| {
-                    let outcome = outcome.inspect_err(|reason| warn!(reason, "disks cannot be published"));
+                    let outcome = outcome.inspect_err(|reason| warn!(reason, "failed to publish disks"));
                     driver.published(uuid, outcome.is_ok());
                 });
             }
@@ -117,7 +117,7 @@ impl StorageProcess {
     }
 }
 
-/// Tries until the record is on disk.
+/// Writes a record, retrying until it is on disk.
 async fn write(node: Node, directory: StateDirectory, tail: Option<Tail>, record: Write) -> Tail {
     let work = Arc::new(move || directory.write(tail.as_ref(), &record));
     loop {
@@ -125,9 +125,9 @@ async fn write(node: Node, directory: StateDirectory, tail: Option<Tail>, record
         match node.run_blocking(move || work()).await {
             Ok(Ok(tail)) => return tail,
             Ok(Err(reason)) => {
-                error!(%reason, "a storage provider cannot write what it has, and tries again")
+                error!(%reason, "failed to checkpoint storage provider state; retrying")
             }
-            // The node is ending, and the provider with it.
+            // The node is shutting down, which also stops the provider.
             Err(_) => std::future::pending().await,
         }
         let _ = node.clock().sleep(WRITE_AGAIN_WAIT).await;

@@ -1,4 +1,4 @@
-//! The two services of a provider's plugin: how they are brought up, and kept up.
+//! Startup and supervision of a plugin's controller and node services.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -18,26 +18,27 @@ use tracing::warn;
 use super::{StorageOptions, container_id, container_id_prefix, container_of};
 use crate::containers::{PluginContainer, recorded};
 
-/// The wait before a container that has ended is started again; it doubles while that keeps happening.
+/// The initial delay before restarting a container that has exited. It doubles with each consecutive restart.
 const RESTART_WAIT: Duration = Duration::from_secs(1);
 const RESTART_WAIT_MAX: Duration = Duration::from_mins(1);
 
-/// Names a file with what is sent as `secrets`. Not the secrets themselves: everybody may see a provider's configuration.
+/// The variable with the path of a file that contains the CSI `secrets`. It does not hold the secrets
+/// themselves, because anyone may view a provider's configuration.
 const SECRETS_VARIABLE: &str = "MESOS_CSI_SECRETS";
 const SECRETS_BYTES_MAX: u64 = 64 << 10;
 
-/// A plugin that runs.
+/// The running services of a plugin.
 pub(super) struct Services<'a> {
     node: &'a Node,
     options: &'a StorageOptions,
     controller: Reached,
     on_node: Reached,
     terminations: Option<Counter>,
-    /// What it takes to use the plugin.
+    /// The options for the plugin's volume manager.
     pub(super) volumes: VolumesOptions,
 }
 
-/// One service.
+/// A connected plugin service and its container.
 struct Reached {
     container: PluginContainer,
     endpoint: String,
@@ -45,7 +46,8 @@ struct Reached {
 }
 
 impl<'a> Services<'a> {
-    /// Starts the containers that do not run, and asks the plugin what it can do. It has at least `start_max` to get ready.
+    /// Launches the containers that are not running and queries the plugin's capabilities. The plugin has at
+    /// least `start_max` to become ready.
     pub(super) async fn start(
         node: &'a Node,
         options: &'a StorageOptions,
@@ -78,7 +80,7 @@ impl<'a> Services<'a> {
         let reach = async |container: PluginContainer, endpoint: String, service| {
             let plugin = Plugin::connect(node, &endpoint, service, calls.clone()).await;
             if let Err(ConnectError::Silent { .. }) = plugin {
-                // Or the next try would find the same one that hangs.
+                // Otherwise the next attempt would reuse the hung container.
                 let _ = options.containers.destroy(&container.id).await;
             }
             plugin.map(|plugin| Reached { container, endpoint, plugin }).map_err(|error| match &error {
@@ -104,7 +106,7 @@ impl<'a> Services<'a> {
         Ok(Self { node, options, controller, on_node, terminations, volumes })
     }
 
-    /// Starts containers again that end or hang. Ready when the plugin has come back with other capabilities.
+    /// Restarts containers that exit or hang. Completes if the plugin restarts with different capabilities.
     pub(super) async fn supervise(&self) {
         let is_apart = self.controller.container.id != self.on_node.container.id;
         tokio::select! {
@@ -127,9 +129,10 @@ impl<'a> Services<'a> {
                 _ = containers.ended(id) => {}
                 true = self.has_changed(), if is_restarted => return,
                 () = plugin.hangs(probe_timeout.current()) => {
-                    warn!(container = %id, "a plugin hangs, and is killed");
+                    warn!(container = %id, "CSI plugin is unresponsive; killing its container");
                     let _ = containers.destroy(id).await;
-                    // It may be one that answers no probe while it works, and must get to the end of that some time.
+                    // Increase the timeout, so that a plugin that ignores probes while it is busy can
+                    // eventually finish its work.
                     probe_timeout.advance();
                 }
             }
@@ -140,11 +143,11 @@ impl<'a> Services<'a> {
                 restart.reset();
             }
             let wait = restart.advance();
-            warn!(container = %id, ?wait, "the container of a plugin has ended, and is started again");
+            warn!(container = %id, ?wait, "CSI plugin container exited; restarting it");
             let _ = self.node.clock().sleep(wait).await;
             is_restarted = true;
             if let Err(reason) = container.launch(containers, endpoint).await {
-                warn!(container = %id, reason, "the container of a plugin cannot be started");
+                warn!(container = %id, reason, "failed to launch CSI plugin container");
             }
         }
     }
@@ -165,12 +168,13 @@ async fn secrets(node: &Node, file: Option<&str>) -> Result<BTreeMap<String, Str
     let path = PathBuf::from(file);
     let text = node.run_blocking(move || stout::fs::read_text(path, SECRETS_BYTES_MAX)).await;
     let text = text.map_err(|error| error.to_string())?.map_err(|error| error.to_string())?;
-    // The parser's error may quote a secret.
+    // Discard the parser's error, which may quote a secret.
     serde_json::from_str(&text)
-        .map_err(|_| format!("{SECRETS_VARIABLE}: {file} is no JSON object of strings"))
+        .map_err(|_| format!("invalid {SECRETS_VARIABLE} file '{file}': expected a JSON object of strings"))
 }
 
-/// Ends the containers of an earlier configuration of this provider; another one may have the same plugin.
+/// Removes the containers left by an earlier configuration of this provider. Containers of other providers
+/// that use the same plugin are kept.
 async fn remove_others(node: &Node, options: &StorageOptions, root: &Path, wanted: [&ContainerId; 2]) {
     let directory = root.join("containers");
     let there = {

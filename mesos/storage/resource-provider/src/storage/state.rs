@@ -1,4 +1,5 @@
-//! What a storage provider has on disk: records, each behind its length and its checksum. Adding one takes one fsync.
+//! The on-disk journal of a storage provider. Each record is prefixed with its length and checksum, and an
+//! append takes one fsync.
 
 use std::fs::{self, File};
 use std::io::{self, ErrorKind};
@@ -13,16 +14,17 @@ use mesos_storage::provider::{Stored, Write};
 
 const JOURNAL: &str = "resource_provider.journal";
 
-/// What earlier versions have left: one bare record.
+/// The legacy state file, which contains a single unframed record.
 const SNAPSHOT: &str = "resource_provider.state";
 
-/// Where a provider keeps what it has: `latest` leads to the directory of its id, and there is the journal.
+/// A provider's state directory. The `latest` link points to the directory of the current provider ID, which
+/// contains the journal.
 #[derive(Debug, Clone)]
 pub(super) struct StateDirectory {
     root: PathBuf,
 }
 
-/// Where the next record goes. A write that has failed is repeated at the same place.
+/// The position of the next record. A failed write is retried at the same offset.
 #[derive(Debug)]
 pub(super) struct Tail {
     file: Arc<File>,
@@ -34,13 +36,13 @@ impl StateDirectory {
         Self { root }
     }
 
-    /// Who the provider was, and what it had.
+    /// Reads the provider's ID and recovers its state.
     pub(super) fn read(&self) -> Result<(Option<ResourceProviderId>, Stored), String> {
         let latest = self.root.join("latest");
         let id = match fs::read_link(&latest) {
             Ok(target) => target.file_name().map(|name| name.to_string_lossy().into_owned()),
             Err(error) if error.kind() == ErrorKind::NotFound => None,
-            Err(error) => return Err(format!("cannot read {}: {error}", latest.display())),
+            Err(error) => return Err(format!("failed to read '{}': {error}", latest.display())),
         };
         let Some(value) = id else { return Ok((None, Stored::default())) };
         let directory = self.root.join(&value);
@@ -49,7 +51,8 @@ impl StateDirectory {
         Ok((Some(ResourceProviderId { value }), stored))
     }
 
-    /// The provider is nobody again, and has nothing. The journal of its id stays, for who wants to look into it.
+    /// Discards the provider's ID and state by removing the `latest` link. The old journal is kept for
+    /// inspection.
     pub(super) fn forget(&self) -> io::Result<()> {
         stout::fs::remove_file(self.root.join("latest"))
     }
@@ -58,8 +61,9 @@ impl StateDirectory {
         match write {
             Write::All(id, record) => self.begin(id, &frame(record)),
             Write::More(record) => {
-                let Tail { file, offset } =
-                    tail.ok_or_else(|| io::Error::other("the journal is not begun"))?;
+                let Tail { file, offset } = tail.ok_or_else(|| {
+                    io::Error::other("cannot append to the journal before a snapshot is written")
+                })?;
                 let bytes = frame(record);
                 file.write_all_at(&bytes, *offset)?;
                 file.sync_data()?;
@@ -86,7 +90,7 @@ impl StateDirectory {
     }
 }
 
-/// That of nothing is not zero: a crash may leave zeros.
+/// Returns the inverted CRC-32, so that zeros left by a crash do not pass as an empty record.
 fn checksum(record: &[u8]) -> [u8; 4] {
     (!crc32fast::hash(record)).to_le_bytes()
 }
@@ -96,7 +100,8 @@ fn frame(record: &ResourceProviderState) -> Vec<u8> {
     [&(record.len() as u64).to_le_bytes()[..], &checksum(&record), &record].concat()
 }
 
-/// The record that these bytes begin with, if it is whole, and what follows it.
+/// Splits off the first record and returns it with the remaining bytes, or `None` if it is incomplete or
+/// corrupt.
 fn unframe(bytes: &[u8]) -> Option<(&[u8], &[u8])> {
     let (length, rest) = bytes.split_first_chunk()?;
     let (sum, rest) = rest.split_first_chunk()?;
@@ -115,9 +120,10 @@ fn records(directory: &Path) -> Result<Vec<ResourceProviderState>, String> {
         records.push(decode(record)?);
         rest = after;
     }
-    // A crash can cut off the last record that was added, of which nobody has heard then, and no other.
+    // A crash can truncate only the last appended record, whose effects have not been released. Any other
+    // invalid record is corruption.
     if records.is_empty() || (1..rest.len()).any(|at| unframe(&rest[at..]).is_some()) {
-        return Err(format!("{JOURNAL} is damaged at byte {}", journal.len() - rest.len()));
+        return Err(format!("{JOURNAL} is corrupt at byte {}", journal.len() - rest.len()));
     }
     Ok(records)
 }
@@ -146,7 +152,7 @@ mod tests {
     }
 
     #[test]
-    fn a_last_record_that_is_cut_off_is_passed_over_and_damage_before_it_is_told() {
+    fn truncated_last_record_is_ignored_and_earlier_corruption_is_reported() {
         let directory = tempfile::tempdir().unwrap();
         let (one, path) = (frame(&record()), directory.path());
         fs::write(path.join(SNAPSHOT), encode(&record())).unwrap();
@@ -161,7 +167,7 @@ mod tests {
             let mut three = one.repeat(3);
             assert_eq!(count(&three[..2 * one.len() + at]), Ok(2));
             three[one.len() + at] ^= 1;
-            assert!(count(&three).unwrap_err().contains("damaged"));
+            assert!(count(&three).unwrap_err().contains("corrupt"));
         }
     }
 }

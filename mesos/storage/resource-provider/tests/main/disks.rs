@@ -1,4 +1,4 @@
-//! The storage provider, with `mesos csi-plugin` behind it.
+//! Tests of the storage provider with `mesos csi-plugin`.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -49,7 +49,7 @@ impl Storage {
         Self { options, containers }
     }
 
-    /// Starts the provider, and waits until it has a disk: profiles may be there a moment later.
+    /// Starts the provider and waits until it reports a disk, because the profiles may load slightly later.
     async fn start(&self, world: &mut World) -> (StorageProvider, ProviderState) {
         let provider = StorageProvider::start(&world.node, self.options.clone());
         loop {
@@ -72,7 +72,7 @@ fn destroy(volume: Resource) -> Operation {
     Operation { r#type: Some(Type::DestroyVolume.into()), destroy_volume, ..Default::default() }
 }
 
-/// A piece of a pool.
+/// Returns part of a storage pool.
 fn piece(pool: &Resource, megabytes: f64) -> Resource {
     let mut piece = pool.clone();
     piece.scalar = Some(mesos_api::v1::value::Scalar { value: megabytes });
@@ -80,7 +80,7 @@ fn piece(pool: &Resource, megabytes: f64) -> Resource {
 }
 
 #[tokio::test]
-async fn pool_becomes_a_volume_that_containers_use_and_comes_back() {
+async fn pool_capacity_converts_to_a_publishable_volume_and_back() {
     let mut world = World::new().await;
     let storage = Storage::new(&world);
     let (provider, state) = storage.start(&mut world).await;
@@ -95,7 +95,7 @@ async fn pool_becomes_a_volume_that_containers_use_and_comes_back() {
     let root = source.mount.unwrap().root.unwrap();
     assert!(root.ends_with(&format!("mounts/{}", source.id.unwrap())), "{root}");
 
-    // A RAW disk is of no use, and a volume is there when it is published.
+    // A RAW disk cannot be published, but a volume can.
     assert!(world.manager.publish(pool.clone()).await.unwrap().is_err());
     world.manager.publish(vec![volume.clone()]).await.unwrap().unwrap();
     let target = storage.options.work_dir.join(root);
@@ -111,9 +111,9 @@ async fn pool_becomes_a_volume_that_containers_use_and_comes_back() {
     world.node.shutdown().await;
 }
 
-/// What is on it is gone before it is; if that cannot be, it is still there.
+/// The data is wiped before the volume is removed. If wiping fails, the volume remains.
 #[tokio::test]
-async fn persistent_volume_that_is_destroyed_is_empty() {
+async fn destroying_a_persistent_volume_wipes_it() {
     let mut world = World::new().await;
     let storage = Storage::new(&world);
     let (provider, state) = storage.start(&mut world).await;
@@ -146,7 +146,7 @@ async fn persistent_volume_that_is_destroyed_is_empty() {
 
     let status = world.apply(&state, create).await;
     assert_eq!(status.state(), OperationState::OperationFinished, "{status:?}");
-    // The disk is damaged.
+    // Corrupt the disk so that wiping fails.
     let content = std::fs::read_link(&target).unwrap();
     std::fs::remove_dir(&content).unwrap();
     std::fs::write(&content, "").unwrap();
@@ -158,7 +158,7 @@ async fn persistent_volume_that_is_destroyed_is_empty() {
 }
 
 #[tokio::test]
-async fn provider_that_starts_anew_has_its_id_and_its_volumes() {
+async fn restarted_provider_keeps_its_id_and_volumes() {
     let mut world = World::new().await;
     let storage = Storage::new(&world);
     let (provider, state) = storage.start(&mut world).await;
@@ -174,12 +174,12 @@ async fn provider_that_starts_anew_has_its_id_and_its_volumes() {
     assert_ne!(again.version, state.version);
     let resources = again.resources.to_protos();
     assert!(resources.contains(&volume) && megabytes(&resources) == 100.0, "{resources:?}");
-    // No container has used it before.
+    // The volume has never been published.
     world.manager.publish(vec![volume.clone()]).await.unwrap().unwrap();
     // The plugin was left running.
     assert_eq!(storage.containers.launched.lock().unwrap().len(), 1);
 
-    // What was meant for the resources of before is dropped.
+    // An operation with an outdated resource version is dropped.
     let late = ApplyOperation {
         info: destroy(volume),
         operation_uuid: uuid(200),
@@ -189,7 +189,7 @@ async fn provider_that_starts_anew_has_its_id_and_its_volumes() {
     world.manager.apply(again.info.id.clone().unwrap(), late);
     let status = world.end(&again.info.id.clone().unwrap(), &uuid(200)).await;
     assert_eq!(status.state(), OperationState::OperationDropped);
-    // So is what nobody knows.
+    // An unknown operation is also reported as dropped.
     world.manager.reconcile(again.info.id.clone().unwrap(), vec![uuid(201)]);
     let status = world.end(&again.info.id.clone().unwrap(), &uuid(201)).await;
     assert_eq!(status.state(), OperationState::OperationDropped);
@@ -198,7 +198,7 @@ async fn provider_that_starts_anew_has_its_id_and_its_volumes() {
 }
 
 #[tokio::test]
-async fn plugin_that_crashes_is_started_again() {
+async fn crashed_plugin_is_restarted() {
     let mut world = World::new().await;
     let storage = Storage::new(&world);
     let (provider, state) = storage.start(&mut world).await;
@@ -212,7 +212,7 @@ async fn plugin_that_crashes_is_started_again() {
 }
 
 #[tokio::test]
-async fn new_profile_is_a_new_pool() {
+async fn new_profile_adds_a_pool() {
     let mut world = World::new().await;
     let storage = Storage::new(&world);
     let (provider, state) = storage.start(&mut world).await;
@@ -230,7 +230,7 @@ async fn new_profile_is_a_new_pool() {
 }
 
 #[tokio::test]
-async fn profile_that_the_plugin_does_not_understand_leaves_the_others_their_pools() {
+async fn profile_rejected_by_the_plugin_does_not_affect_other_pools() {
     let mut world = World::new().await;
     let storage = Storage::new(&world);
     let (provider, _) = storage.start(&mut world).await;
@@ -244,7 +244,7 @@ async fn profile_that_the_plugin_does_not_understand_leaves_the_others_their_poo
 }
 
 #[tokio::test]
-async fn plugin_that_hangs_is_killed_counted_and_started_again() {
+async fn hung_plugin_is_killed_counted_and_restarted() {
     let mut world = World::new().await;
     let mut storage = Storage::new(&world);
     storage.options.patience = Duration::from_secs(1);
@@ -260,7 +260,7 @@ async fn plugin_that_hangs_is_killed_counted_and_started_again() {
 }
 
 #[tokio::test]
-async fn plugin_is_not_asked_to_delete_a_disk_that_is_another_by_now() {
+async fn destroying_a_mismatched_disk_fails_without_deleting_the_volume() {
     let mut world = World::new().await;
     let storage = Storage::new(&world);
     let (provider, state) = storage.start(&mut world).await;
@@ -274,7 +274,7 @@ async fn plugin_is_not_asked_to_delete_a_disk_that_is_another_by_now() {
 }
 
 #[tokio::test]
-async fn provider_that_was_marked_gone_begins_anew_and_finds_the_volumes() {
+async fn provider_marked_gone_gets_a_new_id_and_rediscovers_its_volumes() {
     let mut world = World::new().await;
     let storage = Storage::new(&world);
     let (provider, state) = storage.start(&mut world).await;
@@ -290,7 +290,8 @@ async fn provider_that_was_marked_gone_begins_anew_and_finds_the_volumes() {
     world.node.shutdown().await;
 }
 
-/// Has 100 MB for a profile without parameters, and less than nothing for others and in its one volume.
+/// A plugin that reports 100 MB for a profile without parameters, and a negative capacity for other profiles
+/// and for its only volume.
 struct Overdrawn;
 
 #[mesos_csi::async_trait]
@@ -362,7 +363,7 @@ impl mesos_csi::service::Node for Overdrawn {
 }
 
 #[tokio::test]
-async fn negative_capacities_leave_the_provider_its_other_disks() {
+async fn negative_capacities_do_not_affect_other_disks() {
     let mut world = World::new().await;
     let mut storage = Storage::new(&world);
     let how = r#""volume_capabilities":{"mount":{},"access_mode":{"mode":"SINGLE_NODE_WRITER"}}"#;

@@ -1,4 +1,4 @@
-//! Providers against a manager, over HTTP, as in an agent.
+//! Tests of providers connected to a manager over HTTP, as in an agent.
 
 mod disks;
 mod protocol;

@@ -1,4 +1,4 @@
-//! What the manager answers, and what the library makes of it.
+//! Tests of the manager's responses and the driver's handling of them.
 
 use std::time::Duration;
 
@@ -25,7 +25,7 @@ async fn status(world: &World, method: Method, headers: &[(&'static str, &'stati
 }
 
 #[tokio::test]
-async fn requests_are_refused_with_the_codes_of_mesos() {
+async fn invalid_requests_get_the_same_status_codes_as_in_mesos() {
     let world = World::new().await;
     let json = ("content-type", "application/json");
     let state = r#"{"type":"UPDATE_STATE","resource_provider_id":{"value":"x"},"update_state":
@@ -48,7 +48,7 @@ async fn requests_are_refused_with_the_codes_of_mesos() {
     world.node.shutdown().await;
 }
 
-/// Has one piece of a disk, and cannot publish it.
+/// A provider with one disk, which it fails to publish.
 struct Tape {
     ids: tokio::sync::mpsc::UnboundedSender<ResourceProviderId>,
 }
@@ -75,7 +75,7 @@ impl Provider for Tape {
 }
 
 #[tokio::test]
-async fn provider_keeps_its_id_when_it_comes_back() {
+async fn provider_keeps_its_id_when_it_resubscribes() {
     let mut world = World::new().await;
     let (ids, mut seen) = tokio::sync::mpsc::unbounded_channel();
     let mut config = Config::new(&world.agent, info(r#"{"type":"a.b","name":"c"}"#));
@@ -87,14 +87,14 @@ async fn provider_keeps_its_id_when_it_comes_back() {
     assert_eq!(world.manager.providers().await.unwrap().len(), 1);
 
     let refused = world.manager.publish(state.resources.to_protos()).await.unwrap();
-    assert!(refused.unwrap_err().contains("'c' could not publish"));
+    assert!(refused.unwrap_err().contains("'c' failed to publish"));
     provider.stop();
     assert_eq!(world.next().await, Report::Disconnected(id.clone()));
     let refused = world.manager.publish(state.resources.to_protos()).await.unwrap();
-    assert!(refused.unwrap_err().contains("is not there"));
+    assert!(refused.unwrap_err().contains("is not connected"));
 
     config.info.id = Some(id.clone());
-    // The second one with this id takes the place of the first.
+    // A second provider with the same ID replaces the first.
     let first = mesos_resource_provider::start(&world.node, config.clone(), Tape { ids: ids.clone() });
     assert_eq!(seen.recv().await.unwrap(), id);
     first.stop();
@@ -103,7 +103,7 @@ async fn provider_keeps_its_id_when_it_comes_back() {
     world.node.shutdown().await;
 }
 
-/// Has a provider subscribe, and leaves it connected.
+/// Subscribes a provider and leaves it connected.
 async fn tape(world: &mut World) -> (Driver<Tape>, ResourceProviderId) {
     let (ids, mut seen) = tokio::sync::mpsc::unbounded_channel();
     let config = Config::new(&world.agent, info(r#"{"type":"a.b","name":"c"}"#));
@@ -113,7 +113,7 @@ async fn tape(world: &mut World) -> (Driver<Tape>, ResourceProviderId) {
     (provider, id)
 }
 
-/// What one is answered who says that he has this id.
+/// Subscribes with this ID and name, and returns the HTTP status.
 async fn claim(world: &World, id: &str, name: &str) -> u16 {
     let body = SUBSCRIBE.replace(r#""c""#, &format!(r#""{name}","id":{{"value":"{id}"}}"#));
     status(world, Method::POST, &[("content-type", "application/json")], &body).await
@@ -122,7 +122,7 @@ async fn claim(world: &World, id: &str, name: &str) -> u16 {
 const STRANGER: &str = "00000000-0000-4000-8000-000000000001";
 
 #[tokio::test]
-async fn id_is_good_for_its_provider_alone_also_after_a_restart() {
+async fn id_is_valid_only_for_its_provider_even_after_a_restart() {
     let mut world = World::new().await;
     let (_provider, id) = tape(&mut world).await;
     let world = world.restart().await;
@@ -133,7 +133,7 @@ async fn id_is_good_for_its_provider_alone_also_after_a_restart() {
 }
 
 #[tokio::test]
-async fn provider_that_is_away_is_removed_for_good() {
+async fn disconnected_provider_is_removed_permanently() {
     let mut world = World::new().await;
     let (provider, id) = tape(&mut world).await;
     let remove =
@@ -149,7 +149,7 @@ async fn provider_that_is_away_is_removed_for_good() {
     assert_eq!(world.next().await, Report::Removed(vec![id.clone()]));
     assert_eq!(remove(&world, &id).await, Ok(()));
     assert_eq!(claim(&world, &id.value, "c").await, 410);
-    // The library does not try for ever.
+    // The driver stops instead of retrying forever.
     let mut config = Config::new(&world.agent, info(r#"{"type":"a.b","name":"c"}"#));
     config.info.id = Some(id);
     let (ids, _seen) = tokio::sync::mpsc::unbounded_channel();
@@ -158,7 +158,7 @@ async fn provider_that_is_away_is_removed_for_good() {
 }
 
 #[tokio::test]
-async fn agent_that_had_no_registry_knows_its_own_providers_and_believes_others_once() {
+async fn missing_registry_recovers_local_providers_and_trusts_other_ids_for_one_run() {
     let world = World::new().await;
     let [own, late] = ["2", "3"].map(|last| STRANGER.replace('1', last));
     let directory = world.meta().join("resource_providers/a.b/own");
@@ -175,7 +175,7 @@ async fn agent_that_had_no_registry_knows_its_own_providers_and_believes_others_
 }
 
 #[tokio::test]
-async fn nobody_is_told_an_id_that_is_not_on_disk() {
+async fn id_is_not_assigned_unless_it_is_persisted() {
     let world = World::new().await;
     let file = world.meta().join("resource_provider_registry.json");
     std::fs::write(&file, "{").unwrap();

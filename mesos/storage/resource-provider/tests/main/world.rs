@@ -1,4 +1,4 @@
-//! An agent that is nothing but a manager of providers, and tells a test what it hears.
+//! A minimal agent that runs only a provider manager and passes its reports to the test.
 
 use std::collections::BTreeMap;
 use std::os::unix::net::UnixListener;
@@ -18,7 +18,7 @@ use mesos_csi_plugin::{LocalPlugin, Options, PublishBy};
 use mesos_resource_provider::{Containers, Manager, ProviderState, Report};
 use tokio::sync::mpsc;
 
-/// Where the manager is reached, as in an agent.
+/// The actor that serves the manager's HTTP endpoint, as an agent does.
 struct Agent(Manager);
 
 impl Process for Agent {
@@ -44,13 +44,13 @@ impl World {
         Self::start(tempfile::tempdir().unwrap(), false).await
     }
 
-    /// The agent is started anew, under the same id.
+    /// Restarts the agent with the same ID.
     pub(crate) async fn restart(self) -> Self {
         self.node.shutdown().await;
         Self::start(self.directory, true).await
     }
 
-    /// Where the agent keeps what belongs to its id.
+    /// Returns the metadata directory for the agent's ID.
     pub(crate) fn meta(&self) -> PathBuf {
         self.directory.path().join("work/meta")
     }
@@ -69,10 +69,10 @@ impl World {
 
     pub(crate) async fn next(&mut self) -> Report {
         let next = tokio::time::timeout(Duration::from_secs(30), self.reports.recv()).await;
-        next.expect("the manager reports something").unwrap()
+        next.expect("timed out waiting for a report from the manager").unwrap()
     }
 
-    /// The next state of a provider; statuses that come again meanwhile are passed over.
+    /// Returns the next provider state, skipping any resent status updates.
     pub(crate) async fn state(&mut self) -> ProviderState {
         loop {
             match self.next().await {
@@ -83,7 +83,7 @@ impl World {
         }
     }
 
-    /// Has a provider carry out an operation, and acknowledges how it ends.
+    /// Applies an operation, and acknowledges and returns its terminal status.
     pub(crate) async fn apply(&mut self, state: &ProviderState, info: Operation) -> OperationStatus {
         let operation_uuid: Uuid = uuid(rand_byte());
         let id = state.info.id.clone().unwrap();
@@ -97,7 +97,7 @@ impl World {
         self.end(&id, &operation_uuid).await
     }
 
-    /// How an operation ended, which is acknowledged.
+    /// Waits for an operation's terminal status, and acknowledges and returns it.
     pub(crate) async fn end(&mut self, id: &ResourceProviderId, operation_uuid: &Uuid) -> OperationStatus {
         loop {
             if let Report::Status(_, update) = self.next().await
@@ -143,7 +143,7 @@ pub(crate) struct InProcess {
 struct Running {
     plugin: Option<LocalPlugin>,
     socket: PathBuf,
-    /// Takes the place of a plugin that hangs.
+    /// A listener that stands in for a hung plugin.
     mute: Option<UnixListener>,
     ended: Promise<()>,
 }
@@ -163,7 +163,7 @@ impl InProcess {
         Self { node: node.clone(), root, running: Arc::default(), launched: Arc::default() }
     }
 
-    /// From now on the plugin takes connections, and says nothing.
+    /// Makes the plugin accept connections but never respond.
     pub(crate) async fn hang(&self) {
         let plugin = self.running.lock().unwrap().values_mut().find_map(|running| running.plugin.take());
         plugin.unwrap().stop().await;
@@ -172,7 +172,7 @@ impl InProcess {
         }
     }
 
-    /// Ends the plugin, as a crash would.
+    /// Stops the plugin to simulate a crash.
     pub(crate) async fn crash(&self) {
         let running = std::mem::take(&mut *self.running.lock().unwrap());
         for (_, running) in running {
