@@ -19,10 +19,10 @@ use crate::wire::{self, AuthenticateRequest, AuthenticateResponse, GetApproverRe
 use crate::{Authenticator, Authorizer, Catalogue, ModuleError, OnFailure};
 
 /// The maximum number of cached authorizer responses.
-const KEPT_MAX: usize = 10_000;
+const CACHE_ENTRIES_MAX: usize = 10_000;
 
 /// The maximum time that a response is cached, regardless of the validity that the module requests.
-const VALID_MAX: Duration = Duration::from_hours(1);
+const CACHE_TTL_MAX: Duration = Duration::from_hours(1);
 
 /// The modules that provide authentication and authorization. Empty by default.
 #[derive(Clone, Default)]
@@ -36,7 +36,7 @@ pub struct AccessModules {
 impl AccessModules {
     /// Loads the named modules. Names that are not in the catalog are skipped, because they may refer to
     /// built-in implementations.
-    pub(crate) async fn load_among(
+    pub(crate) async fn load_named(
         remotes: &mut Remotes,
         node: &Node,
         catalogue: &Catalogue,
@@ -47,14 +47,17 @@ impl AccessModules {
         for name in authenticators.iter().flat_map(|names| names.split(',')).map(str::trim) {
             if catalogue.has(name) && !modules.authenticators.contains_key(name) {
                 let service = remotes.get(node, name, catalogue.listed(name)?, "Authenticator").await?;
-                let asked = AskedForPrincipals { module: name.to_owned(), service: strict(name, service)? };
-                modules.authenticators.insert(name.to_owned(), Arc::new(asked));
+                let authenticator = ModuleAuthenticator {
+                    module: name.to_owned(),
+                    service: require_fail_closed(name, service)?,
+                };
+                modules.authenticators.insert(name.to_owned(), Arc::new(authenticator));
             }
         }
         if catalogue.has(authorizer) {
             let service = remotes.get(node, authorizer, catalogue.listed(authorizer)?, "Authorizer").await?;
-            let service = strict(authorizer, service)?;
-            modules.authorizer = Some(Arc::new(AskedForLeave::new(node, authorizer, service)));
+            let service = require_fail_closed(authorizer, service)?;
+            modules.authorizer = Some(Arc::new(ModuleAuthorizer::new(node, authorizer, service)));
         }
         Ok(modules)
     }
@@ -71,7 +74,7 @@ impl fmt::Debug for AccessModules {
 }
 
 /// Rejects `on_failure=open`, because authentication and authorization must fail closed.
-pub(crate) fn strict(module: &str, remote: Arc<Remote>) -> Result<Arc<Remote>, ModuleError> {
+pub(crate) fn require_fail_closed(module: &str, remote: Arc<Remote>) -> Result<Arc<Remote>, ModuleError> {
     match remote.on_failure() {
         OnFailure::Closed => Ok(remote),
         OnFailure::Open => Err(ModuleError::Parameter {
@@ -83,12 +86,12 @@ pub(crate) fn strict(module: &str, remote: Arc<Remote>) -> Result<Arc<Remote>, M
 }
 
 /// An HTTP authenticator that delegates to a module.
-struct AskedForPrincipals<A: ?Sized> {
+struct ModuleAuthenticator<A: ?Sized> {
     module: String,
     service: Arc<A>,
 }
 
-impl<A: Authenticator + ?Sized> AskedForPrincipals<A> {
+impl<A: Authenticator + ?Sized> ModuleAuthenticator<A> {
     async fn ask(&self, request: &http::Request) -> Result<Authentication, Failure> {
         let mut headers: BTreeMap<String, String> = BTreeMap::new();
         for (name, value) in &request.headers {
@@ -100,10 +103,10 @@ impl<A: Authenticator + ?Sized> AskedForPrincipals<A> {
             all.push_str(&value);
         }
         let (method, path) = (request.method.to_string(), request.path.clone());
-        let question = AuthenticateRequest { method, path, headers };
-        let answer = self.service.authenticate(Request::new(question)).await;
-        let answer = answer.map_err(|status| self.failed(&status))?.into_inner();
-        principal(answer).map_err(|problem| format!("module '{}' {problem}", self.module).into())
+        let call_request = AuthenticateRequest { method, path, headers };
+        let response = self.service.authenticate(Request::new(call_request)).await;
+        let response = response.map_err(|status| self.failed(&status))?.into_inner();
+        principal(response).map_err(|problem| format!("module '{}' {problem}", self.module).into())
     }
 
     fn failed(&self, status: &Status) -> Failure {
@@ -112,22 +115,22 @@ impl<A: Authenticator + ?Sized> AskedForPrincipals<A> {
 }
 
 /// Converts a module's response to an authentication result.
-fn principal(answer: AuthenticateResponse) -> Result<Authentication, &'static str> {
-    if let Some(wire::Principal { value, claims }) = answer.principal {
+fn principal(response: AuthenticateResponse) -> Result<Authentication, &'static str> {
+    if let Some(wire::Principal { value, claims }) = response.principal {
         if value.as_deref().unwrap_or_default().is_empty() && claims.is_empty() {
             return Err("returned a principal with neither a value nor claims");
         }
         let claims = claims.into_iter().collect();
         return Ok(Authentication::Authenticated(Principal { value, claims }));
     }
-    match (answer.forbidden, answer.challenges.is_empty()) {
+    match (response.forbidden, response.challenges.is_empty()) {
         (Some(reason), _) => Ok(Authentication::Forbidden(reason)),
-        (None, false) => Ok(Authentication::Unauthorized(answer.challenges)),
+        (None, false) => Ok(Authentication::Unauthorized(response.challenges)),
         (None, true) => Err("returned none of 'principal', 'challenges' and 'forbidden'"),
     }
 }
 
-impl<A: Authenticator + ?Sized> http::Authenticator for AskedForPrincipals<A> {
+impl<A: Authenticator + ?Sized> http::Authenticator for ModuleAuthenticator<A> {
     fn scheme(&self) -> String {
         self.module.clone()
     }
@@ -141,52 +144,53 @@ impl<A: Authenticator + ?Sized> http::Authenticator for AskedForPrincipals<A> {
 }
 
 /// An authorizer that delegates to a module and caches each response for the time that the module specifies.
-struct AskedForLeave<A: ?Sized> {
+struct ModuleAuthorizer<A: ?Sized> {
     node: Node,
     module: String,
     service: Arc<A>,
-    kept: Arc<Mutex<Kept>>,
+    cache: Arc<Mutex<ApproverCache>>,
 }
 
-type Kept = BTreeMap<(Subject, Action), (Arc<dyn Approver>, Time)>;
+type ApproverCache = BTreeMap<(Subject, Action), (Arc<dyn Approver>, Time)>;
 
-impl<A: Authorizer + ?Sized> AskedForLeave<A> {
+impl<A: Authorizer + ?Sized> ModuleAuthorizer<A> {
     fn new(node: &Node, module: &str, service: Arc<A>) -> Self {
-        Self { node: node.clone(), module: module.to_owned(), service, kept: Arc::default() }
+        Self { node: node.clone(), module: module.to_owned(), service, cache: Arc::default() }
     }
 }
 
-impl<A: Authorizer + ?Sized> mesos_auth::Authorizer for AskedForLeave<A> {
+impl<A: Authorizer + ?Sized> mesos_auth::Authorizer for ModuleAuthorizer<A> {
     fn approver(&self, subject: &Subject, action: Action) -> Future<Arc<dyn Approver>> {
         let (key, now) = ((subject.clone(), action), self.node.now());
-        match self.kept.lock().get(&key) {
+        match self.cache.lock().get(&key) {
             Some((approver, until)) if *until > now => return Future::ready(Arc::clone(approver)),
             _ => {}
         }
         let (promise, future) = Promise::pair();
-        let (module, service, kept) =
-            (self.module.clone(), Arc::clone(&self.service), Arc::clone(&self.kept));
+        let (module, service, cache) =
+            (self.module.clone(), Arc::clone(&self.service), Arc::clone(&self.cache));
         let ask = async move {
             let (subject, action) = &key;
             let claims = subject.claims.clone().into_iter().collect();
             let known =
                 (!subject.is_unknown()).then(|| wire::Principal { value: subject.principal.clone(), claims });
-            let question = GetApproverRequest { subject: known, action: action.name().to_owned() };
-            let answer = service.get_approver(Request::new(question)).await;
-            let answer = answer
+            let call_request = GetApproverRequest { subject: known, action: action.name().to_owned() };
+            let response = service.get_approver(Request::new(call_request)).await;
+            let response = response
                 .map_err(|status| format!("call to module '{module}' failed: {}", status.message()))?
                 .into_inner();
-            let wrong = |problem: String| format!("module '{module}' returned invalid ACLs: {problem}");
-            let json = serde_json::from_str(&answer.acls).map_err(|error| wrong(error.to_string()))?;
-            let acls = Acls::from_json(&json).map_err(|error| wrong(error.to_string()))?;
+            let invalid = |problem: String| format!("module '{module}' returned invalid ACLs: {problem}");
+            let json = serde_json::from_str(&response.acls).map_err(|error| invalid(error.to_string()))?;
+            let acls = Acls::from_json(&json).map_err(|error| invalid(error.to_string()))?;
             let approver: Arc<dyn Approver> = Arc::new(acls.approver(subject, *action));
-            let valid = Duration::try_from_secs_f64(answer.valid_secs).unwrap_or_default().min(VALID_MAX);
+            let valid =
+                Duration::try_from_secs_f64(response.valid_secs).unwrap_or_default().min(CACHE_TTL_MAX);
             if !valid.is_zero() {
-                let mut kept = kept.lock();
-                if kept.len() >= KEPT_MAX {
-                    kept.clear();
+                let mut cache = cache.lock();
+                if cache.len() >= CACHE_ENTRIES_MAX {
+                    cache.clear();
                 }
-                kept.insert(key, (Arc::clone(&approver), now + valid));
+                cache.insert(key, (Arc::clone(&approver), now + valid));
             }
             Ok::<_, String>(approver)
         };
@@ -211,28 +215,28 @@ mod tests {
             value: value.map(str::to_owned),
             claims: BTreeMap::new(),
         };
-        let answer = |principal| AuthenticateResponse { principal, ..Default::default() };
-        let ann = principal(answer(Some(named(Some("ann")))));
+        let response = |principal| AuthenticateResponse { principal, ..Default::default() };
+        let ann = principal(response(Some(named(Some("ann")))));
         assert_eq!(ann, Ok(Authentication::Authenticated(Principal::new("ann"))));
         for nobody in [None, Some("")] {
             assert!(
-                principal(answer(Some(named(nobody)))).unwrap_err().contains("neither a value nor claims")
+                principal(response(Some(named(nobody)))).unwrap_err().contains("neither a value nor claims")
             );
         }
-        assert!(principal(answer(None)).unwrap_err().contains("returned none of"));
+        assert!(principal(response(None)).unwrap_err().contains("returned none of"));
         let challenges = vec!["Basic realm=\"r\"".to_owned()];
-        let asked = AuthenticateResponse { challenges: challenges.clone(), ..Default::default() };
-        assert_eq!(principal(asked), Ok(Authentication::Unauthorized(challenges)));
+        let unauthorized = AuthenticateResponse { challenges: challenges.clone(), ..Default::default() };
+        assert_eq!(principal(unauthorized), Ok(Authentication::Unauthorized(challenges)));
         let refused = AuthenticateResponse { forbidden: Some("never".into()), ..Default::default() };
         assert_eq!(principal(refused), Ok(Authentication::Forbidden("never".into())));
     }
 
     /// An authorizer that counts its calls.
     #[derive(Default)]
-    struct Counts(Mutex<u32>);
+    struct CountingAuthorizer(Mutex<u32>);
 
     #[tonic::async_trait]
-    impl Authorizer for Counts {
+    impl Authorizer for CountingAuthorizer {
         async fn get_approver(
             &self,
             request: Request<GetApproverRequest>,
@@ -252,8 +256,8 @@ mod tests {
     async fn authorizer_response_is_cached_until_it_expires() {
         let clock = Clock::paused(Time::EPOCH);
         let node = Node::builder().clock(clock.clone()).start().await.unwrap();
-        let counts = Arc::new(Counts::default());
-        let authorizer = AskedForLeave::new(&node, "counts", Arc::clone(&counts));
+        let counts = Arc::new(CountingAuthorizer::default());
+        let authorizer = ModuleAuthorizer::new(&node, "counts", Arc::clone(&counts));
         let may = async |name: &str| {
             authorizer
                 .authorize(&Subject::named(name), Action::ViewRole, Object::of_value("r"))
@@ -265,9 +269,9 @@ mod tests {
         clock.advance(Duration::from_secs(5)).await;
         assert!(may("ann").await);
         assert_eq!(*counts.0.lock(), 3);
-        let wrong = authorizer.approver(&Subject::unknown(), Action::RunTask).await;
-        let wrong = wrong.err().unwrap().to_string();
-        assert!(wrong.contains("module 'counts' returned invalid ACLs: 'run_task'"), "{wrong}");
+        let invalid = authorizer.approver(&Subject::unknown(), Action::RunTask).await;
+        let invalid = invalid.err().unwrap().to_string();
+        assert!(invalid.contains("module 'counts' returned invalid ACLs: 'run_task'"), "{invalid}");
         node.shutdown().await;
     }
 }

@@ -23,29 +23,29 @@ impl Catalogue {
     /// Fails if the JSON is not in the Mesos format, lists a module twice, or lists a module that requires a
     /// native library.
     pub fn read(flags: &ListedFlags, elsewhere: &[&str]) -> Result<Self, ModuleError> {
-        let wrong = |text: String| ModuleError::Catalogue(text);
+        let invalid = |text: String| ModuleError::Catalogue(text);
         let mut lists = Vec::new();
         if let Some(value) = &flags.modules {
             lists.push((String::from("--modules"), value.0.to_string()));
         }
         if let Some(directory) = &flags.modules_dir {
             if flags.modules.is_some() {
-                return Err(wrong("--modules and --modules_dir are mutually exclusive".to_owned()));
+                return Err(invalid("--modules and --modules_dir are mutually exclusive".to_owned()));
             }
-            let failed = |error| wrong(format!("failed to read '{}': {error}", directory.display()));
+            let failed = |error| invalid(format!("failed to read '{}': {error}", directory.display()));
             let entries: Result<Vec<_>, _> = std::fs::read_dir(directory).map_err(failed)?.collect();
             let mut files: Vec<_> = entries.map_err(failed)?.into_iter().map(|entry| entry.path()).collect();
             files.sort();
             for file in files.into_iter().filter(|file| file.is_file()) {
-                let text =
-                    stout::fs::read_text(&file, FILE_BYTES_MAX).map_err(|error| wrong(error.to_string()))?;
+                let text = stout::fs::read_text(&file, FILE_BYTES_MAX)
+                    .map_err(|error| invalid(error.to_string()))?;
                 lists.push((file.display().to_string(), text));
             }
         }
         let mut catalogue = Self::default();
         for (place, text) in lists {
             let list: v0::Modules = mesos_api::json::from_slice(text.as_bytes())
-                .map_err(|error| wrong(format!("{place}: {error}")))?;
+                .map_err(|error| invalid(format!("{place}: {error}")))?;
             catalogue.add(list, elsewhere)?;
         }
         Ok(catalogue)

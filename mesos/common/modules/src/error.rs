@@ -1,6 +1,6 @@
 //! Errors from loading modules.
 
-use crate::remote::START_MAX;
+use crate::remote::STARTUP_TIMEOUT;
 
 /// An error from loading an extension.
 #[derive(Debug, thiserror::Error)]
@@ -55,7 +55,10 @@ pub enum ModuleError {
         reason: String,
     },
     /// The module did not respond to `GetInfo` at startup.
-    #[error("module '{module}' did not respond within {}: {reason}", stout::duration::format(START_MAX))]
+    #[error(
+        "module '{module}' did not respond within {}: {reason}",
+        stout::duration::format(STARTUP_TIMEOUT)
+    )]
     Silent {
         /// The module.
         module: String,

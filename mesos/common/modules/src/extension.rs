@@ -32,9 +32,9 @@ impl<T: ?Sized> Extension<T> {
     /// # Errors
     ///
     /// Fails if the call failed or was rejected and the module fails closed.
-    pub fn settle<A: Default>(&self, answer: Result<Response<A>, Status>) -> Result<A, String> {
-        match answer {
-            Ok(answer) => Ok(answer.into_inner()),
+    pub fn apply_failure_policy<A: Default>(&self, result: Result<Response<A>, Status>) -> Result<A, String> {
+        match result {
+            Ok(response) => Ok(response.into_inner()),
             Err(status) if status.code() == Code::Unimplemented => Ok(A::default()),
             Err(status) if self.on_failure == OnFailure::Open => {
                 warn!(
@@ -46,6 +46,12 @@ impl<T: ?Sized> Extension<T> {
             }
             Err(status) => Err(format!("call to module '{}' failed: {}", self.module, status.message())),
         }
+    }
+
+    #[deprecated(note = "use `apply_failure_policy`")]
+    #[doc(hidden)]
+    pub fn settle<A: Default>(&self, result: Result<Response<A>, Status>) -> Result<A, String> {
+        self.apply_failure_policy(result)
     }
 }
 

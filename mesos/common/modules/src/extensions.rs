@@ -30,7 +30,7 @@ pub struct Extensions {
     /// The source of disk profiles.
     pub disk_profile_adaptor: Option<Arc<dyn DiskProfileAdaptor>>,
     /// The resource estimator and QoS controller for oversubscription.
-    pub lending: Lending,
+    pub lending: Oversubscription,
     /// The authentication and authorization modules.
     pub access: AccessModules,
 }
@@ -52,7 +52,7 @@ pub struct OtherFlags<'a> {
 
 /// The extensions that offer an agent's unused resources as revocable and reclaim them (oversubscription).
 #[derive(Clone, Default)]
-pub struct Lending {
+pub struct Oversubscription {
     /// The estimator of resources that are available for oversubscription.
     pub estimator: Option<Arc<dyn ResourceEstimator>>,
     /// The polling interval of the estimator.
@@ -63,7 +63,7 @@ pub struct Lending {
     pub correction_interval: Duration,
 }
 
-impl fmt::Debug for Lending {
+impl fmt::Debug for Oversubscription {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         formatter
             .debug_struct("Lending")
@@ -143,7 +143,7 @@ impl Extensions {
             }
             Some(name) => Some(remotes.get(node, name, catalogue.listed(name)?, "QosController").await?),
         };
-        let lending = Lending {
+        let lending = Oversubscription {
             estimator,
             estimate_interval: flags.oversubscribed_resources_interval,
             controller,
@@ -151,7 +151,7 @@ impl Extensions {
         };
         let authenticators = [others.http_authenticators];
         let access =
-            AccessModules::load_among(&mut remotes, node, catalogue, &authenticators, others.authorizer);
+            AccessModules::load_named(&mut remotes, node, catalogue, &authenticators, others.authorizer);
         Ok(Self { hooks, secrets, isolators, logger, disk_profile_adaptor, lending, access: access.await? })
     }
 }

@@ -23,16 +23,16 @@ impl FixedResourceEstimator {
     ///
     /// Fails if the parameter is missing or is not a valid resource list.
     pub fn from_parameters(parameters: &[(String, String)]) -> Result<Self, ModuleError> {
-        let wrong = |reason: String| ModuleError::Parameter {
+        let invalid = |reason: String| ModuleError::Parameter {
             module: Self::NAME.to_owned(),
             parameter: "resources".to_owned(),
             reason,
         };
         let text = parameters.iter().find(|(name, _)| name == "resources").map(|(_, value)| value);
-        let text = text.ok_or_else(|| wrong("a value is required".to_owned()))?;
-        let mut protos = Resources::parse(text, "*").map_err(|error| wrong(error.to_string()))?.to_protos();
+        let text = text.ok_or_else(|| invalid("a value is required".to_owned()))?;
+        let mut protos = Resources::parse(text, "*").map_err(|error| invalid(error.to_string()))?.to_protos();
         protos.iter_mut().for_each(|resource| resource.revocable = Some(Default::default()));
-        let all = Resources::from_protos(protos).map_err(|error| wrong(error.to_string()))?;
+        let all = Resources::from_protos(protos).map_err(|error| invalid(error.to_string()))?;
         Ok(Self { all })
     }
 }
@@ -47,9 +47,9 @@ impl ResourceEstimator for FixedResourceEstimator {
         let used = usage.executors.into_iter().flat_map(|executor| executor.allocated);
         let used =
             Resources::from_protos(used).map_err(|error| Status::invalid_argument(error.to_string()))?;
-        let mut lent = used.revocable();
-        lent.unallocate();
-        Ok(Response::new(EstimateResponse { resources: (&self.all - &lent).to_protos() }))
+        let mut oversubscribed = used.revocable();
+        oversubscribed.unallocate();
+        Ok(Response::new(EstimateResponse { resources: (&self.all - &oversubscribed).to_protos() }))
     }
 }
 
@@ -66,17 +66,18 @@ mod tests {
     #[tokio::test]
     async fn estimate_excludes_allocated_revocable_resources() {
         let estimator = estimator("cpus:2;mem:512").unwrap();
-        let lent = Resources::parse("cpus:0.5", "*").unwrap().to_protos();
-        let lent = lent.into_iter().map(|mut resource| {
+        let oversubscribed = Resources::parse("cpus:0.5", "*").unwrap().to_protos();
+        let oversubscribed = oversubscribed.into_iter().map(|mut resource| {
             resource.revocable = Some(Default::default());
             resource
         });
-        let mut allocated: Vec<_> = lent.collect();
+        let mut allocated: Vec<_> = oversubscribed.collect();
         allocated.extend(Resources::parse("cpus:1", "*").unwrap().to_protos());
         let executor = Executor { allocated, ..Executor::default() };
         let usage = ResourceUsage { executors: vec![executor], ..ResourceUsage::default() };
-        let answer = estimator.estimate(Request::new(EstimateRequest { usage: Some(usage) })).await.unwrap();
-        let left = Resources::from_protos(answer.into_inner().resources).unwrap();
+        let response =
+            estimator.estimate(Request::new(EstimateRequest { usage: Some(usage) })).await.unwrap();
+        let left = Resources::from_protos(response.into_inner().resources).unwrap();
         assert_eq!(left.revocable(), left);
         assert_eq!((left.cpus(), left.mem()), (Some(1.5), Some(512.0)));
     }

@@ -51,8 +51,9 @@ impl Hooks {
                     framework: Some(Box::new(framework.clone())),
                     agent: Some(Box::new(agent.clone())),
                 };
-                let answer = hook.settle(hook.service.decorate_task(Request::new(request)).await)?;
-                if let Some(labels) = answer.labels {
+                let response =
+                    hook.apply_failure_policy(hook.service.decorate_task(Request::new(request)).await)?;
+                if let Some(labels) = response.labels {
                     task.labels = Some(labels.clone());
                     changed.insert(task.task_id.value.clone(), labels);
                 }
@@ -75,8 +76,9 @@ impl Hooks {
         for hook in &self.hooks {
             let (info, framework) = (Some(executor.clone()), Some(Box::new(framework.clone())));
             let request = DecorateExecutorRequest { executor: info, framework };
-            let answer = hook.settle(hook.service.decorate_executor(Request::new(request)).await)?;
-            let variables = answer.environment.unwrap_or_default().variables;
+            let response =
+                hook.apply_failure_policy(hook.service.decorate_executor(Request::new(request)).await)?;
+            let variables = response.environment.unwrap_or_default().variables;
             let command = executor.command.get_or_insert_default();
             command.environment.get_or_insert_default().variables.extend(variables.iter().cloned());
             added.extend(variables);
@@ -89,7 +91,9 @@ impl Hooks {
         for hook in &self.hooks {
             let (executor, framework) = (Some(Box::new(executor.clone())), Some(Box::new(framework.clone())));
             let request = ExecutorRemovedRequest { executor, framework };
-            if let Err(reason) = hook.settle(hook.service.executor_removed(Request::new(request)).await) {
+            if let Err(reason) =
+                hook.apply_failure_policy(hook.service.executor_removed(Request::new(request)).await)
+            {
                 warn!(reason, "failed to notify hook of executor removal");
             }
         }
@@ -108,10 +112,10 @@ mod tests {
     use crate::wire::{DecorateExecutorResponse, DecorateTaskResponse};
 
     /// A hook that adds a task label and does not implement the executor methods.
-    struct Adds(&'static str);
+    struct AddsLabel(&'static str);
 
     #[tonic::async_trait]
-    impl Hook for Adds {
+    impl Hook for AddsLabel {
         async fn decorate_task(
             &self,
             request: Request<DecorateTaskRequest>,
@@ -125,10 +129,10 @@ mod tests {
 
     /// A hook that rejects tasks and gives each executor a variable with the number of variables that it
     /// already has.
-    struct Refuses;
+    struct RejectsTasks;
 
     #[tonic::async_trait]
-    impl Hook for Refuses {
+    impl Hook for RejectsTasks {
         async fn decorate_task(
             &self,
             _: Request<DecorateTaskRequest>,
@@ -162,11 +166,11 @@ mod tests {
 
     #[tokio::test]
     async fn each_hook_sees_the_changes_of_earlier_hooks() {
-        let both = Hooks::default().with(hook("a", OnFailure::Closed, Adds("first")));
-        let both = both.with(hook("b", OnFailure::Closed, Adds("second")));
+        let both = Hooks::default().with(hook("a", OnFailure::Closed, AddsLabel("first")));
+        let both = both.with(hook("b", OnFailure::Closed, AddsLabel("second")));
         assert_eq!(labels(both).await.unwrap(), ["first", "second"]);
-        let twice = Hooks::default().with(hook("a", OnFailure::Closed, Refuses));
-        let twice = twice.with(hook("b", OnFailure::Closed, Refuses));
+        let twice = Hooks::default().with(hook("a", OnFailure::Closed, RejectsTasks));
+        let twice = twice.with(hook("b", OnFailure::Closed, RejectsTasks));
         let added =
             twice.decorate_executor(&ExecutorInfo::default(), &FrameworkInfo::default()).await.unwrap();
         assert_eq!(added.iter().map(|variable| variable.value()).collect::<Vec<_>>(), ["0", "1"]);
@@ -174,16 +178,16 @@ mod tests {
 
     #[tokio::test]
     async fn hook_failure_follows_the_on_failure_policy() {
-        let with = |on_failure| Hooks::default().with(hook("no", on_failure, Refuses));
+        let with = |on_failure| Hooks::default().with(hook("no", on_failure, RejectsTasks));
         let closed = labels(with(OnFailure::Closed)).await.unwrap_err();
         assert_eq!(closed, "call to module 'no' failed: not today");
-        let open = with(OnFailure::Open).with(hook("a", OnFailure::Closed, Adds("first")));
+        let open = with(OnFailure::Open).with(hook("a", OnFailure::Closed, AddsLabel("first")));
         assert_eq!(labels(open).await.unwrap(), ["first"]);
     }
 
     #[tokio::test]
     async fn unimplemented_hook_method_changes_nothing() {
-        let hooks = Hooks::default().with(hook("a", OnFailure::Closed, Adds("first")));
+        let hooks = Hooks::default().with(hook("a", OnFailure::Closed, AddsLabel("first")));
         assert_eq!(
             hooks.decorate_executor(&ExecutorInfo::default(), &FrameworkInfo::default()).await,
             Ok(Vec::new())

@@ -70,7 +70,7 @@ pub use access::AccessModules;
 pub use catalogue::Catalogue;
 pub use error::ModuleError;
 pub use extension::{Extension, OnFailure};
-pub use extensions::{Extensions, Lending, OtherFlags};
+pub use extensions::{Extensions, OtherFlags, Oversubscription};
 pub use fixed::FixedResourceEstimator;
 pub use flags::{ListedFlags, ModuleFlags, ModuleList};
 pub use hooks::Hooks;
@@ -97,3 +97,7 @@ pub use wire::secret_resolver_server::{SecretResolver, SecretResolverServer};
 pub fn descriptors() -> &'static [u8] {
     include_bytes!(concat!(env!("OUT_DIR"), "/descriptors.bin"))
 }
+
+#[deprecated(note = "use `Oversubscription`")]
+#[doc(hidden)]
+pub type Lending = Oversubscription;

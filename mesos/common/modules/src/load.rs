@@ -28,13 +28,13 @@ impl LoadQosController {
     pub fn from_parameters(parameters: &[(String, String)]) -> Result<Self, ModuleError> {
         let threshold = |parameter: &'static str| {
             let text = parameters.iter().find(|(name, _)| name == parameter).map(|(_, value)| value);
-            let wrong = |text: &str| ModuleError::Parameter {
+            let invalid = |text: &str| ModuleError::Parameter {
                 module: Self::NAME.to_owned(),
                 parameter: parameter.to_owned(),
                 reason: format!("expected a non-negative number, got '{text}'"),
             };
             let number = |text: &String| {
-                text.parse().ok().filter(|load: &f64| *load >= 0.0).ok_or_else(|| wrong(text))
+                text.parse().ok().filter(|load: &f64| *load >= 0.0).ok_or_else(|| invalid(text))
             };
             text.map(number).transpose()
         };
@@ -65,10 +65,10 @@ impl QosController for LoadQosController {
             return Ok(Response::new(GetCorrectionsResponse::default()));
         }
         let usage = request.into_inner().usage.unwrap_or_default();
-        let borrows = |allocated: &[mesos_api::v1::Resource]| {
+        let uses_revocable = |allocated: &[mesos_api::v1::Resource]| {
             allocated.iter().any(|resource| resource.revocable.is_some())
         };
-        let executors = usage.executors.into_iter().filter(|executor| borrows(&executor.allocated));
+        let executors = usage.executors.into_iter().filter(|executor| uses_revocable(&executor.allocated));
         let kill = executors.map(|executor| executor.container_id).collect();
         Ok(Response::new(GetCorrectionsResponse { kill }))
     }
@@ -105,8 +105,9 @@ mod tests {
         };
         let executors = vec![executor("own", false), executor("lent", true)];
         let usage = Some(ResourceUsage { executors, ..ResourceUsage::default() });
-        let answer = controller.get_corrections(Request::new(GetCorrectionsRequest { usage })).await.unwrap();
-        answer.into_inner().kill
+        let response =
+            controller.get_corrections(Request::new(GetCorrectionsRequest { usage })).await.unwrap();
+        response.into_inner().kill
     }
 
     #[tokio::test]

@@ -7,7 +7,7 @@ use libprocess::{Future, Node, Promise};
 use mesos_auth::cram_md5::Verifier;
 use tonic::Request;
 
-use crate::access::strict;
+use crate::access::require_fail_closed;
 use crate::remote::{Remote, Remotes, extension};
 use crate::wire::VerifyDigestRequest;
 use crate::{AccessModules, Allocator, Authenticator, Catalogue, Extension, ModuleError};
@@ -51,14 +51,17 @@ impl MasterExtensions {
         let MasterFlags { http_authenticators, authenticator, authorizer, allocator } = flags;
         let mut remotes = Remotes::default();
         let access =
-            AccessModules::load_among(&mut remotes, node, catalogue, &http_authenticators, authorizer);
+            AccessModules::load_named(&mut remotes, node, catalogue, &http_authenticators, authorizer);
         let mut all = Self { access: access.await?, ..Self::default() };
         if catalogue.has(authenticator) {
             let remote =
                 remotes.get(node, authenticator, catalogue.listed(authenticator)?, "Authenticator").await?;
             let (node, module) = (node.clone(), authenticator.to_owned());
-            all.verifier =
-                Some(Arc::new(AskedAboutDigests { node, module, remote: strict(authenticator, remote)? }));
+            all.verifier = Some(Arc::new(ModuleVerifier {
+                node,
+                module,
+                remote: require_fail_closed(authenticator, remote)?,
+            }));
         }
         if catalogue.has(allocator) {
             let remote = remotes.get(node, allocator, catalogue.listed(allocator)?, "Allocator").await?;
@@ -69,13 +72,13 @@ impl MasterExtensions {
 }
 
 /// A CRAM-MD5 verifier that delegates to a module, so that the secrets never leave the module.
-struct AskedAboutDigests {
+struct ModuleVerifier {
     node: Node,
     module: String,
     remote: Arc<Remote>,
 }
 
-impl Verifier for AskedAboutDigests {
+impl Verifier for ModuleVerifier {
     fn verify(&self, principal: &str, challenge: &str, digest: &str) -> Future<bool> {
         let [principal, challenge, digest] = [principal, challenge, digest].map(str::to_owned);
         let (module, remote) = (self.module.clone(), Arc::clone(&self.remote));
@@ -85,7 +88,7 @@ impl Verifier for AskedAboutDigests {
                 .verify_digest(Request::new(VerifyDigestRequest { principal, challenge, digest }))
                 .await
             {
-                Ok(answer) => Ok(answer.into_inner().valid),
+                Ok(response) => Ok(response.into_inner().valid),
                 Err(status) => Err(format!("call to module '{module}' failed: {}", status.message())),
             }
         }));
@@ -93,7 +96,7 @@ impl Verifier for AskedAboutDigests {
     }
 }
 
-impl fmt::Debug for AskedAboutDigests {
+impl fmt::Debug for ModuleVerifier {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(formatter, "Verifier({})", self.module)
     }

@@ -13,7 +13,7 @@ use tokio::process::ChildStdin;
 use tokio::sync::watch;
 use tracing::warn;
 
-use crate::remote::START_MAX;
+use crate::remote::STARTUP_TIMEOUT;
 use crate::{ENDPOINT_VARIABLE, PARAMETERS_VARIABLE};
 
 /// The initial delay before restarting a program that has exited. It doubles with each consecutive restart.
@@ -21,7 +21,7 @@ const RESTART_WAIT: Duration = Duration::from_secs(1);
 const RESTART_WAIT_MAX: Duration = Duration::from_mins(1);
 
 /// How long a program has to exit after SIGTERM.
-const END_MAX: Duration = Duration::from_secs(5);
+const STOP_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The number of consecutive call timeouts, with no response in between, after which a program is considered
 /// hung.
@@ -31,50 +31,52 @@ const MISSES_MAX: u32 = 3;
 #[derive(Clone)]
 pub(crate) struct Health {
     node: Node,
-    silence: watch::Sender<Silence>,
+    missed_calls: watch::Sender<MissedCalls>,
 }
 
-struct Silence {
+struct MissedCalls {
     misses: u32,
     /// Calls that started before this time are not counted: either the program was still starting, or they
     /// were concurrent with a call whose timeout was already counted.
     counts_from: Time,
 }
 
-impl Silence {
-    fn of_start(now: Time) -> Self {
-        Self { misses: 0, counts_from: now + START_MAX }
+impl MissedCalls {
+    fn at_start(now: Time) -> Self {
+        Self { misses: 0, counts_from: now + STARTUP_TIMEOUT }
     }
 }
 
 impl Health {
-    /// Returns the current time, to pass to [`missed`](Self::missed).
+    /// Returns the current time, to pass to [`record_timeout`](Self::record_timeout).
     pub(crate) fn now(&self) -> Time {
         self.node.now()
     }
 
     /// Records that a call received a response, whether successful or not.
-    pub(crate) fn answered(&self) {
+    pub(crate) fn record_response(&self) {
         let now = self.now();
         // Resetting the count does not need to wake the supervisor.
-        self.silence.send_if_modified(|silence| {
-            *silence = Silence { misses: 0, counts_from: silence.counts_from.min(now) };
+        self.missed_calls.send_if_modified(|missed_calls| {
+            *missed_calls = MissedCalls { misses: 0, counts_from: missed_calls.counts_from.min(now) };
             false
         });
     }
 
     /// Records that a call timed out, given the time at which it started.
-    pub(crate) fn missed(&self, asked: Time) {
+    pub(crate) fn record_timeout(&self, started: Time) {
         let now = self.now();
-        self.silence.send_modify(|silence| {
-            if asked >= silence.counts_from {
-                *silence = Silence { misses: silence.misses.saturating_add(1), counts_from: now };
+        self.missed_calls.send_modify(|missed_calls| {
+            if started >= missed_calls.counts_from {
+                *missed_calls =
+                    MissedCalls { misses: missed_calls.misses.saturating_add(1), counts_from: now };
             }
         });
     }
 
-    async fn hangs(&self) {
-        let _ = self.silence.subscribe().wait_for(|silence| silence.misses >= MISSES_MAX).await;
+    async fn wait_until_hung(&self) {
+        let _ =
+            self.missed_calls.subscribe().wait_for(|missed_calls| missed_calls.misses >= MISSES_MAX).await;
     }
 }
 
@@ -89,7 +91,7 @@ pub(crate) struct Program {
 }
 
 /// The command and environment used to launch a program.
-struct Recipe {
+struct LaunchSpec {
     command: String,
     endpoint: String,
     /// The module parameters, as JSON.
@@ -111,13 +113,15 @@ impl Program {
         let directory = directory.prefix("mesos-module-").tempdir().map_err(|error| error.to_string())?;
         let endpoint = format!("unix://{}", directory.path().join("module.sock").display());
         let parameters = serde_json::to_string(parameters).map_err(|error| error.to_string())?;
-        let recipe = Recipe { command, endpoint: endpoint.clone(), parameters };
-        let first = Running::start(&recipe)?;
+        let spec = LaunchSpec { command, endpoint: endpoint.clone(), parameters };
+        let first = Running::start(&spec)?;
         let (stop, stopped) = watch::channel(());
-        let health =
-            Health { node: node.clone(), silence: watch::Sender::new(Silence::of_start(node.now())) };
+        let health = Health {
+            node: node.clone(),
+            missed_calls: watch::Sender::new(MissedCalls::at_start(node.now())),
+        };
         let (watched, module) = (health.clone(), module.to_owned());
-        node.run(async move { keep_running(&watched, &module, &recipe, first, stopped).await });
+        node.run(async move { supervise(&watched, &module, &spec, first, stopped).await });
         Ok(Self { endpoint, health, _stop: stop, _directory: directory })
     }
 
@@ -127,10 +131,10 @@ impl Program {
     }
 }
 
-async fn keep_running(
+async fn supervise(
     health: &Health,
     module: &str,
-    recipe: &Recipe,
+    spec: &LaunchSpec,
     first: Running,
     mut stopped: watch::Receiver<()>,
 ) {
@@ -145,8 +149,8 @@ async fn keep_running(
                     status.map_or_else(|error| error.to_string(), |status| status.to_string())
                 }
                 // Dropping `running` kills the program.
-                () = health.hangs() => format!("killed after {MISSES_MAX} consecutive calls timed out"),
-                _ = stopped.changed() => return running.end(node).await,
+                () = health.wait_until_hung() => format!("killed after {MISSES_MAX} consecutive calls timed out"),
+                _ = stopped.changed() => return running.stop(node).await,
             },
         };
         if node.now() - since > RESTART_WAIT_MAX {
@@ -158,8 +162,8 @@ async fn keep_running(
             _ = node.clock().sleep(wait) => {}
             _ = stopped.changed() => return,
         }
-        health.silence.send_replace(Silence::of_start(node.now()));
-        running = Running::start(recipe);
+        health.missed_calls.send_replace(MissedCalls::at_start(node.now()));
+        running = Running::start(spec);
     }
 }
 
@@ -171,11 +175,11 @@ struct Running {
 }
 
 impl Running {
-    fn start(recipe: &Recipe) -> Result<Self, String> {
+    fn start(spec: &LaunchSpec) -> Result<Self, String> {
         // Remove a stale socket, because not every program can bind to a path that already exists.
-        let _ = std::fs::remove_file(recipe.endpoint.trim_start_matches("unix://"));
+        let _ = std::fs::remove_file(spec.endpoint.trim_start_matches("unix://"));
         let mut shell = Command::new("/bin/sh");
-        shell.args(["-c", &recipe.command]).stdin(Stdio::piped());
+        shell.args(["-c", &spec.command]).stdin(Stdio::piped());
         // Do not leak the daemon's configuration to the module.
         for (name, _) in std::env::vars_os() {
             let text = name.to_string_lossy();
@@ -183,16 +187,16 @@ impl Running {
                 shell.env_remove(&name);
             }
         }
-        shell.env(ENDPOINT_VARIABLE, &recipe.endpoint).env(PARAMETERS_VARIABLE, &recipe.parameters);
+        shell.env(ENDPOINT_VARIABLE, &spec.endpoint).env(PARAMETERS_VARIABLE, &spec.parameters);
         let mut program = Subprocess::spawn_group(shell).map_err(|error| error.to_string())?;
         let _alive = program.take_stdin();
         Ok(Self { program, _alive })
     }
 
     /// Sends SIGTERM, and kills the program if it does not exit in time.
-    async fn end(self, node: &Node) {
+    async fn stop(self, node: &Node) {
         let _ = self.program.signal(TERMINATE);
-        let _ = node.clock().timeout(END_MAX, self.program.status()).await;
+        let _ = node.clock().timeout(STOP_TIMEOUT, self.program.status()).await;
     }
 }
 

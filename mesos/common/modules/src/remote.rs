@@ -24,14 +24,14 @@ macro_rules! path {
 }
 
 /// How long a module has to respond to `GetInfo` when the daemon starts.
-pub(crate) const START_MAX: Duration = Duration::from_secs(30);
+pub(crate) const STARTUP_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// The default call timeout.
 const DEADLINE: Duration = Duration::from_secs(5);
 
 /// A module that is called over gRPC, and launched by the daemon if it has a `command` parameter.
 pub(crate) struct Remote {
-    way: Way,
+    client: Client,
     on_failure: OnFailure,
     /// The services that the module implements, if it responded to `GetInfo`.
     services: Option<Vec<String>>,
@@ -40,7 +40,7 @@ pub(crate) struct Remote {
 
 /// The gRPC client for a module.
 #[derive(Clone)]
-struct Way {
+struct Client {
     module: String,
     runtime: Runtime,
     channel: Channel,
@@ -51,14 +51,14 @@ struct Way {
 
 /// The module parameters that the daemon itself interprets.
 #[derive(Debug, PartialEq)]
-struct Reach {
-    place: Place,
+struct ConnectionConfig {
+    location: Location,
     deadline: Duration,
     on_failure: OnFailure,
 }
 
 #[derive(Debug, PartialEq)]
-enum Place {
+enum Location {
     /// The module is already running at this endpoint.
     Endpoint(String),
     /// The module is launched with this command and receives the parameters that the daemon does not
@@ -66,11 +66,11 @@ enum Place {
     Command(String, BTreeMap<String, String>),
 }
 
-impl Reach {
+impl ConnectionConfig {
     /// Parses the parameters. Returns `None` if they contain neither `endpoint` nor `command`.
     fn read(module: &str, parameters: &[(String, String)]) -> Result<Option<Self>, ModuleError> {
         let mut parameters: BTreeMap<String, String> = parameters.iter().cloned().collect();
-        let wrong = |parameter: &str, reason: String| ModuleError::Parameter {
+        let invalid = |parameter: &str, reason: String| ModuleError::Parameter {
             module: module.to_owned(),
             parameter: parameter.to_owned(),
             reason,
@@ -84,7 +84,7 @@ impl Reach {
             Some(text) => match stout::duration::parse(&text) {
                 Ok(deadline) if !deadline.is_zero() => deadline,
                 _ => {
-                    return Err(wrong(
+                    return Err(invalid(
                         "deadline",
                         format!("expected a positive duration such as '5secs', got '{text}'"),
                     ));
@@ -95,23 +95,23 @@ impl Reach {
             None | Some("closed") => OnFailure::Closed,
             Some("open") => OnFailure::Open,
             Some(other) => {
-                return Err(wrong("on_failure", format!("expected 'open' or 'closed', got '{other}'")));
+                return Err(invalid("on_failure", format!("expected 'open' or 'closed', got '{other}'")));
             }
         };
-        let place = match (endpoint, command) {
+        let location = match (endpoint, command) {
             (Some(_), Some(_)) => {
-                return Err(wrong("command", "cannot be combined with 'endpoint'".to_owned()));
+                return Err(invalid("command", "cannot be combined with 'endpoint'".to_owned()));
             }
-            (None, command) => Place::Command(command.unwrap_or_default(), parameters),
+            (None, command) => Location::Command(command.unwrap_or_default(), parameters),
             (Some(endpoint), None) => match parameters.into_keys().next() {
                 Some(other) => {
                     let reason = "only modules launched with 'command' accept custom parameters".to_owned();
-                    return Err(wrong(&other, reason));
+                    return Err(invalid(&other, reason));
                 }
-                None => Place::Endpoint(endpoint),
+                None => Location::Endpoint(endpoint),
             },
         };
-        Ok(Some(Self { place, deadline, on_failure }))
+        Ok(Some(Self { location, deadline, on_failure }))
     }
 }
 
@@ -123,10 +123,10 @@ impl Remote {
         module: &str,
         parameters: &[(String, String)],
     ) -> Result<Option<Self>, ModuleError> {
-        let Some(reach) = Reach::read(module, parameters)? else { return Ok(None) };
-        let (endpoint, program) = match reach.place {
-            Place::Endpoint(endpoint) => (endpoint, None),
-            Place::Command(command, parameters) => {
+        let Some(config) = ConnectionConfig::read(module, parameters)? else { return Ok(None) };
+        let (endpoint, program) = match config.location {
+            Location::Endpoint(endpoint) => (endpoint, None),
+            Location::Command(command, parameters) => {
                 let program = Program::start(node, module, command, &parameters);
                 let program =
                     program.map_err(|reason| ModuleError::Start { module: module.to_owned(), reason })?;
@@ -139,13 +139,14 @@ impl Remote {
             reason: error.to_string(),
         })?;
         let (runtime, health) = (Runtime::new(node), program.as_ref().map(|program| program.health.clone()));
-        let way = Way { module: module.to_owned(), runtime, channel, deadline: reach.deadline, health };
-        let services = match way.introduce().await {
-            Ok(answer) => {
-                info!(module, name = answer.name, version = answer.version, "connected to module");
-                Some(answer.services)
+        let client =
+            Client { module: module.to_owned(), runtime, channel, deadline: config.deadline, health };
+        let services = match client.get_info().await {
+            Ok(info) => {
+                info!(module, name = info.name, version = info.version, "connected to module");
+                Some(info.services)
             }
-            Err(status) if reach.on_failure == OnFailure::Open => {
+            Err(status) if config.on_failure == OnFailure::Open => {
                 warn!(
                     module,
                     reason = status.message(),
@@ -158,7 +159,7 @@ impl Remote {
                 return Err(ModuleError::Silent { module: module.to_owned(), reason });
             }
         };
-        Ok(Some(Self { way, on_failure: reach.on_failure, services, _program: program }))
+        Ok(Some(Self { client, on_failure: config.on_failure, services, _program: program }))
     }
 
     /// Returns the module's policy for failed calls.
@@ -167,10 +168,10 @@ impl Remote {
     }
 
     /// Checks that the module implements `service`.
-    pub(crate) fn check_has(&self, service: &'static str) -> Result<(), ModuleError> {
+    pub(crate) fn require_service(&self, service: &'static str) -> Result<(), ModuleError> {
         match &self.services {
             Some(services) if !services.iter().any(|has| has == service) => Err(ModuleError::Service {
-                module: self.way.module.clone(),
+                module: self.client.module.clone(),
                 service,
                 has: if services.is_empty() { "none".to_owned() } else { services.join(", ") },
             }),
@@ -179,53 +180,53 @@ impl Remote {
     }
 }
 
-impl Way {
-    async fn introduce(&self) -> CallResult<GetInfoResponse> {
-        self.call(START_MAX, path!(Module, GetInfo), GetInfoRequest {}).await
+impl Client {
+    async fn get_info(&self) -> CallResult<GetInfoResponse> {
+        self.call(STARTUP_TIMEOUT, path!(Module, GetInfo), GetInfoRequest {}).await
     }
 
     /// Calls a method. If the module becomes unavailable during the call, retries once when it is back.
-    async fn call<Q, A>(&self, deadline: Duration, path: &'static str, question: Q) -> CallResult<A>
+    async fn call<Q, A>(&self, deadline: Duration, path: &'static str, request: Q) -> CallResult<A>
     where
         Q: prost::Message + Clone + 'static,
         A: prost::Message + Default + 'static,
     {
-        let once = |question| async move {
-            let answer =
-                self.runtime.call(&self.channel, path, question, CallOptions::default().deadline(deadline));
-            answer.await.unwrap_or_else(|error| Err(Status::internal(error.to_string())))
+        let once = |request| async move {
+            let result =
+                self.runtime.call(&self.channel, path, request, CallOptions::default().deadline(deadline));
+            result.await.unwrap_or_else(|error| Err(Status::internal(error.to_string())))
         };
         let watched = self.health.as_ref().map(|health| (health, health.now()));
-        let answer = match once(question.clone()).await {
-            Err(status) if status.code() == Code::Unavailable => once(question).await,
-            answer => answer,
+        let result = match once(request.clone()).await {
+            Err(status) if status.code() == Code::Unavailable => once(request).await,
+            result => result,
         };
-        if let Some((health, asked)) = watched {
-            match answer.as_ref().map_err(Status::code) {
+        if let Some((health, started)) = watched {
+            match result.as_ref().map_err(Status::code) {
                 // A server that enforces the deadline itself may cancel the call.
-                Err(Code::DeadlineExceeded | Code::Cancelled) => health.missed(asked),
+                Err(Code::DeadlineExceeded | Code::Cancelled) => health.record_timeout(started),
                 Err(Code::Unavailable) => {}
-                _ => health.answered(),
+                _ => health.record_response(),
             }
         }
-        answer
+        result
     }
 }
 
 /// Implements a service trait by forwarding each call to the module.
-macro_rules! pass_on {
+macro_rules! forward_calls {
     ($($service:ident { $($method:ident $name:ident($request:ident) -> $response:ident;)* })*) => {$(
         #[tonic::async_trait]
         impl $service for Remote {
             $(async fn $method(&self, request: Request<$request>) -> CallResult<Response<$response>> {
-                let response = self.way.call(self.way.deadline, path!($service, $name), request.into_inner());
+                let response = self.client.call(self.client.deadline, path!($service, $name), request.into_inner());
                 response.await.map(Response::new)
             })*
         }
     )*};
 }
 
-pass_on! {
+forward_calls! {
     SecretResolver {
         resolve_secret ResolveSecret(ResolveSecretRequest) -> ResolveSecretResponse;
     }
@@ -265,7 +266,11 @@ pass_on! {
 
 /// Wraps a remote module as an extension for one service.
 pub(crate) fn extension<T: ?Sized>(remote: Arc<Remote>, service: fn(Arc<Remote>) -> Arc<T>) -> Extension<T> {
-    Extension { module: remote.way.module.clone(), on_failure: remote.on_failure, service: service(remote) }
+    Extension {
+        module: remote.client.module.clone(),
+        on_failure: remote.on_failure,
+        service: service(remote),
+    }
 }
 
 /// The connected modules, cached so that a module with several services is started only once.
@@ -287,7 +292,7 @@ impl Remotes {
             self.0.insert(module.to_owned(), Arc::new(remote));
         }
         let remote = Arc::clone(&self.0[module]);
-        remote.check_has(service)?;
+        remote.require_service(service)?;
         Ok(remote)
     }
 }
@@ -296,18 +301,18 @@ impl Remotes {
 mod tests {
     use super::*;
 
-    fn read(parameters: &[(&str, &str)]) -> Result<Option<Reach>, String> {
+    fn read(parameters: &[(&str, &str)]) -> Result<Option<ConnectionConfig>, String> {
         let parameters: Vec<_> =
             parameters.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect();
-        Reach::read("m", &parameters).map_err(|error| error.to_string())
+        ConnectionConfig::read("m", &parameters).map_err(|error| error.to_string())
     }
 
     #[test]
     fn daemon_parameters_are_separated_from_module_parameters() {
-        let reach = read(&[("command", "m"), ("deadline", "2secs"), ("on_failure", "open"), ("realm", "x")]);
+        let config = read(&[("command", "m"), ("deadline", "2secs"), ("on_failure", "open"), ("realm", "x")]);
         let parameters = BTreeMap::from([("realm".to_owned(), "x".to_owned())]);
-        let (place, deadline) = (Place::Command("m".to_owned(), parameters), Duration::from_secs(2));
-        assert_eq!(reach, Ok(Some(Reach { place, deadline, on_failure: OnFailure::Open })));
+        let (location, deadline) = (Location::Command("m".to_owned(), parameters), Duration::from_secs(2));
+        assert_eq!(config, Ok(Some(ConnectionConfig { location, deadline, on_failure: OnFailure::Open })));
         assert_eq!(read(&[("size", "5")]), Ok(None));
     }
 

@@ -39,10 +39,10 @@ impl Secrets {
             }
             let name = secret.reference.as_ref().map(|reference| reference.name.clone()).unwrap_or_default();
             let request = ResolveSecretRequest { secret: Some(secret.clone()) };
-            let answer = self.resolver.resolve_secret(Request::new(request)).await.map_err(|status| {
+            let response = self.resolver.resolve_secret(Request::new(request)).await.map_err(|status| {
                 format!("module '{}' failed to resolve secret '{name}': {}", self.module, status.message())
             })?;
-            let data = answer.into_inner().value;
+            let data = response.into_inner().value;
             *secret = Secret {
                 r#type: Some(secret::Type::Value.into()),
                 value: Some(secret::Value { data }),
@@ -90,10 +90,10 @@ mod tests {
     use super::*;
     use crate::wire::ResolveSecretResponse;
 
-    struct Safe;
+    struct Vault;
 
     #[tonic::async_trait]
-    impl SecretResolver for Safe {
+    impl SecretResolver for Vault {
         async fn resolve_secret(
             &self,
             request: Request<ResolveSecretRequest>,
@@ -126,7 +126,7 @@ mod tests {
         );
         let mut command: CommandInfo = json::from_str(&command).unwrap();
         let mut container: ContainerInfo = json::from_str(&container).unwrap();
-        let safe = Secrets::new("safe", Arc::new(Safe));
+        let safe = Secrets::new("safe", Arc::new(Vault));
         safe.resolve(&mut command, Some(&mut container)).await.unwrap();
         let values: Vec<_> = secrets(&mut command, Some(&mut container))
             .map(|secret| secret.value.clone().unwrap().data)
@@ -139,7 +139,7 @@ mod tests {
         let text = r#"{"environment":{"variables":[{"name":"A","type":"SECRET",
             "secret":{"type":"REFERENCE","reference":{"name":"mail"}}}]}}"#;
         let mut command: CommandInfo = json::from_str(text).unwrap();
-        let error = Secrets::new("safe", Arc::new(Safe)).resolve(&mut command, None).await.unwrap_err();
+        let error = Secrets::new("safe", Arc::new(Vault)).resolve(&mut command, None).await.unwrap_err();
         assert_eq!(error, "module 'safe' failed to resolve secret 'mail': nothing of that name");
     }
 }

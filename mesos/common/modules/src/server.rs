@@ -45,15 +45,15 @@ pub async fn serve(server: ServerBuilder) -> Result<(), ServeError> {
         (_, Ok(address)) => server.bind(address, &node).await?,
         _ => return Err(ServeError::Endpoint(endpoint)),
     };
-    parent_gone().await;
+    parent_exited().await;
     server.shutdown().await;
     node.shutdown().await;
     Ok(())
 }
 
 /// Completes when standard input reaches end of file, if it is a pipe. The daemon holds the write end.
-async fn parent_gone() {
-    let (gone, told) = oneshot::channel::<()>();
+async fn parent_exited() {
+    let (gone, receiver) = oneshot::channel::<()>();
     if is_pipe() {
         // Use a plain thread, because a blocking read on one of tokio's threads would prevent the runtime
         // from shutting down.
@@ -61,7 +61,7 @@ async fn parent_gone() {
             let _ = io::copy(&mut io::stdin(), &mut io::sink());
             let _ = gone.send(());
         });
-        let _ = told.await;
+        let _ = receiver.await;
     } else {
         std::future::pending::<()>().await;
     }

@@ -12,14 +12,14 @@ use mesos_api::v1::resource::disk_info::Source;
 use mesos_api::v1::resource::disk_info::source::{Mount, Path, Type};
 use mesos_resources::{Resource, Resources};
 
-use crate::disks::{FoundVolume, bytes, labels};
+use crate::disks::{ReportedVolume, bytes, labels};
 use crate::profiles::Mapping;
 
 /// The work that an operation requires.
 #[derive(Debug, Clone, PartialEq)]
 pub enum Plan {
     /// No plugin call is needed: reservations and persistent volumes only change resource metadata.
-    Rename,
+    MetadataOnly,
     /// Create a volume that a container can use.
     Create(Box<Create>),
     /// Destroy a volume.
@@ -38,14 +38,14 @@ pub struct Create {
     /// The parameters to pass to the plugin.
     pub parameters: BTreeMap<String, String>,
     /// The volume that will back the disk.
-    pub volume: Wanted,
+    pub volume: VolumeSpec,
 }
 
 /// The volume that will back a disk.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Wanted {
+pub enum VolumeSpec {
     /// A pre-existing volume.
-    Existing(FoundVolume),
+    Existing(ReportedVolume),
     /// A new volume of this size in bytes.
     New(u64),
 }
@@ -72,7 +72,7 @@ pub fn plan(operation: &Operation, profiles: &Mapping) -> Result<Plan, String> {
         OperationType::Reserve
         | OperationType::Unreserve
         | OperationType::Create
-        | OperationType::Destroy => Ok(Plan::Rename),
+        | OperationType::Destroy => Ok(Plan::MetadataOnly),
         OperationType::CreateVolume => {
             let create = operation.create_volume.as_ref().ok_or_else(missing)?;
             match create.target_type() {
@@ -119,14 +119,14 @@ fn plan_create(resource: &v1::Resource, target: Type, profiles: &Mapping) -> Res
         (Some(id), _) => {
             let context = source.metadata.iter().flat_map(|metadata| &metadata.labels);
             let context = context.map(|label| (label.key.clone(), label.value.clone().unwrap_or_default()));
-            Wanted::Existing(FoundVolume { id: id.clone(), bytes: size, context: context.collect() })
+            VolumeSpec::Existing(ReportedVolume { id: id.clone(), bytes: size, context: context.collect() })
         }
-        (None, Some(_)) => Wanted::New(size),
+        (None, Some(_)) => VolumeSpec::New(size),
         (None, None) => return Err("the disk has neither a profile nor a volume ID".to_owned()),
     };
     let (capability, parameters) = match profile {
         Some(profile) => (profile.capability.clone(), profile.parameters.clone()),
-        None => (plain(target), BTreeMap::new()),
+        None => (default_capability(target), BTreeMap::new()),
     };
     let is_block = matches!(capability.access_type, Some(AccessType::Block(_)));
     if is_block != (target == Type::Block) {
@@ -140,7 +140,7 @@ fn plan_create(resource: &v1::Resource, target: Type, profiles: &Mapping) -> Res
 }
 
 /// Returns the default capability for a volume without a profile.
-fn plain(target: Type) -> VolumeCapability {
+fn default_capability(target: Type) -> VolumeCapability {
     let access_type = match target {
         Type::Block => AccessType::Block(BlockVolume {}),
         _ => AccessType::Mount(MountVolume::default()),
@@ -171,7 +171,7 @@ impl Create {
     /// Returns the converted disk after its volume has been created. `root` is the mount root, relative to
     /// the agent's work directory.
     #[must_use]
-    pub fn created(&self, volume: &FoundVolume, root: &str) -> v1::Resource {
+    pub fn created(&self, volume: &ReportedVolume, root: &str) -> v1::Resource {
         let mut resource = self.source.clone();
         if let Some(source) = resource.disk.as_mut().and_then(|disk| disk.source.as_mut()) {
             source.set_type(self.target);
@@ -256,7 +256,7 @@ mod tests {
     }
 
     fn profiles() -> Mapping {
-        let profile = |target| Profile::new(plain(target), BTreeMap::new());
+        let profile = |target| Profile::new(default_capability(target), BTreeMap::new());
         [("fs".to_owned(), profile(Type::Mount)), ("raw".to_owned(), profile(Type::Block))].into()
     }
 
@@ -276,8 +276,8 @@ mod tests {
         }
     }
 
-    fn volume(id: &str) -> FoundVolume {
-        FoundVolume { id: id.into(), bytes: 10 << 20, context: [("k".to_owned(), "v".to_owned())].into() }
+    fn volume(id: &str) -> ReportedVolume {
+        ReportedVolume { id: id.into(), bytes: 10 << 20, context: [("k".to_owned(), "v".to_owned())].into() }
     }
 
     #[test]
@@ -288,7 +288,7 @@ mod tests {
         let Ok(Plan::Create(plan_create)) = plan(&create(piece.clone(), Type::Mount), &profiles()) else {
             panic!()
         };
-        assert_eq!(plan_create.volume, Wanted::New(10 << 20));
+        assert_eq!(plan_create.volume, VolumeSpec::New(10 << 20));
         let mounted = plan_create.created(&volume("new"), "csi/mounts/new");
         let after = replace(&total, &piece, &mounted).unwrap();
         assert_eq!(after.disk(), Some(100.0));
@@ -309,7 +309,7 @@ mod tests {
         let Ok(Plan::Create(plan_create)) = plan(&create(there.clone(), Type::Path), &profiles()) else {
             panic!()
         };
-        assert_eq!(plan_create.volume, Wanted::Existing(volume("old")));
+        assert_eq!(plan_create.volume, VolumeSpec::Existing(volume("old")));
         let made = plan_create.created(&volume("old"), "root");
         let Ok(Plan::Destroy(plan_destroy)) = plan(&destroy(made), &profiles()) else { panic!() };
         assert!(!plan_destroy.is_deleted);

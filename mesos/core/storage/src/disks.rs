@@ -14,18 +14,18 @@ pub const VOLUMES_MAX: usize = 10_000;
 
 /// The storage pools and volumes that a plugin currently reports.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct Found {
+pub struct Inventory {
     /// The available capacity in bytes, by profile. Profiles that were not queried are absent.
     pub pools: BTreeMap<String, u64>,
     /// The existing volumes, or `None` if the plugin does not list volumes or was not queried.
-    pub volumes: Option<Vec<FoundVolume>>,
+    pub volumes: Option<Vec<ReportedVolume>>,
     /// Whether an invalid response was discarded, in which case the plugin must be queried again.
-    pub is_doubtful: bool,
+    pub is_incomplete: bool,
 }
 
 /// A volume reported by a plugin.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct FoundVolume {
+pub struct ReportedVolume {
     /// The CSI volume ID.
     pub id: String,
     /// The capacity in bytes.
@@ -86,7 +86,7 @@ impl Owner {
 
     /// Returns the RAW disk that represents an unused volume.
     #[must_use]
-    pub fn volume(&self, volume: &FoundVolume) -> v1::Resource {
+    pub fn volume(&self, volume: &ReportedVolume) -> v1::Resource {
         let source = Source {
             r#type: Type::Raw.into(),
             id: Some(volume.id.clone()),
@@ -97,7 +97,7 @@ impl Owner {
     }
 
     /// Returns whether a disk is unchanged since the provider first offered it.
-    fn is_untouched(&self, resource: &Resource) -> bool {
+    fn is_unmodified(&self, resource: &Resource) -> bool {
         let raw = resource.disk_source() == Some(Type::Raw);
         raw && resource.reservations() == self.reservations.as_slice() && resource.persistence_id().is_none()
     }
@@ -108,13 +108,13 @@ impl Owner {
     /// Disks that frameworks have reserved or converted are kept even if the plugin does not report them,
     /// because they may contain data. All other disks follow the plugin's report.
     #[must_use]
-    pub fn reconcile(&self, had: &Resources, found: &Found) -> Resources {
+    pub fn reconcile(&self, previous: &Resources, inventory: &Inventory) -> Resources {
         let mut total = Resources::new();
         let listed: BTreeSet<&str> =
-            found.volumes.iter().flatten().map(|volume| volume.id.as_str()).collect();
+            inventory.volumes.iter().flatten().map(|volume| volume.id.as_str()).collect();
         let mut seen = BTreeSet::new();
         let mut taken: BTreeMap<&str, Scalar> = BTreeMap::new();
-        for resource in had {
+        for resource in previous {
             let source = resource.disk().and_then(|disk| disk.source.as_ref());
             let (id, profile) = (
                 source.and_then(|source| source.id.as_deref()),
@@ -123,10 +123,10 @@ impl Owner {
             let is_kept = match (id, profile) {
                 (Some(id), _) => {
                     seen.insert(id);
-                    !self.is_untouched(resource) || found.volumes.is_none() || listed.contains(id)
+                    !self.is_unmodified(resource) || inventory.volumes.is_none() || listed.contains(id)
                 }
-                (None, Some(profile)) if found.pools.contains_key(profile) => {
-                    let is_kept = !self.is_untouched(resource);
+                (None, Some(profile)) if inventory.pools.contains_key(profile) => {
+                    let is_kept = !self.is_unmodified(resource);
                     if is_kept {
                         *taken.entry(profile).or_default() += resource.scalar().unwrap_or_default();
                     }
@@ -139,12 +139,12 @@ impl Owner {
                 total.insert(resource.clone());
             }
         }
-        let pools = found.pools.iter().map(|(profile, bytes)| {
+        let pools = inventory.pools.iter().map(|(profile, bytes)| {
             // The plugin's available capacity includes the capacity that frameworks have reserved.
             let reserved = taken.get(profile.as_str()).copied().unwrap_or_default();
             self.pool(profile, megabytes(*bytes) - reserved)
         });
-        let new = found.volumes.iter().flatten().filter(|volume| !seen.contains(volume.id.as_str()));
+        let new = inventory.volumes.iter().flatten().filter(|volume| !seen.contains(volume.id.as_str()));
         let resources = pools.chain(new.map(|volume| self.volume(volume)));
         // Empty disks are dropped. The others are always valid, because their reservations were validated
         // earlier.
@@ -169,14 +169,14 @@ mod tests {
         Owner { id: ResourceProviderId { value: "p".into() }, reservations: Vec::new() }
     }
 
-    fn found(pools: &[(&str, u64)], volumes: &[(&str, u64)]) -> Found {
-        let volume = |(id, bytes): &(&str, u64)| FoundVolume {
+    fn inventory(pools: &[(&str, u64)], volumes: &[(&str, u64)]) -> Inventory {
+        let volume = |(id, bytes): &(&str, u64)| ReportedVolume {
             id: (*id).to_owned(),
             bytes: *bytes,
             context: BTreeMap::new(),
         };
         let pools = pools.iter().map(|(profile, bytes)| ((*profile).to_owned(), *bytes)).collect();
-        Found { pools, volumes: Some(volumes.iter().map(volume).collect()), is_doubtful: false }
+        Inventory { pools, volumes: Some(volumes.iter().map(volume).collect()), is_incomplete: false }
     }
 
     fn sizes(resources: &Resources) -> Vec<(String, f64)> {
@@ -213,40 +213,41 @@ mod tests {
 
     #[test]
     fn pools_and_volumes_are_raw_disks() {
-        let total =
-            owner().reconcile(&Resources::new(), &found(&[("a", 2048 * MB), ("b", 0)], &[("v", 512 * MB)]));
+        let total = owner()
+            .reconcile(&Resources::new(), &inventory(&[("a", 2048 * MB), ("b", 0)], &[("v", 512 * MB)]));
         assert_eq!(sizes(&total), [("a".to_owned(), 2048.0), ("v".to_owned(), 512.0)]);
         assert!(
             total.iter().all(|disk| disk.disk_source() == Some(Type::Raw) && disk.provider_id() == Some("p"))
         );
         // Reconciliation is idempotent.
-        assert_eq!(owner().reconcile(&total, &found(&[("a", 2048 * MB)], &[("v", 512 * MB)])), total);
+        assert_eq!(owner().reconcile(&total, &inventory(&[("a", 2048 * MB)], &[("v", 512 * MB)])), total);
     }
 
     #[test]
     fn reserved_disks_survive_reconciliation() {
         let owner = owner();
-        let mut had = owner.reconcile(&Resources::new(), &found(&[("a", 100 * MB)], &[("v", MB), ("w", MB)]));
-        let volume = FoundVolume { id: "v".into(), bytes: MB, context: BTreeMap::new() };
-        had.remove(&Resource::from_proto(owner.volume(&volume)).unwrap());
-        had.insert(reserve(owner.volume(&volume)));
-        had.remove(&Resource::from_proto(owner.pool("a", Scalar::from_f64(30.0))).unwrap());
-        had.insert(reserve(owner.pool("a", Scalar::from_f64(30.0))));
+        let mut previous =
+            owner.reconcile(&Resources::new(), &inventory(&[("a", 100 * MB)], &[("v", MB), ("w", MB)]));
+        let volume = ReportedVolume { id: "v".into(), bytes: MB, context: BTreeMap::new() };
+        previous.remove(&Resource::from_proto(owner.volume(&volume)).unwrap());
+        previous.insert(reserve(owner.volume(&volume)));
+        previous.remove(&Resource::from_proto(owner.pool("a", Scalar::from_f64(30.0))).unwrap());
+        previous.insert(reserve(owner.pool("a", Scalar::from_f64(30.0))));
         // The plugin has lost both volumes, and reports a new volume and less capacity.
-        let total = owner.reconcile(&had, &found(&[("a", 80 * MB)], &[("x", MB)]));
+        let total = owner.reconcile(&previous, &inventory(&[("a", 80 * MB)], &[("x", MB)]));
         let expected = [("a", 50.0), ("a reserved", 30.0), ("v reserved", 1.0), ("x", 1.0)];
         assert_eq!(sizes(&total), expected.map(|(name, size)| (name.to_owned(), size)));
         // The available capacity is less than the reserved amount.
-        let total = owner.reconcile(&had, &found(&[("a", 10 * MB)], &[]));
+        let total = owner.reconcile(&previous, &inventory(&[("a", 10 * MB)], &[]));
         assert_eq!(sizes(&total), [("a reserved".to_owned(), 30.0), ("v reserved".to_owned(), 1.0)]);
     }
 
     #[test]
     fn unqueried_pools_and_volumes_are_kept() {
         let owner = owner();
-        let had = owner.reconcile(&Resources::new(), &found(&[("a", 100 * MB)], &[("v", MB)]));
-        let only_b = Found { pools: [("b".to_owned(), MB)].into(), ..Found::default() };
+        let previous = owner.reconcile(&Resources::new(), &inventory(&[("a", 100 * MB)], &[("v", MB)]));
+        let only_b = Inventory { pools: [("b".to_owned(), MB)].into(), ..Inventory::default() };
         let expected = [("a", 100.0), ("b", 1.0), ("v", 1.0)].map(|(name, size)| (name.to_owned(), size));
-        assert_eq!(sizes(&owner.reconcile(&had, &only_b)), expected);
+        assert_eq!(sizes(&owner.reconcile(&previous, &only_b)), expected);
     }
 }

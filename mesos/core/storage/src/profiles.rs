@@ -123,9 +123,9 @@ fn read_profile(manifest: &Map<String, Value>) -> Result<Profile, String> {
 }
 
 fn strings(name: &str, value: &Value) -> Result<BTreeMap<String, String>, String> {
-    let wrong = || format!("'{name}' must be an object of strings");
-    let entries = value.as_object().ok_or_else(wrong)?.iter();
-    entries.map(|(key, value)| Ok((key.clone(), value.as_str().ok_or_else(wrong)?.to_owned()))).collect()
+    let invalid = || format!("'{name}' must be an object of strings");
+    let entries = value.as_object().ok_or_else(invalid)?.iter();
+    entries.map(|(key, value)| Ok((key.clone(), value.as_str().ok_or_else(invalid)?.to_owned()))).collect()
 }
 
 fn text(object: &Map<String, Value>, name: &str) -> Result<String, String> {

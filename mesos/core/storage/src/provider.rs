@@ -21,24 +21,24 @@ use mesos_resources::Resources;
 use stout::Backoff;
 
 use crate::conversion::Plan;
-use crate::disks::{Found, Owner};
+use crate::disks::{Inventory, Owner};
 use crate::profiles::Mapping;
-pub use events::{Effect, Input, Job, Made, Timer};
+pub use events::{CreatedVolume, Effect, Input, Job, Timer};
 pub use journal::{Stored, Write};
-use operations::End;
+use operations::Outcome;
 use outbox::Outbox;
-use work::Waiting;
+use work::QueuedWork;
 
 /// The initial delay before a status update is resent. It doubles with each retry, up to a limit.
 const RETRY_WAIT: Duration = Duration::from_secs(10);
 const RETRY: Backoff = Backoff::new(RETRY_WAIT, Duration::from_mins(10));
 
 /// The delay before retrying a failed query of the plugin's capacity and volumes.
-const LOOK_AGAIN_WAIT: Duration = Duration::from_secs(5);
+const QUERY_RETRY_DELAY: Duration = Duration::from_secs(5);
 
 /// The delay before querying again after a partly invalid response. Operations that arrive during a query are
 /// dropped.
-const DOUBT_WAIT: Duration = Duration::from_secs(30);
+const INCOMPLETE_QUERY_RETRY_DELAY: Duration = Duration::from_secs(30);
 
 /// The lifecycle phase of the provider.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -62,9 +62,9 @@ pub struct Model {
     phase: Phase,
     /// Whether a state update must be sent, for example because the master assumes that an operation
     /// succeeded when it did not.
-    owes_state: bool,
+    needs_state_update: bool,
     /// Work that has not started, in arrival order, because it may depend on earlier work.
-    waiting: VecDeque<Waiting>,
+    queue: VecDeque<QueuedWork>,
     /// The operations in flight at the plugin, by operation UUID.
     running: BTreeMap<Vec<u8>, Plan>,
     /// The disks that the running operations are converting.
@@ -74,9 +74,9 @@ pub struct Model {
     /// The number of the current subscription. Timers from earlier subscriptions are ignored.
     subscription: u64,
     /// The ID of the current plugin query. Responses to other queries are ignored.
-    look: Option<Uuid>,
+    query: Option<Uuid>,
     /// The ID of the last completed query, if its response was partly invalid.
-    doubt: Option<Uuid>,
+    incomplete_query: Option<Uuid>,
     last_uuid: u128,
     outbox: Outbox,
 }
@@ -89,17 +89,17 @@ impl Model {
         Self {
             owner,
             profiles: Arc::new(profiles),
-            waiting: stored.operations.pending().map(Waiting::Operation).collect(),
+            queue: stored.operations.pending().map(QueuedWork::Operation).collect(),
             stored,
             version: seed.to_be_bytes().into(),
             phase: Phase::Disconnected,
-            owes_state: false,
+            needs_state_update: false,
             running: BTreeMap::new(),
             claimed: Resources::new(),
             is_wiping: false,
             subscription: 0,
-            look: None,
-            doubt: None,
+            query: None,
+            incomplete_query: None,
             last_uuid: seed,
             outbox: Outbox::default(),
         }
@@ -111,23 +111,23 @@ impl Model {
             Input::Subscribed(id) => self.subscribed(id),
             Input::Disconnected => self.enter(Phase::Disconnected),
             Input::Apply(apply) => self.accept(*apply),
-            Input::Publish(request) => self.waiting.push_back(Waiting::Publish(request)),
+            Input::Publish(request) => self.queue.push_back(QueuedWork::Publish(request)),
             Input::Acknowledged(it) => {
                 if self.stored.operations.acknowledge(&it.operation_uuid.value, &it.status_uuid) {
-                    self.outbox.record(journal::forgotten(it.operation_uuid));
+                    self.outbox.record(journal::tombstone(it.operation_uuid));
                 }
             }
             Input::Reconcile(uuids) => uuids.into_iter().for_each(|uuid| self.reconcile(uuid)),
             Input::Profiles(profiles) => self.profiles_changed(profiles),
             Input::Written => self.outbox.written(),
-            Input::Done(uuid, outcome) => self.done(&uuid.value, outcome),
-            Input::Looked(look, found) => self.looked(look, found),
+            Input::JobFinished(uuid, outcome) => self.handle_job_result(&uuid.value, outcome),
+            Input::QueryFinished(query, inventory) => self.handle_query_result(query, inventory),
             Input::Timer(timer) => self.timer(timer),
         }
         if self.subscription > 0 {
-            self.begin_waiting();
-            self.look_when_idle();
-            self.tell_state_if_owed();
+            self.start_queued();
+            self.query_when_idle();
+            self.send_state_if_needed();
         }
         self.outbox.take(&self.owner.id, &self.stored)
     }
@@ -138,23 +138,23 @@ impl Model {
     }
 
     fn enter(&mut self, phase: Phase) {
-        (self.phase, self.look) = (phase, None);
+        (self.phase, self.query) = (phase, None);
     }
 
     fn timer(&mut self, timer: Timer) {
         match timer {
             Timer::Status { operation, subscription, wait } if subscription == self.subscription => {
-                self.tell_status(&operation, RETRY.after(wait));
+                self.send_status(&operation, RETRY.after(wait));
             }
             Timer::Status { .. } => {}
-            Timer::Look(look) if self.doubt.as_ref() == Some(&look) => {
+            Timer::Query(query) if self.incomplete_query.as_ref() == Some(&query) => {
                 if self.phase == Phase::Ready && self.running.is_empty() {
                     self.enter(Phase::Resizing);
                 } else {
-                    self.outbox.push(Effect::After(DOUBT_WAIT, Timer::Look(look)));
+                    self.outbox.push(Effect::After(INCOMPLETE_QUERY_RETRY_DELAY, Timer::Query(query)));
                 }
             }
-            Timer::Look(failed) => drop(self.look.take_if(|look| *look == failed)),
+            Timer::Query(failed) => drop(self.query.take_if(|query| *query == failed)),
         }
     }
 
@@ -162,9 +162,9 @@ impl Model {
         self.subscription += 1;
         self.owner.id = id;
         self.enter(Phase::Recovering);
-        self.outbox.record_all();
-        for uuid in self.stored.operations.ended().collect::<Vec<_>>() {
-            self.tell_status(&uuid, RETRY_WAIT);
+        self.outbox.request_snapshot();
+        for uuid in self.stored.operations.terminal().collect::<Vec<_>>() {
+            self.send_status(&uuid, RETRY_WAIT);
         }
     }
 
@@ -174,42 +174,42 @@ impl Model {
             return;
         }
         if self.phase != Phase::Ready {
-            self.owes_state = true;
-            self.refuse(apply, "the resource provider is reconciling its resources");
+            self.needs_state_update = true;
+            self.drop_operation(apply, "the resource provider is reconciling its resources");
         } else if apply.resource_version_uuid != self.version {
-            self.refuse(apply, "the resource version is out of date");
+            self.drop_operation(apply, "the resource version is out of date");
         } else {
             let operation = operations::pending(apply);
             self.outbox.record(operation.clone());
             self.stored.operations.put(operation, true);
-            self.waiting.push_back(Waiting::Operation(uuid));
+            self.queue.push_back(QueuedWork::Operation(uuid));
         }
     }
 
     fn reconcile(&mut self, operation_uuid: Uuid) {
         if self.stored.operations.get(&operation_uuid.value).is_none() {
             let unknown = ApplyOperation { operation_uuid, ..ApplyOperation::default() };
-            self.refuse(unknown, "the operation is unknown to the resource provider");
+            self.drop_operation(unknown, "the operation is unknown to the resource provider");
         }
     }
 
-    fn refuse(&mut self, apply: ApplyOperation, reason: &str) {
+    fn drop_operation(&mut self, apply: ApplyOperation, reason: &str) {
         let uuid = apply.operation_uuid.value.clone();
         self.stored.operations.put(operations::pending(apply), false);
-        self.end(&uuid, End::Dropped(reason.to_owned()));
+        self.end(&uuid, Outcome::Dropped(reason.to_owned()));
     }
 
-    fn end(&mut self, uuid: &[u8], end: End) {
+    fn end(&mut self, uuid: &[u8], end: Outcome) {
         let status = self.new_uuid();
         if let Some(durable) = self.stored.operations.end(uuid, end, status) {
             self.outbox.record(durable);
         }
-        self.tell_status(uuid, RETRY_WAIT);
+        self.send_status(uuid, RETRY_WAIT);
     }
 
     /// Sends an operation's terminal status and schedules a retry, which repeats until the status is
     /// acknowledged.
-    fn tell_status(&mut self, uuid: &[u8], wait: Duration) {
+    fn send_status(&mut self, uuid: &[u8], wait: Duration) {
         let Some(update) = self.stored.operations.update(uuid) else { return };
         self.outbox.push(Effect::Status(Box::new(update)));
         let again = Timer::Status { operation: uuid.to_vec(), subscription: self.subscription, wait };
@@ -218,11 +218,11 @@ impl Model {
 
     /// Sends a pending state update, unless reservation or persistent volume operations are still queued: the
     /// receiver would assume that the state already includes them.
-    fn tell_state_if_owed(&mut self) {
-        if self.phase == Phase::Ready && !self.is_wiping && std::mem::take(&mut self.owes_state) {
+    fn send_state_if_needed(&mut self) {
+        if self.phase == Phase::Ready && !self.is_wiping && std::mem::take(&mut self.needs_state_update) {
             self.version = self.new_uuid();
             self.outbox.push(Effect::State(UpdateState {
-                operations: self.stored.operations.told(),
+                operations: self.stored.operations.reportable(),
                 resources: self.stored.total.to_protos(),
                 resource_version_uuid: self.version.clone(),
             }));
@@ -238,32 +238,32 @@ impl Model {
 
     /// Queries the plugin once no operations are in flight, because a volume that is still being created
     /// belongs to no resource yet.
-    fn look_when_idle(&mut self) {
-        let is_wanted = matches!(self.phase, Phase::Recovering | Phase::Resizing) && self.look.is_none();
+    fn query_when_idle(&mut self) {
+        let is_wanted = matches!(self.phase, Phase::Recovering | Phase::Resizing) && self.query.is_none();
         if is_wanted && self.running.is_empty() {
-            let (look, profiles) = (self.new_uuid(), Arc::clone(&self.profiles));
-            self.look = Some(look.clone());
-            let with_volumes = self.phase == Phase::Recovering || self.doubt.is_some();
-            self.outbox.push(Effect::Look { look, profiles, with_volumes });
+            let (query, profiles) = (self.new_uuid(), Arc::clone(&self.profiles));
+            self.query = Some(query.clone());
+            let with_volumes = self.phase == Phase::Recovering || self.incomplete_query.is_some();
+            self.outbox.push(Effect::Query { query, profiles, with_volumes });
         }
     }
 
-    fn looked(&mut self, look: Uuid, found: Option<Found>) {
-        if self.look.as_ref() != Some(&look) {
+    fn handle_query_result(&mut self, query: Uuid, inventory: Option<Inventory>) {
+        if self.query.as_ref() != Some(&query) {
             return;
         }
-        let Some(found) = found else {
-            return self.outbox.push(Effect::After(LOOK_AGAIN_WAIT, Timer::Look(look)));
+        let Some(inventory) = inventory else {
+            return self.outbox.push(Effect::After(QUERY_RETRY_DELAY, Timer::Query(query)));
         };
-        self.doubt = found.is_doubtful.then(|| look.clone());
-        if found.is_doubtful {
-            self.outbox.push(Effect::After(DOUBT_WAIT, Timer::Look(look)));
+        self.incomplete_query = inventory.is_incomplete.then(|| query.clone());
+        if inventory.is_incomplete {
+            self.outbox.push(Effect::After(INCOMPLETE_QUERY_RETRY_DELAY, Timer::Query(query)));
         }
-        let total = self.owner.reconcile(&self.stored.total, &found);
-        self.owes_state |= self.phase == Phase::Recovering;
+        let total = self.owner.reconcile(&self.stored.total, &inventory);
+        self.needs_state_update |= self.phase == Phase::Recovering;
         if total != self.stored.total {
-            (self.stored.total, self.owes_state) = (total, true);
-            self.outbox.record_all();
+            (self.stored.total, self.needs_state_update) = (total, true);
+            self.outbox.request_snapshot();
         }
         self.enter(Phase::Ready);
     }
@@ -287,20 +287,20 @@ mod tests {
         let owner = Owner { id: "p".into(), reservations: Vec::new() };
         let mut model = Model::new(owner, Stored::default(), Mapping::default(), 1);
         let mut effects = step(&mut model, Input::Subscribed("p".into()));
-        for (is_doubtful, megabytes) in [(true, 1), (true, 2), (false, 3)] {
-            let look = effects.into_iter().find_map(|effect| match effect {
-                Effect::Look { look, with_volumes: true, .. } => Some(look),
+        for (is_incomplete, megabytes) in [(true, 1), (true, 2), (false, 3)] {
+            let query = effects.into_iter().find_map(|effect| match effect {
+                Effect::Query { query, with_volumes: true, .. } => Some(query),
                 _ => None,
             });
-            let found =
-                Found { pools: [("a".to_owned(), megabytes << 20)].into(), volumes: None, is_doubtful };
-            let told = step(&mut model, Input::Looked(look.unwrap(), Some(found)));
-            assert!(told.iter().any(|effect| matches!(effect, Effect::State(_))));
-            let timer = told.into_iter().find_map(|effect| match effect {
+            let inventory =
+                Inventory { pools: [("a".to_owned(), megabytes << 20)].into(), volumes: None, is_incomplete };
+            let emitted = step(&mut model, Input::QueryFinished(query.unwrap(), Some(inventory)));
+            assert!(emitted.iter().any(|effect| matches!(effect, Effect::State(_))));
+            let timer = emitted.into_iter().find_map(|effect| match effect {
                 Effect::After(_, timer) => Some(timer),
                 _ => None,
             });
-            assert_eq!(timer.is_some(), is_doubtful);
+            assert_eq!(timer.is_some(), is_incomplete);
             effects = timer.map(|timer| step(&mut model, Input::Timer(timer))).unwrap_or_default();
         }
     }

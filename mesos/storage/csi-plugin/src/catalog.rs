@@ -7,7 +7,7 @@ use mesos_api::csi::v1;
 use uuid::Uuid;
 
 use crate::options::Backing;
-use crate::record::{Snapshot, Source, Usage, Volume};
+use crate::record::{Capability, Snapshot, Source, Volume};
 use crate::request::{self, Range};
 
 /// The default volume size: 1 GiB.
@@ -27,16 +27,16 @@ pub(crate) struct Catalog {
 
 /// A validated `CreateVolume` request.
 #[derive(Debug)]
-pub(crate) struct Wanted {
+pub(crate) struct VolumeRequest {
     name: String,
     range: Range,
-    usages: Vec<Usage>,
+    usages: Vec<Capability>,
     parameters: BTreeMap<String, String>,
     backing: Option<Backing>,
     source: Option<Source>,
 }
 
-impl Wanted {
+impl VolumeRequest {
     pub(crate) fn read(request: v1::CreateVolumeRequest) -> Result<Self, Status> {
         request::required("name", &request.name)?;
         let usages = request::usages(&request.volume_capabilities)?;
@@ -69,7 +69,7 @@ pub(crate) fn backing(parameters: &BTreeMap<String, String>) -> Result<Option<Ba
 
 /// Selects a backing that supports all the requested capabilities.
 pub(crate) fn backing_for(
-    usages: &[Usage],
+    usages: &[Capability],
     asked: Option<Backing>,
     default: Backing,
 ) -> Result<Backing, Status> {
@@ -102,7 +102,7 @@ impl Catalog {
 
     /// Returns the existing volume with the requested name, if any, or `ALREADY_EXISTS` if it is incompatible
     /// with the request.
-    pub(crate) fn existing(&self, wanted: &Wanted) -> Result<Option<&Volume>, Status> {
+    pub(crate) fn existing(&self, wanted: &VolumeRequest) -> Result<Option<&Volume>, Status> {
         let Some(volume) = self.volumes.values().find(|volume| volume.name == wanted.name) else {
             return Ok(None);
         };
@@ -121,7 +121,12 @@ impl Catalog {
     }
 
     /// Plans a new volume, given the available capacity in bytes.
-    pub(crate) fn plan(&mut self, wanted: Wanted, default: Backing, room: i64) -> Result<Volume, Status> {
+    pub(crate) fn plan(
+        &mut self,
+        wanted: VolumeRequest,
+        default: Backing,
+        available: i64,
+    ) -> Result<Volume, Status> {
         let source = match &wanted.source {
             None => None,
             Some(Source::Snapshot(id)) => match self.snapshots.get(id) {
@@ -155,8 +160,8 @@ impl Catalog {
                 "an image must be at least {IMAGE_MIN} bytes, but {capacity} were requested"
             ));
         }
-        if capacity > room {
-            let text = format!("insufficient capacity: {capacity} bytes requested, {room} available");
+        if capacity > available {
+            let text = format!("insufficient capacity: {capacity} bytes requested, {available} available");
             return Err(Status::resource_exhausted(text));
         }
         Ok(Volume {

@@ -20,10 +20,10 @@ use mesos_api::csi::v1::{
 use mesos_csi::service::Controller;
 use uuid::Uuid;
 
-use crate::catalog::{Wanted, backing, backing_for, page};
+use crate::catalog::{VolumeRequest, backing, backing_for, page};
 use crate::options::{Backing, PublishBy};
 use crate::plugin::Local;
-use crate::record::{Attached, Snapshot, Source, Usage, Volume};
+use crate::record::{Attached, Capability, Snapshot, Source, Volume};
 use crate::request::{self, Range};
 
 /// The optional controller capabilities that this plugin supports.
@@ -55,7 +55,7 @@ impl Controller for Local {
 
     async fn create_volume(&self, request: CreateVolumeRequest) -> Result<CreateVolumeResponse, Status> {
         let reachable = self.is_reachable(request.accessibility_requirements.as_ref());
-        let wanted = Wanted::read(request)?;
+        let wanted = VolumeRequest::read(request)?;
         if !reachable {
             let text = "'accessibility_requirements' excludes this node, the only one on which the plugin can \
                  create volumes";
@@ -65,17 +65,17 @@ impl Controller for Local {
             if let Some(volume) = catalog.existing(&wanted)? {
                 return Ok(CreateVolumeResponse { volume: Some(volume.write(local.topology())) });
             }
-            let room = local.largest(catalog)?;
-            let volume = catalog.plan(wanted, local.options.backing, room)?;
-            local.can_have(volume.backing)?;
+            let available = local.max_volume_size(catalog)?;
+            let volume = catalog.plan(wanted, local.options.backing, available)?;
+            local.check_backing(volume.backing)?;
             let source = volume.source.as_ref().and_then(|source| match source {
                 Source::Snapshot(id) => catalog.snapshots.get(id).map(|it| store.content_of_snapshot(it)),
                 Source::Volume(id) => catalog.volumes.get(id).map(|it| store.content(it)),
             });
-            store.make(&volume, source)?;
-            let answer = volume.write(local.topology());
+            store.create_volume(&volume, source)?;
+            let response = volume.write(local.topology());
             catalog.volumes.insert(volume.id.clone(), volume);
-            Ok(CreateVolumeResponse { volume: Some(answer) })
+            Ok(CreateVolumeResponse { volume: Some(response) })
         })
         .await
     }
@@ -160,24 +160,24 @@ impl Controller for Local {
         self.work(move |local, catalog, _| {
             let volume = catalog.volume(&request.volume_id)?;
             let context = volume.write(local.topology()).volume_context;
-            let wrong = request.volume_capabilities.iter().find_map(|capability| {
-                let usage = Usage::read(capability).map_err(|status| status.message().to_owned());
+            let mismatch = request.volume_capabilities.iter().find_map(|capability| {
+                let usage = Capability::read(capability).map_err(|status| status.message().to_owned());
                 usage.and_then(|usage| usage.fits(volume.backing)).err()
             });
-            let wrong = wrong.or_else(|| {
+            let mismatch = mismatch.or_else(|| {
                 let other = !request.volume_context.is_empty() && request.volume_context != context;
                 other.then(|| "'volume_context' does not match the volume".to_owned())
             });
-            let wrong = wrong.or_else(|| {
+            let mismatch = mismatch.or_else(|| {
                 let other = !request.parameters.is_empty() && request.parameters != volume.parameters;
                 other.then(|| "'parameters' does not match the volume".to_owned())
             });
-            let confirmed = wrong.is_none().then_some(Confirmed {
+            let confirmed = mismatch.is_none().then_some(Confirmed {
                 volume_context: request.volume_context,
                 volume_capabilities: request.volume_capabilities,
                 parameters: request.parameters,
             });
-            Ok(ValidateVolumeCapabilitiesResponse { confirmed, message: wrong.unwrap_or_default() })
+            Ok(ValidateVolumeCapabilitiesResponse { confirmed, message: mismatch.unwrap_or_default() })
         })
         .await
     }
@@ -203,10 +203,11 @@ impl Controller for Local {
         let elsewhere = request.accessible_topology.is_some_and(|asked| !self.is_here(&asked));
         self.work(move |local, catalog, _| {
             // Report zero capacity for volumes that cannot be created.
-            let usages: Result<Vec<Usage>, _> = request.volume_capabilities.iter().map(Usage::read).collect();
+            let usages: Result<Vec<Capability>, _> =
+                request.volume_capabilities.iter().map(Capability::read).collect();
             let kind = usages.and_then(|usages| backing_for(&usages, asked, local.options.backing));
-            let can_be_made = kind.and_then(|backing| local.can_have(backing)).is_ok();
-            let available_capacity = if elsewhere || !can_be_made { 0 } else { local.room(catalog)? };
+            let can_be_made = kind.and_then(|backing| local.check_backing(backing)).is_ok();
+            let available_capacity = if elsewhere || !can_be_made { 0 } else { local.available(catalog)? };
             let maximum_volume_size = Some(available_capacity);
             Ok(GetCapacityResponse { available_capacity, maximum_volume_size, minimum_volume_size: None })
         })
@@ -233,12 +234,12 @@ impl Controller for Local {
                     format!("snapshot '{}' already exists with a different source volume", request.name);
                 return Err(Status::already_exists(text));
             }
-            let room = local.largest(catalog)?;
+            let available = local.max_volume_size(catalog)?;
             let serial = catalog.next_serial();
             let volume = catalog.volume(&request.source_volume_id)?;
-            if volume.capacity > room {
+            if volume.capacity > available {
                 let text = format!(
-                    "insufficient capacity for the snapshot: {} bytes required, {room} available",
+                    "insufficient capacity for the snapshot: {} bytes required, {available} available",
                     volume.capacity
                 );
                 return Err(Status::resource_exhausted(text));
@@ -254,10 +255,10 @@ impl Controller for Local {
                 fs_type: volume.fs_type.clone(),
                 created: i64::try_from(now.as_secs()).unwrap_or_default(),
             };
-            store.snap(&snapshot, volume)?;
-            let answer = snapshot.write();
+            store.create_snapshot(&snapshot, volume)?;
+            let response = snapshot.write();
             catalog.snapshots.insert(snapshot.id.clone(), snapshot);
-            Ok(CreateSnapshotResponse { snapshot: Some(answer) })
+            Ok(CreateSnapshotResponse { snapshot: Some(response) })
         })
         .await
     }
@@ -300,9 +301,9 @@ impl Controller for Local {
             return Err(Status::invalid_argument("'capacity_range' is required"));
         }
         let range = Range::read(request.capacity_range.as_ref())?;
-        let usage = request.volume_capability.as_ref().map(Usage::read).transpose()?;
+        let usage = request.volume_capability.as_ref().map(Capability::read).transpose()?;
         self.work(move |local, catalog, store| {
-            let room = local.largest(catalog)?;
+            let available = local.max_volume_size(catalog)?;
             let volume = catalog.volume(&request.volume_id)?;
             let fits = usage.map_or(Ok(()), |usage| usage.fits(volume.backing));
             fits.map_err(Status::invalid_argument)?;
@@ -311,9 +312,9 @@ impl Controller for Local {
                 return Err(Status::out_of_range(text));
             }
             if range.required > volume.capacity {
-                if range.required - volume.capacity > room {
+                if range.required - volume.capacity > available {
                     return Err(Status::out_of_range(format!(
-                        "insufficient capacity: the volume can grow by at most {room} bytes"
+                        "insufficient capacity: the volume can grow by at most {available} bytes"
                     )));
                 }
                 change(volume, store, |volume| volume.capacity = range.required)?;
@@ -358,7 +359,7 @@ impl Local {
         topology.segments.iter().all(|(key, value)| own.segments.get(key) == Some(value))
     }
 
-    fn can_have(&self, backing: Backing) -> Result<(), Status> {
+    fn check_backing(&self, backing: Backing) -> Result<(), Status> {
         match (backing, self.options.publish_by) {
             (Backing::Image, PublishBy::Link) => Err(Status::invalid_argument(
                 "image volumes require mounting, but this plugin publishes by symbolic link",

@@ -196,7 +196,7 @@ impl Node for Local {
         request: NodeGetVolumeStatsRequest,
     ) -> Result<NodeGetVolumeStatsResponse, Status> {
         request::required("volume_id", &request.volume_id)?;
-        request::place("volume_path", &request.volume_path)?;
+        request::volume_path("volume_path", &request.volume_path)?;
         self.work(move |_, catalog, _| {
             let volume = catalog.volume(&request.volume_id)?;
             let usage = match (access_at(volume, &request.volume_path)?, volume.backing) {
@@ -219,9 +219,9 @@ impl Node for Local {
         request: NodeExpandVolumeRequest,
     ) -> Result<NodeExpandVolumeResponse, Status> {
         request::required("volume_id", &request.volume_id)?;
-        request::place("volume_path", &request.volume_path)?;
+        request::volume_path("volume_path", &request.volume_path)?;
         let range = Range::read(request.capacity_range.as_ref())?;
-        let usage = request.volume_capability.as_ref().map(crate::record::Usage::read).transpose()?;
+        let usage = request.volume_capability.as_ref().map(crate::record::Capability::read).transpose()?;
         self.work(move |_, catalog, store| {
             let volume = catalog.volume(&request.volume_id)?;
             let access = access_at(volume, &request.volume_path)?;
@@ -323,8 +323,8 @@ impl Local {
             (None, wanted) => {
                 let wanted = wanted.unwrap_or_else(|| FILE_SYSTEM.to_owned());
                 // Forcing is safe: the image can only contain the remains of an interrupted `mkfs`.
-                let anyway = if wanted == "xfs" { "-qf" } else { "-qF" };
-                run(&format!("mkfs.{wanted}"), [anyway, &device])?;
+                let force = if wanted == "xfs" { "-qf" } else { "-qF" };
+                run(&format!("mkfs.{wanted}"), [force, &device])?;
                 change(volume, store, |volume| volume.fs_type = Some(wanted.clone()))?;
                 wanted
             }

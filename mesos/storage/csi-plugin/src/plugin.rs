@@ -61,12 +61,12 @@ impl LocalPlugin {
     /// bound.
     pub async fn start(node: &Node, options: Options, socket: &Path) -> Result<Self, StartError> {
         let store = Store::new(options.root.clone());
-        let wrong = |reason: String| StartError::Root { root: options.root.clone(), reason };
+        let to_error = |reason: String| StartError::Root { root: options.root.clone(), reason };
         let read = node.run_blocking({
             let store = store.clone();
             move || Ok((Arc::new(store.lock()?), store.load()?))
         });
-        let (lock, catalog) = read.await.map_err(|error| wrong(error.to_string()))?.map_err(wrong)?;
+        let (lock, catalog) = read.await.map_err(|error| to_error(error.to_string()))?.map_err(to_error)?;
         info!(
             root = %options.root.display(), volumes = catalog.volumes.len(), snapshots = catalog.snapshots.len(),
             "serving volumes"
@@ -97,11 +97,11 @@ impl Local {
         &self,
         work: impl FnOnce(&Self, &mut Catalog, &Store) -> Result<T, Status> + Send + 'static,
     ) -> Result<T, Status> {
-        let ending = |_| Status::unavailable("the plugin is shutting down");
-        let mut catalog = self.catalog.lock().await.map_err(ending)?;
+        let shutting_down = |_| Status::unavailable("the plugin is shutting down");
+        let mut catalog = self.catalog.lock().await.map_err(shutting_down)?;
         let local = self.clone();
         let done = self.node.run_blocking(move || work(&local, &mut catalog, &local.store));
-        done.await.map_err(ending)?
+        done.await.map_err(shutting_down)?
     }
 
     /// Returns the topology from which volumes are accessible: this node.
@@ -111,15 +111,15 @@ impl Local {
     }
 
     /// Returns the number of bytes not yet allocated to volumes or snapshots.
-    pub(crate) fn room(&self, catalog: &Catalog) -> Result<i64, Status> {
+    pub(crate) fn available(&self, catalog: &Catalog) -> Result<i64, Status> {
         Ok(self.size()?.saturating_sub(catalog.used()).max(0))
     }
 
     /// Returns the maximum size of a new volume or snapshot. Most volumes use less than their capacity, so
     /// without a configured limit the disk is overcommitted and each may be as large as the file system.
-    pub(crate) fn largest(&self, catalog: &Catalog) -> Result<i64, Status> {
+    pub(crate) fn max_volume_size(&self, catalog: &Catalog) -> Result<i64, Status> {
         match self.options.capacity {
-            Some(_) => self.room(catalog),
+            Some(_) => self.available(catalog),
             None => self.size(),
         }
     }

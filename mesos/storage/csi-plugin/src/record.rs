@@ -44,7 +44,7 @@ pub(crate) enum Source {
 /// The capability and read-only flag with which a volume is published.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Attached {
-    pub(crate) usage: Usage,
+    pub(crate) usage: Capability,
     pub(crate) readonly: bool,
 }
 
@@ -52,7 +52,7 @@ pub(crate) struct Attached {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Staged {
     pub(crate) path: String,
-    pub(crate) usage: Usage,
+    pub(crate) usage: Capability,
 }
 
 /// The record of a snapshot.
@@ -73,7 +73,7 @@ pub(crate) struct Snapshot {
 
 /// A validated volume capability.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct Usage {
+pub(crate) struct Capability {
     pub(crate) access: Access,
     /// Whether the volume may be published for writing at several paths on the node.
     pub(crate) shared: bool,
@@ -95,31 +95,33 @@ impl Access {
 /// The file system types supported for images.
 pub(crate) const FILE_SYSTEMS: [&str; 3] = ["ext4", "ext3", "xfs"];
 
-impl Usage {
+impl Capability {
     /// Parses and validates a volume capability.
     pub(crate) fn read(capability: &v1::VolumeCapability) -> Result<Self, Status> {
-        let wrong = |text: String| Status::invalid_argument(text);
+        let invalid = |text: String| Status::invalid_argument(text);
         let mode = capability.access_mode.as_ref().map_or(Mode::Unknown, |mode| mode.mode());
         let shared = match mode {
             Mode::SingleNodeWriter | Mode::SingleNodeReaderOnly | Mode::SingleNodeSingleWriter => false,
             Mode::SingleNodeMultiWriter => true,
-            Mode::Unknown => return Err(wrong("'access_mode' is missing or unknown".into())),
+            Mode::Unknown => return Err(invalid("'access_mode' is missing or unknown".into())),
             Mode::MultiNodeReaderOnly | Mode::MultiNodeSingleWriter | Mode::MultiNodeMultiWriter => {
-                return Err(wrong("multi-node access modes are not supported for node-local volumes".into()));
+                return Err(invalid(
+                    "multi-node access modes are not supported for node-local volumes".into(),
+                ));
             }
         };
         let access = match &capability.access_type {
-            None => return Err(wrong("'access_type' is required: set 'block' or 'mount'".into())),
+            None => return Err(invalid("'access_type' is required: set 'block' or 'mount'".into())),
             Some(AccessType::Block(_)) => Access::Block,
             Some(AccessType::Mount(MountVolume { fs_type, mount_flags, volume_mount_group })) => {
                 if !fs_type.is_empty() && !FILE_SYSTEMS.contains(&fs_type.as_str()) {
-                    return Err(wrong(format!(
+                    return Err(invalid(format!(
                         "unsupported 'fs_type' '{fs_type}': expected one of {}",
                         FILE_SYSTEMS.join(", ")
                     )));
                 }
                 if !volume_mount_group.is_empty() {
-                    return Err(wrong("'volume_mount_group' is not supported".into()));
+                    return Err(invalid("'volume_mount_group' is not supported".into()));
                 }
                 Access::Mount { fs_type: fs_type.clone(), flags: mount_flags.clone() }
             }

@@ -6,7 +6,7 @@ use std::path::{Component, Path};
 use libprocess_grpc::Status;
 use mesos_api::csi::v1::{CapacityRange, VolumeCapability};
 
-use crate::record::Usage;
+use crate::record::Capability;
 
 /// The length limit for names and IDs.
 const TEXT_MAX: usize = 128;
@@ -23,20 +23,20 @@ pub(crate) fn required<'a>(field: &str, value: &'a str) -> Result<&'a str, Statu
 }
 
 fn text<'a>(field: &str, value: &'a str, max: usize) -> Result<&'a str, Status> {
-    let wrong = |what: String| Err(Status::invalid_argument(format!("'{field}' {what}")));
+    let invalid = |what: String| Err(Status::invalid_argument(format!("'{field}' {what}")));
     match value {
-        "" => wrong("is required".into()),
+        "" => invalid("is required".into()),
         _ if value.len() > max => {
-            wrong(format!("is {} bytes long, exceeding the limit of {max}", value.len()))
+            invalid(format!("is {} bytes long, exceeding the limit of {max}", value.len()))
         }
-        _ if value.chars().any(|letter| letter.is_control()) => wrong("contains control characters".into()),
+        _ if value.chars().any(|letter| letter.is_control()) => invalid("contains control characters".into()),
         _ => Ok(value),
     }
 }
 
 /// Validates a `volume_path`. It is only compared with the volume's recorded paths, and is never opened
 /// unless it matches one.
-pub(crate) fn place<'a>(field: &str, value: &'a str) -> Result<&'a str, Status> {
+pub(crate) fn volume_path<'a>(field: &str, value: &'a str) -> Result<&'a str, Status> {
     text(field, value, PATH_MAX)
 }
 
@@ -51,16 +51,16 @@ pub(crate) fn path<'a>(field: &str, value: &'a str) -> Result<&'a Path, Status> 
 }
 
 /// Parses a required volume capability.
-pub(crate) fn usage(capability: Option<&VolumeCapability>) -> Result<Usage, Status> {
-    Usage::read(capability.ok_or_else(|| Status::invalid_argument("'volume_capability' is required"))?)
+pub(crate) fn usage(capability: Option<&VolumeCapability>) -> Result<Capability, Status> {
+    Capability::read(capability.ok_or_else(|| Status::invalid_argument("'volume_capability' is required"))?)
 }
 
 /// Parses a list of volume capabilities, which must not be empty.
-pub(crate) fn usages(capabilities: &[VolumeCapability]) -> Result<Vec<Usage>, Status> {
+pub(crate) fn usages(capabilities: &[VolumeCapability]) -> Result<Vec<Capability>, Status> {
     if capabilities.is_empty() {
         return Err(Status::invalid_argument("'volume_capabilities' is required"));
     }
-    capabilities.iter().map(Usage::read).collect()
+    capabilities.iter().map(Capability::read).collect()
 }
 
 pub(crate) fn map(field: &str, value: &BTreeMap<String, String>) -> Result<(), Status> {
@@ -82,12 +82,12 @@ pub(crate) struct Range {
 impl Range {
     pub(crate) fn read(range: Option<&CapacityRange>) -> Result<Self, Status> {
         let Some(range) = range else { return Ok(Self { required: 0, limit: i64::MAX }) };
-        let wrong = |text: &str| Err(Status::invalid_argument(format!("'capacity_range' {text}")));
+        let invalid = |text: &str| Err(Status::invalid_argument(format!("'capacity_range' {text}")));
         match (range.required_bytes, range.limit_bytes) {
-            (0, 0) => wrong("must set 'required_bytes' or 'limit_bytes'"),
-            (required, limit) if required < 0 || limit < 0 => wrong("must not be negative"),
+            (0, 0) => invalid("must set 'required_bytes' or 'limit_bytes'"),
+            (required, limit) if required < 0 || limit < 0 => invalid("must not be negative"),
             (required, limit) if limit != 0 && required > limit => {
-                wrong("has a 'limit_bytes' below its 'required_bytes'")
+                invalid("has a 'limit_bytes' below its 'required_bytes'")
             }
             (required, 0) => Ok(Self { required, limit: i64::MAX }),
             (required, limit) => Ok(Self { required, limit }),

@@ -92,14 +92,14 @@ impl Store {
 
     fn read<T: DeserializeOwned>(&self, kind: Kind) -> Result<Vec<T>, String> {
         let directory = self.root.join(kind.name());
-        let wrong = |path: &Path, error: &dyn std::fmt::Display| format!("{}: {error}", path.display());
-        fs::create_dir_all(&directory).map_err(|error| wrong(&directory, &error))?;
+        let to_error = |path: &Path, error: &dyn std::fmt::Display| format!("{}: {error}", path.display());
+        fs::create_dir_all(&directory).map_err(|error| to_error(&directory, &error))?;
         let mut records = Vec::new();
-        for entry in fs::read_dir(&directory).map_err(|error| wrong(&directory, &error))? {
-            let path = entry.map_err(|error| wrong(&directory, &error))?.path();
+        for entry in fs::read_dir(&directory).map_err(|error| to_error(&directory, &error))? {
+            let path = entry.map_err(|error| to_error(&directory, &error))?.path();
             let record = path.join("record.json");
             // An error from the existence check must not be mistaken for a missing record.
-            if !record.try_exists().map_err(|error| wrong(&record, &error))? {
+            if !record.try_exists().map_err(|error| to_error(&record, &error))? {
                 // Other programs, such as the agent and Docker, also use a directory named `volumes`.
                 if path.file_name().and_then(OsStr::to_str).is_none_or(|name| Uuid::try_parse(name).is_err())
                 {
@@ -112,8 +112,9 @@ impl Store {
                 }
                 continue;
             }
-            let text = stout::fs::read_text(&record, RECORD_MAX).map_err(|error| wrong(&record, &error))?;
-            records.push(serde_json::from_str(&text).map_err(|error| wrong(&record, &error))?);
+            let text =
+                stout::fs::read_text(&record, RECORD_MAX).map_err(|error| to_error(&record, &error))?;
+            records.push(serde_json::from_str(&text).map_err(|error| to_error(&record, &error))?);
         }
         Ok(records)
     }
@@ -130,7 +131,7 @@ impl Store {
     }
 
     /// Creates a volume, either empty or as a copy of `source`.
-    pub(crate) fn make(&self, volume: &Volume, source: Option<PathBuf>) -> Result<(), Status> {
+    pub(crate) fn create_volume(&self, volume: &Volume, source: Option<PathBuf>) -> Result<(), Status> {
         let path = self.content(volume);
         let made = self.fill(&path, volume.backing, source).and_then(|()| {
             if volume.backing == Backing::Image {
@@ -142,7 +143,7 @@ impl Store {
     }
 
     /// Creates a snapshot by copying the volume's current content.
-    pub(crate) fn snap(&self, snapshot: &Snapshot, volume: &Volume) -> Result<(), Status> {
+    pub(crate) fn create_snapshot(&self, snapshot: &Snapshot, volume: &Volume) -> Result<(), Status> {
         let path = self.directory(Kind::Snapshots, &snapshot.id).join(name_of(volume.backing));
         let made = self.fill(&path, volume.backing, Some(self.content(volume)));
         let made = made.and_then(|()| self.write(Kind::Snapshots, &snapshot.id, snapshot));

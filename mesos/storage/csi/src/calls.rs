@@ -2,9 +2,9 @@
 
 use mesos_api::csi::v1;
 
-use crate::answer::Answer;
-use crate::older::{v0_1, v0_2};
-use crate::wire::{Sent, Version, Wire};
+use crate::legacy::{v0_1, v0_2};
+use crate::response::ValidateResponse;
+use crate::wire::{ResponseFuture, Version, Wire};
 
 /// A CSI call, represented by its version 1 request message.
 ///
@@ -12,13 +12,13 @@ use crate::wire::{Sent, Version, Wire};
 /// plugin of any supported version.
 pub trait Call: prost::Message + Clone + Default + 'static {
     /// The response message.
-    type Response: Answer + prost::Message + Default + 'static;
+    type Response: ValidateResponse + prost::Message + Default + 'static;
 
     /// The RPC name in the specification, such as `CreateVolume`.
     const NAME: &'static str;
 
     #[doc(hidden)]
-    fn send(self, wire: &Wire) -> Sent<Self::Response>;
+    fn send(self, wire: &Wire) -> ResponseFuture<Self::Response>;
 }
 
 /// The names of all calls, for registering metrics.
@@ -106,7 +106,7 @@ macro_rules! client {
 
                 const NAME: &'static str = stringify!($name);
 
-                fn send(self, wire: &Wire) -> Sent<Self::Response> {
+                fn send(self, wire: &Wire) -> ResponseFuture<Self::Response> {
                     match wire.version() {
                         Version::V1 => wire.unary(concat!("/", $path, "/", stringify!($name)), self),
                         Version::V0_2 => v0_2::$method(wire, self),

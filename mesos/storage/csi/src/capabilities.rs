@@ -41,9 +41,9 @@ impl Capabilities {
     ///
     /// Fails if the call to the plugin fails.
     pub async fn of_controller(controller: &Plugin) -> Result<Self, CallError> {
-        let answer = controller.call(ControllerGetCapabilitiesRequest::default()).await?;
+        let response = controller.call(ControllerGetCapabilitiesRequest::default()).await?;
         let has = |wanted: ControllerRpc| {
-            answer.capabilities.iter().any(|capability| match &capability.r#type {
+            response.capabilities.iter().any(|capability| match &capability.r#type {
                 Some(controller_service_capability::Type::Rpc(rpc)) => rpc.r#type() == wanted,
                 None => false,
             })
@@ -76,9 +76,9 @@ impl Capabilities {
         }
         // CSI 0.1 has this call but defines no node capabilities.
         if node_service.version() != Version::V0_1 {
-            let answer = node_service.call(NodeGetCapabilitiesRequest::default()).await?;
+            let response = node_service.call(NodeGetCapabilitiesRequest::default()).await?;
             self.stage_unstage_volume =
-                answer.capabilities.iter().any(|capability| match &capability.r#type {
+                response.capabilities.iter().any(|capability| match &capability.r#type {
                     Some(node_service_capability::Type::Rpc(rpc)) => {
                         rpc.r#type() == NodeRpc::StageUnstageVolume
                     }

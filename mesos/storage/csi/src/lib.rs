@@ -54,25 +54,32 @@
 
 #![forbid(unsafe_code)]
 
-mod answer;
 mod calls;
 mod capabilities;
 mod error;
+mod legacy;
 mod metrics;
-mod older;
 mod plugin;
+mod response;
 mod retry;
 pub mod service;
 mod volumes;
 mod wire;
 
-pub use answer::Answer;
 pub use calls::Call;
 pub use capabilities::Capabilities;
 pub use error::{CallError, ConnectError};
 pub use metrics::Metrics;
 pub use plugin::{Plugin, PluginOptions};
+pub use response::ValidateResponse;
+#[deprecated(note = "use `ValidateResponse`")]
+#[doc(hidden)]
+pub use response::ValidateResponse as Answer;
 pub use retry::Retry;
 pub use tonic::async_trait;
-pub use volumes::{Layout, MOUNT_MAX, VolumeInfo, Volumes, VolumesError, VolumesOptions, boot_id};
+pub use volumes::{Layout, MOUNT_TIMEOUT, VolumeInfo, Volumes, VolumesError, VolumesOptions, boot_id};
 pub use wire::{Service, Version};
+
+#[deprecated(note = "use `MOUNT_TIMEOUT`")]
+#[doc(hidden)]
+pub const MOUNT_MAX: std::time::Duration = MOUNT_TIMEOUT;

@@ -9,11 +9,11 @@ use libprocess_grpc::{CallOptions, Channel, Code, Runtime, Status};
 use mesos_api::csi::{v0_1, v1};
 use tracing::{debug, info};
 
-use crate::answer::Answer;
 use crate::calls::Call;
 use crate::error::{CallError, ConnectError};
+use crate::legacy::v0_1::is_supported;
 use crate::metrics::Metrics;
-use crate::older::v0_1::is_supported;
+use crate::response::ValidateResponse;
 use crate::retry::Retry;
 use crate::wire::{Service, Version, Wire};
 
@@ -94,7 +94,7 @@ impl Plugin {
             service,
             deadline: options.start_max,
         };
-        wire.version = match spoken(&wire).await {
+        wire.version = match detect_version(&wire).await {
             Ok(Some(version)) => version,
             Ok(None) => return Err(ConnectError::Version { endpoint: endpoint.to_owned() }),
             Err(status) => return Err(silent(status.message().to_owned())),
@@ -108,7 +108,7 @@ impl Plugin {
             identity: Arc::default(),
             missed: Arc::default(),
         };
-        match node.clock().timeout(options.start_max, plugin.get_ready()).await {
+        match node.clock().timeout(options.start_max, plugin.wait_until_ready()).await {
             Some(Ok(identity)) => plugin.identity = Arc::new(identity),
             Some(Err(source)) => return Err(ConnectError::Probe { endpoint: endpoint.to_owned(), source }),
             None => return Err(silent("the plugin reports that it is not ready".to_owned())),
@@ -117,7 +117,7 @@ impl Plugin {
     }
 
     /// Queries the plugin's identity and probes it until it is ready.
-    async fn get_ready(&self) -> Result<Identity, CallError> {
+    async fn wait_until_ready(&self) -> Result<Identity, CallError> {
         let capabilities = self.call(v1::GetPluginCapabilitiesRequest::default()).await?.capabilities;
         let info = self.call(v1::GetPluginInfoRequest::default()).await?;
         while !self.call(v1::ProbeRequest::default()).await?.ready.unwrap_or(true) {
@@ -151,17 +151,23 @@ impl Plugin {
     /// Completes when the plugin is hung: it has not responded to a probe within `timeout`, or three
     /// consecutive attempts of other calls have timed out. A plugin that reports itself as unhealthy is not
     /// considered hung.
-    pub async fn hangs(&self, patience: Duration) {
+    pub async fn wait_until_hung(&self, timeout: Duration) {
         self.missed.store(0, Ordering::Relaxed);
         // Require two missed probes, because one may time out when this process itself is stalled.
-        let wire = Wire { deadline: patience / 2, ..self.wire.clone() };
+        let wire = Wire { deadline: timeout / 2, ..self.wire.clone() };
         let mut silent = 0;
         while silent < 2 && self.missed.load(Ordering::Relaxed) < MISSED_MAX {
-            let _ = self.node.clock().sleep(patience / 6).await;
-            let asked = self.node.now();
-            let is_well = matches!(v1::ProbeRequest::default().send(&wire).await, Ok(Ok(_)));
-            silent = if is_well || self.node.now() - asked < wire.deadline { 0 } else { silent + 1 };
+            let _ = self.node.clock().sleep(timeout / 6).await;
+            let started = self.node.now();
+            let is_healthy = matches!(v1::ProbeRequest::default().send(&wire).await, Ok(Ok(_)));
+            silent = if is_healthy || self.node.now() - started < wire.deadline { 0 } else { silent + 1 };
         }
+    }
+
+    #[deprecated(note = "use `wait_until_hung`")]
+    #[doc(hidden)]
+    pub async fn hangs(&self, timeout: Duration) {
+        self.wait_until_hung(timeout).await;
     }
 
     /// Makes a call, retrying according to the [retry policy](PluginOptions::retry).
@@ -187,20 +193,20 @@ impl Plugin {
         loop {
             tries += 1;
             let counted = self.options.metrics.begin(C::NAME);
-            let asked = self.node.now();
+            let started = self.node.now();
             let sent = call.clone().send(&self.wire).await;
-            let answer =
+            let response =
                 sent.map_err(|error| CallError::Ended { call: C::NAME, reason: error.to_string() })?;
-            let is_missed = answer.is_err() && self.node.now() - asked >= self.wire.deadline;
+            let is_missed = response.is_err() && self.node.now() - started >= self.wire.deadline;
             if !is_missed {
                 self.missed.store(0, Ordering::Relaxed);
             }
-            let status = match answer {
-                Ok(answer) => {
-                    let checked = answer.check();
+            let status = match response {
+                Ok(response) => {
+                    let checked = response.check();
                     counted.end(checked.is_ok());
                     return match checked {
-                        Ok(()) => Ok(answer),
+                        Ok(()) => Ok(response),
                         Err(reason) => Err(CallError::Answer { call: C::NAME, reason }),
                     };
                 }
@@ -228,12 +234,12 @@ fn failed<C: Call>(status: &Status, tries: u32) -> CallError {
 
 /// Waits for the plugin to listen and returns the newest CSI version that it implements, or `None` if it
 /// implements no supported version.
-async fn spoken(wire: &Wire) -> Result<Option<Version>, Status> {
+async fn detect_version(wire: &Wire) -> Result<Option<Version>, Status> {
     for (version, path) in
         [(Version::V1, "/csi.v1.Identity/Probe"), (Version::V0_2, "/csi.v0.Identity/Probe")]
     {
-        let answer = wire.unary::<_, v1::ProbeResponse>(path, v1::ProbeRequest::default());
-        match answer.await.map_err(|error| Status::unavailable(error.to_string()))? {
+        let response = wire.unary::<_, v1::ProbeResponse>(path, v1::ProbeRequest::default());
+        match response.await.map_err(|error| Status::unavailable(error.to_string()))? {
             Err(status) if status.code() == Code::Unimplemented => {}
             // The plugin is unreachable.
             Err(status) if matches!(status.code(), Code::Unavailable | Code::DeadlineExceeded) => {
@@ -245,9 +251,9 @@ async fn spoken(wire: &Wire) -> Result<Option<Version>, Status> {
     }
     let options = CallOptions::default().deadline(wire.deadline);
     let request = v0_1::GetSupportedVersionsRequest::default();
-    let answer = wire.runtime.call(&wire.channel, "/csi.Identity/GetSupportedVersions", request, options);
-    match answer.await.map_err(|error| Status::unavailable(error.to_string()))? {
-        Ok(answer) => Ok(is_supported(&answer).then_some(Version::V0_1)),
+    let response = wire.runtime.call(&wire.channel, "/csi.Identity/GetSupportedVersions", request, options);
+    match response.await.map_err(|error| Status::unavailable(error.to_string()))? {
+        Ok(response) => Ok(is_supported(&response).then_some(Version::V0_1)),
         Err(status) if status.code() == Code::Unimplemented => Ok(None),
         Err(status) => Err(status),
     }

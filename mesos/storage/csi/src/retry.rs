@@ -32,14 +32,18 @@ impl Retry {
 
     /// Retries until the plugin responds. Use it for calls where giving up would leave it unknown whether a
     /// volume exists. The first delay is at most one second, and the longest is ten minutes.
-    pub const UNTIL_ANSWERED: Retry =
+    pub const UNLIMITED: Retry =
         Retry { wait: Duration::from_secs(1), wait_max: Duration::from_mins(10), tries: u32::MAX };
+
+    #[deprecated(note = "use `UNLIMITED`")]
+    #[doc(hidden)]
+    pub const UNTIL_ANSWERED: Retry = Self::UNLIMITED;
 
     /// Returns the delay before the next attempt, given that `tries` attempts were made and the last one
     /// failed with `code`, or `None` if the call should not be retried. `random` is a jitter factor between 0
     /// and 1.
     pub fn after(&self, code: Code, tries: u32, random: f64) -> Option<Duration> {
-        if tries >= self.tries || !is_worth_repeating(code) {
+        if tries >= self.tries || !is_transient(code) {
             return None;
         }
         Some(Backoff::new(self.wait, self.wait_max).nth(tries).mul_f64(random.clamp(0.0, 1.0)))
@@ -47,7 +51,7 @@ impl Retry {
 }
 
 /// Returns whether the error is transient, so that the same call may succeed later.
-fn is_worth_repeating(code: Code) -> bool {
+fn is_transient(code: Code) -> bool {
     matches!(code, Code::Unavailable | Code::DeadlineExceeded | Code::Aborted)
 }
 
@@ -62,7 +66,7 @@ mod tests {
         let seconds = |seconds| Some(Duration::from_secs(seconds));
         assert_eq!(waits, [seconds(1), seconds(2), seconds(4), seconds(5), seconds(5), None]);
         assert_eq!(retry.after(Code::Unavailable, 2, 0.5), seconds(1));
-        assert_eq!(Retry::UNTIL_ANSWERED.after(Code::Aborted, 4_000_000, 1.0), seconds(600));
+        assert_eq!(Retry::UNLIMITED.after(Code::Aborted, 4_000_000, 1.0), seconds(600));
         assert_eq!(Retry::NEVER.after(Code::Unavailable, 1, 1.0), None);
     }
 

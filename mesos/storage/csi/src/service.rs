@@ -14,7 +14,7 @@ use tonic::server::NamedService;
 
 use crate::calls::table;
 
-type Answered = Pin<Box<dyn Future<Output = Result<http::Response<Body>, Infallible>> + Send>>;
+type HttpResponseFuture = Pin<Box<dyn Future<Output = Result<http::Response<Body>, Infallible>> + Send>>;
 
 macro_rules! server {
     ($(
@@ -62,22 +62,22 @@ macro_rules! server {
         impl<T: $service> Service<http::Request<Body>> for $server<T> {
             type Response = http::Response<Body>;
             type Error = Infallible;
-            type Future = Answered;
+            type Future = HttpResponseFuture;
 
             fn poll_ready(&mut self, _: &mut Context<'_>) -> Poll<Result<(), Infallible>> {
                 Poll::Ready(Ok(()))
             }
 
-            fn call(&mut self, request: http::Request<Body>) -> Answered {
+            fn call(&mut self, request: http::Request<Body>) -> HttpResponseFuture {
                 let (service, path) = (Arc::clone(&self.0), request.uri().path().to_owned());
                 Box::pin(async move {
                     Ok(match path.as_str() {
                         $(concat!("/", $path, "/", stringify!($name)) => {
-                            let answer = move |request| {
+                            let response = move |request| {
                                 let service = Arc::clone(&service);
                                 async move { service.$method(request).await }
                             };
-                            serve_unary(request, answer).await
+                            serve_unary(request, response).await
                         })*
                         path => Status::unimplemented(format!("unknown CSI method {path}")).into_http(),
                     })

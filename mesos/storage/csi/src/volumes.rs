@@ -147,7 +147,7 @@ impl Volumes {
         if !self.options.capabilities.list_volumes {
             return Ok(Vec::new());
         }
-        let nonsense = |reason: String| CallError::Answer { call: "ListVolumes", reason };
+        let invalid = |reason: String| CallError::Answer { call: "ListVolumes", reason };
         // Request the full list if possible, because some plugins stop after the first page.
         let mut max_entries = 0;
         // Limit the number of pages, because empty pages could otherwise continue forever.
@@ -166,14 +166,14 @@ impl Volumes {
             for volume in page.entries.into_iter().filter_map(|entry| entry.volume) {
                 let info = VolumeInfo::from(volume);
                 if let Some(twice) = volumes.insert(info.id.clone(), info) {
-                    return Err(nonsense(format!("volume {:?} appears on two pages", twice.id)).into());
+                    return Err(invalid(format!("volume {:?} appears on two pages", twice.id)).into());
                 }
             }
             if volumes.len() > VOLUMES_MAX {
-                return Err(nonsense(format!("the list exceeds the limit of {VOLUMES_MAX} volumes")).into());
+                return Err(invalid(format!("the list exceeds the limit of {VOLUMES_MAX} volumes")).into());
             }
             if page.next_token.is_empty() {
-                self.spare(volumes.keys().cloned().collect());
+                self.protect(volumes.keys().cloned().collect());
                 return Ok(volumes.into_values().collect());
             }
             if page.next_token == starting_token {
@@ -181,7 +181,7 @@ impl Volumes {
             }
             starting_token = page.next_token;
         }
-        Err(nonsense(format!("pagination does not terminate (volumes listed: {})", volumes.len())).into())
+        Err(invalid(format!("pagination does not terminate (volumes listed: {})", volumes.len())).into())
     }
 
     /// Returns the capacity in bytes available on this node for new volumes with this capability and these
@@ -203,16 +203,16 @@ impl Volumes {
             parameters: parameters.clone(),
             accessible_topology: self.options.capabilities.topology.clone(),
         };
-        let answer = match self.options.controller.call(request).await {
+        let response = match self.options.controller.call(request).await {
             // Profiles are never removed, and this one may be intended for another plugin.
             Err(error) if error.code() == Some(Code::InvalidArgument) => {
                 warn!(%error, "plugin rejected the volume capability or parameters; assuming zero capacity");
                 return Ok(0);
             }
-            answer => answer?,
+            response => response?,
         };
         // Response validation has already rejected negative values.
-        Ok(u64::try_from(answer.available_capacity).unwrap_or_default())
+        Ok(u64::try_from(response.available_capacity).unwrap_or_default())
     }
 
     /// Creates a volume of `bytes` bytes that is accessible from this node. The call is idempotent: the same
@@ -245,21 +245,21 @@ impl Volumes {
             accessibility_requirements: self.options.capabilities.topology.as_ref().map(topology),
             ..CreateVolumeRequest::default()
         };
-        let answer = self.options.controller.call_with(request, Retry::UNTIL_ANSWERED).await?;
-        let info = VolumeInfo::from(answer.volume.unwrap_or_default());
+        let response = self.options.controller.call_with(request, Retry::UNLIMITED).await?;
+        let info = VolumeInfo::from(response.volume.unwrap_or_default());
         if info.capacity != 0 && info.capacity < bytes {
             let reason =
                 format!("'volume.capacity_bytes' is {}, but {bytes} bytes were requested", info.capacity);
             // Delete the useless volume, unless the plugin returned the ID of a pre-existing one.
             let id = info.id.clone();
-            let is_old = self.pid.ask(move |process, _cx| process.is_old(&id));
-            if !is_old.await.map_err(|_| VolumesError::Ended)? {
+            let is_preexisting = self.pid.ask(move |process, _cx| process.is_preexisting(&id));
+            if !is_preexisting.await.map_err(|_| VolumesError::Ended)? {
                 self.delete_in_storage(&info.id).await?;
             }
             return Err(CallError::Answer { call: "CreateVolume", reason }.into());
         }
         let volume = Volume::created(capability.clone(), info.context.clone(), parameters.clone());
-        self.recall(&info.id, volume);
+        self.register(&info.id, volume);
         Ok(info)
     }
 
@@ -291,24 +291,39 @@ impl Volumes {
             parameters: parameters.clone(),
             secrets: self.options.secrets.clone(),
         };
-        let answer = self.options.controller.call(request).await?;
-        if answer.confirmed.is_none() {
-            return Err(unusable(&answer.message));
+        let response = self.options.controller.call(request).await?;
+        if response.confirmed.is_none() {
+            return Err(unusable(&response.message));
         }
-        self.recall(&info.id, Volume::created(capability.clone(), info.context.clone(), parameters.clone()));
+        self.register(
+            &info.id,
+            Volume::created(capability.clone(), info.context.clone(), parameters.clone()),
+        );
         Ok(())
     }
 
     /// Registers a volume that was created or adopted earlier. Does nothing if it is already registered.
-    pub fn recall(&self, id: &str, volume: Volume) {
+    pub fn register(&self, id: &str, volume: Volume) {
         let id = id.to_owned();
         self.pid.tell(move |process, _cx| process.add(id, volume));
     }
 
+    #[deprecated(note = "use `register`")]
+    #[doc(hidden)]
+    pub fn recall(&self, id: &str, volume: Volume) {
+        self.register(id, volume);
+    }
+
     /// Sets the IDs of the volumes known to exist, whether in use or not. They are never deleted if the
     /// plugin wrongly returns one of them as a new volume.
+    pub fn protect(&self, ids: BTreeSet<String>) {
+        self.pid.tell(move |process, _cx| process.protect(ids));
+    }
+
+    #[deprecated(note = "use `protect`")]
+    #[doc(hidden)]
     pub fn spare(&self, ids: BTreeSet<String>) {
-        self.pid.tell(move |process, _cx| process.spare(ids));
+        self.protect(ids);
     }
 
     /// Publishes a volume on this node and returns its target path.
@@ -320,7 +335,7 @@ impl Volumes {
         let entry = self.find(id).await?.ok_or_else(|| VolumesError::Unknown(id.to_owned()))?;
         let mut volume = entry.lock().await.map_err(|_| VolumesError::Ended)?;
         let volume = volume.as_mut().ok_or_else(|| VolumesError::Unknown(id.to_owned()))?;
-        self.bring(id, volume, Goal::Published).await?;
+        self.transition(id, volume, Goal::Published).await?;
         Ok(self.options.layout.target(id))
     }
 
@@ -335,9 +350,9 @@ impl Volumes {
         // Hold the lock throughout, so that the volume is not published to a container during the wipe.
         let mut slot = entry.lock().await.map_err(|_| VolumesError::Ended)?;
         let volume = slot.as_mut().ok_or_else(|| VolumesError::Unknown(id.to_owned()))?;
-        if let Err(error) = self.bring(id, volume, Goal::Published).await {
+        if let Err(error) = self.transition(id, volume, Goal::Published).await {
             let is_missed = matches!(&error, VolumesError::Call(call) if call.code() == Some(Code::NotFound));
-            return if is_missed && self.has_vanished(id, volume).await { Ok(()) } else { Err(error) };
+            return if is_missed && self.is_missing(id, volume).await { Ok(()) } else { Err(error) };
         }
         let target = self.options.layout.target(id);
         let path = directory.map_or_else(|| target.clone(), |directory| target.join(directory));
@@ -353,7 +368,7 @@ impl Volumes {
         let Some(entry) = self.find(id).await? else { return Ok(()) };
         let mut volume = entry.lock().await.map_err(|_| VolumesError::Ended)?;
         let Some(volume) = volume.as_mut() else { return Ok(()) };
-        self.bring(id, volume, Goal::Created).await
+        self.transition(id, volume, Goal::Created).await
     }
 
     /// Unpublishes and unregisters a volume. If `in_storage` is true, also deletes it with `DeleteVolume`,
@@ -369,7 +384,7 @@ impl Volumes {
         if let Some(entry) = self.find(id).await? {
             let mut slot = entry.lock().await.map_err(|_| VolumesError::Ended)?;
             if let Some(volume) = slot.as_mut() {
-                self.bring(id, volume, Goal::Created).await?;
+                self.transition(id, volume, Goal::Created).await?;
                 if in_storage {
                     self.delete_in_storage(id).await?;
                 }
@@ -409,7 +424,7 @@ impl Volumes {
     /// Returns whether the plugin reports that the volume no longer exists. Other calls also return
     /// `NOT_FOUND` for a missing node, and trusting that would expose the data to the next user.
     /// `ValidateVolumeCapabilities` returns it only for a missing volume.
-    async fn has_vanished(&self, id: &str, volume: &Volume) -> bool {
+    async fn is_missing(&self, id: &str, volume: &Volume) -> bool {
         let request = ValidateVolumeCapabilitiesRequest {
             volume_id: id.to_owned(),
             volume_context: volume.record().volume_attributes.clone(),
@@ -422,7 +437,7 @@ impl Volumes {
 
     async fn delete_in_storage(&self, id: &str) -> Result<(), VolumesError> {
         let request = DeleteVolumeRequest { volume_id: id.to_owned(), secrets: self.options.secrets.clone() };
-        undone(self.options.controller.call_with(request, Retry::UNTIL_ANSWERED).await)
+        ignore_not_found(self.options.controller.call_with(request, Retry::UNLIMITED).await)
     }
 
     async fn find(&self, id: &str) -> Result<Option<Entry>, VolumesError> {
@@ -444,7 +459,7 @@ impl Volumes {
     }
 
     /// Makes lifecycle calls until the volume reaches the goal.
-    async fn bring(&self, id: &str, volume: &mut Volume, goal: Goal) -> Result<(), VolumesError> {
+    async fn transition(&self, id: &str, volume: &mut Volume, goal: Goal) -> Result<(), VolumesError> {
         let steps = Steps {
             controller_publish: self.options.capabilities.publish_unpublish_volume,
             node_stage: self.options.capabilities.stage_unstage_volume,
@@ -452,7 +467,7 @@ impl Volumes {
         let before = volume.record().clone();
         while let Some(action) = volume.next(goal, steps, &self.options.boot_id) {
             self.write(id, volume).await?;
-            if let Err(error) = self.take(id, volume, action).await {
+            if let Err(error) = self.execute(id, volume, action).await {
                 warn!(volume = id, ?action, %error, "volume state transition failed");
                 return Err(error);
             }
@@ -464,7 +479,7 @@ impl Volumes {
         Ok(())
     }
 
-    async fn take(&self, id: &str, volume: &mut Volume, action: Action) -> Result<(), VolumesError> {
+    async fn execute(&self, id: &str, volume: &mut Volume, action: Action) -> Result<(), VolumesError> {
         let VolumesOptions { controller, node_service, layout, secrets, .. } = &self.options;
         let record = volume.record().clone();
         let (volume_id, node_id) = (id.to_owned(), self.options.capabilities.node_id.clone());
@@ -521,18 +536,18 @@ impl Volumes {
             }
             Action::NodeUnpublish => {
                 let request = NodeUnpublishVolumeRequest { volume_id, target_path: path(target.clone())? };
-                undone(node_service.call(request).await)?;
+                ignore_not_found(node_service.call(request).await)?;
                 self.on_disk(move || layout::remove_empty(&target)).await?;
             }
             Action::NodeUnstage => {
                 let request = NodeUnstageVolumeRequest { volume_id, staging_target_path };
-                undone(node_service.call(request).await)?;
+                ignore_not_found(node_service.call(request).await)?;
                 let directory = layout.staging(id);
                 self.on_disk(move || layout::remove_empty(&directory)).await?;
             }
             Action::ControllerUnpublish => {
                 let request = ControllerUnpublishVolumeRequest { volume_id, node_id, secrets };
-                undone(controller.call(request).await)?;
+                ignore_not_found(controller.call(request).await)?;
             }
         }
         Ok(())
@@ -541,8 +556,8 @@ impl Volumes {
 
 /// Treats `NOT_FOUND` as success, because a missing volume needs no teardown. Otherwise its disk could never
 /// be destroyed.
-fn undone<T>(answer: Result<T, CallError>) -> Result<(), VolumesError> {
-    match answer {
+fn ignore_not_found<T>(response: Result<T, CallError>) -> Result<(), VolumesError> {
+    match response {
         Err(error) if error.code() != Some(Code::NotFound) => Err(error.into()),
         _ => Ok(()),
     }
@@ -585,4 +600,4 @@ pub fn boot_id() -> String {
 
 /// The call timeout for a plugin that serves containers. It is long because mounting may involve a file
 /// system check.
-pub const MOUNT_MAX: Duration = Duration::from_mins(5);
+pub const MOUNT_TIMEOUT: Duration = Duration::from_mins(5);

@@ -7,7 +7,7 @@ use libprocess::Future;
 use libprocess_grpc::{CallOptions, CallResult, Channel, Runtime, Status};
 
 /// The pending response to one attempt of a call.
-pub(crate) type Sent<T> = Future<CallResult<T>>;
+pub(crate) type ResponseFuture<T> = Future<CallResult<T>>;
 
 /// A supported CSI version.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -58,7 +58,7 @@ impl Wire {
         self.service
     }
 
-    pub(crate) fn unary<Req, Res>(&self, path: &'static str, request: Req) -> Sent<Res>
+    pub(crate) fn unary<Req, Res>(&self, path: &'static str, request: Req) -> ResponseFuture<Res>
     where
         Req: prost::Message + 'static,
         Res: prost::Message + Default + 'static,
@@ -68,7 +68,7 @@ impl Wire {
     }
 
     /// Returns `UNIMPLEMENTED`, without contacting the plugin, for a call that its CSI version lacks.
-    pub(crate) fn absent<T: Send + 'static>(&self, call: &str) -> Sent<T> {
+    pub(crate) fn unsupported<T: Send + 'static>(&self, call: &str) -> ResponseFuture<T> {
         Future::ready(Err(Status::unimplemented(format!("CSI {} does not support {call}", self.version))))
     }
 }

@@ -62,7 +62,7 @@ impl PluginContainer {
 
     /// Returns the endpoint of an externally managed plugin: one whose configuration has an endpoint but
     /// nothing to launch.
-    pub(crate) fn running_at(&self) -> Option<&str> {
+    pub(crate) fn external_endpoint(&self) -> Option<&str> {
         let has_program = self.info.command.as_ref()?.value.is_some() || self.info.container.is_some();
         self.variable("CSI_ENDPOINT").filter(|_| !has_program)
     }
@@ -122,7 +122,7 @@ impl PluginContainer {
         })
     }
 
-    fn remember(&self) -> io::Result<()> {
+    fn checkpoint(&self) -> io::Result<()> {
         stout::fs::create_dir_durable(&self.directory)?;
         stout::fs::write_atomic(self.record(), &mesos_api::protobuf::encode(&self.info))
     }
@@ -151,7 +151,7 @@ impl PluginContainer {
     /// Launches the container, or reuses a running one with the same configuration, and returns the plugin's
     /// endpoint.
     pub(crate) async fn start(&self, node: &Node, containers: &dyn Containers) -> Result<String, String> {
-        if let Some(endpoint) = self.running_at() {
+        if let Some(endpoint) = self.external_endpoint() {
             // An earlier configuration may have had a command.
             containers.destroy(&self.id).await.map_err(|error| error.to_string())?;
             return Ok(endpoint.to_owned());
@@ -166,7 +166,7 @@ impl PluginContainer {
         }
         let known = self.clone();
         let socket = node.run_blocking(move || {
-            known.remember()?;
+            known.checkpoint()?;
             known.socket()
         });
         let socket = socket.await.map_err(|error| error.to_string())?.map_err(on_disk)?;
@@ -235,7 +235,7 @@ mod tests {
             shared: Vec::new(),
         };
         assert!(!container.is_as_recorded());
-        container.remember().unwrap();
+        container.checkpoint().unwrap();
         assert!(container.is_as_recorded());
         let socket = container.socket().unwrap();
         assert!(socket.starts_with(&container.sockets), "{}", socket.display());
@@ -291,7 +291,7 @@ mod tests {
             sockets: directory.path().join("long".repeat(SOCKET_PATH_MAX / 4)),
             shared: Vec::new(),
         };
-        container.remember().unwrap();
+        container.checkpoint().unwrap();
         let socket = container.socket().unwrap();
         assert!(socket.starts_with(std::env::temp_dir()) && !container.sockets.exists());
         forget(&container.directory).unwrap();

@@ -16,7 +16,7 @@ use tokio::sync::{mpsc, oneshot};
 use tracing::{info, warn};
 
 use crate::Provider;
-use connection::{Connection, Events, Refused};
+use connection::{Connection, Events, SubscribeError};
 
 /// The connection settings of a resource provider.
 #[derive(Debug, Clone)]
@@ -183,8 +183,8 @@ impl<P: Provider> ProviderProcess<P> {
         cx.run(subscribe, move |process, cx, (outcome, connection)| match outcome {
             _ if subscription != process.subscriptions => {}
             Ok(events) => process.listen(cx, connection, events),
-            Err(Refused::ForNow(reason)) => process.try_again(cx, &reason),
-            Err(Refused::ForGood(reason)) => {
+            Err(SubscribeError::Transient(reason)) => process.retry(cx, &reason),
+            Err(SubscribeError::Permanent(reason)) => {
                 warn!(name = %process.config.info.name, reason, "agent rejected the resource provider's ID; stopping");
                 process.provider.disowned();
                 cx.terminate();
@@ -223,11 +223,11 @@ impl<P: Provider> ProviderProcess<P> {
     fn lost(&mut self, cx: &mut Context<Self>, subscription: u64, reason: &str) {
         if subscription == self.subscriptions && self.link.take().is_some() {
             self.provider.disconnected(&Driver { pid: cx.pid() });
-            self.try_again(cx, reason);
+            self.retry(cx, reason);
         }
     }
 
-    fn try_again(&mut self, cx: &mut Context<Self>, reason: &str) {
+    fn retry(&mut self, cx: &mut Context<Self>, reason: &str) {
         info!(name = %self.config.info.name, reason, "resource provider is not subscribed; retrying");
         let wait = self.config.retry_wait;
         cx.delay(wait, |process, cx| process.connect(cx));

@@ -18,7 +18,7 @@ use crate::{Containers, DiskProfiles};
 const FILE_BYTES_MAX: u64 = 1 << 20;
 
 /// How long a plugin may leave probes unanswered before it is considered hung.
-const PLUGIN_PATIENCE: Duration = Duration::from_secs(30);
+const PLUGIN_PROBE_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Options shared by all local providers of an agent.
 #[derive(Clone)]
@@ -134,7 +134,7 @@ impl LocalProviders {
     /// Fails if a different provider has the same type and name, or if the configuration cannot be written.
     pub async fn add(&self, info: ResourceProviderInfo) -> Result<(), ConfigError> {
         check_id(&info)?;
-        let mut table = self.table.lock().await.map_err(ending)?;
+        let mut table = self.table.lock().await.map_err(shutting_down)?;
         if let Some(entry) = table.known.get(&key(&info)) {
             let (kind, name) = key(&info);
             return if is_same(&entry.info, &info) {
@@ -159,7 +159,7 @@ impl LocalProviders {
     /// Fails if no provider has this type and name, or if the configuration cannot be written.
     pub async fn update(&self, info: ResourceProviderInfo) -> Result<(), ConfigError> {
         check_id(&info)?;
-        let mut table = self.table.lock().await.map_err(ending)?;
+        let mut table = self.table.lock().await.map_err(shutting_down)?;
         let options = table.options.clone();
         let (kind, name) = key(&info);
         let entry = table.known.get_mut(&key(&info)).ok_or(ConfigError::Missing { kind, name })?;
@@ -187,11 +187,12 @@ impl LocalProviders {
     ///
     /// Fails if the configuration file cannot be removed.
     pub async fn remove(&self, kind: &str, name: &str) -> Result<(), ConfigError> {
-        let mut table = self.table.lock().await.map_err(ending)?;
+        let mut table = self.table.lock().await.map_err(shutting_down)?;
         let key = (kind.to_owned(), name.to_owned());
         let Some(entry) = table.known.get_mut(&key) else { return Ok(()) };
         let path = entry.path.clone();
-        let removed = self.node.run_blocking(move || stout::fs::remove_file(path)).await.map_err(ending)?;
+        let removed =
+            self.node.run_blocking(move || stout::fs::remove_file(path)).await.map_err(shutting_down)?;
         removed.map_err(|error| ConfigError::Disk(error.to_string()))?;
         if let Some(running) = entry.running.take() {
             running.stop().await;
@@ -211,12 +212,12 @@ impl LocalProviders {
             fs::rename(&new, &path)?;
             stout::fs::sync_dir(path.parent().unwrap_or(&path))
         };
-        let written: io::Result<()> = self.node.run_blocking(work).await.map_err(ending)?;
+        let written: io::Result<()> = self.node.run_blocking(work).await.map_err(shutting_down)?;
         written.map_err(|error| ConfigError::Disk(error.to_string()))
     }
 }
 
-fn ending(error: libprocess::FutureError) -> ConfigError {
+fn shutting_down(error: libprocess::FutureError) -> ConfigError {
     ConfigError::Disk(error.to_string())
 }
 
@@ -250,7 +251,7 @@ fn launch(node: &Node, options: &LocalOptions, info: &ResourceProviderInfo) -> O
         meta: options.meta,
         containers: options.containers,
         profiles: options.profiles,
-        patience: PLUGIN_PATIENCE,
+        patience: PLUGIN_PROBE_TIMEOUT,
     };
     Some(StorageProvider::start(node, options))
 }

@@ -120,11 +120,17 @@ impl Manager {
     }
 
     /// Handles an HTTP request from a provider.
-    pub async fn answer(&self, request: Request) -> Response {
-        self.take(request).await.unwrap_or_else(|refused| refused)
+    pub async fn handle_request(&self, request: Request) -> Response {
+        self.handle(request).await.unwrap_or_else(|refused| refused)
     }
 
-    async fn take(&self, request: Request) -> Result<Response, Response> {
+    #[deprecated(note = "use `handle_request`")]
+    #[doc(hidden)]
+    pub async fn answer(&self, request: Request) -> Response {
+        self.handle_request(request).await
+    }
+
+    async fn handle(&self, request: Request) -> Result<Response, Response> {
         if request.method != Method::POST {
             return Err(Response::method_not_allowed(&["POST"], &request.method));
         }
@@ -133,10 +139,10 @@ impl Manager {
             Response::bad_request(format!("Failed to validate ResourceProvider::Call: {error}"))
         })?;
         let stream_id = request.header(STREAM_ID).map(str::to_owned);
-        let ending = |_| Response::service_unavailable("The agent is shutting down");
+        let shutting_down = |_| Response::service_unavailable("The agent is shutting down");
         if call.r#type() != Type::Subscribe {
             let taken = self.pid.ask(move |manager, _cx| manager.call(call, stream_id.as_deref()));
-            return taken.await.map_err(ending)?;
+            return taken.await.map_err(shutting_down)?;
         }
         let media = acceptable(&request)?;
         if stream_id.is_some() {
@@ -147,12 +153,15 @@ impl Manager {
         // Run on the node, so that a client disconnect cannot cancel the task between the registry write and
         // the in-memory update.
         let subscribed = self.pid.node().run(async move {
-            let mut slot = this.registry.lock().await.map_err(ending)?;
+            let mut slot = this.registry.lock().await.map_err(shutting_down)?;
             let closed = || Response::service_unavailable(RemovalError::Closed.to_string());
             let id = slot.as_mut().ok_or_else(closed)?.admit(this.pid.node(), &info).await?;
-            this.pid.ask(move |manager, cx| manager.subscribe(cx, id, info, media)).await.map_err(ending)
+            this.pid
+                .ask(move |manager, cx| manager.subscribe(cx, id, info, media))
+                .await
+                .map_err(shutting_down)
         });
-        subscribed.await.map_err(ending)?
+        subscribed.await.map_err(shutting_down)?
     }
 
     /// Forwards an operation to its provider. If the provider is disconnected, the operation is dropped, and
@@ -199,7 +208,7 @@ fn of(kind: event::Type) -> Event {
 }
 
 /// Validates the type and name of a provider or a plugin.
-pub(crate) fn identifiers_are_sound(kind: &str, name: &str) -> Result<(), String> {
+pub(crate) fn validate_type_and_name(kind: &str, name: &str) -> Result<(), String> {
     validation::identifiers("type", kind)?;
     validation::identifier("name", name)
 }

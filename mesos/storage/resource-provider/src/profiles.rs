@@ -17,7 +17,7 @@ use tracing::{info, warn};
 const FILE_BYTES_MAX: usize = 16 << 20;
 
 /// The timeout for fetching profiles from a URL.
-const FETCH_MAX: Duration = Duration::from_secs(30);
+const FETCH_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// The polling interval for a module.
 const MODULE_POLL_INTERVAL: Duration = Duration::from_mins(1);
@@ -25,19 +25,19 @@ const MODULE_POLL_INTERVAL: Duration = Duration::from_mins(1);
 /// The source of disk profiles and its polling schedule.
 #[derive(Debug, Clone)]
 pub struct ProfileSource {
-    place: Place,
+    location: Location,
     poll_interval: Option<Duration>,
     max_random_wait: Duration,
 }
 
 #[derive(Clone)]
-enum Place {
+enum Location {
     File(PathBuf),
     Url(String),
     Module(Arc<dyn DiskProfileAdaptor>),
 }
 
-impl fmt::Debug for Place {
+impl fmt::Debug for Location {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::File(path) => path.fmt(formatter),
@@ -51,8 +51,8 @@ impl ProfileSource {
     /// Creates a source that polls a module every minute.
     #[must_use]
     pub fn from_module(module: Arc<dyn DiskProfileAdaptor>) -> Self {
-        let (place, max_random_wait) = (Place::Module(module), Duration::ZERO);
-        Self { place, poll_interval: Some(MODULE_POLL_INTERVAL), max_random_wait }
+        let (location, max_random_wait) = (Location::Module(module), Duration::ZERO);
+        Self { location, poll_interval: Some(MODULE_POLL_INTERVAL), max_random_wait }
     }
 
     /// Creates a source from the parameters of the module `org_apache_mesos_UriDiskProfileAdaptor`: `uri` (an
@@ -65,11 +65,11 @@ impl ProfileSource {
     pub fn from_parameters<'a>(
         parameters: impl IntoIterator<Item = (&'a str, &'a str)>,
     ) -> Result<Self, String> {
-        let (mut place, mut poll_interval, mut max_random_wait) = (None, None, Duration::ZERO);
+        let (mut location, mut poll_interval, mut max_random_wait) = (None, None, Duration::ZERO);
         for (key, value) in parameters {
             let duration = || stout::duration::parse(value).map_err(|error| format!("'{key}': {error}"));
             match key {
-                "uri" => place = Some(read_place(value)?),
+                "uri" => location = Some(parse_location(value)?),
                 "poll_interval" => {
                     let interval = duration()?;
                     if interval.is_zero() {
@@ -81,18 +81,18 @@ impl ProfileSource {
                 _ => return Err(format!("unknown disk profile adaptor parameter '{key}'")),
             }
         }
-        let place = place.ok_or("'uri' is required")?;
-        Ok(Self { place, poll_interval, max_random_wait })
+        let location = location.ok_or("'uri' is required")?;
+        Ok(Self { location, poll_interval, max_random_wait })
     }
 }
 
-fn read_place(uri: &str) -> Result<Place, String> {
+fn parse_location(uri: &str) -> Result<Location, String> {
     let path = uri.strip_prefix("file://").unwrap_or(uri);
     if path.starts_with('/') {
-        return Ok(Place::File(PathBuf::from(path)));
+        return Ok(Location::File(PathBuf::from(path)));
     }
     if uri.starts_with("http://") || uri.starts_with("https://") {
-        return Ok(Place::Url(uri.to_owned()));
+        return Ok(Location::Url(uri.to_owned()));
     }
     Err(format!("'uri' must be an absolute path or a file://, http:// or https:// URL, got '{uri}'"))
 }
@@ -114,15 +114,15 @@ impl DiskProfiles {
     /// changes a known profile is ignored entirely.
     #[must_use]
     pub fn fetch(node: &Node, source: ProfileSource) -> Self {
-        let (tell, known) = watch::channel(Arc::default());
+        let (sender, known) = watch::channel(Arc::default());
         let on = node.clone();
         node.run(async move {
             let client = Client::new();
             // Poll until every handle has been dropped.
-            while !tell.is_closed() {
-                match read(&on, &client, &source.place).await.and_then(|text| parse(&text)) {
-                    Ok(new) => take(&tell, new),
-                    Err(reason) => warn!(source = ?source.place, reason, "failed to read disk profiles"),
+            while !sender.is_closed() {
+                match read(&on, &client, &source.location).await.and_then(|text| parse(&text)) {
+                    Ok(new) => apply_update(&sender, new),
+                    Err(reason) => warn!(source = ?source.location, reason, "failed to read disk profiles"),
                 }
                 let Some(interval) = source.poll_interval else { break };
                 // Add jitter so that agents do not all poll at the same time.
@@ -130,7 +130,7 @@ impl DiskProfiles {
                 let _ = on.clock().sleep(wait).await;
             }
             // Keep the channel open so that watchers do not see it close.
-            tell.closed().await;
+            sender.closed().await;
         });
         Self { known }
     }
@@ -150,8 +150,8 @@ impl DiskProfiles {
     }
 }
 
-fn take(tell: &watch::Sender<Arc<Mapping>>, new: Mapping) {
-    tell.send_if_modified(|known| {
+fn apply_update(sender: &watch::Sender<Arc<Mapping>>, new: Mapping) {
+    sender.send_if_modified(|known| {
         if let Err(reason) = check_update(known, &new) {
             warn!(reason, "ignoring incompatible disk profile update");
             return false;
@@ -165,18 +165,20 @@ fn take(tell: &watch::Sender<Arc<Mapping>>, new: Mapping) {
     });
 }
 
-async fn read(node: &Node, client: &Client, place: &Place) -> Result<String, String> {
-    match place {
-        Place::File(path) => {
+async fn read(node: &Node, client: &Client, location: &Location) -> Result<String, String> {
+    match location {
+        Location::File(path) => {
             let path = path.clone();
             let read = node.run_blocking(move || stout::fs::read_text(path, FILE_BYTES_MAX as u64));
             read.await.map_err(|error| error.to_string())?.map_err(|error| error.to_string())
         }
-        Place::Module(module) => {
-            let answer = module.get_profiles(Request::new(GetProfilesRequest {})).await;
-            answer.map(|answer| answer.into_inner().profiles).map_err(|status| status.message().to_owned())
+        Location::Module(module) => {
+            let response = module.get_profiles(Request::new(GetProfilesRequest {})).await;
+            response
+                .map(|response| response.into_inner().profiles)
+                .map_err(|status| status.message().to_owned())
         }
-        Place::Url(url) => {
+        Location::Url(url) => {
             let fetched = async {
                 let sent = client.request(Method::GET, url, HeaderMap::new(), Vec::new()).await;
                 let response = sent.map_err(|error| error.to_string())?;
@@ -184,8 +186,8 @@ async fn read(node: &Node, client: &Client, place: &Place) -> Result<String, Str
                 let body = response.bytes(FILE_BYTES_MAX).await.map_err(|error| error.to_string())?;
                 String::from_utf8(body.to_vec()).map_err(|error| error.to_string())
             };
-            let in_time = tokio::time::timeout(FETCH_MAX, fetched).await;
-            in_time.unwrap_or_else(|_| Err(format!("timed out after {FETCH_MAX:?}")))
+            let in_time = tokio::time::timeout(FETCH_TIMEOUT, fetched).await;
+            in_time.unwrap_or_else(|_| Err(format!("timed out after {FETCH_TIMEOUT:?}")))
         }
     }
 }
@@ -209,7 +211,7 @@ mod tests {
             ProfileSource::from_parameters(parameters.iter().copied())
         };
         let source = read(&[("uri", "file:///p"), ("poll_interval", "5secs")]).unwrap();
-        assert!(matches!(source.place, Place::File(path) if path.as_os_str() == "/p"));
+        assert!(matches!(source.location, Location::File(path) if path.as_os_str() == "/p"));
         assert_eq!(source.poll_interval, Some(Duration::from_secs(5)));
         for (parameters, expected) in [
             (&[][..], "'uri' is required"),

@@ -27,7 +27,7 @@ use tokio::sync::watch;
 use tracing::{info, warn};
 
 use crate::driver::{self, Config};
-use crate::manager::identifiers_are_sound;
+use crate::manager::validate_type_and_name;
 use crate::{Containers, DiskProfiles};
 use process::StorageProcess;
 use services::Services;
@@ -74,9 +74,9 @@ pub struct StorageProvider {
 ///
 /// Returns a message that names the invalid field.
 pub fn check(info: &ResourceProviderInfo) -> Result<(), String> {
-    identifiers_are_sound(&info.r#type, &info.name)?;
+    validate_type_and_name(&info.r#type, &info.name)?;
     let plugin = &info.storage.as_ref().ok_or("'storage' is required")?.plugin;
-    identifiers_are_sound(&plugin.r#type, &plugin.name)
+    validate_type_and_name(&plugin.r#type, &plugin.name)
         .map_err(|error| format!("storage.plugin: {error}"))?;
     for service in [ContainerService::ControllerService, ContainerService::NodeService] {
         if container_of(plugin, service).is_none() {
@@ -100,7 +100,7 @@ impl StorageProvider {
         let on = node.clone();
         node.run(async move {
             tokio::select! {
-                () = keep_running(&on, &options) => {}
+                () = supervise(&on, &options) => {}
                 _ = stopping.wait_for(|stop| *stop) => {}
             }
             drop(alive);
@@ -116,7 +116,7 @@ impl StorageProvider {
 }
 
 /// Runs a provider and restarts it whenever it fails.
-async fn keep_running(node: &Node, options: &StorageOptions) {
+async fn supervise(node: &Node, options: &StorageOptions) {
     let mut backoff = Backoff::new(START_WAIT, START_WAIT_MAX);
     loop {
         let reason = match run(node, options, backoff.current()).await {
@@ -165,30 +165,30 @@ async fn run(node: &Node, options: &StorageOptions, start_max: Duration) -> Resu
         profiles.changed().await;
     }
     let volumes = Volumes::start(node, services.volumes.clone()).await.map_err(|error| error.to_string())?;
-    jobs::recall(&volumes, stored.total(), &profiles.known());
+    jobs::register(&volumes, stored.total(), &profiles.known());
 
     let owner = Owner { id: id.clone().unwrap_or_default(), reservations: info.default_reservations.clone() };
     let seed = uuid::Uuid::new_v4().as_u128();
     let model = Model::new(owner, stored, own_profiles(&profiles, info, &plugin), seed);
     let work_dir = options.work_dir.clone();
-    let is_disowned = Arc::new(AtomicBool::new(false));
+    let is_id_rejected = Arc::new(AtomicBool::new(false));
     let process = StorageProcess {
         model,
         volumes: volumes.clone(),
         directory: directory.clone(),
         tail: None,
         work_dir,
-        is_disowned: Arc::clone(&is_disowned),
+        is_id_rejected: Arc::clone(&is_id_rejected),
     };
     let mut config = Config::new(&options.agent, ResourceProviderInfo { id, ..info.clone() });
     config.token.clone_from(&options.token);
     let running = Running { volumes, driver: driver::start(node, config, process) };
     tokio::select! {
         () = services.supervise() => return Ok("the plugin's capabilities changed"),
-        () = pass_profiles(profiles, info, &plugin, &running.driver) => {}
+        () = forward_profiles(profiles, info, &plugin, &running.driver) => {}
         () = running.driver.ended() => {}
     }
-    if is_disowned.load(Ordering::SeqCst) {
+    if is_id_rejected.load(Ordering::SeqCst) {
         let forgotten =
             node.run_blocking(move || directory.forget()).await.map_err(|error| error.to_string())?;
         return forgotten
@@ -199,7 +199,7 @@ async fn run(node: &Node, options: &StorageOptions, start_max: Duration) -> Resu
 }
 
 /// Forwards profile updates to the provider.
-async fn pass_profiles(
+async fn forward_profiles(
     mut profiles: DiskProfiles,
     info: &ResourceProviderInfo,
     plugin: &CsiPluginInfo,

@@ -16,7 +16,7 @@ use mesos_testing::{Leftovers, processes_with};
 use serde_json::{Value, json};
 
 /// An upper limit on the time that a module program takes to exit.
-const PATIENCE: Duration = Duration::from_secs(30);
+const EXIT_TIMEOUT: Duration = Duration::from_secs(30);
 
 fn listed(name: &str, parameters: &[(&str, &str)]) -> Value {
     let parameters: Vec<_> =
@@ -55,7 +55,7 @@ async fn until_gone(text: &str) {
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
     };
-    tokio::time::timeout(PATIENCE, gone).await.expect("the module program did not exit");
+    tokio::time::timeout(EXIT_TIMEOUT, gone).await.expect("the module program did not exit");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -131,17 +131,17 @@ async fn hung_program_is_killed_and_restarted() {
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
     };
-    tokio::time::timeout(2 * PATIENCE, replaced).await.expect("a restarted program should respond");
+    tokio::time::timeout(2 * EXIT_TIMEOUT, replaced).await.expect("a restarted program should respond");
     assert_eq!(processes_with(&mark).len(), 1);
     drop(extensions);
     until_gone(&mark).await;
     node.shutdown().await;
 }
 
-struct Safe;
+struct Vault;
 
 #[mesos_modules::async_trait]
-impl Module for Safe {
+impl Module for Vault {
     async fn get_info(&self, _: Request<GetInfoRequest>) -> Result<Response<GetInfoResponse>, Status> {
         let services = vec!["SecretResolver".to_owned()];
         Ok(Response::new(GetInfoResponse { name: "safe".into(), version: "1".into(), services }))
@@ -149,7 +149,7 @@ impl Module for Safe {
 }
 
 #[mesos_modules::async_trait]
-impl SecretResolver for Safe {
+impl SecretResolver for Vault {
     async fn resolve_secret(
         &self,
         request: Request<ResolveSecretRequest>,
@@ -166,7 +166,7 @@ impl SecretResolver for Safe {
 async fn slow_call_times_out_and_missing_service_is_rejected() {
     let node = Node::builder().start().await.unwrap();
     let server =
-        Server::builder().add_service(ModuleServer::new(Safe)).add_service(SecretResolverServer::new(Safe));
+        Server::builder().add_service(ModuleServer::new(Vault)).add_service(SecretResolverServer::new(Vault));
     let server = server.bind(([127, 0, 0, 1], 0).into(), &node).await.unwrap();
     let endpoint = server.address().unwrap().to_string();
     let listed = all(listed("safe", &[("endpoint", &endpoint), ("deadline", "100ms")]));
@@ -189,7 +189,7 @@ async fn slow_call_times_out_and_missing_service_is_rejected() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn in_process_extension_works_without_grpc() {
-    let secrets = mesos_modules::Secrets::new("safe", Arc::new(Safe));
+    let secrets = mesos_modules::Secrets::new("safe", Arc::new(Vault));
     let extensions = Extensions { secrets: Some(secrets), ..Extensions::default() };
     assert_eq!(resolved(&extensions, "db").await.unwrap(), b"db");
 }

@@ -10,7 +10,7 @@ use mesos_api::v1::{ResourceProviderId, Uuid};
 
 use super::Write;
 use crate::conversion::{Create, Destroy};
-use crate::disks::{Found, FoundVolume};
+use crate::disks::{Inventory, ReportedVolume};
 use crate::profiles::Mapping;
 
 /// An event that a provider handles.
@@ -33,18 +33,18 @@ pub enum Input {
     /// The last [`Effect::Write`] is durable.
     Written,
     /// The result of an operation's [`Job`]. A successful create job includes the volume.
-    Done(Uuid, Result<Option<Made>, String>),
-    /// The result of an [`Effect::Look`], or `None` if the query failed.
-    Looked(Uuid, Option<Found>),
+    JobFinished(Uuid, Result<Option<CreatedVolume>, String>),
+    /// The result of an [`Effect::Query`], or `None` if the query failed.
+    QueryFinished(Uuid, Option<Inventory>),
     /// The timer of an [`Effect::After`] has expired.
     Timer(Timer),
 }
 
 /// A volume that is ready for use.
 #[derive(Debug, Clone)]
-pub struct Made {
+pub struct CreatedVolume {
     /// The volume as reported by the plugin.
-    pub volume: FoundVolume,
+    pub volume: ReportedVolume,
     /// The mount root for containers, relative to the agent's work directory.
     pub root: String,
 }
@@ -62,7 +62,7 @@ pub enum Timer {
         wait: Duration,
     },
     /// Query the plugin's capacity and volumes again.
-    Look(Uuid),
+    Query(Uuid),
 }
 
 /// An action for the provider's actor to execute.
@@ -75,15 +75,15 @@ pub enum Effect {
     State(UpdateState),
     /// Send an operation's terminal status to the agent.
     Status(Box<UpdateOperationStatus>),
-    /// Run the job for the operation with this UUID, then respond with [`Input::Done`]. The job may be
+    /// Run the job for the operation with this UUID, then respond with [`Input::JobFinished`]. The job may be
     /// repeated after a restart.
-    Do(Uuid, Job),
+    RunJob(Uuid, Job),
     /// Publish the volumes on this node and report the result to the agent.
     Publish(PublishResources),
-    /// Query the plugin's capacity and volumes, then respond with [`Input::Looked`].
-    Look {
+    /// Query the plugin's capacity and volumes, then respond with [`Input::QueryFinished`].
+    Query {
         /// The query ID.
-        look: Uuid,
+        query: Uuid,
         /// The profiles whose capacity is queried.
         profiles: Arc<Mapping>,
         /// Whether to list the volumes as well.

@@ -12,9 +12,9 @@ use crate::conversion::replace;
 #[derive(Debug, Clone, PartialEq)]
 pub enum Write {
     /// A snapshot of the provider with this ID. It replaces all earlier records.
-    All(ResourceProviderId, ResourceProviderState),
+    Snapshot(ResourceProviderId, ResourceProviderState),
     /// A record to append to the journal.
-    More(ResourceProviderState),
+    Append(ResourceProviderState),
 }
 
 /// The provider state that survives a restart. The default is the state of a new provider.
@@ -25,7 +25,7 @@ pub struct Stored {
 }
 
 impl Stored {
-    /// Rebuilds the state from a [`Write::All`] record and the records that follow it.
+    /// Rebuilds the state from a [`Write::Snapshot`] record and the records that follow it.
     ///
     /// # Errors
     ///
@@ -37,7 +37,7 @@ impl Stored {
         let mut stored = Self { total, operations: Operations::default() };
         first.operations.into_iter().for_each(|operation| stored.operations.put(operation, true));
         for operation in records.flat_map(|record| record.operations) {
-            if operation == forgotten(operation.uuid.clone()) {
+            if operation == tombstone(operation.uuid.clone()) {
                 stored.operations.forget(&operation.uuid.value);
                 continue;
             }
@@ -77,6 +77,6 @@ impl Stored {
 }
 
 /// Returns the tombstone for an operation whose terminal status was acknowledged. It contains only the UUID.
-pub(super) fn forgotten(uuid: Uuid) -> Operation {
+pub(super) fn tombstone(uuid: Uuid) -> Operation {
     Operation { uuid, ..Operation::default() }
 }

@@ -24,7 +24,7 @@ struct Known {
 
 /// The terminal outcome of an operation.
 #[derive(Debug, Clone, PartialEq)]
-pub(super) enum End {
+pub(super) enum Outcome {
     Finished(Vec<Resource>),
     Failed(String),
     Dropped(String),
@@ -57,12 +57,12 @@ impl Operations {
     }
 
     /// Records an operation's outcome. Returns the operation if it must be persisted.
-    pub(super) fn end(&mut self, uuid: &[u8], end: End, status: Uuid) -> Option<Operation> {
+    pub(super) fn end(&mut self, uuid: &[u8], end: Outcome, status: Uuid) -> Option<Operation> {
         let known = self.known.get_mut(uuid)?;
         let (state, message, converted_resources) = match end {
-            End::Finished(converted) => (OperationState::OperationFinished, None, converted),
-            End::Failed(reason) => (OperationState::OperationFailed, Some(reason), Vec::new()),
-            End::Dropped(reason) => (OperationState::OperationDropped, Some(reason), Vec::new()),
+            Outcome::Finished(converted) => (OperationState::OperationFinished, None, converted),
+            Outcome::Failed(reason) => (OperationState::OperationFailed, Some(reason), Vec::new()),
+            Outcome::Dropped(reason) => (OperationState::OperationDropped, Some(reason), Vec::new()),
         };
         let status = OperationStatus {
             operation_id: known.operation.info.id.clone(),
@@ -100,7 +100,7 @@ impl Operations {
     }
 
     /// Returns the UUIDs of the terminal operations, whose status must be sent.
-    pub(super) fn ended(&self) -> impl Iterator<Item = Vec<u8>> {
+    pub(super) fn terminal(&self) -> impl Iterator<Item = Vec<u8>> {
         self.in_order(|known| !known.operation.statuses.is_empty()).map(|it| it.uuid.value.clone())
     }
 
@@ -111,7 +111,7 @@ impl Operations {
 
     /// Returns the operations to include in a state update: those with a type, since the agent cannot use the
     /// others.
-    pub(super) fn told(&self) -> Vec<Operation> {
+    pub(super) fn reportable(&self) -> Vec<Operation> {
         self.in_order(|known| known.operation.info.r#type.is_some()).cloned().collect()
     }
 
@@ -141,7 +141,7 @@ mod tests {
         }
         assert_eq!(operations.pending().collect::<Vec<_>>(), [[2; 16], [1; 16]]);
         assert_eq!(operations.update(&[1; 16]), None);
-        operations.end(&[1; 16], End::Finished(Vec::new()), [7; 16].into());
+        operations.end(&[1; 16], Outcome::Finished(Vec::new()), [7; 16].into());
         assert!(!operations.acknowledge(&[1; 16], &[9; 16].into()) && operations.update(&[1; 16]).is_some());
         assert!(operations.acknowledge(&[1; 16], &[7; 16].into()) && operations.get(&[1; 16]).is_none());
     }

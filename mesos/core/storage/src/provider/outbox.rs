@@ -16,8 +16,8 @@ pub(super) struct Outbox {
     /// Changed operations that are not yet part of a write.
     changes: Vec<Operation>,
     /// Whether a snapshot is needed, because operation records cannot express the change.
-    wants_all: bool,
-    changes_since_all: usize,
+    needs_snapshot: bool,
+    changes_since_snapshot: usize,
     /// Effects that wait for the next write.
     later: Vec<Effect>,
     /// Effects that wait for the write in flight, if there is one.
@@ -30,12 +30,12 @@ impl Outbox {
         self.changes.push(change);
     }
 
-    pub(super) fn record_all(&mut self) {
-        self.wants_all = true;
+    pub(super) fn request_snapshot(&mut self) {
+        self.needs_snapshot = true;
     }
 
     fn has_changes(&self) -> bool {
-        self.wants_all || !self.changes.is_empty()
+        self.needs_snapshot || !self.changes.is_empty()
     }
 
     pub(super) fn push(&mut self, effect: Effect) {
@@ -53,12 +53,12 @@ impl Outbox {
     pub(super) fn take(&mut self, id: &ResourceProviderId, stored: &Stored) -> Vec<Effect> {
         if self.writing.is_none() && self.has_changes() {
             let operations = take(&mut self.changes);
-            self.changes_since_all += operations.len();
-            let write = if take(&mut self.wants_all) || self.changes_since_all > CHANGES_MAX {
-                self.changes_since_all = 0;
-                Write::All(id.clone(), stored.record())
+            self.changes_since_snapshot += operations.len();
+            let write = if take(&mut self.needs_snapshot) || self.changes_since_snapshot > CHANGES_MAX {
+                self.changes_since_snapshot = 0;
+                Write::Snapshot(id.clone(), stored.record())
             } else {
-                Write::More(ResourceProviderState { operations, resources: Vec::new() })
+                Write::Append(ResourceProviderState { operations, resources: Vec::new() })
             };
             self.ready.push(Effect::Write(write));
             self.writing = Some(take(&mut self.later));

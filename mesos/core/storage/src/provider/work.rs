@@ -9,13 +9,13 @@ use mesos_api::v1::resource_provider::event::PublishResources;
 use mesos_api::v1::{Resource, Uuid};
 use mesos_resources::{Resources, consumed};
 
-use super::{Effect, End, Job, Made, Model};
-use crate::conversion::{Create, Plan, Wanted, plan};
+use super::{CreatedVolume, Effect, Job, Model, Outcome};
+use crate::conversion::{Create, Plan, VolumeSpec, plan};
 use crate::disks::{VOLUMES_MAX, volume_id};
 
 /// A queued unit of work.
 #[derive(Debug)]
-pub(super) enum Waiting {
+pub(super) enum QueuedWork {
     Operation(Vec<u8>),
     /// Publishing is queued too, so that a container cannot write to a volume that an earlier operation has
     /// yet to wipe.
@@ -23,13 +23,13 @@ pub(super) enum Waiting {
 }
 
 impl Model {
-    pub(super) fn begin_waiting(&mut self) {
+    pub(super) fn start_queued(&mut self) {
         while !self.is_wiping
-            && let Some(next) = self.waiting.pop_front()
+            && let Some(next) = self.queue.pop_front()
         {
             match next {
-                Waiting::Publish(request) => self.outbox.push(Effect::Publish(request)),
-                Waiting::Operation(uuid) => self.begin(&uuid),
+                QueuedWork::Publish(request) => self.outbox.push(Effect::Publish(request)),
+                QueuedWork::Operation(uuid) => self.begin(&uuid),
             }
         }
     }
@@ -46,22 +46,22 @@ impl Model {
             // A persistent volume is wiped before it is removed, and its removal is atomic with the end of
             // the operation. If the agent is killed, the next run either repeats the wipe or has nothing left
             // to do.
-            Plan::Rename => match persistent_volumes(&operation) {
+            Plan::MetadataOnly => match persistent_volumes(&operation) {
                 none if none.is_empty() => return self.conclude(uuid, &operation, Ok(None)),
                 destroyed => Job::Wipe(destroyed),
             },
         };
-        self.is_wiping = plan == Plan::Rename;
+        self.is_wiping = plan == Plan::MetadataOnly;
         self.claimed += claim(&operation);
         self.running.insert(uuid.to_vec(), plan);
-        self.outbox.push(Effect::Do(Uuid { value: uuid.to_vec() }, job));
+        self.outbox.push(Effect::RunJob(Uuid { value: uuid.to_vec() }, job));
     }
 
     /// Plans an operation, and checks that its disks exist and that no other operation is using them.
     fn check(&self, operation: &Operation) -> Result<Plan, String> {
         let plan = plan(operation, &self.profiles)?;
         let is_there = match plan {
-            Plan::Rename => self.stored.after(operation, None)?.contains(&self.claimed),
+            Plan::MetadataOnly => self.stored.after(operation, None)?.contains(&self.claimed),
             _ => {
                 let disk = claim(operation);
                 !disk.is_empty() && self.stored.total.contains(&(disk + &self.claimed))
@@ -70,20 +70,20 @@ impl Model {
         if !is_there {
             return Err("the disk does not exist or is in use by another operation".to_owned());
         }
-        let is_new = matches!(&plan, Plan::Create(create) if matches!(create.volume, Wanted::New(_)));
+        let is_new = matches!(&plan, Plan::Create(create) if matches!(create.volume, VolumeSpec::New(_)));
         if is_new && self.stored.total.len() + self.running.len() > VOLUMES_MAX {
             return Err(format!("the resource provider has reached its limit of {VOLUMES_MAX} volumes"));
         }
         Ok(plan)
     }
 
-    pub(super) fn done(&mut self, uuid: &[u8], outcome: Result<Option<Made>, String>) {
+    pub(super) fn handle_job_result(&mut self, uuid: &[u8], outcome: Result<Option<CreatedVolume>, String>) {
         let Some(plan) = self.running.remove(uuid) else { return };
         let Some(operation) = self.stored.operations.get(uuid).map(|it| it.info.clone()) else { return };
-        self.is_wiping &= plan != Plan::Rename;
+        self.is_wiping &= plan != Plan::MetadataOnly;
         self.claimed -= claim(&operation);
         let converted = outcome.and_then(|made| match plan {
-            Plan::Rename => Ok(None),
+            Plan::MetadataOnly => Ok(None),
             Plan::Create(create) => {
                 self.created(&create, &made.ok_or("the plugin did not return a volume")?).map(Some)
             }
@@ -92,9 +92,9 @@ impl Model {
         self.conclude(uuid, &operation, converted);
     }
 
-    fn created(&self, create: &Create, made: &Made) -> Result<Resource, String> {
+    fn created(&self, create: &Create, made: &CreatedVolume) -> Result<Resource, String> {
         let id = made.volume.id.as_str();
-        let is_new = matches!(create.volume, Wanted::New(_));
+        let is_new = matches!(create.volume, VolumeSpec::New(_));
         if is_new && self.stored.total.iter().any(|other| volume_id(other) == Some(id)) {
             return Err(format!(
                 "the plugin returned ID '{id}' for a new volume, but that ID is already in use"
@@ -107,13 +107,13 @@ impl Model {
         match converted.and_then(|made| Ok((self.stored.after(operation, made.as_ref())?, made))) {
             Ok((total, made)) => {
                 self.stored.total = total;
-                self.end(uuid, End::Finished(made.into_iter().collect()));
+                self.end(uuid, Outcome::Finished(made.into_iter().collect()));
             }
             Err(reason) => {
                 // The master applies reservation and persistent volume operations speculatively, so its view
                 // must be corrected.
-                self.owes_state |= consumed(operation).is_none();
-                self.end(uuid, End::Failed(reason));
+                self.needs_state_update |= consumed(operation).is_none();
+                self.end(uuid, Outcome::Failed(reason));
             }
         }
     }

@@ -15,7 +15,7 @@ pub(crate) struct Findings {
     /// The number of created volumes that have no owner.
     leaks: usize,
     /// The number of volumes that were created more than once.
-    doubles: usize,
+    duplicates: usize,
     faults: Vec<String>,
 }
 
@@ -26,12 +26,12 @@ impl Findings {
 
     pub(crate) fn add(&mut self, run: &str, other: Self) {
         self.leaks += other.leaks;
-        self.doubles += other.doubles;
+        self.duplicates += other.duplicates;
         self.faults.extend(other.faults.first().map(|fault| format!("{run}: {fault}")));
     }
 
     pub(crate) fn conclude(self, tried: &str) {
-        println!("{tried}, leaks {}, doubles {}", self.leaks, self.doubles);
+        println!("{tried}, leaks {}, doubles {}", self.leaks, self.duplicates);
         assert!(self.faults.is_empty(), "{} runs failed:\n{}", self.faults.len(), self.faults.join("\n"));
     }
 }
@@ -45,28 +45,29 @@ impl World {
         });
         let at_master = self.master.state().agent(self.agent.info().id.as_ref().unwrap()).unwrap();
         let at_agent = self.agent.total_with_providers();
-        for (who, seen) in
+        for (component, seen) in
             [("agent", &at_agent), ("master", &at_master.total), ("offer", &self.framework.last_offer)]
         {
             let mut seen = seen.filter(|it| it.provider_id().is_some());
             seen.unallocate();
             found.expect(seen == disks, || {
-                format!("the {who} has {} instead of {}", &seen - &disks, &disks - &seen)
+                format!("the {component} has {} instead of {}", &seen - &disks, &disks - &seen)
             });
         }
         // A state update that races with an acknowledgement restores that operation's record. If the second
         // acknowledgement is silently lost, nothing is retried, and the record remains until the provider's
         // next state update.
         let left = (at_master.operations.len(), self.agent.operations().count());
-        found.expect(left == (0, 0) || self.has_lost_in_silence, || {
+        found.expect(left == (0, 0) || self.has_silent_loss, || {
             format!("the master and agent still track {left:?} operations")
         });
         for id in self.finished.iter().chain(self.framework.ends.keys()) {
-            let heard = self.framework.ends.get(id).cloned().unwrap_or_default();
+            let received = self.framework.ends.get(id).cloned().unwrap_or_default();
             let is_done = self.finished.contains(id);
-            let is_true = heard.len() == 1 && heard.contains(&OperationState::OperationFinished) == is_done;
+            let is_true =
+                received.len() == 1 && received.contains(&OperationState::OperationFinished) == is_done;
             found.expect(is_true, || {
-                format!("the framework received {heard:?} for operation {id} (finished: {is_done})")
+                format!("the framework received {received:?} for operation {id} (finished: {is_done})")
             });
         }
         found
@@ -76,14 +77,14 @@ impl World {
         let held: BTreeSet<_> = self.plugin.volumes.values().map(|it| it.id.as_str()).collect();
         let is_used = |id| disks.iter().any(|it| it.is_reserved() && volume_id(it) == Some(id));
         let leaks = held.iter().filter(|id| **id != OLD && !is_used(**id)).count();
-        let doubles = self.plugin.made.len() - self.plugin.made.iter().collect::<BTreeSet<_>>().len();
-        let mut found = Findings { leaks, doubles, faults: Vec::new() };
-        found.expect(leaks + doubles == 0, || format!("{leaks} volumes leaked, {doubles} duplicated"));
+        let duplicates = self.plugin.made.len() - self.plugin.made.iter().collect::<BTreeSet<_>>().len();
+        let mut found = Findings { leaks, duplicates, faults: Vec::new() };
+        found.expect(leaks + duplicates == 0, || format!("{leaks} volumes leaked, {duplicates} duplicated"));
         let is_same =
             held == disks.iter().filter_map(volume_id).collect() && disks.disk() == Some(MEGABYTES as f64);
         found.expect(is_same, || format!("the plugin has {held:?}, but the provider has {disks}"));
-        found.expect(self.plugin.harmed.is_empty(), || {
-            format!("the data in {:?} was lost", self.plugin.harmed)
+        found.expect(self.plugin.data_lost.is_empty(), || {
+            format!("the data in {:?} was lost", self.plugin.data_lost)
         });
         found
     }

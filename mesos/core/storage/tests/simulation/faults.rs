@@ -13,8 +13,8 @@ use mesos_workload::{self as agent, Registration};
 use rand::RngExt;
 use rand::rngs::StdRng;
 
-use crate::parties::{self, PROVIDER};
-use crate::world::{Event, Lane, World};
+use crate::components::{self, PROVIDER};
+use crate::world::{Event, Queue, World};
 
 #[derive(Debug, Clone, Copy)]
 pub(crate) enum Fault {
@@ -22,14 +22,14 @@ pub(crate) enum Fault {
     AgentCrashes,
     ProviderCrashes,
     PluginCrashes,
-    FrameworkIsCutOff,
-    AgentIsCutOff,
-    ProviderIsCutOff,
+    FrameworkDisconnects,
+    AgentDisconnects,
+    ProviderDisconnects,
     MessagesAreLost,
-    MessagesAreDoubled,
+    MessagesAreDuplicated,
     PluginRefuses,
     /// This and the next variant are not faults, but their effects race with operations in flight.
-    OtherProviderSpeaks,
+    OtherProviderUpdates,
     ProfileIsAdded,
 }
 
@@ -38,13 +38,13 @@ use Fault::*;
 impl Fault {
     pub(crate) const CRASHES: [Fault; 4] = [MasterCrashes, AgentCrashes, ProviderCrashes, PluginCrashes];
 
-    pub(crate) fn draw(random: &mut StdRng) -> Self {
+    pub(crate) fn random(random: &mut StdRng) -> Self {
         let kinds: [&[Fault]; 5] = [
             &Self::CRASHES,
-            &[FrameworkIsCutOff, AgentIsCutOff, ProviderIsCutOff],
-            &[PluginRefuses, OtherProviderSpeaks, ProfileIsAdded],
+            &[FrameworkDisconnects, AgentDisconnects, ProviderDisconnects],
+            &[PluginRefuses, OtherProviderUpdates, ProfileIsAdded],
             &[MessagesAreLost],
-            &[MessagesAreDoubled],
+            &[MessagesAreDuplicated],
         ];
         let kind = kinds[random.random_range(0..kinds.len())];
         kind[random.random_range(0..kind.len())]
@@ -74,83 +74,83 @@ fn is_request(event: &Event) -> bool {
 }
 
 impl World {
-    pub(crate) fn inflict(&mut self, fault: Fault) {
+    pub(crate) fn inject(&mut self, fault: Fault) {
         if self.is_traced {
             println!("{fault:?}");
         }
         match fault {
             MasterCrashes => {
-                self.clear([Lane::InMaster]);
-                self.master = parties::master(self.random.random());
+                self.clear([Queue::InMaster]);
+                self.master = components::master(self.random.random());
                 self.allocator = Allocation::new(Default::default());
-                self.tell_master(master::Input::Recovered(Box::new(self.registry.clone())));
+                self.apply_to_master(master::Input::Recovered(Box::new(self.registry.clone())));
                 self.reconnect_agent();
                 self.reconnect_framework();
             }
             AgentCrashes => {
-                self.clear([Lane::InAgent]);
-                self.agent = parties::agent(self.agent.info().id.clone(), self.random.random());
+                self.clear([Queue::InAgent]);
+                self.agent = components::agent(self.agent.info().id.clone(), self.random.random());
                 self.reconnect_agent();
-                self.inflict(ProviderCrashes);
+                self.inject(ProviderCrashes);
             }
             ProviderCrashes => {
-                self.clear([Lane::InProvider, Lane::Plugin]);
-                self.provider = parties::provider(&self.journal, self.random.random());
+                self.clear([Queue::InProvider, Queue::Plugin]);
+                self.provider = components::provider(&self.journal, self.random.random());
                 self.reconnect_provider();
             }
             PluginCrashes => {
-                for event in self.lanes.entry(Lane::Plugin).or_default() {
-                    if let Event::Answer(call, _) = event {
+                for event in self.queues.entry(Queue::Plugin).or_default() {
+                    if let Event::Response(call, _) = event {
                         *event = Event::Call(call.clone());
                     }
                 }
             }
-            FrameworkIsCutOff => self.reconnect_framework(),
-            AgentIsCutOff => self.reconnect_agent(),
-            ProviderIsCutOff => self.reconnect_provider(),
+            FrameworkDisconnects => self.reconnect_framework(),
+            AgentDisconnects => self.reconnect_agent(),
+            ProviderDisconnects => self.reconnect_provider(),
             MessagesAreLost => {
-                self.has_lost_in_silence = true;
-                for events in self.lanes.values_mut() {
+                self.has_silent_loss = true;
+                for events in self.queues.values_mut() {
                     events.retain(|event| !is_feedback(event) || self.random.random());
                 }
             }
-            MessagesAreDoubled => {
-                for events in self.lanes.values_mut() {
+            MessagesAreDuplicated => {
+                for events in self.queues.values_mut() {
                     let next =
                         events.front().filter(|event| is_feedback(event) || is_request(event)).cloned();
                     next.into_iter().for_each(|event| events.push_front(event));
                 }
             }
             PluginRefuses => self.plugin.refuses = true,
-            OtherProviderSpeaks => {
+            OtherProviderUpdates => {
                 let state = UpdateState { resource_version_uuid: [1; 16].into(), ..Default::default() };
-                self.tell_agent(parties::provided("other", state));
+                self.apply_to_agent(components::provided("other", state));
             }
             ProfileIsAdded => {
-                self.tell_provider(provider::Input::Profiles(parties::profiles(&["fs", "full"])))
+                self.apply_to_provider(provider::Input::Profiles(components::profiles(&["fs", "full"])))
             }
         }
     }
 
-    fn clear<const N: usize>(&mut self, lanes: [Lane; N]) {
-        self.lanes.retain(|lane, _| !lanes.contains(lane));
-        self.timers.retain(|(lane, _)| !lanes.contains(lane));
+    fn clear<const N: usize>(&mut self, queues: [Queue; N]) {
+        self.queues.retain(|queue, _| !queues.contains(queue));
+        self.timers.retain(|(queue, _)| !queues.contains(queue));
     }
 
     fn reconnect_framework(&mut self) {
-        self.tell_master(master::Input::SchedulerDisconnected(self.framework_link));
-        self.clear([Lane::FrameworkToMaster, Lane::MasterToFramework]);
+        self.apply_to_master(master::Input::SchedulerDisconnected(self.framework_link));
+        self.clear([Queue::FrameworkToMaster, Queue::MasterToFramework]);
         self.framework_link.0 += 1;
         let (peer, subscribe) =
             (SchedulerPeer::Http(self.framework_link), Box::new(self.framework.subscribe()));
         let input = master::Input::Subscribe(Subscribe { peer, principal: None, subscribe, force: true });
-        self.send(Lane::FrameworkToMaster, Event::Master(input));
+        self.send(Queue::FrameworkToMaster, Event::Master(input));
     }
 
     fn reconnect_agent(&mut self) {
-        self.tell_master(master::Input::AgentDisconnected(self.agent_link));
-        self.tell_agent(agent::Input::Disconnected);
-        self.clear([Lane::AgentToMaster, Lane::MasterToAgent]);
+        self.apply_to_master(master::Input::AgentDisconnected(self.agent_link));
+        self.apply_to_agent(agent::Input::Disconnected);
+        self.clear([Queue::AgentToMaster, Queue::MasterToAgent]);
         self.agent_link.0 += 1;
         let peer = AgentPeer {
             connection: self.agent_link,
@@ -164,15 +164,15 @@ impl World {
                 master::Input::ReregisterAgent { peer, principal: None, report: report.map(Box::new) }
             }
         };
-        self.send(Lane::AgentToMaster, Event::Master(input));
+        self.send(Queue::AgentToMaster, Event::Master(input));
     }
 
     fn reconnect_provider(&mut self) {
         self.provider_link = (false, false);
-        self.has_lost_in_silence = false;
-        self.clear([Lane::AgentToProvider, Lane::ProviderToAgent]);
-        self.tell_provider(provider::Input::Disconnected);
-        self.send(Lane::ProviderToAgent, Event::Agent(agent::Input::ProviderGone(PROVIDER.into())));
-        self.send(Lane::ProviderToAgent, Event::ProviderSubscribes);
+        self.has_silent_loss = false;
+        self.clear([Queue::AgentToProvider, Queue::ProviderToAgent]);
+        self.apply_to_provider(provider::Input::Disconnected);
+        self.send(Queue::ProviderToAgent, Event::Agent(agent::Input::ProviderGone(PROVIDER.into())));
+        self.send(Queue::ProviderToAgent, Event::ProviderSubscribes);
     }
 }

@@ -28,7 +28,7 @@ pub(crate) struct Framework {
     /// All terminal states received, by operation ID.
     pub(crate) ends: BTreeMap<String, BTreeSet<OperationState>>,
     /// The volumes whose data the framework no longer needs.
-    pub(crate) given_up: BTreeSet<String>,
+    pub(crate) released: BTreeSet<String>,
     pub(crate) last_offer: Resources,
 }
 
@@ -59,7 +59,7 @@ impl Framework {
             .then(|| Call { reconcile_operations, ..self.call(call::Type::ReconcileOperations) })
     }
 
-    pub(crate) fn hear(&mut self, event: SchedulerEvent) -> Vec<Call> {
+    pub(crate) fn handle_event(&mut self, event: SchedulerEvent) -> Vec<Call> {
         match event {
             SchedulerEvent::Subscribed { framework, .. } => self.id = Some(framework),
             SchedulerEvent::Offers { offers, .. } => {
@@ -122,7 +122,7 @@ impl Framework {
             }
             None | Some("v1") => Vec::new(),
             Some(id) => {
-                self.given_up.insert(id.to_owned());
+                self.released.insert(id.to_owned());
                 (info.persistence, info.volume) = (None, None);
                 vec![operation(Type::Destroy, disk.to_proto()), operation(Type::DestroyVolume, changed)]
             }

@@ -5,9 +5,9 @@
 //! component must agree with the plugin's state. `MESOS_TEST_SEED=N` runs a single seed and prints its steps.
 
 mod checks;
+mod components;
 mod faults;
 mod framework;
-mod parties;
 mod plugin;
 mod world;
 
@@ -20,15 +20,15 @@ use world::World;
 
 #[test]
 fn crash_at_any_step_neither_leaks_nor_duplicates_a_volume() {
-    let mut calm = World::new(0, 2);
-    let mut all = calm.run(|_| None);
+    let mut baseline = World::new(0, 2);
+    let mut all = baseline.run(|_| None);
     assert_eq!(
-        (calm.plugin.made.len(), calm.plugin.volumes.len()),
+        (baseline.plugin.made.len(), baseline.plugin.volumes.len()),
         (2, 2),
         "expected one kept volume and one pre-existing volume"
     );
     let mut points = 0;
-    for step in 0..calm.steps {
+    for step in 0..baseline.steps {
         for fault in Fault::CRASHES {
             let found = World::new(0, 2).run(|world| (world.steps == step).then_some(fault));
             all.add(&format!("{fault:?} before step {step}"), found);
@@ -45,13 +45,13 @@ fn run_seeds(seeds: Range<u64>) {
     for seed in seeds.clone() {
         let mut world = World::new(seed, 5);
         world.is_traced = only.is_some();
-        let calm = world.random.random_range(4..40);
+        let fault_interval = world.random.random_range(4..40);
         let found = world.run(|world| {
-            let is_due = world.steps < 400 && world.random.random_ratio(1, calm);
-            is_due.then(|| Fault::draw(&mut world.random))
+            let is_due = world.steps < 400 && world.random.random_ratio(1, fault_interval);
+            is_due.then(|| Fault::random(&mut world.random))
         });
         all.add(&format!("MESOS_TEST_SEED={seed}"), found);
-        world.inflict(Fault::ProviderIsCutOff);
+        world.inject(Fault::ProviderDisconnects);
         all.add(&format!("MESOS_TEST_SEED={seed}, after one more report"), world.run(|_| None));
     }
     all.conclude(&format!("seeds {seeds:?}"));

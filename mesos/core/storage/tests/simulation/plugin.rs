@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use mesos_api::v1::Uuid;
-use mesos_storage::conversion::Wanted;
-use mesos_storage::disks::{Found, FoundVolume};
-use mesos_storage::provider::{Effect, Input, Job, Made};
+use mesos_storage::conversion::VolumeSpec;
+use mesos_storage::disks::{Inventory, ReportedVolume};
+use mesos_storage::provider::{CreatedVolume, Effect, Input, Job};
 
 pub(crate) const MEGABYTES: u64 = 100;
 
@@ -15,11 +15,11 @@ pub(crate) const OLD: &str = "old";
 #[derive(Default)]
 pub(crate) struct Plugin {
     /// The volumes, by name.
-    pub(crate) volumes: BTreeMap<String, FoundVolume>,
+    pub(crate) volumes: BTreeMap<String, ReportedVolume>,
     /// The name of each created volume.
     pub(crate) made: Vec<String>,
     /// Volumes that were wiped or deleted although the framework had not released them.
-    pub(crate) harmed: Vec<String>,
+    pub(crate) data_lost: Vec<String>,
     /// Whether to fail the next job that is not a retry.
     pub(crate) refuses: bool,
     seen: BTreeSet<String>,
@@ -27,20 +27,21 @@ pub(crate) struct Plugin {
 
 impl Plugin {
     pub(crate) fn new() -> Self {
-        let old = FoundVolume { id: OLD.into(), bytes: 5 << 20, context: BTreeMap::new() };
+        let old = ReportedVolume { id: OLD.into(), bytes: 5 << 20, context: BTreeMap::new() };
         Self { volumes: [(OLD.into(), old)].into(), ..Self::default() }
     }
 
-    pub(crate) fn answer(&mut self, call: &Effect, given_up: &BTreeSet<String>) -> Input {
+    pub(crate) fn respond(&mut self, call: &Effect, released: &BTreeSet<String>) -> Input {
         match call {
-            Effect::Do(operation, job) => {
-                Input::Done(operation.clone(), self.perform(operation, job, given_up))
+            Effect::RunJob(operation, job) => {
+                Input::JobFinished(operation.clone(), self.perform(operation, job, released))
             }
-            Effect::Look { look, with_volumes, .. } => {
-                let room = (MEGABYTES << 20) - self.volumes.values().map(|it| it.bytes).sum::<u64>();
+            Effect::Query { query, with_volumes, .. } => {
+                let available = (MEGABYTES << 20) - self.volumes.values().map(|it| it.bytes).sum::<u64>();
                 let volumes = with_volumes.then(|| self.volumes.values().cloned().collect());
-                let found = Found { pools: [("fs".into(), room)].into(), volumes, is_doubtful: false };
-                Input::Looked(look.clone(), (!std::mem::take(&mut self.refuses)).then_some(found))
+                let inventory =
+                    Inventory { pools: [("fs".into(), available)].into(), volumes, is_incomplete: false };
+                Input::QueryFinished(query.clone(), (!std::mem::take(&mut self.refuses)).then_some(inventory))
             }
             other => panic!("the plugin does not expect {other:?}"),
         }
@@ -50,22 +51,22 @@ impl Plugin {
         &mut self,
         operation: &Uuid,
         job: &Job,
-        given_up: &BTreeSet<String>,
-    ) -> Result<Option<Made>, String> {
+        released: &BTreeSet<String>,
+    ) -> Result<Option<CreatedVolume>, String> {
         let name = operation.to_string();
         if self.seen.insert(name.clone()) && std::mem::take(&mut self.refuses) {
             return Err("not now".to_owned());
         }
         let touched = match job {
             Job::Create(create) => {
-                let Wanted::New(bytes) = create.volume else {
+                let VolumeSpec::New(bytes) = create.volume else {
                     panic!("the pre-existing volume is never requested")
                 };
                 let volume = self.volumes.entry(name.clone()).or_insert_with(|| {
                     self.made.push(name);
-                    FoundVolume { id: format!("v{}", self.made.len()), bytes, context: BTreeMap::new() }
+                    ReportedVolume { id: format!("v{}", self.made.len()), bytes, context: BTreeMap::new() }
                 });
-                return Ok(Some(Made { volume: volume.clone(), root: volume.id.clone() }));
+                return Ok(Some(CreatedVolume { volume: volume.clone(), root: volume.id.clone() }));
             }
             Job::Destroy(destroy) => {
                 self.volumes.retain(|_, volume| volume.id != destroy.id);
@@ -73,7 +74,7 @@ impl Plugin {
             }
             Job::Wipe(all) => all.iter().map(|(id, _)| id).collect(),
         };
-        self.harmed.extend(touched.into_iter().filter(|id| !given_up.contains(*id)).cloned());
+        self.data_lost.extend(touched.into_iter().filter(|id| !released.contains(*id)).cloned());
         Ok(None)
     }
 }

@@ -13,9 +13,9 @@ use rand::{RngExt, SeedableRng};
 use stout::Time;
 
 use crate::checks::Findings;
+use crate::components;
 use crate::faults::Fault;
 use crate::framework::Framework;
-use crate::parties;
 use crate::plugin::Plugin;
 
 /// The step limit, after which a run is considered not to terminate.
@@ -23,7 +23,7 @@ const STEPS_MAX: usize = 3000;
 
 /// An event queue. All queues except the plugin's preserve order.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Lane {
+pub(crate) enum Queue {
     FrameworkToMaster,
     MasterToFramework,
     MasterToAgent,
@@ -48,7 +48,7 @@ pub(crate) enum Event {
     Write(provider::Write),
     Call(provider::Effect),
     /// A plugin response, with the call to retry if the response is lost.
-    Answer(provider::Effect, provider::Input),
+    Response(provider::Effect, provider::Input),
 }
 
 pub(crate) struct World {
@@ -56,11 +56,11 @@ pub(crate) struct World {
     pub(crate) steps: usize,
     pub(crate) is_traced: bool,
     /// Whether messages were silently lost since the provider last subscribed.
-    pub(crate) has_lost_in_silence: bool,
+    pub(crate) has_silent_loss: bool,
     pub(crate) now: Time,
-    pub(crate) lanes: BTreeMap<Lane, VecDeque<Event>>,
+    pub(crate) queues: BTreeMap<Queue, VecDeque<Event>>,
     /// Pending timers, which fire when all queues are empty.
-    pub(crate) timers: Vec<(Lane, Event)>,
+    pub(crate) timers: Vec<(Queue, Event)>,
     pub(crate) framework: Framework,
     pub(crate) framework_link: ConnectionId,
     pub(crate) master: Cluster,
@@ -86,33 +86,33 @@ impl World {
         let mut world = Self {
             steps: 0,
             is_traced: false,
-            has_lost_in_silence: false,
+            has_silent_loss: false,
             now: Time::EPOCH,
-            lanes: BTreeMap::new(),
+            queues: BTreeMap::new(),
             timers: Vec::new(),
             framework: Framework::new(disks),
             framework_link: ConnectionId(0),
-            master: parties::master(random.random()),
+            master: components::master(random.random()),
             allocator: Allocation::new(Default::default()),
             registry: Registry::new(),
-            agent: parties::agent(None, random.random()),
+            agent: components::agent(None, random.random()),
             agent_link: ConnectionId(1 << 32),
-            provider: parties::provider(&[], random.random()),
+            provider: components::provider(&[], random.random()),
             provider_link: (false, false),
             journal: Vec::new(),
             finished: BTreeSet::new(),
             plugin: Plugin::new(),
             random,
         };
-        world.inflict(Fault::MasterCrashes);
+        world.inject(Fault::MasterCrashes);
         while world.step() {}
         world.steps = 0;
-        world.send(Lane::ProviderToAgent, Event::ProviderSubscribes);
+        world.send(Queue::ProviderToAgent, Event::ProviderSubscribes);
         world
     }
 
-    pub(crate) fn send(&mut self, lane: Lane, event: Event) {
-        self.lanes.entry(lane).or_default().push_back(event);
+    pub(crate) fn send(&mut self, queue: Queue, event: Event) {
+        self.queues.entry(queue).or_default().push_back(event);
     }
 
     /// Runs until time can advance without producing any more work.
@@ -120,7 +120,7 @@ impl World {
         let mut quiet_rounds = 0;
         while quiet_rounds < 3 && self.steps < STEPS_MAX {
             if let Some(fault) = fault(self) {
-                self.inflict(fault);
+                self.inject(fault);
                 quiet_rounds = 0;
             }
             let asked = self.framework.asked;
@@ -137,8 +137,8 @@ impl World {
 
     fn pass_time(&mut self) {
         self.now += Duration::from_secs(10);
-        for (lane, event) in std::mem::take(&mut self.timers) {
-            self.send(lane, event);
+        for (queue, event) in std::mem::take(&mut self.timers) {
+            self.send(queue, event);
         }
         self.allocate(mesos_allocation::Input::Tick);
         let calls = self.framework.reconcile();
@@ -148,12 +148,12 @@ impl World {
     /// Delivers one event. Returns whether any was in flight.
     fn step(&mut self) -> bool {
         self.steps += 1;
-        let mut busy: Vec<_> = self.lanes.iter_mut().filter(|(_, events)| !events.is_empty()).collect();
+        let mut busy: Vec<_> = self.queues.iter_mut().filter(|(_, events)| !events.is_empty()).collect();
         if busy.is_empty() {
             return false;
         }
-        let (lane, events) = busy.swap_remove(self.random.random_range(0..busy.len()));
-        let at = if *lane == Lane::Plugin { self.random.random_range(0..events.len()) } else { 0 };
+        let (queue, events) = busy.swap_remove(self.random.random_range(0..busy.len()));
+        let at = if *queue == Queue::Plugin { self.random.random_range(0..events.len()) } else { 0 };
         let event = events.remove(at).expect("the lane is not empty");
         if self.is_traced {
             println!("{} {event:?}", self.steps);

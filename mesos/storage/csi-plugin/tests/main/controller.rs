@@ -256,8 +256,8 @@ async fn validate_volume_capabilities_confirms_only_supported_requests() {
         ValidateVolumeCapabilitiesRequest { parameters: parameters("color", "red"), ..request.clone() },
     ];
     for row in rows {
-        let answer = world.ok(row).await;
-        assert!(answer.confirmed.is_none() && !answer.message.is_empty(), "{answer:?}");
+        let response = world.ok(row).await;
+        assert!(response.confirmed.is_none() && !response.message.is_empty(), "{response:?}");
     }
     let missing = ValidateVolumeCapabilitiesRequest { volume_capabilities: Vec::new(), ..request.clone() };
     assert_eq!(world.code(missing).await, Code::InvalidArgument);
@@ -274,8 +274,8 @@ async fn list_volumes_pagination_tolerates_concurrent_changes() {
     for name in ["a", "b", "c"] {
         world.create(name).await;
     }
-    let ids = |answer: &ListVolumesResponse| -> Vec<String> {
-        answer.entries.iter().map(|entry| entry.volume.clone().unwrap().volume_id).collect()
+    let ids = |response: &ListVolumesResponse| -> Vec<String> {
+        response.entries.iter().map(|entry| entry.volume.clone().unwrap().volume_id).collect()
     };
     let first = world.ok(ListVolumesRequest { max_entries: 2, ..Default::default() }).await;
     assert_eq!(first.entries.len(), 2);

@@ -25,9 +25,9 @@ async fn get_plugin_info_returns_a_domain_name_and_a_version() {
 async fn get_plugin_capabilities_reports_controller_topology_and_expansion() {
     use plugin_capability::{Type, service, volume_expansion};
     let world = World::new().await;
-    let answer = world.ok(GetPluginCapabilitiesRequest::default()).await;
+    let response = world.ok(GetPluginCapabilitiesRequest::default()).await;
     let (mut services, mut expansion) = (Vec::new(), Vec::new());
-    for capability in answer.capabilities {
+    for capability in response.capabilities {
         match capability.r#type.unwrap() {
             Type::Service(service) => services.push(service.r#type()),
             Type::VolumeExpansion(it) => expansion.push(it.r#type()),

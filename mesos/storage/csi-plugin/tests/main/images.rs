@@ -38,7 +38,7 @@ async fn world(backing: Backing) -> Option<(World, Mounts)> {
     Some((world, mounts))
 }
 
-async fn take_away(world: &World, id: &str) {
+async fn tear_down(world: &World, id: &str) {
     world.ok(world.unpublish(id)).await;
     assert!(!world.path("target").exists());
     world.ok(world.unstage(id)).await;
@@ -57,12 +57,12 @@ async fn directories_are_mounted_and_may_be_read_only() {
     world.ok(readonly).await;
     assert_eq!(std::fs::read_to_string(world.path("target/file")).unwrap(), "text");
     assert!(std::fs::write(world.path("target/file"), "other").is_err());
-    take_away(&world, &id).await;
+    tear_down(&world, &id).await;
     world.end().await;
 }
 
 /// Returns whether this process has `CAP_SYS_RESOURCE`, which root often lacks in a container.
-fn has_resource_rights() -> bool {
+fn has_cap_sys_resource() -> bool {
     let status = std::fs::read_to_string("/proc/self/status").unwrap();
     let rights = status.lines().find_map(|line| line.strip_prefix("CapEff:")).unwrap();
     u64::from_str_radix(rights.trim(), 16).unwrap() & (1 << 24) != 0
@@ -96,7 +96,7 @@ async fn images_enforce_their_capacity_and_can_be_expanded() {
         ..Default::default()
     };
     // Online resizing requires `CAP_SYS_RESOURCE`.
-    if has_resource_rights() {
+    if has_cap_sys_resource() {
         world.ok(node).await;
         let total = world.ok(stats()).await.usage[0].total;
         assert!((20 * MB..=30 * MB).contains(&total), "{total}");
@@ -109,7 +109,7 @@ async fn images_enforce_their_capacity_and_can_be_expanded() {
     world.ok(world.stage(&id)).await;
     world.ok(world.publishing(&id)).await;
     assert_eq!(std::fs::read_to_string(world.path("target/file")).unwrap(), "text");
-    take_away(&world, &id).await;
+    tear_down(&world, &id).await;
     world.end().await;
 }
 
@@ -124,13 +124,13 @@ async fn snapshot_of_a_mounted_image_includes_unflushed_writes() {
     let request =
         CreateSnapshotRequest { name: "s".into(), source_volume_id: id.clone(), ..Default::default() };
     let snapshot_id = world.ok(request).await.snapshot.unwrap().snapshot_id;
-    take_away(&world, &id).await;
+    tear_down(&world, &id).await;
     let r#type = Some(Type::Snapshot(SnapshotSource { snapshot_id }));
     let volume_content_source = Some(VolumeContentSource { r#type });
     let copy = world.ok(CreateVolumeRequest { volume_content_source, ..create("b") }).await.volume.unwrap();
     world.publish(&copy.volume_id).await;
     assert_eq!(std::fs::read_to_string(world.path("target/file")).unwrap(), "text");
-    take_away(&world, &copy.volume_id).await;
+    tear_down(&world, &copy.volume_id).await;
     world.end().await;
 }
 
@@ -152,7 +152,7 @@ async fn block_volumes_are_devices() {
     let mut text = [0; 3];
     std::fs::File::open(world.path("target")).unwrap().read_exact(&mut text).unwrap();
     assert_eq!(&text, b"raw");
-    take_away(&world, &id).await;
+    tear_down(&world, &id).await;
     world.end().await;
 }
 
@@ -183,7 +183,7 @@ async fn node_stage_volume_never_formats_data_written_to_a_block_device() {
     .await;
     world.publish(&id).await;
     assert_eq!(std::fs::read_to_string(world.path("target/file")).unwrap(), "text");
-    take_away(&world, &id).await;
+    tear_down(&world, &id).await;
     world.end().await;
 }
 
@@ -197,7 +197,7 @@ async fn node_stage_volume_grows_a_volume_that_was_expanded_offline() {
     world.ok(ControllerExpandVolumeRequest { volume_id, capacity_range, ..Default::default() }).await;
     world.publish(&id).await;
     std::fs::write(world.path("target/large"), vec![0; 11 * MB as usize]).unwrap();
-    take_away(&world, &id).await;
+    tear_down(&world, &id).await;
     world.end().await;
 }
 
@@ -213,6 +213,6 @@ async fn node_publish_volume_enforces_read_only_access() {
     world.ok(world.stage(&id)).await;
     world.ok(world.publishing(&id)).await;
     assert!(std::fs::write(world.path("target/file"), "text").is_err());
-    take_away(&world, &id).await;
+    tear_down(&world, &id).await;
     world.end().await;
 }

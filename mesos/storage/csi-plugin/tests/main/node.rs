@@ -18,39 +18,39 @@ async fn node_get_info_returns_the_node_id_and_topology() {
 async fn node_stage_volume_rejects_missing_fields_and_is_idempotent() {
     let world = World::new().await;
     let id = world.create("a").await.volume_id;
-    let right = world.stage(&id);
-    let relative = NodeStageVolumeRequest { staging_target_path: "a/b".into(), ..right.clone() };
+    let valid = world.stage(&id);
+    let relative = NodeStageVolumeRequest { staging_target_path: "a/b".into(), ..valid.clone() };
     let rows = [
         (
             "no volume",
-            NodeStageVolumeRequest { volume_id: String::new(), ..right.clone() },
+            NodeStageVolumeRequest { volume_id: String::new(), ..valid.clone() },
             Code::InvalidArgument,
         ),
         (
             "no path",
-            NodeStageVolumeRequest { staging_target_path: String::new(), ..right.clone() },
+            NodeStageVolumeRequest { staging_target_path: String::new(), ..valid.clone() },
             Code::InvalidArgument,
         ),
         ("relative path", relative, Code::InvalidArgument),
         (
             "no capability",
-            NodeStageVolumeRequest { volume_capability: None, ..right.clone() },
+            NodeStageVolumeRequest { volume_capability: None, ..valid.clone() },
             Code::InvalidArgument,
         ),
         ("unknown volume", world.stage("no such volume"), Code::NotFound),
         (
             "unsupported capability",
-            NodeStageVolumeRequest { volume_capability: Some(block()), ..right.clone() },
+            NodeStageVolumeRequest { volume_capability: Some(block()), ..valid.clone() },
             Code::FailedPrecondition,
         ),
     ];
     for (what, request, code) in rows {
         assert_eq!(world.code(request).await, code, "{what}");
     }
-    world.ok(right.clone()).await;
-    world.ok(right.clone()).await;
+    world.ok(valid.clone()).await;
+    world.ok(valid.clone()).await;
     let reader = capability(Mode::SingleNodeMultiWriter, AccessType::Mount(MountVolume::default()));
-    let other = NodeStageVolumeRequest { volume_capability: Some(reader), ..right };
+    let other = NodeStageVolumeRequest { volume_capability: Some(reader), ..valid };
     assert_eq!(world.code(other).await, Code::AlreadyExists);
     world.end().await;
 }
@@ -59,18 +59,18 @@ async fn node_stage_volume_rejects_missing_fields_and_is_idempotent() {
 async fn node_unstage_volume_rejects_missing_fields_and_is_idempotent() {
     let world = World::new().await;
     let id = world.create("a").await.volume_id;
-    let right = world.unstage(&id);
-    let no_volume = NodeUnstageVolumeRequest { volume_id: String::new(), ..right.clone() };
-    let no_path = NodeUnstageVolumeRequest { staging_target_path: String::new(), ..right.clone() };
+    let valid = world.unstage(&id);
+    let no_volume = NodeUnstageVolumeRequest { volume_id: String::new(), ..valid.clone() };
+    let no_path = NodeUnstageVolumeRequest { staging_target_path: String::new(), ..valid.clone() };
     assert_eq!(world.code(no_volume).await, Code::InvalidArgument);
     assert_eq!(world.code(no_path).await, Code::InvalidArgument);
     assert_eq!(world.code(world.unstage("no such volume")).await, Code::NotFound);
-    world.ok(right.clone()).await;
+    world.ok(valid.clone()).await;
     world.publish(&id).await;
-    assert_eq!(world.code(right.clone()).await, Code::FailedPrecondition);
+    assert_eq!(world.code(valid.clone()).await, Code::FailedPrecondition);
     world.ok(world.unpublish(&id)).await;
-    world.ok(right.clone()).await;
-    world.ok(right).await;
+    world.ok(valid.clone()).await;
+    world.ok(valid).await;
     world.end().await;
 }
 
@@ -78,36 +78,36 @@ async fn node_unstage_volume_rejects_missing_fields_and_is_idempotent() {
 async fn node_publish_volume_rejects_missing_fields_and_unknown_ids() {
     let world = World::new().await;
     let id = world.create("a").await.volume_id;
-    let right = world.publishing(&id);
+    let valid = world.publishing(&id);
     // The volume is not staged yet.
-    assert_eq!(world.code(right.clone()).await, Code::FailedPrecondition);
+    assert_eq!(world.code(valid.clone()).await, Code::FailedPrecondition);
     world.ok(attach(&id)).await;
     world.ok(world.stage(&id)).await;
     let rows = [
         (
             "no volume",
-            NodePublishVolumeRequest { volume_id: String::new(), ..right.clone() },
+            NodePublishVolumeRequest { volume_id: String::new(), ..valid.clone() },
             Code::InvalidArgument,
         ),
         (
             "no path",
-            NodePublishVolumeRequest { target_path: String::new(), ..right.clone() },
+            NodePublishVolumeRequest { target_path: String::new(), ..valid.clone() },
             Code::InvalidArgument,
         ),
         (
             "up",
-            NodePublishVolumeRequest { target_path: "/a/../b".into(), ..right.clone() },
+            NodePublishVolumeRequest { target_path: "/a/../b".into(), ..valid.clone() },
             Code::InvalidArgument,
         ),
         (
             "no capability",
-            NodePublishVolumeRequest { volume_capability: None, ..right.clone() },
+            NodePublishVolumeRequest { volume_capability: None, ..valid.clone() },
             Code::InvalidArgument,
         ),
         ("unknown volume", world.publishing("no such volume"), Code::NotFound),
         (
             "no staging path",
-            NodePublishVolumeRequest { staging_target_path: String::new(), ..right.clone() },
+            NodePublishVolumeRequest { staging_target_path: String::new(), ..valid.clone() },
             Code::FailedPrecondition,
         ),
     ];
@@ -163,17 +163,17 @@ async fn node_unpublish_volume_removes_the_target_and_is_idempotent() {
     let id = world.create("a").await.volume_id;
     world.publish(&id).await;
     std::fs::write(world.path("target/file"), "text").unwrap();
-    let right = world.unpublish(&id);
-    let no_volume = NodeUnpublishVolumeRequest { volume_id: String::new(), ..right.clone() };
-    let no_path = NodeUnpublishVolumeRequest { target_path: String::new(), ..right.clone() };
+    let valid = world.unpublish(&id);
+    let no_volume = NodeUnpublishVolumeRequest { volume_id: String::new(), ..valid.clone() };
+    let no_path = NodeUnpublishVolumeRequest { target_path: String::new(), ..valid.clone() };
     assert_eq!(world.code(no_volume).await, Code::InvalidArgument);
     assert_eq!(world.code(no_path).await, Code::InvalidArgument);
     assert_eq!(world.code(world.unpublish("no such volume")).await, Code::NotFound);
-    world.ok(right.clone()).await;
+    world.ok(valid.clone()).await;
     assert!(std::fs::symlink_metadata(world.path("target")).is_err());
     // An unrelated file at the former target path is preserved.
     std::fs::write(world.path("target"), "mine").unwrap();
-    world.ok(right).await;
+    world.ok(valid).await;
     assert_eq!(std::fs::read_to_string(world.path("target")).unwrap(), "mine");
     std::fs::remove_file(world.path("target")).unwrap();
     world.publish(&id).await;
@@ -187,18 +187,18 @@ async fn node_get_volume_stats_reports_usage_at_the_published_path() {
     let id = world.create("a").await.volume_id;
     world.publish(&id).await;
     std::fs::write(world.path("target/file"), vec![1; MB as usize]).unwrap();
-    let right =
+    let valid =
         NodeGetVolumeStatsRequest { volume_id: id, volume_path: world.text("target"), ..Default::default() };
-    let usage = world.ok(right.clone()).await.usage;
+    let usage = world.ok(valid.clone()).await.usage;
     assert_eq!(usage[0].unit(), volume_usage::Unit::Bytes);
     assert_eq!((usage[0].total, usage[0].used + usage[0].available), (10 * MB, 10 * MB));
     assert!(usage[0].used >= MB, "{usage:?}");
     assert_eq!((usage[1].unit(), usage[1].used), (volume_usage::Unit::Inodes, 1));
     let rows = [
-        (NodeGetVolumeStatsRequest { volume_id: String::new(), ..right.clone() }, Code::InvalidArgument),
-        (NodeGetVolumeStatsRequest { volume_path: String::new(), ..right.clone() }, Code::InvalidArgument),
-        (NodeGetVolumeStatsRequest { volume_id: "no such".into(), ..right.clone() }, Code::NotFound),
-        (NodeGetVolumeStatsRequest { volume_path: "some/path".into(), ..right }, Code::NotFound),
+        (NodeGetVolumeStatsRequest { volume_id: String::new(), ..valid.clone() }, Code::InvalidArgument),
+        (NodeGetVolumeStatsRequest { volume_path: String::new(), ..valid.clone() }, Code::InvalidArgument),
+        (NodeGetVolumeStatsRequest { volume_id: "no such".into(), ..valid.clone() }, Code::NotFound),
+        (NodeGetVolumeStatsRequest { volume_path: "some/path".into(), ..valid }, Code::NotFound),
     ];
     for (request, code) in rows {
         assert_eq!(world.code(request.clone()).await, code, "{request:?}");
@@ -211,30 +211,30 @@ async fn node_expand_volume_requires_controller_expansion_first() {
     let world = World::new().await;
     let id = world.create("a").await.volume_id;
     world.publish(&id).await;
-    let right = NodeExpandVolumeRequest {
+    let valid = NodeExpandVolumeRequest {
         volume_id: id.clone(),
         volume_path: world.text("target"),
         capacity_range: range(20 * MB, 0),
         volume_capability: Some(mount()),
         ..Default::default()
     };
-    assert_eq!(world.code(right.clone()).await, Code::OutOfRange);
+    assert_eq!(world.code(valid.clone()).await, Code::OutOfRange);
     let expand = ControllerExpandVolumeRequest {
         volume_id: id,
         capacity_range: range(20 * MB, 0),
         ..Default::default()
     };
     assert!(!world.ok(expand).await.node_expansion_required);
-    assert_eq!(world.ok(right.clone()).await.capacity_bytes, 20 * MB);
+    assert_eq!(world.ok(valid.clone()).await.capacity_bytes, 20 * MB);
     let rows = [
-        (NodeExpandVolumeRequest { volume_id: String::new(), ..right.clone() }, Code::InvalidArgument),
-        (NodeExpandVolumeRequest { volume_path: String::new(), ..right.clone() }, Code::InvalidArgument),
+        (NodeExpandVolumeRequest { volume_id: String::new(), ..valid.clone() }, Code::InvalidArgument),
+        (NodeExpandVolumeRequest { volume_path: String::new(), ..valid.clone() }, Code::InvalidArgument),
         (
-            NodeExpandVolumeRequest { volume_capability: Some(block()), ..right.clone() },
+            NodeExpandVolumeRequest { volume_capability: Some(block()), ..valid.clone() },
             Code::InvalidArgument,
         ),
-        (NodeExpandVolumeRequest { volume_id: "no such".into(), ..right.clone() }, Code::NotFound),
-        (NodeExpandVolumeRequest { volume_path: "some/path".into(), ..right }, Code::NotFound),
+        (NodeExpandVolumeRequest { volume_id: "no such".into(), ..valid.clone() }, Code::NotFound),
+        (NodeExpandVolumeRequest { volume_path: "some/path".into(), ..valid }, Code::NotFound),
     ];
     for (request, code) in rows {
         assert_eq!(world.code(request.clone()).await, code, "{request:?}");

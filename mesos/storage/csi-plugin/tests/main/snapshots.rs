@@ -50,9 +50,9 @@ async fn list_snapshots_filters_by_id_and_by_volume() {
         made.push(world.ok(snapshot(name, volume)).await.snapshot.unwrap());
     }
     let list = async |request: ListSnapshotsRequest| {
-        let answer = world.ok(request).await;
-        let entries = answer.entries.into_iter().map(|entry| entry.snapshot.unwrap());
-        (entries.collect::<Vec<_>>(), answer.next_token)
+        let response = world.ok(request).await;
+        let entries = response.entries.into_iter().map(|entry| entry.snapshot.unwrap());
+        (entries.collect::<Vec<_>>(), response.next_token)
     };
     let all = ListSnapshotsRequest::default();
     assert_eq!(list(all.clone()).await.0, made);

@@ -62,8 +62,8 @@ impl World {
     pub(crate) fn ok<C: Call>(&self, call: C) -> impl Future<Output = C::Response> + use<C> {
         let (client, caller) = (self.client.clone(), std::panic::Location::caller());
         async move {
-            let answer = client.call_with(call, Retry::NEVER).await;
-            answer.unwrap_or_else(|error| panic!("{caller}: {error}"))
+            let response = client.call_with(call, Retry::NEVER).await;
+            response.unwrap_or_else(|error| panic!("{caller}: {error}"))
         }
     }
 
@@ -72,8 +72,8 @@ impl World {
     pub(crate) fn code<C: Call>(&self, call: C) -> impl Future<Output = Code> + use<C> {
         let (client, caller) = (self.client.clone(), std::panic::Location::caller());
         async move {
-            let answer = client.call_with(call, Retry::NEVER).await;
-            let Err(error) = answer else { panic!("{caller}: {} succeeded", C::NAME) };
+            let response = client.call_with(call, Retry::NEVER).await;
+            let Err(error) = response else { panic!("{caller}: {} succeeded", C::NAME) };
             error.code().unwrap_or_else(|| panic!("{caller}: {error}"))
         }
     }

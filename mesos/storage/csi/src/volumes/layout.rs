@@ -81,18 +81,18 @@ impl Layout {
     /// is skipped.
     pub(super) fn read(&self, boot_id: &str) -> Result<Vec<(String, Volume)>, String> {
         let directory = self.root.join("volumes");
-        let wrong = |error: io::Error| format!("failed to read '{}': {error}", directory.display());
+        let to_error = |error: io::Error| format!("failed to read '{}': {error}", directory.display());
         let entries = match fs::read_dir(&directory) {
             Err(error) if error.kind() == ErrorKind::NotFound => return Ok(Vec::new()),
-            entries => entries.map_err(wrong)?,
+            entries => entries.map_err(to_error)?,
         };
         let mut volumes = Vec::new();
         for entry in entries {
-            let name = entry.map_err(wrong)?.file_name();
+            let name = entry.map_err(to_error)?.file_name();
             let id = name.to_str().and_then(|name| percent_decode_str(name).decode_utf8().ok());
             let Some(id) = id.map(|id| id.into_owned()) else { continue };
             let path = self.record(&id);
-            let Some(bytes) = stout::fs::read_if_exists(&path).map_err(wrong)? else { continue };
+            let Some(bytes) = stout::fs::read_if_exists(&path).map_err(to_error)? else { continue };
             let record: Result<VolumeState, _> = mesos_api::protobuf::decode(&bytes);
             let volume = record
                 .map_err(|error| error.to_string())

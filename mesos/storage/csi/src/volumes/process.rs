@@ -14,7 +14,7 @@ pub(super) type Entry = Mutex<Option<Volume>>;
 pub(super) struct VolumesProcess {
     volumes: BTreeMap<String, Entry>,
     /// The IDs of the volumes that were most recently reported to exist.
-    spared: BTreeSet<String>,
+    protected: BTreeSet<String>,
 }
 
 impl Process for VolumesProcess {}
@@ -22,15 +22,15 @@ impl Process for VolumesProcess {}
 impl VolumesProcess {
     pub(super) fn new(volumes: Vec<(String, Volume)>) -> Self {
         let volumes = volumes.into_iter().map(|(id, volume)| (id, Mutex::new(Some(volume)))).collect();
-        Self { volumes, spared: BTreeSet::new() }
+        Self { volumes, protected: BTreeSet::new() }
     }
 
-    pub(super) fn spare(&mut self, ids: BTreeSet<String>) {
-        self.spared = ids;
+    pub(super) fn protect(&mut self, ids: BTreeSet<String>) {
+        self.protected = ids;
     }
 
-    pub(super) fn is_old(&self, id: &str) -> bool {
-        self.spared.contains(id) || self.volumes.contains_key(id)
+    pub(super) fn is_preexisting(&self, id: &str) -> bool {
+        self.protected.contains(id) || self.volumes.contains_key(id)
     }
 
     pub(super) fn ids(&self) -> Vec<String> {

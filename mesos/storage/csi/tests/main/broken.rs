@@ -6,12 +6,13 @@ use libprocess_grpc::Code;
 use mesos_api::csi::v1::*;
 use mesos_csi::{CallError, Metrics, PluginOptions, Retry};
 
-use crate::world::{Fault, World, mount, quick};
+use crate::world::{Fault, World, fast_retries, mount};
 
 #[tokio::test]
 async fn call_to_a_hung_plugin_times_out() {
     let world = World::new().await;
-    let options = PluginOptions { deadline: Duration::from_millis(200), retry: Retry::NEVER, ..quick() };
+    let options =
+        PluginOptions { deadline: Duration::from_millis(200), retry: Retry::NEVER, ..fast_retries() };
     let plugin = world.connect(options).await;
     world.script.then("GetCapacity", Fault::Hang);
     let error = plugin.call(GetCapacityRequest::default()).await.unwrap_err();
@@ -28,7 +29,7 @@ async fn call_to_a_hung_plugin_times_out() {
 #[tokio::test]
 async fn call_is_retried_after_the_plugin_restarts() {
     let mut world = World::new().await;
-    let plugin = world.connect(quick()).await;
+    let plugin = world.connect(fast_retries()).await;
     world.script.then("GetCapacity", Fault::Hang);
     let call = tokio::spawn({
         let plugin = plugin.clone();
@@ -48,7 +49,7 @@ async fn call_is_retried_after_the_plugin_restarts() {
 #[tokio::test]
 async fn every_status_code_is_reported_and_transient_ones_are_retried() {
     let world = World::new().await;
-    let plugin = world.connect(quick()).await;
+    let plugin = world.connect(fast_retries()).await;
     world.script.calls();
     for code in (1..=16).map(Code::from_i32) {
         for _ in 0..3 {
@@ -70,7 +71,7 @@ async fn every_status_code_is_reported_and_transient_ones_are_retried() {
 #[tokio::test]
 async fn invalid_responses_are_rejected_with_the_field_name() {
     let world = World::new().await;
-    let plugin = world.connect(quick()).await;
+    let plugin = world.connect(fast_retries()).await;
     world.script.then("GetCapacity", Fault::Size(-1));
     let error = plugin.call(GetCapacityRequest::default()).await.unwrap_err();
     let expected = "invalid GetCapacity response from the plugin: 'available_capacity' is negative: -1";
@@ -123,7 +124,7 @@ async fn endless_pagination_is_rejected() {
 async fn calls_are_counted_by_outcome() {
     let world = World::new().await;
     let metrics = Metrics::register(&world.node, "resource_providers/a.b");
-    let plugin = world.connect(PluginOptions { metrics, ..quick() }).await;
+    let plugin = world.connect(PluginOptions { metrics, ..fast_retries() }).await;
     plugin.call(GetCapacityRequest::default()).await.unwrap();
     world.script.then("GetCapacity", Fault::Code(Code::Internal));
     let failed = plugin.call(GetCapacityRequest::default()).await;
@@ -143,13 +144,16 @@ async fn calls_are_counted_by_outcome() {
 #[tokio::test]
 async fn plugin_that_responds_only_to_probes_is_considered_hung() {
     let world = World::new().await;
-    let plugin = world.connect(PluginOptions { deadline: Duration::from_millis(300), ..quick() }).await;
+    let plugin =
+        world.connect(PluginOptions { deadline: Duration::from_millis(300), ..fast_retries() }).await;
     for _ in 0..3 {
         world.script.then("GetCapacity", Fault::Hang);
     }
-    let hangs = tokio::time::timeout(Duration::from_secs(60), plugin.hangs(Duration::from_secs(3)));
-    let (hangs, answer) = tokio::join!(hangs, plugin.call(GetCapacityRequest::default()));
-    assert!(hangs.is_ok() && answer.is_err());
+    let wait_until_hung =
+        tokio::time::timeout(Duration::from_secs(60), plugin.wait_until_hung(Duration::from_secs(3)));
+    let (wait_until_hung, response) =
+        tokio::join!(wait_until_hung, plugin.call(GetCapacityRequest::default()));
+    assert!(wait_until_hung.is_ok() && response.is_err());
     world.end().await;
 }
 

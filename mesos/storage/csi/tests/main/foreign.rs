@@ -6,7 +6,7 @@ use std::process::{Child, Command};
 use libprocess::Node;
 use mesos_csi::{Layout, Plugin, Service, Version};
 
-use crate::world::{mount, quick, volumes};
+use crate::world::{fast_retries, mount, volumes};
 
 /// A guard that kills the plugin, even if the test fails.
 struct Running(Child);
@@ -39,7 +39,7 @@ async fn check(version: Version, text: &str, first_calls: &[&str]) {
     let Some(_running) = start(text, directory.path()) else { return };
     let node = Node::builder().start().await.unwrap();
     let endpoint = format!("unix://{}", directory.path().join("csi.sock").display());
-    let plugin = Plugin::connect(&node, &endpoint, Service::Controller, quick()).await.unwrap();
+    let plugin = Plugin::connect(&node, &endpoint, Service::Controller, fast_retries()).await.unwrap();
     assert_eq!((plugin.version(), plugin.info().name.as_str()), (version, "grpcio.example.com"));
 
     let volumes = volumes(&node, &plugin, Layout::new(directory.path().join("csi")), "boot").await;

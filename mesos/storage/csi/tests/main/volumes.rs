@@ -4,7 +4,7 @@ use libprocess_grpc::Code;
 use mesos_api::csi::v1::volume_capability::{AccessType, BlockVolume, MountVolume};
 use mesos_csi::VolumesError;
 
-use crate::world::{Fault, World, mount, quick, volumes};
+use crate::world::{Fault, World, fast_retries, mount, volumes};
 
 #[tokio::test]
 async fn volume_is_published_once_and_unpublished_before_deletion() {
@@ -53,7 +53,7 @@ async fn restarted_agent_resumes_at_the_interrupted_step() {
     assert_eq!(world.script.calls(), ["NodeStageVolume", "NodePublishVolume"]);
     second.stop();
     // Simulate a reboot as well.
-    let plugin = world.connect(quick()).await;
+    let plugin = world.connect(fast_retries()).await;
     let third = volumes(&world.node, &plugin, world.layout(), "later").await;
     world.script.calls();
     third.publish(&id).await.unwrap();

@@ -61,7 +61,7 @@ impl Script {
 
     /// Records the call and applies its next fault. Faults that only modify the response are returned to the
     /// caller.
-    async fn see(&self, call: &'static str) -> Result<Option<Fault>, Status> {
+    async fn intercept(&self, call: &'static str) -> Result<Option<Fault>, Status> {
         match self.next(call) {
             Some(Fault::Hang) => std::future::pending().await,
             Some(Fault::Code(code)) => Err(Status::new(code, "on purpose")),
@@ -73,7 +73,7 @@ impl Script {
 #[mesos_csi::async_trait]
 impl Identity for Script {
     async fn get_plugin_info(&self, _: GetPluginInfoRequest) -> Result<GetPluginInfoResponse, Status> {
-        self.see("GetPluginInfo").await?;
+        self.intercept("GetPluginInfo").await?;
         Ok(GetPluginInfoResponse { name: "script.example.com".into(), ..Default::default() })
     }
 
@@ -81,12 +81,12 @@ impl Identity for Script {
         &self,
         _: GetPluginCapabilitiesRequest,
     ) -> Result<GetPluginCapabilitiesResponse, Status> {
-        self.see("GetPluginCapabilities").await?;
+        self.intercept("GetPluginCapabilities").await?;
         Ok(GetPluginCapabilitiesResponse::default())
     }
 
     async fn probe(&self, _: ProbeRequest) -> Result<ProbeResponse, Status> {
-        self.see("Probe").await?;
+        self.intercept("Probe").await?;
         Ok(ProbeResponse::default())
     }
 }
@@ -98,7 +98,7 @@ impl Controller for Script {
         _: ControllerGetCapabilitiesRequest,
     ) -> Result<ControllerGetCapabilitiesResponse, Status> {
         use controller_service_capability::{Rpc, Type, rpc};
-        self.see("ControllerGetCapabilities").await?;
+        self.intercept("ControllerGetCapabilities").await?;
         let all = [
             rpc::Type::CreateDeleteVolume,
             rpc::Type::PublishUnpublishVolume,
@@ -112,7 +112,7 @@ impl Controller for Script {
     }
 
     async fn create_volume(&self, request: CreateVolumeRequest) -> Result<CreateVolumeResponse, Status> {
-        let fault = self.see("CreateVolume").await?;
+        let fault = self.intercept("CreateVolume").await?;
         let mut volume = Volume {
             volume_id: format!("id of {}", request.name),
             capacity_bytes: request.capacity_range.unwrap_or_default().required_bytes,
@@ -131,13 +131,13 @@ impl Controller for Script {
     }
 
     async fn delete_volume(&self, request: DeleteVolumeRequest) -> Result<DeleteVolumeResponse, Status> {
-        self.see("DeleteVolume").await?;
+        self.intercept("DeleteVolume").await?;
         self.0.lock().unwrap().volumes.retain(|volume| volume.volume_id != request.volume_id);
         Ok(DeleteVolumeResponse::default())
     }
 
     async fn list_volumes(&self, request: ListVolumesRequest) -> Result<ListVolumesResponse, Status> {
-        let fault = self.see("ListVolumes").await?;
+        let fault = self.intercept("ListVolumes").await?;
         let volumes = self.0.lock().unwrap().volumes.clone();
         let entry = |volume| list_volumes_response::Entry { volume: Some(volume), status: None };
         let next_token = match fault {
@@ -150,7 +150,7 @@ impl Controller for Script {
     }
 
     async fn get_capacity(&self, _: GetCapacityRequest) -> Result<GetCapacityResponse, Status> {
-        let available_capacity = match self.see("GetCapacity").await? {
+        let available_capacity = match self.intercept("GetCapacity").await? {
             Some(Fault::Size(size)) => size,
             _ => 100,
         };
@@ -161,7 +161,7 @@ impl Controller for Script {
         &self,
         request: ValidateVolumeCapabilitiesRequest,
     ) -> Result<ValidateVolumeCapabilitiesResponse, Status> {
-        self.see("ValidateVolumeCapabilities").await?;
+        self.intercept("ValidateVolumeCapabilities").await?;
         let confirmed = validate_volume_capabilities_response::Confirmed {
             volume_capabilities: request.volume_capabilities,
             ..Default::default()
@@ -173,7 +173,7 @@ impl Controller for Script {
         &self,
         _: ControllerPublishVolumeRequest,
     ) -> Result<ControllerPublishVolumeResponse, Status> {
-        self.see("ControllerPublishVolume").await?;
+        self.intercept("ControllerPublishVolume").await?;
         Ok(ControllerPublishVolumeResponse::default())
     }
 
@@ -181,7 +181,7 @@ impl Controller for Script {
         &self,
         _: ControllerUnpublishVolumeRequest,
     ) -> Result<ControllerUnpublishVolumeResponse, Status> {
-        self.see("ControllerUnpublishVolume").await?;
+        self.intercept("ControllerUnpublishVolume").await?;
         Ok(ControllerUnpublishVolumeResponse::default())
     }
 }
@@ -193,19 +193,19 @@ impl mesos_csi::service::Node for Script {
         _: NodeGetCapabilitiesRequest,
     ) -> Result<NodeGetCapabilitiesResponse, Status> {
         use node_service_capability::{Rpc, Type, rpc};
-        self.see("NodeGetCapabilities").await?;
+        self.intercept("NodeGetCapabilities").await?;
         let stage = Rpc { r#type: rpc::Type::StageUnstageVolume.into() };
         let capabilities = vec![NodeServiceCapability { r#type: Some(Type::Rpc(stage)) }];
         Ok(NodeGetCapabilitiesResponse { capabilities })
     }
 
     async fn node_get_info(&self, _: NodeGetInfoRequest) -> Result<NodeGetInfoResponse, Status> {
-        self.see("NodeGetInfo").await?;
+        self.intercept("NodeGetInfo").await?;
         Ok(NodeGetInfoResponse { node_id: "here".into(), ..Default::default() })
     }
 
     async fn node_stage_volume(&self, _: NodeStageVolumeRequest) -> Result<NodeStageVolumeResponse, Status> {
-        self.see("NodeStageVolume").await?;
+        self.intercept("NodeStageVolume").await?;
         Ok(NodeStageVolumeResponse::default())
     }
 
@@ -213,7 +213,7 @@ impl mesos_csi::service::Node for Script {
         &self,
         _: NodeUnstageVolumeRequest,
     ) -> Result<NodeUnstageVolumeResponse, Status> {
-        self.see("NodeUnstageVolume").await?;
+        self.intercept("NodeUnstageVolume").await?;
         Ok(NodeUnstageVolumeResponse::default())
     }
 
@@ -221,7 +221,7 @@ impl mesos_csi::service::Node for Script {
         &self,
         request: NodePublishVolumeRequest,
     ) -> Result<NodePublishVolumeResponse, Status> {
-        self.see("NodePublishVolume").await?;
+        self.intercept("NodePublishVolume").await?;
         std::fs::create_dir_all(request.target_path).unwrap();
         Ok(NodePublishVolumeResponse::default())
     }
@@ -230,7 +230,7 @@ impl mesos_csi::service::Node for Script {
         &self,
         request: NodeUnpublishVolumeRequest,
     ) -> Result<NodeUnpublishVolumeResponse, Status> {
-        self.see("NodeUnpublishVolume").await?;
+        self.intercept("NodeUnpublishVolume").await?;
         let _ = std::fs::remove_dir(request.target_path);
         Ok(NodeUnpublishVolumeResponse::default())
     }
@@ -241,7 +241,7 @@ pub(crate) struct World {
     pub(crate) directory: tempfile::TempDir,
     pub(crate) script: Script,
     /// The plugin's runtime. Shutting it down closes the plugin's connections.
-    machine: Option<Runtime>,
+    runtime: Option<Runtime>,
 }
 
 impl World {
@@ -250,7 +250,7 @@ impl World {
             node: Node::builder().start().await.unwrap(),
             directory: tempfile::tempdir().unwrap(),
             script: Script::default(),
-            machine: None,
+            runtime: None,
         };
         world.serve().await;
         world
@@ -261,11 +261,11 @@ impl World {
     }
 
     pub(crate) async fn serve(&mut self) {
-        let machine = Runtime::new().unwrap();
+        let runtime = Runtime::new().unwrap();
         // Remove the socket left by a crash, as third-party plugins do at startup.
         let _ = std::fs::remove_file(self.socket());
         let (script, socket) = (self.script.clone(), self.socket());
-        let started = machine.spawn(async move {
+        let started = runtime.spawn(async move {
             let node = Node::builder().start().await.unwrap();
             let server = Server::builder()
                 .add_service(IdentityServer::new(script.clone()))
@@ -274,13 +274,13 @@ impl World {
             server.bind_unix(socket, &node).await.unwrap();
         });
         started.await.unwrap();
-        self.machine = Some(machine);
+        self.runtime = Some(runtime);
     }
 
     /// Simulates a plugin crash, which aborts the calls in flight.
     pub(crate) fn crash(&mut self) {
-        if let Some(machine) = self.machine.take() {
-            machine.shutdown_background();
+        if let Some(runtime) = self.runtime.take() {
+            runtime.shutdown_background();
         }
     }
 
@@ -291,7 +291,7 @@ impl World {
 
     /// Starts a volume manager on the test directory, as an agent does at startup.
     pub(crate) async fn volumes(&self) -> Volumes {
-        let plugin = self.connect(quick()).await;
+        let plugin = self.connect(fast_retries()).await;
         volumes(&self.node, &plugin, self.layout(), "boot").await
     }
 
@@ -319,7 +319,7 @@ pub(crate) async fn volumes(node: &Node, plugin: &Plugin, layout: Layout, boot_i
 }
 
 /// Returns options with a minimal delay between attempts.
-pub(crate) fn quick() -> PluginOptions {
+pub(crate) fn fast_retries() -> PluginOptions {
     let retry = Retry { wait: Duration::from_millis(1), wait_max: Duration::from_millis(1), tries: 3 };
     PluginOptions { retry, ..PluginOptions::default() }
 }

@@ -15,13 +15,13 @@ use super::Config;
 use crate::manager::STREAM_ID;
 
 /// The response timeout.
-const ANSWER_WAIT_MAX: Duration = Duration::from_secs(30);
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// The event size limit. A larger event terminates the subscription.
 const EVENT_BYTES_MAX: usize = 64 << 20;
 
 /// The limit on the size of an error response body.
-const REFUSAL_BYTES_MAX: usize = 64 << 10;
+const ERROR_BODY_BYTES_MAX: usize = 64 << 10;
 
 /// A connection to an agent.
 pub(super) struct Connection {
@@ -39,11 +39,11 @@ pub(super) struct Events {
 }
 
 /// A failed subscription attempt.
-pub(super) enum Refused {
+pub(super) enum SubscribeError {
     /// A later attempt may succeed.
-    ForNow(String),
+    Transient(String),
     /// The agent has permanently rejected this provider ID.
-    ForGood(String),
+    Permanent(String),
 }
 
 impl Connection {
@@ -62,18 +62,18 @@ impl Connection {
 
     async fn post(&self, headers: HeaderMap, call: &Call) -> Result<ClientResponse, String> {
         let body = ContentType::Protobuf.encode(call);
-        match timeout(ANSWER_WAIT_MAX, self.client.request(Method::POST, &self.url, headers, body)).await {
-            Ok(answer) => answer.map_err(|error| format!("failed to connect to {}: {error}", self.url)),
-            Err(_) => Err(format!("request to {} timed out after {ANSWER_WAIT_MAX:?}", self.url)),
+        match timeout(RESPONSE_TIMEOUT, self.client.request(Method::POST, &self.url, headers, body)).await {
+            Ok(response) => response.map_err(|error| format!("failed to connect to {}: {error}", self.url)),
+            Err(_) => Err(format!("request to {} timed out after {RESPONSE_TIMEOUT:?}", self.url)),
         }
     }
 
-    pub(super) async fn subscribe(&self, call: &Call) -> Result<Events, Refused> {
-        let response = self.post(self.headers.clone(), call).await.map_err(Refused::ForNow)?;
+    pub(super) async fn subscribe(&self, call: &Call) -> Result<Events, SubscribeError> {
+        let response = self.post(self.headers.clone(), call).await.map_err(SubscribeError::Transient)?;
         match response.status {
             StatusCode::OK => {}
-            StatusCode::GONE => return Err(Refused::ForGood(refusal(response).await)),
-            _ => return Err(Refused::ForNow(refusal(response).await)),
+            StatusCode::GONE => return Err(SubscribeError::Permanent(error_message(response).await)),
+            _ => return Err(SubscribeError::Transient(error_message(response).await)),
         }
         let stream_id = response.header(STREAM_ID).unwrap_or_default().to_owned();
         Ok(Events { response, decoder: Decoder::new(EVENT_BYTES_MAX), ready: VecDeque::new(), stream_id })
@@ -96,19 +96,19 @@ impl Connection {
             let response = self.post(headers.clone(), &call).await?;
             if response.status == StatusCode::ACCEPTED {
                 // Drain the body so that the connection can be reused.
-                let _ = timeout(ANSWER_WAIT_MAX, response.bytes(REFUSAL_BYTES_MAX)).await;
+                let _ = timeout(RESPONSE_TIMEOUT, response.bytes(ERROR_BODY_BYTES_MAX)).await;
                 continue;
             }
-            let reason = refusal(response).await;
+            let reason = error_message(response).await;
             warn!(call = call.r#type().as_str_name(), reason, "agent rejected a resource provider call");
         }
         Ok(())
     }
 }
 
-async fn refusal(response: ClientResponse) -> String {
+async fn error_message(response: ClientResponse) -> String {
     let status = response.status;
-    match timeout(ANSWER_WAIT_MAX, response.bytes(REFUSAL_BYTES_MAX)).await {
+    match timeout(RESPONSE_TIMEOUT, response.bytes(ERROR_BODY_BYTES_MAX)).await {
         Ok(Ok(text)) if !text.is_empty() => format!("{status}: {}", String::from_utf8_lossy(&text)),
         _ => status.to_string(),
     }

@@ -16,7 +16,7 @@ pub(super) fn call(call: &Call) -> Result<(), String> {
         Type::Subscribe => {
             expect(call.subscribe.is_some(), "subscribe")?;
             let info = call.subscribe.as_ref().map(|subscribe| &subscribe.resource_provider_info);
-            return info.map_or(Ok(()), info_is_sound);
+            return info.map_or(Ok(()), validate_info);
         }
         Type::UpdateOperationStatus => {
             expect(call.update_operation_status.is_some(), "update_operation_status")?;
@@ -31,14 +31,16 @@ pub(super) fn call(call: &Call) -> Result<(), String> {
         (Some(update), _, Some(id)) if call.r#type() == Type::UpdateState => state(update, id),
         // Converted resources without the provider's ID would be mistaken for the agent's own and would
         // outlive the provider.
-        (_, Some(update), Some(id)) if call.r#type() == Type::UpdateOperationStatus => {
-            own("update_operation_status.status.converted_resources", &update.status.converted_resources, id)
-        }
+        (_, Some(update), Some(id)) if call.r#type() == Type::UpdateOperationStatus => validate_owner(
+            "update_operation_status.status.converted_resources",
+            &update.status.converted_resources,
+            id,
+        ),
         _ => Ok(()),
     }
 }
 
-fn info_is_sound(info: &mesos_api::v1::ResourceProviderInfo) -> Result<(), String> {
+fn validate_info(info: &mesos_api::v1::ResourceProviderInfo) -> Result<(), String> {
     // The ID is used as a directory name.
     if let Some(id) = info.id.as_ref().filter(|id| uuid::Uuid::parse_str(&id.value).is_err()) {
         return Err(format!("'subscribe.resource_provider_info.id' is not a UUID: '{id}'"));
@@ -67,10 +69,10 @@ fn state(update: &UpdateState, id: &ResourceProviderId) -> Result<(), String> {
     for operation in &update.operations {
         is_uuid("update_state.operations.uuid", &operation.uuid)?;
     }
-    own("update_state.resources", &update.resources, id)
+    validate_owner("update_state.resources", &update.resources, id)
 }
 
-fn own(field: &str, resources: &[Resource], id: &ResourceProviderId) -> Result<(), String> {
+fn validate_owner(field: &str, resources: &[Resource], id: &ResourceProviderId) -> Result<(), String> {
     match resources.iter().find(|resource| resource.provider_id.as_ref() != Some(id)) {
         Some(resource) => {
             Err(format!("resource '{}' in '{field}' must have 'provider_id' {id}", resource.name))

@@ -7,10 +7,10 @@ use mesos_api::v1::resource::disk_info::source::Type as SourceType;
 use mesos_api::v1::{Resource, Uuid};
 use mesos_csi::{CallError, VolumeInfo, Volumes, VolumesError};
 use mesos_resources::Resources;
-use mesos_storage::conversion::{Create, Wanted, origin};
-use mesos_storage::disks::{Found, FoundVolume, volume_id};
+use mesos_storage::conversion::{Create, VolumeSpec, origin};
+use mesos_storage::disks::{Inventory, ReportedVolume, volume_id};
 use mesos_storage::profiles::Mapping;
-use mesos_storage::provider::{Job, Made};
+use mesos_storage::provider::{CreatedVolume, Job};
 use mesos_storage::volume::Volume;
 use tracing::warn;
 
@@ -19,14 +19,14 @@ pub(super) async fn perform(
     work_dir: &Path,
     operation: &Uuid,
     job: Job,
-) -> Result<Option<Made>, VolumesError> {
+) -> Result<Option<CreatedVolume>, VolumesError> {
     match job {
         Job::Create(create) => {
             let name = uuid::Uuid::from_slice(&operation.value).map(|uuid| uuid.to_string());
-            let volume = make(volumes, &name.unwrap_or_default(), &create).await?;
+            let volume = create_or_adopt(volumes, &name.unwrap_or_default(), &create).await?;
             let target = volumes.target(&volume.id);
             let root = format!("./{}", target.strip_prefix(work_dir).unwrap_or(&target).display());
-            return Ok(Some(Made { volume, root }));
+            return Ok(Some(CreatedVolume { volume, root }));
         }
         Job::Destroy(destroy) => volumes.delete(&destroy.id, destroy.is_deleted).await?,
         Job::Wipe(all) => {
@@ -40,11 +40,11 @@ pub(super) async fn perform(
 
 /// Registers the volumes of existing disks. A volume that no container has used yet has no state record, so
 /// its disk resource is the only trace of it.
-pub(super) fn recall(volumes: &Volumes, disks: &Resources, profiles: &Mapping) {
-    volumes.spare(disks.iter().filter_map(volume_id).map(str::to_owned).collect());
+pub(super) fn register(volumes: &Volumes, disks: &Resources, profiles: &Mapping) {
+    volumes.protect(disks.iter().filter_map(volume_id).map(str::to_owned).collect());
     for create in disks.iter().filter_map(|disk| origin(disk, profiles)) {
-        if let Wanted::Existing(there) = create.volume {
-            volumes.recall(&there.id, Volume::created(create.capability, there.context, create.parameters));
+        if let VolumeSpec::Existing(there) = create.volume {
+            volumes.register(&there.id, Volume::created(create.capability, there.context, create.parameters));
         }
     }
 }
@@ -67,48 +67,55 @@ fn volume_of(resource: &Resource) -> Result<String, String> {
 }
 
 /// Queries the plugin's capacity and, optionally, its volumes.
-pub(super) async fn look(
+pub(super) async fn query(
     volumes: &Volumes,
     profiles: &Mapping,
     with_volumes: bool,
-) -> Result<Found, VolumesError> {
-    let mut found = Found::default();
+) -> Result<Inventory, VolumesError> {
+    let mut inventory = Inventory::default();
     if with_volumes && volumes.capabilities().list_volumes {
-        let listed = sensible(volumes.list().await, &mut found)?;
-        found.volumes = listed.map(|listed| listed.into_iter().map(of_plugin).collect());
+        let listed = ignore_invalid(volumes.list().await, &mut inventory)?;
+        inventory.volumes = listed.map(|listed| listed.into_iter().map(of_plugin).collect());
     }
     for (name, profile) in profiles {
-        let room = volumes.capacity(&profile.capability, &profile.parameters).await;
-        let room = sensible(room, &mut found)?;
-        found.pools.insert(name.clone(), room.unwrap_or(0));
+        let available = volumes.capacity(&profile.capability, &profile.parameters).await;
+        let available = ignore_invalid(available, &mut inventory)?;
+        inventory.pools.insert(name.clone(), available.unwrap_or(0));
     }
-    Ok(found)
+    Ok(inventory)
 }
 
 /// Treats an invalid response as absent. A plugin may keep returning one, such as a negative capacity, and
 /// that must not block its other disks.
-fn sensible<T>(answer: Result<T, VolumesError>, found: &mut Found) -> Result<Option<T>, VolumesError> {
-    match answer {
+fn ignore_invalid<T>(
+    response: Result<T, VolumesError>,
+    inventory: &mut Inventory,
+) -> Result<Option<T>, VolumesError> {
+    match response {
         Err(VolumesError::Call(error @ CallError::Answer { .. })) => {
             warn!(%error, "ignoring invalid plugin response; will query again later");
-            found.is_doubtful = true;
+            inventory.is_incomplete = true;
             Ok(None)
         }
-        answer => answer.map(Some),
+        response => response.map(Some),
     }
 }
 
-fn of_plugin(info: VolumeInfo) -> FoundVolume {
-    FoundVolume { id: info.id, bytes: info.capacity, context: info.context }
+fn of_plugin(info: VolumeInfo) -> ReportedVolume {
+    ReportedVolume { id: info.id, bytes: info.capacity, context: info.context }
 }
 
 /// Creates a new volume, or validates and adopts an existing one.
-async fn make(volumes: &Volumes, name: &str, create: &Create) -> Result<FoundVolume, VolumesError> {
+async fn create_or_adopt(
+    volumes: &Volumes,
+    name: &str,
+    create: &Create,
+) -> Result<ReportedVolume, VolumesError> {
     match &create.volume {
-        Wanted::New(bytes) => {
+        VolumeSpec::New(bytes) => {
             volumes.create(name, *bytes, &create.capability, &create.parameters).await.map(of_plugin)
         }
-        Wanted::Existing(there) => {
+        VolumeSpec::Existing(there) => {
             let info =
                 VolumeInfo { id: there.id.clone(), capacity: there.bytes, context: there.context.clone() };
             let adopted = volumes.adopt(&info, &create.capability, &create.parameters).await;

@@ -19,7 +19,7 @@ use super::state::{StateDirectory, Tail};
 use crate::{Driver, Provider};
 
 /// The delay before retrying a failed write.
-const WRITE_AGAIN_WAIT: Duration = Duration::from_secs(5);
+const WRITE_RETRY_DELAY: Duration = Duration::from_secs(5);
 
 pub(super) struct StorageProcess {
     pub(super) model: Model,
@@ -29,7 +29,7 @@ pub(super) struct StorageProcess {
     pub(super) tail: Option<Tail>,
     pub(super) work_dir: PathBuf,
     /// Set if the agent rejected the provider's ID. Read after the provider has stopped.
-    pub(super) is_disowned: Arc<AtomicBool>,
+    pub(super) is_id_rejected: Arc<AtomicBool>,
 }
 
 impl Provider for StorageProcess {
@@ -42,7 +42,7 @@ impl Provider for StorageProcess {
     }
 
     fn disowned(&mut self) {
-        self.is_disowned.store(true, Ordering::SeqCst);
+        self.is_id_rejected.store(true, Ordering::SeqCst);
     }
 
     fn apply(&mut self, driver: &Driver<Self>, apply: ApplyOperation) {
@@ -86,25 +86,25 @@ impl StorageProcess {
             Effect::After(wait, timer) => {
                 driver.after(wait, |provider, driver| provider.step(driver, Input::Timer(timer)));
             }
-            Effect::Do(operation, job) => {
+            Effect::RunJob(operation, job) => {
                 let (volumes, work_dir) = (self.volumes.clone(), self.work_dir.clone());
                 let done = async move {
                     let done = jobs::perform(&volumes, &work_dir, &operation, job).await;
                     let done = done.inspect_err(|error| warn!(%operation, %error, "disk operation failed"));
-                    Input::Done(operation, done.map_err(|error| error.to_string()))
+                    Input::JobFinished(operation, done.map_err(|error| error.to_string()))
                 };
                 driver.run(done, Self::step);
             }
-            Effect::Look { look, profiles, with_volumes } => {
+            Effect::Query { query, profiles, with_volumes } => {
                 let volumes = self.volumes.clone();
-                let looked = async move {
-                    let found = jobs::look(&volumes, &profiles, with_volumes).await;
-                    let found = found.inspect_err(
+                let result = async move {
+                    let inventory = jobs::query(&volumes, &profiles, with_volumes).await;
+                    let inventory = inventory.inspect_err(
                         |error| warn!(%error, "failed to query the plugin's capacity and volumes"),
                     );
-                    Input::Looked(look, found.ok())
+                    Input::QueryFinished(query, inventory.ok())
                 };
-                driver.run(looked, Self::step);
+                driver.run(result, Self::step);
             }
             Effect::Publish(PublishResources { uuid, resources }) => {
                 let volumes = self.volumes.clone();
@@ -130,6 +130,6 @@ async fn write(node: Node, directory: StateDirectory, tail: Option<Tail>, record
             // The node is shutting down, which also stops the provider.
             Err(_) => std::future::pending().await,
         }
-        let _ = node.clock().sleep(WRITE_AGAIN_WAIT).await;
+        let _ = node.clock().sleep(WRITE_RETRY_DELAY).await;
     }
 }

@@ -9,8 +9,8 @@ use libprocess::metrics::Counter;
 use mesos_api::v1::csi_plugin_container_info::Service as ContainerService;
 use mesos_api::v1::{ContainerId, CsiPluginContainerInfo, CsiPluginInfo};
 use mesos_csi::{
-    Capabilities, ConnectError, Layout, MOUNT_MAX, Metrics, Plugin, PluginOptions, Service, VolumesOptions,
-    boot_id,
+    Capabilities, ConnectError, Layout, MOUNT_TIMEOUT, Metrics, Plugin, PluginOptions, Service,
+    VolumesOptions, boot_id,
 };
 use stout::Backoff;
 use tracing::warn;
@@ -31,15 +31,15 @@ const SECRETS_BYTES_MAX: u64 = 64 << 10;
 pub(super) struct Services<'a> {
     node: &'a Node,
     options: &'a StorageOptions,
-    controller: Reached,
-    on_node: Reached,
+    controller: ConnectedService,
+    on_node: ConnectedService,
     terminations: Option<Counter>,
     /// The options for the plugin's volume manager.
     pub(super) volumes: VolumesOptions,
 }
 
 /// A connected plugin service and its container.
-struct Reached {
+struct ConnectedService {
     container: PluginContainer,
     endpoint: String,
     plugin: Plugin,
@@ -72,29 +72,31 @@ impl<'a> Services<'a> {
         let terminations = node.metrics().counter(format!("{prefix}/csi_plugin/container_terminations")).ok();
         let (metrics, usual) = (Metrics::register(node, &prefix), PluginOptions::default());
         let calls = PluginOptions {
-            deadline: MOUNT_MAX,
+            deadline: MOUNT_TIMEOUT,
             metrics,
             start_max: start_max.max(usual.start_max),
             ..usual
         };
-        let reach = async |container: PluginContainer, endpoint: String, service| {
+        let connect = async |container: PluginContainer, endpoint: String, service| {
             let plugin = Plugin::connect(node, &endpoint, service, calls.clone()).await;
             if let Err(ConnectError::Silent { .. }) = plugin {
                 // Otherwise the next attempt would reuse the hung container.
                 let _ = options.containers.destroy(&container.id).await;
             }
-            plugin.map(|plugin| Reached { container, endpoint, plugin }).map_err(|error| match &error {
-                ConnectError::Probe { source, .. } => format!("{error}: {source}"),
-                _ => error.to_string(),
-            })
+            plugin.map(|plugin| ConnectedService { container, endpoint, plugin }).map_err(
+                |error| match &error {
+                    ConnectError::Probe { source, .. } => format!("{error}: {source}"),
+                    _ => error.to_string(),
+                },
+            )
         };
         let endpoint = controller.start(node, &*options.containers).await?;
-        let controller = reach(controller, endpoint, Service::Controller).await?;
+        let controller = connect(controller, endpoint, Service::Controller).await?;
         let endpoint = match controller.container.id == on_node.id {
             true => controller.endpoint.clone(),
             false => on_node.start(node, &*options.containers).await?,
         };
-        let on_node = reach(on_node, endpoint, Service::Node).await?;
+        let on_node = connect(on_node, endpoint, Service::Node).await?;
         let volumes = VolumesOptions {
             controller: controller.plugin.clone(),
             node_service: on_node.plugin.clone(),
@@ -110,25 +112,25 @@ impl<'a> Services<'a> {
     pub(super) async fn supervise(&self) {
         let is_apart = self.controller.container.id != self.on_node.container.id;
         tokio::select! {
-            () = self.keep_up(&self.controller) => {}
-            () = self.keep_up(&self.on_node), if is_apart => {}
+            () = self.supervise_container(&self.controller) => {}
+            () = self.supervise_container(&self.on_node), if is_apart => {}
         }
     }
 
-    async fn keep_up(&self, Reached { container, endpoint, plugin }: &Reached) {
-        if container.running_at().is_some() {
+    async fn supervise_container(&self, ConnectedService { container, endpoint, plugin }: &ConnectedService) {
+        if container.external_endpoint().is_some() {
             return std::future::pending().await;
         }
         let (containers, id) = (&*self.options.containers, &container.id);
         let mut restart = Backoff::new(RESTART_WAIT, RESTART_WAIT_MAX);
-        let mut probe_timeout = Backoff::new(self.options.patience, MOUNT_MAX.max(self.options.patience));
+        let mut probe_timeout = Backoff::new(self.options.patience, MOUNT_TIMEOUT.max(self.options.patience));
         let mut is_restarted = false;
         loop {
             let started = self.node.now();
             tokio::select! {
                 _ = containers.ended(id) => {}
                 true = self.has_changed(), if is_restarted => return,
-                () = plugin.hangs(probe_timeout.current()) => {
+                () = plugin.wait_until_hung(probe_timeout.current()) => {
                     warn!(container = %id, "CSI plugin is unresponsive; killing its container");
                     let _ = containers.destroy(id).await;
                     // Increase the timeout, so that a plugin that ignores probes while it is busy can
@@ -157,7 +159,10 @@ impl<'a> Services<'a> {
     }
 }
 
-async fn capabilities(controller: &Reached, on_node: &Reached) -> Result<Capabilities, String> {
+async fn capabilities(
+    controller: &ConnectedService,
+    on_node: &ConnectedService,
+) -> Result<Capabilities, String> {
     let asked =
         async { Capabilities::of_controller(&controller.plugin).await?.and_node(&on_node.plugin).await };
     asked.await.map_err(|error| error.to_string())

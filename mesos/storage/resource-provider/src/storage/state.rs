@@ -59,8 +59,8 @@ impl StateDirectory {
 
     pub(super) fn write(&self, tail: Option<&Tail>, write: &Write) -> io::Result<Tail> {
         match write {
-            Write::All(id, record) => self.begin(id, &frame(record)),
-            Write::More(record) => {
+            Write::Snapshot(id, record) => self.begin(id, &frame(record)),
+            Write::Append(record) => {
                 let Tail { file, offset } = tail.ok_or_else(|| {
                     io::Error::other("cannot append to the journal before a snapshot is written")
                 })?;
@@ -145,7 +145,7 @@ mod tests {
         let state = StateDirectory::new(directory.path().join("type/name"));
         assert_eq!(state.read().unwrap().0, None);
         for id in ["first", "second"] {
-            state.write(None, &Write::All(id.into(), record())).unwrap();
+            state.write(None, &Write::Snapshot(id.into(), record())).unwrap();
             let (found, stored) = state.read().unwrap();
             assert_eq!((found, stored.total().disk()), (Some(id.into()), Some(5.0)));
         }

@@ -292,10 +292,10 @@ async fn provider_marked_gone_gets_a_new_id_and_rediscovers_its_volumes() {
 
 /// A plugin that reports 100 MB for a profile without parameters, and a negative capacity for other profiles
 /// and for its only volume.
-struct Overdrawn;
+struct NegativeCapacityPlugin;
 
 #[mesos_csi::async_trait]
-impl Identity for Overdrawn {
+impl Identity for NegativeCapacityPlugin {
     async fn get_plugin_info(
         &self,
         _: csi::GetPluginInfoRequest,
@@ -319,7 +319,7 @@ impl Identity for Overdrawn {
 }
 
 #[mesos_csi::async_trait]
-impl Controller for Overdrawn {
+impl Controller for NegativeCapacityPlugin {
     async fn controller_get_capabilities(
         &self,
         _: csi::ControllerGetCapabilitiesRequest,
@@ -349,7 +349,7 @@ impl Controller for Overdrawn {
 }
 
 #[mesos_csi::async_trait]
-impl mesos_csi::service::Node for Overdrawn {
+impl mesos_csi::service::Node for NegativeCapacityPlugin {
     async fn node_get_capabilities(
         &self,
         _: csi::NodeGetCapabilitiesRequest,
@@ -375,9 +375,9 @@ async fn negative_capacities_do_not_affect_other_disks() {
     }
     let socket = world.directory.path().join("csi.sock");
     let server = Server::builder()
-        .add_service(IdentityServer::new(Overdrawn))
-        .add_service(ControllerServer::new(Overdrawn))
-        .add_service(NodeServer::new(Overdrawn));
+        .add_service(IdentityServer::new(NegativeCapacityPlugin))
+        .add_service(ControllerServer::new(NegativeCapacityPlugin))
+        .add_service(NodeServer::new(NegativeCapacityPlugin));
     let _server = server.bind_unix(&socket, &world.node).await.unwrap();
     let variable = format!(r#"{{"name":"CSI_ENDPOINT","value":"unix://{}"}}"#, socket.display());
     let elsewhere = format!(r#""environment":{{"variables":[{variable}]}}"#);

@@ -49,11 +49,11 @@ async fn invalid_requests_get_the_same_status_codes_as_in_mesos() {
 }
 
 /// A provider with one disk, which it fails to publish.
-struct Tape {
+struct TestProvider {
     ids: tokio::sync::mpsc::UnboundedSender<ResourceProviderId>,
 }
 
-impl Provider for Tape {
+impl Provider for TestProvider {
     fn subscribed(&mut self, driver: &Driver<Self>, id: ResourceProviderId) {
         let mut disk: mesos_api::v1::Resource = mesos_api::json::from_slice(
             br#"{"name":"disk","type":"SCALAR","scalar":{"value":10},"disk":{"source":{"type":"RAW","id":"v"}}}"#,
@@ -80,7 +80,8 @@ async fn provider_keeps_its_id_when_it_resubscribes() {
     let (ids, mut seen) = tokio::sync::mpsc::unbounded_channel();
     let mut config = Config::new(&world.agent, info(r#"{"type":"a.b","name":"c"}"#));
     config.retry_wait = Duration::from_millis(10);
-    let provider = mesos_resource_provider::start(&world.node, config.clone(), Tape { ids: ids.clone() });
+    let provider =
+        mesos_resource_provider::start(&world.node, config.clone(), TestProvider { ids: ids.clone() });
     let id = seen.recv().await.unwrap();
     let state = world.state().await;
     assert_eq!((state.info.id.as_ref(), state.resources.disk()), (Some(&id), Some(10.0)));
@@ -95,19 +96,20 @@ async fn provider_keeps_its_id_when_it_resubscribes() {
 
     config.info.id = Some(id.clone());
     // A second provider with the same ID replaces the first.
-    let first = mesos_resource_provider::start(&world.node, config.clone(), Tape { ids: ids.clone() });
+    let first =
+        mesos_resource_provider::start(&world.node, config.clone(), TestProvider { ids: ids.clone() });
     assert_eq!(seen.recv().await.unwrap(), id);
     first.stop();
-    let _second = mesos_resource_provider::start(&world.node, config, Tape { ids });
+    let _second = mesos_resource_provider::start(&world.node, config, TestProvider { ids });
     assert_eq!(seen.recv().await.unwrap(), id);
     world.node.shutdown().await;
 }
 
 /// Subscribes a provider and leaves it connected.
-async fn tape(world: &mut World) -> (Driver<Tape>, ResourceProviderId) {
+async fn subscribe_provider(world: &mut World) -> (Driver<TestProvider>, ResourceProviderId) {
     let (ids, mut seen) = tokio::sync::mpsc::unbounded_channel();
     let config = Config::new(&world.agent, info(r#"{"type":"a.b","name":"c"}"#));
-    let provider = mesos_resource_provider::start(&world.node, config, Tape { ids });
+    let provider = mesos_resource_provider::start(&world.node, config, TestProvider { ids });
     let id = seen.recv().await.unwrap();
     world.state().await;
     (provider, id)
@@ -119,15 +121,15 @@ async fn claim(world: &World, id: &str, name: &str) -> u16 {
     status(world, Method::POST, &[("content-type", "application/json")], &body).await
 }
 
-const STRANGER: &str = "00000000-0000-4000-8000-000000000001";
+const UNKNOWN_ID: &str = "00000000-0000-4000-8000-000000000001";
 
 #[tokio::test]
 async fn id_is_valid_only_for_its_provider_even_after_a_restart() {
     let mut world = World::new().await;
-    let (_provider, id) = tape(&mut world).await;
+    let (_provider, id) = subscribe_provider(&mut world).await;
     let world = world.restart().await;
     assert_eq!(claim(&world, &id.value, "other").await, 400);
-    assert_eq!(claim(&world, STRANGER, "c").await, 410);
+    assert_eq!(claim(&world, UNKNOWN_ID, "c").await, 410);
     assert_eq!(claim(&world, &id.value, "c").await, 200);
     world.node.shutdown().await;
 }
@@ -135,11 +137,11 @@ async fn id_is_valid_only_for_its_provider_even_after_a_restart() {
 #[tokio::test]
 async fn disconnected_provider_is_removed_permanently() {
     let mut world = World::new().await;
-    let (provider, id) = tape(&mut world).await;
+    let (provider, id) = subscribe_provider(&mut world).await;
     let remove =
         async |world: &World, id: &ResourceProviderId| world.manager.remove(id.clone()).await.unwrap();
     assert_eq!(remove(&world, &id).await, Err(RemovalError::Connected(id.clone())));
-    assert_eq!(remove(&world, &STRANGER.into()).await, Err(RemovalError::Unknown(STRANGER.into())));
+    assert_eq!(remove(&world, &UNKNOWN_ID.into()).await, Err(RemovalError::Unknown(UNKNOWN_ID.into())));
     provider.stop();
     assert_eq!(world.next().await, Report::Disconnected(id.clone()));
     assert_eq!(remove(&world, &id).await, Ok(()));
@@ -153,22 +155,22 @@ async fn disconnected_provider_is_removed_permanently() {
     let mut config = Config::new(&world.agent, info(r#"{"type":"a.b","name":"c"}"#));
     config.info.id = Some(id);
     let (ids, _seen) = tokio::sync::mpsc::unbounded_channel();
-    mesos_resource_provider::start(&world.node, config, Tape { ids }).ended().await;
+    mesos_resource_provider::start(&world.node, config, TestProvider { ids }).ended().await;
     world.node.shutdown().await;
 }
 
 #[tokio::test]
 async fn missing_registry_recovers_local_providers_and_trusts_other_ids_for_one_run() {
     let world = World::new().await;
-    let [own, late] = ["2", "3"].map(|last| STRANGER.replace('1', last));
+    let [own, late] = ["2", "3"].map(|last| UNKNOWN_ID.replace('1', last));
     let directory = world.meta().join("resource_providers/a.b/own");
     std::fs::create_dir_all(&directory).unwrap();
     std::os::unix::fs::symlink(&own, directory.join("latest")).unwrap();
     std::fs::remove_file(world.meta().join("resource_provider_registry.json")).unwrap();
     let world = world.restart().await;
-    assert_eq!([claim(&world, &own, "c").await, claim(&world, STRANGER, "c").await], [400, 200]);
+    assert_eq!([claim(&world, &own, "c").await, claim(&world, UNKNOWN_ID, "c").await], [400, 200]);
     let world = world.restart().await;
-    for (id, name, expected) in [(&*own, "own", 200), (STRANGER, "c", 200), (&*late, "c", 410)] {
+    for (id, name, expected) in [(&*own, "own", 200), (UNKNOWN_ID, "c", 200), (&*late, "c", 410)] {
         assert_eq!(claim(&world, id, name).await, expected, "{id}");
     }
     world.node.shutdown().await;
@@ -179,8 +181,8 @@ async fn id_is_not_assigned_unless_it_is_persisted() {
     let world = World::new().await;
     let file = world.meta().join("resource_provider_registry.json");
     std::fs::write(&file, "{").unwrap();
-    let damaged = Manager::start(&world.node, drop).open(world.meta(), true).await.unwrap();
-    assert!(damaged.unwrap_err().contains("resource_provider_registry.json"));
+    let corrupt = Manager::start(&world.node, drop).open(world.meta(), true).await.unwrap();
+    assert!(corrupt.unwrap_err().contains("resource_provider_registry.json"));
     std::fs::remove_file(&file).unwrap();
     std::fs::create_dir(&file).unwrap();
     assert_eq!(status(&world, Method::POST, &[("content-type", "application/json")], SUBSCRIBE).await, 500);

@@ -26,7 +26,7 @@ impl Process for Agent {
         let manager = self.0.clone();
         cx.serve("/api/v1/resource_provider", "Resource providers.", move |request: Request| {
             let manager = manager.clone();
-            Reply::later(async move { manager.answer(request).await })
+            Reply::later(async move { manager.handle_request(request).await })
         });
     }
 }
@@ -57,8 +57,8 @@ impl World {
 
     async fn start(directory: tempfile::TempDir, has_run_before: bool) -> Self {
         let node = Node::builder().bind(([127, 0, 0, 1], 0).into()).start().await.unwrap();
-        let (tell, reports) = mpsc::unbounded_channel();
-        let manager = Manager::start(&node, move |report| drop(tell.send(report)));
+        let (sender, reports) = mpsc::unbounded_channel();
+        let manager = Manager::start(&node, move |report| drop(sender.send(report)));
         node.spawn_as("agent", Agent(manager.clone())).unwrap();
         let agent = format!("http://{}/agent", node.address());
         let world = Self { node, manager, agent, directory, reports };

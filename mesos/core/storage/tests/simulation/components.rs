@@ -11,7 +11,7 @@ use mesos_storage::profiles::{Mapping, Profile};
 use mesos_storage::provider::{self, Model, Stored, Write};
 use mesos_workload::{self as agent, Provided, ToProvider, Workload};
 
-use crate::world::{Event, Lane, World};
+use crate::world::{Event, Queue, World};
 
 pub(crate) const PROVIDER: &str = "provider";
 
@@ -62,23 +62,23 @@ impl World {
     pub(crate) fn deliver(&mut self, event: Event) {
         match event {
             Event::Framework(event) => {
-                let calls = self.framework.hear(event);
+                let calls = self.framework.handle_event(event);
                 self.call_master(calls);
             }
-            Event::Master(input) => self.tell_master(input),
-            Event::Agent(input) => self.tell_agent(input),
-            Event::Provider(input) | Event::Answer(_, input) => self.tell_provider(input),
+            Event::Master(input) => self.apply_to_master(input),
+            Event::Agent(input) => self.apply_to_agent(input),
+            Event::Provider(input) | Event::Response(_, input) => self.apply_to_provider(input),
             Event::ProviderSubscribes => {
                 self.provider_link.0 = true;
                 self.send(
-                    Lane::AgentToProvider,
+                    Queue::AgentToProvider,
                     Event::Provider(provider::Input::Subscribed(PROVIDER.into())),
                 );
             }
             Event::Write(write) => self.write(write),
             Event::Call(call) => {
-                let answer = self.plugin.answer(&call, &self.framework.given_up);
-                self.send(Lane::Plugin, Event::Answer(call, answer));
+                let response = self.plugin.respond(&call, &self.framework.released);
+                self.send(Queue::Plugin, Event::Response(call, response));
             }
         }
     }
@@ -86,34 +86,34 @@ impl World {
     pub(crate) fn call_master(&mut self, calls: impl IntoIterator<Item = Call>) {
         for call in calls {
             let input = master::Input::Call { from: self.framework_link, call: Box::new(call) };
-            self.send(Lane::FrameworkToMaster, Event::Master(input));
+            self.send(Queue::FrameworkToMaster, Event::Master(input));
         }
     }
 
-    pub(crate) fn tell_master(&mut self, input: master::Input) {
+    pub(crate) fn apply_to_master(&mut self, input: master::Input) {
         use master::{Effect, Input};
         let mut effects = Vec::new();
         self.master.apply(input, self.now, &mut effects);
-        let mut answers = Vec::new();
+        let mut responses = Vec::new();
         for effect in effects {
             match effect {
                 Effect::Scheduler { to, event } if to == self.framework_link => {
-                    self.send(Lane::MasterToFramework, Event::Framework(*event));
+                    self.send(Queue::MasterToFramework, Event::Framework(*event));
                 }
                 Effect::Agent { to, message } if to == self.agent_link => self.send_to_agent(*message),
                 Effect::Allocate(input) => self.allocate(input),
                 Effect::Registry { token, operation } => {
                     let result = self.registry.apply(operation).map(drop).map_err(|error| error.to_string());
-                    answers.push(Input::RegistryDone { token, result });
+                    responses.push(Input::RegistryDone { token, result });
                 }
                 Effect::Authorize { token, questions, .. } => {
-                    answers.push(Input::Authorized { token, allowed: vec![true; questions.len()] });
+                    responses.push(Input::Authorized { token, allowed: vec![true; questions.len()] });
                 }
                 Effect::Log(_, text) if self.is_traced => println!("  master: {text}"),
                 _ => {}
             }
         }
-        answers.into_iter().for_each(|answer| self.tell_master(answer));
+        responses.into_iter().for_each(|response| self.apply_to_master(response));
     }
 
     pub(crate) fn allocate(&mut self, input: mesos_allocation::Input) {
@@ -123,7 +123,7 @@ impl World {
             self.allocator.run(self.now, &mut outputs);
         }
         for output in outputs {
-            self.send(Lane::InMaster, Event::Master(master::Input::Allocation(output)));
+            self.send(Queue::InMaster, Event::Master(master::Input::Allocation(output)));
         }
     }
 
@@ -137,20 +137,22 @@ impl World {
             ToAgent::UpdateFramework(_) => return,
             other => panic!("the agent does not expect {other:?}"),
         };
-        self.send(Lane::MasterToAgent, Event::Agent(input));
+        self.send(Queue::MasterToAgent, Event::Agent(input));
     }
 
-    pub(crate) fn tell_agent(&mut self, input: agent::Input) {
+    pub(crate) fn apply_to_agent(&mut self, input: agent::Input) {
         use agent::{Effect, Input};
         let mut effects = Vec::new();
         self.agent.apply(input, self.now, &mut effects);
         let from = self.agent_link;
-        let said = |message| Event::Master(master::Input::Agent { from, message: Box::new(message) });
+        let from_agent = |message| Event::Master(master::Input::Agent { from, message: Box::new(message) });
         for effect in effects {
             match effect {
-                Effect::UpdateResources(it) => self.send(Lane::AgentToMaster, said(FromAgent::Update(*it))),
+                Effect::UpdateResources(it) => {
+                    self.send(Queue::AgentToMaster, from_agent(FromAgent::Update(*it)))
+                }
                 Effect::OperationStatus(it) => {
-                    self.send(Lane::AgentToMaster, said(FromAgent::OperationUpdate(*it)))
+                    self.send(Queue::AgentToMaster, from_agent(FromAgent::OperationUpdate(*it)))
                 }
                 Effect::ToProvider(id, word) if id.value == PROVIDER && self.provider_link.0 => {
                     let input = match word {
@@ -158,55 +160,55 @@ impl World {
                         ToProvider::Acknowledge(it) => provider::Input::Acknowledged(it),
                         ToProvider::Reconcile(it) => provider::Input::Reconcile(it),
                     };
-                    self.send(Lane::AgentToProvider, Event::Provider(input));
+                    self.send(Queue::AgentToProvider, Event::Provider(input));
                 }
                 Effect::SyncResources { resources, .. } => {
                     self.send(
-                        Lane::InAgent,
+                        Queue::InAgent,
                         Event::Agent(Input::ResourcesSynced { resources, outcome: Ok(()) }),
                     );
                 }
-                Effect::After(_, input) => self.timers.push((Lane::InAgent, Event::Agent(*input))),
+                Effect::After(_, input) => self.timers.push((Queue::InAgent, Event::Agent(*input))),
                 _ => {}
             }
         }
     }
 
-    pub(crate) fn tell_provider(&mut self, input: provider::Input) {
+    pub(crate) fn apply_to_provider(&mut self, input: provider::Input) {
         use provider::{Effect, Input};
         self.provider_link.1 |= matches!(input, Input::Subscribed(_));
         for effect in self.provider.apply(input) {
             match effect {
                 Effect::State(_) | Effect::Status(_) if !self.provider_link.1 => {}
                 Effect::State(state) => {
-                    self.send(Lane::ProviderToAgent, Event::Agent(provided(PROVIDER, state)))
+                    self.send(Queue::ProviderToAgent, Event::Agent(provided(PROVIDER, state)))
                 }
                 Effect::Status(it) => {
                     self.send(
-                        Lane::ProviderToAgent,
+                        Queue::ProviderToAgent,
                         Event::Agent(agent::Input::ProviderStatus(PROVIDER.into(), it)),
                     );
                 }
-                Effect::Write(write) => self.send(Lane::InProvider, Event::Write(write)),
+                Effect::Write(write) => self.send(Queue::InProvider, Event::Write(write)),
                 Effect::After(_, timer) => {
-                    self.timers.push((Lane::InProvider, Event::Provider(Input::Timer(timer))))
+                    self.timers.push((Queue::InProvider, Event::Provider(Input::Timer(timer))))
                 }
-                call => self.send(Lane::Plugin, Event::Call(call)),
+                call => self.send(Queue::Plugin, Event::Call(call)),
             }
         }
     }
 
     fn write(&mut self, write: Write) {
-        if let Write::All(..) = write {
+        if let Write::Snapshot(..) = write {
             self.journal.clear();
         }
-        let (Write::All(_, record) | Write::More(record)) = write;
+        let (Write::Snapshot(_, record) | Write::Append(record)) = write;
         let finished = record
             .operations
             .iter()
             .filter(|it| it.latest_status.state() == OperationState::OperationFinished);
         self.finished.extend(finished.map(|it| it.info.id.clone().unwrap().value));
         self.journal.push(record);
-        self.send(Lane::InProvider, Event::Provider(provider::Input::Written));
+        self.send(Queue::InProvider, Event::Provider(provider::Input::Written));
     }
 }

@@ -7,23 +7,23 @@ use libprocess_grpc::Status;
 use mesos_api::csi::v1::validate_volume_capabilities_response::Confirmed;
 use mesos_api::csi::{v0_2, v1};
 
-use super::{recast, recast_all};
-use crate::wire::{Sent, Wire};
+use super::{transcode, transcode_all};
+use crate::wire::{ResponseFuture, Wire};
 
 /// Defines the calls whose field numbers are the same in both versions.
 macro_rules! same {
     ($($method:ident($request:ident) -> $response:ident at $path:literal;)*) => {
-        $(pub(crate) fn $method(wire: &Wire, request: v1::$request) -> Sent<v1::$response> {
+        $(pub(crate) fn $method(wire: &Wire, request: v1::$request) -> ResponseFuture<v1::$response> {
             wire.unary($path, request)
         })*
     };
 }
 
 /// Defines the calls that were added after this version.
-macro_rules! absent {
+macro_rules! unsupported {
     ($($method:ident($request:ident) -> $response:ident;)*) => {
-        $(pub(crate) fn $method(wire: &Wire, _: v1::$request) -> Sent<v1::$response> {
-            wire.absent(stringify!($method))
+        $(pub(crate) fn $method(wire: &Wire, _: v1::$request) -> ResponseFuture<v1::$response> {
+            wire.unsupported(stringify!($method))
         })*
     };
 }
@@ -50,7 +50,7 @@ same! {
     node_get_info(NodeGetInfoRequest) -> NodeGetInfoResponse at "/csi.v0.Node/NodeGetId";
 }
 
-absent! {
+unsupported! {
     create_snapshot(CreateSnapshotRequest) -> CreateSnapshotResponse;
     delete_snapshot(DeleteSnapshotRequest) -> DeleteSnapshotResponse;
     list_snapshots(ListSnapshotsRequest) -> ListSnapshotsResponse;
@@ -62,24 +62,27 @@ absent! {
 pub(crate) fn get_plugin_capabilities(
     wire: &Wire,
     _: v1::GetPluginCapabilitiesRequest,
-) -> Sent<v1::GetPluginCapabilitiesResponse> {
+) -> ResponseFuture<v1::GetPluginCapabilitiesResponse> {
     let request = v0_2::GetPluginCapabilitiesRequest::default();
     let sent = wire.unary("/csi.v0.Identity/GetPluginCapabilities", request);
-    sent.then(|answer| {
-        let answer: v0_2::GetPluginCapabilitiesResponse = answer?;
-        Ok(v1::GetPluginCapabilitiesResponse { capabilities: recast_all(&answer.capabilities) })
+    sent.then(|response| {
+        let response: v0_2::GetPluginCapabilitiesResponse = response?;
+        Ok(v1::GetPluginCapabilitiesResponse { capabilities: transcode_all(&response.capabilities) })
     })
 }
 
-pub(crate) fn create_volume(wire: &Wire, request: v1::CreateVolumeRequest) -> Sent<v1::CreateVolumeResponse> {
-    match sayable(&request) {
+pub(crate) fn create_volume(
+    wire: &Wire,
+    request: v1::CreateVolumeRequest,
+) -> ResponseFuture<v1::CreateVolumeResponse> {
+    match check_supported(&request) {
         Ok(()) => wire.unary("/csi.v0.Controller/CreateVolume", request),
         Err(status) => libprocess::Future::ready(Err(status)),
     }
 }
 
 /// Rejects a request with a content source or accessibility requirements, which older plugins do not support.
-pub(super) fn sayable(request: &v1::CreateVolumeRequest) -> Result<(), Status> {
+pub(super) fn check_supported(request: &v1::CreateVolumeRequest) -> Result<(), Status> {
     if request.volume_content_source.is_some() {
         return Err(Status::unimplemented(
             "creating a volume from a snapshot or another volume requires CSI 1.0 or later",
@@ -94,16 +97,16 @@ pub(super) fn sayable(request: &v1::CreateVolumeRequest) -> Result<(), Status> {
 pub(crate) fn validate_volume_capabilities(
     wire: &Wire,
     request: v1::ValidateVolumeCapabilitiesRequest,
-) -> Sent<v1::ValidateVolumeCapabilitiesResponse> {
+) -> ResponseFuture<v1::ValidateVolumeCapabilitiesResponse> {
     let old = v0_2::ValidateVolumeCapabilitiesRequest {
         volume_id: request.volume_id.clone(),
-        volume_capabilities: recast_all(&request.volume_capabilities),
+        volume_capabilities: transcode_all(&request.volume_capabilities),
         volume_attributes: request.volume_context.clone(),
     };
     let sent = wire.unary("/csi.v0.Controller/ValidateVolumeCapabilities", old);
-    sent.then(|answer| {
-        let answer: v0_2::ValidateVolumeCapabilitiesResponse = answer?;
-        Ok(confirmed(answer.supported, answer.message, request))
+    sent.then(|response| {
+        let response: v0_2::ValidateVolumeCapabilitiesResponse = response?;
+        Ok(confirmed(response.supported, response.message, request))
     })
 }
 
@@ -124,12 +127,12 @@ pub(super) fn confirmed(
 pub(crate) fn controller_get_capabilities(
     wire: &Wire,
     _: v1::ControllerGetCapabilitiesRequest,
-) -> Sent<v1::ControllerGetCapabilitiesResponse> {
+) -> ResponseFuture<v1::ControllerGetCapabilitiesResponse> {
     let request = v0_2::ControllerGetCapabilitiesRequest::default();
     let sent = wire.unary("/csi.v0.Controller/ControllerGetCapabilities", request);
-    sent.then(|answer| {
-        let answer: v0_2::ControllerGetCapabilitiesResponse = answer?;
-        let capabilities = answer.capabilities.iter().map(recast).collect();
+    sent.then(|response| {
+        let response: v0_2::ControllerGetCapabilitiesResponse = response?;
+        let capabilities = response.capabilities.iter().map(transcode).collect();
         Ok(v1::ControllerGetCapabilitiesResponse { capabilities })
     })
 }

@@ -12,7 +12,7 @@ const TEXT_MAX: usize = 256;
 const MAP_MAX: usize = 4096;
 
 /// A plugin response that can be validated.
-pub trait Answer {
+pub trait ValidateResponse {
     /// Validates the response.
     ///
     /// # Errors
@@ -25,8 +25,8 @@ pub trait Answer {
 }
 
 macro_rules! any {
-    ($($answer:ident)*) => {
-        $(impl Answer for v1::$answer {})*
+    ($($response:ident)*) => {
+        $(impl ValidateResponse for v1::$response {})*
     };
 }
 
@@ -38,25 +38,25 @@ any! {
     NodeGetCapabilitiesResponse
 }
 
-impl Answer for v1::GetPluginInfoResponse {
+impl ValidateResponse for v1::GetPluginInfoResponse {
     fn check(&self) -> Result<(), String> {
         text("name", &self.name)
     }
 }
 
-impl Answer for v1::CreateVolumeResponse {
+impl ValidateResponse for v1::CreateVolumeResponse {
     fn check(&self) -> Result<(), String> {
         volume(self.volume.as_ref())
     }
 }
 
-impl Answer for v1::ControllerPublishVolumeResponse {
+impl ValidateResponse for v1::ControllerPublishVolumeResponse {
     fn check(&self) -> Result<(), String> {
         map("publish_context", &self.publish_context)
     }
 }
 
-impl Answer for v1::ListVolumesResponse {
+impl ValidateResponse for v1::ListVolumesResponse {
     fn check(&self) -> Result<(), String> {
         let mut seen = BTreeSet::new();
         for entry in &self.entries {
@@ -70,31 +70,31 @@ impl Answer for v1::ListVolumesResponse {
     }
 }
 
-impl Answer for v1::GetCapacityResponse {
+impl ValidateResponse for v1::GetCapacityResponse {
     fn check(&self) -> Result<(), String> {
         size("available_capacity", self.available_capacity)
     }
 }
 
-impl Answer for v1::CreateSnapshotResponse {
+impl ValidateResponse for v1::CreateSnapshotResponse {
     fn check(&self) -> Result<(), String> {
         snapshot(self.snapshot.as_ref())
     }
 }
 
-impl Answer for v1::ListSnapshotsResponse {
+impl ValidateResponse for v1::ListSnapshotsResponse {
     fn check(&self) -> Result<(), String> {
         self.entries.iter().try_for_each(|entry| snapshot(entry.snapshot.as_ref()))
     }
 }
 
-impl Answer for v1::ControllerExpandVolumeResponse {
+impl ValidateResponse for v1::ControllerExpandVolumeResponse {
     fn check(&self) -> Result<(), String> {
         size("capacity_bytes", self.capacity_bytes)
     }
 }
 
-impl Answer for v1::NodeGetVolumeStatsResponse {
+impl ValidateResponse for v1::NodeGetVolumeStatsResponse {
     fn check(&self) -> Result<(), String> {
         self.usage.iter().try_for_each(|usage| {
             size("usage.total", usage.total)?;
@@ -103,13 +103,13 @@ impl Answer for v1::NodeGetVolumeStatsResponse {
     }
 }
 
-impl Answer for v1::NodeExpandVolumeResponse {
+impl ValidateResponse for v1::NodeExpandVolumeResponse {
     fn check(&self) -> Result<(), String> {
         size("capacity_bytes", self.capacity_bytes)
     }
 }
 
-impl Answer for v1::NodeGetInfoResponse {
+impl ValidateResponse for v1::NodeGetInfoResponse {
     fn check(&self) -> Result<(), String> {
         text("node_id", &self.node_id)
     }

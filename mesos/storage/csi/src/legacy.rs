@@ -8,14 +8,14 @@ pub(crate) mod v0_2;
 /// Re-encodes a message as its counterpart in another version, in which the same fields have different names.
 ///
 /// The field numbers of nested messages, such as `VolumeCapability`, are the same in all versions.
-fn recast<A: Message, B: Message + Default>(message: &A) -> B {
+fn transcode<A: Message, B: Message + Default>(message: &A) -> B {
     // Decoding succeeds because prost encoded these bytes from fields with the same numbers and types.
     let mut converted = B::default();
     converted.merge(message.encode_to_vec().as_slice()).map(|()| converted).unwrap_or_default()
 }
 
-fn recast_all<A: Message, B: Message + Default>(messages: &[A]) -> Vec<B> {
-    messages.iter().map(recast).collect()
+fn transcode_all<A: Message, B: Message + Default>(messages: &[A]) -> Vec<B> {
+    messages.iter().map(transcode).collect()
 }
 
 #[cfg(test)]
@@ -83,8 +83,8 @@ mod tests {
         };
         capability.access_type = Some(v1::volume_capability::AccessType::Mount(mount));
         let (oldest, old): (v0_1::VolumeCapability, v0_2::VolumeCapability) =
-            (recast(&capability), recast(&capability));
-        assert_eq!(recast::<_, v1::VolumeCapability>(&oldest), capability);
-        assert_eq!(recast::<_, v1::VolumeCapability>(&old), capability);
+            (transcode(&capability), transcode(&capability));
+        assert_eq!(transcode::<_, v1::VolumeCapability>(&oldest), capability);
+        assert_eq!(transcode::<_, v1::VolumeCapability>(&old), capability);
     }
 }

@@ -4,28 +4,28 @@
 use libprocess::Future;
 use mesos_api::csi::{v0_1, v1};
 
-use super::v0_2::{confirmed, sayable};
-use super::{recast, recast_all};
-use crate::wire::{Sent, Service, Wire};
+use super::v0_2::{check_supported, confirmed};
+use super::{transcode, transcode_all};
+use crate::wire::{ResponseFuture, Service, Wire};
 
 /// The version sent in every request.
 const VERSION: Option<v0_1::Version> = Some(v0_1::Version { major: 0, minor: 1, patch: 0 });
 
 /// Returns whether the plugin's supported versions include 0.1.
-pub(crate) fn is_supported(answer: &v0_1::GetSupportedVersionsResponse) -> bool {
-    answer.supported_versions.iter().any(|version| (version.major, version.minor) == (0, 1))
+pub(crate) fn is_supported(response: &v0_1::GetSupportedVersionsResponse) -> bool {
+    response.supported_versions.iter().any(|version| (version.major, version.minor) == (0, 1))
 }
 
 /// Defines the calls that were added after this version.
-macro_rules! absent {
+macro_rules! unsupported {
     ($($method:ident($request:ident) -> $response:ident;)*) => {
-        $(pub(crate) fn $method(wire: &Wire, _: v1::$request) -> Sent<v1::$response> {
-            wire.absent(stringify!($method))
+        $(pub(crate) fn $method(wire: &Wire, _: v1::$request) -> ResponseFuture<v1::$response> {
+            wire.unsupported(stringify!($method))
         })*
     };
 }
 
-absent! {
+unsupported! {
     create_snapshot(CreateSnapshotRequest) -> CreateSnapshotResponse;
     delete_snapshot(DeleteSnapshotRequest) -> DeleteSnapshotResponse;
     list_snapshots(ListSnapshotsRequest) -> ListSnapshotsResponse;
@@ -36,7 +36,10 @@ absent! {
     node_expand_volume(NodeExpandVolumeRequest) -> NodeExpandVolumeResponse;
 }
 
-pub(crate) fn get_plugin_info(wire: &Wire, _: v1::GetPluginInfoRequest) -> Sent<v1::GetPluginInfoResponse> {
+pub(crate) fn get_plugin_info(
+    wire: &Wire,
+    _: v1::GetPluginInfoRequest,
+) -> ResponseFuture<v1::GetPluginInfoResponse> {
     wire.unary("/csi.Identity/GetPluginInfo", v0_1::GetPluginInfoRequest { version: VERSION })
 }
 
@@ -44,14 +47,14 @@ pub(crate) fn get_plugin_info(wire: &Wire, _: v1::GetPluginInfoRequest) -> Sent<
 pub(crate) fn get_plugin_capabilities(
     _: &Wire,
     _: v1::GetPluginCapabilitiesRequest,
-) -> Sent<v1::GetPluginCapabilitiesResponse> {
+) -> ResponseFuture<v1::GetPluginCapabilitiesResponse> {
     use v1::plugin_capability::{Service, Type, service};
     let service = Service { r#type: service::Type::ControllerService.into() };
     let capabilities = vec![v1::PluginCapability { r#type: Some(Type::Service(service)) }];
     Future::ready(Ok(v1::GetPluginCapabilitiesResponse { capabilities }))
 }
 
-pub(crate) fn probe(wire: &Wire, _: v1::ProbeRequest) -> Sent<v1::ProbeResponse> {
+pub(crate) fn probe(wire: &Wire, _: v1::ProbeRequest) -> ResponseFuture<v1::ProbeResponse> {
     match wire.service() {
         Service::Controller => {
             wire.unary("/csi.Controller/ControllerProbe", v0_1::ControllerProbeRequest { version: VERSION })
@@ -60,15 +63,18 @@ pub(crate) fn probe(wire: &Wire, _: v1::ProbeRequest) -> Sent<v1::ProbeResponse>
     }
 }
 
-pub(crate) fn create_volume(wire: &Wire, request: v1::CreateVolumeRequest) -> Sent<v1::CreateVolumeResponse> {
-    if let Err(status) = sayable(&request) {
+pub(crate) fn create_volume(
+    wire: &Wire,
+    request: v1::CreateVolumeRequest,
+) -> ResponseFuture<v1::CreateVolumeResponse> {
+    if let Err(status) = check_supported(&request) {
         return Future::ready(Err(status));
     }
     let old = v0_1::CreateVolumeRequest {
         version: VERSION,
         name: request.name,
-        capacity_range: request.capacity_range.as_ref().map(recast),
-        volume_capabilities: recast_all(&request.volume_capabilities),
+        capacity_range: request.capacity_range.as_ref().map(transcode),
+        volume_capabilities: transcode_all(&request.volume_capabilities),
         parameters: request.parameters,
         user_credentials: request.secrets,
     };
@@ -76,7 +82,10 @@ pub(crate) fn create_volume(wire: &Wire, request: v1::CreateVolumeRequest) -> Se
     wire.unary("/csi.Controller/CreateVolume", old)
 }
 
-pub(crate) fn delete_volume(wire: &Wire, request: v1::DeleteVolumeRequest) -> Sent<v1::DeleteVolumeResponse> {
+pub(crate) fn delete_volume(
+    wire: &Wire,
+    request: v1::DeleteVolumeRequest,
+) -> ResponseFuture<v1::DeleteVolumeResponse> {
     let (volume_id, user_credentials) = (request.volume_id, request.secrets);
     let old = v0_1::DeleteVolumeRequest { version: VERSION, volume_id, user_credentials };
     wire.unary("/csi.Controller/DeleteVolume", old)
@@ -85,12 +94,12 @@ pub(crate) fn delete_volume(wire: &Wire, request: v1::DeleteVolumeRequest) -> Se
 pub(crate) fn controller_publish_volume(
     wire: &Wire,
     request: v1::ControllerPublishVolumeRequest,
-) -> Sent<v1::ControllerPublishVolumeResponse> {
+) -> ResponseFuture<v1::ControllerPublishVolumeResponse> {
     let old = v0_1::ControllerPublishVolumeRequest {
         version: VERSION,
         volume_id: request.volume_id,
         node_id: request.node_id,
-        volume_capability: request.volume_capability.as_ref().map(recast),
+        volume_capability: request.volume_capability.as_ref().map(transcode),
         readonly: request.readonly,
         user_credentials: request.secrets,
         volume_attributes: request.volume_context,
@@ -101,7 +110,7 @@ pub(crate) fn controller_publish_volume(
 pub(crate) fn controller_unpublish_volume(
     wire: &Wire,
     request: v1::ControllerUnpublishVolumeRequest,
-) -> Sent<v1::ControllerUnpublishVolumeResponse> {
+) -> ResponseFuture<v1::ControllerUnpublishVolumeResponse> {
     let old = v0_1::ControllerUnpublishVolumeRequest {
         version: VERSION,
         volume_id: request.volume_id,
@@ -114,21 +123,24 @@ pub(crate) fn controller_unpublish_volume(
 pub(crate) fn validate_volume_capabilities(
     wire: &Wire,
     request: v1::ValidateVolumeCapabilitiesRequest,
-) -> Sent<v1::ValidateVolumeCapabilitiesResponse> {
+) -> ResponseFuture<v1::ValidateVolumeCapabilitiesResponse> {
     let old = v0_1::ValidateVolumeCapabilitiesRequest {
         version: VERSION,
         volume_id: request.volume_id.clone(),
-        volume_capabilities: recast_all(&request.volume_capabilities),
+        volume_capabilities: transcode_all(&request.volume_capabilities),
         volume_attributes: request.volume_context.clone(),
     };
     let sent = wire.unary("/csi.Controller/ValidateVolumeCapabilities", old);
-    sent.then(|answer| {
-        let answer: v0_1::ValidateVolumeCapabilitiesResponse = answer?;
-        Ok(confirmed(answer.supported, answer.message, request))
+    sent.then(|response| {
+        let response: v0_1::ValidateVolumeCapabilitiesResponse = response?;
+        Ok(confirmed(response.supported, response.message, request))
     })
 }
 
-pub(crate) fn list_volumes(wire: &Wire, request: v1::ListVolumesRequest) -> Sent<v1::ListVolumesResponse> {
+pub(crate) fn list_volumes(
+    wire: &Wire,
+    request: v1::ListVolumesRequest,
+) -> ResponseFuture<v1::ListVolumesResponse> {
     let old = v0_1::ListVolumesRequest {
         version: VERSION,
         max_entries: request.max_entries.try_into().unwrap_or_default(),
@@ -137,10 +149,13 @@ pub(crate) fn list_volumes(wire: &Wire, request: v1::ListVolumesRequest) -> Sent
     wire.unary("/csi.Controller/ListVolumes", old)
 }
 
-pub(crate) fn get_capacity(wire: &Wire, request: v1::GetCapacityRequest) -> Sent<v1::GetCapacityResponse> {
+pub(crate) fn get_capacity(
+    wire: &Wire,
+    request: v1::GetCapacityRequest,
+) -> ResponseFuture<v1::GetCapacityResponse> {
     let old = v0_1::GetCapacityRequest {
         version: VERSION,
-        volume_capabilities: recast_all(&request.volume_capabilities),
+        volume_capabilities: transcode_all(&request.volume_capabilities),
         parameters: request.parameters,
     };
     wire.unary("/csi.Controller/GetCapacity", old)
@@ -149,25 +164,25 @@ pub(crate) fn get_capacity(wire: &Wire, request: v1::GetCapacityRequest) -> Sent
 pub(crate) fn controller_get_capabilities(
     wire: &Wire,
     _: v1::ControllerGetCapabilitiesRequest,
-) -> Sent<v1::ControllerGetCapabilitiesResponse> {
+) -> ResponseFuture<v1::ControllerGetCapabilitiesResponse> {
     let request = v0_1::ControllerGetCapabilitiesRequest { version: VERSION };
     let sent = wire.unary("/csi.Controller/ControllerGetCapabilities", request);
-    sent.then(|answer| {
-        let answer: v0_1::ControllerGetCapabilitiesResponse = answer?;
-        Ok(v1::ControllerGetCapabilitiesResponse { capabilities: recast_all(&answer.capabilities) })
+    sent.then(|response| {
+        let response: v0_1::ControllerGetCapabilitiesResponse = response?;
+        Ok(v1::ControllerGetCapabilitiesResponse { capabilities: transcode_all(&response.capabilities) })
     })
 }
 
 pub(crate) fn node_publish_volume(
     wire: &Wire,
     request: v1::NodePublishVolumeRequest,
-) -> Sent<v1::NodePublishVolumeResponse> {
+) -> ResponseFuture<v1::NodePublishVolumeResponse> {
     let old = v0_1::NodePublishVolumeRequest {
         version: VERSION,
         volume_id: request.volume_id,
         publish_volume_info: request.publish_context,
         target_path: request.target_path,
-        volume_capability: request.volume_capability.as_ref().map(recast),
+        volume_capability: request.volume_capability.as_ref().map(transcode),
         readonly: request.readonly,
         user_credentials: request.secrets,
         volume_attributes: request.volume_context,
@@ -178,7 +193,7 @@ pub(crate) fn node_publish_volume(
 pub(crate) fn node_unpublish_volume(
     wire: &Wire,
     request: v1::NodeUnpublishVolumeRequest,
-) -> Sent<v1::NodeUnpublishVolumeResponse> {
+) -> ResponseFuture<v1::NodeUnpublishVolumeResponse> {
     let old = v0_1::NodeUnpublishVolumeRequest {
         version: VERSION,
         volume_id: request.volume_id,
@@ -191,10 +206,13 @@ pub(crate) fn node_unpublish_volume(
 pub(crate) fn node_get_capabilities(
     wire: &Wire,
     _: v1::NodeGetCapabilitiesRequest,
-) -> Sent<v1::NodeGetCapabilitiesResponse> {
+) -> ResponseFuture<v1::NodeGetCapabilitiesResponse> {
     wire.unary("/csi.Node/NodeGetCapabilities", v0_1::NodeGetCapabilitiesRequest { version: VERSION })
 }
 
-pub(crate) fn node_get_info(wire: &Wire, _: v1::NodeGetInfoRequest) -> Sent<v1::NodeGetInfoResponse> {
+pub(crate) fn node_get_info(
+    wire: &Wire,
+    _: v1::NodeGetInfoRequest,
+) -> ResponseFuture<v1::NodeGetInfoResponse> {
     wire.unary("/csi.Node/GetNodeID", v0_1::GetNodeIdRequest { version: VERSION })
 }
