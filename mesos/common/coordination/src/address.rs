@@ -1,4 +1,4 @@
-//! Where a master is, as it is typed.
+//! Parsing of master addresses.
 
 use std::fmt;
 use std::net::SocketAddr;
@@ -8,36 +8,38 @@ use stout::flags::{FilePolicy, FlagValue};
 
 use crate::url::{UrlError, ZooKeeperUrl};
 
-/// A file with an address in it is not longer.
+/// Size limit of a file that contains an address.
 const FILE_BYTES_MAX: u64 = 64 << 10;
 
-/// Where a master is, or where to find out: `host:port`, `zk://host:port,host:port/path`, or `file:///path` of
-/// a file that holds one of these.
+/// The address of a master, or of the ZooKeeper group that elects one: `host:port`,
+/// `zk://host:port,host:port/path`, or `file:///path` for a file that contains either.
 ///
-/// What is shown of it has no password.
+/// The password is redacted when the address is displayed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum MasterAddress {
-    /// The only master there is: `host:port`.
+    /// A single master at `host:port`.
     Standalone(String),
-    /// Those that contend at a path in ZooKeeper.
+    /// The masters that contend for leadership at a ZooKeeper path.
     ZooKeeper(ZooKeeperUrl),
 }
 
-/// Why a text is no address of a master.
+/// An error from parsing a master address.
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
 pub enum AddressError {
-    /// It has none of the forms.
-    #[error("'{text}' is not host:port, zk://host:port,host:port/path or file:///path")]
+    /// The text matches none of the supported forms.
+    #[error(
+        "invalid master address '{text}': expected host:port, zk://host:port,host:port/path or file:///path"
+    )]
     Form {
-        /// The text.
+        /// The invalid text.
         text: String,
     },
-    /// It is no URL of ZooKeeper.
+    /// The ZooKeeper URL is invalid.
     #[error(transparent)]
     Url(#[from] UrlError),
     /// The file cannot be read.
-    #[error("the file with the address of the master cannot be read: {0}")]
+    #[error("failed to read the master address file: {0}")]
     File(#[source] std::io::Error),
 }
 
@@ -55,7 +57,7 @@ impl FromStr for MasterAddress {
     }
 }
 
-/// An address that is not in a file.
+/// Parses an address without following `file://`.
 fn literal(text: &str) -> Result<MasterAddress, AddressError> {
     let text = text.trim();
     if ZooKeeperUrl::is_meant(text) {
@@ -68,7 +70,7 @@ fn literal(text: &str) -> Result<MasterAddress, AddressError> {
     if is_address {
         return Ok(MasterAddress::Standalone(address.to_owned()));
     }
-    // What is before an '@' may be a password.
+    // The text before an '@' may be a password.
     let shown = text.rsplit('@').next().unwrap_or_default().escape_debug().to_string();
     Err(AddressError::Form { text: shown })
 }
@@ -79,7 +81,7 @@ impl From<SocketAddr> for MasterAddress {
     }
 }
 
-/// Nowhere: a flag that was not given.
+/// An empty address, for a flag that is not set.
 impl Default for MasterAddress {
     fn default() -> Self {
         Self::Standalone(String::new())
@@ -126,7 +128,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn master_is_at_an_address_or_found_in_zookeeper() {
+    fn parses_standalone_and_zookeeper_addresses() {
         for text in ["127.0.0.1:5050", "master@127.0.0.1:5050", " 127.0.0.1:5050\n"] {
             let address: MasterAddress = text.parse().unwrap();
             assert_eq!(address, MasterAddress::Standalone("127.0.0.1:5050".to_owned()));
@@ -135,12 +137,15 @@ mod tests {
         assert_eq!(address.to_text().as_deref(), Some("zk://u:***@a:1/m"));
         for text in ["127.0.0.1", "", "a:0", "http://a:1", "u:secret@a"] {
             let problem = text.parse::<MasterAddress>().unwrap_err().to_string();
-            assert!(problem.contains("is not host:port") && !problem.contains("secret"), "{text}: {problem}");
+            assert!(
+                problem.contains("expected host:port") && !problem.contains("secret"),
+                "{text}: {problem}"
+            );
         }
     }
 
     #[test]
-    fn file_may_hold_it() {
+    fn reads_address_from_file() {
         let dir = tempfile::tempdir().unwrap();
         let path = dir.path().join("master");
         let text = format!("file://{}", path.display());

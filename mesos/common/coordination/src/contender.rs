@@ -1,4 +1,4 @@
-//! Masters that want to lead.
+//! The contender side of leader election.
 
 use std::sync::Arc;
 
@@ -7,37 +7,40 @@ use mesos_api::v1::MasterInfo;
 
 use crate::detector::StandaloneDetector;
 
-/// How a master stands in the election.
+/// The state of a master in the leader election.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Candidacy {
-    /// It is a candidate: it leads once those before it are gone, which a [detector](crate::MasterDetector) tells.
+    /// The master is a candidate. It becomes the leader once all older candidates are gone, which a
+    /// [detector](crate::MasterDetector) reports.
     Entered,
-    /// It is none any more, or may not be, for a reason. It enters again by itself; but if it led, others may lead now.
+    /// The candidacy is, or may be, lost for the given reason. The master rejoins automatically, but if it
+    /// was the leader, another master may lead now.
     Lost(String),
-    /// It cannot be a candidate, and never will be.
+    /// The master failed permanently to become a candidate.
     Failed(String),
 }
 
-/// Told how a master stands, each time that changes.
+/// A callback that receives each change of a master's candidacy.
 pub type TellCandidacy = Box<dyn FnMut(Candidacy) + Send>;
 
-/// Takes part in the election for a master.
+/// A participant in the leader election.
 pub trait MasterContender: Send + Sync + 'static {
-    /// Enters the election as this master, for as long as it lasts.
+    /// Enters the election as `master` and stays in it until withdrawn.
     fn contend(&self, master: MasterInfo, tell: TellCandidacy);
 
-    /// Leaves the election, so that the next one leads at once. Ready when the others can know.
+    /// Leaves the election so that the next candidate takes over immediately. Completes when the withdrawal
+    /// is visible to the others.
     fn withdraw(&self) -> Future<()>;
 }
 
-/// The election of a master that is alone: it leads as soon as it contends.
+/// The contender of a single master, which becomes the leader as soon as it contends.
 #[derive(Debug)]
 pub struct StandaloneContender {
     detector: Arc<StandaloneDetector>,
 }
 
 impl StandaloneContender {
-    /// The winner is told by this detector.
+    /// Creates a contender that announces the leader through `detector`.
     pub fn new(detector: Arc<StandaloneDetector>) -> Self {
         Self { detector }
     }

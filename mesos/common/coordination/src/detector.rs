@@ -1,4 +1,4 @@
-//! Who the master is.
+//! Detection of the leading master.
 
 mod standalone;
 
@@ -14,58 +14,59 @@ use crate::url::ZooKeeperUrl;
 use crate::zookeeper::{ZooKeeperDetector, leader};
 pub use standalone::StandaloneDetector;
 
-/// Nobody who looks for a leader once waits longer for one server of ZooKeeper.
+/// Upper limit on how long a one-time leader lookup waits for a single ZooKeeper server.
 const SESSION_TIMEOUT_MAX: Duration = Duration::from_secs(10);
 
-/// The master that leads.
+/// The leading master.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Leader {
-    /// Where it listens.
+    /// The master's PID.
     pub pid: Upid,
-    /// What it says about itself; somebody who was only told its address does not know.
+    /// The master's `MasterInfo`, or `None` if only its address is known.
     pub info: Option<MasterInfo>,
 }
 
 impl Leader {
-    /// The leader that says this about itself.
+    /// Creates a leader from its `MasterInfo`.
     ///
     /// # Errors
     ///
-    /// It does not say where it listens.
+    /// Fails if the PID is missing or invalid.
     pub fn new(info: MasterInfo) -> Result<Self, String> {
-        let pid = info.pid.as_deref().ok_or("the leading master does not tell its PID")?;
-        let pid = pid.parse().map_err(|error| format!("the leading master has a bad PID: {error}"))?;
+        let pid = info.pid.as_deref().ok_or("the leading master's MasterInfo has no PID")?;
+        let pid = pid.parse().map_err(|error| format!("the leading master has an invalid PID: {error}"))?;
         Ok(Self { pid, info: Some(info) })
     }
 }
 
-/// The master that leads, if one does; or why that cannot be found out, now and later.
+/// The leading master, if any, or a permanent detection error.
 pub type Detected = Result<Option<Leader>, DetectorError>;
 
-/// Told each time another master leads, or none.
+/// A callback that is invoked whenever the leader changes or is lost.
 pub type Tell = Box<dyn FnMut(Detected) + Send>;
 
-/// Finds out which master leads.
+/// A source of leader change notifications.
 pub trait MasterDetector: Send + Sync + 'static {
-    /// Calls `tell` with the leader as soon as it is known, and again whenever that changes.
+    /// Invokes the callback with the leader as soon as it is known, and again on every change.
     fn watch(&self, tell: Tell);
 }
 
-/// Why no master can be found.
+/// An error from detecting the leading master.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("cannot find master '{master}': {reason}")]
 pub struct DetectorError {
-    /// The master as given, without a password.
+    /// The configured master address, without the password.
     pub master: String,
-    /// What is in the way.
+    /// The cause of the failure.
     pub reason: String,
 }
 
-/// A detector for a master that was named on a command line. `session_timeout` is for those in ZooKeeper.
+/// Creates a detector for a master address from the command line. `session_timeout` applies only to ZooKeeper
+/// addresses.
 ///
 /// # Errors
 ///
-/// The address is one that does not exist.
+/// Fails if the address cannot be resolved.
 pub async fn detector(
     node: &Node,
     master: &MasterAddress,
@@ -80,13 +81,13 @@ pub async fn detector(
     })
 }
 
-/// The master that leads now, for somebody who wants to know it once.
+/// Looks up the current leader once.
 ///
 /// # Errors
 ///
-/// None was found within `wait_max`; the reason says what was found instead.
+/// Fails if no leader is found within `wait_max`. The error describes the last observed state.
 pub async fn find(node: &Node, url: &ZooKeeperUrl, wait_max: Duration) -> Result<Leader, DetectorError> {
-    // So that there is time to say what is in the way.
+    // Use a shorter session timeout, so that a connection failure is known in time to be reported.
     let group = Group::start(node, url.clone(), (wait_max / 2).min(SESSION_TIMEOUT_MAX));
     let (promise, found) = Promise::pair();
     let mut promise = Some(promise);
@@ -112,7 +113,7 @@ pub async fn find(node: &Node, url: &ZooKeeperUrl, wait_max: Duration) -> Result
         Some(Ok(Err(reason))) => reason,
         _ => {
             let wait = stout::duration::format(wait_max);
-            format!("nobody was found within {wait}: {}", reason.borrow().as_str())
+            format!("no leader found within {wait}: {}", reason.borrow().as_str())
         }
     };
     Err(DetectorError { master: url.to_string(), reason })

@@ -1,4 +1,4 @@
-//! Those who are alive, in ZooKeeper.
+//! Group membership in ZooKeeper.
 
 mod member;
 mod process;
@@ -14,10 +14,10 @@ use crate::url::ZooKeeperUrl;
 pub use member::Member;
 use process::{GroupProcess, Seat};
 
-/// A group of processes on any machines, each of which says something about itself.
+/// A group of processes on any number of machines, each of which publishes some data.
 ///
-/// Its members are ephemeral, sequential nodes under a path in ZooKeeper: they go with the session of whoever
-/// made them. All that is done through one `Group` shares a session.
+/// Members are ephemeral sequential nodes under a ZooKeeper path, so they are removed when the session that
+/// created them ends. All operations on one `Group` share a session.
 ///
 /// ```
 /// use std::time::Duration;
@@ -29,7 +29,7 @@ use process::{GroupProcess, Seat};
 /// group.join(None, b"log-replica(1)@10.0.0.1:5050".to_vec(), |standing| println!("{standing:?}"));
 /// group.watch(|state| {
 ///     if let GroupState::Known(members) = state {
-///         println!("{} are here", members.len());
+///         println!("{} members", members.len());
 ///     }
 /// });
 /// # Ok(())
@@ -40,71 +40,70 @@ pub struct Group {
     pid: Pid<GroupProcess>,
 }
 
-/// What is known of a group.
+/// The observed state of a group.
 #[derive(Clone, Debug, PartialEq)]
 pub enum GroupState {
-    /// Its members, the oldest first.
+    /// The members, oldest first.
     Known(Arc<[Member]>),
-    /// ZooKeeper cannot tell; it is asked again and again. The text says what is in the way.
+    /// ZooKeeper is unavailable for the given reason. The group keeps retrying.
     Unknown(String),
-    /// ZooKeeper will never tell.
+    /// ZooKeeper returned a permanent error.
     Failed(GroupError),
 }
 
-/// Whether somebody who joined is a member.
+/// The membership state of a process that has joined a group.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Standing {
-    /// It is, under this number: older members have lower ones.
+    /// The process is a member with this sequence number. Older members have lower numbers.
     Member(i64),
-    /// It is not any more, or may not be, for a reason. It joins again as soon as it can, as the youngest.
+    /// The membership is, or may be, lost for the given reason. The process rejoins as soon as possible, as
+    /// the youngest member.
     Lost(String),
-    /// It never will be.
+    /// Joining failed permanently.
     Failed(GroupError),
 }
 
-/// ZooKeeper refuses, and will go on doing so.
+/// A permanent error from ZooKeeper.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("{path} in ZooKeeper cannot be used: {reason}")]
+#[error("cannot use ZooKeeper path {path}: {reason}")]
 pub struct GroupError {
     /// The path of the group.
     pub path: String,
-    /// What ZooKeeper says.
+    /// The error that ZooKeeper returned.
     pub reason: String,
 }
 
 impl Group {
-    /// Connects to ZooKeeper, and stays connected. When nothing is heard from it for the timeout, it takes all that
-    /// this group has joined for dead, and so does this group.
+    /// Connects to ZooKeeper and keeps reconnecting. After `session_timeout` without contact, the session
+    /// expires, and both ZooKeeper and this group consider its memberships lost.
     pub fn start(node: &Node, url: ZooKeeperUrl, session_timeout: Duration) -> Self {
         Self { pid: node.spawn(GroupProcess::new(url, session_timeout)) }
     }
 
-    /// Makes a member that says `data`, and tells how it stands each time that changes. The names of members begin
-    /// with their label.
+    /// Creates a member that publishes `data`, and invokes the callback whenever its membership state
+    /// changes. The name of the member's node starts with `label`.
     pub fn join(&self, label: Option<&str>, data: Vec<u8>, tell: impl FnMut(Standing) + Send + 'static) {
         let seat = Seat::new(label.map(str::to_owned), data, Box::new(tell));
         self.pid.tell(move |group, cx| group.join(cx, seat));
     }
 
-    /// Tells what is known of the group, now and each time that changes.
+    /// Invokes the callback with the current state of the group, and again on every change.
     pub fn watch(&self, tell: impl FnMut(GroupState) + Send + 'static) {
         self.pid.tell(move |group, cx| group.watch(cx, Box::new(tell)));
     }
 
-    /// Joins as a process, and tells the addresses of all that did so, now and each time that they change. While ZooKeeper
-    /// is away, the others stay where they were. This is how the replicas of a log find each other, those of Mesos too.
+    /// Joins with the PID `own`, and invokes the callback with the PIDs of all members, now and on every
+    /// change. While ZooKeeper is unavailable, the last list stays in effect. Log replicas, including those
+    /// of Apache Mesos, discover each other this way.
     pub fn meet(&self, own: &Upid, mut tell: impl FnMut(Vec<Upid>) + Send + 'static) {
-        // It joins again by itself.
+        // The membership state can be ignored because the group rejoins automatically.
         self.join(None, own.to_string().into_bytes(), drop);
         self.watch(move |state| {
             let GroupState::Known(members) = state else { return };
             let address = |member: &Member| {
                 let pid = std::str::from_utf8(&member.data).ok().and_then(|text| text.parse().ok());
                 if pid.is_none() {
-                    warn!(
-                        member = member.sequence,
-                        "a member of a group of processes does not say where it is"
-                    );
+                    warn!(member = member.sequence, "ignoring group member without a valid PID");
                 }
                 pid
             };
@@ -112,13 +111,15 @@ impl Group {
         });
     }
 
-    /// The name of the group, which is `proposal` from now on if it had none. It is the data of the group's own node,
-    /// which Mesos leaves empty. Waits for as long as ZooKeeper is away, and fails if that refuses.
+    /// Returns the name of the group, first setting it to `proposal` if it has none. The name is stored as
+    /// the data of the group's node, which Mesos leaves empty. Waits while ZooKeeper is unavailable, and
+    /// fails on a permanent error.
     pub fn name(&self, proposal: String) -> Future<String> {
         self.pid.ask_future(|group, cx| group.name(cx, proposal))
     }
 
-    /// Leaves, so that others need not wait for the end of the session. Ready once ZooKeeper knows, or cannot be told.
+    /// Leaves the group so that others need not wait for session expiry. Completes once the session is closed
+    /// or ZooKeeper turns out to be unreachable.
     pub fn leave(&self) -> Future<()> {
         self.pid.ask_future(|group, cx| group.leave(cx))
     }

@@ -1,9 +1,9 @@
-//! Which master leads.
+//! Leader election and detection for masters.
 //!
-//! A master enters the election as a [`MasterContender`], everybody finds out by a [`MasterDetector`] who
-//! has won. A single master leads as soon as it contends ([`StandaloneContender`]); several settle it in
-//! ZooKeeper ([`ZooKeeperContender`], [`ZooKeeperDetector`]), with the nodes that Mesos has there: its
-//! masters, agents and frameworks find ours, and ours find its.
+//! A master enters the election through a [`MasterContender`], and a [`MasterDetector`] reports the winner. A
+//! single master becomes the leader as soon as it contends ([`StandaloneContender`]). Several masters hold
+//! the election in ZooKeeper ([`ZooKeeperContender`], [`ZooKeeperDetector`]), using the same nodes as Apache
+//! Mesos, so masters, agents and frameworks of either implementation find the masters of the other.
 //!
 //! ```
 //! use mesos_coordination::{MasterAddress, detector};
@@ -13,17 +13,17 @@
 //! let masters: MasterAddress = "zk://zk1:2181,zk2:2181,zk3:2181/mesos".parse()?;
 //! detector(&node, &masters, std::time::Duration::from_secs(10)).await?.watch(Box::new(|detected| {
 //!     match detected {
-//!         Ok(Some(leader)) => println!("{} leads", leader.pid),
-//!         Ok(None) => println!("nobody leads"),
-//!         Err(error) => println!("nobody will ever know: {error}"),
+//!         Ok(Some(leader)) => println!("the leader is {}", leader.pid),
+//!         Ok(None) => println!("no leader"),
+//!         Err(error) => println!("detection failed: {error}"),
 //!     }
 //! }));
 //! # Ok(())
 //! # }
 //! ```
 //!
-//! Below both is a [`Group`]: those who are alive and say something about themselves. It is of use for
-//! others, too, such as replicas that must know each other.
+//! Both are built on [`Group`], a set of live processes that each publish some data. It has other uses too,
+//! such as peer discovery for log replicas.
 
 #![forbid(unsafe_code)]
 

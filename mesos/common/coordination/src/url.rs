@@ -1,16 +1,16 @@
-//! The URL of a path in ZooKeeper.
+//! ZooKeeper URLs.
 
 use std::fmt;
 use std::str::FromStr;
 
 const SCHEME: &str = "zk://";
 
-/// The port of a server that none is given for.
+/// The default server port.
 const PORT: u16 = 2181;
 
-/// A path in ZooKeeper and who asks for it: `zk://user:password@host:port,host:port/path`.
+/// A ZooKeeper path with its servers and optional credentials: `zk://user:password@host:port,host:port/path`.
 ///
-/// What is shown of it has no password.
+/// The password is redacted when the URL is displayed.
 #[derive(Clone, PartialEq, Eq)]
 pub struct ZooKeeperUrl {
     servers: Vec<String>,
@@ -19,39 +19,37 @@ pub struct ZooKeeperUrl {
     credentials: Option<String>,
 }
 
-/// Why a text is no such URL. The text itself is left out, as it may hold a password.
+/// An error from parsing a ZooKeeper URL. It omits the URL, which may contain a password.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error(
-    "{problem}; a ZooKeeper URL is zk://host:port,host:port/path, with user:password@ before the hosts if need be"
-)]
+#[error("invalid ZooKeeper URL: {problem}; expected zk://[user:password@]host:port,host:port/path")]
 pub struct UrlError {
     problem: String,
 }
 
 impl ZooKeeperUrl {
-    /// Whether a text is meant to be one.
+    /// Returns whether `text` starts with the `zk://` scheme.
     pub fn is_meant(text: &str) -> bool {
         text.trim_start().starts_with(SCHEME)
     }
 
-    /// The path, which begins with a slash and does not end with one.
+    /// Returns the path, which has a leading slash and no trailing slash.
     pub fn path(&self) -> &str {
         &self.path
     }
 
-    /// The same servers and credentials, with another path below this one.
+    /// Returns the URL of a child path, with the same servers and credentials.
     #[must_use]
     pub fn child(&self, name: &str) -> Self {
         Self { path: format!("{}/{name}", self.path), ..self.clone() }
     }
 
-    /// The whole URL, for those who connect by it, and for nobody to read.
+    /// Returns the full URL, including the password. Use it only to connect, never for display.
     pub fn with_password(&self) -> String {
         let credentials = self.credentials.as_ref().map(|credentials| format!("{credentials}@"));
         format!("{SCHEME}{}{}{}", credentials.unwrap_or_default(), self.servers(), self.path)
     }
 
-    /// The servers: `host:port,host:port`.
+    /// Returns the servers as `host:port,host:port`.
     pub(crate) fn servers(&self) -> String {
         self.servers.join(",")
     }
@@ -70,40 +68,36 @@ impl FromStr for ZooKeeperUrl {
         let (authority, path) =
             rest.split_once('/').ok_or_else(|| wrong("the path after the hosts is missing"))?;
         if path.contains('@') && !authority.contains('@') {
-            return Err(wrong(
-                "there is a '/' before the '@', and a password with one cannot be written in a URL",
-            ));
+            return Err(wrong("found a '/' before the '@'; a password in a URL cannot contain '/'"));
         }
         let (credentials, hosts) = match authority.rsplit_once('@') {
             Some((credentials, hosts)) => (Some(credentials), hosts),
             None => (None, authority),
         };
         if credentials.is_some_and(|text| text.split_once(':').is_none_or(|(user, _)| user.is_empty())) {
-            return Err(wrong("what is before the '@' is not user:password"));
+            return Err(wrong("the text before the '@' is not user:password"));
         }
         let path = path.trim_end_matches('/');
         if path.is_empty() {
-            return Err(wrong(
-                "the path is '/', where there is no room for a group: give one such as /mesos",
-            ));
+            return Err(wrong("the path is '/', which cannot hold a group; use a path such as /mesos"));
         }
         if path.split('/').any(|name| matches!(name, "" | "." | "..")) || path.contains(char::is_control) {
-            return Err(wrong(&format!("'/{}' is no path in ZooKeeper", path.escape_debug())));
+            return Err(wrong(&format!("'/{}' is not a valid path", path.escape_debug())));
         }
         let servers = hosts.split(',').map(server).collect::<Result<_, _>>()?;
         Ok(Self { servers, path: format!("/{path}"), credentials: credentials.map(str::to_owned) })
     }
 }
 
-/// `host:port` of one server.
+/// Parses one server and returns it as `host:port`.
 fn server(text: &str) -> Result<String, UrlError> {
     let wrong = |what: &str| UrlError { problem: format!("'{}' {what}", text.escape_debug()) };
     let (host, port) = match text.rsplit_once(':') {
-        // The colons of an address without a port.
+        // An IPv6 address without a port.
         Some((_, port)) if port.ends_with(']') => (text, PORT),
         Some((host, port)) => {
             let port = port.parse().ok().filter(|port| *port != 0);
-            (host, port.ok_or_else(|| wrong("has no port from 1 to 65535 after the colon"))?)
+            (host, port.ok_or_else(|| wrong("has an invalid port (must be 1 to 65535)"))?)
         }
         None => (text, PORT),
     };
@@ -112,7 +106,7 @@ fn server(text: &str) -> Result<String, UrlError> {
     if is_name || ip.is_some_and(|ip| ip.parse::<std::net::Ipv6Addr>().is_ok()) {
         return Ok(format!("{host}:{port}"));
     }
-    Err(wrong("is no host"))
+    Err(wrong("is not a valid host"))
 }
 
 impl fmt::Display for ZooKeeperUrl {
@@ -134,7 +128,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn parts_are_read() {
+    fn parses_servers_path_and_credentials() {
         let check = |text: &str, servers: &str, path: &str, credentials: Option<&str>| {
             let url: ZooKeeperUrl = text.parse().unwrap();
             assert_eq!((url.servers().as_str(), url.path(), url.credentials()), (servers, path, credentials));
@@ -146,16 +140,16 @@ mod tests {
     }
 
     #[test]
-    fn error_names_what_is_wrong() {
+    fn error_names_the_invalid_part() {
         for (text, part) in [
             ("http://a/b", "does not begin with zk://"),
             ("zk://a:2181", "path after the hosts is missing"),
             ("zk://a:2181/", "the path is '/'"),
-            ("zk://a//b", "'//b' is no path"),
-            ("zk://a/../b", "'/../b' is no path"),
-            ("zk://a:0/m", "'a:0' has no port"),
-            ("zk://a:1,/m", "'' is no host"),
-            ("zk://a b/m", "'a b' is no host"),
+            ("zk://a//b", "'//b' is not a valid path"),
+            ("zk://a/../b", "'/../b' is not a valid path"),
+            ("zk://a:0/m", "'a:0' has an invalid port"),
+            ("zk://a:1,/m", "'' is not a valid host"),
+            ("zk://a b/m", "'a b' is not a valid host"),
             ("zk://u@a/m", "not user:password"),
             ("zk://:p@a/m", "not user:password"),
         ] {

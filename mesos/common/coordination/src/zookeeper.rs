@@ -1,4 +1,4 @@
-//! The election in ZooKeeper: the oldest candidate leads.
+//! Leader election in ZooKeeper: the oldest candidate is the leader.
 
 use libprocess::Future;
 use mesos_api::v1::MasterInfo;
@@ -10,20 +10,20 @@ use crate::detector::{Detected, DetectorError, Leader, MasterDetector, Tell};
 use crate::group::{Group, GroupState, Member, Standing};
 use crate::url::ZooKeeperUrl;
 
-/// What the names of masters begin with that describe themselves in JSON.
+/// Node label of masters that publish their `MasterInfo` as JSON.
 const JSON_LABEL: &str = "json.info";
 
-/// Those of masters before 0.24, which do it in protobuf.
+/// Node label of masters older than 0.24, which publish it as protobuf.
 const PROTOBUF_LABEL: &str = "info";
 
-/// Takes part in the election among the masters of a group.
+/// A contender in the leader election of a ZooKeeper group.
 #[derive(Clone, Debug)]
 pub struct ZooKeeperContender {
     group: Group,
 }
 
 impl ZooKeeperContender {
-    /// Contends in this group.
+    /// Creates a contender in `group`.
     pub fn new(group: Group) -> Self {
         Self { group }
     }
@@ -45,16 +45,16 @@ impl MasterContender for ZooKeeperContender {
     }
 }
 
-/// Finds the leader among the masters of a group.
+/// A detector for the leader of a ZooKeeper group.
 #[derive(Clone, Debug)]
 pub struct ZooKeeperDetector {
     group: Group,
-    /// For errors.
+    /// The URL, for error messages.
     master: String,
 }
 
 impl ZooKeeperDetector {
-    /// The leader of this group, which is at this URL.
+    /// Creates a detector for `group`, which is located at `url`.
     pub fn new(group: Group, url: &ZooKeeperUrl) -> Self {
         Self { group, master: url.to_string() }
     }
@@ -67,7 +67,7 @@ impl MasterDetector for ZooKeeperDetector {
         self.group.watch(move |state| {
             let detected: Detected = match state {
                 GroupState::Known(members) => Ok(leader(&members).unwrap_or_else(|reason| {
-                    warn!(%master, reason, "a master leads, and nobody can know which");
+                    warn!(%master, reason, "failed to identify the leading master");
                     None
                 })),
                 GroupState::Unknown(_) => Ok(None),
@@ -75,7 +75,7 @@ impl MasterDetector for ZooKeeperDetector {
                     Err(DetectorError { master: master.clone(), reason: error.to_string() })
                 }
             };
-            // Candidates come and go without a change for those who follow the leader.
+            // Do not report membership changes that leave the leader unchanged.
             if told.as_ref() != Some(&detected) {
                 told = Some(detected.clone());
                 tell(detected);
@@ -84,18 +84,22 @@ impl MasterDetector for ZooKeeperDetector {
     }
 }
 
-/// The oldest master. One that cannot be read still leads.
+/// Returns the oldest master. If its data is invalid, it is still the leader, so the result is an error.
 pub(crate) fn leader(members: &[Member]) -> Result<Option<Leader>, String> {
     for member in members {
         let info: Result<MasterInfo, String> = match member.label.as_deref() {
             Some(JSON_LABEL) => json::v0::from_slice(&member.data).map_err(|error| error.to_string()),
             Some(PROTOBUF_LABEL) => protobuf::decode(&member.data).map_err(|error| error.to_string()),
-            // No master, whatever it is.
+            // Not a master.
             _ => continue,
         };
         let leader = info.and_then(Leader::new);
-        let name =
-            |reason| format!("the leading master, number {}, is not understood: {reason}", member.sequence);
+        let name = |reason| {
+            format!(
+                "failed to parse the leading master's node (sequence number {}): {reason}",
+                member.sequence
+            )
+        };
         return leader.map(Some).map_err(name);
     }
     Ok(None)
@@ -124,7 +128,7 @@ mod tests {
     }
 
     #[test]
-    fn oldest_master_leads_in_either_form() {
+    fn oldest_master_leads_in_either_encoding() {
         let json = member("json.info", 4, json::v0::to_vec(&info(2)));
         let protobuf = member("info", 3, protobuf::encode(&info(1)));
         let other = member("lock", 2, Vec::new());
@@ -134,7 +138,7 @@ mod tests {
     }
 
     #[test]
-    fn leader_that_is_not_understood_gives_nobody_its_place() {
+    fn unparsable_leader_is_not_skipped() {
         let good = member("json.info", 2, json::v0::to_vec(&info(1)));
         for data in [&b"{}"[..], b"", b"\xff", br#"{"id": "m", "ip": 1, "port": 1}"#] {
             let problem = port(&[member("json.info", 1, data.to_vec()), good.clone()]).unwrap_err();
@@ -142,9 +146,9 @@ mod tests {
         }
     }
 
-    /// As a master of Mesos 1.5 writes it.
+    /// The data is in the format that a Mesos 1.5 master writes.
     #[test]
-    fn master_of_mesos_is_understood() {
+    fn parses_node_of_apache_mesos_master() {
         let text = br#"{"address":{"hostname":"m1","ip":"10.0.0.1","port":5050},"capabilities":[{"type":"AGENT_UPDATE"}],
             "hostname":"m1","id":"6a3c","ip":16777226,"pid":"master@10.0.0.1:5050","port":5050,"version":"1.5.0"}"#;
         assert_eq!(port(&[member("json.info", 0, text.to_vec())]), Ok(Some(5050)));

@@ -1,71 +1,71 @@
-//! What a position of the log holds.
+//! The contents of a log position.
 
 use bytes::Bytes;
 
-/// What can be agreed on for a position.
+/// A value that replicas can agree on for a position.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Value {
-    /// Nothing: fills a position whose writer gave up.
+    /// A no-op, which fills a position that its writer abandoned.
     Nop {
-        /// The position was truncated, and so were all before it.
+        /// Whether this position and all earlier ones were truncated.
         tombstone: bool,
     },
-    /// An entry.
+    /// A log entry.
     Append(Bytes),
-    /// All positions before this one are removed.
+    /// A truncation, which removes all positions before `to`.
     Truncate {
-        /// The first position that stays.
+        /// The first position to keep.
         to: u64,
     },
 }
 
-/// A value that somebody had written to a position.
+/// A value that was written to a position.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Performed {
     /// The proposal that wrote it.
     pub proposal: u64,
-    /// What was written.
+    /// The written value.
     pub value: Value,
-    /// Whether a quorum is known to agree: it stays for ever then.
+    /// Whether a quorum is known to have accepted the value, which makes it final.
     pub learned: bool,
 }
 
-/// What a replica knows of a position.
+/// A replica's state for one position.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Action {
     /// The position.
     pub position: u64,
-    /// The highest proposal that was promised for it: none below writes it any more.
+    /// The highest proposal promised for this position. Writes with a lower proposal are rejected.
     pub promised: u64,
-    /// What was written, if anything.
+    /// The written value, if any.
     pub performed: Option<Performed>,
 }
 
 impl Action {
-    /// A value that a quorum has agreed on.
+    /// Creates an action for a value that a quorum has accepted.
     #[must_use]
     pub fn learned(position: u64, proposal: u64, value: Value) -> Self {
         Self { position, promised: proposal, performed: Some(Performed { proposal, value, learned: true }) }
     }
 
-    /// Whether a quorum is known to agree on the value.
+    /// Returns whether a quorum is known to have accepted the value.
     #[must_use]
     pub fn is_learned(&self) -> bool {
         self.performed.as_ref().is_some_and(|performed| performed.learned)
     }
 
-    /// Where the log begins, if this is learned and tells it.
+    /// Returns the new first position of the log if this is a learned truncation or tombstone.
     #[must_use]
     pub fn truncates(&self) -> Option<u64> {
         match &self.performed.as_ref().filter(|performed| performed.learned)?.value {
-            // The position that says so must stay: a log is never without any.
+            // Keep the truncation's own position, so that the log is never empty.
             Value::Truncate { to } => Some((*to).min(self.position)),
             Value::Nop { tombstone: true } => Some(self.position.saturating_add(1)),
             Value::Nop { tombstone: false } | Value::Append(_) => None,
         }
     }
 
-    /// Whether this tells that the position was truncated.
+    /// Returns whether this action marks its position as truncated.
     #[must_use]
     pub fn is_tombstone(&self) -> bool {
         matches!(self.performed, Some(Performed { value: Value::Nop { tombstone: true }, learned: true, .. }))

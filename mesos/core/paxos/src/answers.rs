@@ -1,8 +1,8 @@
-//! Counting replicas, each once.
+//! Vote counting, with one vote per replica.
 
 use std::collections::BTreeSet;
 
-/// Who has said yes to a request, and who does not take part.
+/// The replicas that accepted a request, and those that ignored it because they are not voting.
 #[derive(Clone, Debug)]
 pub(crate) struct Answers<R> {
     quorum: usize,
@@ -15,7 +15,7 @@ impl<R: Ord> Answers<R> {
         Self { quorum, accepted: BTreeSet::new(), ignored: BTreeSet::new() }
     }
 
-    /// Notes a yes; says whether a quorum has said so.
+    /// Records an acceptance. Returns whether a quorum has accepted.
     pub(crate) fn accept(&mut self, from: R) -> bool {
         self.accepted.insert(from);
         self.accepted.len() >= self.quorum
@@ -25,7 +25,7 @@ impl<R: Ord> Answers<R> {
         self.accepted.contains(replica)
     }
 
-    /// Notes one that does not take part; says whether that is a quorum.
+    /// Records a non-voting replica. Returns whether a quorum has ignored the request.
     pub(crate) fn ignore(&mut self, from: R) -> bool {
         self.ignored.insert(from);
         self.ignored.len() >= self.quorum

@@ -1,28 +1,28 @@
-//! Filling all positions that a replica misses, one after the other.
+//! Catch-up: fills a replica's missing positions one at a time.
 
 use stout::interval::IntervalSet;
 
 use crate::fill::{Fill, Filled};
 use crate::{Effect, Response};
 
-/// Catches the own replica up on what a quorum has agreed on.
+/// A proposer that catches the local replica up on the values chosen by a quorum.
 ///
-/// Where nobody has written, or where it cannot be said whether a quorum had agreed, it makes one agree: on what
-/// was written last, else on nothing.
+/// If a position was never written, or it is unknown whether a quorum accepted its value, catch-up gets a
+/// quorum to accept the most recently written value, or a no-op if there is none.
 #[derive(Clone, Debug)]
 pub struct CatchUp<R> {
     quorum: usize,
     missing: IntervalSet,
-    /// The position at hand; none when all is done.
+    /// The position being filled, or `None` when catch-up is complete.
     fill: Option<Fill<R>>,
 }
 
 impl<R: Ord + Clone> CatchUp<R> {
-    /// Begins with the first of the positions that are missing. The proposal should be above what the own replica
-    /// has promised, or it costs a round more.
+    /// Starts filling the missing positions. `proposal` should exceed the local replica's promise; otherwise
+    /// catch-up takes an extra round.
     ///
-    /// Where others say that the log begins at `begin`, a single answer may tell of all positions before it that
-    /// they are gone.
+    /// `begin` is the first position of the log according to the other replicas. A single response can then
+    /// establish that all earlier positions are truncated.
     pub fn new(
         quorum: usize,
         proposal: u64,
@@ -36,13 +36,13 @@ impl<R: Ord + Clone> CatchUp<R> {
         catch_up
     }
 
-    /// Whether nothing is missing any more.
+    /// Returns whether all missing positions are filled.
     #[must_use]
     pub fn is_done(&self) -> bool {
         self.fill.is_none()
     }
 
-    /// Takes the answer of a replica.
+    /// Handles a replica's response.
     pub fn receive(&mut self, from: R, response: Response, out: &mut Vec<Effect>) {
         let Some(fill) = &mut self.fill else { return };
         let Some(Filled { action, new }) = fill.receive(from, response, out) else { return };
@@ -53,7 +53,7 @@ impl<R: Ord + Clone> CatchUp<R> {
         self.next(None, proposal, out);
     }
 
-    /// Goes on after a [pause](Effect::Pause), or asks anew when answers are late.
+    /// Resumes after a [pause](Effect::Pause), or retries after a response timeout.
     pub fn retry(&mut self, out: &mut Vec<Effect>) {
         if let Some(fill) = &mut self.fill {
             fill.retry(out);

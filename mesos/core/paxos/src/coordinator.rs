@@ -1,13 +1,13 @@
-//! Who writes the log.
+//! The coordinator: the elected writer of the log.
 
 use stout::interval::IntervalSet;
 
 use crate::answers::Answers;
 use crate::{Action, CatchUp, Effect, Request, Response, Value};
 
-/// Writes positions of the log, one after the other, as long as no other coordinator is elected.
+/// A proposer that writes consecutive log positions until another coordinator is elected.
 ///
-/// Its effects are to be performed in their order; answers come back by [`receive`](Self::receive).
+/// The caller must perform its effects in order and pass responses to [`receive`](Self::receive).
 #[derive(Clone, Debug)]
 pub struct Coordinator<R> {
     quorum: usize,
@@ -22,7 +22,7 @@ enum Stage<R> {
         answers: Answers<R>,
         last: u64,
     },
-    /// A quorum has promised; what the own replica misses is still to be found out.
+    /// A quorum has promised. Waiting for the local replica's missing positions.
     Looking {
         last: u64,
     },
@@ -40,39 +40,39 @@ enum Stage<R> {
     },
 }
 
-/// How something ended that a coordinator was asked for.
+/// The result of an election or a write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Outcome {
-    /// It is elected, and has all positions up to this one.
+    /// The coordinator is elected and has all positions up to `last`.
     Elected {
         /// The last position.
         last: u64,
     },
-    /// Somebody else has a higher proposal, or too few take part: it may try again.
+    /// Another proposer has a higher proposal, or too few replicas are voting. The election can be retried.
     NotElected,
-    /// The value is safe.
+    /// A quorum has stored the value durably.
     Written {
-        /// Where it is.
+        /// The position of the value.
         position: u64,
     },
-    /// Somebody else was elected. The value may be in the log, or may still get into it; this coordinator writes
-    /// no more until it is elected anew.
+    /// Another coordinator was elected. The value may be in the log already, or may still be added to it.
+    /// This coordinator cannot write until it is elected again.
     Demoted,
 }
 
-/// Why a coordinator does not take something on.
+/// The reason that a coordinator rejects an operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Refused {
-    /// One thing at a time.
-    #[error("the coordinator is busy with what it was asked before")]
+    /// Another operation is in progress.
+    #[error("the coordinator is busy with another operation")]
     Busy,
-    /// It has to be elected first.
+    /// The coordinator must be elected first.
     #[error("the coordinator is not elected")]
     NotElected,
-    /// A truncation leaves at least the position that says so.
-    #[error("the log cannot be truncated to position {to}: the last one is {last}")]
+    /// A truncation must keep at least its own position.
+    #[error("cannot truncate the log to position {to}: the last position is {last}")]
     BeyondEnd {
-        /// The position that was to be the first.
+        /// The requested first position.
         to: u64,
         /// The last position.
         last: u64,
@@ -80,17 +80,18 @@ pub enum Refused {
 }
 
 impl<R: Ord + Clone> Coordinator<R> {
-    /// A coordinator that is not elected. The quorum is more than half of all replicas there are.
+    /// Creates an unelected coordinator. `quorum` must be a majority of all replicas.
     #[must_use]
     pub fn new(quorum: usize) -> Self {
         Self { quorum, proposal: 0, stage: Stage::Idle }
     }
 
-    /// Has itself elected. `promised` is what the own replica has promised; somebody who is elected is not any more.
+    /// Starts an election. `promised` is the local replica's promise. If the coordinator is already elected,
+    /// returns that outcome without a new election.
     ///
     /// # Errors
     ///
-    /// [`Refused::Busy`] while something is under way.
+    /// Returns [`Refused::Busy`] while another operation is in progress.
     pub fn elect(&mut self, promised: u64, out: &mut Vec<Effect>) -> Result<Option<Outcome>, Refused> {
         match self.stage {
             Stage::Elected { last } => return Ok(Some(Outcome::Elected { last })),
@@ -112,7 +113,8 @@ impl<R: Ord + Clone> Coordinator<R> {
     ///
     /// # Errors
     ///
-    /// When it is not elected, something is under way, or the value makes no sense.
+    /// Fails if the coordinator is not elected, another operation is in progress, or the value truncates
+    /// beyond the end of the log.
     pub fn write(&mut self, value: Value, out: &mut Vec<Effect>) -> Result<(), Refused> {
         let last = match self.stage {
             Stage::Elected { last } => last,
@@ -131,15 +133,15 @@ impl<R: Ord + Clone> Coordinator<R> {
         Ok(())
     }
 
-    /// Takes what the own replica misses, as [asked for](Effect::FindMissing).
+    /// Handles the local replica's missing positions, as [requested](Effect::FindMissing).
     pub fn missing(&mut self, missing: IntervalSet, out: &mut Vec<Effect>) -> Option<Outcome> {
         let Stage::Looking { last } = self.stage else { return None };
-        // What a position was promised for may be as high as the own proposal.
+        // The promise for a position may be as high as this coordinator's proposal.
         let catch_up = CatchUp::new(self.quorum, self.proposal.saturating_add(1), missing, 0, out);
         self.caught_up(last, catch_up)
     }
 
-    /// Takes the answer of a replica.
+    /// Handles a replica's response.
     pub fn receive(&mut self, from: R, response: Response, out: &mut Vec<Effect>) -> Option<Outcome> {
         match &mut self.stage {
             Stage::Electing { answers, last } => match response {
@@ -152,7 +154,8 @@ impl<R: Ord + Clone> Coordinator<R> {
                     }
                     None
                 }
-                // One that has promised says so when the request comes twice.
+                // A replica that has already promised rejects a duplicate of the request. That is not a lost
+                // election.
                 Response::PromiseRefused { promised }
                     if promised > self.proposal
                         || (promised == self.proposal && !answers.has_accepted(&from)) =>
@@ -196,16 +199,16 @@ impl<R: Ord + Clone> Coordinator<R> {
         }
     }
 
-    /// Asks again for what has no answer yet: messages may have been lost, and replicas restarted.
+    /// Resends the outstanding request, because messages may have been lost or replicas restarted.
     pub fn retry(&mut self, out: &mut Vec<Effect>) {
         let proposal = self.proposal;
         match &mut self.stage {
-            // Those who have promised this proposal would refuse it now.
+            // Replicas that promised this proposal would now reject it, so use a higher one.
             Stage::Electing { .. } => self.propose(out),
             Stage::Looking { last } => out.push(Effect::FindMissing { to: *last }),
             Stage::CatchingUp { catch_up, .. } => catch_up.retry(out),
             Stage::Writing { position, value, answers } => {
-                // A replica may have lost its disk since it answered.
+                // A replica may have lost its disk since it responded.
                 *answers = Answers::new(self.quorum);
                 let (position, value) = (*position, value.clone());
                 out.push(Effect::Ask(Request::Write { proposal, position, value }));
@@ -214,7 +217,7 @@ impl<R: Ord + Clone> Coordinator<R> {
         }
     }
 
-    /// Forgets what is under way, and that it was elected.
+    /// Cancels the current operation and returns to the unelected state.
     pub fn reset(&mut self) {
         self.stage = Stage::Idle;
     }

@@ -1,27 +1,29 @@
-//! What proposers have done for them.
+//! Side effects that proposers request from their caller.
 
 use crate::{Action, Metadata, Request};
 
-/// What the caller of a proposer has to do, in this order.
+/// A side effect of a proposer. The caller must perform effects in order.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Effect {
-    /// Ask all replicas, the own one included, and bring back what they answer. Until the next effect, messages
-    /// that may be lost are replaced by [asking again](crate::Coordinator::retry).
+    /// Send the request to all replicas, including the local one, and deliver their responses. Until the next
+    /// effect, compensate for lost messages by [retrying](crate::Coordinator::retry).
     Ask(Request),
-    /// Have the own replica learn this before anything that follows, and, if `everywhere`, tell all others.
+    /// Deliver a learned action to the local replica before any later effect, and broadcast it if
+    /// `everywhere` is set.
     Learn {
-        /// What a quorum has agreed on.
+        /// The action that a quorum has accepted.
         action: Action,
-        /// Whether the others may not know it.
+        /// Whether the other replicas may not have learned it yet.
         everywhere: bool,
     },
-    /// Say which positions the own replica [misses](crate::Replica::missing), from the first to this one.
+    /// Report the local replica's [missing](crate::Replica::missing) positions, from the start of the log
+    /// through `to`.
     FindMissing {
-        /// The last position to look at.
+        /// The last position to check.
         to: u64,
     },
-    /// Have the own replica take this status, durably, before anything that follows.
+    /// Durably update the local replica's metadata before any later effect.
     Update(Metadata),
-    /// Go on after a pause of random length, so that proposers do not get into each other's way for ever.
+    /// Resume after a random delay, so that competing proposers do not livelock.
     Pause,
 }

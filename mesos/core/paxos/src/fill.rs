@@ -1,9 +1,9 @@
-//! Finding out what a position holds, and agreeing that it holds nothing where nobody knows better.
+//! One Paxos instance that determines the value of a position, or fills it with a no-op if none was written.
 
 use crate::answers::Answers;
 use crate::{Action, Effect, Performed, Request, Response, Value};
 
-/// One position that is being filled.
+/// The state of a position that is being filled.
 #[derive(Clone, Debug)]
 pub(crate) struct Fill<R> {
     quorum: usize,
@@ -19,11 +19,11 @@ enum Stage<R> {
     Pausing,
 }
 
-/// What a position holds for good.
+/// The final value of a position.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Filled {
     pub(crate) action: Action,
-    /// Whether no replica had known it.
+    /// Whether this round chose the value, rather than finding it already learned by a replica.
     pub(crate) new: bool,
 }
 
@@ -38,7 +38,7 @@ impl<R: Ord + Clone> Fill<R> {
         self.proposal
     }
 
-    /// Begins anew with a higher proposal: after a pause, or when no answers come.
+    /// Restarts with a higher proposal, after a pause or a response timeout.
     pub(crate) fn retry(&mut self, out: &mut Vec<Effect>) {
         self.proposal = self.proposal.saturating_add(1);
         self.propose(out);
@@ -86,7 +86,7 @@ impl<R: Ord + Clone> Fill<R> {
                     self.refused(self.proposal, out);
                 }
             }
-            // Late answers to what is over.
+            // Stale responses from earlier rounds.
             Response::Promised { .. }
             | Response::PromiseRefused { .. }
             | Response::Written { .. }
@@ -99,7 +99,7 @@ impl<R: Ord + Clone> Fill<R> {
 
     fn promised(&mut self, from: R, action: Option<Action>, out: &mut Vec<Effect>) {
         let Stage::Promising { answers, found } = &mut self.stage else { return };
-        // Of what was written, the highest proposal may have a quorum, and no other.
+        // Only the value with the highest proposal can have been accepted by a quorum.
         if let Some(performed) = action.and_then(|action| action.performed)
             && found.as_ref().is_none_or(|best| best.proposal < performed.proposal)
         {

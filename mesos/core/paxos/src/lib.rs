@@ -1,20 +1,21 @@
-//! The rules of the replicated log: Multi-Paxos as Mesos runs it.
+//! The protocol of the replicated log: Multi-Paxos as used by Mesos.
 //!
-//! A log is a row of positions. A group of `2 * quorum - 1` [replicas](Replica) agrees on what each holds, for good. A
-//! [`Coordinator`] that a quorum has promised to follow writes one position after the other, each in a
-//! single round; when another one is elected, its writes are refused from then on.
+//! A log is a sequence of positions. A group of `2 * quorum - 1` [replicas](Replica) agrees permanently on
+//! the value of each. A [`Coordinator`] that holds promises from a quorum writes consecutive positions, each
+//! in a single round. Once another coordinator is elected, its writes are rejected.
 //!
 //! | | |
 //! |---|---|
-//! | [`Replica`] | what a replica promises, takes, remembers, and has to store before it answers |
-//! | [`Coordinator`] | being elected, writing, and noticing that somebody else was |
-//! | [`CatchUp`] | finding out what was agreed on for positions that a replica misses |
-//! | [`Recovery`] | how a replica begins to vote: with others that are new, or after it has caught up |
-//! | [`Follower`] | how one that does not lead keeps up, without getting in the way of the one that does |
-//! | [`wire`] | the messages and records of Mesos |
+//! | [`Replica`] | the acceptor: promises, accepted values, and the changes to store before responding |
+//! | [`Coordinator`] | election, writes, and detection of demotion |
+//! | [`CatchUp`] | learning the values of a replica's missing positions |
+//! | [`Recovery`] | making a replica a voter, by initializing a new group or by catching up |
+//! | [`Follower`] | catch-up on a non-leading replica, without disturbing the coordinator |
+//! | [`wire`] | the Mesos message and record formats |
 //!
-//! Nothing here sends, waits or writes. Requests and responses go in; changes to store and [`Effect`]s come out. `R` is
-//! whatever tells one replica from another: an answer counts once for each.
+//! This crate performs no I/O and has no timers. Its inputs are requests and responses, and its outputs are
+//! changes to store and [`Effect`]s. The type parameter `R` identifies a replica, so that each replica's
+//! response counts once.
 //!
 //! ```
 //! use mesos_paxos::{Action, Actions, Change, Coordinator, Effect, Outcome, Replica, Request, Status, Value};
@@ -26,7 +27,7 @@
 //! impl Actions for Disk {
 //!     type Error = &'static str;
 //!     fn read(&self, _position: u64) -> Result<Action, Self::Error> {
-//!         Err("this example never asks")
+//!         Err("this example never reads")
 //!     }
 //! }
 //!
@@ -50,7 +51,7 @@
 //!         };
 //!         let mut changes = Vec::new();
 //!         let response = replica.handle(request, &disk, &mut changes)?;
-//!         disk.0.extend(changes); // before the answer counts
+//!         disk.0.extend(changes); // store before delivering the response
 //!         if let Some(response) = response {
 //!             outcomes.extend(coordinator.receive("me", response, &mut effects));
 //!         }

@@ -1,98 +1,98 @@
-//! What proposers and replicas say to each other.
+//! Messages between proposers and replicas.
 
 use crate::{Action, Value};
 
-/// How far a replica takes part.
+/// A replica's participation in the protocol.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 pub enum Status {
-    /// It knows nothing, be it new or its disk.
+    /// The replica has no state: it is new, or its disk is.
     #[default]
     Empty,
-    /// It is among others that are new as well, and about to take part.
+    /// The replica belongs to a new group and is about to start voting.
     Starting,
-    /// It catches up with the others, after it has lost what it knew.
+    /// The replica is catching up after losing its state.
     Recovering,
-    /// It promises and accepts.
+    /// The replica makes promises and accepts writes.
     Voting,
 }
 
-/// What a replica keeps beside the positions.
+/// The state that a replica stores in addition to its positions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Default)]
 pub struct Metadata {
-    /// How far it takes part.
+    /// The replica's status.
     pub status: Status,
-    /// The highest proposal that it has promised for positions which it does not have.
+    /// The highest proposal promised for positions that the replica does not have.
     pub promised: u64,
 }
 
-/// What a replica is asked.
+/// A request to a replica.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Request {
-    /// To take no writes of smaller proposals.
+    /// Asks for a promise to reject writes with lower proposals.
     Promise {
-        /// Who asks, as a number: the higher wins.
+        /// The proposal number. The highest wins.
         proposal: u64,
-        /// For which position; for all that nobody has written yet if there is none.
+        /// The position, or `None` for all unwritten positions.
         position: Option<u64>,
     },
-    /// To take a value.
+    /// Asks the replica to accept a value.
     Write {
-        /// Who writes.
+        /// The writer's proposal number.
         proposal: u64,
-        /// Where.
+        /// The position to write.
         position: u64,
-        /// What.
+        /// The value to write.
         value: Value,
     },
-    /// To keep a value that a quorum has agreed on. There is no answer.
+    /// Announces a value that a quorum has accepted. There is no response.
     Learned(Action),
-    /// For its status.
+    /// Asks for the replica's status.
     Recover,
 }
 
-/// What a replica answers.
+/// A response from a replica.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Response {
-    /// It promises.
+    /// The replica made the promise.
     Promised {
-        /// To whom.
+        /// The promised proposal.
         proposal: u64,
-        /// The position asked for, or the last one that the replica has.
+        /// The requested position, or the replica's last position if none was requested.
         position: u64,
-        /// What it has there, if it was asked for a position.
+        /// The replica's action at the requested position, if any.
         action: Option<Action>,
     },
-    /// It has promised somebody else.
+    /// The replica has promised an equal or higher proposal.
     PromiseRefused {
         /// The proposal to exceed.
         promised: u64,
     },
-    /// It does not take part, and promises nothing.
+    /// The replica is not voting and made no promise.
     PromiseIgnored,
-    /// It has taken the value.
+    /// The replica accepted the value.
     Written {
-        /// Whose value.
+        /// The writer's proposal number.
         proposal: u64,
-        /// Where.
+        /// The written position.
         position: u64,
     },
-    /// It has promised somebody else to take no such value.
+    /// The replica rejected the write because it has promised a higher proposal.
     WriteRefused {
-        /// The proposal to reach.
+        /// The minimum proposal that the replica accepts.
         promised: u64,
-        /// Where.
+        /// The position of the rejected write.
         position: u64,
     },
-    /// It does not take part, and takes nothing.
+    /// The replica is not voting and ignored the write.
     WriteIgnored {
-        /// Where.
+        /// The position of the ignored write.
         position: u64,
     },
-    /// How far it takes part.
+    /// The response to [`Request::Recover`].
     Status {
-        /// The status.
+        /// The replica's status.
         status: Status,
-        /// The first and the last position that it has, of one that votes.
+        /// The replica's first and last positions, if it is voting.
         range: Option<(u64, u64)>,
     },
 }

@@ -1,4 +1,4 @@
-//! How a replica begins to take part, and how it learns what the others know.
+//! Recovery of a non-voting replica, and catch-up of a follower.
 
 use std::collections::BTreeMap;
 
@@ -6,7 +6,7 @@ use stout::interval::IntervalSet;
 
 use crate::{CatchUp, Effect, Metadata, Request, Response, Status};
 
-/// The statuses of a group, as far as they were told in this round.
+/// The replica statuses received in the current round.
 #[derive(Clone, Debug)]
 struct Census<R> {
     quorum: usize,
@@ -22,7 +22,7 @@ impl<R: Ord> Census<R> {
         self.answers.values().filter(|(status, _)| statuses.contains(status)).count()
     }
 
-    /// The lowest first and the highest last position, once a quorum votes.
+    /// Returns the lowest first position and the highest last position, once a quorum is voting.
     fn range(&self) -> Option<(u64, u64)> {
         if self.count(&[Status::Voting]) < self.quorum {
             return None;
@@ -32,14 +32,14 @@ impl<R: Ord> Census<R> {
     }
 }
 
-/// Leads a replica that does not vote to where it may: the others tell it all that was agreed on, or nobody has
-/// anything, and they all begin together.
+/// The procedure that makes a non-voting replica a voter. Either the replica catches up on all chosen values
+/// from the others, or all replicas are empty and initialize together.
 ///
-/// A replica that has lost its disk has also lost its promises. What others have promised stands in for them, so
-/// that it does not help a coordinator that an earlier election has excluded.
+/// A replica that has lost its disk has also lost its promises. It adopts the promises of the others instead,
+/// so that it cannot vote for a coordinator that an earlier election excluded.
 ///
-/// That takes it that whoever counts answers asks [anew](crate::Coordinator::retry) before a replica that has lost its
-/// disk votes again, so that nothing which it has forgotten is counted.
+/// This assumes that every proposer [retries](crate::Coordinator::retry), and so restarts its count, before
+/// such a replica votes again. Otherwise a vote that the replica has forgotten could be counted.
 #[derive(Clone, Debug)]
 pub struct Recovery<R> {
     quorum: usize,
@@ -58,7 +58,7 @@ enum Stage<R> {
 }
 
 impl<R: Ord + Clone> Recovery<R> {
-    /// Begins with a replica that has this status. The group has twice the quorum less one replicas.
+    /// Starts recovery for a replica with the given status. The group has `2 * quorum - 1` replicas.
     pub fn new(quorum: usize, auto_initialize: bool, status: Status, out: &mut Vec<Effect>) -> Self {
         let mut recovery = Self { quorum, auto_initialize, status, stage: Stage::Voting };
         if status != Status::Voting {
@@ -67,13 +67,13 @@ impl<R: Ord + Clone> Recovery<R> {
         recovery
     }
 
-    /// Whether the replica takes part.
+    /// Returns whether the replica is voting.
     #[must_use]
     pub fn is_done(&self) -> bool {
         matches!(self.stage, Stage::Voting)
     }
 
-    /// Whether all replicas are there and have nothing, and none may begin by itself.
+    /// Returns whether all replicas are present and empty while automatic initialization is disabled.
     #[must_use]
     pub fn needs_initialization(&self) -> bool {
         let Stage::Asking(census) = &self.stage else { return false };
@@ -84,14 +84,14 @@ impl<R: Ord + Clone> Recovery<R> {
         (2 * self.quorum).saturating_sub(1)
     }
 
-    /// Takes what the own replica misses, as [asked for](Effect::FindMissing).
+    /// Handles the local replica's missing positions, as [requested](Effect::FindMissing).
     pub fn missing(&mut self, missing: IntervalSet, out: &mut Vec<Effect>) {
         let Stage::Looking { range: (begin, _), promised } = self.stage else { return };
         let catch_up = CatchUp::new(self.quorum, promised.saturating_add(1), missing, begin, out);
         self.caught_up(promised, catch_up, out);
     }
 
-    /// Takes the answer of a replica.
+    /// Handles a replica's response.
     pub fn receive(&mut self, from: R, response: Response, out: &mut Vec<Effect>) {
         match (&mut self.stage, response) {
             (Stage::Asking(census), Response::Status { status, range }) => {
@@ -117,7 +117,7 @@ impl<R: Ord + Clone> Recovery<R> {
         }
     }
 
-    /// Goes on after a [pause](Effect::Pause), or asks anew when answers are late or were of no help.
+    /// Resumes after a [pause](Effect::Pause), or retries after a response timeout or an inconclusive round.
     pub fn retry(&mut self, out: &mut Vec<Effect>) {
         match &mut self.stage {
             Stage::Voting if self.status == Status::Voting => {}
@@ -138,9 +138,11 @@ impl<R: Ord + Clone> Recovery<R> {
             self.stage = Stage::Promises { range, told: BTreeMap::new() };
             out.push(ask_for_promise());
         } else if self.auto_initialize {
-            // Two steps: nobody votes before all have said that they have nothing. One that votes has heard it from
-            // all, so that the second step needs no other: a third one may be gone by then, with its disk. What it
-            // has agreed on is known to the one that votes, as who takes this step has never voted.
+            // Initialization has two steps, so that no replica votes before all have reported that they are
+            // empty. A voting replica has seen that report from all, so its response alone suffices for the
+            // second step: a third replica may have been lost by then, along with its disk. Any value that
+            // the lost replica helped to choose is known to the voting one, because a replica that takes this
+            // step has never voted.
             let all = self.group();
             if self.status == Status::Empty && census.count(&[Status::Empty, Status::Starting]) >= all {
                 self.update(Status::Starting, 0, out);
@@ -172,15 +174,15 @@ impl<R: Ord + Clone> Recovery<R> {
     }
 }
 
-/// Nobody promises this, and who votes says what he has promised.
+/// Returns a request that every replica rejects. Each voting replica reports its promise in the rejection.
 fn ask_for_promise() -> Effect {
     Effect::Ask(Request::Promise { proposal: 0, position: Some(u64::MAX) })
 }
 
-/// Learns what was agreed on, for a replica that votes and does not lead.
+/// Catch-up for a voting replica that is not the leader.
 ///
-/// The last position that anybody has is left alone: it may be the one that the coordinator writes now, and asking
-/// for it would take it from him.
+/// The highest position of any replica is skipped: the coordinator may be writing it, and requesting a
+/// promise for it would demote the coordinator.
 #[derive(Clone, Debug)]
 pub struct Follower<R> {
     quorum: usize,
@@ -202,27 +204,27 @@ enum Following<R> {
     Done {
         end: u64,
     },
-    /// The log has one position at most.
+    /// The log has at most one position.
     Empty,
 }
 
-/// How following ended.
+/// The result of a follower's catch-up.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Followed {
     /// The replica has all positions up to this one.
     Through(u64),
-    /// There is no position that it could have without getting in the way of the coordinator.
+    /// No position can be learned without disturbing the coordinator.
     Nothing,
 }
 
 impl<R: Ord + Clone> Follower<R> {
-    /// Begins; `promised` is what the own replica has promised.
+    /// Starts the catch-up. `promised` is the local replica's promise.
     pub fn new(quorum: usize, promised: u64, out: &mut Vec<Effect>) -> Self {
         out.push(Effect::Ask(Request::Recover));
         Self { quorum, promised, stage: Following::Asking(Census::new(quorum)) }
     }
 
-    /// How it ended, if it has.
+    /// Returns the result, or `None` if the catch-up is still in progress.
     #[must_use]
     pub fn outcome(&self) -> Option<Followed> {
         match self.stage {
@@ -232,7 +234,7 @@ impl<R: Ord + Clone> Follower<R> {
         }
     }
 
-    /// Takes what the own replica misses, as [asked for](Effect::FindMissing).
+    /// Handles the local replica's missing positions, as [requested](Effect::FindMissing).
     pub fn missing(&mut self, missing: IntervalSet, out: &mut Vec<Effect>) {
         let Following::Looking { begin, end } = self.stage else { return };
         let catch_up = CatchUp::new(self.quorum, self.promised.saturating_add(1), missing, begin, out);
@@ -243,7 +245,7 @@ impl<R: Ord + Clone> Follower<R> {
         };
     }
 
-    /// Takes the answer of a replica.
+    /// Handles a replica's response.
     pub fn receive(&mut self, from: R, response: Response, out: &mut Vec<Effect>) {
         match &mut self.stage {
             Following::Asking(census) => {
@@ -269,7 +271,7 @@ impl<R: Ord + Clone> Follower<R> {
         }
     }
 
-    /// Goes on after a [pause](Effect::Pause), or asks anew when answers are late.
+    /// Resumes after a [pause](Effect::Pause), or retries after a response timeout.
     pub fn retry(&mut self, out: &mut Vec<Effect>) {
         match &mut self.stage {
             Following::Asking(census) => {

@@ -1,4 +1,4 @@
-//! What a replica promises, takes and remembers.
+//! The acceptor and learner state of a replica.
 
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
@@ -7,40 +7,41 @@ use stout::interval::IntervalSet;
 
 use crate::{Action, Metadata, Performed, Request, Response, Status, Value};
 
-/// Where the actions are that a replica has.
+/// Read access to a replica's stored actions.
 pub trait Actions {
-    /// Why an action cannot be read.
+    /// The error from reading an action.
     type Error;
 
-    /// The action at a position that was [stored](Change::Action), with all later changes.
+    /// Returns the action [stored](Change::Action) at `position`, with all later changes applied.
     ///
     /// # Errors
     ///
-    /// When it cannot be read, or is not there.
+    /// Fails if the action is missing or cannot be read.
     fn read(&self, position: u64) -> Result<Action, Self::Error>;
 }
 
-/// What has to be stored, in this order.
+/// A change to a replica's durable state. Changes must be stored in order.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Change {
-    /// Replaces what was kept beside the positions.
+    /// Replaces the metadata.
     Metadata(Metadata),
-    /// Replaces what is at the position.
+    /// Replaces the action at its position.
     Action(Action),
-    /// What is at the position is learned.
+    /// Marks the action at a position as learned.
     Learned {
         /// The position.
         position: u64,
     },
-    /// The positions before this one are not needed any more.
+    /// Discards the positions before `to`.
     Truncated {
-        /// The first that stays.
+        /// The first position to keep.
         to: u64,
     },
 }
 
 impl Change {
-    /// Whether this must be on disk before the answer leaves. The rest a replica can find out again.
+    /// Returns whether the change must be durable before the response is sent. A replica can recover all
+    /// other changes.
     #[must_use]
     pub fn is_promise(&self) -> bool {
         match self {
@@ -51,31 +52,30 @@ impl Change {
     }
 }
 
-/// A position that a replica has, and of which it does not know that a quorum agrees.
+/// A position that the replica has but has not learned.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Open {
     promised: u64,
-    /// The proposal that has written there.
+    /// The proposal that wrote the position, if any.
     performed: Option<u64>,
 }
 
-/// One replica: what it has promised, and which positions it has. The values are
-/// [somewhere else](Actions).
+/// A replica's promises and the set of positions that it has. The values are [stored separately](Actions).
 ///
-/// Changes count for later requests at once. So whoever cannot store them must end the replica, and
-/// restore it from what is stored.
+/// Changes affect later requests immediately. A caller that fails to store them must therefore discard the
+/// replica and restore it from storage.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Replica {
     metadata: Metadata,
     begin: u64,
     end: u64,
-    /// Positions in between that it has nothing of.
+    /// Positions between `begin` and `end` for which the replica has no action.
     holes: IntervalSet,
     open: BTreeMap<u64, Open>,
 }
 
 impl Default for Replica {
-    /// A new replica. Position 0 is there and empty: the first coordinator fills it.
+    /// Creates a new replica. Position 0 exists as a hole, which the first coordinator fills.
     fn default() -> Self {
         Self {
             metadata: Metadata::default(),
@@ -88,8 +88,8 @@ impl Default for Replica {
 }
 
 impl Replica {
-    /// Takes back what was stored before a restart, change for change in the same order; for actions, any
-    /// order of positions will do.
+    /// Replays a stored change after a restart. Changes must be replayed in their original order, except that
+    /// actions for different positions may be in any order.
     pub fn restore(&mut self, change: &Change) {
         match change {
             Change::Metadata(metadata) => self.metadata = *metadata,
@@ -99,31 +99,31 @@ impl Replica {
         }
     }
 
-    /// How far it takes part.
+    /// Returns the replica's status.
     #[must_use]
     pub fn status(&self) -> Status {
         self.metadata.status
     }
 
-    /// The highest proposal that it has promised for positions which it does not have.
+    /// Returns the highest proposal promised for positions that the replica does not have.
     #[must_use]
     pub fn promised(&self) -> u64 {
         self.metadata.promised
     }
 
-    /// The first position that was not truncated.
+    /// Returns the first position that is not truncated.
     #[must_use]
     pub fn begin(&self) -> u64 {
         self.begin
     }
 
-    /// The last position that it has.
+    /// Returns the replica's last position.
     #[must_use]
     pub fn end(&self) -> u64 {
         self.end
     }
 
-    /// The positions of a range of which it does not know what a quorum has agreed on.
+    /// Returns the positions in `range` that the replica has not learned.
     #[must_use]
     pub fn missing(&self, range: RangeInclusive<u64>) -> IntervalSet {
         let (first, last) = (self.begin.max(*range.start()), *range.end());
@@ -140,17 +140,17 @@ impl Replica {
         missing
     }
 
-    /// Takes another status. A promise is only ever raised.
+    /// Sets the status, and raises the promise to `promised` if that is higher.
     pub fn update(&mut self, status: Status, promised: u64) -> Change {
         self.metadata = Metadata { status, promised: self.metadata.promised.max(promised) };
         Change::Metadata(self.metadata)
     }
 
-    /// Handles a request. The answer may leave once the changes are stored; some requests have none.
+    /// Handles a request. The response, if any, may be sent only after the changes are stored.
     ///
     /// # Errors
     ///
-    /// When an action cannot be read; nothing has changed then.
+    /// Fails if an action cannot be read. The replica is then unchanged.
     pub fn handle<A: Actions>(
         &mut self,
         request: Request,
@@ -198,7 +198,7 @@ impl Replica {
     ) -> Result<Response, A::Error> {
         let answer = |action| Ok(Response::Promised { proposal, position, action });
         if position < self.begin {
-            // Whoever fills this learns that there is nothing to fill.
+            // The tombstone shows the proposer that there is nothing to fill.
             return answer(Some(Action::learned(position, proposal, Value::Nop { tombstone: true })));
         }
         if !self.has(position) {
@@ -210,7 +210,7 @@ impl Replica {
             return answer(None);
         }
         let Some(open) = self.open.get_mut(&position) else {
-            // What is learned stays, whoever asks.
+            // A learned value is final, regardless of the proposal.
             return answer(Some(actions.read(position)?));
         };
         if proposal <= open.promised {
@@ -231,19 +231,19 @@ impl Replica {
         changes: &mut Vec<Change>,
     ) -> Result<Option<Response>, A::Error> {
         if position < self.begin {
-            // A coordinator that was deposed long ago has no other way to hear of it.
+            // A coordinator that was demoted long ago has no other way to find out.
             let promised = self.metadata.promised;
             return Ok((proposal < promised).then_some(Response::WriteRefused { promised, position }));
         }
         let promised = match self.open.get(&position) {
             Some(open) if open.promised == proposal && open.performed == Some(proposal) => {
-                // It comes again, since an answer was lost.
+                // A retry after a lost response.
                 return Ok(Some(Response::Written { proposal, position }));
             }
             Some(open) => open.promised,
             None if !self.has(position) => self.metadata.promised,
             None => {
-                // It is learned, and never overwritten. Who comes too late must hear that he does.
+                // A learned value is never overwritten, but a demoted coordinator must still get a rejection.
                 let promised = actions.read(position)?.promised.max(self.metadata.promised);
                 let late = Response::WriteRefused { promised, position };
                 return Ok((proposal < promised).then_some(late));
@@ -263,7 +263,8 @@ impl Replica {
         if position < self.begin || (self.has(position) && !self.open.contains_key(&position)) {
             return;
         }
-        // It comes first: with the action alone on its disk after a crash, it would keep what all others have removed.
+        // Store the truncation first. If a crash left only the action on disk, this replica would keep
+        // positions that all others have removed.
         if let Some(to) = action.truncates().filter(|to| *to > self.begin) {
             self.truncate(to);
             changes.push(Change::Truncated { to });
@@ -272,7 +273,7 @@ impl Replica {
             }
         }
         if self.open.get(&position).is_some_and(|open| open.performed == Some(proposal)) {
-            // One proposal writes one value.
+            // A proposal writes only one value per position, so the stored value is the learned one.
             self.open.remove(&position);
             changes.push(Change::Learned { position });
         } else {
@@ -280,7 +281,7 @@ impl Replica {
         }
     }
 
-    /// Whether it has anything of a position that was not truncated.
+    /// Returns whether the replica has an action at `position`, which must not be truncated.
     fn has(&self, position: u64) -> bool {
         position <= self.end && !self.holes.contains(position)
     }

@@ -1,4 +1,4 @@
-//! Groups of replicas and their proposers, over a network that loses, doubles and reorders messages.
+//! A simulation of replicas and proposers on a network that drops, duplicates and reorders messages.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -7,7 +7,7 @@ use crate::{
     Response, Status, Value,
 };
 
-/// Draws numbers from a seed.
+/// A seeded random number generator.
 struct Draw(u64);
 
 impl Draw {
@@ -24,7 +24,7 @@ impl Draw {
     }
 }
 
-/// What a replica has stored, in order; what is not synced may be gone after a crash.
+/// A replica's stored changes, in order. Unsynced changes may be lost in a crash.
 #[derive(Default)]
 struct Disk {
     changes: Vec<Change>,
@@ -36,7 +36,7 @@ impl Actions for Disk {
     type Error = String;
 
     fn read(&self, position: u64) -> Result<Action, String> {
-        self.actions.get(&position).cloned().ok_or_else(|| format!("there is nothing at {position}"))
+        self.actions.get(&position).cloned().ok_or_else(|| format!("no action at position {position}"))
     }
 }
 
@@ -94,7 +94,7 @@ struct World {
     letters: Vec<Letter>,
     next_proposer: u64,
     next_value: u64,
-    /// What was agreed on, as far as anybody has learned.
+    /// The values that any replica has learned.
     agreed: BTreeMap<u64, Value>,
     written: BTreeSet<u64>,
     followed: u64,
@@ -141,7 +141,7 @@ impl World {
         }
     }
 
-    /// Has a replica handle a request, and stores what it says.
+    /// Delivers a request to a replica and stores the resulting changes.
     fn handle(&mut self, at: usize, request: Request) -> Option<Response> {
         if let Request::Learned(action) = &request {
             self.check(action);
@@ -177,7 +177,7 @@ impl World {
                     let change = machine.replica.update(metadata.status, metadata.promised);
                     machine.disk.store(change);
                 }
-                // It is retried sooner or later, like all others.
+                // Paused proposers are eventually retried like all others.
                 Effect::Pause => {}
             }
         }
@@ -235,7 +235,7 @@ impl World {
         }
     }
 
-    /// Has somebody do something that is not an answer.
+    /// Starts a proposer, or makes one retry, write or run for election.
     fn stir(&mut self, at: usize) {
         let choice = self.draw.below(8);
         let machine = &mut self.machines[at];
@@ -268,7 +268,7 @@ impl World {
                     Value::Append(value.to_be_bytes().to_vec().into())
                 };
                 if it.write(value, &mut out).is_err() {
-                    // Elected or under way, it says so.
+                    // This is harmless if the coordinator is already elected or busy.
                     let _ = it.elect(promised, &mut out);
                 }
             }
@@ -285,8 +285,8 @@ impl World {
         self.recover(at);
     }
 
-    /// A disk is lost, as soon as the one that was lost before is replaced. Some may not have begun to vote yet. Until
-    /// it is replaced, all that was under way is asked anew.
+    /// Erases a disk, provided that the previously lost one has been recovered. Some replicas may not be
+    /// voting yet. All requests in flight are retried before the replica recovers.
     fn lose_disk(&mut self, at: usize) {
         let whole = |machine: &Machine| matches!(machine.replica.status(), Status::Voting | Status::Starting);
         if !self.machines.iter().all(whole) {
@@ -331,7 +331,7 @@ impl World {
         }
     }
 
-    /// With nothing in the way any more, a new coordinator finds all that anybody was told is safe.
+    /// Checks that, once faults stop, a new coordinator finds every acknowledged write.
     fn check_end(&mut self) {
         self.letters.clear();
         (0..self.machines.len()).for_each(|at| self.crash(at));
@@ -358,7 +358,7 @@ impl World {
                 self.perform(at, id, out);
             }
         }
-        panic!("nobody can be elected");
+        panic!("no coordinator could be elected");
     }
 
     fn proposers(&self) -> Vec<(usize, u64)> {
@@ -377,7 +377,7 @@ impl World {
     }
 }
 
-/// What happened in many runs, so that a simulation that does nothing is noticed.
+/// Totals over many runs, to detect a simulation that makes no progress.
 #[derive(Debug, Default)]
 struct Seen {
     written: usize,
@@ -405,21 +405,21 @@ fn simulate(seeds: std::ops::Range<u64>, quorum: usize, steps: usize, disks: boo
 }
 
 #[test]
-fn nothing_is_lost_or_agreed_on_twice_whatever_the_network_and_crashes_do() {
+fn log_stays_consistent_under_network_faults_and_crashes() {
     simulate(0..150, 2, 4000, false);
     simulate(0..50, 3, 4000, false);
     simulate(0..50, 1, 2000, false);
 }
 
 #[test]
-fn replicas_that_have_lost_their_disks_endanger_nothing() {
+fn log_stays_consistent_when_replicas_lose_their_disks() {
     simulate(0..150, 2, 4000, true);
 }
 
 /// `cargo test --release -p mesos-paxos -- --ignored`
 #[test]
 #[ignore = "long: cargo test --release -p mesos-paxos -- --ignored"]
-fn ten_thousand_seeds_find_nothing() {
+fn log_stays_consistent_for_ten_thousand_seeds() {
     simulate(0..10_000, 2, 4000, true);
     simulate(0..5_000, 3, 6000, true);
 }

@@ -72,7 +72,7 @@ fn learned(position: u64, value: Value) -> Request {
 }
 
 #[test]
-fn requests_have_the_answers_of_mesos() {
+fn responses_match_mesos() {
     let promised = |proposal, position| Some(Response::Promised { proposal, position, action: None });
     let found =
         |proposal, position, action| Some(Response::Promised { proposal, position, action: Some(action) });
@@ -107,7 +107,7 @@ fn requests_have_the_answers_of_mesos() {
 }
 
 #[test]
-fn replica_that_does_not_vote_promises_and_takes_nothing_but_what_is_learned() {
+fn non_voting_replica_accepts_only_learned_actions() {
     for status in [Status::Empty, Status::Starting, Status::Recovering] {
         let mut node = Node::voting();
         node.replica.update(status, 0);
@@ -121,7 +121,7 @@ fn replica_that_does_not_vote_promises_and_takes_nothing_but_what_is_learned() {
 }
 
 #[test]
-fn truncation_counts_once_it_is_learned() {
+fn truncation_takes_effect_once_learned() {
     let mut node = Node::voting();
     for position in 0..=9 {
         node.ask(learned(position, entry("x")));
@@ -136,7 +136,7 @@ fn truncation_counts_once_it_is_learned() {
     assert_eq!(node.ask(write(9, 4, "late")), None);
     assert!(node.replica.missing(0..=10).is_empty());
 
-    // Another one hears of it by the tombstone.
+    // Another replica learns of the truncation from the tombstone.
     let mut behind = Node::voting();
     behind.ask(write(1, 2, "x"));
     behind.ask(Request::Learned(action));
@@ -146,7 +146,7 @@ fn truncation_counts_once_it_is_learned() {
 }
 
 #[test]
-fn deposed_coordinator_is_refused_where_the_log_was_truncated() {
+fn demoted_coordinator_is_rejected_at_truncated_position() {
     let mut node = Node::voting();
     node.ask(promise(3, None));
     node.ask(learned(10, Value::Truncate { to: 5 }));
@@ -172,7 +172,7 @@ fn requests() -> impl Strategy<Value = Vec<Request>> {
 
 proptest! {
     #[test]
-    fn what_is_stored_makes_the_same_replica(requests in requests()) {
+    fn replaying_stored_changes_restores_the_replica(requests in requests()) {
         let mut node = Node::voting();
         for request in requests {
             node.ask(request);
@@ -201,7 +201,7 @@ proptest! {
     }
 
     #[test]
-    fn learned_values_stay(requests in requests(), position in 0..12u64) {
+    fn learned_values_are_never_overwritten(requests in requests(), position in 0..12u64) {
         let mut node = Node::voting();
         node.ask(learned(position, entry("kept")));
         for request in requests {

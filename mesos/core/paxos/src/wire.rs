@@ -1,42 +1,42 @@
-//! The messages and records of Mesos' own replicated log.
+//! Conversions to and from the messages and records of the Mesos replicated log.
 
 use mesos_api::internal::log as proto;
 use mesos_api::internal::log::{action, metadata, promise_response, write_response};
 
 use crate::{Action, Metadata, Performed, Response, Status, Value};
 
-/// Why a message or record makes no sense.
+/// An error for an invalid message or record.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum Malformed {
-    /// A value without what its type says it has.
+    /// A field that the action requires is missing.
     #[error("the action at position {position} has no '{field}'")]
     Incomplete {
-        /// Where.
+        /// The position of the action.
         position: u64,
-        /// What is not there.
+        /// The name of the missing field.
         field: &'static str,
     },
-    /// No log gets this long.
-    #[error("{position} is no position of a log")]
+    /// A position exceeds [`POSITION_MAX`].
+    #[error("log position {position} is out of range")]
     Position {
-        /// What was to be one.
+        /// The invalid position.
         position: u64,
     },
 }
 
-/// Above this there are no positions, so that all arithmetic with them is safe.
+/// The highest valid position. The limit keeps position arithmetic from overflowing.
 pub const POSITION_MAX: u64 = i64::MAX as u64;
 
 fn position(position: u64) -> Result<u64, Malformed> {
     if position > POSITION_MAX { Err(Malformed::Position { position }) } else { Ok(position) }
 }
 
-/// The value of an action or of a request to write.
+/// Extracts the value of an action or write request.
 ///
 /// # Errors
 ///
-/// When it lacks what its type says it has.
+/// Fails if the field for the value's type is missing, or a truncation's position is out of range.
 pub fn value(
     at: u64,
     kind: action::Type,
@@ -60,7 +60,7 @@ pub fn value(
     }
 }
 
-/// The parts of a value, as actions and requests to write have them.
+/// The fields that represent a value in actions and write requests.
 type Parts = (action::Type, Option<action::Nop>, Option<action::Append>, Option<action::Truncate>);
 
 fn parts(value: Value) -> Parts {
@@ -146,18 +146,18 @@ impl From<proto::Metadata> for Metadata {
     }
 }
 
-/// A request to write a value.
+/// Builds a write request.
 #[must_use]
 pub fn write_request(proposal: u64, position: u64, value: Value) -> proto::WriteRequest {
     let (kind, nop, append, truncate) = parts(value);
     proto::WriteRequest { proposal, position, learned: None, r#type: kind as i32, nop, append, truncate }
 }
 
-/// The answer to a request for a promise.
+/// Converts the response to a promise request.
 ///
 /// # Errors
 ///
-/// When the action in it makes no sense.
+/// Fails if the response contains an invalid action or position.
 pub fn promised(message: proto::PromiseResponse) -> Result<Response, Malformed> {
     Ok(match answer(message.r#type, message.okay) {
         Answer::Accept => {
@@ -170,7 +170,7 @@ pub fn promised(message: proto::PromiseResponse) -> Result<Response, Malformed> 
     })
 }
 
-/// The answer to a request to write.
+/// Converts the response to a write request.
 #[must_use]
 pub fn written(message: &proto::WriteResponse) -> Response {
     let position = message.position;
@@ -187,7 +187,8 @@ enum Answer {
     Ignored,
 }
 
-/// Both kinds of answers have the same numbers for their types; old ones have only a yes or no.
+/// Promise and write responses use the same type numbers. Responses from old replicas have only the `okay`
+/// flag.
 fn answer(kind: Option<i32>, okay: bool) -> Answer {
     match kind.and_then(|kind| promise_response::Type::try_from(kind).ok()) {
         Some(promise_response::Type::Accept) => Answer::Accept,
@@ -198,18 +199,18 @@ fn answer(kind: Option<i32>, okay: bool) -> Answer {
     }
 }
 
-/// What a replica sends back.
+/// A response message from a replica.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Reply {
-    /// To a request for a promise.
+    /// The response to a promise request.
     Promise(proto::PromiseResponse),
-    /// To a request to write.
+    /// The response to a write request.
     Write(proto::WriteResponse),
-    /// To a question for the status.
+    /// The response to a status request.
     Recover(proto::RecoverResponse),
 }
 
-/// The message of an answer to a request with this proposal.
+/// Builds the response message for a request whose proposal was `asked`.
 #[must_use]
 pub fn reply(response: Response, asked: u64) -> Reply {
     let promise = |kind: promise_response::Type, proposal, position, action: Option<Action>| {
@@ -251,7 +252,7 @@ pub fn reply(response: Response, asked: u64) -> Reply {
     }
 }
 
-/// The answer to a question for the status.
+/// Converts the response to a status request.
 #[must_use]
 pub fn recovered(message: &proto::RecoverResponse) -> Response {
     let range = message.begin.zip(message.end).filter(|(begin, end)| begin.max(end) <= &POSITION_MAX);
@@ -263,7 +264,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn actions_travel_as_they_are() {
+    fn actions_round_trip() {
         let values = [
             Value::Nop { tombstone: false },
             Value::Nop { tombstone: true },
@@ -278,7 +279,7 @@ mod tests {
     }
 
     #[test]
-    fn actions_that_make_no_sense_are_refused_with_the_field() {
+    fn malformed_action_error_names_the_field() {
         let append = Some(action::Type::Append as i32);
         let check = |message: proto::Action, part: &str| {
             let error = Action::try_from(message).unwrap_err().to_string();
@@ -286,11 +287,11 @@ mod tests {
         };
         check(proto::Action { position: 5, r#type: append, ..Default::default() }, "'append'");
         check(proto::Action { position: 5, learned: Some(true), ..Default::default() }, "'type'");
-        check(proto::Action { position: u64::MAX, ..Default::default() }, "no position");
+        check(proto::Action { position: u64::MAX, ..Default::default() }, "out of range");
     }
 
     #[test]
-    fn answers_travel_as_they_are() {
+    fn responses_round_trip() {
         let responses = [
             Response::Promised { proposal: 4, position: 9, action: None },
             Response::Promised {
@@ -317,7 +318,7 @@ mod tests {
     }
 
     #[test]
-    fn answers_of_old_replicas_have_no_type() {
+    fn responses_without_type_use_the_okay_flag() {
         let refused = proto::PromiseResponse { okay: false, proposal: 7, ..Default::default() };
         assert_eq!(promised(refused), Ok(Response::PromiseRefused { promised: 7 }));
         let written_at = proto::WriteResponse { okay: true, proposal: 7, position: 1, r#type: None };

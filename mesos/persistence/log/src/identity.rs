@@ -1,4 +1,5 @@
-//! Which log a store belongs to. Messages do not say it, so a replica of another would mix its entries with ours.
+//! Checks that a store belongs to this log. Messages do not identify their log, so a replica of another log
+//! would mix its entries into this one.
 
 use std::io::ErrorKind;
 
@@ -9,7 +10,7 @@ use crate::storage::{Storage, StorageError};
 const FILE: &str = "identity";
 const QUORUM: &str = "quorum";
 
-/// Refuses the store of another log; one that is nobody's belongs to this one from now on.
+/// Rejects a store that belongs to another log. A store without an identity is assigned `wanted`.
 pub(crate) fn claim(disk: &dyn Disk, wanted: &str) -> Result<(), StorageError> {
     match disk.read(FILE) {
         Ok(found) => {
@@ -17,7 +18,8 @@ pub(crate) fn claim(disk: &dyn Disk, wanted: &str) -> Result<(), StorageError> {
             if found == wanted.trim() {
                 return Ok(());
             }
-            // A typing error at the first start binds nobody.
+            // Until the store has data, the identity can be changed, so a typo at the first start is
+            // harmless.
             if Storage::exists(disk)? {
                 return Err(StorageError::Foreign { found, wanted: wanted.to_owned() });
             }
@@ -28,7 +30,8 @@ pub(crate) fn claim(disk: &dyn Disk, wanted: &str) -> Result<(), StorageError> {
     disk.replace(FILE, format!("{wanted}\n").as_bytes()).map_err(StorageError::disk("write", FILE))
 }
 
-/// Refuses a smaller quorum than the store has had: it need not overlap with the others', and both would write a log of their own.
+/// Rejects a smaller quorum than the store was used with. It might not overlap with the other replicas'
+/// quorums, and the log would diverge.
 pub(crate) fn keep_quorum(disk: &dyn Disk, wanted: usize) -> Result<(), StorageError> {
     let found = match disk.read(QUORUM) {
         Ok(text) => String::from_utf8_lossy(&text).trim().parse().unwrap_or(1),

@@ -1,4 +1,4 @@
-//! Taking over the directory of a replica of Mesos, which keeps it in a LevelDB.
+//! Import of the LevelDB directory of an Apache Mesos replica.
 
 mod check;
 #[cfg(test)]
@@ -23,19 +23,20 @@ use tracing::info;
 
 use crate::storage::{Mark, Storage, StorageError};
 
-/// Where the files of the LevelDB are kept once they were taken over, so that nobody goes on with what is outdated.
+/// Directory that the LevelDB files are moved to after the import, so that the stale data is not used again.
 const KEPT: &str = "leveldb";
-/// Where they are read, and the new store is made.
+/// Working directory for reading the LevelDB and building the new store.
 const WORK: &str = "import";
-/// The new store, until the old files are out of the way. It counts from when [`CURRENT`] is gone. So no crash leaves a
-/// LevelDB beside segments: where there are both, Mesos has run again.
+/// Name of the new store until the old files have been moved. It takes effect once [`CURRENT`] is gone, so a
+/// crash never leaves both a LevelDB and segments. If both exist, Mesos has run since the import.
 const IMPORTED: &str = "imported";
-/// Without this file the others are no LevelDB.
+/// The file without which the other files do not form a LevelDB.
 const CURRENT: &str = "CURRENT";
-/// So many records are written at a time.
+/// Number of records written per batch.
 const CHUNK: usize = 256;
 
-/// Makes a store of the LevelDB in a directory, if there is one. A crash at any time leaves one of the two whole.
+/// Converts the LevelDB in `directory`, if any, to a store. A crash at any point leaves one of the two
+/// intact.
 pub(crate) fn take_over(directory: &Path) -> Result<(), StorageError> {
     if has_leveldb(directory)? {
         must_be_unused(directory)?;
@@ -45,7 +46,7 @@ pub(crate) fn take_over(directory: &Path) -> Result<(), StorageError> {
         }
         let records = convert(directory, &work).map_err(|reason| failed(directory, reason))?;
         commit(directory).map_err(|error| failed(directory, error))?;
-        info!(directory = %directory.display(), records, "made a store of the LevelDB of Mesos");
+        info!(directory = %directory.display(), records, "imported the Mesos LevelDB log");
     }
     if directory.join(IMPORTED).is_file() {
         Mark::remove(&Directory::new(directory))?;
@@ -54,13 +55,13 @@ pub(crate) fn take_over(directory: &Path) -> Result<(), StorageError> {
     Ok(())
 }
 
-/// The store that [`take_over`] would make, in a directory of its own.
+/// Builds the store that [`take_over`] would create, in a temporary directory.
 pub(crate) fn preview(directory: &Path) -> Result<Option<TempDir>, StorageError> {
     let (leveldb, imported) = (has_leveldb(directory)?, directory.join(IMPORTED));
     if !leveldb && !imported.is_file() {
         return Ok(None);
     }
-    // Others have no business with the registry.
+    // Other users must not be able to read the registry.
     let work = tempfile::Builder::new().permissions(fs::Permissions::from_mode(0o700)).tempdir();
     let work = work.map_err(|error| failed(directory, error))?;
     if leveldb {
@@ -76,7 +77,7 @@ fn failed(directory: &Path, reason: impl ToString) -> StorageError {
     StorageError::Import { directory: directory.display().to_string(), reason: reason.to_string() }
 }
 
-/// Whether the replica of a directory is in a LevelDB.
+/// Returns whether the replica in `directory` is stored in a LevelDB.
 fn has_leveldb(directory: &Path) -> Result<bool, StorageError> {
     let disk = Directory::new(directory);
     let names = disk.list("").map_err(StorageError::disk("list", "."))?;
@@ -84,8 +85,9 @@ fn has_leveldb(directory: &Path) -> Result<bool, StorageError> {
     match (directory.join(CURRENT).is_file(), Storage::exists(&disk)?) {
         (true, true) => Err(failed(
             directory,
-            "there are segments, too: Mesos has run here since its log was taken over. Move the files '*.segment' \
-             away to go on with what Mesos has written, or 'CURRENT' to go on without it",
+            "the directory also contains segments, so Mesos has run here since the import. Move the \
+             '*.segment' files away to keep the data that Mesos wrote, or move 'CURRENT' away to discard \
+             it",
         )),
         (false, false) if has("MANIFEST-") && !has(IMPORTED) => {
             Err(failed(directory, check::damaged(CURRENT, "it is missing")))
@@ -94,7 +96,7 @@ fn has_leveldb(directory: &Path) -> Result<bool, StorageError> {
     }
 }
 
-/// Refuses a directory in which Mesos runs.
+/// Fails if a Mesos process is using the directory.
 pub(crate) fn must_be_unused(directory: &Path) -> Result<(), StorageError> {
     if is_in_use(directory).map_err(|error| failed(directory, error))? {
         return Err(StorageError::InUse { directory: directory.display().to_string() });
@@ -102,7 +104,7 @@ pub(crate) fn must_be_unused(directory: &Path) -> Result<(), StorageError> {
     Ok(())
 }
 
-/// Whether a process of Mesos has the LevelDB open.
+/// Returns whether a Mesos process has the LevelDB open.
 fn is_in_use(directory: &Path) -> io::Result<bool> {
     let file = match File::open(directory.join("LOCK")) {
         Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(false),
@@ -119,7 +121,7 @@ fn is_in_use(directory: &Path) -> io::Result<bool> {
     Ok(i32::from(lock.l_type) != libc::F_UNLCK)
 }
 
-/// The files of a LevelDB.
+/// Returns the LevelDB files in `directory`.
 fn files(directory: &Path) -> io::Result<Vec<PathBuf>> {
     let entries = fs::read_dir(directory)?.collect::<io::Result<Vec<_>>>()?;
     let paths = entries.into_iter().map(|entry| entry.path()).filter(|path| path.is_file());
@@ -134,12 +136,12 @@ fn belongs(path: &Path) -> bool {
         || matches!(extension, "ldb" | "sst" | "log")
 }
 
-/// Makes a store in `work`; says of how many records.
+/// Builds a store in `work` and returns the number of records.
 fn convert(directory: &Path, work: &Path) -> Result<usize, String> {
-    // To open a LevelDB changes it.
+    // Work on a copy, because opening a LevelDB modifies it.
     let copy = Directory::new(work.join("copy"));
     for file in files(directory).map_err(|error| error.to_string())? {
-        // Old versions have another name for their tables.
+        // Old LevelDB versions name their tables `.sst`.
         let name = file.file_name().unwrap_or_default().to_string_lossy().replace(".sst", ".ldb");
         let copied = fs::read(&file).and_then(|contents| copy.write(&name, &contents));
         copied.map_err(|error| format!("failed to copy '{}': {error}", file.display()))?;
@@ -148,7 +150,7 @@ fn convert(directory: &Path, work: &Path) -> Result<usize, String> {
     write(&work.join("copy"), Arc::new(Directory::new(work)))
 }
 
-/// Writes all that a LevelDB has into a store of one segment.
+/// Writes all records of a LevelDB to a single-segment store.
 fn write(source: &Path, disk: Arc<dyn Disk>) -> Result<usize, String> {
     let options = rusty_leveldb::Options { create_if_missing: false, ..Default::default() };
     let mut database = DB::open(source, options).map_err(|error| error.to_string())?;
@@ -158,8 +160,7 @@ fn write(source: &Path, disk: Arc<dyn Disk>) -> Result<usize, String> {
     while records.advance() {
         let Some((key, value)) = records.current() else { break };
         let key = String::from_utf8_lossy(&key).into_owned();
-        push(&value, &mut changes)
-            .map_err(|reason| format!("the record '{key}' cannot be read: {reason}"))?;
+        push(&value, &mut changes).map_err(|reason| format!("failed to read record '{key}': {reason}"))?;
         count += 1;
         if changes.len() >= CHUNK {
             storage.store(&changes).map_err(|error| error.to_string())?;
@@ -167,26 +168,27 @@ fn write(source: &Path, disk: Arc<dyn Disk>) -> Result<usize, String> {
         }
     }
     if count == 0 {
-        // It was there, and had nothing.
+        // The LevelDB exists but is empty.
         changes.push(Change::Metadata(Metadata::default()));
     }
     storage.store(&changes).and_then(|()| storage.sync()).map_err(|error| error.to_string())?;
     Ok(count)
 }
 
-/// What a record says. The first one is about the replica, all others about a position each, in their order.
+/// Converts a record to changes. The first record holds the replica's metadata, and each later one holds a
+/// position, in order.
 fn push(value: &[u8], changes: &mut Vec<Change>) -> Result<(), String> {
     let record: proto::Record = protobuf::decode(value).map_err(|error| error.to_string())?;
     match record.r#type() {
         record::Type::Promise => {
-            let promise = record.promise.ok_or("it has no promise")?;
+            let promise = record.promise.ok_or("'promise' is missing")?;
             changes.push(Change::Metadata(Metadata { status: Status::Voting, promised: promise.proposal }));
         }
         record::Type::Metadata => {
-            changes.push(Change::Metadata(record.metadata.ok_or("it has no metadata")?.into()));
+            changes.push(Change::Metadata(record.metadata.ok_or("'metadata' is missing")?.into()));
         }
         record::Type::Action => {
-            let action = Action::try_from(record.action.ok_or("it has no action")?);
+            let action = Action::try_from(record.action.ok_or("'action' is missing")?);
             let action = action.map_err(|error| error.to_string())?;
             let truncated = action.truncates();
             changes.push(Change::Action(action));
@@ -196,12 +198,12 @@ fn push(value: &[u8], changes: &mut Vec<Change>) -> Result<(), String> {
     Ok(())
 }
 
-/// Has the new store count instead of the LevelDB.
+/// Switches from the LevelDB to the new store.
 fn commit(directory: &Path) -> io::Result<()> {
     let disk = Directory::new(directory);
     disk.rename(&format!("{WORK}/{}", Storage::first_name()), IMPORTED)?;
     fs::remove_dir_all(directory.join(WORK))?;
-    // What is kept of an earlier time must not be mixed with this.
+    // Do not mix these files with those kept from an earlier import.
     let mut names = (1..u32::MAX).map(|number| directory.join(format!("{KEPT}.{number}")));
     if directory.join(KEPT).exists()
         && let Some(free) = names.find(|name| !name.exists())
@@ -213,7 +215,7 @@ fn commit(directory: &Path) -> io::Result<()> {
     disk.sync_dir("")
 }
 
-/// Moves the old files aside, and the new store into their place.
+/// Moves the old files aside and the new store into place.
 fn put_away(directory: &Path) -> io::Result<()> {
     let disk = Directory::new(directory);
     for file in files(directory)? {

@@ -1,8 +1,9 @@
-//! A log that several machines agree on.
+//! A replicated log based on Multi-Paxos.
 //!
-//! Each machine has a [`Log`]: a replica with a directory of its own. One of them at a time [writes](Writer), and what it
-//! is told to be appended is on the disks of a quorum; all of them [read](Reader), also while another one writes.
-//! Replicas of Mesos 1.4 and 1.5 can belong to the same log.
+//! Each machine runs a [`Log`], which is a replica with its own directory. One [writer](Writer) is active at
+//! a time, and an append is acknowledged once it is on the disks of a quorum. Every replica can be
+//! [read](Reader), even while another machine writes. Replicas of Mesos 1.4 and 1.5 can be members of the
+//! same log.
 //!
 //! ```
 //! use libprocess::Node;
@@ -12,12 +13,12 @@
 //! # async fn main() -> Result<(), Box<dyn std::error::Error>> {
 //! # let directory = tempfile::tempdir()?;
 //! let node = Node::builder().start().await?;
-//! // A log of one replica; for one of three, the quorum is two, and the network has the others.
+//! // A single replica. With three, the quorum is two and the network lists the peers.
 //! let log = Log::start(&node, directory.path(), Network::default(), Options::default());
 //!
 //! let writer = log.writer();
-//! assert!(writer.start().await?.is_some(), "another one was quicker");
-//! let position = writer.append("an entry").await?.expect("another one has started since");
+//! assert!(writer.start().await?.is_some(), "another writer won the election");
+//! let position = writer.append("an entry").await?.expect("another writer has taken over");
 //!
 //! let entries = log.reader().read(position, position).await?;
 //! assert_eq!(entries[0].data, "an entry");
@@ -26,8 +27,9 @@
 //! # }
 //! ```
 //!
-//! What is agreed on and how is in `mesos-paxos`; here are the processes that send, wait and write: `replica` keeps what
-//! the rules say in `storage`, `proposer` asks the others, for whoever writes, follows or recovers.
+//! The protocol is implemented in `mesos-paxos`, and this crate adds networking, timers and storage.
+//! `replica` persists the acceptor's changes in `storage`, and `proposer` sends requests to the replicas on
+//! behalf of a writer, a follower or a recovery.
 
 #![forbid(unsafe_code)]
 
@@ -53,19 +55,19 @@ pub use mesos_paxos::Status;
 pub use network::Network;
 pub use storage::StorageError;
 
-/// What a log can be told.
+/// Configuration of a log.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Options {
-    /// More than half of the replicas: a log of `2 * quorum - 1` goes on as long as so many are there. A store that
-    /// has had a larger one is refused.
+    /// The quorum size, a majority of the replicas. A log of `2 * quorum - 1` replicas is available while
+    /// this many are up. A store that was used with a larger quorum is rejected.
     pub quorum: usize,
-    /// Whether replicas that all have nothing begin a log by themselves. Else somebody has to
-    /// [say](offline::initialize) so to each.
+    /// Whether the replicas start a new log automatically when all of them are empty. Otherwise each must be
+    /// [initialized](offline::initialize) explicitly.
     pub auto_initialize: bool,
-    /// What the names of its metrics begin with: `registrar/` gives `registrar/log/recovered`.
+    /// Prefix of the metric names. For example, `registrar/` gives `registrar/log/recovered`.
     pub metrics_prefix: String,
-    /// Which log this is, such as the path in ZooKeeper where its replicas meet. It is kept with the store, and a store
-    /// that has another one is refused. Without it any store is taken.
+    /// An identifier of this log, such as the ZooKeeper path of its replica group. It is saved in the store,
+    /// and a store with a different identity is rejected. If `None`, any store is accepted.
     pub identity: Option<String>,
 }
 

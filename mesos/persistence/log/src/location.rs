@@ -1,4 +1,4 @@
-//! Where a replica keeps what it has.
+//! Locating, locking and opening a replica's store.
 
 use std::fs::{File, TryLockError};
 use std::io;
@@ -14,12 +14,12 @@ use crate::{Options, identity, import};
 
 const LOCK: &str = "lock";
 
-/// Where a replica keeps what it has.
+/// The location of a replica's store.
 #[derive(Clone)]
 pub enum Location {
-    /// In a directory, which is made if there is none, and belongs to one process at a time.
+    /// A directory, which is created if missing and can be used by one process at a time.
     Directory(PathBuf),
-    /// On a disk that a test makes up.
+    /// A simulated disk, for tests.
     Disk(Arc<dyn Disk>),
 }
 
@@ -42,12 +42,13 @@ impl std::fmt::Debug for Location {
 pub(crate) struct Engine {
     pub(crate) replica: Replica,
     pub(crate) storage: Storage,
-    /// Keeps other processes away as long as it is open.
+    /// Locks out other processes while the store is open.
     _lock: Option<File>,
 }
 
 impl Engine {
-    /// Reads back what there is, and makes sure that it stays. Without options it is not to take part in a log.
+    /// Restores the replica from its store and syncs the store. `options` is `None` if the replica will not
+    /// join a log.
     pub(crate) fn open(location: &Location, options: Option<&Options>) -> Result<Self, StorageError> {
         let (disk, lock): (Arc<dyn Disk>, _) = match location {
             Location::Directory(path) => {
@@ -66,7 +67,7 @@ impl Engine {
             Err(error @ (StorageError::Damaged { .. } | StorageError::Missing { .. }))
                 if options.is_some_and(|options| options.quorum > 1) =>
             {
-                error!(%error, kept_in = renewal::ASIDE, "the replica is damaged, and recovers from the others");
+                error!(%error, kept_in = renewal::ASIDE, "replica store is corrupt; recovering from peers");
                 renewal::renew(&*disk)?;
                 Storage::open(disk)?
             }
@@ -77,13 +78,14 @@ impl Engine {
     }
 }
 
-/// Claims a directory for this process.
+/// Locks a directory exclusively for this process.
 fn lock(directory: &Path) -> Result<File, StorageError> {
     let open = |()| File::options().create(true).truncate(false).write(true).open(directory.join(LOCK));
     hold(directory, std::fs::create_dir_all(directory).and_then(open), File::try_lock)
 }
 
-/// Keeps a replica from starting in a directory where one has run, and changes nothing there.
+/// Takes a shared lock that prevents a replica from starting, if one has ever run in the directory. Does not
+/// modify the directory.
 pub(crate) fn lock_to_read(directory: &Path) -> Result<Option<File>, StorageError> {
     match File::open(directory.join(LOCK)) {
         Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),

@@ -1,4 +1,4 @@
-//! A log as programs see it.
+//! The public API: the log, its readers and its writers.
 
 use bytes::Bytes;
 use libprocess::{Future, Node, Pid, Promise, Upid};
@@ -13,25 +13,25 @@ use crate::{Network, Options};
 /// An entry of the log.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Entry {
-    /// Its position. Positions grow, and not all of them have entries.
+    /// The entry's position. Positions increase, but not every position has an entry.
     pub position: u64,
-    /// What was appended.
+    /// The appended data.
     pub data: Bytes,
 }
 
-/// This machine's replica of a log, and the way to all others.
+/// A handle to the local replica of a log, and through it to its peers.
 ///
-/// Clones are the same replica. It takes part until its node shuts down or it is [stopped](Self::stop).
+/// Clones refer to the same replica. It runs until its node shuts down or it is [stopped](Self::stop).
 #[derive(Clone, Debug)]
 pub struct Log {
     group: Group,
 }
 
 impl Log {
-    /// Starts a replica, as the process `log-replica(N)` of the node.
+    /// Starts a replica as the process `log-replica(N)` on `node`.
     ///
-    /// It reads back what it has, and catches up with the others if that is lost or damaged, before it votes. Reading
-    /// and writing wait for this; when the disk cannot be used, they fail and say why.
+    /// The replica restores its store before it votes, and catches up from its peers if the store is lost or
+    /// corrupt. Reads and writes wait for this recovery. If the disk is unusable, they fail with the cause.
     pub fn start(node: &Node, location: impl Into<Location>, network: Network, options: Options) -> Self {
         let Options { quorum, auto_initialize, .. } = options;
         let replica = ReplicaProcess::new(location.into(), network.clone(), options);
@@ -50,38 +50,39 @@ impl Log {
         Self { group }
     }
 
-    /// Ready once the replica votes.
-    #[must_use = "it says whether the log can be used"]
+    /// Completes once the replica has recovered and is voting.
+    #[must_use = "the result indicates whether the log is usable"]
     pub fn recovered(&self) -> Future<()> {
         self.group.own.voting()
     }
 
-    /// Ready, with the reason, when the replica cannot use its disk and so takes part no more. Only a new start helps.
+    /// Completes with the cause when a disk failure takes the replica out of service. The replica must then
+    /// be restarted.
     #[must_use]
     pub fn failed(&self) -> Future<String> {
         self.group.own.failed()
     }
 
-    /// The address of the replica: what the others must have in their [`Network`].
+    /// Returns the replica's PID, which its peers need in their [`Network`].
     #[must_use]
     pub fn upid(&self) -> &Upid {
         self.group.own.upid()
     }
 
-    /// Reads from the own replica.
+    /// Returns a reader for the local replica.
     #[must_use]
     pub fn reader(&self) -> Reader {
         Reader { group: self.group.clone() }
     }
 
-    /// A writer, which has to [start](Writer::start).
+    /// Returns a new writer, which must be [started](Writer::start) before it can write.
     #[must_use]
     pub fn writer(&self) -> Writer {
         let process = ProposerProcess::new(Writing::new(self.group.quorum), self.group.clone(), Vec::new());
         Writer { pid: self.group.own.0.node().spawn(process), own: self.group.own.clone() }
     }
 
-    /// Ends the replica; the future is ready when its directory is free again.
+    /// Stops the replica. The future completes when the directory is unlocked.
     #[must_use = "the directory is in use until the future is ready"]
     pub fn stop(&self) -> Future<()> {
         self.group.own.stop();
@@ -89,7 +90,7 @@ impl Log {
     }
 }
 
-/// Reads the own replica of a log.
+/// A reader for the local replica of a log.
 #[derive(Clone, Debug)]
 pub struct Reader {
     group: Group,
@@ -101,37 +102,36 @@ impl Reader {
         self.group.own.voting().and_then(move |()| own.standing())
     }
 
-    /// The first position that was not truncated.
+    /// Returns the first position that is not truncated.
     #[must_use]
     pub fn beginning(&self) -> Future<u64> {
         self.standing().then(|standing| standing.begin)
     }
 
-    /// The last position that this replica has.
+    /// Returns this replica's last position.
     #[must_use]
     pub fn ending(&self) -> Future<u64> {
         self.standing().then(|standing| standing.end)
     }
 
-    /// The entries from one position to another, both included. It fails when the replica does not know yet what was
-    /// agreed on there, or the log has no such positions any more.
+    /// Returns the entries from `from` to `to`, inclusive. Fails if the range is outside the log or contains
+    /// positions that the replica has not learned yet.
     #[must_use]
     pub fn read(&self, from: u64, to: u64) -> Future<Vec<Entry>> {
         let own = self.group.own.clone();
         self.group.own.voting().and_then(move |()| own.read(from..=to))
     }
 
-    /// Has this replica learn what the others know, and says up to which position it may be read now.
+    /// Catches this replica up from its peers and returns the last readable position.
     ///
-    /// The writer, wherever it is, goes on undisturbed. For that the last position of the log is left out: it can be
-    /// had once there is a later one. Fails for a log that has no other, and on a replica that does not
-    /// [vote](Log::recovered) yet.
+    /// To avoid disturbing the active writer, the last position of the log is skipped until a later one
+    /// exists. Fails if the log has no other position, or if the replica is not [voting](Log::recovered) yet.
     #[must_use]
     pub fn catchup(&self) -> Future<u64> {
         let group = self.group.clone();
         self.group.own.standing().and_then(move |standing| {
             if standing.status != Status::Voting {
-                return Future::failed("the replica does not vote yet: it has to recover first");
+                return Future::failed("cannot catch up: the replica is not voting until it has recovered");
             }
             let (done, caught_up) = Promise::pair();
             let mut begin = Vec::new();
@@ -145,18 +145,19 @@ impl Reader {
     }
 }
 
-/// Writes a log, as long as no other writer has started since, on whatever machine.
+/// The writer of a log, valid until another writer starts on any machine.
 ///
-/// Every operation ends with `None` when another one has: then this one has to [start](Self::start) again, which in
-/// turn ends the other's time. What an operation wanted to write is in the log then, or is not, or gets into it
-/// later. Operations are done in the order in which they come. They wait as long as there is no quorum.
+/// Once another writer has started, every operation returns `None`. This writer must then
+/// [start](Self::start) again, which demotes the other one. After `None`, the value may or may not be in the
+/// log, and may still be added later. Operations run in the order of submission, and wait while there is no
+/// quorum.
 #[derive(Debug)]
 pub struct Writer {
     pid: Pid<ProposerProcess<Writing>>,
     own: Own,
 }
 
-/// Gives an order to a writer's process.
+/// Submits an operation to a writer's process.
 fn give(pid: &Pid<ProposerProcess<Writing>>, order: Order) -> Future<Option<u64>> {
     pid.ask_future(move |process, cx| {
         let (promise, future) = Promise::pair();
@@ -171,8 +172,8 @@ impl Writer {
         self.own.explain(give(&self.pid, order))
     }
 
-    /// Becomes the only writer, and learns all that was written before. Returns the last position, or `None` when
-    /// another writer was quicker, after a moment that differs from writer to writer: one can try again.
+    /// Runs an election to become the only writer, and learns all earlier writes. Returns the last position.
+    /// If the election is lost, returns `None` after a randomized delay, and the caller can retry.
     #[must_use]
     pub fn start(&self) -> Future<Option<u64>> {
         let (own, pid) = (self.own.clone(), self.pid.clone());
@@ -182,30 +183,30 @@ impl Writer {
         let node = self.own.0.node().clone();
         let upid = self.pid.upid().clone();
         let elected = elected.and_then(move |last| match last {
-            // Who tries again at once would only get into the other's way again.
+            // An immediate retry would conflict with the other writer again.
             None => node.clock().sleep(pause(&node, &upid)).then(|()| None),
             last => Future::ready(last),
         });
         self.own.explain(elected)
     }
 
-    /// Appends an entry; returns its position once a quorum has it on disk. Fails for more than 1 GiB, and the writer
-    /// stays what it was.
+    /// Appends an entry and returns its position once a quorum has it on disk. An entry larger than 1 GiB is
+    /// rejected, and the writer remains usable.
     #[must_use]
     pub fn append(&self, data: impl Into<Bytes>) -> Future<Option<u64>> {
-        /// A record on disk tells its length in 32 bits.
+        /// A record on disk has a 32-bit length field.
         const ENTRY_BYTES_MAX: usize = 1 << 30;
         let data = data.into();
         if data.len() > ENTRY_BYTES_MAX {
             let length = data.len();
             return Future::failed(format!(
-                "the data of an entry has {length} bytes, and may have {ENTRY_BYTES_MAX}"
+                "log entry of {length} bytes exceeds the limit of {ENTRY_BYTES_MAX} bytes"
             ));
         }
         self.order(Order::Write(Value::Append(data)))
     }
 
-    /// Removes all positions before this one; returns the position that says so.
+    /// Removes all positions before `to`, and returns the position of the truncation record.
     #[must_use]
     pub fn truncate(&self, to: u64) -> Future<Option<u64>> {
         self.order(Order::Write(Value::Truncate { to }))

@@ -1,4 +1,4 @@
-//! Which replicas there are.
+//! The set of replicas of a log.
 
 use std::collections::BTreeSet;
 use std::net::SocketAddr;
@@ -7,11 +7,11 @@ use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use libprocess::Upid;
 use tracing::error;
 
-/// The replicas of a log, as far as they are known. Clones are the same set.
+/// The known replicas of a log. Clones share the same set.
 ///
-/// The own replica belongs to it in any case. Whoever finds the others - a list in a flag, a group in ZooKeeper -
-/// [sets](Self::set) them, as often as they change. There must never be more than `2 * quorum - 1`, and each under one
-/// address; more are logged as an error.
+/// The local replica is always a member. The code that discovers the peers, for example from a flag or a
+/// ZooKeeper group, calls [`set`](Self::set) whenever they change. There must be at most `2 * quorum - 1`
+/// replicas, each with one address. An excess is logged as an error.
 ///
 /// ```
 /// use mesos_log::Network;
@@ -24,12 +24,12 @@ use tracing::error;
 #[derive(Clone, Debug, Default)]
 pub struct Network {
     members: Arc<Mutex<BTreeSet<Upid>>>,
-    /// The own replica and its quorum, once it has started.
+    /// The local replica and its quorum, once it has started.
     served: Arc<OnceLock<(Upid, usize)>>,
 }
 
 impl Network {
-    /// Replaces the set.
+    /// Replaces the set of replicas.
     pub fn set(&self, members: impl IntoIterator<Item = Upid>) {
         let members = members.into_iter().collect();
         *self.members.lock().unwrap_or_else(PoisonError::into_inner) = members;
@@ -41,7 +41,8 @@ impl Network {
         self.check();
     }
 
-    /// It is no reason to stop: a replica that has moved is known under two addresses for a while.
+    /// Logs an error if there are too many replicas. This is not fatal, because a replica that has moved is
+    /// briefly known under two addresses.
     fn check(&self) {
         let Some((own, quorum)) = self.served.get() else { return };
         let mut members = self.members();
@@ -50,20 +51,21 @@ impl Network {
             let replicas: Vec<String> = members.iter().map(Upid::to_string).collect();
             error!(
                 replicas = replicas.join(","),
-                "{} replicas are too many for a quorum of {quorum}: two writers may not notice each other, and entries \
-                 get lost. Stop those that do not belong to this log, or raise the quorum on all",
+                "{} replicas are too many for a quorum of {quorum}: two writers could be active at once \
+                 and lose entries. Stop the replicas that do not belong to this log, or raise the quorum \
+                 on all replicas",
                 replicas.len()
             );
         }
     }
 
-    /// The replicas that are known.
+    /// Returns the known replicas.
     #[must_use]
     pub fn members(&self) -> BTreeSet<Upid> {
         self.members.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
-    /// Whether one of them is at the address, where also what proposes for it is.
+    /// Returns whether a replica is at `address`. Its proposers have the same address.
     pub(crate) fn has(&self, address: SocketAddr) -> bool {
         let members = self.members.lock().unwrap_or_else(PoisonError::into_inner);
         members.iter().any(|member| member.address() == address)

@@ -1,4 +1,4 @@
-//! Looking at a replica that no process runs, and having it begin.
+//! Inspection and initialization of a replica that is not running.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -12,30 +12,31 @@ use crate::import;
 use crate::location::{Engine, Location, lock_to_read};
 use crate::storage::{Storage, StorageError};
 
-/// What a replica on disk has.
+/// A summary of a replica's store.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Summary {
-    /// How far it takes part.
+    /// The replica's status.
     pub status: Status,
-    /// The highest proposal that it has promised.
+    /// The highest proposal that the replica has promised.
     pub promised: u64,
-    /// The first position that was not truncated.
+    /// The first position that is not truncated.
     pub begin: u64,
-    /// The last position that it has.
+    /// The replica's last position.
     pub end: u64,
-    /// How many positions in between it does not know for sure.
+    /// The number of positions from `begin` to `end` that are not learned.
     pub missing: u64,
-    /// How many bytes its files have.
+    /// The total size of the segment files in bytes.
     pub bytes: u64,
 }
 
-/// Lets a replica that has nothing vote, as the first of its log. Says whether that changed anything.
+/// Marks an empty replica as voting, to start a new log. Returns `false` if it was already voting.
 ///
-/// Whoever does this to one that has lost its disk, while others have a log, endangers what they have.
+/// Do not initialize a replica that has lost its disk while its peers still have the log: that can lose their
+/// entries.
 ///
 /// # Errors
 ///
-/// When the directory cannot be used, or is in use; or the replica knows that others have a log, and is to catch up.
+/// Fails if the directory is unusable or in use, or if the replica must first catch up on an existing log.
 pub fn initialize(location: impl Into<Location>) -> Result<bool, StorageError> {
     let mut engine = Engine::open(&location.into(), None)?;
     match engine.replica.status() {
@@ -49,14 +50,15 @@ pub fn initialize(location: impl Into<Location>) -> Result<bool, StorageError> {
     Ok(true)
 }
 
-/// What a replica has, be it in use or not. Nothing is changed.
+/// Summarizes a replica's store without modifying it. The replica may be running.
 ///
 /// # Errors
 ///
-/// When it is damaged or cannot be read. A replica that is written to at the moment may look damaged.
+/// Fails if the store is corrupt or unreadable. A store that is being written concurrently may appear
+/// corrupt.
 pub fn summarize(directory: impl AsRef<Path>) -> Result<Summary, StorageError> {
     let (storage, replica, _copy) = match look(directory.as_ref()) {
-        // A writer that overtakes the reading makes zeros with records behind them seem to be there.
+        // Retry once: a concurrent write that overtakes the read can look like zeros followed by records.
         Err(StorageError::Damaged { .. }) => look(directory.as_ref())?,
         looked => looked?,
     };
@@ -71,12 +73,12 @@ pub fn summarize(directory: impl AsRef<Path>) -> Result<Summary, StorageError> {
     })
 }
 
-/// Reads the actions of a replica that no process runs, from one position to another, and gives each to `visit`
-/// until that returns false. Positions of which the replica has nothing are left out. Nothing is changed.
+/// Passes each action from `from` to `to` to `visit`, until it returns `false`. Positions without an action
+/// are skipped. The replica must not be running, and its store is not modified.
 ///
 /// # Errors
 ///
-/// When the store is damaged, in use, or cannot be read.
+/// Fails if the store is corrupt, in use or unreadable.
 pub fn visit(
     directory: impl AsRef<Path>,
     from: Option<u64>,
@@ -95,7 +97,8 @@ pub fn visit(
     Ok(())
 }
 
-/// The store of a directory; of a LevelDB it is a copy, which lasts as long as the third of these.
+/// Opens the store in `directory` for reading. A LevelDB is first converted to a copy, which exists as long
+/// as the returned `TempDir`.
 fn look(directory: &Path) -> Result<(Storage, Replica, Option<TempDir>), StorageError> {
     let copy = import::preview(directory)?;
     let disk = Directory::new(copy.as_ref().map_or(directory, TempDir::path));
@@ -108,7 +111,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn replica_that_is_to_catch_up_is_not_made_to_vote() {
+    fn recovering_replica_cannot_be_initialized() {
         let directory = tempfile::tempdir().unwrap();
         let path = directory.path().to_owned();
         let mut engine = Engine::open(&path.clone().into(), None).unwrap();

@@ -1,20 +1,21 @@
-//! How long a proposer waits for answers.
+//! The adaptive response timeout of a proposer.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
 
 use libprocess::Upid;
 
-/// What has no answer after this time is asked again, at first and at most.
+/// The initial timeout after which a request is retried. It can grow up to `RETRY_MAX`.
 pub(crate) const RETRY: Duration = Duration::from_secs(1);
 const RETRY_MAX: Duration = Duration::from_secs(16);
 
-/// To ask again voids the answers that are on their way, so slow replicas need more time. Those that are away do not:
-/// they are to be found as soon as they are back.
+/// A timeout that grows only when replicas are slow. A retry invalidates the responses in flight, so slow
+/// replicas need a longer timeout. Unreachable replicas do not: frequent retries find them as soon as they
+/// return.
 pub(crate) struct Patience {
     quorum: usize,
     wait: Duration,
-    /// Who has answered without anything coming of it.
+    /// The replicas that have responded since the last progress.
     heard: BTreeSet<Upid>,
 }
 
@@ -31,7 +32,7 @@ impl Patience {
         self.heard.insert(from);
     }
 
-    /// The answers so far were in time.
+    /// Records that the responses so far arrived in time.
     pub(crate) fn progressed(&mut self) {
         self.heard.clear();
     }

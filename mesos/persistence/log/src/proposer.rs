@@ -1,4 +1,4 @@
-//! The process around a proposer: it sends what the rules want sent, and waits when they want to wait.
+//! The actor that drives a proposer by performing its effects: sending requests and setting timers.
 
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::time::Duration;
@@ -14,18 +14,18 @@ use crate::Network;
 use crate::patience::{Patience, RETRY};
 use crate::replica::{Own, encode};
 
-/// Who gets into another's way waits so long, and up to twice as long, before it tries again.
+/// Minimum backoff after a conflict with another proposer. The maximum is twice this.
 const PAUSE: Duration = Duration::from_millis(100);
 
-/// How long somebody who got into another's way waits. It differs from one to the next, and from time to time, and is
-/// the same when a simulation runs again.
+/// Returns the backoff after a conflict with another proposer. It varies by proposer and time, but is
+/// deterministic in a simulation.
 pub(crate) fn pause(node: &Node, pid: &Upid) -> Duration {
     let mut hasher = DefaultHasher::new();
     (node.now(), pid).hash(&mut hasher);
     PAUSE + PAUSE.mul_f64(hasher.finish() as f64 / u64::MAX as f64)
 }
 
-/// The replicas of a log, the own one among them.
+/// The replicas of a log, including the local one.
 #[derive(Clone, Debug)]
 pub(crate) struct Group {
     pub(crate) own: Own,
@@ -33,37 +33,38 @@ pub(crate) struct Group {
     pub(crate) quorum: usize,
 }
 
-/// Something that asks replicas until it has what it wants.
+/// A state machine that sends requests to the replicas until it reaches its goal.
 pub(crate) trait Proposer: Send + Sized + 'static {
-    /// Takes the answer of a replica.
+    /// Handles a replica's response.
     fn receive(&mut self, from: Upid, response: Response, out: &mut Vec<Effect>);
 
-    /// Takes what the own replica misses.
+    /// Handles the local replica's missing positions.
     fn missing(&mut self, missing: IntervalSet, out: &mut Vec<Effect>);
 
-    /// Goes on after a pause, or without an answer.
+    /// Resumes after a pause or a response timeout.
     fn retry(&mut self, out: &mut Vec<Effect>);
 
-    /// Tells who waits of what is done. Says whether there is more to do, which it begins by effects of its own.
+    /// Completes the promises of finished operations, and starts any further work by adding effects to `out`.
+    /// Returns the next step.
     fn settle(&mut self, out: &mut Vec<Effect>) -> Next;
 }
 
-/// What is next for a proposer.
+/// The next step of a proposer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Next {
-    /// Answers are to come.
+    /// Wait for responses.
     Wait,
-    /// Nothing, until somebody wants something.
+    /// Stay idle until an operation is submitted.
     Rest,
-    /// It is not needed any more.
+    /// Terminate.
     End,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Retry {
-    /// Answers should have come.
+    /// The response timeout expired.
     Late,
-    /// Others may be out of the way, or have another status.
+    /// A conflict may have cleared, or a replica's status may have changed.
     Anew,
 }
 
@@ -71,9 +72,10 @@ pub(crate) struct ProposerProcess<P> {
     pub(crate) proposer: P,
     pub(crate) group: Group,
     patience: Patience,
-    /// When it tries again, and why.
+    /// The time and reason of the next retry.
     due: Option<(Time, Retry)>,
-    /// Fires at this time, which is not after what is due. It outlives requests: setting one wakes the clock's thread.
+    /// The timer and its firing time, which is no later than `due`. It is reused across requests, because
+    /// setting a timer wakes the clock thread.
     timer: Option<(Time, Timer)>,
     begin: Vec<Effect>,
 }
@@ -85,7 +87,7 @@ impl<P: Proposer> Process for ProposerProcess<P> {
         cx.install(|process: &mut Self, cx, from, message: proto::PromiseResponse| {
             match wire::promised(message) {
                 Ok(response) => process.answered(cx, from, response),
-                Err(error) => warn!(%from, %error, "dropping a promise"),
+                Err(error) => warn!(%from, %error, "ignoring malformed PromiseResponse"),
             }
         });
         cx.install(|process: &mut Self, cx, from, message: proto::WriteResponse| {
@@ -104,7 +106,7 @@ impl<P: Proposer> ProposerProcess<P> {
         Self { proposer, patience: Patience::new(group.quorum), group, due: None, timer: None, begin }
     }
 
-    /// An answer from another node. Only those count that belong to the group.
+    /// Handles a response from another node, ignoring senders outside the group.
     fn answered(&mut self, cx: &mut Context<Self>, from: &Upid, response: Response) {
         if self.group.network.members().contains(from) && from != self.group.own.upid() {
             self.receive(cx, from.clone(), response);
@@ -144,12 +146,13 @@ impl<P: Proposer> ProposerProcess<P> {
                 let receive = cx.pid().defer(move |process: &mut Self, cx, response| match response {
                     Ok(Some(response)) => process.receive(cx, own.clone(), response),
                     Ok(None) => {}
-                    // Without a replica of its own it is nobody; who waits for it hears why.
+                    // A proposer cannot work without its local replica. Callers receive the replica's failure
+                    // reason.
                     Err(_) => cx.terminate(),
                 });
                 answer.on_any(receive);
                 match request {
-                    // A status counts however late it comes.
+                    // A status response is valid however late it arrives.
                     Request::Recover => self.retry_after(cx, RETRY, Retry::Anew),
                     _ => self.retry_after(cx, self.patience.wait(), Retry::Late),
                 }
@@ -190,7 +193,7 @@ impl<P: Proposer> ProposerProcess<P> {
     }
 
     fn fired(&mut self, cx: &mut Context<Self>, at: Time) {
-        // One that was replaced may have been on its way already.
+        // A replaced timer may have fired before it was canceled.
         if self.timer.take_if(|(current, _)| *current == at).is_none() {
             return;
         }

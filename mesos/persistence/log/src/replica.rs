@@ -1,4 +1,12 @@
-//! The process of one replica: it hands requests to the rules, and what they want kept to the disk.
+//! The replica actor, which passes requests to the Paxos acceptor and persists the resulting changes.
+//!
+//! Writes use group commit: all pending requests share one fsync on a blocking thread, and their responses
+//! are sent after it. Recoverable facts, such as that a position is learned, are written without waiting for
+//! a sync.
+//!
+//! While a write and fsync take under 1 ms, the actor performs small writes itself and blocks its worker,
+//! because two thread switches cost a quarter of such an fsync. A stalled disk therefore blocks one worker
+//! once, and the next write goes to a thread again.
 
 mod job;
 
@@ -17,25 +25,25 @@ use crate::storage::StorageError;
 use crate::{Entry, Network, Options};
 use job::{Answer, Asker, Job};
 
-/// So long it can take until a new member of the group is known here.
+/// Time allowed for a new group member to become known to this replica.
 const MEMBER_WAIT: Duration = Duration::from_secs(1);
 
-/// So many requests of those who are not known wait for that.
+/// Limit on the requests from unknown senders that are held for `MEMBER_WAIT`.
 const HELD_MAX: usize = 64;
 
-const ENDED: &str = "the replica has ended";
+const ENDED: &str = "the replica has stopped";
 
-/// So long what was learned waits for something else to go to the disk with.
+/// How long a learned action waits to be batched with another write.
 const LINGER: Duration = Duration::from_millis(20);
 
-/// While a trip to the disk takes less, the process makes small ones itself: to wake another thread and to be woken by it
-/// would add a good part to it, and nobody misses a worker for so long.
+/// While a batch takes less than this, the actor writes small batches inline. Switching to another thread and
+/// back would add significant latency, and blocking a worker this briefly is harmless.
 const QUICK: Duration = Duration::from_millis(1);
 
-/// So many [small](Job::is_small) jobs make a small trip at most.
+/// Maximum number of [small](Job::is_small) jobs in a batch that is written inline.
 const SMALL_JOBS_MAX: usize = 8;
 
-/// What a replica has, in numbers.
+/// A snapshot of a replica's status, promise and position range.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Standing {
     pub(crate) status: Status,
@@ -44,14 +52,15 @@ pub(crate) struct Standing {
     pub(crate) end: u64,
 }
 
-/// The replica back from its disk, and whether that counts as quick; or why not, with the answers that cannot be given.
+/// The result of a batch: the engine and whether the disk counts as fast, or the error and the responses that
+/// must not be sent.
 type Trip = Result<(Box<Engine>, bool), (StorageError, Vec<Answer>)>;
 
 enum Stage {
-    /// The replica and its disk are at work.
+    /// The engine is being opened or is running a batch.
     Busy,
     Idle(Box<Engine>),
-    /// The disk failed; nothing is promised any more.
+    /// The disk failed, and the replica rejects all requests.
     Failed(String),
 }
 
@@ -59,20 +68,20 @@ pub(crate) struct ReplicaProcess {
     location: Location,
     stage: Stage,
     queued: Vec<Job>,
-    /// Whether something of what is queued cannot wait.
+    /// Whether a queued job must run without delay.
     urgent: bool,
-    /// Whether a timer is set for what can.
+    /// Whether a timer is set for the jobs that can wait.
     lingering: bool,
-    /// Whether the disk is a real one, and was [`QUICK`] since the last sync began.
+    /// Whether the disk is real and has stayed under [`QUICK`] since the last sync began.
     quick: bool,
-    /// Who wants to hear when it fails.
+    /// Promises to complete when the replica fails.
     watching: Vec<Promise<String>>,
-    /// It ends as soon as its disk is at rest.
+    /// Whether the actor terminates as soon as its disk I/O completes.
     ending: bool,
-    /// Who waits until it votes; `None` once it does.
+    /// Promises to complete when the replica starts voting, or `None` once it has.
     waiting: Option<Vec<Promise<()>>>,
     network: Network,
-    /// How many requests wait for their senders to become members.
+    /// The number of requests held until their senders become members.
     held: usize,
     options: Options,
     metrics: Option<Metrics>,
@@ -101,8 +110,8 @@ impl Process for ReplicaProcess {
                     let request = Request::Write { proposal, position, value };
                     replica.asked_by_member(cx, from, Job::from_node(from, proposal, request));
                 }
-                Ok(_) => warn!(%from, position, "dropping a write to what is no position of a log"),
-                Err(error) => warn!(%from, %error, "dropping a write"),
+                Ok(_) => warn!(%from, position, "ignoring WriteRequest with out-of-range position"),
+                Err(error) => warn!(%from, %error, "ignoring malformed WriteRequest"),
             }
         });
         cx.install(|replica, cx, from, message: proto::LearnedMessage| {
@@ -111,7 +120,7 @@ impl Process for ReplicaProcess {
                     let request = Request::Learned(action);
                     replica.asked_by_member(cx, from, Job::Ask { request, reply: Asker::Nobody });
                 }
-                Err(error) => warn!(%from, %error, "dropping what was to be learned"),
+                Err(error) => warn!(%from, %error, "ignoring malformed LearnedMessage"),
             }
         });
         cx.install(|replica, cx, from, _message: proto::RecoverRequest| {
@@ -121,7 +130,7 @@ impl Process for ReplicaProcess {
         cx.run_blocking(move || Engine::open(&location, Some(&options)), Self::opened);
     }
 
-    /// Waits for what is on its way to the disk, so that the directory is free afterwards.
+    /// Waits for pending disk writes, so that the directory is unlocked afterwards.
     fn shutdown(&mut self, cx: &mut Context<Self>) {
         self.ending = true;
         self.work(cx);
@@ -163,7 +172,7 @@ impl ReplicaProcess {
         };
         let metrics = cx.node().metrics();
         let name = |name: &str| format!("{}log/{name}", self.options.metrics_prefix);
-        // Of several logs with one prefix, the first one's are shown.
+        // If several logs share a prefix, only the first one's metrics are reported.
         self.metrics = Some(Metrics {
             recovered: metrics.gauge(name("recovered")).ok(),
             _ensemble_size: metrics.pull(name("ensemble_size"), size).ok(),
@@ -179,13 +188,13 @@ impl ReplicaProcess {
                 self.idle(cx, Box::new(engine));
             }
             Err(error) => {
-                self.fail(cx, format!("failed to open the replica of the log: {}", describe(&error)));
+                self.fail(cx, format!("failed to open the log replica: {}", describe(&error)));
             }
         }
     }
 
-    /// Does what changes the log only for its members. A new one can be known to others before it is known here: its
-    /// first requests are looked at again after a while.
+    /// Accepts a request that modifies the log only from a member. A new member may be known to its peers
+    /// before it is known here, so requests from unknown senders are checked again after a delay.
     fn asked_by_member(&mut self, cx: &mut Context<Self>, from: &Upid, job: Job) {
         if self.is_member(cx, from) {
             return self.add(cx, job);
@@ -200,7 +209,7 @@ impl ReplicaProcess {
             if replica.is_member(cx, &from) {
                 replica.add(cx, job);
             } else {
-                warn!(%from, "dropping a request to change the log: it is not from one of its replicas");
+                warn!(%from, "ignoring request to modify the log: the sender is not one of its replicas");
             }
         });
     }
@@ -221,7 +230,7 @@ impl ReplicaProcess {
         self.work(cx);
     }
 
-    /// Does all that waits, with one write to the disk.
+    /// Runs all queued jobs as one batch, with a single disk write.
     fn work(&mut self, cx: &mut Context<Self>) {
         if self.queued.is_empty() || !matches!(self.stage, Stage::Idle(_)) {
             return;
@@ -231,7 +240,7 @@ impl ReplicaProcess {
         }
         let Stage::Idle(engine) = std::mem::replace(&mut self.stage, Stage::Busy) else { return };
         match self.quick {
-            // Behind the requests that are in the mailbox already, which go along.
+            // Go through the mailbox, so that the requests already in it join the batch.
             true => cx.pid().tell(move |replica, cx| replica.go_to_disk(cx, engine)),
             false => self.go_to_disk(cx, engine),
         }
@@ -248,12 +257,12 @@ impl ReplicaProcess {
             let (begun, mut answers) = (Instant::now(), Vec::with_capacity(jobs.len()));
             match engine.run(jobs, &mut answers) {
                 Ok(has_synced) => {
-                    // A trip without a sync does not show that a disk is quick.
+                    // A batch without a sync does not show that the disk is fast.
                     let quick = is_real && (was_quick || has_synced) && begun.elapsed() < QUICK;
                     answers.into_iter().for_each(|answer| answer(&node, &pid));
                     Ok((engine, quick))
                 }
-                // Who waits for an answer learns why there is none once that is known.
+                // Keep the responses until the failure is recorded, so that callers receive its cause.
                 Err(error) => Err((error, answers)),
             }
         };
@@ -270,12 +279,13 @@ impl ReplicaProcess {
                 self.idle(cx, engine);
             }
             Err((error, _answers)) => {
-                self.fail(cx, format!("the replica of the log has ended: {}", describe(&error)));
+                self.fail(cx, format!("the log replica failed: {}", describe(&error)));
             }
         }
     }
 
-    /// A trip to the disk for what nobody waits for would hold up the next write, which can take it along.
+    /// Defers jobs that no caller waits for. Writing them now would delay the next write, which can include
+    /// them instead.
     fn linger(&mut self, cx: &Context<Self>) {
         if !std::mem::replace(&mut self.lingering, true) {
             cx.delay(LINGER, |replica, cx| {
@@ -308,7 +318,7 @@ impl ReplicaProcess {
     }
 
     fn fail(&mut self, cx: &mut Context<Self>, reason: String) {
-        error!(%reason, "the replica takes part no more");
+        error!(%reason, "replica failed and is out of service");
         self.show_recovered(false);
         self.refuse(&reason);
         self.watching.drain(..).for_each(|promise| promise.set(reason.clone()));
@@ -318,7 +328,7 @@ impl ReplicaProcess {
         }
     }
 
-    /// Tells all who wait that they wait for nothing.
+    /// Fails all queued jobs and all callers that wait for the replica to vote.
     fn refuse(&mut self, reason: &str) {
         self.queued.drain(..).for_each(|job| job.fail(reason));
         let waiting = self.waiting.iter_mut().flat_map(|waiting| waiting.drain(..));
@@ -347,13 +357,13 @@ impl ReplicaProcess {
     }
 }
 
-/// An error with all its causes.
+/// Formats an error with its chain of causes.
 pub(crate) fn describe(error: &dyn std::error::Error) -> String {
     let causes = std::iter::successors(error.source(), |cause| cause.source());
     causes.fold(error.to_string(), |text, cause| format!("{text}: {cause}"))
 }
 
-/// A handle on the own replica. What is asked through it is handled in order.
+/// A handle to the local replica. Requests sent through it are handled in order.
 #[derive(Clone, Debug)]
 pub(crate) struct Own(pub(crate) Pid<ReplicaProcess>);
 
@@ -364,7 +374,8 @@ impl Own {
         self.explain(future)
     }
 
-    /// Says why something will never come if that is because the replica has failed.
+    /// Replaces the `Abandoned` error of `future` with the replica's failure reason, if the replica has
+    /// failed.
     pub(crate) fn explain<T: Send + 'static>(&self, future: Future<T>) -> Future<T> {
         let pid = self.0.clone();
         future.recover(move |error| match error {
@@ -384,7 +395,7 @@ impl Own {
         self.job(|promise| Job::Ask { request, reply: Asker::Here(promise) })
     }
 
-    /// Nobody has to wait for this: whatever is asked afterwards finds it done.
+    /// Records a learned action. There is no need to wait, because later requests are handled after it.
     pub(crate) fn learn(&self, action: Action) {
         let job = Job::Ask { request: Request::Learned(action), reply: Asker::Nobody };
         self.0.tell(move |replica, cx| replica.add(cx, job));
@@ -406,7 +417,7 @@ impl Own {
         self.job(|entries| Job::Read { range, entries })
     }
 
-    /// Ready once it votes.
+    /// Completes once the replica is voting.
     pub(crate) fn voting(&self) -> Future<()> {
         self.0.ask_future(|replica, _cx| replica.voting())
     }
@@ -415,13 +426,13 @@ impl Own {
         self.0.ask_future(|replica, _cx| replica.failed())
     }
 
-    /// Ends it, after what it was told before.
+    /// Stops the replica after it has handled all earlier requests.
     pub(crate) fn stop(&self) {
         self.0.tell(ReplicaProcess::shutdown);
     }
 }
 
-/// A message as it goes to several.
+/// Encodes a message once, for sending to several replicas.
 pub(crate) fn encode<M: WireMessage>(message: &M) -> (&'static str, Vec<u8>) {
     (M::wire_name(), message.encode_wire())
 }

@@ -1,4 +1,4 @@
-//! What proposers want: to recover, to follow, to write.
+//! The proposer roles: recovery, follower catch-up and writing.
 
 use std::collections::VecDeque;
 
@@ -9,7 +9,7 @@ use tracing::{info, warn};
 
 use crate::proposer::{Next, Proposer};
 
-/// Leads the own replica to where it may vote.
+/// The proposer that recovers the local replica so that it can vote.
 pub(crate) struct Recovering {
     pub(crate) recovery: Recovery<Upid>,
     pub(crate) warned: bool,
@@ -20,7 +20,10 @@ impl Proposer for Recovering {
         self.recovery.receive(from, response, out);
         if self.recovery.needs_initialization() && !self.warned {
             self.warned = true;
-            warn!("no replica has a log, and none may begin one: 'mesos log initialize' does so for each");
+            warn!(
+                "all replicas are empty and automatic initialization is disabled; run 'mesos log \
+                 initialize' for each replica"
+            );
         }
     }
 
@@ -37,7 +40,7 @@ impl Proposer for Recovering {
     }
 }
 
-/// Learns what was agreed on, for a reader.
+/// The proposer that catches the local replica up for a reader.
 pub(crate) struct Following {
     pub(crate) follower: Follower<Upid>,
     pub(crate) done: Option<Promise<u64>>,
@@ -65,7 +68,7 @@ impl Proposer for Following {
             match followed {
                 Followed::Through(end) => done.set(end),
                 Followed::Nothing => {
-                    done.fail("the log has one position at most: there is nothing to catch up with yet");
+                    done.fail("nothing to catch up on yet: the log has at most one position");
                 }
             }
         }
@@ -73,23 +76,23 @@ impl Proposer for Following {
     }
 }
 
-/// What a writer is asked for.
+/// An operation submitted to a writer.
 pub(crate) enum Order {
-    /// To have itself elected, above what the own replica has promised.
+    /// Runs an election with a proposal above the local replica's promise.
     Elect {
         promised: u64,
     },
     Write(Value),
 }
 
-/// Where something was written, or that somebody else writes now.
+/// The written position, or `None` if another writer is active.
 pub(crate) type Place = Option<u64>;
 
-/// Writes, one thing after the other.
+/// The proposer that runs a writer's operations in order.
 pub(crate) struct Writing {
     coordinator: Coordinator<Upid>,
     orders: VecDeque<(Order, Promise<Place>)>,
-    /// For whom it is at work.
+    /// The promise of the operation in progress.
     current: Option<Promise<Place>>,
     outcome: Option<Outcome>,
 }
@@ -100,7 +103,7 @@ impl Writing {
         Self { coordinator, orders: VecDeque::new(), current: None, outcome: None }
     }
 
-    /// Takes an order; the process then performs no effects, to have it begun.
+    /// Queues an operation. To start it, the process then calls `perform` with no effects.
     pub(crate) fn order(&mut self, order: Order, promise: Promise<Place>) {
         self.orders.push_back((order, promise));
     }
@@ -111,7 +114,7 @@ impl Writing {
             Order::Write(value) => self.coordinator.write(value, out).map(|()| None),
         };
         match begun {
-            // It is elected already, so no answer is to come.
+            // Already elected, so no response will follow.
             Ok(Some(Outcome::Elected { last })) => promise.set(Some(last)),
             Ok(outcome) => (self.outcome, self.current) = (outcome, Some(promise)),
             Err(Refused::NotElected) => promise.set(None),

@@ -1,4 +1,4 @@
-//! Replicas and writers on machines that crash, with disks that forget what was not synced.
+//! A simulation of replicas and writers on machines that crash and lose unsynced data.
 
 mod scenes;
 
@@ -11,7 +11,7 @@ use libprocess_test::{NodeId, Simulation, check};
 
 use crate::{Location, Log, Network, Options, Writer};
 
-/// What all machines of a run share with the test.
+/// State shared between the simulated machines and the test.
 #[derive(Clone, Default)]
 struct Shared(Arc<Mutex<State>>);
 
@@ -19,13 +19,13 @@ struct Shared(Arc<Mutex<State>>);
 struct State {
     replicas: Vec<Upid>,
     logs: BTreeMap<usize, Log>,
-    /// What a writer was told is safe, by position.
+    /// The acknowledged entries, by position.
     written: BTreeMap<u64, String>,
     next: u64,
     over: bool,
 }
 
-/// Writes as long as it may, and has itself elected again when it may not.
+/// A client that appends until it is demoted, then runs for election again.
 struct Client {
     writer: Writer,
     shared: Shared,
@@ -58,11 +58,11 @@ impl Client {
         cx.run(self.writer.append(entry.clone()), move |client, cx, appended| match appended {
             Ok(Some(position)) => {
                 let before = client.shared.0.lock().unwrap().written.insert(position, entry);
-                assert_eq!(before, None, "position {position} was given out twice");
-                // Not so fast that nothing else happens.
+                assert_eq!(before, None, "position {position} was assigned twice");
+                // Pace the appends so that other events can occur.
                 cx.delay(Duration::from_millis(50), Self::append);
             }
-            // The other one is to have his time, too.
+            // Give the other writer some time to write.
             Ok(None) => drop(cx.delay(Duration::from_secs(1), Self::start)),
             Err(_) => cx.terminate(),
         });
@@ -90,7 +90,7 @@ fn machines(sim: &mut Simulation, shared: &Shared) -> Vec<NodeId> {
 }
 
 #[test]
-fn nothing_that_was_said_to_be_safe_is_lost_in_crashes_and_partitions() {
+fn acknowledged_entries_survive_crashes_and_partitions() {
     check(0..12, |sim| {
         let shared = Shared::default();
         let machines = machines(sim, &shared);
@@ -123,7 +123,7 @@ fn nothing_that_was_said_to_be_safe_is_lost_in_crashes_and_partitions() {
                 }
             }
         });
-        let entries = entries.expect("somebody is elected within a minute");
+        let entries = entries.expect("a writer is elected within a minute");
         let entries: BTreeMap<u64, String> = entries
             .into_iter()
             .map(|entry| (entry.position, String::from_utf8(entry.data.to_vec()).unwrap()))

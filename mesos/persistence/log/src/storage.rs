@@ -1,10 +1,22 @@
-//! What a replica has on disk.
+//! The on-disk store of a replica.
 //!
-//! Changes are appended to a segment, one file after the other, and made durable together. A segment that holds nothing
-//! which is still needed goes when the next one begins. Records have checksums, and say how much before them was
-//! durable when they were written: so the rest of a write that a crash has cut off, which nobody was told of, is told
-//! from damage to what somebody relies on; for the last ones a [`mark`] says it.
-//! Behind the records there may be zeros, as [`room`] for the next ones.
+//! The log has its own format, a segment file and an index, instead of a database, because an append must
+//! cost one write and one fsync, and because the store must run on simulated disks. In a short measurement,
+//! redb took 1.2 to 3 times as long as a bare write and fsync. According to its source, fjall silently drops
+//! everything after a corrupt record in its journal.
+//!
+//! Changes are appended to the last of a sequence of segment files and synced in batches. The index is kept
+//! in memory and rebuilt from the segments at startup. Segments that hold no live records are deleted when a
+//! new segment begins.
+//!
+//! * Each record has a checksum and states how much of the segment before it was durable when it was written.
+//!   This distinguishes a torn write, which was never acknowledged, from corruption of acknowledged data.
+//! * A lost tail is detected by a [`mark`] in a separate file, which is advanced when writing pauses and is
+//!   never synced.
+//! * Small batches are written into zeros that are [preallocated](preallocation) up to 256 kB at a time,
+//!   because a file that has not grown syncs faster.
+//! * After a restart, a segment is continued only if nothing but zeros follows its records. Otherwise a new
+//!   record could fill a hole left by a crash and revive the records behind it.
 
 #[cfg(test)]
 mod crashes;
@@ -28,18 +40,19 @@ use frame::Entry;
 pub(crate) use mark::Mark;
 use room::Room;
 
-/// A segment grows to this before the next one begins.
+/// Size at which a new segment begins.
 const SEGMENT_BYTES: u64 = 16 << 20;
-/// So much room for what is staged is kept from one write to the next.
+/// Capacity that the staging buffer retains between writes.
 const STAGED_BYTES: usize = 4 << 20;
-/// The data of a larger entry is written from where it is: to copy it would take longer than another write.
+/// Larger entry data is written directly instead of being staged, because copying it would take longer than
+/// an extra write.
 const COPIED_BYTES_MAX: usize = 128 << 10;
-/// So many records has the [`beginning`] of a segment.
+/// Number of records in the [`beginning`] of a segment.
 const BEGINNING_RECORDS: usize = 3;
-/// A store that never rests moves its mark after so many syncs.
+/// Under continuous writes, the mark is advanced after this many syncs.
 const SYNCS_PER_MARK: u32 = 32;
 
-/// Where the record of an action is.
+/// The location of an action's record.
 #[derive(Clone, Copy, Debug)]
 struct Place {
     segment: u64,
@@ -48,24 +61,24 @@ struct Place {
     learned: bool,
 }
 
-/// The changes that a replica has stored, and where its actions are.
+/// A replica's stored changes, with an index of its actions.
 pub(crate) struct Storage {
     disk: Arc<dyn Disk>,
     segment_bytes: u64,
-    /// For how many positions the segments hold the newest record.
+    /// For each segment, the number of positions whose latest record it holds.
     live: BTreeMap<u64, usize>,
     places: BTreeMap<u64, Place>,
-    /// What each new segment begins with.
+    /// The state that is repeated at the start of each new segment.
     metadata: Metadata,
     begin: u64,
-    /// The last segment: how much of it counts, how much is durable, and whether only zeros follow.
+    /// The last segment's valid length, its durable length, and whether only zeros follow its records.
     length: u64,
     synced: u64,
     open: bool,
     room: Room,
-    /// How often it was synced since its mark was moved.
+    /// The number of syncs since the mark was last advanced.
     unmarked: u32,
-    /// The records behind `length`, which are still to be written.
+    /// The unwritten records that follow `length`.
     staged: Vec<u8>,
 }
 
@@ -77,7 +90,7 @@ fn failed(action: &'static str, segment: u64) -> impl FnOnce(std::io::Error) -> 
     move |source| StorageError::Disk { action, file: name(segment), source }
 }
 
-/// The segments of a disk, in order.
+/// Returns the segment numbers on a disk, in order.
 fn segments(disk: &dyn Disk) -> Result<Vec<u64>, StorageError> {
     let listed = disk.list("");
     let names =
@@ -86,7 +99,7 @@ fn segments(disk: &dyn Disk) -> Result<Vec<u64>, StorageError> {
     Ok(names.iter().filter_map(number).collect())
 }
 
-/// What a segment begins with.
+/// Encodes the initial records of a segment.
 fn beginning(segment: u64, first: u64, previous_length: u64, metadata: Metadata, begin: u64) -> Vec<u8> {
     let mut bytes = Vec::new();
     for entry in [
@@ -101,13 +114,13 @@ fn beginning(segment: u64, first: u64, previous_length: u64, metadata: Metadata,
 }
 
 impl Storage {
-    /// Reads back what was stored, and the replica that it makes. Nothing is written.
+    /// Reads the store and restores the replica from it, without writing to the disk.
     pub(crate) fn open(disk: Arc<dyn Disk>) -> Result<(Self, Replica), StorageError> {
         let mark = Mark::read(&*disk)?;
         let (storage, replica) = Self::open_with(disk, SEGMENT_BYTES)?;
         let end = Mark { segment: storage.last(), offset: storage.length };
         if end < mark {
-            // One that is gone is told as such.
+            // Report a deleted segment as missing rather than corrupt.
             storage.contents(mark.segment)?;
             let offset = if end.segment == mark.segment { end.offset } else { 0 };
             return Err(StorageError::Damaged { file: name(mark.segment), offset });
@@ -115,17 +128,17 @@ impl Storage {
         Ok((storage, replica))
     }
 
-    /// Whether a disk has a store.
+    /// Returns whether the disk contains a store.
     pub(crate) fn exists(disk: &dyn Disk) -> Result<bool, StorageError> {
         Ok(!segments(disk)?.is_empty())
     }
 
-    /// A store that stays in [one file](Self::first_name).
+    /// Opens a store that never grows beyond [one file](Self::first_name).
     pub(crate) fn open_single(disk: Arc<dyn Disk>) -> Result<Self, StorageError> {
         Ok(Self::open_with(disk, u64::MAX)?.0)
     }
 
-    /// The first file of a store.
+    /// Returns the name of a store's first segment.
     pub(crate) fn first_name() -> String {
         name(1)
     }
@@ -147,10 +160,10 @@ impl Storage {
         };
         let mut replica = Replica::default();
         let mut numbers = segments(&*storage.disk)?;
-        // What a crash left of a segment that was only begun does not count.
+        // Skip trailing segments whose creation was interrupted by a crash.
         let head = loop {
             let Some(last) = numbers.last().copied() else { return Ok((storage, replica)) };
-            // The one before it goes only when the whole beginning is durable.
+            // The previous segment is deleted only once all initial records of this one are durable.
             if let Some(head) = storage.head(last)?
                 && !(numbers.contains(&(last - 1)) && storage.is_beginning_torn(last)?)
             {
@@ -178,7 +191,7 @@ impl Storage {
         })
     }
 
-    /// The first segment that is needed with this one, and how long the one before this is.
+    /// Reads a segment's header: the oldest segment still needed, and the length of the previous segment.
     fn head(&self, segment: u64) -> Result<Option<(u64, u64)>, StorageError> {
         let contents = self.contents(segment)?;
         match frame::get(&contents, segment, 0).map(|frame| frame::parse(frame.body)) {
@@ -193,7 +206,8 @@ impl Storage {
         }
     }
 
-    /// Whether a crash has cut off what a segment begins with: then it cannot stand for those before it.
+    /// Returns whether a segment's initial records are torn, in which case it cannot replace earlier
+    /// segments.
     fn is_beginning_torn(&self, segment: u64) -> Result<bool, StorageError> {
         let contents = self.contents(segment)?;
         let mut at = 0;
@@ -206,7 +220,8 @@ impl Storage {
         Ok(false)
     }
 
-    /// Takes back the changes of a segment; the last one has no length that is known.
+    /// Replays the changes in a segment. `length` is `None` for the last segment, whose length is not
+    /// recorded.
     fn replay(
         &mut self,
         segment: u64,
@@ -232,10 +247,11 @@ impl Storage {
             return Err(damaged(at));
         }
         if length.is_none() {
-            // To write on before anything else could fill a hole, and bring the records behind it back to life.
+            // Continue the segment only if zeros follow. Otherwise a new record could fill a hole and revive
+            // the records behind it.
             self.open = counted[at..].iter().all(|byte| *byte == 0);
             if !self.open {
-                info!(segment, offset = at, "a crash has cut off a write that nobody was told of");
+                info!(segment, offset = at, "discarding an unacknowledged torn write left by a crash");
             }
             self.length = at as u64;
             self.room.end = end as u64;
@@ -243,22 +259,22 @@ impl Storage {
         Ok(())
     }
 
-    /// How many bytes of segments there are.
+    /// Returns the total size of the segments in bytes.
     pub(crate) fn bytes(&self) -> u64 {
         self.live.keys().filter_map(|segment| self.contents(*segment).ok()).map(|it| it.len() as u64).sum()
     }
 
-    /// The positions of a range that it has something of.
+    /// Returns the positions from `from` to `to` that have a record.
     pub(crate) fn positions(&self, from: u64, to: u64) -> Vec<u64> {
         let positions = self.places.range(from..).map(|(position, _)| *position);
         positions.take_while(|position| *position <= to).collect()
     }
 
-    /// Makes sure that what was read back survives the next crash, too: it may have been written and not synced.
+    /// Syncs the restored data so that it survives the next crash: it may have been written but never synced.
     pub(crate) fn claim(&mut self) -> Result<(), StorageError> {
         let Some((&last, _)) = self.live.last_key_value() else { return Ok(()) };
         self.sync_segment(last)?;
-        // Whoever began the segment may have been killed before its name was durable.
+        // The process that created the segment may have been killed before it synced the directory.
         self.disk.sync_dir("").map_err(failed("sync the directory of", last))
     }
 
@@ -268,7 +284,8 @@ impl Storage {
         self.flush()
     }
 
-    /// Takes changes, which can be read at once, and are written by the next [`Storage::flush`] at the latest.
+    /// Stages changes. They can be read immediately, and are written no later than the next
+    /// [`Storage::flush`].
     pub(crate) fn stage(&mut self, changes: &[Change]) -> Result<(), StorageError> {
         if changes.is_empty() {
             return Ok(());
@@ -292,12 +309,12 @@ impl Storage {
         Ok(())
     }
 
-    /// Whether the next changes go into the last segment; to begin another one takes several syncs.
+    /// Returns whether the next changes fit into the last segment. Starting a new one takes several syncs.
     pub(crate) fn has_room(&self) -> bool {
         self.open && self.length < self.segment_bytes
     }
 
-    /// Writes what is staged.
+    /// Writes the staged records.
     pub(crate) fn flush(&mut self) -> Result<(), StorageError> {
         if !self.staged.is_empty() {
             let mut staged = std::mem::take(&mut self.staged);
@@ -312,7 +329,7 @@ impl Storage {
         Ok(())
     }
 
-    /// Writes behind what counts of the last segment.
+    /// Writes `bytes` after the valid part of the last segment.
     fn write(&mut self, bytes: &[u8]) -> Result<(), StorageError> {
         let segment = self.last();
         self.room
@@ -322,7 +339,7 @@ impl Storage {
         Ok(())
     }
 
-    /// Makes all that was staged or written durable.
+    /// Makes all staged and written changes durable.
     pub(crate) fn sync(&mut self) -> Result<(), StorageError> {
         self.flush()?;
         if self.synced == self.length { Ok(()) } else { self.sync_segment(self.last()) }
@@ -335,11 +352,12 @@ impl Storage {
         Ok(())
     }
 
-    /// Notes how far it is durable, so that a loss of that is noticed. Who is in a hurry does so only now and then.
+    /// Advances the mark to the durable length, so that a lost tail can be detected. If `in_a_hurry` is set,
+    /// does so only every `SYNCS_PER_MARK` syncs.
     pub(crate) fn mark(&mut self, in_a_hurry: bool) -> Result<(), StorageError> {
         if self.unmarked >= if in_a_hurry { SYNCS_PER_MARK } else { 1 } {
             let mark = Mark { segment: self.last(), offset: self.synced };
-            mark.write(&*self.disk).map_err(failed("note what is durable of", mark.segment))?;
+            mark.write(&*self.disk).map_err(failed("record the durable length of", mark.segment))?;
             self.unmarked = 0;
         }
         Ok(())
@@ -349,7 +367,8 @@ impl Storage {
         self.live.last_key_value().map_or(0, |(segment, _)| *segment)
     }
 
-    /// Begins a segment with all that is not an action, and removes those that hold nothing any more.
+    /// Starts a new segment with the metadata and truncation point, and deletes the oldest segments that have
+    /// no live records.
     fn begin_segment(&mut self) -> Result<(), StorageError> {
         let (previous, segment) = (self.last(), self.last() + 1);
         if previous > 0 {
@@ -365,14 +384,14 @@ impl Storage {
         let kept = self.live.split_off(&first);
         for old in std::mem::replace(&mut self.live, kept).into_keys() {
             if let Err(error) = self.disk.remove(&name(old)) {
-                warn!(segment = old, %error, "a segment that is not needed any more stays");
+                warn!(segment = old, %error, "failed to delete obsolete segment");
             }
         }
         self.live.insert(segment, 0);
         Ok(())
     }
 
-    /// Keeps track of where things are.
+    /// Applies a change to the index.
     fn note(&mut self, change: &Change, segment: u64, offset: u64, length: usize) {
         match change {
             Change::Metadata(metadata) => self.metadata = *metadata,

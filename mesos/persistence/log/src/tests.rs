@@ -10,7 +10,7 @@ async fn node() -> Node {
     Node::builder().start().await.unwrap()
 }
 
-/// A group of replicas, each on a node of its own, in directories below one.
+/// Starts a group of replicas, each on its own node and in its own subdirectory of `root`.
 async fn group(root: &Path, size: usize, auto_initialize: bool) -> Vec<(Node, Log)> {
     let mut group = Vec::new();
     let networks: Vec<Network> = (0..size).map(|_| Network::default()).collect();
@@ -26,7 +26,7 @@ async fn group(root: &Path, size: usize, auto_initialize: bool) -> Vec<(Node, Lo
     group
 }
 
-/// Has a writer elected; returns the last position. As long as too few replicas vote, nobody is.
+/// Retries the election until enough replicas are voting for the writer to win. Returns the last position.
 async fn elect(writer: &Writer) -> u64 {
     loop {
         if let Some(last) = writer.start().await.unwrap() {
@@ -59,7 +59,8 @@ async fn entries_of_one_replica_survive_a_restart() {
     node.shutdown().await;
 }
 
-/// Small ones on a quick disk are written by the process itself, others by a thread, and large ones without a copy.
+/// Covers all write paths: inline for small entries on a fast disk, on a thread for others, and without a
+/// copy for large ones.
 #[tokio::test]
 async fn entries_of_all_sizes_keep_their_order_and_survive_a_restart() {
     let directory = tempfile::tempdir_in("/dev/shm").or_else(|_| tempfile::tempdir()).unwrap();
@@ -85,20 +86,20 @@ async fn entries_of_all_sizes_keep_their_order_and_survive_a_restart() {
 }
 
 #[tokio::test]
-async fn entry_that_is_too_long_is_refused_and_the_writer_goes_on() {
+async fn oversized_entry_is_rejected_and_writer_remains_usable() {
     let directory = tempfile::tempdir().unwrap();
     let node = node().await;
     let log = Log::start(&node, directory.path(), Network::default(), Options::default());
     let writer = log.writer();
     elect(&writer).await;
     let error = writer.append(vec![0; (1 << 30) + 1]).await.unwrap_err().to_string();
-    assert!(error.contains("has 1073741825 bytes"), "{error}");
+    assert!(error.contains("entry of 1073741825 bytes"), "{error}");
     assert_eq!(writer.append("next").await, Ok(Some(1)));
     node.shutdown().await;
 }
 
 #[tokio::test]
-async fn directory_belongs_to_one_replica() {
+async fn directory_is_locked_by_one_replica() {
     let directory = tempfile::tempdir().unwrap();
     let node = node().await;
     let start = || Log::start(&node, directory.path(), Network::default(), Options::default());
@@ -112,7 +113,7 @@ async fn directory_belongs_to_one_replica() {
 }
 
 #[tokio::test]
-async fn store_of_another_log_is_refused_until_its_identity_is_removed() {
+async fn store_of_another_log_is_rejected_until_its_identity_is_removed() {
     let directory = tempfile::tempdir().unwrap();
     let node = node().await;
     let run = async |identity: &str| {
@@ -132,7 +133,7 @@ async fn store_of_another_log_is_refused_until_its_identity_is_removed() {
 }
 
 #[tokio::test]
-async fn replica_of_several_does_not_go_on_alone_unless_its_quorum_is_removed() {
+async fn smaller_quorum_is_rejected_until_quorum_file_is_removed() {
     let directory = tempfile::tempdir().unwrap();
     crate::offline::initialize(directory.path()).unwrap();
     let node = node().await;
@@ -145,14 +146,14 @@ async fn replica_of_several_does_not_go_on_alone_unless_its_quorum_is_removed() 
     };
     run(2).await.unwrap();
     let refused = run(1).await.unwrap_err().to_string();
-    assert!(refused.contains("quorum of 2, and with one of 1"), "{refused}");
+    assert!(refused.contains("quorum from 2 to 1"), "{refused}");
     std::fs::remove_file(directory.path().join("quorum")).unwrap();
     run(1).await.unwrap();
     node.shutdown().await;
 }
 
 #[tokio::test]
-async fn loss_of_the_end_of_a_store_is_noticed() {
+async fn lost_tail_is_detected() {
     let directory = tempfile::tempdir().unwrap();
     let node = node().await;
     let log = Log::start(&node, directory.path(), Network::default(), Options::default());
@@ -166,7 +167,7 @@ async fn loss_of_the_end_of_a_store_is_noticed() {
     for damaged in [whole[..last].to_vec(), [&whole[..last], &[0; 500]].concat(), vec![7; 500], Vec::new()] {
         std::fs::write(&segment, damaged).unwrap();
         let told = crate::offline::summarize(directory.path()).unwrap_err().to_string();
-        assert!(told.contains("is damaged at byte"), "{told}");
+        assert!(told.contains("is corrupt at byte"), "{told}");
     }
     node.shutdown().await;
 }
@@ -187,7 +188,7 @@ async fn second_writer_takes_over_from_the_first() {
 }
 
 #[tokio::test]
-async fn two_of_three_go_on_and_the_third_catches_up_without_its_disk() {
+async fn two_of_three_replicas_continue_and_third_recovers_from_disk_loss() {
     let root = tempfile::tempdir().unwrap();
     let mut group = group(root.path(), 3, true).await;
     let writer = group[0].1.writer();
@@ -215,7 +216,7 @@ async fn two_of_three_go_on_and_the_third_catches_up_without_its_disk() {
 }
 
 #[tokio::test]
-async fn follower_catches_up_and_leaves_the_writer_alone() {
+async fn follower_catches_up_without_demoting_the_writer() {
     let root = tempfile::tempdir().unwrap();
     let group = group(root.path(), 3, true).await;
     let writer = group[0].1.writer();
@@ -225,7 +226,7 @@ async fn follower_catches_up_and_leaves_the_writer_alone() {
     elect(&writer).await;
     let follower = group[1].1.reader();
     let nothing = follower.catchup().await.unwrap_err().to_string();
-    assert!(nothing.contains("one position at most"), "{nothing}");
+    assert!(nothing.contains("at most one position"), "{nothing}");
     for position in 1..=100 {
         let caught_up = follower.catchup();
         assert_eq!(writer.append("entry").await, Ok(Some(position)));
@@ -242,17 +243,17 @@ async fn follower_catches_up_and_leaves_the_writer_alone() {
 }
 
 #[tokio::test]
-async fn replicas_that_may_not_begin_by_themselves_wait_until_they_are_told() {
+async fn replicas_without_auto_initialize_wait_for_initialization() {
     let root = tempfile::tempdir().unwrap();
     let waiting = group(root.path(), 3, false).await;
     let recovered = waiting[0].1.recovered();
-    // All of them have answered once an explicit question has come back from each.
+    // No replica recovers without explicit initialization.
     for (_, log) in &waiting {
         assert!(log.recovered().is_pending());
     }
     assert!(recovered.is_pending());
     let refused = waiting[0].1.reader().catchup().await.unwrap_err().to_string();
-    assert!(refused.contains("does not vote"), "{refused}");
+    assert!(refused.contains("is not voting"), "{refused}");
     for (node, log) in waiting {
         log.stop().await.unwrap();
         node.shutdown().await;
@@ -266,7 +267,7 @@ async fn replicas_that_may_not_begin_by_themselves_wait_until_they_are_told() {
     assert_eq!(offline::summarize(root.path().join("0")).unwrap().end, 0);
 }
 
-/// Asks a replica for a promise that would leave no proposal for anybody else, and then how it is.
+/// A non-member that requests a promise for the highest possible proposal, and then the replica's status.
 struct Stranger {
     replica: Upid,
     answered: Option<Promise<()>>,
@@ -283,7 +284,7 @@ impl Process for Stranger {
 }
 
 #[tokio::test]
-async fn nobody_but_its_replicas_changes_a_log() {
+async fn non_member_cannot_modify_the_log() {
     let directory = tempfile::tempdir().unwrap();
     let own = Node::builder().clock(Clock::paused(Time::EPOCH)).start().await.unwrap();
     let log = Log::start(&own, directory.path(), Network::default(), Options::default());

@@ -1,8 +1,8 @@
-//! Versioned variables, for programs whose state must survive them.
+//! Versioned variables for state that must outlive a process.
 //!
-//! A [`State`] has named [`Variable`]s. Who stores one says which version it was made from, by storing the variable that
-//! was fetched: if another one was stored meanwhile, nothing happens, and he hears of it. Where variables are kept is
-//! a [`Storage`]: in memory, or in a [log](LogStorage) that several machines agree on.
+//! A [`State`] holds named [`Variable`]s. Storing is a compare-and-swap: a variable carries the version at
+//! which it was fetched, and if another version has been stored since, the store has no effect and reports
+//! that. A [`Storage`] keeps the variables, either in memory or in a [replicated log](LogStorage).
 //!
 //! ```
 //! use mesos_state::{InMemoryStorage, State};

@@ -1,4 +1,4 @@
-//! Variables in a replicated log.
+//! Storage of variables in a replicated log.
 
 mod process;
 mod snapshots;
@@ -11,17 +11,17 @@ use mesos_log::Log;
 use crate::{Storage, Variable, Version};
 use process::{LogStorageProcess, Operation};
 
-/// Keeps variables in a replicated log, in the form that Mesos does.
+/// A storage that keeps variables in a replicated log, in the same format as Mesos.
 ///
-/// The first operation makes this the only one that writes the log; who wrote it before is told that his next
-/// operation did not happen, and reads anew what there is with the one after that.
+/// The first operation makes this storage the log's only writer. The previous writer's next write reports
+/// that it was not applied, and its following operation reloads the state from the log.
 #[derive(Clone, Debug)]
 pub struct LogStorage {
     pid: Pid<LogStorageProcess>,
 }
 
 impl LogStorage {
-    /// Keeps variables in a log that has nothing else in it.
+    /// Creates a storage in `log`, which must contain no other data.
     pub fn new(node: &Node, log: &Log) -> Self {
         Self { pid: node.spawn(LogStorageProcess::new(log)) }
     }

@@ -1,4 +1,4 @@
-//! Variables that live as long as the program.
+//! In-memory storage of variables.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -7,7 +7,7 @@ use libprocess::Future;
 
 use crate::{Storage, Variable, Version};
 
-/// Keeps variables as long as a clone of this lives.
+/// A storage that keeps variables in memory until its last clone is dropped.
 #[derive(Clone, Debug, Default)]
 pub struct InMemoryStorage {
     variables: Arc<Mutex<BTreeMap<String, Variable>>>,

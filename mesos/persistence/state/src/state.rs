@@ -1,4 +1,4 @@
-//! Variables, and who keeps them.
+//! Variables and the storage interface.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -6,73 +6,74 @@ use std::sync::Arc;
 use bytes::Bytes;
 use libprocess::Future;
 
-/// Tells one stored value of a variable from all others.
+/// The unique identifier of one stored value of a variable.
 pub type Version = uuid::Uuid;
 
-/// A named value, as it was fetched, or is to be stored.
+/// A named value with the version at which it was fetched or stored.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Variable {
     /// The name.
     pub(crate) name: String,
-    /// What is stored under the name, as far as this knows.
+    /// The last known stored version.
     pub(crate) version: Version,
     pub(crate) value: Bytes,
 }
 
 impl Variable {
-    /// Its name.
+    /// Returns the variable's name.
     #[must_use]
     pub fn name(&self) -> &str {
         &self.name
     }
 
-    /// Its value. One that was never stored has no bytes.
+    /// Returns the variable's value, which is empty if it was never stored.
     #[must_use]
     pub fn value(&self) -> &Bytes {
         &self.value
     }
 
-    /// The same variable with another value, to be stored in place of this one.
+    /// Returns a copy with a new value, to be stored in place of this one.
     #[must_use]
     pub fn with(&self, value: impl Into<Bytes>) -> Self {
         Self { value: value.into(), ..self.clone() }
     }
 }
 
-/// Where variables are kept.
+/// A backend that stores variables.
 pub trait Storage: Send + Sync + 'static {
-    /// The variable of a name, if there is one.
+    /// Returns the variable with the given name, if it exists.
     fn get(&self, name: &str) -> Future<Option<Variable>>;
 
-    /// Stores a variable, if what is stored under its name has the version `replaced`, or nothing is. Says whether it
-    /// did.
+    /// Stores a variable if the stored version is `replaced` or the name is unused. Returns whether it was
+    /// stored.
     fn set(&self, variable: Variable, replaced: Version) -> Future<bool>;
 
-    /// Removes a variable, if it is stored in this version. Says whether it did.
+    /// Removes a variable if its version is the stored one. Returns whether it was removed.
     fn expunge(&self, variable: Variable) -> Future<bool>;
 
-    /// The names of all variables.
+    /// Returns the names of all variables.
     fn names(&self) -> Future<BTreeSet<String>>;
 
-    /// A version that nothing has. It is random; a simulation draws it from its seed.
+    /// Returns a new unique version. It is random by default; a simulation derives it from its seed.
     fn new_version(&self) -> Version {
         Version::new_v4()
     }
 }
 
-/// Variables in a storage. Clones are the same ones.
+/// The variables in a storage. Clones share the same storage.
 #[derive(Clone)]
 pub struct State {
     storage: Arc<dyn Storage>,
 }
 
 impl State {
-    /// The variables of a storage.
+    /// Creates a state backed by `storage`.
     pub fn new(storage: impl Storage) -> Self {
         Self { storage: Arc::new(storage) }
     }
 
-    /// The variable of a name. One that was never stored, or was expunged, is there and empty.
+    /// Returns the variable with the given name. If it was never stored or has been expunged, its value is
+    /// empty.
     #[must_use]
     pub fn fetch(&self, name: &str) -> Future<Variable> {
         let (name, storage) = (name.to_owned(), Arc::clone(&self.storage));
@@ -81,22 +82,23 @@ impl State {
         })
     }
 
-    /// Stores a variable, unless another version was stored since it was fetched: then there is `None`. Who goes on
-    /// from what he has stored uses the variable that this returns.
-    #[must_use = "it may not have been stored"]
+    /// Stores a variable and returns it with its new version, which further updates must start from. Returns
+    /// `None` if another version was stored since the variable was fetched.
+    #[must_use = "the variable may not have been stored"]
     pub fn store(&self, variable: Variable) -> Future<Option<Variable>> {
         let replaced = variable.version;
         let stored = Variable { version: self.storage.new_version(), ..variable };
         self.storage.set(stored.clone(), replaced).then(|done| done.then_some(stored))
     }
 
-    /// Removes a variable, unless another version was stored since it was fetched. Says whether it did.
-    #[must_use = "it may not have been removed"]
+    /// Removes a variable unless another version was stored since it was fetched. Returns whether it was
+    /// removed.
+    #[must_use = "the variable may not have been removed"]
     pub fn expunge(&self, variable: Variable) -> Future<bool> {
         self.storage.expunge(variable)
     }
 
-    /// The names of all variables.
+    /// Returns the names of all variables.
     #[must_use]
     pub fn names(&self) -> Future<BTreeSet<String>> {
         self.storage.names()

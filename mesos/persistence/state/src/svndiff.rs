@@ -1,20 +1,21 @@
-//! The differences that Mesos stores instead of whole values, if it is told to: Subversion's `svndiff`, version 0.
+//! Subversion's `svndiff` format, version 0, in which Mesos can be configured to store diffs instead of full
+//! values.
 
-/// Why a difference cannot be applied.
+/// An error from applying a diff.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub(crate) enum BadDiff {
-    /// It is none, or of a later version.
-    #[error("it does not begin as a difference of version 0")]
+    /// The data is not a diff, or has a later version.
+    #[error("expected an svndiff version 0 header")]
     Header,
-    /// It ends too early, or refers to what is not there.
-    #[error("it does not fit the value that it is for")]
+    /// The diff is truncated or refers to data that does not exist.
+    #[error("the diff is truncated or does not match the source value")]
     Contents,
 }
 
-/// No value is longer than this: a log entry is not.
+/// Size limit of a value, equal to that of a log entry.
 const VALUE_BYTES_MAX: usize = 1 << 30;
 
-/// The value that a difference makes of another one.
+/// Applies `diff` to `source` and returns the result.
 pub(crate) fn patch(source: &[u8], diff: &[u8]) -> Result<Vec<u8>, BadDiff> {
     let mut rest = diff.strip_prefix(b"SVN\0").ok_or(BadDiff::Header)?;
     let mut target = Vec::new();
@@ -24,7 +25,7 @@ pub(crate) fn patch(source: &[u8], diff: &[u8]) -> Result<Vec<u8>, BadDiff> {
     Ok(target)
 }
 
-/// Applies one window: a part of the source, instructions, and what is new.
+/// Applies one window, which consists of a source range, instructions and new data.
 fn window(source: &[u8], rest: &mut &[u8], target: &mut Vec<u8>) -> Option<()> {
     let mut number = || integer(rest);
     let (offset, view_length, length) = (number()?, number()?, number()?);
@@ -49,7 +50,7 @@ fn window(source: &[u8], rest: &mut &[u8], target: &mut Vec<u8>) -> Option<()> {
                 target.extend_from_slice(view.get(from..from.checked_add(count)?)?);
             }
             1 => {
-                // What is copied may be written by this very copy.
+                // Copy byte by byte, because the source range may overlap the output.
                 let from = start.checked_add(integer(&mut instructions)?)?;
                 for at in from..from.checked_add(count)? {
                     target.push(*target.get(at)?);
@@ -68,7 +69,7 @@ fn take<'a>(rest: &mut &'a [u8], count: usize) -> Option<&'a [u8]> {
     Some(taken)
 }
 
-/// A number: seven bits a byte, the highest first, all but the last byte with the eighth bit set.
+/// Reads a big-endian varint: seven bits per byte, with the high bit set on all but the last byte.
 fn integer(rest: &mut &[u8]) -> Option<usize> {
     let mut number = 0_usize;
     loop {
@@ -85,13 +86,14 @@ fn integer(rest: &mut &[u8]) -> Option<usize> {
 mod tests {
     use super::*;
 
-    /// The example of Subversion's own description of the format, with one window.
+    /// The single-window example from Subversion's description of the format.
     #[test]
-    fn copies_from_source_and_target_and_new_bytes_make_the_value() {
+    fn patch_combines_source_copies_target_copies_and_new_data() {
         let diff = [
             b"SVN\0".as_slice(),
             &[0, 16, 16, 7, 1],
-            // Four from the source, four more, one new byte seven times by copying what it makes.
+            // Two copies of four source bytes, then one new byte that an overlapping copy repeats seven
+            // times.
             &[0x04, 0x00, 0x04, 0x08, 0x81, 0x47, 0x08],
             b"d",
         ]
@@ -100,7 +102,7 @@ mod tests {
     }
 
     #[test]
-    fn differences_that_do_not_fit_are_refused() {
+    fn invalid_diffs_are_rejected() {
         let fine = [b"SVN\0".as_slice(), &[0, 2, 2, 2, 0, 0x02, 0x00]].concat();
         assert_eq!(patch(b"ab", &fine).unwrap(), b"ab");
         assert_eq!(patch(b"ab", b"SVN\x01"), Err(BadDiff::Header));

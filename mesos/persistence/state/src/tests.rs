@@ -3,12 +3,12 @@ use mesos_log::{Log, Network, Options};
 
 use crate::{InMemoryStorage, LogStorage, State};
 
-/// What holds for variables wherever they are kept.
+/// Checks the behavior that all storages share.
 async fn check(state: State) {
     let new = state.fetch("a").await.unwrap();
     assert_eq!((new.name(), new.value().len()), ("a", 0));
     let first = state.store(new.with("1")).await.unwrap().unwrap();
-    assert_eq!(state.store(new.with("2")).await, Ok(None), "it is stored in another version");
+    assert_eq!(state.store(new.with("2")).await, Ok(None), "the version is stale");
     let second = state.store(first.with("2")).await.unwrap().unwrap();
     assert_eq!(state.fetch("a").await, Ok(second.clone()));
     state.store(state.fetch("b").await.unwrap().with("3")).await.unwrap().unwrap();
@@ -24,7 +24,7 @@ fn log(node: &Node, directory: &tempfile::TempDir) -> Log {
 }
 
 #[tokio::test]
-async fn variables_have_one_successor_each() {
+async fn only_the_current_version_can_be_replaced() {
     let node = Node::builder().start().await.unwrap();
     check(State::new(InMemoryStorage::default())).await;
     let directory = tempfile::tempdir().unwrap();
@@ -33,7 +33,7 @@ async fn variables_have_one_successor_each() {
 }
 
 #[tokio::test]
-async fn log_keeps_variables_and_gets_no_longer_than_they_need() {
+async fn log_persists_variables_and_truncates_obsolete_entries() {
     let node = Node::builder().start().await.unwrap();
     let directory = tempfile::tempdir().unwrap();
     let first = log(&node, &directory);
@@ -51,7 +51,7 @@ async fn log_keeps_variables_and_gets_no_longer_than_they_need() {
 }
 
 #[tokio::test]
-async fn who_lost_the_log_hears_of_it_and_does_not_write() {
+async fn demoted_writer_is_notified_and_does_not_write() {
     let node = Node::builder().start().await.unwrap();
     let directory = tempfile::tempdir().unwrap();
     let log = log(&node, &directory);

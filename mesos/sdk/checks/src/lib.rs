@@ -1,8 +1,8 @@
-//! Checks and health checks: looking at something again and again, by a command, by HTTP or by TCP.
+//! Periodic command, HTTP and TCP checks and health checks.
 //!
-//! [`Checks`] look as often as a check says, and tell what an update must tell: each change of a
-//! check's result, and what a health check makes of it, up to that the checked task must go. They know
-//! no tasks. Commands are run by whoever knows where: [`CommandRunner`].
+//! [`Checks`] runs probes on each check's schedule and reports the results that require a status update: each
+//! change in a check's result, and a health check's verdicts, including that the task must be killed. The
+//! crate does not manage tasks itself, and delegates commands to a [`CommandRunner`].
 //!
 //! ```
 //! use std::time::Duration;
@@ -11,10 +11,10 @@
 //! use mesos_api::v1::{CheckInfo, CommandInfo, check_info};
 //! use mesos_checks::{Checked, Checks, CommandRunner, Outcome};
 //!
-//! /// Where every command succeeds.
-//! struct Nowhere;
+//! /// A runner whose commands all succeed.
+//! struct AlwaysSucceeds;
 //!
-//! impl CommandRunner for Nowhere {
+//! impl CommandRunner for AlwaysSucceeds {
 //!     fn run<'a>(&'a self, _: &'a CommandInfo, _: Option<Duration>) -> BoxFuture<'a, Outcome> {
 //!         Box::pin(async { Outcome::Exited(0) })
 //!     }
@@ -27,10 +27,10 @@
 //!     delay_seconds: Some(0.0),
 //!     ..CheckInfo::default()
 //! };
-//! let checks = Checks::new(Some(&check), None, Nowhere);
-//! let (tell, mut told) = tokio::sync::mpsc::unbounded_channel();
-//! let watch = tokio::spawn(checks.watch(move |checked| drop(tell.send(checked))));
-//! let Some(Checked::Check(status)) = told.recv().await else { panic!("a check tells of a check") };
+//! let checks = Checks::new(Some(&check), None, AlwaysSucceeds);
+//! let (sender, mut results) = tokio::sync::mpsc::unbounded_channel();
+//! let watch = tokio::spawn(checks.watch(move |checked| drop(sender.send(checked))));
+//! let Some(Checked::Check(status)) = results.recv().await else { panic!("expected a check result") };
 //! assert_eq!(status.command.and_then(|command| command.exit_code), Some(0));
 //! watch.abort();
 //! # });
@@ -56,25 +56,25 @@ pub use probe::{Outcome, within};
 use schedule::Schedule;
 use tokio::sync::watch;
 
-/// Runs the commands of checks, where that is to happen.
+/// The environment in which probes run.
 pub trait CommandRunner: Send + Sync + 'static {
-    /// Runs a command to its end. When the time is out, what is left of it is ended, and the outcome is
+    /// Runs a command to completion. On timeout, kills its remaining processes and returns
     /// [`Outcome::TimedOut`].
     fn run<'a>(&'a self, command: &'a CommandInfo, timeout: Option<Duration>) -> BoxFuture<'a, Outcome>;
 
-    /// Runs a look by HTTP or TCP where the loopback address is that of what is checked: by default, here. The look has
-    /// its deadline in it.
+    /// Runs an HTTP or TCP probe in the network whose loopback address reaches the checked task. The default
+    /// runs it in the current network. The probe enforces its own timeout.
     fn in_network(&self, look: BoxFuture<'static, Outcome>) -> BoxFuture<'_, Outcome> {
         look
     }
 }
 
-/// Something that a check found and that an update must tell.
+/// A result that requires a status update.
 #[derive(Debug, Clone, PartialEq)]
 pub enum Checked {
-    /// The result of a check, which is another than before.
+    /// A check's result has changed.
     Check(CheckStatusInfo),
-    /// What a health check says.
+    /// A health check's verdict.
     Health(Health),
 }
 
@@ -86,7 +86,7 @@ pub struct Checks {
     paused: watch::Sender<bool>,
 }
 
-/// One check: what it does, how often, and what is made of what it finds.
+/// One check: its probe, its schedule and the state that evaluates its results.
 #[derive(Clone)]
 struct Check {
     probe: Probe,
@@ -110,7 +110,7 @@ impl State {
 }
 
 impl Checks {
-    /// What a task asks for. A check that says nothing of what to look at is passed over.
+    /// Creates the checks that a task specifies. A check that defines no probe is ignored.
     pub fn new(
         check: Option<&CheckInfo>,
         health_check: Option<&HealthCheck>,
@@ -135,7 +135,7 @@ impl Checks {
         Self { checks, runner: Arc::new(runner), stopped: Arc::default(), paused }
     }
 
-    /// What the first update of a task with a check holds: the type of the check, and no result.
+    /// Returns the check status for a task's first update, which has the check's type but no result.
     pub fn first_check_status(&self) -> Option<CheckStatusInfo> {
         self.checks.iter().find_map(|check| match &check.state {
             State::Check(state) => Some(state.empty()),
@@ -143,12 +143,12 @@ impl Checks {
         })
     }
 
-    /// Looks until the checks are [stopped](Checks::stop), and calls `tell` with all that an update
-    /// must tell. The future is to be run once.
+    /// Runs the checks until they are [stopped](Checks::stop), and invokes the callback with each result that
+    /// requires a status update. Run only one such future.
     ///
     /// # Cancel safety
     ///
-    /// Dropping the future ends the checks; a command that runs is left to its runner.
+    /// Dropping the future stops the checks. A running command is left to its runner.
     pub fn watch<T>(&self, tell: T) -> impl Future<Output = ()> + Send + use<T>
     where
         T: Fn(Checked) + Clone + Send + 'static,
@@ -166,18 +166,19 @@ impl Checks {
         }
     }
 
-    /// Checks nothing, and takes no notice of what is being checked, until the checks are
-    /// [resumed](Checks::resume): for as long as nobody could be told, or what is needed for a look is away.
+    /// Suspends probing until the checks are [resumed](Checks::resume), and discards the results of probes in
+    /// flight. Use this while results cannot be reported or something that the probes depend on is
+    /// unavailable.
     pub fn pause(&self) {
         self.paused.send_replace(true);
     }
 
-    /// Checks again, and at once.
+    /// Resumes the checks with an immediate probe.
     pub fn resume(&self) {
         self.paused.send_replace(false);
     }
 
-    /// Checks no more, and tells nothing of what is still being checked.
+    /// Stops the checks and discards the results of probes in flight.
     pub fn stop(&self) {
         self.stopped.store(true, Ordering::Relaxed);
     }
@@ -192,14 +193,14 @@ async fn look(
 ) {
     let started = tokio::time::Instant::now();
     tokio::time::sleep(check.schedule.delay).await;
-    // Whoever could resume the checks may be gone.
+    // The wait fails if `Checks` was dropped while paused.
     while paused.wait_for(|paused| !paused).await.is_ok() && !stopped.load(Ordering::Relaxed) {
         let outcome = check.probe.run(&*runner, check.schedule.timeout).await;
         if stopped.load(Ordering::Relaxed) {
             return;
         }
-        // A pause may have begun and ended meanwhile, and have broken what was being looked at. Nobody has begun one if
-        // whoever could is gone.
+        // A pause during the probe may have affected its result, even if the pause is already over. An error
+        // means that `Checks` was dropped, which does not count as a pause.
         if paused.has_changed().unwrap_or(false) {
             continue;
         }
@@ -219,7 +220,7 @@ mod tests {
 
     use super::*;
 
-    /// Gives the number that a command is.
+    /// A runner that uses the command's text as the exit code.
     struct Numbers;
 
     impl CommandRunner for Numbers {
@@ -230,7 +231,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn both_checks_tell_until_they_are_stopped() {
+    async fn both_checks_report_until_stopped() {
         let command = |number: &str| CommandInfo { value: Some(number.into()), ..CommandInfo::default() };
         let check = CheckInfo {
             r#type: Some(check_info::Type::Command as i32),
@@ -257,10 +258,10 @@ mod tests {
         assert!(two.contains(&Checked::Health(healthy)), "{two:?}");
         checks.stop();
         watch.await.unwrap();
-        assert_eq!(told.recv().await, None, "what does not change is told once");
+        assert_eq!(told.recv().await, None, "an unchanged result is reported only once");
     }
 
-    /// Hands a test the other end of each command that begins, and gives what the test sends there.
+    /// A runner that passes the test a sender for each command, and exits with the code that the test sends.
     struct Slow(tokio::sync::mpsc::UnboundedSender<tokio::sync::oneshot::Sender<i32>>);
 
     impl CommandRunner for Slow {
@@ -272,7 +273,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn looks_come_after_the_delay_after_each_interval_and_right_after_a_pause() {
+    async fn probes_run_after_delay_after_each_interval_and_on_resume() {
         let check = HealthCheck {
             command: Some(CommandInfo { value: Some("1".into()), ..CommandInfo::default() }),
             grace_period_seconds: Some(20.0),
@@ -293,7 +294,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn what_is_found_in_a_pause_counts_for_nothing() {
+    async fn result_of_probe_that_spans_a_pause_is_discarded() {
         let check = HealthCheck {
             command: Some(CommandInfo::default()),
             delay_seconds: Some(0.0),
@@ -309,7 +310,7 @@ mod tests {
         let healthy = |healthy, kill| matches!(healthy, Some(Checked::Health(ref it)) if it.healthy != kill);
         begun.recv().await.unwrap().send(0).unwrap();
         assert!(healthy(told.recv().await, false));
-        // The pause begins and ends while a command runs, and what that one finds is passed over.
+        // Pause and resume while a command runs, so that its result is discarded.
         let find = begun.recv().await.unwrap();
         checks.pause();
         checks.resume();
@@ -320,7 +321,7 @@ mod tests {
         assert!(healthy(told.recv().await, true));
         drop(checks);
         begun.recv().await.unwrap().send(0).unwrap();
-        assert!(healthy(told.recv().await, false), "what is found counts without a handle");
+        assert!(healthy(told.recv().await, false), "results are reported after the handle is dropped");
         watch.abort();
     }
 }

@@ -1,4 +1,4 @@
-//! What is made of what checks find: which of it is told, and when a task is killed.
+//! Evaluation of probe results: which ones are reported, and when a task is killed.
 
 use std::time::Duration;
 
@@ -8,18 +8,18 @@ use mesos_api::v1::{CheckInfo, CheckStatusInfo, HealthCheck, check_info};
 use crate::probe::Outcome;
 use crate::schedule::seconds;
 
-/// What a health check says about a task.
+/// A health check's verdict on a task.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Health {
-    /// Whether it is well.
+    /// Whether the task is healthy.
     pub healthy: bool,
-    /// Whether it has failed too often and must go.
+    /// Whether the task has failed too many consecutive checks and must be killed.
     pub kill: bool,
-    /// What was wrong.
+    /// The reason for the failure.
     pub message: Option<String>,
 }
 
-/// Tells each change of a check's result.
+/// The state of a check, which reports each change in its result.
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) struct CheckState {
     kind: check_info::Type,
@@ -32,7 +32,7 @@ impl CheckState {
         Self { kind, last: empty(kind) }
     }
 
-    /// The status before there is a result.
+    /// Returns the status without a result.
     pub(crate) fn empty(&self) -> CheckStatusInfo {
         empty(self.kind)
     }
@@ -51,7 +51,7 @@ impl CheckState {
             }
             (check_info::Type::Tcp, Outcome::Connected) => status.tcp = Some(Tcp { succeeded: Some(true) }),
             (check_info::Type::Tcp, Outcome::Failed(_)) => status.tcp = Some(Tcp { succeeded: Some(false) }),
-            // No result: a timeout, or a check that could not be made.
+            // No result: the probe timed out or could not run.
             _ => {}
         }
         if status == self.last {
@@ -73,8 +73,8 @@ fn empty(kind: check_info::Type) -> CheckStatusInfo {
     status
 }
 
-/// Tells the first success, each change, and each failure; failures in the grace period before the
-/// first success are not counted.
+/// The state of a health check, which reports the first success, each recovery and each failure. Failures
+/// during the grace period are ignored until the first success.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct HealthState {
     grace_period: Duration,
@@ -118,13 +118,13 @@ impl HealthState {
     }
 }
 
-/// Why an outcome is not healthy.
+/// Returns the reason that an outcome is unhealthy, or `None` if it is not.
 fn problem(outcome: &Outcome) -> Option<String> {
     match outcome {
         Outcome::Exited(0) | Outcome::Connected | Outcome::Answered(200..400) | Outcome::Interrupted => None,
         Outcome::Exited(code) => Some(format!("The health check's command exited with status {code}")),
-        Outcome::Answered(code) => Some(format!("The health check was answered with status {code}")),
-        Outcome::TimedOut => Some("The health check took too long".to_owned()),
+        Outcome::Answered(code) => Some(format!("The health check received HTTP status {code}")),
+        Outcome::TimedOut => Some("The health check timed out".to_owned()),
         Outcome::Failed(problem) => Some(format!("The health check failed: {problem}")),
     }
 }
@@ -141,7 +141,7 @@ mod tests {
         })
     }
 
-    /// (healthy, kill) of what is told for each outcome, one a second.
+    /// Feeds in one outcome per second and returns the reported `(healthy, kill)` for each.
     fn told(mut state: HealthState, outcomes: &[Outcome]) -> Vec<Option<(bool, bool)>> {
         let seconds = (0..).map(Duration::from_secs);
         outcomes
@@ -155,13 +155,13 @@ mod tests {
     const BAD: Outcome = Outcome::Exited(1);
 
     #[test]
-    fn each_failure_is_told_and_the_last_one_kills() {
+    fn each_failure_is_reported_and_the_last_one_kills() {
         let expected = [Some((false, false)), Some((false, false)), Some((false, true))];
         assert_eq!(told(health(0.0, 3), &[BAD, Outcome::TimedOut, Outcome::Answered(404)]), expected);
     }
 
     #[test]
-    fn success_is_told_when_it_is_news_and_forgives_failures() {
+    fn success_is_reported_on_change_and_resets_failures() {
         let outcomes = [GOOD, GOOD, BAD, Outcome::Answered(302), BAD, Outcome::Connected];
         let (up, down) = (Some((true, false)), Some((false, false)));
         assert_eq!(told(health(0.0, 2), &outcomes), [up, None, down, up, down, up]);
@@ -175,7 +175,7 @@ mod tests {
     }
 
     #[test]
-    fn check_tells_changes_only() {
+    fn check_reports_only_changes() {
         let info = CheckInfo { r#type: Some(check_info::Type::Command as i32), ..Default::default() };
         let mut state = CheckState::new(&info);
         let codes = [0, 1, 1, 0].map(|code| state.observe(&Outcome::Exited(code)));
@@ -186,7 +186,7 @@ mod tests {
     }
 
     #[test]
-    fn tcp_check_tells_whether_it_connected() {
+    fn tcp_check_reports_whether_it_connected() {
         let info = CheckInfo { r#type: Some(check_info::Type::Tcp as i32), ..Default::default() };
         let mut state = CheckState::new(&info);
         let mut observe = |outcome| state.observe(&outcome)?.tcp?.succeeded;

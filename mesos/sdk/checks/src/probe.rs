@@ -1,4 +1,4 @@
-//! One look at a task.
+//! Command, HTTP and TCP probes.
 
 use std::error::Error;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
@@ -11,38 +11,38 @@ use tokio::net::TcpStream;
 
 use crate::CommandRunner;
 
-/// As many as `curl` follows.
+/// The same redirect limit as `curl`.
 const REDIRECTS_MAX: usize = 50;
 
-/// How a task is looked at.
+/// A method of probing a task.
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) enum Probe {
     Command(CommandInfo),
     Http(String),
     Tcp(SocketAddr),
-    /// A number that is too large for a port. To pass it over would leave the task unchecked.
+    /// An out-of-range port. The probe always fails, because ignoring it would leave the task unchecked.
     NoPort(u32),
 }
 
-/// What was found.
+/// The result of one probe.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Outcome {
-    /// A command ended with this code; 128 and the signal's number if a signal ended it.
+    /// The command exited with this code, which is 128 plus the signal number if a signal terminated it.
     Exited(i32),
-    /// An HTTP request was answered with this code.
+    /// The HTTP response had this status code.
     Answered(u16),
-    /// A connection was made.
+    /// The TCP connection succeeded.
     Connected,
-    /// There was nothing to find in time.
+    /// The probe timed out.
     TimedOut,
-    /// It could not be looked at, for this reason.
+    /// The probe failed for the given reason.
     Failed(String),
-    /// Whoever looks was kept from it, which says nothing about the task.
+    /// The probe was interrupted for a reason unrelated to the task.
     Interrupted,
 }
 
 impl Outcome {
-    /// That of a command with this wait status: the code is what a shell would give.
+    /// Converts a command's wait status to an outcome, with the exit code that a shell would report.
     pub fn of_wait_status(status: i32) -> Self {
         Self::Exited(match status & 0x7f {
             0 => (status >> 8) & 0xff,
@@ -64,7 +64,8 @@ impl Probe {
         }
     }
 
-    /// Old health checks have no type, and are what they hold.
+    /// Returns the probe of a health check. Old health checks have no type, so it is inferred from their
+    /// fields.
     pub(crate) fn of_health_check(info: &HealthCheck) -> Option<Self> {
         let kind = match (info.r#type(), &info.http, &info.command) {
             (health_check::Type::Unknown, Some(_), _) => health_check::Type::Http,
@@ -86,7 +87,7 @@ impl Probe {
         }
     }
 
-    /// Looks once; no longer than `timeout`.
+    /// Runs the probe once, for at most `timeout`.
     pub(crate) async fn run(&self, runner: &dyn CommandRunner, timeout: Option<Duration>) -> Outcome {
         match self {
             Self::Command(command) => runner.run(command, timeout).await,
@@ -95,7 +96,7 @@ impl Probe {
                 runner.in_network(Box::pin(async move { within(timeout, get(&url)).await })).await
             }
             Self::Tcp(address) => runner.in_network(Box::pin(within(timeout, connect(*address)))).await,
-            Self::NoPort(port) => Outcome::Failed(format!("there is no port {port}")),
+            Self::NoPort(port) => Outcome::Failed(format!("invalid port {port}")),
         }
     }
 }
@@ -120,11 +121,11 @@ fn http(scheme: &str, address: IpAddr, port: u32, path: Option<&str>) -> Probe {
     Probe::Http(format!("{scheme}://{}{slash}{path}", SocketAddr::new(address, port)))
 }
 
-/// What is found within a time; [`Outcome::TimedOut`] when it is out.
+/// Runs a probe with an optional timeout, and returns [`Outcome::TimedOut`] if it expires.
 ///
 /// # Cancel safety
 ///
-/// As cancel safe as `look`, which is dropped when the time is out.
+/// As cancel safe as `look`, which is dropped on timeout.
 pub async fn within(timeout: Option<Duration>, look: impl Future<Output = Outcome>) -> Outcome {
     match timeout {
         Some(timeout) => tokio::time::timeout(timeout, look).await.unwrap_or(Outcome::TimedOut),
@@ -139,7 +140,7 @@ async fn connect(address: SocketAddr) -> Outcome {
     }
 }
 
-/// The code of the answer after all redirects. A task may have any certificate, like with `curl -k`.
+/// Returns the status code after following redirects. Like `curl -k`, accepts any certificate.
 async fn get(url: &str) -> Outcome {
     let client = Client::builder().trust_anyone().build();
     let mut url = url.to_owned();
@@ -180,7 +181,7 @@ mod tests {
 
     use super::*;
 
-    /// Where a command is judged by its text.
+    /// A runner whose result depends on the command's text.
     struct Judge;
 
     impl CommandRunner for Judge {
@@ -196,7 +197,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn command_is_run_where_its_runner_is() {
+    async fn command_probe_uses_the_runner() {
         let command =
             |text: &str| Probe::Command(CommandInfo { value: Some(text.into()), ..Default::default() });
         assert_eq!(look(command("known"), None).await, Outcome::Exited(7));
@@ -204,17 +205,17 @@ mod tests {
     }
 
     #[test]
-    fn signals_count_as_in_a_shell() {
+    fn signal_exit_code_matches_the_shell() {
         assert_eq!(Outcome::of_wait_status(7 << 8), Outcome::Exited(7));
         assert_eq!(Outcome::of_wait_status(9), Outcome::Exited(137));
     }
 
     #[tokio::test]
-    async fn connection_is_made_or_not() {
+    async fn tcp_probe_reports_success_and_failure() {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let address = listener.local_addr().unwrap();
         assert_eq!(look(Probe::Tcp(address), None).await, Outcome::Connected);
-        // Bound and not listening: nobody else gets the port, and nobody answers.
+        // Bind without listening, which reserves the port and refuses connections.
         let closed = tokio::net::TcpSocket::new_v4().unwrap();
         closed.bind("127.0.0.1:0".parse().unwrap()).unwrap();
         let address = closed.local_addr().unwrap();
@@ -222,7 +223,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn answer_is_that_after_redirects() {
+    async fn http_probe_follows_redirects() {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let address = listener.local_addr().unwrap();
         tokio::spawn(async move {
@@ -247,7 +248,7 @@ mod tests {
     }
 
     #[test]
-    fn probes_are_taken_from_checks() {
+    fn probes_are_derived_from_check_definitions() {
         let info = HealthCheck {
             http: Some(health_check::HttpCheckInfo {
                 port: 80,
@@ -269,7 +270,7 @@ mod tests {
     }
 
     #[test]
-    fn locations_are_relative_to_where_they_were_found() {
+    fn redirect_location_is_resolved_against_the_request_url() {
         for (location, expected) in [
             ("/x", "http://h:1/x"),
             ("x?y", "http://h:1/a/x?y"),

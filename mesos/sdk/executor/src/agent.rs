@@ -1,4 +1,4 @@
-//! The executor API of an agent, call by call.
+//! A client for the agent's executor API.
 
 use std::collections::VecDeque;
 use std::time::Duration;
@@ -11,35 +11,35 @@ use mesos_api::{ContentType, Message};
 
 use crate::Options;
 
-/// How much of an answer that is an error is read.
+/// Size limit for reading the body of an error response.
 const ERROR_SIZE_MAX: usize = 64 * 1024;
 
-/// How long a call may take that is answered at once.
+/// Timeout of a non-streaming call.
 const CALL_WAIT_MAX: Duration = Duration::from_secs(60);
 
-/// Why a call did not do what it should.
+/// An error from a call to the agent.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum CallError {
-    /// There was no answer.
+    /// No response was received.
     #[error("the agent cannot be reached: {cause}")]
     Unreachable {
-        /// What was found.
+        /// The underlying error.
         cause: String,
     },
-    /// The agent said no.
-    #[error("the agent answered {code}: {text}")]
+    /// The agent rejected the call.
+    #[error("the agent responded with status {code}: {text}")]
     Refused {
         /// The status code.
         code: u16,
-        /// Its reason.
+        /// The response body.
         text: String,
     },
 }
 
 impl CallError {
-    /// Whether the same call may succeed later: nobody was there, or the agent is not ready yet. A
-    /// 404 is what an agent answers that has not set up its routes.
+    /// Returns whether a retry may succeed, because the agent is unreachable or not ready yet. An agent
+    /// responds with 404 until it has set up its routes.
     pub(crate) fn is_passing(&self) -> bool {
         match self {
             Self::Unreachable { .. } => true,
@@ -48,7 +48,7 @@ impl CallError {
     }
 }
 
-/// An agent, as its executor speaks to it.
+/// An executor's client for its agent.
 #[derive(Clone)]
 pub(crate) struct Agent {
     client: Client,
@@ -73,24 +73,24 @@ impl Agent {
         }
     }
 
-    /// A call of this executor, to be filled in.
+    /// Returns a call of the given type with this executor's IDs.
     pub(crate) fn call(&self, kind: call::Type) -> Call {
         Call { r#type: Some(kind as i32), ..self.call.clone() }
     }
 
-    /// Makes a call that is answered by 202.
+    /// Sends a call and expects a 202 response.
     pub(crate) async fn send(&self, call: &Call) -> Result<(), CallError> {
         let answer = tokio::time::timeout(CALL_WAIT_MAX, self.post(call));
-        let response = answer
-            .await
-            .map_err(|_| CallError::Unreachable { cause: format!("no answer within {CALL_WAIT_MAX:?}") })??;
+        let response = answer.await.map_err(|_| CallError::Unreachable {
+            cause: format!("no response within {CALL_WAIT_MAX:?}"),
+        })??;
         match response.status.as_u16() {
             202 => Ok(()),
             code => Err(refused(code, response).await),
         }
     }
 
-    /// Subscribes; the events come from what is returned.
+    /// Subscribes and returns the event stream.
     pub(crate) async fn subscribe(&self, call: &Call) -> Result<Events, CallError> {
         let response = self.post(call).await?;
         match response.status.as_u16() {
@@ -106,14 +106,15 @@ impl Agent {
     }
 }
 
-/// What each request of an executor says about itself.
+/// Returns the headers for every request from an executor.
 pub(crate) fn headers(options: &Options) -> HeaderMap {
     let mut headers = HeaderMap::new();
     let media = HeaderValue::from_static(options.content_type.name());
     headers.insert(CONTENT_TYPE, media.clone());
     headers.insert(ACCEPT, media);
     let token = options.authentication_token.as_ref();
-    // A token that is no header value is refused by the agent, like any other bad one.
+    // A token that is not a valid header value is omitted, so the agent rejects the request as it would for
+    // any bad token.
     if let Some(value) = token.and_then(|token| HeaderValue::from_str(&format!("Bearer {token}")).ok()) {
         headers.insert(AUTHORIZATION, value);
     }
@@ -129,7 +130,7 @@ async fn refused(code: u16, response: ClientResponse) -> CallError {
     CallError::Refused { code, text }
 }
 
-/// An error and its causes in one line.
+/// Formats an error and its causes on one line.
 pub(crate) fn chain(error: &dyn std::error::Error) -> String {
     let mut text = error.to_string();
     let mut source = error.source();
@@ -143,7 +144,7 @@ pub(crate) fn chain(error: &dyn std::error::Error) -> String {
     text
 }
 
-/// The events of a subscription.
+/// The event stream of a subscription.
 pub(crate) struct Events {
     response: ClientResponse,
     content_type: ContentType,
@@ -158,7 +159,7 @@ impl Events {
         Self { response, content_type: named.unwrap_or(asked), decoder, ready: VecDeque::new() }
     }
 
-    /// The next event; or why there is none, after which there will be no other.
+    /// Returns the next event. An error ends the stream.
     ///
     /// Cancel safe.
     pub(crate) async fn next(&mut self) -> Result<Event, String> {
@@ -179,5 +180,5 @@ impl Events {
 }
 
 fn decode<M: Message>(content_type: ContentType, record: &[u8]) -> Result<M, String> {
-    content_type.decode(record).map_err(|error| format!("an event cannot be read: {error}"))
+    content_type.decode(record).map_err(|error| format!("failed to decode event: {error}"))
 }

@@ -1,4 +1,4 @@
-//! Where the commands of checks run.
+//! Runners for the commands of checks.
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -16,9 +16,9 @@ use crate::command::Child;
 use crate::nested::Containers;
 use crate::tasks;
 
-/// Runs commands as processes beside the task's.
+/// A runner that starts commands as processes alongside the task.
 pub(crate) struct Processes {
-    /// The task's variables.
+    /// The task's environment variables.
     pub(crate) environment: BTreeMap<String, String>,
     /// The task's sandbox.
     pub(crate) directory: PathBuf,
@@ -41,7 +41,7 @@ impl Processes {
         let mut ended = std::pin::pin!(ended);
         let outcome = within(timeout, async { Outcome::of_wait_status(ended.as_mut().await) }).await;
         if outcome == Outcome::TimedOut {
-            // Ends at once, and then is waited for, so that no zombie stays.
+            // Kill the process immediately, then reap it so that it does not remain a zombie.
             let killed = tokio::task::spawn_blocking(move || child.signal(Signal::SIGKILL)).await;
             if matches!(killed, Ok(Ok(()))) {
                 ended.await;
@@ -51,13 +51,13 @@ impl Processes {
     }
 }
 
-/// Runs commands as sessions in the container of the task.
+/// A runner that starts commands as nested container sessions in the task's container.
 pub(crate) struct Nested {
-    /// The agent's containers.
+    /// The client for the agent's container API.
     pub(crate) containers: Containers,
     /// The task's container.
     pub(crate) parent: ContainerId,
-    /// The task's command, whose variables those of a check come on top of.
+    /// The task's command, whose environment variables the check's own override.
     pub(crate) task: CommandInfo,
 }
 
@@ -69,7 +69,7 @@ impl CommandRunner for Nested {
     }
 }
 
-/// The command of a check, with the variables of the task's before its own.
+/// Returns the check's command with the task's environment variables prepended.
 fn with_variables_of(check: &CommandInfo, task: &CommandInfo) -> CommandInfo {
     let mut command = check.clone();
     if let Some(variables) = task.environment.as_ref().map(|environment| &environment.variables) {
@@ -88,7 +88,7 @@ async fn run_nested(
     let look = async {
         match containers.session(id.clone(), command).await {
             Ok(()) => {}
-            // It is the agent that is away.
+            // The agent is unavailable, which is not a failure of the task.
             Err(CallError::Unreachable { .. } | CallError::Refused { code: 503, .. }) => {
                 return Outcome::Interrupted;
             }
@@ -102,16 +102,16 @@ async fn run_nested(
     };
     let outcome = within(timeout, look).await;
     if matches!(outcome, Outcome::TimedOut | Outcome::Interrupted) {
-        // Without a client the session ends, and only what has ended can be removed.
+        // The session terminates once its client disconnects, and only a terminated container can be removed.
         let _ = containers.wait(id.clone()).await;
     }
-    // What cannot be removed goes with the task's container.
+    // If removal fails, the container is removed along with the task's container.
     let _ = containers.remove(id).await;
     outcome
 }
 
 fn unknown() -> Outcome {
-    Outcome::Failed("the agent does not know how the check's container ended".to_owned())
+    Outcome::Failed("the agent has no exit status for the check's container".to_owned())
 }
 
 #[cfg(test)]
@@ -122,7 +122,7 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn command_is_judged_by_its_exit_and_ended_when_its_time_is_out() {
+    async fn command_reports_exit_code_and_is_killed_on_timeout() {
         let directory = tempfile::tempdir().unwrap();
         let environment = [("A".to_owned(), "7".to_owned())].into();
         let processes = Processes { environment, directory: directory.path().to_owned() };

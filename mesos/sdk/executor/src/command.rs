@@ -1,8 +1,8 @@
-//! The executor of tasks that are a command.
+//! The command executor.
 //!
-//! It runs one task, as a process of its own process group in the sandbox, with its own environment
-//! and that of the task, and ends when the end of the task was acknowledged. With another [`Runtime`] the task
-//! runs elsewhere, such as in a Docker container.
+//! It runs a single task as a process with its own process group in the sandbox, using the executor's
+//! environment plus the task's. It exits once the task's terminal status update is acknowledged. A different
+//! [`Runtime`] can run the task elsewhere, such as in a Docker container.
 
 mod child;
 mod executor;
@@ -17,12 +17,12 @@ pub use runtime::{Runtime, SendSignal, Started};
 
 use crate::Options;
 
-/// The command executor's `main`: everything it needs is in the environment.
+/// The command executor's `main`. All configuration comes from the environment.
 pub fn main(_arguments: Vec<OsString>) -> ExitCode {
     crate::main(|options: &Options| CommandExecutor::new(options))
 }
 
-/// The `main` of a command executor whose task is run by what `runtime` makes.
+/// The `main` of a command executor that runs its task in the runtime that `runtime` creates.
 pub fn main_with<R: Runtime>(runtime: impl FnOnce(&Options) -> R) -> ExitCode {
     crate::main(|options: &Options| CommandExecutor::with_runtime(options, runtime(options)))
 }

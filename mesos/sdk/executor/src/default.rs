@@ -1,8 +1,8 @@
-//! The executor of task groups.
+//! The default executor, which runs task groups.
 //!
-//! Each task is a container nested in the executor's own, launched through the agent's operator API.
-//! The tasks of a group share their fate: when one fails or is killed, the others of its group are
-//! killed. The executor ends when its last task has.
+//! Each task runs in a container nested in the executor's, launched through the agent's operator API. When a
+//! task fails or is killed, the other tasks in its group are killed. The executor exits when its last task
+//! has terminated.
 
 mod container;
 mod executor;
@@ -14,7 +14,7 @@ pub use executor::DefaultExecutor;
 
 use crate::Options;
 
-/// The default executor's `main`: everything it needs is in the environment.
+/// The default executor's `main`. All configuration comes from the environment.
 pub fn main(_arguments: Vec<OsString>) -> ExitCode {
     crate::main(|options: &Options| DefaultExecutor::new(options))
 }

@@ -1,4 +1,4 @@
-//! Keeps an executor subscribed and brings it what happens.
+//! The driver, which keeps an executor subscribed and delivers its events.
 
 mod session;
 
@@ -13,7 +13,7 @@ use uuid::Uuid;
 use crate::{CallError, Executor, Options};
 use session::Session;
 
-/// What an executor does through its driver. Clones speak for the same executor.
+/// An executor's handle for sending calls and scheduling work. Clones refer to the same executor.
 pub struct Driver<E> {
     commands: mpsc::UnboundedSender<Command<E>>,
 }
@@ -26,7 +26,7 @@ impl<E> Clone for Driver<E> {
 
 type Step<E> = Box<dyn FnOnce(&mut E, &Driver<E>) + Send>;
 
-/// What the driver is asked to do.
+/// A request to the driver.
 enum Command<E> {
     Update(Box<TaskStatus>),
     Message(Vec<u8>),
@@ -36,13 +36,14 @@ enum Command<E> {
 
 impl<E: Executor> Driver<E> {
     fn new() -> (Self, mpsc::UnboundedReceiver<Command<E>>) {
-        // Only the executor itself fills it, and it is emptied between any two of its steps.
+        // Unbounded is safe: only the executor sends to the channel, and it is drained between the executor's
+        // callbacks.
         let (commands, receiver) = mpsc::unbounded_channel();
         (Self { commands }, receiver)
     }
 
-    /// Sends a status update, and sends it again after each new subscription until it is
-    /// acknowledged. The uuid and the time are filled in if they are missing. Returns the uuid.
+    /// Sends a status update, and resends it on each resubscription until it is acknowledged. Fills in the
+    /// UUID and timestamp if they are missing. Returns the UUID.
     pub fn update(&self, mut status: TaskStatus) -> Vec<u8> {
         let uuid = status.uuid.get_or_insert_with(|| Uuid::new_v4().as_bytes().to_vec()).clone();
         status.timestamp.get_or_insert_with(now_secs);
@@ -51,17 +52,17 @@ impl<E: Executor> Driver<E> {
         uuid
     }
 
-    /// Sends something to the framework's scheduler, which may get it or not.
+    /// Sends a message to the framework's scheduler. Delivery is not guaranteed.
     pub fn message(&self, data: impl Into<Vec<u8>>) {
         self.command(Command::Message(data.into()));
     }
 
-    /// Calls `f` on the executor, after what it is doing now.
+    /// Calls `f` on the executor after the current callback returns.
     pub fn tell(&self, f: impl FnOnce(&mut E, &Self) + Send + 'static) {
         self.command(Command::Tell(Box::new(f)));
     }
 
-    /// Runs `future` in the background, and brings its output back to the executor.
+    /// Runs `future` in the background, then calls `f` on the executor with its output.
     pub fn run<F>(&self, future: F, f: impl FnOnce(&mut E, &Self, F::Output) + Send + 'static)
     where
         F: Future + Send + 'static,
@@ -79,13 +80,13 @@ impl<E: Executor> Driver<E> {
         self.run(tokio::time::sleep(duration), |executor, driver, ()| f(executor, driver));
     }
 
-    /// Ends the driver, once what was sent before is on its way, or cannot be.
+    /// Stops the driver once earlier calls have been sent or cannot be sent.
     pub fn stop(&self) {
         self.command(Command::Stop);
     }
 
     fn command(&self, command: Command<E>) {
-        // A driver that has ended does nothing any more.
+        // A stopped driver ignores commands.
         let _ = self.commands.send(command);
     }
 }
@@ -100,22 +101,22 @@ fn now_secs() -> f64 {
     SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_secs_f64()
 }
 
-/// Why an executor did not end as it should.
+/// The reason that an executor terminated abnormally.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum RunError {
-    /// The agent will not have it.
+    /// The agent rejected the subscription.
     #[error("failed to subscribe: {0}")]
     Subscription(CallError),
-    /// The agent was away for too long.
+    /// The agent was unavailable for too long.
     #[error("failed to subscribe within {after:?}: {cause}")]
     GaveUp {
-        /// How long was tried.
+        /// The time spent retrying.
         after: Duration,
-        /// How the last attempt ended.
+        /// The error from the last attempt.
         cause: String,
     },
-    /// The executor was to shut down and did not.
+    /// The executor did not shut down within its grace period.
     #[error("the executor did not shut down within {after:?}")]
     Overdue {
         /// The grace period.
@@ -127,12 +128,12 @@ pub enum RunError {
 ///
 /// # Errors
 ///
-/// The executor was shut down because its agent refused it or stayed away; or it did not shut down
-/// in time.
+/// Fails if the executor was shut down because the agent rejected it or stayed unavailable, or if it did not
+/// shut down in time.
 ///
 /// # Examples
 ///
-/// An executor whose tasks have nothing to do:
+/// An executor whose tasks finish immediately:
 ///
 /// ```no_run
 /// use mesos_api::v1::{KillPolicy, TaskId, TaskInfo, TaskState, TaskStatus};

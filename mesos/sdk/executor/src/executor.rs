@@ -1,4 +1,4 @@
-//! What an executor must be able to do.
+//! The trait that executors implement.
 
 use mesos_api::v1::executor::event;
 use mesos_api::v1::{KillPolicy, TaskGroupInfo, TaskId, TaskInfo};
@@ -7,36 +7,36 @@ use crate::Driver;
 
 /// Runs tasks on behalf of a framework.
 ///
-/// The methods are called one at a time, and must not block: what takes time is given to
-/// [`Driver::run`] or [`Driver::after`], and comes back as a closure on the executor.
+/// The methods are called one at a time and must not block. Pass slow work to [`Driver::run`] or
+/// [`Driver::after`], which call a closure on the executor when it completes.
 pub trait Executor: Sized + Send + 'static {
-    /// The agent knows the executor: for the first time, or again after the connection broke.
+    /// Called when the executor has subscribed, initially or after a disconnection.
     fn subscribed(&mut self, _driver: &Driver<Self>, _subscribed: &event::Subscribed) {}
 
-    /// The connection to the agent broke. With checkpointing it is set up again for some time;
-    /// without, [`Executor::shutdown`] follows.
+    /// Called when the connection to the agent breaks. With checkpointing, the driver tries to reconnect
+    /// until the recovery timeout. Without it, [`Executor::shutdown`] follows.
     fn disconnected(&mut self, _driver: &Driver<Self>) {}
 
     /// Starts a task.
     fn launch(&mut self, driver: &Driver<Self>, task: TaskInfo);
 
-    /// Starts tasks that belong together. An executor that does not know task groups shuts down.
+    /// Starts a task group. The default implementation shuts the executor down.
     fn launch_group(&mut self, driver: &Driver<Self>, _group: TaskGroupInfo) {
         self.shutdown(driver);
     }
 
-    /// Ends a task.
+    /// Kills a task.
     fn kill(&mut self, driver: &Driver<Self>, task_id: TaskId, kill_policy: Option<KillPolicy>);
 
-    /// The framework has seen an update.
+    /// Called when a status update is acknowledged.
     fn acknowledged(&mut self, _driver: &Driver<Self>, _task_id: &TaskId, _uuid: &[u8]) {}
 
-    /// The framework's scheduler sent something.
+    /// Called with a message from the framework's scheduler.
     fn message(&mut self, _driver: &Driver<Self>, _data: Vec<u8>) {}
 
-    /// Something is wrong that cannot be mended; [`Executor::shutdown`] follows.
+    /// Called on an unrecoverable error. [`Executor::shutdown`] follows.
     fn error(&mut self, _driver: &Driver<Self>, _message: &str) {}
 
-    /// Ends all tasks and then [stops](Driver::stop) the driver, within the grace period.
+    /// Kills all tasks and then [stops](Driver::stop) the driver, within the grace period.
     fn shutdown(&mut self, driver: &Driver<Self>);
 }

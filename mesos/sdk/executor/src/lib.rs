@@ -1,12 +1,12 @@
 //! The executor library and the bundled executors.
 //!
-//! An executor is a program that an agent starts to run tasks of a framework. Implement
-//! [`Executor`], and [`run`] keeps it subscribed to its agent over the v1 executor API: it subscribes
-//! with growing patience, tells the agent anew what was not acknowledged when the agent has
-//! restarted, and sees to it that the executor is gone when it must be.
+//! An executor is a program that an agent starts to run a framework's tasks. Implement [`Executor`] and pass
+//! it to [`run`], which keeps it subscribed to the agent through the v1 executor API. It retries
+//! subscriptions with exponential backoff, resends unacknowledged tasks and updates after an agent restart,
+//! and enforces the shutdown grace period.
 //!
-//! Two executors are part of every agent: [`command`] runs one task that is a command, [`default`]
-//! runs task groups as nested containers of its own.
+//! Every agent includes two executors: [`command`] runs a single command task, and [`default`] runs task
+//! groups as nested containers.
 
 #![forbid(unsafe_code)]
 
@@ -31,18 +31,21 @@ pub use driver::{Driver, RunError, run};
 pub use executor::Executor;
 pub use options::{EnvironmentError, Options};
 
-/// Runs a bundled executor as the whole program: everything it needs is in the environment.
+/// Runs a bundled executor as the whole program. All configuration comes from the environment.
 fn main<E: Executor>(executor: impl FnOnce(&Options) -> E) -> ExitCode {
-    // Tasks run as the same user, and would find the token of the executor in its environment and memory.
+    // Tasks run as the same user and could otherwise read the executor's token from its environment and
+    // memory.
     if let Err(error) = nix::sys::prctl::set_dumpable(false) {
-        own_lines::say(&format!("Tasks may see the token of their executor: {error}"));
+        own_lines::say(&format!(
+            "Failed to hide the executor's authentication token from its tasks: {error}"
+        ));
     }
     let outcome = Options::from_env().map_err(|error| error.to_string()).and_then(|options| {
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
         let runtime = runtime.map_err(|error| format!("failed to start: {error}"))?;
         let executor = executor(&options);
         let outcome = runtime.block_on(run(executor, options)).map_err(|error| error.to_string());
-        // Something may still be read from a file or looked up; nobody waits for it.
+        // Do not wait for file reads or name lookups that are still in flight.
         runtime.shutdown_background();
         outcome
     });

@@ -1,4 +1,4 @@
-//! Nested containers, through the agent's operator API.
+//! Management of nested containers through the agent's operator API.
 
 use std::time::Duration;
 
@@ -14,16 +14,16 @@ use tracing::warn;
 use crate::agent::{chain, headers};
 use crate::{CallError, Options};
 
-/// How long after a call that got no answer, or came too early, it is made again.
+/// Delay before retrying a call when the agent is unreachable or not ready.
 const RETRY_WAIT: Duration = Duration::from_secs(1);
 
-/// No answer about a container is anywhere near that long.
+/// Size limit of a response, far above that of any container call.
 const ANSWER_SIZE_MAX: usize = 4 << 20;
 
-/// How a nested container ended.
+/// The termination of a nested container.
 pub(crate) type Ended = response::WaitNestedContainer;
 
-/// The containers of an agent, as an executor inside one of them sees them.
+/// A client for the agent's container calls, used by an executor inside a container.
 #[derive(Clone)]
 pub(crate) struct Containers {
     client: Client,
@@ -42,7 +42,7 @@ impl Containers {
         }
     }
 
-    /// Launches a container; done already is as good. Tries for as long as the agent is away.
+    /// Launches a container, and succeeds if it is already launched. Retries while the agent is unavailable.
     pub(crate) async fn launch(
         &self,
         container_id: ContainerId,
@@ -63,11 +63,12 @@ impl Containers {
         }
     }
 
-    /// Runs a command in a container that lives for as long as this is waited for. Ready when it has ended.
+    /// Runs a command in a container that lives only as long as this call. Completes when the container
+    /// terminates.
     ///
     /// # Cancel safety
     ///
-    /// Dropping the future ends the container.
+    /// Dropping the future terminates the container.
     pub(crate) async fn session(
         &self,
         container_id: ContainerId,
@@ -86,15 +87,15 @@ impl Containers {
         if response.status != 200 {
             return Err(refused(response).await);
         }
-        // What it prints is in its sandbox, too.
+        // Discard the output, which is also written to the container's sandbox.
         while let Some(chunk) = response.chunk().await {
             chunk.map_err(|error| unreachable(&error))?;
         }
         Ok(())
     }
 
-    /// Waits for the end of a container; `None` if the agent does not know it. Tries for as long as
-    /// the agent is away.
+    /// Waits for a container to terminate. Returns `None` if the agent does not know the container. Retries
+    /// while the agent is unavailable.
     pub(crate) async fn wait(&self, container_id: ContainerId) -> Result<Option<Ended>, String> {
         let wait = call::WaitNestedContainer { container_id };
         let call = Call { wait_nested_container: Some(wait), ..Call::of(call::Type::WaitNestedContainer) };
@@ -103,22 +104,22 @@ impl Containers {
                 let response: Response = self
                     .content_type
                     .decode(&body)
-                    .map_err(|error| format!("the agent's answer cannot be read: {error}"))?;
+                    .map_err(|error| format!("failed to decode the agent's response: {error}"))?;
                 Ok(Some(response.wait_nested_container.unwrap_or_default()))
             }
             Err((404, _)) => Ok(None),
-            Err((code, text)) => Err(format!("the agent answered {code}: {text}")),
+            Err((code, text)) => Err(format!("the agent responded with status {code}: {text}")),
         }
     }
 
-    /// Sends a signal to a container, once; that it is gone is no error.
+    /// Sends a signal to a container, without retrying. A container that no longer exists is not an error.
     pub(crate) async fn kill(&self, container_id: ContainerId, signal: i32) -> Result<(), CallError> {
         let kill = call::KillNestedContainer { container_id, signal: Some(signal) };
         let call = Call { kill_nested_container: Some(kill), ..Call::of(call::Type::KillNestedContainer) };
         gone_is_fine(self.call(&call).await)
     }
 
-    /// Removes a container that has ended, once.
+    /// Removes a terminated container, without retrying.
     pub(crate) async fn remove(&self, container_id: ContainerId) -> Result<(), CallError> {
         let remove = call::RemoveNestedContainer { container_id };
         let call =
@@ -126,13 +127,14 @@ impl Containers {
         gone_is_fine(self.call(&call).await)
     }
 
-    /// The body of the answer, or the code and the text of a refusal.
+    /// Retries a call while the agent is unavailable. Returns the response body, or the status code and text
+    /// of a rejection.
     async fn persistently(&self, call: &Call) -> Result<Vec<u8>, (u16, String)> {
         loop {
             match self.call(call).await {
                 Ok(body) => return Ok(body),
                 Err(error @ (CallError::Unreachable { .. } | CallError::Refused { code: 503, .. })) => {
-                    warn!(%error, "trying again");
+                    warn!(%error, "agent unavailable; retrying");
                     sleep(RETRY_WAIT).await;
                 }
                 Err(CallError::Refused { code, text }) => return Err((code, text)),
@@ -177,7 +179,7 @@ fn gone_is_fine(answer: Result<Vec<u8>, CallError>) -> Result<(), CallError> {
     }
 }
 
-/// A call that is nothing but its type yet.
+/// A constructor for a call with only its type set.
 trait OfType {
     fn of(kind: call::Type) -> Self;
 }

@@ -1,4 +1,4 @@
-//! What an agent tells its executor in the environment.
+//! The configuration that an agent passes to its executor in environment variables.
 
 use std::path::PathBuf;
 use std::time::Duration;
@@ -6,74 +6,74 @@ use std::time::Duration;
 use mesos_api::ContentType;
 use mesos_api::v1::{ExecutorId, FrameworkId};
 
-/// Where the executor belongs, and how patient it is.
+/// An executor's identity, agent address and timeouts.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Options {
     /// `MESOS_FRAMEWORK_ID`
     pub framework_id: FrameworkId,
     /// `MESOS_EXECUTOR_ID`
     pub executor_id: ExecutorId,
-    /// The agent's URL up to its process id, such as `http://10.0.0.1:5051/slave(1)`: from
+    /// The agent's URL including its process ID, such as `http://10.0.0.1:5051/slave(1)`. Derived from
     /// `MESOS_AGENT_ENDPOINT`, `MESOS_SLAVE_PID` and `LIBPROCESS_SSL_ENABLED`.
     pub agent_url: String,
-    /// `MESOS_SANDBOX`, or `MESOS_DIRECTORY` without it.
+    /// `MESOS_SANDBOX`, or `MESOS_DIRECTORY` if that is not set.
     pub sandbox: PathBuf,
-    /// `MESOS_CHECKPOINT`: whether the executor outlives a restart of its agent.
+    /// `MESOS_CHECKPOINT`: whether the executor survives an agent restart.
     pub checkpoint: bool,
-    /// `MESOS_RECOVERY_TIMEOUT`: how long it does.
+    /// `MESOS_RECOVERY_TIMEOUT`: how long the executor waits for the agent to return.
     pub recovery_timeout: Duration,
-    /// `MESOS_SUBSCRIPTION_BACKOFF_MAX`: the longest wait between two attempts to subscribe.
+    /// `MESOS_SUBSCRIPTION_BACKOFF_MAX`: the maximum backoff between subscription attempts.
     pub subscription_backoff_max: Duration,
     /// `MESOS_EXECUTOR_SHUTDOWN_GRACE_PERIOD`: how long the executor may take to shut down.
     pub shutdown_grace_period: Duration,
-    /// How long a new executor tries to subscribe for the first time.
+    /// Timeout for the first subscription.
     pub first_subscription_timeout: Duration,
     /// `MESOS_EXECUTOR_AUTHENTICATION_TOKEN`
     pub authentication_token: Option<String>,
-    /// How calls and events are written.
+    /// The encoding of calls and events.
     pub content_type: ContentType,
-    /// Whether the process exits by force when the executor does not shut down in time. False if
-    /// `MESOS_LOCAL` is set, since then other things run in the same process.
+    /// Whether to force the process to exit if the executor does not shut down in time. False if
+    /// `MESOS_LOCAL` is set, because other components then share the process.
     pub exits_process: bool,
 }
 
-/// Why the environment is not that of an executor.
+/// An error from reading an executor's environment variables.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum EnvironmentError {
     /// A variable is missing.
-    #[error("environment variable {name} is not set; an executor is started by an agent")]
+    #[error("environment variable {name} is not set; an executor must be started by an agent")]
     Missing {
         /// The variable.
         name: &'static str,
     },
-    /// A variable does not parse.
-    #[error("environment variable {name} is '{value}', not {expected}")]
+    /// A variable has an invalid value.
+    #[error("invalid value '{value}' for environment variable {name}: expected {expected}")]
     Invalid {
         /// The variable.
         name: &'static str,
-        /// What it holds.
+        /// The invalid value.
         value: String,
-        /// What it should hold.
+        /// A description of the valid values.
         expected: &'static str,
     },
 }
 
 impl Options {
-    /// What the environment of this process says.
+    /// Reads the options from this process's environment.
     ///
     /// # Errors
     ///
-    /// A variable is missing or does not parse.
+    /// Fails if a required variable is missing or a value is invalid.
     pub fn from_env() -> Result<Self, EnvironmentError> {
         Self::from_variables(|name| std::env::var(name).ok())
     }
 
-    /// What `variable` says, which gives the value of an environment variable.
+    /// Reads the options through `variable`, which returns the value of an environment variable.
     ///
     /// # Errors
     ///
-    /// A variable is missing or does not parse.
+    /// Fails if a required variable is missing or a value is invalid.
     pub fn from_variables(variable: impl Fn(&str) -> Option<String>) -> Result<Self, EnvironmentError> {
         let given = |name: &'static str| variable(name).filter(|value| !value.is_empty());
         let required = |name| given(name).ok_or(EnvironmentError::Missing { name });
@@ -87,7 +87,7 @@ impl Options {
         };
         let truth = |name| given(name).is_some_and(|value| value == "1" || value == "true");
         let endpoint = required("MESOS_AGENT_ENDPOINT")?;
-        // The second is what Mesos called it before.
+        // `SSL_ENABLED` is the name that older Mesos versions used.
         let speaks_tls = truth("LIBPROCESS_SSL_ENABLED") || truth("SSL_ENABLED");
         let scheme = if speaks_tls { "https" } else { "http" };
         let pid = given("MESOS_SLAVE_PID").unwrap_or_default();
@@ -130,7 +130,7 @@ mod tests {
     }
 
     #[test]
-    fn defaults_are_those_of_an_agent_that_says_little() {
+    fn optional_variables_have_defaults() {
         let options = environment(&[]).unwrap();
         assert_eq!(options.agent_url, "http://10.0.0.1:5051/slave(1)");
         assert_eq!(options.sandbox, PathBuf::from("/d"));
@@ -140,7 +140,7 @@ mod tests {
     }
 
     #[test]
-    fn everything_can_be_said() {
+    fn optional_variables_override_defaults() {
         let options = environment(&[
             ("MESOS_SLAVE_PID", "slave(2)@10.0.0.1:5051"),
             ("LIBPROCESS_SSL_ENABLED", "1"),
@@ -159,10 +159,13 @@ mod tests {
     }
 
     #[test]
-    fn what_is_wrong_is_named() {
+    fn error_names_the_missing_or_invalid_variable() {
         let error = environment(&[("MESOS_AGENT_ENDPOINT", "")]).unwrap_err().to_string();
         assert!(error.contains("MESOS_AGENT_ENDPOINT is not set"), "{error}");
         let error = environment(&[("MESOS_RECOVERY_TIMEOUT", "soon")]).unwrap_err().to_string();
-        assert!(error.contains("MESOS_RECOVERY_TIMEOUT is 'soon', not a duration"), "{error}");
+        assert!(
+            error.contains("'soon' for environment variable MESOS_RECOVERY_TIMEOUT: expected a duration"),
+            "{error}"
+        );
     }
 }

@@ -1,9 +1,10 @@
-//! What an executor says in the error output that it shares with its tasks.
+//! The executor's messages on stderr, which it shares with its tasks.
 
 use std::io::{self, Write};
 
-/// Writes a line at once: in pieces, as `eprintln!` does it, what a task prints could come between them.
+/// Writes a line to stderr in a single write. `eprintln!` uses several writes, which could interleave with a
+/// task's output.
 pub(crate) fn say(line: &str) {
-    // There is nowhere left to say that this failed.
+    // There is nowhere to report a failure.
     let _ = io::stderr().write_all(format!("{line}\n").as_bytes());
 }

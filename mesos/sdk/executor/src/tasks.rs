@@ -1,4 +1,4 @@
-//! What the bundled executors say about tasks.
+//! Task helpers shared by the bundled executors.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -6,27 +6,27 @@ use std::time::Duration;
 use mesos_api::v1::framework_info::capability;
 use mesos_api::v1::{CommandInfo, ExecutorId, FrameworkInfo, KillPolicy, TaskId, TaskState, TaskStatus};
 
-/// How long a task may take to end after it was asked to, if nobody says otherwise.
+/// The default time between SIGTERM and SIGKILL.
 pub(crate) const KILL_GRACE_PERIOD: Duration = Duration::from_secs(3);
 
-/// How long an executor whose work is done, and that has an agent, waits for acknowledgements.
+/// How long a connected executor waits for acknowledgements after its tasks have terminated.
 pub(crate) const ACKNOWLEDGEMENT_WAIT_MAX: Duration = Duration::from_secs(60);
 
-/// The same when it is shutting down, and perhaps nobody is there to acknowledge anything.
+/// The acknowledgement timeout during shutdown, when no acknowledgement may ever arrive.
 pub(crate) const LAST_ACKNOWLEDGEMENT_WAIT_MAX: Duration = Duration::from_secs(1);
 
-/// The grace period of a kill: the call's own, or the task's.
+/// Returns the grace period of a kill: the call's, the task's or the default, in that order.
 pub(crate) fn grace_period(call: Option<&KillPolicy>, task: Option<&KillPolicy>) -> Duration {
     asked_grace_period(call, task).unwrap_or(KILL_GRACE_PERIOD)
 }
 
-/// The same, if one of them has any.
+/// Returns the grace period that the call or else the task specifies, if any.
 pub(crate) fn asked_grace_period(call: Option<&KillPolicy>, task: Option<&KillPolicy>) -> Option<Duration> {
     let period = [call, task].into_iter().flatten().find_map(|policy| policy.grace_period.as_ref())?;
     Some(Duration::from_nanos(u64::try_from(period.nanoseconds).unwrap_or(0)))
 }
 
-/// The variables that a command itself brings. Secrets cannot be resolved here and are left out.
+/// Returns a command's own environment variables. Secrets cannot be resolved here and are omitted.
 pub(crate) fn environment(command: &CommandInfo) -> BTreeMap<String, String> {
     let variables = command.environment.iter().flat_map(|environment| &environment.variables);
     variables
@@ -36,7 +36,7 @@ pub(crate) fn environment(command: &CommandInfo) -> BTreeMap<String, String> {
         .collect()
 }
 
-/// Whether the framework wants to hear of `TASK_KILLING`.
+/// Returns whether the framework supports `TASK_KILLING` updates.
 pub(crate) fn wants_killing(framework: &FrameworkInfo) -> bool {
     framework.capabilities.iter().any(|c| c.r#type() == capability::Type::TaskKillingState)
 }
@@ -50,7 +50,7 @@ pub(crate) fn status(executor_id: &ExecutorId, task_id: &TaskId, state: TaskStat
     }
 }
 
-/// What a wait status says in words.
+/// Formats a wait status for a status message.
 pub(crate) fn describe(wait_status: i32) -> String {
     let signal = wait_status & 0x7f;
     if signal == 0 {
@@ -60,7 +60,7 @@ pub(crate) fn describe(wait_status: i32) -> String {
     format!("terminated with signal {}{core}", signal_name(signal))
 }
 
-/// The names that `strsignal` gives.
+/// Returns the signal's name, as `strsignal` would.
 fn signal_name(signal: i32) -> String {
     const NAMES: [&str; 31] = [
         "Hangup",
@@ -106,7 +106,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn wait_statuses_are_put_into_words() {
+    fn wait_statuses_are_formatted() {
         for (wait_status, words) in [
             (0, "exited with status 0"),
             (3 << 8, "exited with status 3"),
@@ -120,7 +120,7 @@ mod tests {
     }
 
     #[test]
-    fn grace_period_of_the_call_wins() {
+    fn grace_period_of_the_call_takes_precedence() {
         let policy = |nanoseconds| KillPolicy { grace_period: Some(DurationInfo { nanoseconds }) };
         let (one, two, negative) = (policy(1), policy(2), policy(-1));
         assert_eq!(grace_period(Some(&one), Some(&two)), Duration::from_nanos(1));

@@ -1,4 +1,4 @@
-//! An agent of which a test decides what it says.
+//! A fake agent that tests control.
 
 mod fixture;
 
@@ -17,18 +17,18 @@ pub(crate) use fixture::{Fixture, health_check, shell, task};
 
 use crate::{Executor, Options, RunError, run};
 
-/// Longer than any step of a test takes.
+/// Timeout for any step of a test.
 const PATIENCE: Duration = Duration::from_secs(30);
 
 struct FakeAgentProcess {
     calls: mpsc::UnboundedSender<Call>,
     stream: Option<(Writer, ContentType)>,
-    /// What is answered to subscriptions instead, first to last.
+    /// Error responses for the next subscriptions, in order.
     refusals: Vec<Response>,
     nested: Vec<Nested>,
 }
 
-/// A nested container that does what a test says.
+/// A fake nested container.
 struct Nested {
     id: ContainerId,
     command: String,
@@ -82,7 +82,8 @@ impl FakeAgentProcess {
         Response::stream(content_type.name(), reader).into()
     }
 
-    /// A session ends at once if its command is a number, else with its connection.
+    /// Starts a session. It exits immediately if its command is a number, and otherwise when its connection
+    /// closes.
     fn session(
         &mut self,
         cx: &mut Context<Self>,
@@ -104,8 +105,9 @@ impl FakeAgentProcess {
         Response::stream("application/recordio", reader).into()
     }
 
-    /// Runs containers by their command: a number is the wait status they end with at once, `refuse`
-    /// is not launched, `stubborn` ends by SIGKILL only, and all others by any signal.
+    /// Handles an operator call. A container's command selects its behavior: a number exits immediately with
+    /// that wait status, `refuse` fails to launch, `stubborn` exits only on SIGKILL, and any other exits on
+    /// any signal.
     fn operate(&mut self, cx: &mut Context<Self>, request: &Request) -> Reply {
         let call: agent::Call = json::from_slice(&request.body).unwrap();
         if let Some(launch) = call.launch_nested_container_session {
@@ -206,10 +208,10 @@ impl FakeAgent {
     }
 
     pub(crate) async fn next_call(&mut self) -> Call {
-        tokio::time::timeout(PATIENCE, self.calls.recv()).await.expect("a call comes").unwrap()
+        tokio::time::timeout(PATIENCE, self.calls.recv()).await.expect("a call arrives in time").unwrap()
     }
 
-    /// Takes the subscription and confirms it.
+    /// Receives the subscription and confirms it.
     pub(crate) async fn subscribe(&mut self) -> call::Subscribe {
         let call = self.next_call().await;
         assert_eq!(
@@ -245,7 +247,8 @@ impl FakeAgent {
         self.event(event::Type::LaunchGroup, Event { launch_group, ..Default::default() }).await;
     }
 
-    /// The signals that containers with this command got, and whether they were removed.
+    /// Returns, for each container with this command, the signals that it received and whether it was
+    /// removed.
     pub(crate) async fn nested(&self, command: &'static str) -> Vec<(Vec<i32>, bool)> {
         let found = self.process.ask(move |p, _| {
             let mine = p.nested.iter().filter(|nested| nested.command == command);
@@ -254,7 +257,7 @@ impl FakeAgent {
         found.await.unwrap()
     }
 
-    /// Ends the newest container with this command.
+    /// Terminates the newest container with this command.
     pub(crate) async fn end(&self, command: &'static str, exit_status: i32) {
         let ended = self.process.ask(move |p, _| {
             let mut mine = p.nested.iter_mut().filter(|nested| nested.command == command);
@@ -281,7 +284,7 @@ impl FakeAgent {
         self.event(event::Type::Acknowledged, Event { acknowledged, ..Default::default() }).await;
     }
 
-    /// The next update, which must be of this state.
+    /// Returns the next update, asserting that it has this state.
     pub(crate) async fn update(&mut self, state: TaskState) -> TaskStatus {
         let call = self.next_call().await;
         let status = call.update.unwrap_or_else(|| panic!("an update, not {:?}", call.r#type)).status;
@@ -290,20 +293,20 @@ impl FakeAgent {
         status
     }
 
-    /// The next update, which must be of this state, acknowledged.
+    /// Acknowledges and returns the next update, asserting that it has this state.
     pub(crate) async fn expect(&mut self, state: TaskState) -> TaskStatus {
         let status = self.update(state).await;
         self.acknowledge(&status).await;
         status
     }
 
-    /// Breaks the stream of events.
+    /// Breaks the event stream.
     pub(crate) async fn disconnect(&self) {
         self.process.ask(|p, _| p.stream.take().map(|(writer, _)| writer.fail("gone"))).await.unwrap();
     }
 }
 
-/// Waits for an executor to end.
+/// Waits for an executor to exit.
 pub(crate) async fn ended(running: JoinHandle<Result<(), RunError>>) -> Result<(), RunError> {
-    tokio::time::timeout(PATIENCE, running).await.expect("the executor ends").unwrap()
+    tokio::time::timeout(PATIENCE, running).await.expect("the executor exits in time").unwrap()
 }

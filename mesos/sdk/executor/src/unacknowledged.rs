@@ -1,9 +1,9 @@
-//! What the agent may not know: told again when the executor subscribes anew.
+//! Tasks and updates that the agent may not have recorded, which are resent on resubscription.
 
 use mesos_api::v1::executor::call::{Subscribe, Update};
 use mesos_api::v1::{TaskId, TaskInfo, TaskStatus};
 
-/// Tasks and updates that no acknowledgement has confirmed, in the order in which they came.
+/// Unacknowledged tasks and updates, oldest first.
 #[derive(Debug, Default)]
 pub(crate) struct Unacknowledged {
     tasks: Vec<TaskInfo>,
@@ -20,13 +20,13 @@ impl Unacknowledged {
         self.updates.push(Update { status: status.clone() });
     }
 
-    /// An acknowledged update shows that the agent has written down its task as well.
+    /// Records an acknowledgement, which implies that the agent has also recorded the update's task.
     pub(crate) fn acknowledged(&mut self, task_id: &TaskId, uuid: &[u8]) {
         self.tasks.retain(|task| task.task_id != *task_id);
         self.updates.retain(|update| update.status.uuid() != uuid);
     }
 
-    /// Forgets an update that the agent will never take.
+    /// Drops an update that the agent rejected permanently.
     pub(crate) fn refused(&mut self, uuid: &[u8]) {
         self.updates.retain(|update| update.status.uuid() != uuid);
     }
@@ -49,7 +49,7 @@ mod tests {
     }
 
     #[test]
-    fn first_acknowledgement_confirms_the_task_and_each_its_update() {
+    fn acknowledgement_confirms_its_update_and_its_task() {
         let mut unacknowledged = Unacknowledged::default();
         unacknowledged.launched(&task("a"));
         unacknowledged.launched(&task("b"));

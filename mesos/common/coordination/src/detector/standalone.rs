@@ -1,4 +1,4 @@
-//! Masters that nobody elects.
+//! Leader detection without an election.
 
 use std::net::SocketAddr;
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -8,7 +8,7 @@ use mesos_api::v1::MasterInfo;
 
 use super::{Detected, DetectorError, Leader, MasterDetector, Tell};
 
-/// The master is who was appointed: the one at an address, or the one that is alone.
+/// A detector whose leader is appointed: either the master at a fixed address, or a single local master.
 #[derive(Default)]
 pub struct StandaloneDetector {
     state: Mutex<State>,
@@ -21,27 +21,27 @@ struct State {
 }
 
 impl StandaloneDetector {
-    /// The master at this address.
+    /// Creates a detector for the master at `address`.
     pub fn new(address: SocketAddr) -> Self {
         let detector = Self::default();
         detector.state().leader = Some(Leader { pid: Upid::new("master", address), info: None });
         detector
     }
 
-    /// Looks up the address of a master: `host:port`.
+    /// Resolves a master's `host:port` and creates a detector for it.
     ///
     /// # Errors
     ///
-    /// When it is not of that form, or has no address.
+    /// Fails if `master` is malformed or does not resolve.
     pub async fn lookup(master: &str) -> Result<Self, DetectorError> {
         let invalid = |reason: String| DetectorError { master: master.to_owned(), reason };
         let found = tokio::net::lookup_host(master).await.map_err(|error| invalid(error.to_string()))?;
-        // Masters of before IPv6 can only be reached over IPv4.
+        // Prefer IPv4: masters that predate IPv6 support are reachable only that way.
         let address = found.min_by_key(SocketAddr::is_ipv6);
-        address.map(Self::new).ok_or_else(|| invalid("it has no address".to_owned()))
+        address.map(Self::new).ok_or_else(|| invalid("the host name resolves to no address".to_owned()))
     }
 
-    /// From now on this master leads, or none. One that does not say where it is counts as none.
+    /// Sets or clears the leader. A master without a valid PID counts as no leader.
     pub fn appoint(&self, master: Option<MasterInfo>) {
         let leader = master.and_then(|info| Leader::new(info).ok());
         let mut state = self.state();

@@ -1,22 +1,23 @@
-//! Members and the names of their nodes.
+//! Group members and their node names.
 
 /// A member of a group.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Member {
-    /// What kind of member it is.
+    /// The kind of member.
     pub label: Option<String>,
-    /// Older members have lower numbers.
+    /// The sequence number. Older members have lower numbers.
     pub sequence: i64,
-    /// What it says about itself.
+    /// The data that the member publishes.
     pub data: Vec<u8>,
 }
 
-/// The name of a node without its number: ZooKeeper adds that.
+/// Returns the node name without the sequence number, which ZooKeeper appends.
 pub(super) fn prefix(label: Option<&str>) -> String {
     label.map(|label| format!("{label}_")).unwrap_or_default()
 }
 
-/// Label and number from the name of a node; `None` for what is no member, such as a group below this one.
+/// Parses a node name into its label and sequence number. Returns `None` for a node that is not a member,
+/// such as a nested group.
 pub(super) fn parse(name: &str) -> Option<(Option<&str>, i64)> {
     let (label, number) = match name.rsplit_once('_') {
         Some((label, number)) => (Some(label), number),
@@ -30,7 +31,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn names_are_those_of_mesos() {
+    fn node_names_match_mesos() {
         assert_eq!(parse("json.info_0000000012"), Some((Some("json.info"), 12)));
         assert_eq!(parse("0000000003"), Some((None, 3)));
         assert_eq!(parse("log_replicas"), None);

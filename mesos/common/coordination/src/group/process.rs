@@ -1,4 +1,4 @@
-//! The actor that keeps a session with ZooKeeper.
+//! The actor that maintains the ZooKeeper session.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -12,7 +12,7 @@ use super::session::{self, Problem};
 use super::{GroupError, GroupState, Member, Standing};
 use crate::url::ZooKeeperUrl;
 
-/// How long a server may take to hear that we leave.
+/// Timeout for closing the session when leaving the group.
 const GOODBYE_MAX: Duration = Duration::from_secs(2);
 
 type TellState = Box<dyn FnMut(GroupState) + Send>;
@@ -21,19 +21,19 @@ pub(crate) struct GroupProcess {
     url: ZooKeeperUrl,
     session_timeout: Duration,
     session: Session,
-    /// Counts the sessions, so that what comes late from an old one is told apart.
+    /// Incremented for each session, so that late results from an earlier one can be ignored.
     number: u64,
     backoff: Backoff,
     seats: Vec<Seat>,
     watchers: Vec<TellState>,
-    /// Who asks for the name of the group, each with a proposal.
+    /// Pending requests for the group's name, each with its proposed name.
     naming: Vec<(String, Promise<String>)>,
-    /// What the watchers were told last.
+    /// The state last reported to the watchers.
     state: GroupState,
 }
 
 enum Session {
-    /// It is being opened, or will be.
+    /// A connection attempt is in progress or scheduled.
     Opening,
     Open {
         client: Client,
@@ -43,7 +43,7 @@ enum Session {
     Left,
 }
 
-/// Somebody who is a member whenever that is possible.
+/// A requested membership, which is re-created whenever it is lost.
 pub(super) struct Seat {
     label: Option<String>,
     data: Vec<u8>,
@@ -74,7 +74,7 @@ impl Process for GroupProcess {
 impl GroupProcess {
     pub(super) fn new(url: ZooKeeperUrl, session_timeout: Duration) -> Self {
         Self {
-            state: GroupState::Unknown(format!("{url} is not reached yet")),
+            state: GroupState::Unknown(format!("not yet connected to {url}")),
             url,
             session_timeout,
             session: Session::Opening,
@@ -97,7 +97,7 @@ impl GroupProcess {
     pub(super) fn watch(&mut self, cx: &mut Context<Self>, mut tell: TellState) {
         tell(self.state.clone());
         self.watchers.push(tell);
-        // Nobody looks for nobody.
+        // Members are listed only once there is a watcher.
         if self.watchers.len() == 1 {
             self.look(cx);
         }
@@ -142,7 +142,7 @@ impl GroupProcess {
         let number = self.number;
         let connected = session::connect(self.url.clone(), self.session_timeout);
         cx.run(connected, move |group, cx, connected| match connected {
-            // It closes when it is dropped.
+            // Dropping the client closes the stale session.
             _ if group.number != number => {}
             Ok(client) => group.connected(cx, client),
             Err(problem) => group.end(cx, number, problem),
@@ -151,7 +151,7 @@ impl GroupProcess {
 
     fn connected(&mut self, cx: &mut Context<Self>, client: Client) {
         let timeout = stout::duration::format(client.session_timeout());
-        info!(url = %self.url, session = %client.session_id(), timeout, "opened a session with ZooKeeper");
+        info!(url = %self.url, session = %client.session_id(), timeout, "opened ZooKeeper session");
         let number = self.number;
         let over = session::over(&client, cx.node().clock().clone());
         cx.run(over, move |group, cx, reason| group.end(cx, number, Problem::Passing(reason)));
@@ -161,18 +161,18 @@ impl GroupProcess {
         self.look(cx);
     }
 
-    /// The session is over, or there was none.
+    /// Handles the end of a session or a failed connection attempt.
     fn end(&mut self, cx: &mut Context<Self>, number: u64, problem: Problem) {
         if self.number != number {
             return;
         }
         self.number += 1;
-        // One that was good for a while is opened again at once.
+        // Reconnect without backoff if the session lasted at least one session timeout.
         let was_good =
             matches!(self.session, Session::Open { since, .. } if cx.now() - since >= self.session_timeout);
         match problem {
             Problem::Passing(reason) => {
-                warn!(url = %self.url, reason, "there is no session with ZooKeeper");
+                warn!(url = %self.url, reason, "ZooKeeper session unavailable; retrying");
                 self.session = Session::Opening;
                 self.seats.iter_mut().for_each(|seat| seat.lose(&reason));
                 self.tell(GroupState::Unknown(reason));
@@ -193,7 +193,8 @@ impl GroupProcess {
         }
     }
 
-    /// Runs a piece of work in the session, if there is one. What comes of it counts as long as the session does.
+    /// Runs an operation in the current session, if any. The result is discarded if the session has ended in
+    /// the meantime.
     fn work<F, T>(
         &mut self,
         cx: &mut Context<Self>,
@@ -224,7 +225,7 @@ impl GroupProcess {
         });
     }
 
-    /// Notices that somebody removes a member of ours.
+    /// Watches the node of one of this group's memberships, and rejoins if it is deleted.
     fn stay(&mut self, cx: &mut Context<Self>, index: usize, path: String) {
         let stay = |_: &Self, client| session::stay(client, path.clone());
         let path = path.clone();
@@ -238,7 +239,7 @@ impl GroupProcess {
                 });
             }
             None => {
-                group.seats[index].lose(&format!("somebody removed {path}"));
+                group.seats[index].lose(&format!("node {path} was deleted"));
                 group.enter(cx, index);
             }
         });

@@ -1,4 +1,4 @@
-//! What is done in a session with ZooKeeper.
+//! Operations on a ZooKeeper session.
 
 use std::future::Future;
 use std::time::Duration;
@@ -9,15 +9,15 @@ use zookeeper_client::{Acl, Acls, Client, CreateMode, Error, OneshotWatcher, Ses
 use super::member::{self, Member};
 use crate::url::ZooKeeperUrl;
 
-/// A group with more members is not what it should be; these are the oldest ones.
+/// Limit on the number of members read. A larger group is abnormal, and only its oldest members are returned.
 const MEMBERS_MAX: usize = 1000;
 
-/// What has gone wrong.
+/// An error from a ZooKeeper operation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Problem {
-    /// Another try may help.
+    /// A retry may succeed.
     Passing(String),
-    /// No other try will help.
+    /// Retrying cannot succeed.
     Lasting(String),
 }
 
@@ -35,7 +35,7 @@ impl Problem {
 
 /// Opens a session.
 pub(super) async fn connect(url: ZooKeeperUrl, timeout: Duration) -> Result<Client, Problem> {
-    // What the oldest servers understand is enough, and later ones do, too.
+    // The oldest supported protocol version is sufficient, and newer servers accept it too.
     let connector = Client::connector().with_server_version(3, 4, 0).with_session_timeout(timeout);
     let connector = match url.credentials() {
         Some(credentials) => connector.with_auth("digest", credentials.as_bytes()),
@@ -46,16 +46,18 @@ pub(super) async fn connect(url: ZooKeeperUrl, timeout: Duration) -> Result<Clie
     connected.map_err(|error| match error {
         Error::Timeout | Error::NoHosts | Error::ConnectionLoss => {
             let wait = stout::duration::format(timeout);
-            Problem::Passing(format!("no ZooKeeper server at {servers} has let us in within {wait}"))
+            Problem::Passing(format!("failed to connect to a ZooKeeper server at {servers} within {wait}"))
         }
-        error => Problem::new(&format!("no session with ZooKeeper at {servers}"), &error),
+        error => Problem::new(&format!("failed to open a ZooKeeper session at {servers}"), &error),
     })
 }
 
-/// Ready when the session is over, or ZooKeeper may have ended it because it has not heard from us.
+/// Completes when the session has ended, or may have expired because the connection has been down for too
+/// long.
 ///
-/// The client takes a connection on which nothing comes for broken after two fifths of the session's timeout;
-/// half of it is ours to find another server in. The rest is for whoever is late: nobody else may lead before we know.
+/// The client declares a silent connection broken after two fifths of the session timeout. Another half of
+/// the timeout is allowed for reconnecting to a server. The remainder is a safety margin: a leader must
+/// notice the loss before another master can be elected.
 pub(super) fn over(client: &Client, clock: Clock) -> impl Future<Output = String> + Send + use<> {
     let grace = client.session_timeout() / 2;
     let mut states = client.state_watcher();
@@ -65,11 +67,11 @@ pub(super) fn over(client: &Client, clock: Clock) -> impl Future<Output = String
             state = match state {
                 SessionState::Disconnected => match clock.timeout(grace, states.changed()).await {
                     Some(state) => state,
-                    None => return "the connection to ZooKeeper is lost for too long".to_owned(),
+                    None => return "timed out reconnecting to ZooKeeper".to_owned(),
                 },
-                SessionState::Expired => return "the session with ZooKeeper has expired".to_owned(),
+                SessionState::Expired => return "the ZooKeeper session expired".to_owned(),
                 state if state.is_terminated() => {
-                    return format!("the session with ZooKeeper is over: {state}");
+                    return format!("the ZooKeeper session ended: {state}");
                 }
                 _ => states.changed().await,
             }
@@ -77,7 +79,7 @@ pub(super) fn over(client: &Client, clock: Clock) -> impl Future<Output = String
     }
 }
 
-/// Waits until a closed session is known to be so.
+/// Closes the session and waits until it has terminated.
 pub(super) async fn closed(client: Client) {
     let mut states = client.state_watcher();
     drop(client);
@@ -86,10 +88,10 @@ pub(super) async fn closed(client: Client) {
     }
 }
 
-/// Makes a member, and everything above it; gives its number and its path.
+/// Creates a member node and its ancestors. Returns the node's sequence number and path.
 ///
-/// When the connection breaks meanwhile nobody knows whether there is one now: the session must end, so that there is
-/// none.
+/// If the connection breaks during the request, the node may or may not exist. The caller must then end the
+/// session, which removes it.
 pub(super) async fn enter(
     client: Client,
     url: ZooKeeperUrl,
@@ -105,7 +107,7 @@ pub(super) async fn enter(
     Ok((sequence.into_i64(), format!("{path}{sequence}")))
 }
 
-/// Makes the node of a group, and everything above it; gives who may do what with its nodes.
+/// Creates the group's node and its ancestors. Returns the ACLs for the group's nodes.
 async fn make_group(client: &Client, url: &ZooKeeperUrl) -> Result<Vec<Acl>, Error> {
     let everybody = if url.credentials().is_some() { Acls::anyone_read() } else { Acls::anyone_all() };
     let creator = url.credentials().map(|_| Acls::creator_all());
@@ -115,7 +117,8 @@ async fn make_group(client: &Client, url: &ZooKeeperUrl) -> Result<Vec<Acl>, Err
     Ok(acls)
 }
 
-/// The data of the node of a group, which the first who finds none sets.
+/// Returns the data of the group's node, first setting it to `proposal` if it is empty. The first writer
+/// wins.
 pub(super) async fn name(client: Client, url: ZooKeeperUrl, proposal: String) -> Result<String, Problem> {
     let problem = |error| Problem::new(&format!("failed to name {}", url.path()), &error);
     make_group(&client, &url).await.map_err(problem)?;
@@ -131,15 +134,14 @@ pub(super) async fn name(client: Client, url: ZooKeeperUrl, proposal: String) ->
     }
 }
 
-/// Looks whether a member is still there; the watcher tells when to look again.
+/// Checks whether a member node still exists. If so, returns a watcher that fires when it changes.
 pub(super) async fn stay(client: Client, path: String) -> Result<Option<OneshotWatcher>, Problem> {
     let found = again(|| client.check_and_watch_stat(&path)).await;
-    let (stat, watcher) =
-        found.map_err(|error| Problem::new(&format!("failed to look at {path}"), &error))?;
+    let (stat, watcher) = found.map_err(|error| Problem::new(&format!("failed to check {path}"), &error))?;
     Ok(stat.map(|_| watcher))
 }
 
-/// The members of a group, the oldest first; the watcher tells when to look again.
+/// Returns the members of a group, oldest first, and a watcher that fires when they change.
 pub(super) async fn look(client: Client, path: String) -> Result<(Vec<Member>, OneshotWatcher), Problem> {
     let problem = |error| Problem::new(&format!("failed to read {path}"), &error);
     let (names, watcher) = loop {
@@ -147,7 +149,7 @@ pub(super) async fn look(client: Client, path: String) -> Result<(Vec<Member>, O
             Err(Error::NoNode) => {}
             listed => break listed.map_err(problem)?,
         }
-        // Nobody has ever joined.
+        // The group's node does not exist until the first member joins.
         let (stat, watcher) = again(|| client.check_and_watch_stat(&path)).await.map_err(problem)?;
         if stat.is_none() {
             return Ok((Vec::new(), watcher));
@@ -160,7 +162,7 @@ pub(super) async fn look(client: Client, path: String) -> Result<(Vec<Member>, O
     for ((label, sequence), name) in found.into_iter().take(MEMBERS_MAX) {
         match again(|| client.get_data(&format!("{path}/{name}"))).await {
             Ok((data, _)) => members.push(Member { label: label.map(str::to_owned), sequence, data }),
-            // It left meanwhile, which the watcher tells, too.
+            // The member left in the meantime, which also fires the watcher.
             Err(Error::NoNode) => {}
             Err(error) => return Err(problem(error)),
         }
@@ -168,15 +170,15 @@ pub(super) async fn look(client: Client, path: String) -> Result<(Vec<Member>, O
     Ok((members, watcher))
 }
 
-/// Waits until it is time to look again.
+/// Waits for a watcher to fire.
 ///
-/// A watcher panics when its session ends without a word, as it does with the runtime. It so has a task there, which ends,
-/// too; and whoever looks again then finds out what is wrong.
+/// A watcher panics if its session ends without an event, as happens at runtime shutdown. It therefore runs
+/// in its own task, which shuts down with the runtime. The caller's next read reports any error.
 pub(super) async fn changed(watcher: OneshotWatcher) {
     let _ = tokio::spawn(watcher.changed()).await;
 }
 
-/// Reads again as often as the connection breaks: the next try waits for another one, or the end of the session.
+/// Retries a read after each connection loss. A retry blocks until the client reconnects or the session ends.
 async fn again<T, F: Future<Output = Result<T, Error>>>(read: impl Fn() -> F) -> Result<T, Error> {
     loop {
         match read().await {

@@ -1,4 +1,4 @@
-//! Servers that are none, or none any more.
+//! Servers that are unresponsive or do not speak the ZooKeeper protocol.
 
 use libprocess::Node;
 use mesos_coordination::{Group, GroupState, find};
@@ -7,7 +7,7 @@ use mesos_testing::ZooKeeper;
 use crate::proxy::{Mode, Proxy};
 use crate::rig::{SESSION_TIMEOUT, Told};
 
-/// A server that answers nothing or nonsense is told by its address, and no obstacle once it is mended.
+/// Checks that the error names the faulty server's address, and that the group recovers once the server does.
 async fn check(mode: Mode) {
     let Some(zookeeper) = ZooKeeper::shared() else { return };
     let proxy = Proxy::start(&zookeeper.url("")).await;
@@ -15,7 +15,7 @@ async fn check(mode: Mode) {
     let url = proxy.url("/bad");
     let node = Node::builder().start().await.unwrap();
     let problem = find(&node, &url.parse().unwrap(), SESSION_TIMEOUT).await.unwrap_err().to_string();
-    assert!(problem.contains(&url) && problem.contains("nobody was found within 6secs: "), "{problem}");
+    assert!(problem.contains(&url) && problem.contains("no leader found within 6secs: "), "{problem}");
     let group = Group::start(&node, url.parse().unwrap(), SESSION_TIMEOUT);
     let (mut states, tell) = Told::new();
     group.watch(tell);
@@ -26,7 +26,7 @@ async fn check(mode: Mode) {
     states.until(named).await;
     proxy.set(Mode::Forward);
     states.until(|state| matches!(state, GroupState::Known(_)).then_some(())).await;
-    // The same in the middle of a session.
+    // Repeat the failure during an open session.
     proxy.set(mode);
     states.until(named).await;
     proxy.set(Mode::Forward);
@@ -34,11 +34,11 @@ async fn check(mode: Mode) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn silent_server_is_named_and_no_obstacle_later() {
+async fn silent_server_is_reported_and_group_recovers() {
     check(Mode::Silent).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn server_that_talks_nonsense_is_named_and_no_obstacle_later() {
+async fn server_sending_garbage_is_reported_and_group_recovers() {
     check(Mode::Garbage).await;
 }

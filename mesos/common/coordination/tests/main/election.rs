@@ -1,4 +1,4 @@
-//! Masters and those who follow them.
+//! Leader election and detection.
 
 use mesos_coordination::{Candidacy, MasterAddress, MasterContender, find};
 use mesos_testing::ZooKeeper;
@@ -8,7 +8,7 @@ use crate::proxy::{Mode, Proxy};
 use crate::rig::{Candidate, SESSION_TIMEOUT, Told, port, watch};
 
 #[tokio::test(flavor = "multi_thread")]
-async fn oldest_candidate_leads_and_the_next_one_follows_when_it_withdraws() {
+async fn oldest_candidate_leads_and_next_takes_over_on_withdrawal() {
     let Some(zookeeper) = ZooKeeper::shared() else { return };
     let url = zookeeper.url("/election/oldest");
     let first = Candidate::enter(&url, 1).await;
@@ -24,7 +24,7 @@ async fn oldest_candidate_leads_and_the_next_one_follows_when_it_withdraws() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn nodes_are_those_of_mesos() {
+async fn zookeeper_nodes_match_mesos() {
     let Some(zookeeper) = ZooKeeper::shared() else { return };
     let url = zookeeper.url("/election/nodes");
     let _master = Candidate::enter(&url, 5050).await;
@@ -40,9 +40,9 @@ async fn nodes_are_those_of_mesos() {
     }
 }
 
-/// A leader must know that it leads no more before anybody else does.
+/// A leader must learn that it has lost leadership before a new leader is detected.
 #[tokio::test(flavor = "multi_thread")]
-async fn leader_that_is_cut_off_loses_its_candidacy_before_another_one_leads() {
+async fn partitioned_leader_loses_candidacy_before_failover() {
     let Some(zookeeper) = ZooKeeper::shared() else { return };
     let path = "/election/cut";
     let proxy = Proxy::start(&zookeeper.url("")).await;
@@ -52,8 +52,10 @@ async fn leader_that_is_cut_off_loses_its_candidacy_before_another_one_leads() {
     assert_eq!(leader.until(port).await, 1);
     proxy.set(Mode::Silent);
     let lost = async {
-        let Candidacy::Lost(reason) = first.told.next().await else { panic!("the candidacy is lost") };
-        assert!(reason.contains("lost for too long"), "{reason}");
+        let Candidacy::Lost(reason) = first.told.next().await else {
+            panic!("expected the candidacy to be lost")
+        };
+        assert!(reason.contains("timed out reconnecting"), "{reason}");
         std::time::Instant::now()
     };
     let followed = async {
@@ -61,8 +63,8 @@ async fn leader_that_is_cut_off_loses_its_candidacy_before_another_one_leads() {
         std::time::Instant::now()
     };
     let (lost, followed) = tokio::join!(lost, followed);
-    assert!(lost < followed, "two led for {:?}", lost - followed);
-    // Back again, it is the youngest.
+    assert!(lost < followed, "there were two leaders for {:?}", lost - followed);
+    // After reconnecting, it is the youngest candidate.
     proxy.set(Mode::Forward);
     assert_eq!(first.told.next().await, Candidacy::Entered);
     second.contender.withdraw().await.unwrap();
@@ -70,7 +72,7 @@ async fn leader_that_is_cut_off_loses_its_candidacy_before_another_one_leads() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn followers_need_no_password_and_candidates_do() {
+async fn only_candidates_need_credentials() {
     let Some(zookeeper) = ZooKeeper::shared() else { return };
     let url = zookeeper.url("/secret/election");
     let master = Candidate::enter(&url.replace("zk://", "zk://ops:secret@"), 1).await;
@@ -79,16 +81,18 @@ async fn followers_need_no_password_and_candidates_do() {
     let group = mesos_coordination::Group::start(&master.node, wrong.parse().unwrap(), SESSION_TIMEOUT);
     let (mut told, tell) = Told::new();
     mesos_coordination::ZooKeeperContender::new(group).contend(crate::rig::info(2), Box::new(tell));
-    let Candidacy::Failed(reason) = told.next().await else { panic!("the candidate is refused") };
+    let Candidacy::Failed(reason) = told.next().await else {
+        panic!("expected the candidate to be rejected")
+    };
     assert!(reason.contains("/secret/election") && reason.contains("not authorized"), "{reason}");
     assert!(!reason.contains("wrong"), "{reason}");
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn whoever_asks_once_is_told_that_nobody_leads() {
+async fn find_reports_that_no_master_is_elected() {
     let Some(zookeeper) = ZooKeeper::shared() else { return };
     let node = libprocess::Node::builder().start().await.unwrap();
     let MasterAddress::ZooKeeper(url) = zookeeper.url("/election/nobody").parse().unwrap() else { panic!() };
     let problem = find(&node, &url, SESSION_TIMEOUT).await.unwrap_err().to_string();
-    assert!(problem.ends_with("nobody was found within 6secs: no master is elected"), "{problem}");
+    assert!(problem.ends_with("no leader found within 6secs: no master is elected"), "{problem}");
 }

@@ -1,4 +1,4 @@
-//! Groups of others than masters.
+//! Groups whose members are not masters.
 
 use std::sync::Arc;
 
@@ -17,7 +17,7 @@ fn known(state: &GroupState) -> Option<Arc<[Member]>> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn members_see_each_other_and_what_they_say() {
+async fn members_see_each_other_and_their_data() {
     let Some(zookeeper) = ZooKeeper::shared() else { return };
     let url = zookeeper.url("/groups/replicas");
     let node = Node::builder().start().await.unwrap();
@@ -41,7 +41,7 @@ async fn members_see_each_other_and_what_they_say() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn member_that_somebody_removes_knows_and_comes_back() {
+async fn deleted_member_is_notified_and_rejoins() {
     let Some(zookeeper) = ZooKeeper::shared() else { return };
     let url = zookeeper.url("/groups/removed");
     let node = Node::builder().start().await.unwrap();
@@ -51,7 +51,7 @@ async fn member_that_somebody_removes_knows_and_comes_back() {
     assert_eq!(standing.next().await, Standing::Member(0));
     let client = Client::connect(url.trim_start_matches("zk://")).await.unwrap();
     client.delete("/x_0000000000", None).await.unwrap();
-    let reason = "somebody removed /groups/removed/x_0000000000".to_owned();
+    let reason = "node /groups/removed/x_0000000000 was deleted".to_owned();
     assert_eq!(standing.next().await, Standing::Lost(reason));
     assert_eq!(standing.next().await, Standing::Member(1));
 }

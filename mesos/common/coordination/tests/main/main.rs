@@ -1,4 +1,4 @@
-//! Elections and groups in a real ZooKeeper, and with one that is none.
+//! Tests of elections and groups against real and faulty ZooKeeper servers.
 
 mod bad_servers;
 mod election;

@@ -1,4 +1,4 @@
-//! A network that fails when it is told to.
+//! A TCP proxy that injects network faults.
 
 use std::net::SocketAddr;
 use std::time::Duration;
@@ -7,27 +7,27 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::watch;
 
-/// What becomes of the bytes that travel.
+/// The treatment of proxied traffic.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) enum Mode {
-    /// They arrive.
+    /// Forwards all data.
     Forward,
-    /// They arrive, those of the server so much later.
+    /// Forwards all data, delaying the server's by this duration.
     Slow(Duration),
-    /// They are lost, and nobody is told.
+    /// Drops all data silently.
     Silent,
-    /// The client gets others instead.
+    /// Sends garbage to the client instead.
     Garbage,
 }
 
-/// The way to a server of ZooKeeper.
+/// A proxy for a ZooKeeper server.
 pub(crate) struct Proxy {
     address: SocketAddr,
     mode: watch::Sender<Mode>,
 }
 
 impl Proxy {
-    /// Leads to the first of the servers in a URL.
+    /// Starts a proxy for the first server in `url`.
     pub(crate) async fn start(url: &str) -> Self {
         let servers = url.trim_start_matches("zk://");
         let server: SocketAddr = servers.split(',').next().unwrap().parse().unwrap();
@@ -70,7 +70,7 @@ async fn carry(mut client: TcpStream, mut server: TcpStream, modes: watch::Recei
                 client.write_all(bytes).await
             }
             Mode::Forward => client.write_all(bytes).await,
-            // Whoever closes its end is not heard either.
+            // A close is not forwarded either.
             Mode::Silent if bytes.is_empty() => return std::future::pending().await,
             Mode::Silent => Ok(()),
             Mode::Garbage if bytes.is_empty() => return,

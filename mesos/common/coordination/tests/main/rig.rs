@@ -1,4 +1,4 @@
-//! Who takes part, and what they are told.
+//! Test candidates and recorders for their notifications.
 
 use std::time::Duration;
 
@@ -9,36 +9,39 @@ use mesos_coordination::{
 };
 use tokio::sync::mpsc::{UnboundedReceiver, unbounded_channel};
 
-/// How long a test waits for what must come.
+/// Timeout for an expected notification.
 const PATIENCE: Duration = Duration::from_secs(60);
 
-/// Real time, as ZooKeeper has it.
+/// In real time, because ZooKeeper does not use the test clock.
 pub(crate) const SESSION_TIMEOUT: Duration = Duration::from_secs(6);
 
-/// What somebody is told, in order.
+/// The notifications passed to a callback, in order.
 pub(crate) struct Told<T>(UnboundedReceiver<T>);
 
 impl<T> Told<T> {
-    /// Somebody who is told things, and the function that tells him.
+    /// Returns a recorder and the callback that feeds it.
     pub(crate) fn new() -> (Self, impl FnMut(T) + Send + 'static)
     where
         T: Send + 'static,
     {
         let (tell, told) = unbounded_channel();
-        // The test may be over.
+        // The test may have finished already.
         (Self(told), move |what| drop(tell.send(what)))
     }
 
     pub(crate) async fn next(&mut self) -> T {
-        tokio::time::timeout(PATIENCE, self.0.recv()).await.expect("news in time").expect("somebody tells")
+        tokio::time::timeout(PATIENCE, self.0.recv())
+            .await
+            .expect("a notification arrives in time")
+            .expect("the callback is still registered")
     }
 
-    /// What has come by now.
+    /// Returns the notifications received so far.
     pub(crate) fn so_far(&mut self) -> Vec<T> {
         std::iter::from_fn(|| self.0.try_recv().ok()).collect()
     }
 
-    /// What comes until something that is looked for, which is given.
+    /// Consumes notifications until `find` returns a value, and returns that value.
     pub(crate) async fn until<V>(&mut self, mut find: impl FnMut(&T) -> Option<V>) -> V {
         loop {
             if let Some(found) = find(&self.next().await) {
@@ -48,7 +51,7 @@ impl<T> Told<T> {
     }
 }
 
-/// A master on a machine of its own.
+/// A master with its own node.
 pub(crate) struct Candidate {
     pub(crate) node: Node,
     pub(crate) contender: ZooKeeperContender,
@@ -56,12 +59,12 @@ pub(crate) struct Candidate {
 }
 
 impl Candidate {
-    /// Contends, and waits until it is in.
+    /// Enters the election and waits until the master is a candidate.
     pub(crate) async fn enter(url: &str, port: u32) -> Self {
         Self::enter_with(url, port, SESSION_TIMEOUT).await
     }
 
-    /// The same with a session that lasts so long.
+    /// Like `enter`, with the given session timeout.
     pub(crate) async fn enter_with(url: &str, port: u32, timeout: Duration) -> Self {
         let node = Node::builder().start().await.unwrap();
         let contender = ZooKeeperContender::new(Group::start(&node, url.parse().unwrap(), timeout));
@@ -72,7 +75,7 @@ impl Candidate {
     }
 }
 
-/// What the master at a port says about itself.
+/// Returns the `MasterInfo` of the master at `port`.
 pub(crate) fn info(port: u32) -> MasterInfo {
     MasterInfo {
         id: format!("master-{port}"),
@@ -83,7 +86,7 @@ pub(crate) fn info(port: u32) -> MasterInfo {
     }
 }
 
-/// Somebody who looks for the leader.
+/// Starts a detector and records its notifications.
 pub(crate) fn watch(node: &Node, url: &str) -> Told<Detected> {
     let url = url.parse().unwrap();
     let (told, tell) = Told::new();
@@ -92,7 +95,7 @@ pub(crate) fn watch(node: &Node, url: &str) -> Told<Detected> {
     told
 }
 
-/// The port of the leader, as far as there is one.
+/// Returns the leader's port, if there is a leader.
 pub(crate) fn port(detected: &Detected) -> Option<u16> {
     detected.as_ref().ok()?.as_ref().map(|leader| leader.pid.address().port())
 }

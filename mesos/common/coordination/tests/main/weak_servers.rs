@@ -1,4 +1,4 @@
-//! A ZooKeeper that goes on with a server less, or slowly.
+//! A ZooKeeper ensemble that is slow or has lost a server.
 
 use std::time::Duration;
 
@@ -8,11 +8,11 @@ use mesos_testing::ZooKeeper;
 use crate::proxy::{Mode, Proxy};
 use crate::rig::{Candidate, SESSION_TIMEOUT, port, watch};
 
-/// A session that a busy machine does not lose.
+/// A session timeout long enough that the session does not expire on a busy machine.
 const LONG: Duration = Duration::from_secs(60);
 
 #[tokio::test(flavor = "multi_thread")]
-async fn leader_stays_and_elections_go_on_when_one_server_of_three_is_killed() {
+async fn leader_and_elections_survive_loss_of_one_of_three_servers() {
     let Some(mut zookeeper) = ZooKeeper::start(3) else { return };
     let url = zookeeper.url("/weak/killed");
     let mut first = Candidate::enter_with(&url, 1, LONG).await;
@@ -20,7 +20,7 @@ async fn leader_stays_and_elections_go_on_when_one_server_of_three_is_killed() {
     let mut leader = watch(&second.node, &url);
     assert_eq!(leader.until(port).await, 1);
     zookeeper.kill_leader();
-    // The dead one is still in the address.
+    // The URL still lists the killed server.
     let third = Candidate::enter_with(&url, 3, LONG).await;
     assert_eq!(watch(&third.node, &url).until(port).await, 1);
     assert_eq!(first.told.so_far(), []);
@@ -30,7 +30,7 @@ async fn leader_stays_and_elections_go_on_when_one_server_of_three_is_killed() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn slow_answers_cost_nobody_his_place() {
+async fn slow_responses_do_not_cause_loss_of_candidacy() {
     let Some(zookeeper) = ZooKeeper::shared() else { return };
     let proxy = Proxy::start(&zookeeper.url("")).await;
     proxy.set(Mode::Slow(Duration::from_millis(300)));
@@ -45,7 +45,7 @@ async fn slow_answers_cost_nobody_his_place() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn leader_whose_answers_come_too_late_makes_way_and_comes_back() {
+async fn leader_whose_responses_time_out_loses_leadership_and_rejoins() {
     let Some(zookeeper) = ZooKeeper::shared() else { return };
     let path = "/weak/late";
     let proxy = Proxy::start(&zookeeper.url("")).await;

@@ -1,7 +1,7 @@
-//! Whether a LevelDB is whole.
+//! Integrity check of a LevelDB.
 //!
-//! The crate that reads it passes over what is not, and a replica that has forgotten something must not vote. The formats
-//! are those of `doc/log_format.md` and `doc/table_format.md` of LevelDB.
+//! The crate that reads LevelDB silently skips corrupt data, and a replica that has lost data must not vote.
+//! The formats are specified in LevelDB's `doc/log_format.md` and `doc/table_format.md`.
 
 use std::collections::BTreeSet;
 use std::fmt::Display;
@@ -11,35 +11,36 @@ use rusty_leveldb::CompressorList;
 
 use super::CURRENT;
 
-/// A journal is made of blocks of this size, and these of fragments with a head: checksum, length and kind.
+/// A journal consists of blocks of this size. Each block holds fragments with a header of checksum, length
+/// and type.
 const BLOCK: usize = 32 << 10;
 const HEAD: usize = 4 + 2 + 1;
-/// A table ends with so many bytes, which say where its indexes are, and these with a mark.
+/// Size of a table's footer, which locates the indexes and ends with a magic number.
 const FOOTER: usize = 48;
 const MAGIC: [u8; 8] = 0xdb47_7524_8b80_fb57_u64.to_le_bytes();
 
 pub(super) fn damaged(file: &str, why: impl Display) -> String {
     format!(
-        "'{file}' is damaged: {why}. Move the directory away: a replica that has others catches up from them, one \
-         that is alone needs its backup"
+        "'{file}' is corrupt: {why}. Move the directory away so that the replica catches up from its \
+         peers, or restore a backup if it is the only replica"
     )
 }
 
-/// Checks the files that count: a crash may have left others half written.
+/// Checks the files that the database references. A crash may have left others partly written.
 pub(super) fn database(disk: &dyn Disk) -> Result<(), String> {
     let read = |name: &str| disk.read(name).map_err(|error| damaged(name, error));
     let records = |name: &str| {
-        journal(&read(name)?).map_err(|at| damaged(name, format!("the record at byte {at} is not whole")))
+        journal(&read(name)?).map_err(|at| damaged(name, format!("invalid record at byte {at}")))
     };
     let name = String::from_utf8(read(CURRENT)?).unwrap_or_default();
-    let name = name.strip_suffix('\n').ok_or_else(|| damaged(CURRENT, "it names no file"))?;
+    let name = name.strip_suffix('\n').ok_or_else(|| damaged(CURRENT, "it does not name a manifest"))?;
     let mut manifest = Manifest::default();
     for edit in records(name)? {
-        manifest.apply(&edit).ok_or_else(|| damaged(name, "a record makes no sense"))?;
+        manifest.apply(&edit).ok_or_else(|| damaged(name, "invalid manifest record"))?;
     }
     for (_, number) in manifest.tables {
         let name = format!("{number:06}.ldb");
-        table(&read(&name)?).ok_or_else(|| damaged(&name, "a block is not whole"))?;
+        table(&read(&name)?).ok_or_else(|| damaged(&name, "invalid block"))?;
     }
     let names = disk.list("").map_err(|error| error.to_string())?;
     let numbers = names.iter().filter_map(|name| name.strip_suffix(".log")?.parse::<usize>().ok());
@@ -50,12 +51,12 @@ pub(super) fn database(disk: &dyn Disk) -> Result<(), String> {
     Ok(())
 }
 
-/// Which files count.
+/// The files that the database references.
 #[derive(Default)]
 struct Manifest {
-    /// The first journal that is not in the tables.
+    /// The first journal whose contents are not yet in the tables.
     journal: usize,
-    /// Levels and numbers.
+    /// The level and file number of each table.
     tables: BTreeSet<(usize, usize)>,
 }
 
@@ -63,7 +64,7 @@ impl Manifest {
     fn apply(&mut self, mut edit: &[u8]) -> Option<()> {
         let edit = &mut edit;
         while !edit.is_empty() {
-            // How many numbers, and then texts, of a field are of no interest.
+            // The counts of numbers, then strings, to skip in this field.
             let (numbers, texts) = match number(edit)? {
                 1 => (0, 1),
                 2 => {
@@ -102,7 +103,7 @@ fn checksum(bytes: &[u8]) -> [u8; 4] {
     crc32c::crc32c(bytes).rotate_right(15).wrapping_add(0xa282_ead8).to_le_bytes()
 }
 
-/// The records of a journal, or where it is damaged.
+/// Returns the records of a journal, or the offset of the corruption.
 fn journal(contents: &[u8]) -> Result<Vec<Vec<u8>>, usize> {
     const WHOLE: u8 = 1;
     const FIRST: u8 = 2;
@@ -131,33 +132,34 @@ fn journal(contents: &[u8]) -> Result<Vec<Vec<u8>>, usize> {
     Ok(records)
 }
 
-/// How long a fragment says it is, with its head.
+/// Returns the declared length of a fragment, including its header.
 fn length(bytes: &[u8]) -> Option<usize> {
     let head = bytes.get(..HEAD)?;
     Some(HEAD + usize::from(u16::from_le_bytes([head[4], head[5]])))
 }
 
-/// Kind and data of the fragment that these bytes begin with, if it is whole.
+/// Returns the type and data of the fragment at the start of `bytes`, if it is intact.
 fn fragment(bytes: &[u8]) -> Option<(u8, &[u8])> {
     let summed = bytes.get(HEAD - 1..length(bytes)?)?;
     bytes.starts_with(&checksum(summed)).then(|| (summed[0], &summed[1..]))
 }
 
-/// Whether the rest of a journal is a write that a crash has cut off, of which nobody was told.
+/// Returns whether the rest of a journal is a torn write, which was never acknowledged.
 fn is_cut_off(rest: &[u8], room: usize) -> bool {
     let Some(length) = length(rest) else { return true };
     if length <= rest.len() || length > room {
         return rest.iter().all(|byte| *byte == 0);
     }
-    // A damaged length looks the same, but then the fragment is whole, or there are others behind it.
+    // A corrupt length looks the same, but then either the checksum matches the rest or other fragments
+    // follow.
     !rest.starts_with(&checksum(&rest[HEAD - 1..]))
         && (HEAD..rest.len()).all(|at| fragment(&rest[at..]).is_none())
 }
 
-/// Goes through all blocks of a table.
+/// Verifies all blocks of a table.
 fn table(contents: &[u8]) -> Option<()> {
     let mut footer = contents.last_chunk::<FOOTER>()?.strip_suffix(&MAGIC)?;
-    // The index of filters, and that of data.
+    // The filter index, then the data index.
     for _ in 0..2 {
         let index = block(contents, &mut footer)?;
         let (rest, restarts) = index.split_last_chunk()?;
@@ -172,7 +174,7 @@ fn table(contents: &[u8]) -> Option<()> {
     Some(())
 }
 
-/// What is in the block that a handle points to, if that is whole.
+/// Returns the contents of the block that `handle` points to, if it is intact.
 fn block(contents: &[u8], handle: &mut &[u8]) -> Option<Vec<u8>> {
     let (offset, size) = (number(handle)?, number(handle)?);
     let (summed, rest) = contents.get(offset..)?.split_at_checked(size.checked_add(1)?)?;

@@ -14,7 +14,7 @@ fn contents(directory: &Path) -> BTreeMap<String, Vec<u8>> {
         .collect()
 }
 
-/// Puts there what `tests/leveldb.py` has written.
+/// Copies the LevelDB written by `tests/leveldb.py` into `directory`.
 fn run_mesos(directory: &Path) {
     for (name, bytes) in contents(&Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/leveldb")) {
         fs::write(directory.join(name), bytes).unwrap();
@@ -44,7 +44,7 @@ fn assert_whole(directory: &Path) {
 }
 
 #[test]
-fn log_of_mesos_goes_on_with_all_that_it_has() {
+fn import_preserves_all_records() {
     let directory = mesos();
     let before = contents(directory.path());
     take_over(directory.path()).unwrap();
@@ -54,7 +54,7 @@ fn log_of_mesos_goes_on_with_all_that_it_has() {
 }
 
 #[test]
-fn looking_at_a_log_of_mesos_changes_nothing() {
+fn inspecting_a_leveldb_does_not_modify_it() {
     let directory = mesos();
     let before = contents(directory.path());
     assert_whole(directory.path());
@@ -62,7 +62,7 @@ fn looking_at_a_log_of_mesos_changes_nothing() {
 }
 
 #[test]
-fn taking_over_goes_on_after_a_crash() {
+fn import_resumes_after_a_crash() {
     for committed in [false, true] {
         let directory = mesos();
         let path = directory.path();
@@ -78,7 +78,7 @@ fn taking_over_goes_on_after_a_crash() {
 }
 
 #[test]
-fn segments_are_refused_when_mesos_has_run_since() {
+fn segments_are_rejected_if_mesos_ran_after_the_import() {
     let directory = mesos();
     let path = directory.path();
     take_over(path).unwrap();
@@ -92,11 +92,11 @@ fn segments_are_refused_when_mesos_has_run_since() {
 }
 
 #[test]
-fn damage_to_any_file_of_mesos_is_noticed() {
+fn corruption_of_any_leveldb_file_is_detected() {
     let directory = mesos();
     for (name, whole) in contents(directory.path()) {
         let file = directory.path().join(&name);
-        // The footer of a table is filled up with bytes that mean nothing.
+        // The footer of a table contains padding that is not checked.
         let counts = |at: &usize| !name.ends_with(".ldb") || !(9..=42).contains(&(whole.len() - at));
         for at in (0..whole.len()).filter(counts) {
             let mut damaged = whole.clone();
@@ -107,14 +107,14 @@ fn damage_to_any_file_of_mesos_is_noticed() {
         let damaged = take_over(directory.path()).unwrap_err();
         fs::remove_file(&file).unwrap();
         for error in [damaged, take_over(directory.path()).unwrap_err()] {
-            assert!(error.to_string().contains(&format!("'{name}' is damaged")), "{error}");
+            assert!(error.to_string().contains(&format!("'{name}' is corrupt")), "{error}");
         }
         fs::write(&file, whole).unwrap();
     }
 }
 
 #[test]
-fn write_that_a_crash_of_mesos_has_cut_off_is_no_damage() {
+fn torn_journal_write_is_not_corruption() {
     let directory = mesos();
     let (name, whole) =
         contents(directory.path()).into_iter().find(|(name, _)| name.ends_with(".log")).unwrap();
@@ -125,10 +125,10 @@ fn write_that_a_crash_of_mesos_has_cut_off_is_no_damage() {
 }
 
 #[test]
-fn log_that_cannot_be_taken_over_stays_as_it_is() {
+fn failed_import_leaves_the_leveldb_in_place() {
     let directory = mesos();
     let mut database = DB::open(directory.path(), rusty_leveldb::Options::default()).unwrap();
-    // So long that it is in several blocks of the journal.
+    // Long enough to span several journal blocks.
     database.put(b"0000000040", &b"something else".repeat(6000)).unwrap();
     database.close().unwrap();
     drop(database);

@@ -1,4 +1,4 @@
-//! What is done with a replica and its disk, on whichever thread goes there.
+//! Jobs that access a replica and its store. They run on whichever thread executes the batch.
 
 use std::ops::RangeInclusive;
 
@@ -12,10 +12,10 @@ use crate::Entry;
 use crate::location::Engine;
 use crate::storage::StorageError;
 
-/// A job with more bytes is not small.
+/// Size limit of the entry in a small job.
 const SMALL_BYTES_MAX: usize = 16 << 10;
 
-/// Something to do with the replica and its disk. Answers leave when all that came together is durable.
+/// An operation on the replica and its store. Responses are sent once the whole batch is durable.
 pub(super) enum Job {
     Ask { request: Request, reply: Asker },
     Update(Metadata),
@@ -24,14 +24,14 @@ pub(super) enum Job {
     Read { range: RangeInclusive<u64>, entries: Promise<Vec<Entry>> },
 }
 
-/// Who wants the answer to a request.
+/// The recipient of a response.
 pub(super) enum Asker {
     Here(Promise<Option<Response>>),
     There { pid: Upid, proposal: u64 },
     Nobody,
 }
 
-/// What is done once all is durable.
+/// A response to send once the batch is durable.
 pub(super) type Answer = Box<dyn FnOnce(&Node, &Upid) + Send>;
 
 impl Job {
@@ -39,7 +39,7 @@ impl Job {
         Self::Ask { request, reply: Asker::There { pid: from.clone(), proposal } }
     }
 
-    /// Whether it is known to take little beside the sync.
+    /// Returns whether the job is known to take little time apart from the sync.
     pub(super) fn is_small(&self) -> bool {
         let is_small = |value: &Value| !matches!(value, Value::Append(data) if data.len() > SMALL_BYTES_MAX);
         match self {
@@ -64,7 +64,8 @@ impl Job {
 }
 
 impl Engine {
-    /// Does the jobs; their answers may go if that succeeds. Says whether that took a sync.
+    /// Runs a batch of jobs. Their responses may be sent only if this succeeds. Returns whether the batch
+    /// required a sync.
     pub(super) fn run(&mut self, jobs: Vec<Job>, answers: &mut Vec<Answer>) -> Result<bool, StorageError> {
         let (mut changes, mut promised) = (Vec::new(), false);
         for job in jobs {
@@ -105,18 +106,19 @@ impl Engine {
                     failed.map_or(Ok(()), Err)?;
                 }
             }
-            // What comes next must find it.
+            // Stage the changes now, so that the next job sees them.
             promised |= changes.iter().any(mesos_paxos::Change::is_promise);
             self.storage.stage(&changes)?;
             changes.clear();
         }
         if promised { self.storage.sync() } else { self.storage.flush() }?;
-        // The last of a row of writes is followed by the news that it was learned.
+        // The last of a run of writes is followed by a batch with only its learned notice, which advances the
+        // mark.
         self.storage.mark(promised)?;
         Ok(promised)
     }
 
-    /// The entries of a range, or why there are none.
+    /// Returns the entries in `range`. The inner error describes why the range cannot be read.
     fn read(&self, range: RangeInclusive<u64>) -> Result<Result<Vec<Entry>, String>, StorageError> {
         let (from, to) = (*range.start(), *range.end());
         let (begin, end) = (self.replica.begin(), self.replica.end());
@@ -141,7 +143,7 @@ impl Engine {
     }
 }
 
-/// What is done with the answer to a request.
+/// Returns the closure that delivers a response to its recipient.
 fn answer(asker: Asker, response: Option<Response>) -> Answer {
     match (asker, response) {
         (Asker::Here(promise), response) => Box::new(|_, _| promise.set(response)),

@@ -1,4 +1,4 @@
-//! One thing at a time that befalls a log.
+//! Simulated scenarios with one kind of fault each.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -13,7 +13,7 @@ use crate::{Location, Log, Network, Options, Status, Writer};
 
 const LONG: Duration = Duration::from_secs(300);
 
-/// Replicas that vote, and a writer on the first one's machine.
+/// Voting replicas, with a writer on the first machine.
 struct Scene {
     writer: Writer,
     shared: Shared,
@@ -41,7 +41,7 @@ impl Scene {
         Self { writer, shared, machines, sim }
     }
 
-    /// The same once the writer has appended three entries.
+    /// Like `new`, after the writer has appended three entries.
     fn written(size: usize) -> Self {
         let mut scene = Self::new(size);
         assert_eq!(scene.wait(scene.writer.start()), Some(0));
@@ -56,12 +56,12 @@ impl Scene {
 
     #[track_caller]
     fn wait<T: Send + 'static>(&mut self, future: Future<T>) -> T {
-        self.sim.wait(LONG, future).expect("it ends").unwrap()
+        self.sim.wait(LONG, future).expect("the future completes in time").unwrap()
     }
 
     fn append(&mut self, count: usize) {
         for _ in 0..count {
-            self.wait(self.writer.append("entry")).expect("the writer is left alone");
+            self.wait(self.writer.append("entry")).expect("the writer is not demoted");
         }
     }
 
@@ -69,7 +69,7 @@ impl Scene {
         Arc::new(self.sim.disk(self.machines[number]).unwrap())
     }
 
-    /// Restarts a replica with a bit of its store changed; gives the damaged segment.
+    /// Flips a bit in a replica's store and restarts it. Returns the corrupt segment.
     fn damage(&mut self, number: usize) -> Vec<u8> {
         let disk = self.disk(number);
         let mut contents = disk.read(&Storage::first_name()).unwrap();
@@ -93,7 +93,7 @@ fn writer_is_elected_and_writes_on_slow_disks() {
 }
 
 #[test]
-fn write_goes_on_soon_however_long_the_others_were_away() {
+fn write_resumes_promptly_after_long_quorum_loss() {
     let mut scene = Scene::written(3);
     scene.machines[1..].iter().for_each(|id| scene.sim.crash(*id));
     let appended = scene.writer.append("entry");
@@ -103,14 +103,14 @@ fn write_goes_on_soon_however_long_the_others_were_away() {
 }
 
 #[test]
-fn writer_that_starts_again_is_told_the_last_position() {
+fn restarted_writer_returns_the_last_position() {
     let mut scene = Scene::written(1);
     assert_eq!(scene.wait(scene.writer.start()), Some(3));
     scene.append(1);
 }
 
 #[test]
-fn append_takes_one_trip_to_the_disk_and_is_learned_there_soon() {
+fn append_takes_one_disk_operation_and_is_soon_stored_as_learned() {
     let mut scene = Scene::written(1);
     let trip = Duration::from_millis(3);
     scene.sim.set_disk_latency(scene.machines[0], trip..trip);
@@ -122,7 +122,7 @@ fn append_takes_one_trip_to_the_disk_and_is_learned_there_soon() {
 }
 
 #[test]
-fn replica_whose_disk_fails_says_so() {
+fn replica_reports_disk_failure() {
     let mut scene = Scene::written(1);
     let node = scene.sim.get(scene.machines[0]).unwrap().clone();
     let recovered = async || node.metrics().snapshot(None).await["log/recovered"];
@@ -135,7 +135,7 @@ fn replica_whose_disk_fails_says_so() {
 }
 
 #[test]
-fn damaged_replica_recovers_from_the_others_wherever_it_crashes() {
+fn corrupt_replica_recovers_from_peers_despite_crash_at_any_step() {
     for changes in 0.. {
         let mut scene = Scene::written(3);
         let machine = scene.machines[2];
@@ -158,7 +158,7 @@ fn damaged_replica_recovers_from_the_others_wherever_it_crashes() {
 }
 
 #[test]
-fn replicas_that_are_all_damaged_begin_no_new_log() {
+fn corrupt_replicas_do_not_start_a_new_log() {
     let mut scene = Scene::written(3);
     for number in 0..3 {
         scene.damage(number);
@@ -167,20 +167,20 @@ fn replicas_that_are_all_damaged_begin_no_new_log() {
 }
 
 #[test]
-fn damaged_replica_that_is_alone_stays_as_it_is() {
+fn corrupt_single_replica_is_left_unmodified() {
     let mut scene = Scene::written(1);
     let damaged = scene.damage(0);
-    assert!(scene.wait(scene.log(0).failed()).contains("is damaged at byte"));
+    assert!(scene.wait(scene.log(0).failed()).contains("is corrupt at byte"));
     assert_eq!(scene.disk(0).read(&Storage::first_name()).unwrap(), damaged);
 }
 
 #[test]
-fn follower_that_was_cut_off_catches_up_on_a_thousand_entries() {
+fn partitioned_follower_catches_up_on_a_thousand_entries() {
     let mut scene = Scene::written(3);
     let reader = scene.log(2).reader();
     scene.sim.isolate(scene.machines[2]);
     scene.append(1000);
-    // Until nothing is on its way any more.
+    // Wait until no messages are in flight.
     scene.sim.run_for(LONG);
     scene.sim.heal();
     scene.sim.run_for(LONG);

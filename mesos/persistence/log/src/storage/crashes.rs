@@ -1,4 +1,4 @@
-//! A store on a disk that keeps any sectors of what was not synced.
+//! Crash tests on a disk that keeps an arbitrary subset of the unsynced sectors.
 
 use std::sync::Arc;
 
@@ -8,7 +8,8 @@ use mesos_paxos::{Action, Actions, Change, Value};
 
 use super::{COPIED_BYTES_MAX, Storage, StorageError, name};
 
-/// Those of different lives are equally long, so that one fits exactly into the hole that another has left.
+/// Returns an entry whose length is independent of `life`, so that it fits exactly into a hole left by an
+/// earlier run.
 fn entry(position: u64, life: u8) -> Change {
     let length = match position % 50 {
         24 => COPIED_BYTES_MAX + 1,
@@ -33,7 +34,7 @@ fn entries(storage: &Storage) -> Vec<Change> {
     storage.positions(0, u64::MAX).into_iter().map(read).collect()
 }
 
-/// A store of ten entries, with room behind them.
+/// Returns a store with ten entries followed by preallocated zeros.
 fn roomy(sim: &Simulation, id: NodeId) -> Storage {
     let mut storage = open(sim, id).unwrap();
     for position in 0..10 {
@@ -45,7 +46,7 @@ fn roomy(sim: &Simulation, id: NodeId) -> Storage {
 }
 
 #[test]
-fn crashes_leave_all_that_was_synced_and_a_first_part_of_the_rest() {
+fn crash_preserves_synced_records_and_a_prefix_of_the_rest() {
     check(0..60, |sim| {
         let id = machine(sim);
         sim.set_disk_loss(id, DiskLoss::Drawn);
@@ -83,7 +84,7 @@ fn segment_that_ends_in_zeros_is_continued() {
 }
 
 #[test]
-fn record_behind_a_hole_never_comes_back() {
+fn record_after_a_hole_is_never_revived() {
     let mut sim = Simulation::new(1);
     let id = machine(&mut sim);
     let mut storage = roomy(&sim, id);
@@ -95,7 +96,7 @@ fn record_behind_a_hole_never_comes_back() {
 }
 
 #[test]
-fn zeros_in_the_place_of_what_was_synced_are_damage() {
+fn zeroed_synced_record_is_corruption() {
     let mut sim = Simulation::new(1);
     let id = machine(&mut sim);
     let hole = roomy(&sim, id).places[&8];
@@ -104,7 +105,7 @@ fn zeros_in_the_place_of_what_was_synced_are_damage() {
 }
 
 #[test]
-fn segment_that_a_killed_process_has_begun_survives_a_loss_of_power() {
+fn segment_created_by_killed_process_survives_power_loss() {
     let mut sim = Simulation::new(1);
     let id = machine(&mut sim);
     let killed = roomy(&sim, id);

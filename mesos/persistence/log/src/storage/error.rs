@@ -1,94 +1,95 @@
-//! Why a store cannot be used.
+//! Storage errors.
 
 use std::io;
 
-/// Why a replica's store cannot be read or written.
+/// An error from reading or writing a replica's store.
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
 pub enum StorageError {
-    /// The disk does not do what it should.
+    /// A disk operation failed.
     #[error("failed to {action} '{file}'")]
     Disk {
-        /// What was tried.
+        /// The operation.
         action: &'static str,
-        /// With which file.
+        /// The file.
         file: String,
-        /// Why it failed.
+        /// The underlying error.
         source: io::Error,
     },
-    /// What was safely written is not there any more.
+    /// Durably written data is corrupt or lost.
     #[error(
-        "'{file}' is damaged at byte {offset}: what was safely written there is not what is read now. A replica that \
-         has others catches up from them when it starts anew; one that is alone needs its backup"
+        "log file '{file}' is corrupt at byte {offset}; restart the replica to catch up from its peers, \
+         or restore a backup if it is the only replica"
     )]
     Damaged {
         /// The file.
         file: String,
-        /// Where.
+        /// The byte offset of the corruption.
         offset: u64,
     },
-    /// A file was removed.
-    #[error("'{file}' is missing: the store is not complete without it")]
+    /// A segment file is missing.
+    #[error("log file '{file}' is missing; the store is incomplete")]
     Missing {
         /// The file.
         file: String,
     },
-    /// A record that is whole, and says nothing that this version understands.
+    /// A record has a valid checksum but a format that this version does not support.
     #[error(
-        "'{file}' has a record at byte {offset} that this version does not know: run the newer one that wrote it"
+        "log file '{file}' has an unsupported record at byte {offset}; run the newer version that wrote it"
     )]
     Unknown {
         /// The file.
         file: String,
-        /// Where.
+        /// The byte offset of the record.
         offset: u64,
     },
-    /// The directory belongs to another process.
-    #[error("'{directory}' is in use: another process keeps its replica there")]
+    /// The directory is locked by another process.
+    #[error("'{directory}' is in use by the replica of another process")]
     InUse {
         /// The directory.
         directory: String,
     },
-    /// The store has another [identity](crate::Options::identity).
+    /// The store has a different [identity](crate::Options::identity).
     #[error(
-        "the store belongs to the log '{found}', not to '{wanted}'. If it is another cluster's, move its directory \
-         away; if this log has only got a new name, remove the file 'identity' there"
+        "the store belongs to the log '{found}', not to '{wanted}'. If it is from another cluster, move \
+         its directory away; if this log was only renamed, remove the file 'identity' from the directory"
     )]
     Foreign {
-        /// What the store says.
+        /// The stored identity.
         found: String,
-        /// What it should say.
+        /// The configured identity.
         wanted: String,
     },
     /// The store was used with a larger [quorum](crate::Options::quorum).
     #[error(
-        "the log has a quorum of {found}, and with one of {wanted} it can lose what was written: start it with the others, \
-         as before. If they are fewer for good, remove the file 'quorum' in its directory"
+        "cannot reduce the log's quorum from {found} to {wanted}, which could lose entries; start the \
+         replica with its peers and the previous quorum. If the number of replicas was reduced \
+         permanently, remove the file 'quorum' from its directory"
     )]
     SmallerQuorum {
-        /// What the store says.
+        /// The stored quorum.
         found: usize,
-        /// What it was to be used with.
+        /// The configured quorum.
         wanted: usize,
     },
-    /// A replica that has lost what it had was to vote.
+    /// A replica that has lost its state cannot be initialized.
     #[error(
-        "the replica has yet to catch up with the others, and would make them lose entries if it voted: start it beside \
-         them. To begin a new log, move its directory away"
+        "the replica has not caught up with its peers yet, and letting it vote could lose entries; start \
+         it together with its peers, or move its directory away to start a new log"
     )]
     Recovering,
-    /// A position that the store does not have was asked for.
+    /// The requested position is not in the store.
     #[error("position {position} is not in the store")]
     NoPosition {
         /// The position.
         position: u64,
     },
-    /// An old log directory of Mesos cannot be taken over.
+    /// The LevelDB directory of an Apache Mesos replica cannot be imported.
     #[error("cannot use the LevelDB store in '{directory}': {reason}")]
     Import {
         /// The directory.
         directory: String,
-        /// What is in the way.
+        /// The cause of the failure.
         reason: String,
     },
 }

@@ -1,4 +1,4 @@
-//! Records in a segment, so that one which is not whole is noticed.
+//! Checksummed framing of the records in a segment.
 
 use bytes::Bytes;
 use mesos_api::internal::log as proto;
@@ -6,41 +6,40 @@ use mesos_api::protobuf;
 use mesos_paxos::{Action, Change, Metadata, Performed, Value};
 use prost::encoding;
 
-/// Where a record may begin.
+/// The magic number at the start of each record.
 const MAGIC: [u8; 4] = [0xab, b'M', b'L', 1];
-/// Magic, checksum, length of the body, and how much of the segment was synced.
+/// Header size: magic number, checksum, body length, and the segment's synced length.
 const HEAD: usize = 4 + 4 + 4 + 8;
 
-/// What a segment is made of.
+/// The contents of a record.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) enum Entry {
-    /// Comes first in each segment, and nowhere else.
+    /// The first record of each segment. It appears nowhere else.
     Head {
         /// The oldest segment that is still needed.
         first: u64,
-        /// How much of the segment before this one counts: behind it may be the rest of a write that a crash cut
-        /// off.
+        /// The valid length of the previous segment, which may be followed by a torn write.
         previous_length: u64,
     },
     Change(Change),
 }
 
-/// A record that is whole.
+/// A record with a valid checksum.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) struct Frame<'a> {
     pub(super) body: &'a [u8],
-    /// How much of the segment was on disk for sure when this was written.
+    /// The segment's durable length when this record was written.
     pub(super) synced: u64,
 }
 
 impl Frame<'_> {
-    /// The bytes that it takes.
+    /// Returns the record's size, including its header.
     pub(super) fn length(&self) -> usize {
         HEAD + self.body.len()
     }
 }
 
-/// Appends a record that will be at this offset of a segment; gives its length.
+/// Appends a record that will be stored at `offset` in `segment`. Returns its length.
 pub(super) fn put(out: &mut Vec<u8>, segment: u64, offset: u64, synced: u64, entry: &Entry) -> usize {
     let start = out.len();
     let data = put_but_data(out, segment, offset, synced, entry);
@@ -48,7 +47,7 @@ pub(super) fn put(out: &mut Vec<u8>, segment: u64, offset: u64, synced: u64, ent
     out.len() - start
 }
 
-/// The same but for the data of an entry, with which its record ends; gives that.
+/// Like `put`, but omits the entry data that ends the record, and returns that data instead.
 pub(super) fn put_but_data(
     out: &mut Vec<u8>,
     segment: u64,
@@ -68,7 +67,7 @@ pub(super) fn put_but_data(
     data
 }
 
-/// The record that begins with these bytes, which are at this offset of a segment, if there is a whole one.
+/// Returns the record at the start of `bytes`, if it is intact. `bytes` must come from `offset` in `segment`.
 pub(super) fn get(bytes: &[u8], segment: u64, offset: u64) -> Option<Frame<'_>> {
     let head = bytes.get(..HEAD)?;
     let number = |at: usize| u32::from_le_bytes(head[at..at + 4].try_into().expect("four bytes"));
@@ -79,7 +78,7 @@ pub(super) fn get(bytes: &[u8], segment: u64, offset: u64) -> Option<Frame<'_>> 
     whole.then(|| Frame { body: &record[HEAD..], synced })
 }
 
-/// Whether something behind this place tells that it was on disk for sure.
+/// Returns whether a later record shows that the data at `offset` was durable.
 pub(super) fn was_synced(contents: &[u8], segment: u64, offset: usize) -> bool {
     let rest = contents.get(offset + 1..).unwrap_or_default();
     let starts = rest.windows(MAGIC.len()).enumerate().filter(|(_, bytes)| *bytes == MAGIC);
@@ -88,7 +87,8 @@ pub(super) fn was_synced(contents: &[u8], segment: u64, offset: usize) -> bool {
         .any(|at| get(&contents[at..], segment, at as u64).is_some_and(|frame| frame.synced > offset as u64))
 }
 
-/// Counts in where the record is, so that old bytes which turn up elsewhere are none.
+/// Computes a checksum that covers the record's location, so that stale bytes appearing elsewhere are not a
+/// valid record.
 fn checksum(segment: u64, offset: u64, parts: &[&[u8]]) -> u32 {
     let mut hasher = crc32fast::Hasher::new();
     hasher.update(&segment.to_le_bytes());
@@ -97,7 +97,7 @@ fn checksum(segment: u64, offset: u64, parts: &[&[u8]]) -> u32 {
     hasher.finalize()
 }
 
-/// Gives the data that is to follow.
+/// Appends a record's body except for the entry data, which it returns.
 fn put_body(out: &mut Vec<u8>, entry: &Entry) -> Bytes {
     match entry {
         Entry::Head { first, previous_length } => {
@@ -125,9 +125,10 @@ fn put_body(out: &mut Vec<u8>, entry: &Entry) -> Bytes {
     Bytes::new()
 }
 
-/// Leaves out the data of an entry, and gives it: by way of the message it would be copied three times.
+/// Encodes an action without its entry data, and returns that data. Encoding it as part of the message would
+/// copy it three times.
 fn put_action(out: &mut Vec<u8>, mut action: Action) -> Bytes {
-    // The numbers of `Action.append` and of `Append.bytes`.
+    // The field numbers of `Action.append` and `Append.bytes`.
     const APPEND: u32 = 7;
     const BYTES: u32 = 1;
     let data = match &mut action.performed {
@@ -141,7 +142,7 @@ fn put_action(out: &mut Vec<u8>, mut action: Action) -> Bytes {
     data
 }
 
-/// What a body says, if it says something.
+/// Parses a record's body. Returns `None` if its format is unknown.
 pub(super) fn parse(body: &[u8]) -> Option<Entry> {
     let (kind, rest) = body.split_first()?;
     let number = |bytes: &[u8]| Some(u64::from_le_bytes(bytes.try_into().ok()?));
@@ -164,7 +165,7 @@ pub(super) fn parse(body: &[u8]) -> Option<Entry> {
     })
 }
 
-/// Appends to a segment a whole record of a kind that a later version may have.
+/// Appends an intact record of an unknown type, such as a later version might write.
 #[cfg(test)]
 pub(super) fn put_unknown(contents: &mut Vec<u8>, segment: u64) {
     let at = contents.len();
@@ -191,7 +192,7 @@ mod tests {
     }
 
     #[test]
-    fn records_are_read_as_they_were_written() {
+    fn records_round_trip() {
         let mut bytes = Vec::new();
         for entry in entries() {
             let at = bytes.len();
@@ -202,7 +203,7 @@ mod tests {
     }
 
     #[test]
-    fn each_changed_bit_and_each_cut_is_noticed() {
+    fn every_bit_flip_and_truncation_is_detected() {
         let mut bytes = Vec::new();
         put(&mut bytes, 4, 9, 1, &entries()[2]);
         for at in 0..bytes.len() {
@@ -214,6 +215,10 @@ mod tests {
             }
         }
         assert!(get(&bytes, 4, 9).is_some());
-        assert_eq!((get(&bytes, 5, 9), get(&bytes, 4, 8)), (None, None), "it is elsewhere");
+        assert_eq!(
+            (get(&bytes, 5, 9), get(&bytes, 4, 8)),
+            (None, None),
+            "a record is invalid at another location"
+        );
     }
 }

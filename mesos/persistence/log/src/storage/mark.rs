@@ -1,6 +1,7 @@
-//! How far a store was durable, in a file beside it: a segment whose end is lost cannot tell that itself.
+//! The durable length of a store, recorded in a separate file because a segment cannot reveal the loss of its
+//! own tail.
 //!
-//! The file is never synced. Whatever a crash leaves of it was true once, or has no valid checksum.
+//! The file is never synced. After a crash, it either holds an earlier valid mark or fails its checksum.
 
 use std::io::{self, ErrorKind};
 
@@ -10,7 +11,7 @@ use super::StorageError;
 
 const FILE: &str = "durable";
 
-/// A place in a store.
+/// A location in a store.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Mark {
     pub(super) segment: u64,
@@ -18,7 +19,7 @@ pub(crate) struct Mark {
 }
 
 impl Mark {
-    /// That of a disk; the very beginning if it has none.
+    /// Reads the mark from a disk. Returns the start of the store if there is no valid mark.
     pub(super) fn read(disk: &dyn Disk) -> Result<Self, StorageError> {
         match disk.read(FILE) {
             Ok(bytes) => Ok(Self::parse(&bytes).unwrap_or_default()),
@@ -34,7 +35,7 @@ impl Mark {
         }
     }
 
-    /// Takes it back for good, before another store takes the place of this one.
+    /// Durably removes the mark, before another store replaces this one.
     pub(crate) fn remove(disk: &dyn Disk) -> Result<(), StorageError> {
         match disk.remove(FILE).and_then(|()| disk.sync_dir("")) {
             Err(error) if error.kind() != ErrorKind::NotFound => {

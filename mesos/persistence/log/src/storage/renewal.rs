@@ -1,16 +1,17 @@
-//! Giving up a damaged store for one that has to be filled from the other replicas.
+//! Replacement of a corrupt store with a new one that catches up from the other replicas.
 //!
-//! No crash may leave a part of the old store, which would vote without knowing all its promises, nor an empty one,
-//! which could begin a new log. So the new one is there first, and as long as it has not its name, the old one is void.
+//! A crash must leave neither part of the old store, which would vote without knowing all its promises, nor
+//! an empty store, which could start a new log. The new store is therefore written first under a temporary
+//! name, and the old store is invalid while that file exists.
 
 use libprocess::disk::Disk;
 use mesos_paxos::{Metadata, Status};
 
 use super::{Mark, StorageError, beginning, failed, name, segments};
 
-/// Where the damaged segments are kept.
+/// Directory that the corrupt segments are moved to.
 pub(crate) const ASIDE: &str = "damaged";
-/// The first segment of the new store, until the old ones are out of the way.
+/// Temporary name of the new store's first segment, until the old segments have been moved.
 const RENEWED: &str = "renewed";
 
 pub(crate) fn renew(disk: &dyn Disk) -> Result<(), StorageError> {
@@ -19,7 +20,7 @@ pub(crate) fn renew(disk: &dyn Disk) -> Result<(), StorageError> {
     finish(disk)
 }
 
-/// Ends a renewal, if one was begun.
+/// Completes a replacement, if one is in progress.
 pub(crate) fn finish(disk: &dyn Disk) -> Result<(), StorageError> {
     if !disk.list("").map_err(StorageError::disk("list", "."))?.iter().any(|name| name == RENEWED) {
         return Ok(());

@@ -1,34 +1,37 @@
-//! Zeros ahead of the records of a segment.
+//! Preallocation of zeros after the records of a segment.
 //!
-//! To sync a file that has grown takes a write to the journal of the file system, too. For a small batch that is up to
-//! half of the time, so the file grows once for many of them.
+//! Syncing a file that has grown also requires a write to the file system's journal. For a small batch, that
+//! takes up to half of the time, so the file is extended once for many batches.
 
 use std::io::{self, ErrorKind};
 
 use libprocess::disk::Disk;
 
-/// A larger batch gets no zeros, with which all its bytes would be written twice.
+/// Larger batches get no preallocation, which would cause all their bytes to be written twice.
 const SMALL_BYTES: usize = 32 << 10;
-/// So much room is made at a time, at most.
+/// Maximum size of one preallocation.
 const AHEAD_BYTES: u64 = 256 << 10;
-/// Room ends where a page does.
+/// Preallocated space ends on a page boundary.
 const PAGE_BYTES: u64 = 4 << 10;
-/// Linux caches a larger write in larger units, and each small write into those is dear.
+/// Size limit of each write of zeros. Linux caches larger writes in larger units, which makes later small
+/// writes into them expensive.
 const PIECE_BYTES: u64 = 16 << 10;
 static ZEROS: [u8; PIECE_BYTES as usize] = [0; PIECE_BYTES as usize];
 
-/// The room in the last segment.
+/// The preallocated space in the last segment.
 #[derive(Default)]
 pub(super) struct Room {
-    /// Where the file ends.
+    /// The file's length.
     pub(super) end: u64,
-    /// How much to make next: as much as small batches have taken since the last large one. So a small log stays
-    /// small, and the notes between large entries make no room that those would only run over.
+    /// Size of the next preallocation: the bytes written in small batches since the last large one. This
+    /// keeps a small log small, and stops the short records between large entries from preallocating space
+    /// that those entries would overrun.
     ahead: u64,
 }
 
 impl Room {
-    /// Writes a batch behind the last record. If that uses up the room, makes more, but not beyond `limit`.
+    /// Writes a batch after the last record. If that exhausts the preallocated space, preallocates more, up
+    /// to `limit`.
     pub(super) fn write(
         &mut self,
         disk: &dyn Disk,
@@ -49,7 +52,7 @@ impl Room {
             let piece = (PIECE_BYTES - self.end % PIECE_BYTES).min(wanted - self.end);
             match disk.write_at(file, self.end, &ZEROS[..piece as usize]) {
                 Ok(()) => self.end += piece,
-                // The batch has fitted, and needs no more.
+                // The batch itself was written, and preallocation is optional.
                 Err(error) if is_full(&error) => break,
                 Err(error) => return Err(error),
             }
@@ -69,7 +72,7 @@ mod tests {
 
     use super::*;
 
-    /// Notes where it is written to, and is full at some point.
+    /// A disk of limited size that records where zeros are written.
     struct Tape {
         size: u64,
         zeros: Mutex<Vec<Range<u64>>>,
@@ -110,7 +113,7 @@ mod tests {
         }
     }
 
-    /// How often batches of these lengths make the file grow, and the zeros that are written.
+    /// Writes batches of the given lengths. Returns how often the file grew, and the ranges of zeros written.
     fn write(size: u64, batches: &[usize]) -> io::Result<(usize, Vec<Range<u64>>)> {
         let tape = Tape { size, zeros: Mutex::default() };
         let (mut room, mut offset, mut grown) = (Room::default(), 0, 0);
@@ -125,7 +128,7 @@ mod tests {
     }
 
     #[test]
-    fn small_batches_seldom_make_the_file_grow() {
+    fn small_batches_rarely_grow_the_file() {
         for length in [150, 10_000] {
             let (grown, zeros) = write(u64::MAX, &[length; 1000]).unwrap();
             assert!(grown < 50, "{grown} times");
@@ -134,7 +137,7 @@ mod tests {
     }
 
     #[test]
-    fn large_batches_and_the_notes_between_them_get_no_zeros() {
+    fn large_batches_and_records_between_them_get_no_preallocation() {
         assert!(write(u64::MAX, &[1 << 20, 29].repeat(10)).unwrap().1.is_empty());
     }
 

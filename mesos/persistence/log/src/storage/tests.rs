@@ -29,7 +29,7 @@ impl Scratch {
         Directory::new(self.directory.path())
     }
 
-    /// With segments so small that there are many.
+    /// Opens the store with tiny segments, so that it has many.
     fn open(&self) -> Result<(Storage, mesos_paxos::Replica), StorageError> {
         Storage::open_with(Arc::new(self.disk()), 300)
     }
@@ -45,7 +45,7 @@ fn store(storage: &mut Storage, changes: &[Change]) {
 }
 
 #[test]
-fn what_was_stored_is_there_after_each_restart() {
+fn stored_changes_survive_each_restart() {
     let scratch = Scratch::new();
     let mut metadata = mesos_paxos::Replica::default();
     for position in 0..100 {
@@ -61,7 +61,7 @@ fn what_was_stored_is_there_after_each_restart() {
 }
 
 #[test]
-fn segments_go_when_nothing_in_them_is_needed() {
+fn obsolete_segments_are_deleted() {
     let scratch = Scratch::new();
     let (mut storage, _) = scratch.open().unwrap();
     for position in 0..200 {
@@ -75,9 +75,9 @@ fn segments_go_when_nothing_in_them_is_needed() {
     assert_eq!(storage.positions(0, u64::MAX).len(), 11);
 }
 
-/// A crash leaves any part of what was written and not synced; what was synced stays.
+/// A crash preserves synced data and an arbitrary part of the unsynced data.
 #[test]
-fn write_that_a_crash_has_cut_off_is_forgotten() {
+fn torn_write_is_discarded() {
     let scratch = Scratch::new();
     let (mut storage, _) = Storage::open(Arc::new(scratch.disk())).unwrap();
     store(&mut storage, &[entry(0, true), entry(1, true)]);
@@ -89,7 +89,7 @@ fn write_that_a_crash_has_cut_off_is_forgotten() {
         scratch.disk().write(&segment, &whole[..kept]).unwrap();
         let (_, replica) = scratch.open().unwrap();
         assert!(replica.missing(0..=1).is_empty() && replica.end() < 4, "{kept} bytes");
-        // The first of two pages may be lost, and the second not.
+        // The first of two pages may be lost while the second survives.
         let mut torn = whole.clone();
         torn[synced..kept].fill(0);
         scratch.disk().write(&segment, &torn).unwrap();
@@ -104,7 +104,7 @@ fn write_that_a_crash_has_cut_off_is_forgotten() {
 }
 
 #[test]
-fn promise_survives_a_crash_while_a_segment_is_begun() {
+fn promise_survives_a_crash_during_segment_creation() {
     let scratch = Scratch::new();
     let (mut storage, mut replica) = scratch.open().unwrap();
     store(&mut storage, &[replica.update(Status::Voting, 7), Change::Truncated { to: 5 }]);
@@ -121,13 +121,13 @@ fn promise_survives_a_crash_while_a_segment_is_begun() {
 }
 
 #[test]
-fn damage_is_told_with_its_place() {
+fn corruption_of_synced_records_is_detected() {
     let scratch = Scratch::new();
     let (mut storage, _) = Storage::open(Arc::new(scratch.disk())).unwrap();
     for position in 0..5 {
         store(&mut storage, &[entry(position, false)]);
     }
-    // Whatever comes after a sync says how much was safe.
+    // Any record written after a sync states the durable length.
     storage.store(&[Change::Learned { position: 4 }]).unwrap();
     drop(storage);
     let whole = scratch.disk().read(&name(1)).unwrap();
@@ -136,24 +136,24 @@ fn damage_is_told_with_its_place() {
         let mut damaged = whole.clone();
         damaged[at] ^= 0x10;
         scratch.disk().write(&name(1), &damaged).unwrap();
-        let Err(error) = scratch.open() else { panic!("byte {at} was changed, and nobody says so") };
+        let Err(error) = scratch.open() else { panic!("corruption of byte {at} was not detected") };
         assert!(matches!(error, StorageError::Damaged { .. }), "{error}");
     }
 }
 
 #[test]
-fn segment_that_was_removed_is_missed() {
+fn deleted_segment_is_reported_as_missing() {
     let scratch = Scratch::new();
     let (mut storage, _) = scratch.open().unwrap();
     (0..30).for_each(|position| store(&mut storage, &[entry(position, true)]));
     drop(storage);
     scratch.disk().remove(&name(2)).unwrap();
     let Err(error) = scratch.open() else { panic!() };
-    assert_eq!(error.to_string(), format!("'{}' is missing: the store is not complete without it", name(2)));
+    assert_eq!(error.to_string(), format!("log file '{}' is missing; the store is incomplete", name(2)));
 }
 
 #[test]
-fn store_of_a_newer_version_is_refused_and_not_taken_for_damaged() {
+fn store_of_newer_version_is_rejected_and_not_treated_as_corrupt() {
     let scratch = Scratch::new();
     store(&mut scratch.open().unwrap().0, &[entry(0, true)]);
     let mut contents = scratch.disk().read(&name(1)).unwrap();
@@ -168,7 +168,7 @@ fn store_of_a_newer_version_is_refused_and_not_taken_for_damaged() {
 }
 
 #[test]
-fn what_is_staged_is_read_before_it_is_written() {
+fn staged_changes_are_readable_before_they_are_written() {
     let scratch = Scratch::new();
     let (mut storage, _) = scratch.open().unwrap();
     for position in 0..40 {

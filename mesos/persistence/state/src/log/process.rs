@@ -1,4 +1,4 @@
-//! The process that keeps variables in a log.
+//! The actor that stores variables in a log.
 
 use std::collections::{BTreeSet, VecDeque};
 
@@ -9,7 +9,7 @@ use tracing::{info, warn};
 use super::snapshots::{Change, Snapshots};
 use crate::{Variable, Version};
 
-/// What is done with variables, one after the other.
+/// An operation on variables. Operations run one at a time.
 pub(super) enum Operation {
     Get { name: String, done: Promise<Option<Variable>> },
     Names { done: Promise<BTreeSet<String>> },
@@ -19,11 +19,11 @@ pub(super) enum Operation {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Stage {
-    /// Somebody else may write the log.
+    /// This process is not the elected writer.
     Outside,
-    /// The log is being claimed, read or written.
+    /// An election, a read or a write is in progress.
     Busy,
-    /// The variables are known, and nobody else changes them.
+    /// This process is the writer and has loaded the variables.
     Ready,
 }
 
@@ -78,7 +78,7 @@ impl LogStorageProcess {
         }
     }
 
-    /// Becomes the only writer, and reads what there is.
+    /// Becomes the only writer and loads the variables from the log.
     fn start(&mut self, cx: &mut Context<Self>) {
         self.stage = Stage::Busy;
         cx.run(self.writer.start(), |process, cx, started| match started {
@@ -153,12 +153,12 @@ impl LogStorageProcess {
         appended: Result<Option<u64>, FutureError>,
         done: Promise<bool>,
     ) {
-        // Until it is known to have worked, nothing is known.
+        // Unless the append succeeded, the cached state may be stale.
         self.stage = Stage::Outside;
         let position = match appended {
             Ok(Some(position)) => position,
             Ok(None) => {
-                info!("somebody else writes the log now");
+                info!("another writer has taken over the log");
                 return done.set(false);
             }
             Err(error) => return done.fail(error.to_string()),
@@ -167,10 +167,10 @@ impl LogStorageProcess {
         self.stage = Stage::Ready;
         done.set(true);
         if let Some(to) = self.snapshots.truncation(position.saturating_add(1)) {
-            // It goes on behind the scenes. If it fails, so does what comes next.
+            // Truncate in the background. If that fails, the next operation fails too.
             self.writer.truncate(to).on_any(move |truncated| {
                 if let Err(error) = truncated {
-                    warn!(to, %error, "the log was not truncated");
+                    warn!(to, %error, "failed to truncate the log");
                 }
             });
         }

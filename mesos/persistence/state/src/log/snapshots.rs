@@ -1,4 +1,4 @@
-//! What the entries of a log make of variables.
+//! The current variables, as reconstructed from log entries.
 
 use std::collections::BTreeMap;
 
@@ -9,32 +9,32 @@ use prost::encoding;
 use crate::svndiff::{self, BadDiff};
 use crate::{Variable, Version};
 
-/// Why an entry of the log cannot be taken.
+/// An error from applying a log entry.
 #[derive(Debug, thiserror::Error)]
 pub(super) enum BadEntry {
-    #[error("the entry at position {position} is none of a state: {reason}")]
+    #[error("invalid state entry at log position {position}: {reason}")]
     Malformed { position: u64, reason: String },
-    #[error("the difference at position {position} for '{name}' cannot be applied")]
+    #[error("failed to apply the diff for '{name}' at log position {position}")]
     Diff { position: u64, name: String, source: BadDiff },
 }
 
 #[derive(Debug)]
 struct Snapshot {
     variable: Variable,
-    /// The first entry that is needed to have the value.
+    /// The position of the first entry needed to reconstruct the value.
     position: u64,
     bytes: u64,
 }
 
-/// The variables that a log has, and how much of it they still need.
+/// The variables in a log, and the log entries that they still need.
 #[derive(Debug, Default)]
 pub(super) struct Snapshots {
     snapshots: BTreeMap<String, Snapshot>,
-    /// How many bytes of entries are not needed any more, since the last truncation.
+    /// The size of the entries that have become obsolete since the last truncation.
     stale_bytes: u64,
 }
 
-/// So much that nobody needs may stay in any case.
+/// Up to this many obsolete bytes never trigger a truncation.
 const STALE_BYTES: u64 = 64 << 10;
 
 impl Snapshots {
@@ -46,21 +46,21 @@ impl Snapshots {
         self.snapshots.keys()
     }
 
-    /// Takes the next entry of the log.
+    /// Applies the next log entry.
     pub(super) fn apply(&mut self, position: u64, data: &[u8]) -> Result<(), BadEntry> {
         let malformed = |reason: &str| BadEntry::Malformed { position, reason: reason.to_owned() };
         let operation: Operation = protobuf::decode(data).map_err(|error| malformed(&error.to_string()))?;
         let bytes = data.len() as u64;
         match operation.r#type() {
             operation::Type::Snapshot => {
-                let snapshot = operation.snapshot.ok_or_else(|| malformed("it has no snapshot"))?;
-                let variable = variable(snapshot.entry).ok_or_else(|| malformed("its uuid is none"))?;
+                let snapshot = operation.snapshot.ok_or_else(|| malformed("'snapshot' is missing"))?;
+                let variable = variable(snapshot.entry).ok_or_else(|| malformed("invalid UUID"))?;
                 self.change(Change::Set(variable), position, bytes);
             }
             operation::Type::Diff => {
-                let diff = operation.diff.ok_or_else(|| malformed("it has no difference"))?;
-                let diff = variable(diff.entry).ok_or_else(|| malformed("its uuid is none"))?;
-                let missing = || malformed("it is a difference to what is not there");
+                let diff = operation.diff.ok_or_else(|| malformed("'diff' is missing"))?;
+                let diff = variable(diff.entry).ok_or_else(|| malformed("invalid UUID"))?;
+                let missing = || malformed("the diff refers to an unknown variable");
                 let snapshot = self.snapshots.get_mut(&diff.name).ok_or_else(missing)?;
                 let value = svndiff::patch(&snapshot.variable.value, &diff.value)
                     .map_err(|source| BadEntry::Diff { position, name: diff.name.clone(), source })?;
@@ -68,14 +68,14 @@ impl Snapshots {
                 snapshot.bytes += bytes;
             }
             operation::Type::Expunge => {
-                let expunge = operation.expunge.ok_or_else(|| malformed("it names nothing"))?;
+                let expunge = operation.expunge.ok_or_else(|| malformed("'expunge' is missing"))?;
                 self.change(Change::Expunge(expunge.name), position, bytes);
             }
         }
         Ok(())
     }
 
-    /// Takes what the next entry of the log says, which has so many bytes.
+    /// Applies the change in the next log entry, whose size is `bytes`.
     pub(super) fn change(&mut self, change: Change, position: u64, bytes: u64) {
         let old = match change {
             Change::Set(variable) => {
@@ -89,8 +89,8 @@ impl Snapshots {
         self.stale_bytes += old.map_or(0, |old| old.bytes);
     }
 
-    /// Where the log may begin, once there is more in it that nobody needs than what somebody does. `next` is the
-    /// position that comes next.
+    /// Returns the position to truncate the log to, once it holds more obsolete than live bytes. `next` is
+    /// the next position to be written.
     pub(super) fn truncation(&mut self, next: u64) -> Option<u64> {
         let live: u64 = self.snapshots.values().map(|snapshot| snapshot.bytes).sum();
         if self.stale_bytes <= live.max(STALE_BYTES) {
@@ -106,7 +106,7 @@ fn variable(entry: Entry) -> Option<Variable> {
     Some(Variable { name: entry.name, version, value: entry.value.into() })
 }
 
-/// What an entry that is written here does.
+/// A change that this implementation writes to the log.
 pub(super) enum Change {
     Set(Variable),
     Expunge(String),
@@ -121,10 +121,10 @@ impl Change {
     }
 }
 
-/// The entry that stores a variable. The value goes straight to its place: by way of the message it would be copied twice,
-/// and a registry has megabytes.
+/// Encodes the entry that stores a variable. The value is written directly to the output, because going
+/// through the message would copy it twice, and a registry can be megabytes in size.
 fn snapshot(variable: &Variable) -> Vec<u8> {
-    // The numbers of `Operation.snapshot`, of `Snapshot.entry`, and of the fields of that.
+    // The field numbers of `Operation.snapshot`, `Snapshot.entry` and the entry's fields.
     const SNAPSHOT: u32 = 2;
     const ENTRY: u32 = 1;
     let fields = [(1, variable.name.as_bytes()), (2, variable.version.as_bytes()), (3, &variable.value[..])];
@@ -144,7 +144,7 @@ fn snapshot(variable: &Variable) -> Vec<u8> {
     out
 }
 
-/// The entry that removes a variable.
+/// Encodes the entry that removes a variable.
 fn expunge(name: &str) -> Vec<u8> {
     protobuf::encode(&Operation {
         r#type: operation::Type::Expunge as i32,
@@ -163,7 +163,7 @@ mod tests {
     }
 
     #[test]
-    fn snapshot_has_the_bytes_of_its_message() {
+    fn snapshot_encoding_matches_protobuf() {
         for length in [0, 1, 100, 127, 128, 20_000] {
             let (name, version, value) = ("registry".to_owned(), Version::new_v4(), vec![7; length]);
             let entry = Entry { name: name.clone(), uuid: version.as_bytes().to_vec(), value: value.clone() };
@@ -180,7 +180,7 @@ mod tests {
     }
 
     #[test]
-    fn log_may_begin_with_the_oldest_value_that_counts() {
+    fn log_is_truncated_to_the_oldest_live_value() {
         let mut snapshots = Snapshots::default();
         let large = "x".repeat(40 << 10);
         snapshots.apply(1, &set("kept", "small")).unwrap();
@@ -191,14 +191,14 @@ mod tests {
         assert_eq!(snapshots.truncation(5), Some(1));
         snapshots.apply(5, &expunge("kept")).unwrap();
         snapshots.apply(6, &expunge("a")).unwrap();
-        assert_eq!(snapshots.truncation(7), None, "there is little to remove");
+        assert_eq!(snapshots.truncation(7), None, "too few bytes are obsolete");
         snapshots.apply(7, &set("a", &large)).unwrap();
         snapshots.apply(8, &set("a", "")).unwrap();
         assert_eq!(snapshots.truncation(9), Some(8));
     }
 
     #[test]
-    fn differences_of_mesos_are_applied() {
+    fn diffs_written_by_mesos_are_applied() {
         let mut snapshots = Snapshots::default();
         snapshots.apply(1, &set("a", "ab")).unwrap();
         let value = [b"SVN\0".as_slice(), &[0, 2, 3, 3, 1, 0x02, 0x00, 0x81], b"c"].concat();
@@ -214,7 +214,7 @@ mod tests {
     }
 
     #[test]
-    fn entries_of_others_are_refused_with_their_position() {
+    fn invalid_entry_error_names_the_position() {
         let mut snapshots = Snapshots::default();
         let error = snapshots.apply(17, b"something else").unwrap_err();
         assert!(error.to_string().contains("position 17"), "{error}");

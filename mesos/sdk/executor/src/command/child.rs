@@ -1,4 +1,4 @@
-//! A process of a task.
+//! Starting and signaling a task's process.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -14,27 +14,27 @@ use nix::unistd::Pid;
 use stout::proc;
 use tokio::process::Command;
 
-/// Set where the task has an image, and this executor has none: the program that starts a command there, and its
-/// arguments, one a line.
+/// Set if the task has an image and the executor does not. Holds the program that starts a command in the
+/// image and its arguments, one per line.
 const LAUNCHER: &str = "MESOS_TASK_LAUNCHER";
 
-/// Tells that program the command, as the JSON of a `CommandInfo`.
+/// Passes the command to the launcher, as a JSON `CommandInfo`.
 const COMMAND: &str = "MESOS_TASK_COMMAND";
 
-/// A process and all below it.
+/// A process and its descendants.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Child {
     pid: u32,
-    /// Tells it from a later process with the same id.
+    /// The start time, which distinguishes the process from a later one with the same PID.
     start_ticks: u64,
 }
 
 impl Child {
-    /// Starts a command in `directory`; the future gives its wait status.
+    /// Starts a command in `directory`. The returned future resolves to its wait status.
     ///
     /// # Errors
     ///
-    /// Why it cannot be executed, in words.
+    /// Returns a message if the command cannot be executed.
     pub(crate) fn start(
         info: &CommandInfo,
         environment: &BTreeMap<String, String>,
@@ -60,15 +60,14 @@ impl Child {
         self.pid
     }
 
-    /// Sends a signal to the process and all below it. Blocks for as long as it takes to look
-    /// through `/proc`.
+    /// Sends a signal to the process and its descendants. Blocks while it scans `/proc`.
     pub(crate) fn signal(self, signal: Signal) -> io::Result<()> {
         let alive = proc::stat(self.pid)?.is_some_and(|stat| stat.start_ticks == self.start_ticks);
         if !alive || self.pid == 0 {
             return Ok(());
         }
         let root = Pid::from_raw(self.pid as i32);
-        // Stopped, it starts no other process before the signal comes.
+        // Stop the process first, so that it cannot fork before the signal arrives.
         let stopped = kill(root, Signal::SIGSTOP);
         proc::signal_family(self.pid, &[self.pid], signal)?;
         let sent = kill(root, signal).and(kill(root, Signal::SIGCONT));
@@ -79,7 +78,7 @@ impl Child {
     }
 }
 
-/// What the executor shows to its agent is not for the task.
+/// The executor's authentication token, which must not be passed to the task.
 const TOKEN: &str = "MESOS_EXECUTOR_AUTHENTICATION_TOKEN";
 
 fn on_machine(info: &CommandInfo, environment: &BTreeMap<String, String>) -> Result<Command, String> {
@@ -103,7 +102,8 @@ fn on_machine(info: &CommandInfo, environment: &BTreeMap<String, String>) -> Res
     Ok(command)
 }
 
-/// The launcher runs as root: what the task wants is a text to it, and no part of its own environment.
+/// Builds the launcher command. The launcher runs as root, so the task's variables are passed as data and not
+/// added to its environment.
 fn in_image(launcher: &str, info: &CommandInfo, environment: &BTreeMap<String, String>) -> Command {
     let variable = |(name, value): (&String, &String)| Variable {
         name: name.clone(),
@@ -118,7 +118,7 @@ fn in_image(launcher: &str, info: &CommandInfo, environment: &BTreeMap<String, S
     command
 }
 
-/// The error as `perror` would say it.
+/// Formats the error as `perror` would.
 fn described(error: &io::Error) -> String {
     match error.raw_os_error() {
         Some(code) => Errno::from_raw(code).desc().to_owned(),
@@ -145,7 +145,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn signal_reaches_all_below_as_well() {
+    async fn signal_reaches_all_descendants() {
         let directory = tempfile::tempdir().unwrap();
         let script = "sleep 600 & (setsid sleep 600; true) & echo > ready; wait; wait";
         let (child, ended) =
@@ -169,7 +169,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn command_that_cannot_run_says_why() {
+    async fn start_failure_reports_the_cause() {
         let directory = tempfile::tempdir().unwrap();
         let start = |info: CommandInfo| {
             Child::start(&info, &BTreeMap::new(), directory.path(), Stdio::null()).err().unwrap()

@@ -15,10 +15,10 @@ use super::runtime::{AsChild, Runtime, SendSignal, Started};
 use crate::own_lines::say;
 use crate::{Driver, Executor, Options, tasks};
 
-/// What is left of the shutdown grace period for killing the task, so that its end can be told.
+/// Part of the shutdown grace period reserved for reporting the task's termination after it is killed.
 const SHUTDOWN_MARGIN: Duration = Duration::from_secs(2);
 
-/// Runs one task that is a command.
+/// An executor that runs a single command task.
 pub struct CommandExecutor {
     executor_id: ExecutorId,
     runtime: Box<dyn Runtime>,
@@ -34,13 +34,13 @@ enum Phase {
     Idle,
     Starting(Box<Starting>),
     Running(Box<Running>),
-    /// The task has ended, which the update with this uuid says.
+    /// The task has terminated. Holds the UUID of the terminal status update.
     Ended(Vec<u8>),
 }
 
 struct Starting {
     task: TaskInfo,
-    /// Dropped to tell the runtime of a kill.
+    /// Dropped to notify the runtime of a kill.
     wanted: Option<oneshot::Sender<()>>,
     /// The grace period of that kill.
     grace: Option<Duration>,
@@ -51,24 +51,24 @@ struct Running {
     signal: SendSignal,
     checks: Checks,
     kill: Option<Kill>,
-    /// What the last health check said, if there was one.
+    /// The latest health check result, if any.
     healthy: Option<bool>,
     check_status: Option<mesos_api::v1::CheckStatusInfo>,
 }
 
-/// A kill under way.
+/// A kill in progress.
 struct Kill {
-    /// When SIGKILL follows.
+    /// The time at which to escalate to SIGKILL.
     force_at: Instant,
 }
 
 impl CommandExecutor {
-    /// A command executor that works in the sandbox of `options`.
+    /// Creates a command executor that runs its task in the sandbox from `options`.
     pub fn new(options: &Options) -> Self {
         Self::with_runtime(options, AsChild { sandbox: options.sandbox.clone() })
     }
 
-    /// A command executor whose task is run by `runtime`.
+    /// Creates a command executor that runs its task in `runtime`.
     pub fn with_runtime(options: &Options, runtime: impl Runtime) -> Self {
         Self {
             executor_id: options.executor_id.clone(),
@@ -113,7 +113,7 @@ impl CommandExecutor {
         }
     }
 
-    /// Tells that the task runs, and watches its checks and its end.
+    /// Sends `TASK_RUNNING`, starts the checks and waits for the task to terminate.
     fn follow(&mut self, driver: &Driver<Self>, task: TaskInfo, started: Started) {
         let Started { name, data, checks, ended, signal } = started;
         say(&format!("Started task {} as {name}", task.task_id));
@@ -138,7 +138,7 @@ impl CommandExecutor {
         tasks::asked_grace_period(call, task.kill_policy.as_ref()).unwrap_or(self.runtime.grace_period())
     }
 
-    /// An update of the task that says again what its checks said last.
+    /// Returns a status for the task that includes the latest check results.
     fn running_status(&self, running: &Running, state: TaskState) -> TaskStatus {
         TaskStatus {
             healthy: running.healthy,
@@ -174,7 +174,8 @@ impl CommandExecutor {
         }
     }
 
-    /// SIGTERM now, SIGKILL after the grace period. Once under way, a kill can only become faster.
+    /// Sends SIGTERM now and SIGKILL after the grace period. A repeated kill can only shorten the grace
+    /// period.
     fn kill_task(&mut self, driver: &Driver<Self>, grace: Duration) {
         if let Phase::Starting(starting) = &mut self.phase {
             drop(starting.wanted.take());
@@ -200,7 +201,7 @@ impl CommandExecutor {
             if let Phase::Running(running) = &executor.phase
                 && running.kill.as_ref().is_some_and(|kill| kill.force_at == force_at)
             {
-                say(&format!("The task did not end within {grace:?}: killing it"));
+                say(&format!("The task did not exit within {grace:?}: killing it"));
                 signal(driver, running, Signal::SIGKILL);
             }
         });
@@ -223,7 +224,7 @@ impl CommandExecutor {
         self.tell_end(driver, status);
     }
 
-    /// Tells the end of the task, and waits for a while until that is acknowledged.
+    /// Sends the terminal status update and waits a limited time for its acknowledgement.
     fn tell_end(&mut self, driver: &Driver<Self>, status: TaskStatus) {
         self.phase = Phase::Ended(driver.update(status));
         self.stop_soon(driver);
@@ -235,7 +236,8 @@ impl CommandExecutor {
             false => self.acknowledgement_wait_max,
         };
         driver.after(wait_max, |executor, driver| {
-            // Without an agent the end has not been told. When that takes too long, the driver shuts down.
+            // While disconnected, the terminal update is undelivered, so keep waiting. The driver shuts down
+            // if that takes too long.
             if executor.connected || executor.shutting_down {
                 driver.stop();
             } else {
@@ -256,7 +258,7 @@ impl Executor for CommandExecutor {
 
     fn disconnected(&mut self, _driver: &Driver<Self>) {
         self.connected = false;
-        // Nobody could be told.
+        // Results cannot be reported while disconnected.
         if let Phase::Running(running) = &self.phase {
             running.checks.pause();
         }
@@ -264,7 +266,7 @@ impl Executor for CommandExecutor {
 
     fn launch(&mut self, driver: &Driver<Self>, task: TaskInfo) {
         if !matches!(self.phase, Phase::Idle) || self.shutting_down {
-            let message = Some("The command executor runs one task only".to_owned());
+            let message = Some("The command executor can run only one task".to_owned());
             driver.update(TaskStatus { message, ..self.status(&task.task_id, TaskState::TaskFailed) });
             return;
         }
@@ -273,7 +275,7 @@ impl Executor for CommandExecutor {
     }
 
     fn launch_group(&mut self, driver: &Driver<Self>, _group: TaskGroupInfo) {
-        say("The command executor runs no task groups");
+        say("The command executor does not support task groups");
         self.shutdown(driver);
     }
 
@@ -284,7 +286,7 @@ impl Executor for CommandExecutor {
             Phase::Idle | Phase::Ended(_) => return,
         };
         if task.task_id != task_id {
-            say(&format!("Ignoring the kill of unknown task {task_id}"));
+            say(&format!("Ignoring kill request for unknown task {task_id}"));
             return;
         }
         let grace = self.grace_period(kill_policy.as_ref(), task);

@@ -1,4 +1,4 @@
-//! Where the command executor has its task run.
+//! Runtimes in which the command executor runs its task.
 
 use std::path::PathBuf;
 use std::process::Stdio;
@@ -15,50 +15,50 @@ use super::Child;
 use crate::check_commands::Processes;
 use crate::tasks;
 
-/// What runs the task of a [`CommandExecutor`](super::CommandExecutor).
+/// The mechanism that runs the task of a [`CommandExecutor`](super::CommandExecutor).
 pub trait Runtime: Send + 'static {
-    /// Starts the task, or says why that is not possible. `killed` is ready once the task is no longer wanted: what
-    /// takes long may be given up then. A task that starts all the same is killed.
+    /// Starts the task, or returns an error message. `killed` completes when the task is killed, at which
+    /// point slow steps may be canceled. A task that starts anyway is then killed.
     fn start(
         &self,
         task: &TaskInfo,
         killed: BoxFuture<'static, ()>,
     ) -> BoxFuture<'static, Result<Started, String>>;
 
-    /// What the message about the end of the task calls it.
+    /// Returns the word for the task in its termination message.
     fn subject(&self) -> &'static str {
         "Command"
     }
 
-    /// The reason of a task that could not be started.
+    /// Returns the status reason for a task that failed to start.
     fn failure_reason(&self) -> Option<Reason> {
         None
     }
 
-    /// How long the task may take to end where no kill policy says it.
+    /// Returns the kill grace period to use when no kill policy sets one.
     fn grace_period(&self) -> Duration {
         tasks::KILL_GRACE_PERIOD
     }
 }
 
-/// Sends a signal to a task, or says why that is not possible.
+/// A function that sends a signal to a task, or returns an error message.
 pub type SendSignal = Box<dyn Fn(Signal) -> BoxFuture<'static, Result<(), String>> + Send>;
 
-/// A task that runs.
+/// A running task.
 pub struct Started {
-    /// What it runs as, for the log: `process 7`.
+    /// A description for the log, such as `process 7`.
     pub name: String,
-    /// The `data` of its first `TASK_RUNNING`.
+    /// The `data` of the first `TASK_RUNNING` update.
     pub data: Option<Vec<u8>>,
-    /// Its checks, which nobody watches yet.
+    /// The task's checks, not yet started.
     pub checks: Checks,
-    /// Ready when it has ended: its wait status, or why that is not known.
+    /// Resolves when the task terminates, to its wait status or the reason that the status is unknown.
     pub ended: BoxFuture<'static, Result<i32, String>>,
-    /// Called with SIGTERM to ask it to end, and with SIGKILL to make it.
+    /// Called with SIGTERM to request termination, and with SIGKILL to force it.
     pub signal: SendSignal,
 }
 
-/// Runs the task as a child of the executor.
+/// A runtime that runs the task as a child process of the executor.
 pub(super) struct AsChild {
     pub(super) sandbox: PathBuf,
 }

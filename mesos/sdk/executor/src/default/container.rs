@@ -1,4 +1,4 @@
-//! The container of a task: how it is described, found, and how its end is read.
+//! A task's nested container: its configuration, its sandbox link and its terminal status.
 
 use std::io;
 use std::os::unix::fs::symlink;
@@ -15,7 +15,7 @@ use mesos_api::v1::{
 use crate::nested::Ended;
 use crate::tasks;
 
-/// The task's command, which also learns the address of the container that it shares.
+/// Returns the task's command, with `MESOS_CONTAINER_IP` set to the address of the shared container.
 pub(super) fn command(task: &TaskInfo, ip: &str) -> Option<CommandInfo> {
     let mut command = task.command.clone().unwrap_or_default();
     let variable = Variable {
@@ -28,8 +28,8 @@ pub(super) fn command(task: &TaskInfo, ip: &str) -> Option<CommandInfo> {
     Some(command)
 }
 
-/// The task's container, in which its persistent volumes lead to the executor's: only that can have
-/// resources.
+/// Returns the task's `ContainerInfo`, with its persistent volumes mapped to the executor's, because only the
+/// executor's container can hold resources.
 pub(super) fn container(task: &TaskInfo) -> Option<ContainerInfo> {
     let volumes = task.resources.iter().filter_map(|resource| resource.disk.as_ref()?.volume.as_ref());
     let volumes: Vec<Volume> = volumes.map(of_parent).collect();
@@ -42,7 +42,7 @@ pub(super) fn container(task: &TaskInfo) -> Option<ContainerInfo> {
     Some(container)
 }
 
-/// What a task is bounded to by itself: nothing, unless it does not share the executor's cgroups.
+/// Returns the task's own resource limits, which are empty if it shares the executor's cgroups.
 pub(super) fn limits(task: &TaskInfo) -> Vec<Resource> {
     let shares = task.container.as_ref().and_then(|container| container.linux_info.as_ref()?.share_cgroups);
     if shares.unwrap_or(true) {
@@ -72,7 +72,7 @@ fn of_parent(volume: &Volume) -> Volume {
     }
 }
 
-/// Makes `tasks/<task id>` lead to the sandbox of the task's container.
+/// Links `tasks/<task id>` to the sandbox of the task's container.
 pub(super) fn link(sandbox: &Path, task: &TaskInfo, container_id: &ContainerId) -> io::Result<()> {
     let tasks = sandbox.join("tasks");
     match std::fs::create_dir(&tasks) {
@@ -80,18 +80,18 @@ pub(super) fn link(sandbox: &Path, task: &TaskInfo, container_id: &ContainerId) 
         Ok(()) | Err(_) => {}
     }
     let link = tasks.join(&task.task_id.value);
-    // A task id is free again once its task has ended.
+    // A task ID can be reused once its task has terminated.
     stout::fs::remove_file(&link)?;
     symlink(sandbox.join("containers").join(&container_id.value), link)
 }
 
-/// Says in a status how the task's container ended. What the agent says about the state wins: it
-/// knows of limits.
+/// Fills in `status` from the container's termination. A state reported by the agent takes precedence,
+/// because the agent knows about resource limitations.
 pub(super) fn tell_end(status: &mut TaskStatus, ended: Option<&Ended>, killed: bool) {
     let state = |fallback| if killed { TaskState::TaskKilled } else { fallback };
     let Some(ended) = ended else {
         status.state = state(TaskState::TaskFailed) as i32;
-        status.message = Some("The agent does not know how the task's container ended".to_owned());
+        status.message = Some("The agent has no exit status for the task's container".to_owned());
         return;
     };
     match ended.exit_status {
@@ -128,7 +128,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn end_is_read_from_the_exit_status_or_what_the_agent_says() {
+    fn terminal_status_comes_from_exit_status_or_agent_state() {
         let told = |ended: Option<Ended>, killed| {
             let mut status = TaskStatus::default();
             tell_end(&mut status, ended.as_ref(), killed);
@@ -163,7 +163,7 @@ mod tests {
     }
 
     #[test]
-    fn persistent_volumes_lead_to_the_executors_sandbox() {
+    fn persistent_volumes_map_to_the_executor_sandbox() {
         let volume = Volume { mode: Mode::Rw as i32, container_path: "data".into(), ..Volume::default() };
         let disk = DiskInfo { volume: Some(volume), ..DiskInfo::default() };
         let resources = vec![Resource { disk: Some(disk), ..Resource::default() }, Resource::default()];
@@ -176,7 +176,7 @@ mod tests {
     }
 
     #[test]
-    fn task_is_found_by_its_id() {
+    fn sandbox_link_points_to_the_latest_container() {
         let sandbox = tempfile::tempdir().unwrap();
         let task = TaskInfo { task_id: "t".into(), ..TaskInfo::default() };
         for name in ["one", "two"] {
@@ -188,7 +188,7 @@ mod tests {
     }
 
     #[test]
-    fn command_learns_the_address() {
+    fn command_receives_the_container_ip() {
         let variables = command(&TaskInfo::default(), "10.0.0.1").unwrap().environment.unwrap().variables;
         assert_eq!((variables[0].name.as_str(), variables[0].value()), ("MESOS_CONTAINER_IP", "10.0.0.1"));
     }

@@ -21,18 +21,18 @@ use crate::nested::{Containers, Ended};
 use crate::own_lines::say;
 use crate::{Driver, Executor, Options, tasks};
 
-/// Runs task groups as nested containers.
+/// An executor that runs task groups as nested containers.
 pub struct DefaultExecutor {
     executor_id: ExecutorId,
     sandbox: PathBuf,
     ip: String,
     containers: Containers,
-    /// The executor's own container, once the agent has told it.
+    /// The executor's container ID, once the agent has sent it.
     container_id: Option<ContainerId>,
     wants_killing: bool,
     tasks: BTreeMap<TaskId, Task>,
     groups_launched: u64,
-    /// Updates that are not acknowledged.
+    /// The UUIDs of unacknowledged updates.
     unacknowledged: BTreeSet<Vec<u8>>,
     connected: bool,
     shutting_down: bool,
@@ -42,7 +42,7 @@ struct Task {
     info: TaskInfo,
     container_id: ContainerId,
     group: u64,
-    /// Whether its container is there.
+    /// Whether the task's container has been launched.
     launched: bool,
     kill: Option<Kill>,
     checks: Option<Checks>,
@@ -56,7 +56,7 @@ struct Kill {
 }
 
 impl DefaultExecutor {
-    /// A default executor that works in the sandbox of `options`, with the agent's containers.
+    /// Creates a default executor for the sandbox and agent in `options`.
     pub fn new(options: &Options) -> Self {
         let host = options.agent_url.split("://").nth(1).unwrap_or_default();
         let host = host.split('/').next().unwrap_or_default();
@@ -80,7 +80,7 @@ impl DefaultExecutor {
         self.tasks.values().filter_map(|task| task.checks.as_ref())
     }
 
-    /// Sends an update that says what is known of the task in any state.
+    /// Sends an update with the fields common to all states, as modified by `change`.
     fn update(&mut self, driver: &Driver<Self>, task_id: &TaskId, change: impl FnOnce(&mut TaskStatus)) {
         let Some(task) = self.tasks.get(task_id) else { return };
         let mut status = tasks::status(&self.executor_id, task_id, TaskState::TaskRunning);
@@ -96,14 +96,14 @@ impl DefaultExecutor {
         self.update(driver, task_id, |status| status.state = state as i32);
     }
 
-    /// Takes in the tasks of a group; returns their ids.
+    /// Registers the tasks of a group and returns their IDs.
     fn admit(&mut self, driver: &Driver<Self>, group: TaskGroupInfo, parent: &ContainerId) -> Vec<TaskId> {
         self.groups_launched += 1;
         let mut admitted = Vec::new();
         for info in group.tasks {
             let task_id = info.task_id.clone();
             if self.tasks.contains_key(&task_id) {
-                say(&format!("Ignoring task {task_id}, which is there already"));
+                say(&format!("Ignoring duplicate task {task_id}"));
                 continue;
             }
             let container_id =
@@ -125,7 +125,7 @@ impl DefaultExecutor {
         admitted
     }
 
-    /// All containers of a group were tried.
+    /// Handles the launch results of all containers in a group.
     fn launched(&mut self, driver: &Driver<Self>, results: Vec<(TaskId, Result<(), String>)>) {
         let mut failed = Vec::new();
         for (task_id, result) in results {
@@ -158,7 +158,8 @@ impl DefaultExecutor {
             executor.ended(driver, &id, ended);
         });
         if let Some(kill) = task.kill {
-            // It came while the container was being launched, perhaps before the agent knew of that.
+            // The kill arrived during the launch, possibly before the agent knew the container, so send it
+            // again.
             self.send_kill(driver, task_id, kill);
             return;
         }
@@ -215,7 +216,7 @@ impl DefaultExecutor {
         });
     }
 
-    /// A task has come to its end, which `tell` describes, given whether it was killed.
+    /// Sends a task's terminal update. The closure fills in the status, given whether the task was killed.
     fn tell_end(
         &mut self,
         driver: &Driver<Self>,
@@ -240,16 +241,16 @@ impl DefaultExecutor {
         self.stop_if_done(driver);
     }
 
-    /// Kills what is left of the group of a task.
+    /// Kills the remaining tasks in a task's group.
     fn kill_group(&mut self, driver: &Driver<Self>, group: u64, task_id: &TaskId) {
         let others = self.tasks.iter().filter(|(_, other)| other.group == group && other.kill.is_none());
         for other in others.map(|(id, _)| id.clone()).collect::<Vec<_>>() {
-            say(&format!("Killing task {other}, which is in one group with {task_id}"));
+            say(&format!("Killing task {other} because it is in the same group as {task_id}"));
             self.kill_task(driver, &other, None);
         }
     }
 
-    /// SIGTERM now, SIGKILL after the grace period. A kill under way is not changed by another one.
+    /// Sends SIGTERM now and SIGKILL after the grace period. A repeated kill is ignored.
     fn kill_task(&mut self, driver: &Driver<Self>, task_id: &TaskId, policy: Option<&KillPolicy>) {
         let Some(task) = self.tasks.get_mut(task_id).filter(|task| task.kill.is_none()) else { return };
         let kill = Kill { grace: tasks::grace_period(policy, task.info.kill_policy.as_ref()) };
@@ -261,10 +262,10 @@ impl DefaultExecutor {
         if self.wants_killing {
             self.update_state(driver, task_id, TaskState::TaskKilling);
         }
-        // A signal also ends the launch of a container, which may be waiting for an image.
+        // A signal also cancels a container launch, which may be waiting for an image.
         self.send_kill(driver, task_id, kill);
         if !launched {
-            // Its end is not told before all launches of the group are over.
+            // The task's termination cannot be reported until all launches in its group have finished.
             self.kill_group(driver, group, task_id);
         }
     }
@@ -303,11 +304,12 @@ impl DefaultExecutor {
             false => tasks::ACKNOWLEDGEMENT_WAIT_MAX,
         };
         driver.after(wait_max, |executor, driver| {
-            // Another group may have come meanwhile.
+            // Another group may have been launched in the meantime.
             if !executor.tasks.is_empty() {
                 return;
             }
-            // Without an agent the end has not been told. When that takes too long, the driver shuts down.
+            // While disconnected, the terminal updates are undelivered, so keep waiting. The driver shuts
+            // down if that takes too long.
             if executor.connected || executor.shutting_down {
                 driver.stop();
             } else {
@@ -327,18 +329,18 @@ impl Executor for DefaultExecutor {
 
     fn disconnected(&mut self, _driver: &Driver<Self>) {
         self.connected = false;
-        // Their commands run in containers of the agent, which is away.
+        // Check commands run in nested containers, which require the agent.
         self.checks().for_each(Checks::pause);
     }
 
     fn launch(&mut self, driver: &Driver<Self>, _task: TaskInfo) {
-        say("The default executor runs task groups only");
+        say("The default executor supports only task groups");
         self.shutdown(driver);
     }
 
     fn launch_group(&mut self, driver: &Driver<Self>, group: TaskGroupInfo) {
         let Some(parent) = self.container_id.clone().filter(|_| !self.shutting_down) else {
-            say("Ignoring a task group: there is no container to run it in");
+            say("Ignoring task group: no parent container is available");
             return;
         };
         let admitted = self.admit(driver, group, &parent);
@@ -361,7 +363,7 @@ impl Executor for DefaultExecutor {
 
     fn kill(&mut self, driver: &Driver<Self>, task_id: TaskId, kill_policy: Option<KillPolicy>) {
         if !self.tasks.contains_key(&task_id) {
-            say(&format!("Ignoring the kill of unknown task {task_id}"));
+            say(&format!("Ignoring kill request for unknown task {task_id}"));
         }
         self.kill_task(driver, &task_id, kill_policy.as_ref());
     }

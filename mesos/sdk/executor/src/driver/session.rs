@@ -1,4 +1,4 @@
-//! The loop between an executor and its agent.
+//! The event loop between an executor and its agent.
 
 use std::collections::VecDeque;
 use std::future::Future;
@@ -17,25 +17,25 @@ use crate::own_lines::say;
 use crate::unacknowledged::Unacknowledged;
 use crate::{CallError, Executor, Options};
 
-/// How long what is still to be sent may hold up the end.
+/// How long unsent calls may delay stopping.
 const FLUSH_WAIT_MAX: Duration = Duration::from_secs(5);
 
-/// How long the first wait between two attempts to subscribe is, at most: an agent that restarts is back soon,
-/// and waits for its executors.
+/// Upper limit of the first backoff between subscription attempts. It is short because a restarting agent
+/// returns quickly and waits for its executors.
 const SUBSCRIPTION_BACKOFF_MIN: Duration = Duration::from_millis(50);
 
-/// Calls that may wait to be sent. Updates that do not fit are sent at the next subscription.
+/// Capacity of the send queue. Updates that do not fit are sent with the next subscription.
 const QUEUE_LENGTH_MAX: usize = 10_000;
 
 type Pending<T> = Pin<Box<dyn Future<Output = Result<T, CallError>> + Send>>;
 
-/// Where the subscription stands.
+/// The state of the subscription.
 enum Link {
-    /// The next attempt is at this time.
+    /// Waiting until this time for the next attempt.
     Waiting(Instant),
     Subscribing(Pending<Events>),
     Subscribed(Box<Events>),
-    /// There will be no other attempt.
+    /// No further attempts will be made.
     Ended,
 }
 
@@ -55,16 +55,16 @@ pub(super) struct Session<E> {
     options: Options,
     agent: Agent,
     link: Link,
-    /// Waits between attempts, and how many have failed in a row.
+    /// The backoff between attempts, and the number of consecutive failures.
     backoff: Backoff,
     failures: u32,
-    /// When, without a subscription, the executor gives up; and what was the last problem.
+    /// While unsubscribed, the deadline for subscribing and the timeout that it was computed from.
     patience: Option<(Instant, Duration)>,
     last_problem: String,
     unacknowledged: Unacknowledged,
     queue: VecDeque<Call>,
     sending: Option<(Call, Pending<()>)>,
-    /// Set once the executor was told to shut down.
+    /// The shutdown deadline, set once shutdown begins.
     overdue_at: Option<Instant>,
     stop_by: Option<Instant>,
     failure: Option<RunError>,
@@ -178,14 +178,15 @@ impl<E: Executor> Session<E> {
         }
     }
 
-    /// Without a subscription updates are told with the next one, and messages are lost.
+    /// Queues a call. While unsubscribed, updates are deferred to the next subscription and messages are
+    /// dropped.
     fn enqueue(&mut self, call: Call) {
         if matches!(self.link, Link::Subscribed(_)) && self.queue.len() < QUEUE_LENGTH_MAX {
             self.queue.push_back(call);
         }
     }
 
-    /// One call at a time, so that they arrive in order.
+    /// Sends the next call. Only one is in flight at a time, so that calls arrive in order.
     fn send_next(&mut self) {
         if self.sending.is_none()
             && let Some(call) = self.queue.pop_front()
@@ -200,13 +201,13 @@ impl<E: Executor> Session<E> {
         let Some((call, _)) = self.sending.take() else { return };
         let Err(error) = result else { return };
         match call.update {
-            // The agent does not have the update; it gets it with the next subscription.
+            // The agent did not receive the update, so resubscribe to resend it.
             Some(_) if error.is_passing() => self.disconnected(error.to_string()),
             Some(call::Update { status }) => {
-                warn!(task = %status.task_id, %error, "an update was refused");
+                warn!(task = %status.task_id, %error, "the agent rejected a status update");
                 self.unacknowledged.refused(status.uuid());
             }
-            None => warn!(%error, "a message was lost"),
+            None => warn!(%error, "failed to send framework message"),
         }
     }
 
@@ -220,14 +221,14 @@ impl<E: Executor> Session<E> {
     fn attempt_failed(&mut self, error: CallError) {
         self.last_problem = error.to_string();
         if error.is_passing() {
-            info!(%error, "not subscribed yet");
+            info!(%error, "failed to subscribe; retrying");
             self.wait();
         } else {
             self.end(RunError::Subscription(error));
         }
     }
 
-    /// Lets some time pass until the next attempt.
+    /// Schedules the next attempt after a backoff.
     fn wait(&mut self) {
         self.failures = self.failures.saturating_add(1);
         self.link = Link::Waiting(Instant::now() + self.backoff.wait(self.failures));
@@ -254,7 +255,7 @@ impl<E: Executor> Session<E> {
         }
     }
 
-    /// Gives up the subscription for good.
+    /// Abandons the subscription permanently and shuts the executor down.
     fn end(&mut self, failure: RunError) {
         self.link = Link::Ended;
         self.patience = None;
@@ -275,7 +276,7 @@ impl<E: Executor> Session<E> {
         self.executor.shutdown(&self.driver);
     }
 
-    /// Returns what ends the session, if the deadline was a final one.
+    /// Handles an expired deadline. Returns an error if it terminates the session.
     fn deadline_passed(&mut self) -> Option<RunError> {
         let now = Instant::now();
         if self.overdue_at.is_some_and(|at| at <= now) {
@@ -321,12 +322,12 @@ impl<E: Executor> Session<E> {
                 self.shut_down();
             }
             (event::Type::Shutdown, _) => self.shut_down(),
-            (kind, _) => warn!(?kind, "ignoring an event that is unknown or incomplete"),
+            (kind, _) => warn!(?kind, "ignoring unknown or incomplete event"),
         }
     }
 }
 
-/// Ends the process by force: the executor may hang, and then nothing else here runs.
+/// Exits the process after `grace`. Uses a separate thread, because a hung executor blocks the event loop.
 fn exit_after(grace: Duration) {
     std::thread::spawn(move || {
         std::thread::sleep(grace);

@@ -9,7 +9,7 @@ use tokio::sync::mpsc;
 use super::*;
 use crate::testing::{FakeAgent, ended};
 
-/// Says what happens to it.
+/// An executor that records its callbacks.
 struct Recorder {
     seen: mpsc::UnboundedSender<String>,
     stops: bool,
@@ -99,7 +99,7 @@ async fn events_reach_the_executor_and_calls_the_agent() {
 }
 
 #[tokio::test]
-async fn what_was_not_acknowledged_is_told_at_the_next_subscription() {
+async fn unacknowledged_tasks_and_updates_are_resent_on_resubscription() {
     let mut agent = FakeAgent::start().await;
     let (executor, mut seen) = Recorder::new();
     let running = agent.run(executor);
@@ -115,7 +115,7 @@ async fn what_was_not_acknowledged_is_told_at_the_next_subscription() {
     assert_eq!(subscribe.unacknowledged_updates[0].status, status);
     agent.acknowledge(&status).await;
     let mut all = Vec::new();
-    // A stream that fails takes along what was not read from it.
+    // Unread events are lost when the stream breaks.
     while all.last().is_none_or(|last| last != "acknowledged lost") {
         all.push(seen.recv().await.unwrap());
     }
@@ -132,7 +132,7 @@ async fn what_was_not_acknowledged_is_told_at_the_next_subscription() {
 }
 
 #[tokio::test]
-async fn agent_that_is_not_ready_is_asked_again() {
+async fn subscription_is_retried_until_the_agent_is_ready() {
     let refusals = vec![Response::service_unavailable("recovering"), Response::not_found()];
     let mut agent = FakeAgent::refusing(refusals).await;
     let (executor, mut seen) = Recorder::new();
@@ -146,11 +146,11 @@ async fn agent_that_is_not_ready_is_asked_again() {
 }
 
 #[tokio::test]
-async fn refused_executor_shuts_down() {
+async fn rejected_executor_shuts_down() {
     let agent = FakeAgent::refusing(vec![Response::bad_request("Executor cannot be found")]).await;
     let (executor, mut seen) = Recorder::new();
     let error = ended(agent.run(executor)).await.unwrap_err();
-    let text = "failed to subscribe: the agent answered 400: Executor cannot be found";
+    let text = "failed to subscribe: the agent responded with status 400: Executor cannot be found";
     assert_eq!(error.to_string(), text);
     assert_eq!(seen.recv().await.unwrap(), format!("error {text}"));
     assert_eq!(seen.recv().await.unwrap(), "shutdown");
@@ -172,7 +172,7 @@ async fn broken_stream_without_checkpointing_shuts_down() {
 }
 
 #[tokio::test]
-async fn agent_that_stays_away_is_given_up() {
+async fn executor_gives_up_after_the_recovery_timeout() {
     let mut agent = FakeAgent::start().await;
     agent.options.recovery_timeout = Duration::from_millis(100);
     let (executor, mut seen) = Recorder::new();

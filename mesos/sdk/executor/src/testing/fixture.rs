@@ -1,4 +1,4 @@
-//! A bundled executor at an agent that a test plays.
+//! A test fixture that connects a bundled executor to a fake agent.
 
 use std::time::Duration;
 
@@ -34,14 +34,14 @@ impl Fixture {
         Self { sandbox, agent, running }
     }
 
-    /// Launches a task and takes its first two updates.
+    /// Launches a task and acknowledges its first two updates.
     pub(crate) async fn launch(&mut self, task: TaskInfo) -> TaskStatus {
         self.agent.launch(task).await;
         self.agent.expect(TaskState::TaskStarting).await;
         self.agent.expect(TaskState::TaskRunning).await
     }
 
-    /// Launches a group of tasks, each with its command, and takes their first two updates.
+    /// Launches a group of `(id, command)` tasks and acknowledges the first two updates of each.
     pub(crate) async fn launch_group(&mut self, tasks: &[(&'static str, &str)]) {
         self.agent.launch_group(tasks.iter().map(|(id, command)| task(id, command)).collect()).await;
         for state in [TaskState::TaskStarting, TaskState::TaskRunning] {
@@ -50,7 +50,7 @@ impl Fixture {
         }
     }
 
-    /// Takes as many updates, which must be of these tasks and states in any order.
+    /// Acknowledges one update for each expected task and state, in any order.
     pub(crate) async fn expect_all(&mut self, expected: &[(&str, TaskState)]) -> Vec<TaskStatus> {
         let mut statuses = Vec::new();
         let mut left: Vec<_> = expected.to_vec();
@@ -90,7 +90,7 @@ pub(crate) fn task(id: &str, script: &str) -> TaskInfo {
     }
 }
 
-/// A health check by a command, without any patience.
+/// Returns a command health check with no delay or grace period.
 pub(crate) fn health_check(script: &str, failures_max: u32) -> HealthCheck {
     HealthCheck {
         r#type: Some(health_check::Type::Command as i32),

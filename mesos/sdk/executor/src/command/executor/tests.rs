@@ -9,7 +9,7 @@ fn task(script: &str) -> TaskInfo {
 }
 
 #[tokio::test]
-async fn exit_decides_the_state_and_the_message() {
+async fn exit_status_determines_state_and_message() {
     for (script, state, message) in [
         ("echo x > file", TaskState::TaskFinished, "Command exited with status 0"),
         ("exit 3", TaskState::TaskFailed, "Command exited with status 3"),
@@ -37,7 +37,7 @@ async fn command_that_cannot_be_executed_fails_with_the_cause() {
 }
 
 #[tokio::test]
-async fn second_task_fails_and_the_first_goes_on() {
+async fn second_task_fails_and_the_first_keeps_running() {
     let mut f = Fixture::start(CommandExecutor::new).await;
     f.launch(task("while ! [ -e go ]; do sleep 0.01; done")).await;
     f.agent.launch(TaskInfo { task_id: "other".into(), ..task("true") }).await;
@@ -49,7 +49,7 @@ async fn second_task_fails_and_the_first_goes_on() {
 }
 
 #[tokio::test]
-async fn killed_task_is_killed_whatever_its_exit_code() {
+async fn killed_task_reports_task_killed_regardless_of_exit_code() {
     let mut f = Fixture::start(CommandExecutor::new).await;
     f.launch(task("trap 'exit 0' TERM; echo up > up; while :; do sleep 0.01; done")).await;
     f.written("up").await;
@@ -70,7 +70,7 @@ async fn task_that_ignores_sigterm_is_killed_after_the_grace_period() {
     f.written("up").await;
     f.agent.kill("t", Some(Duration::from_secs(600))).await;
     f.agent.expect(TaskState::TaskKilling).await;
-    // A second kill makes it faster, a third does not slow it down.
+    // The second kill shortens the grace period, and the third does not extend it.
     f.agent.kill("t", Some(Duration::from_millis(20))).await;
     f.agent.kill("t", Some(Duration::from_secs(600))).await;
     let status = f.agent.expect(TaskState::TaskKilled).await;
@@ -92,20 +92,20 @@ async fn shutdown_kills_the_task_and_does_not_wait_for_acknowledgements() {
 }
 
 #[tokio::test]
-async fn shutdown_without_a_task_ends_at_once() {
+async fn shutdown_without_a_task_exits_immediately() {
     let f = Fixture::start(CommandExecutor::new).await;
     f.agent.shut_down().await;
     assert_eq!(ended(f.running).await, Ok(()));
 }
 
-/// The last update that was not acknowledged. Whether a stream that is cut off still brought the acknowledgements
-/// of those before is open.
+/// Returns the last unacknowledged update. Acknowledgements of earlier updates may or may not have arrived
+/// before the stream broke.
 fn last_of(subscribe: &mesos_api::v1::executor::call::Subscribe) -> TaskStatus {
     subscribe.unacknowledged_updates.last().expect("an update is not acknowledged").status.clone()
 }
 
 #[tokio::test]
-async fn last_update_is_told_again_by_an_executor_that_still_waits() {
+async fn unacknowledged_terminal_update_is_resent_on_resubscription() {
     let mut f = Fixture::start(CommandExecutor::new).await;
     f.launch(task("exit 0")).await;
     let status = f.agent.update(TaskState::TaskFinished).await;
@@ -117,7 +117,7 @@ async fn last_update_is_told_again_by_an_executor_that_still_waits() {
 }
 
 #[tokio::test]
-async fn end_of_the_task_is_told_however_long_the_agent_is_away() {
+async fn terminal_update_is_retained_while_the_agent_is_disconnected() {
     let impatient = |options: &Options| CommandExecutor {
         acknowledgement_wait_max: Duration::ZERO,
         ..CommandExecutor::new(options)
@@ -125,7 +125,7 @@ async fn end_of_the_task_is_told_however_long_the_agent_is_away() {
     let mut f = Fixture::start(impatient).await;
     f.launch(task("while ! [ -e go ]; do sleep 0.01; done")).await;
     f.agent.disconnect().await;
-    // It calls again, and nobody answers yet.
+    // The executor resubscribes, but the agent does not confirm yet.
     f.agent.next_call().await;
     std::fs::write(f.sandbox.path().join("go"), "").unwrap();
     let status = f.agent.update(TaskState::TaskFinished).await;
@@ -156,7 +156,7 @@ async fn unhealthy_task_is_killed() {
 }
 
 #[tokio::test]
-async fn check_results_are_told_when_they_change() {
+async fn check_results_are_reported_when_they_change() {
     let mut f = Fixture::start(CommandExecutor::new).await;
     let check = CheckInfo {
         r#type: Some(check_info::Type::Command as i32),

@@ -8,7 +8,7 @@ const STATES: (TaskState, TaskState, TaskState) =
     (TaskState::TaskFinished, TaskState::TaskFailed, TaskState::TaskKilled);
 
 #[tokio::test]
-async fn group_that_finishes_ends_the_executor() {
+async fn executor_exits_when_its_group_finishes() {
     let (finished, _, _) = STATES;
     let mut f = Fixture::start(DefaultExecutor::new).await;
     f.agent.launch_group(vec![task("a", "0"), task("b", "0")]).await;
@@ -43,7 +43,7 @@ async fn failure_kills_its_group_and_no_other() {
     assert_eq!(ended(f.running).await, Ok(()));
 }
 
-/// Mesos 1.5.0 ends the whole executor.
+/// Mesos 1.5.0 terminates the whole executor instead.
 #[tokio::test]
 async fn mesos_8468_failed_launch_fails_its_group_only() {
     let (_, failed, killed) = STATES;
@@ -61,7 +61,7 @@ async fn mesos_8468_failed_launch_fails_its_group_only() {
 }
 
 #[tokio::test]
-async fn stubborn_task_is_killed_by_force_and_a_second_kill_is_ignored() {
+async fn task_ignoring_sigterm_gets_sigkill_and_second_kill_is_ignored() {
     let mut f = Fixture::with(DefaultExecutor::new, |agent| {
         agent.capabilities = vec![capability::Type::TaskKillingState]
     })
@@ -97,22 +97,22 @@ async fn shutdown_kills_all_tasks() {
 }
 
 #[tokio::test]
-async fn check_whose_time_is_out_ends_with_its_session() {
+async fn timed_out_check_terminates_with_its_session() {
     let mut f = Fixture::start(DefaultExecutor::new).await;
     let slow = HealthCheck { timeout_seconds: Some(0.05), ..health_check("slow", 1) };
     let slow = TaskInfo { health_check: Some(slow), ..task("t", "task") };
     f.agent.launch_group(vec![slow]).await;
     f.expect_all(&[("t", TaskState::TaskStarting), ("t", TaskState::TaskRunning)]).await;
     let status = f.expect_all(&[("t", TaskState::TaskRunning)]).await.remove(0);
-    assert!(status.message().contains("took too long"), "{}", status.message());
+    assert!(status.message().contains("timed out"), "{}", status.message());
     f.expect_all(&[("t", TaskState::TaskKilled)]).await;
-    // Nobody had to kill it.
+    // The container terminated without a signal.
     assert_eq!(f.agent.nested("slow").await, [(vec![], true)]);
     assert_eq!(ended(f.running).await, Ok(()));
 }
 
 #[tokio::test]
-async fn checks_pause_while_the_agent_is_away() {
+async fn checks_pause_while_the_agent_is_disconnected() {
     let mut f = Fixture::start(DefaultExecutor::new).await;
     let unhealthy = TaskInfo { health_check: Some(health_check("slow", 1)), ..task("t", "task") };
     f.agent.launch_group(vec![unhealthy]).await;
@@ -121,12 +121,12 @@ async fn checks_pause_while_the_agent_is_away() {
         tokio::time::sleep(Duration::from_millis(5)).await;
     }
     f.agent.disconnect().await;
-    // The stream may have taken acknowledgements along.
+    // Acknowledgements may have been lost with the stream.
     for update in f.agent.subscribe().await.unacknowledged_updates {
         f.agent.acknowledge(&update.status).await;
     }
     f.agent.end("slow", 1 << 8).await;
-    // What it found meanwhile counts for nothing: it is looked at again.
+    // The result of the interrupted probe is discarded, and the probe runs again.
     while f.agent.nested("slow").await.len() < 2 {
         tokio::time::sleep(Duration::from_millis(5)).await;
     }
