@@ -60,7 +60,7 @@ impl FromStr for MasterAddress {
 /// Parses an address without following `file://`.
 fn literal(text: &str) -> Result<MasterAddress, AddressError> {
     let text = text.trim();
-    if ZooKeeperUrl::is_meant(text) {
+    if ZooKeeperUrl::has_scheme(text) {
         return Ok(MasterAddress::ZooKeeper(text.parse()?));
     }
     let address = text.strip_prefix("master@").unwrap_or(text);

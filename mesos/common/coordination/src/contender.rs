@@ -26,7 +26,7 @@ pub type TellCandidacy = Box<dyn FnMut(Candidacy) + Send>;
 /// A participant in the leader election.
 pub trait MasterContender: Send + Sync + 'static {
     /// Enters the election as `master` and stays in it until withdrawn.
-    fn contend(&self, master: MasterInfo, tell: TellCandidacy);
+    fn contend(&self, master: MasterInfo, notify: TellCandidacy);
 
     /// Leaves the election so that the next candidate takes over immediately. Completes when the withdrawal
     /// is visible to the others.
@@ -47,8 +47,8 @@ impl StandaloneContender {
 }
 
 impl MasterContender for StandaloneContender {
-    fn contend(&self, master: MasterInfo, mut tell: TellCandidacy) {
-        tell(Candidacy::Entered);
+    fn contend(&self, master: MasterInfo, mut notify: TellCandidacy) {
+        notify(Candidacy::Entered);
         self.detector.appoint(Some(master));
     }
 

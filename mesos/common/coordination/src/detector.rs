@@ -48,7 +48,7 @@ pub type Tell = Box<dyn FnMut(Detected) + Send>;
 /// A source of leader change notifications.
 pub trait MasterDetector: Send + Sync + 'static {
     /// Invokes the callback with the leader as soon as it is known, and again on every change.
-    fn watch(&self, tell: Tell);
+    fn watch(&self, notify: Tell);
 }
 
 /// An error from detecting the leading master.
@@ -91,15 +91,15 @@ pub async fn find(node: &Node, url: &ZooKeeperUrl, wait_max: Duration) -> Result
     let group = Group::start(node, url.clone(), (wait_max / 2).min(SESSION_TIMEOUT_MAX));
     let (promise, found) = Promise::pair();
     let mut promise = Some(promise);
-    let (tell_reason, reason) = tokio::sync::watch::channel(String::new());
+    let (reason_sender, reason) = tokio::sync::watch::channel(String::new());
     group.watch(move |state| {
         let outcome = match state {
             GroupState::Known(members) => match leader(&members) {
                 Ok(Some(leader)) => Ok(leader),
-                Ok(None) => return drop(tell_reason.send("no master is elected".to_owned())),
-                Err(reason) => return drop(tell_reason.send(reason)),
+                Ok(None) => return drop(reason_sender.send("no master is elected".to_owned())),
+                Err(reason) => return drop(reason_sender.send(reason)),
             },
-            GroupState::Unknown(reason) => return drop(tell_reason.send(reason)),
+            GroupState::Unknown(reason) => return drop(reason_sender.send(reason)),
             GroupState::Failed(error) => Err(error.to_string()),
         };
         if let Some(promise) = promise.take() {

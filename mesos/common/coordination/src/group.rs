@@ -12,7 +12,7 @@ use tracing::warn;
 
 use crate::url::ZooKeeperUrl;
 pub use member::Member;
-use process::{GroupProcess, Seat};
+use process::{GroupProcess, Membership};
 
 /// A group of processes on any number of machines, each of which publishes some data.
 ///
@@ -53,7 +53,7 @@ pub enum GroupState {
 
 /// The membership state of a process that has joined a group.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Standing {
+pub enum MembershipState {
     /// The process is a member with this sequence number. Older members have lower numbers.
     Member(i64),
     /// The membership is, or may be, lost for the given reason. The process rejoins as soon as possible, as
@@ -82,20 +82,25 @@ impl Group {
 
     /// Creates a member that publishes `data`, and invokes the callback whenever its membership state
     /// changes. The name of the member's node starts with `label`.
-    pub fn join(&self, label: Option<&str>, data: Vec<u8>, tell: impl FnMut(Standing) + Send + 'static) {
-        let seat = Seat::new(label.map(str::to_owned), data, Box::new(tell));
-        self.pid.tell(move |group, cx| group.join(cx, seat));
+    pub fn join(
+        &self,
+        label: Option<&str>,
+        data: Vec<u8>,
+        notify: impl FnMut(MembershipState) + Send + 'static,
+    ) {
+        let membership = Membership::new(label.map(str::to_owned), data, Box::new(notify));
+        self.pid.tell(move |group, cx| group.join(cx, membership));
     }
 
     /// Invokes the callback with the current state of the group, and again on every change.
-    pub fn watch(&self, tell: impl FnMut(GroupState) + Send + 'static) {
-        self.pid.tell(move |group, cx| group.watch(cx, Box::new(tell)));
+    pub fn watch(&self, notify: impl FnMut(GroupState) + Send + 'static) {
+        self.pid.tell(move |group, cx| group.watch(cx, Box::new(notify)));
     }
 
     /// Joins with the PID `own`, and invokes the callback with the PIDs of all members, now and on every
     /// change. While ZooKeeper is unavailable, the last list stays in effect. Log replicas, including those
     /// of Apache Mesos, discover each other this way.
-    pub fn meet(&self, own: &Upid, mut tell: impl FnMut(Vec<Upid>) + Send + 'static) {
+    pub fn meet(&self, own: &Upid, mut notify: impl FnMut(Vec<Upid>) + Send + 'static) {
         // The membership state can be ignored because the group rejoins automatically.
         self.join(None, own.to_string().into_bytes(), drop);
         self.watch(move |state| {
@@ -107,7 +112,7 @@ impl Group {
                 }
                 pid
             };
-            tell(members.iter().filter_map(address).collect());
+            notify(members.iter().filter_map(address).collect());
         });
     }
 

@@ -39,6 +39,6 @@ pub use contender::{Candidacy, MasterContender, StandaloneContender, TellCandida
 pub use detector::{
     Detected, DetectorError, Leader, MasterDetector, StandaloneDetector, Tell, detector, find,
 };
-pub use group::{Group, GroupError, GroupState, Member, Standing};
+pub use group::{Group, GroupError, GroupState, Member, MembershipState};
 pub use url::{UrlError, ZooKeeperUrl};
 pub use zookeeper::{ZooKeeperContender, ZooKeeperDetector};

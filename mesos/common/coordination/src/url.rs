@@ -28,7 +28,7 @@ pub struct UrlError {
 
 impl ZooKeeperUrl {
     /// Returns whether `text` starts with the `zk://` scheme.
-    pub fn is_meant(text: &str) -> bool {
+    pub fn has_scheme(text: &str) -> bool {
         text.trim_start().starts_with(SCHEME)
     }
 
@@ -63,26 +63,26 @@ impl FromStr for ZooKeeperUrl {
     type Err = UrlError;
 
     fn from_str(text: &str) -> Result<Self, UrlError> {
-        let wrong = |problem: &str| UrlError { problem: problem.to_owned() };
-        let rest = text.trim().strip_prefix(SCHEME).ok_or_else(|| wrong("it does not begin with zk://"))?;
+        let invalid = |problem: &str| UrlError { problem: problem.to_owned() };
+        let rest = text.trim().strip_prefix(SCHEME).ok_or_else(|| invalid("it does not begin with zk://"))?;
         let (authority, path) =
-            rest.split_once('/').ok_or_else(|| wrong("the path after the hosts is missing"))?;
+            rest.split_once('/').ok_or_else(|| invalid("the path after the hosts is missing"))?;
         if path.contains('@') && !authority.contains('@') {
-            return Err(wrong("found a '/' before the '@'; a password in a URL cannot contain '/'"));
+            return Err(invalid("found a '/' before the '@'; a password in a URL cannot contain '/'"));
         }
         let (credentials, hosts) = match authority.rsplit_once('@') {
             Some((credentials, hosts)) => (Some(credentials), hosts),
             None => (None, authority),
         };
         if credentials.is_some_and(|text| text.split_once(':').is_none_or(|(user, _)| user.is_empty())) {
-            return Err(wrong("the text before the '@' is not user:password"));
+            return Err(invalid("the text before the '@' is not user:password"));
         }
         let path = path.trim_end_matches('/');
         if path.is_empty() {
-            return Err(wrong("the path is '/', which cannot hold a group; use a path such as /mesos"));
+            return Err(invalid("the path is '/', which cannot hold a group; use a path such as /mesos"));
         }
         if path.split('/').any(|name| matches!(name, "" | "." | "..")) || path.contains(char::is_control) {
-            return Err(wrong(&format!("'/{}' is not a valid path", path.escape_debug())));
+            return Err(invalid(&format!("'/{}' is not a valid path", path.escape_debug())));
         }
         let servers = hosts.split(',').map(server).collect::<Result<_, _>>()?;
         Ok(Self { servers, path: format!("/{path}"), credentials: credentials.map(str::to_owned) })
@@ -91,13 +91,13 @@ impl FromStr for ZooKeeperUrl {
 
 /// Parses one server and returns it as `host:port`.
 fn server(text: &str) -> Result<String, UrlError> {
-    let wrong = |what: &str| UrlError { problem: format!("'{}' {what}", text.escape_debug()) };
+    let invalid = |what: &str| UrlError { problem: format!("'{}' {what}", text.escape_debug()) };
     let (host, port) = match text.rsplit_once(':') {
         // An IPv6 address without a port.
         Some((_, port)) if port.ends_with(']') => (text, PORT),
         Some((host, port)) => {
             let port = port.parse().ok().filter(|port| *port != 0);
-            (host, port.ok_or_else(|| wrong("has an invalid port (must be 1 to 65535)"))?)
+            (host, port.ok_or_else(|| invalid("has an invalid port (must be 1 to 65535)"))?)
         }
         None => (text, PORT),
     };
@@ -106,7 +106,7 @@ fn server(text: &str) -> Result<String, UrlError> {
     if is_name || ip.is_some_and(|ip| ip.parse::<std::net::Ipv6Addr>().is_ok()) {
         return Ok(format!("{host}:{port}"));
     }
-    Err(wrong("is not a valid host"))
+    Err(invalid("is not a valid host"))
 }
 
 impl fmt::Display for ZooKeeperUrl {

@@ -7,7 +7,7 @@ use tracing::warn;
 
 use crate::contender::{Candidacy, MasterContender, TellCandidacy};
 use crate::detector::{Detected, DetectorError, Leader, MasterDetector, Tell};
-use crate::group::{Group, GroupState, Member, Standing};
+use crate::group::{Group, GroupState, Member, MembershipState};
 use crate::url::ZooKeeperUrl;
 
 /// Node label of masters that publish their `MasterInfo` as JSON.
@@ -30,12 +30,12 @@ impl ZooKeeperContender {
 }
 
 impl MasterContender for ZooKeeperContender {
-    fn contend(&self, master: MasterInfo, mut tell: TellCandidacy) {
-        self.group.join(Some(JSON_LABEL), json::v0::to_vec(&master), move |standing| {
-            tell(match standing {
-                Standing::Member(_) => Candidacy::Entered,
-                Standing::Lost(reason) => Candidacy::Lost(reason),
-                Standing::Failed(error) => Candidacy::Failed(error.to_string()),
+    fn contend(&self, master: MasterInfo, mut notify: TellCandidacy) {
+        self.group.join(Some(JSON_LABEL), json::v0::to_vec(&master), move |state| {
+            notify(match state {
+                MembershipState::Member(_) => Candidacy::Entered,
+                MembershipState::Lost(reason) => Candidacy::Lost(reason),
+                MembershipState::Failed(error) => Candidacy::Failed(error.to_string()),
             });
         });
     }
@@ -61,9 +61,9 @@ impl ZooKeeperDetector {
 }
 
 impl MasterDetector for ZooKeeperDetector {
-    fn watch(&self, mut tell: Tell) {
+    fn watch(&self, mut notify: Tell) {
         let master = self.master.clone();
-        let mut told = None;
+        let mut last_reported = None;
         self.group.watch(move |state| {
             let detected: Detected = match state {
                 GroupState::Known(members) => Ok(leader(&members).unwrap_or_else(|reason| {
@@ -76,9 +76,9 @@ impl MasterDetector for ZooKeeperDetector {
                 }
             };
             // Do not report membership changes that leave the leader unchanged.
-            if told.as_ref() != Some(&detected) {
-                told = Some(detected.clone());
-                tell(detected);
+            if last_reported.as_ref() != Some(&detected) {
+                last_reported = Some(detected.clone());
+                notify(detected);
             }
         });
     }

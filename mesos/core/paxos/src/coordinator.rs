@@ -2,7 +2,7 @@
 
 use stout::interval::IntervalSet;
 
-use crate::answers::Answers;
+use crate::votes::Votes;
 use crate::{Action, CatchUp, Effect, Request, Response, Value};
 
 /// A proposer that writes consecutive log positions until another coordinator is elected.
@@ -19,11 +19,11 @@ pub struct Coordinator<R> {
 enum Stage<R> {
     Idle,
     Electing {
-        answers: Answers<R>,
+        votes: Votes<R>,
         last: u64,
     },
     /// A quorum has promised. Waiting for the local replica's missing positions.
-    Looking {
+    FindingMissing {
         last: u64,
     },
     CatchingUp {
@@ -36,7 +36,7 @@ enum Stage<R> {
     Writing {
         position: u64,
         value: Value,
-        answers: Answers<R>,
+        votes: Votes<R>,
     },
 }
 
@@ -105,7 +105,7 @@ impl<R: Ord + Clone> Coordinator<R> {
 
     fn propose(&mut self, out: &mut Vec<Effect>) {
         self.proposal = self.proposal.saturating_add(1);
-        self.stage = Stage::Electing { answers: Answers::new(self.quorum), last: 0 };
+        self.stage = Stage::Electing { votes: Votes::new(self.quorum), last: 0 };
         out.push(Effect::Ask(Request::Promise { proposal: self.proposal, position: None }));
     }
 
@@ -129,13 +129,13 @@ impl<R: Ord + Clone> Coordinator<R> {
         let position = last.saturating_add(1);
         let proposal = self.proposal;
         out.push(Effect::Ask(Request::Write { proposal, position, value: value.clone() }));
-        self.stage = Stage::Writing { position, value, answers: Answers::new(self.quorum) };
+        self.stage = Stage::Writing { position, value, votes: Votes::new(self.quorum) };
         Ok(())
     }
 
     /// Handles the local replica's missing positions, as [requested](Effect::FindMissing).
     pub fn missing(&mut self, missing: IntervalSet, out: &mut Vec<Effect>) -> Option<Outcome> {
-        let Stage::Looking { last } = self.stage else { return None };
+        let Stage::FindingMissing { last } = self.stage else { return None };
         // The promise for a position may be as high as this coordinator's proposal.
         let catch_up = CatchUp::new(self.quorum, self.proposal.saturating_add(1), missing, 0, out);
         self.caught_up(last, catch_up)
@@ -144,12 +144,12 @@ impl<R: Ord + Clone> Coordinator<R> {
     /// Handles a replica's response.
     pub fn receive(&mut self, from: R, response: Response, out: &mut Vec<Effect>) -> Option<Outcome> {
         match &mut self.stage {
-            Stage::Electing { answers, last } => match response {
+            Stage::Electing { votes, last } => match response {
                 Response::Promised { proposal, position, action: None } if proposal == self.proposal => {
                     *last = (*last).max(position);
-                    if answers.accept(from) {
+                    if votes.accept(from) {
                         let last = *last;
-                        self.stage = Stage::Looking { last };
+                        self.stage = Stage::FindingMissing { last };
                         out.push(Effect::FindMissing { to: last });
                     }
                     None
@@ -158,12 +158,12 @@ impl<R: Ord + Clone> Coordinator<R> {
                 // election.
                 Response::PromiseRefused { promised }
                     if promised > self.proposal
-                        || (promised == self.proposal && !answers.has_accepted(&from)) =>
+                        || (promised == self.proposal && !votes.has_accepted(&from)) =>
                 {
                     self.proposal = promised;
                     self.give_up(Outcome::NotElected)
                 }
-                Response::PromiseIgnored if answers.ignore(from) => self.give_up(Outcome::NotElected),
+                Response::PromiseIgnored if votes.ignore(from) => self.give_up(Outcome::NotElected),
                 _ => None,
             },
             Stage::CatchingUp { last, catch_up } => {
@@ -171,11 +171,11 @@ impl<R: Ord + Clone> Coordinator<R> {
                 catch_up.receive(from, response, out);
                 if catch_up.is_done() { self.elected(last) } else { None }
             }
-            Stage::Writing { position, value, answers } => match response {
+            Stage::Writing { position, value, votes } => match response {
                 Response::Written { proposal, position: at }
                     if (proposal, at) == (self.proposal, *position) =>
                 {
-                    if !answers.accept(from) {
+                    if !votes.accept(from) {
                         return None;
                     }
                     let (position, value) = (*position, value.clone());
@@ -190,12 +190,12 @@ impl<R: Ord + Clone> Coordinator<R> {
                     self.proposal = promised;
                     self.give_up(Outcome::Demoted)
                 }
-                Response::WriteIgnored { position: at } if at == *position && answers.ignore(from) => {
+                Response::WriteIgnored { position: at } if at == *position && votes.ignore(from) => {
                     self.give_up(Outcome::Demoted)
                 }
                 _ => None,
             },
-            Stage::Idle | Stage::Looking { .. } | Stage::Elected { .. } => None,
+            Stage::Idle | Stage::FindingMissing { .. } | Stage::Elected { .. } => None,
         }
     }
 
@@ -205,11 +205,11 @@ impl<R: Ord + Clone> Coordinator<R> {
         match &mut self.stage {
             // Replicas that promised this proposal would now reject it, so use a higher one.
             Stage::Electing { .. } => self.propose(out),
-            Stage::Looking { last } => out.push(Effect::FindMissing { to: *last }),
+            Stage::FindingMissing { last } => out.push(Effect::FindMissing { to: *last }),
             Stage::CatchingUp { catch_up, .. } => catch_up.retry(out),
-            Stage::Writing { position, value, answers } => {
+            Stage::Writing { position, value, votes } => {
                 // A replica may have lost its disk since it responded.
-                *answers = Answers::new(self.quorum);
+                *votes = Votes::new(self.quorum);
                 let (position, value) = (*position, value.clone());
                 out.push(Effect::Ask(Request::Write { proposal, position, value }));
             }

@@ -1,6 +1,6 @@
 //! One Paxos instance that determines the value of a position, or fills it with a no-op if none was written.
 
-use crate::answers::Answers;
+use crate::votes::Votes;
 use crate::{Action, Effect, Performed, Request, Response, Value};
 
 /// The state of a position that is being filled.
@@ -14,8 +14,8 @@ pub(crate) struct Fill<R> {
 
 #[derive(Clone, Debug)]
 enum Stage<R> {
-    Promising { answers: Answers<R>, found: Option<Performed> },
-    Writing { answers: Answers<R>, value: Value },
+    Promising { votes: Votes<R>, found: Option<Performed> },
+    Writing { votes: Votes<R>, value: Value },
     Pausing,
 }
 
@@ -45,7 +45,7 @@ impl<R: Ord + Clone> Fill<R> {
     }
 
     fn propose(&mut self, out: &mut Vec<Effect>) {
-        self.stage = Stage::Promising { answers: Answers::new(self.quorum), found: None };
+        self.stage = Stage::Promising { votes: Votes::new(self.quorum), found: None };
         out.push(Effect::Ask(Request::Promise { proposal: self.proposal, position: Some(self.position) }));
     }
 
@@ -73,15 +73,15 @@ impl<R: Ord + Clone> Fill<R> {
                 self.refused(promised, out);
             }
             Response::PromiseIgnored => {
-                if let Stage::Promising { answers, .. } = &mut self.stage
-                    && answers.ignore(from)
+                if let Stage::Promising { votes, .. } = &mut self.stage
+                    && votes.ignore(from)
                 {
                     self.refused(self.proposal, out);
                 }
             }
             Response::WriteIgnored { position } if position == self.position => {
-                if let Stage::Writing { answers, .. } = &mut self.stage
-                    && answers.ignore(from)
+                if let Stage::Writing { votes, .. } = &mut self.stage
+                    && votes.ignore(from)
                 {
                     self.refused(self.proposal, out);
                 }
@@ -98,24 +98,24 @@ impl<R: Ord + Clone> Fill<R> {
     }
 
     fn promised(&mut self, from: R, action: Option<Action>, out: &mut Vec<Effect>) {
-        let Stage::Promising { answers, found } = &mut self.stage else { return };
+        let Stage::Promising { votes, found } = &mut self.stage else { return };
         // Only the value with the highest proposal can have been accepted by a quorum.
         if let Some(performed) = action.and_then(|action| action.performed)
             && found.as_ref().is_none_or(|best| best.proposal < performed.proposal)
         {
             *found = Some(performed);
         }
-        if answers.accept(from) {
+        if votes.accept(from) {
             let value = found.take().map_or(Value::Nop { tombstone: false }, |performed| performed.value);
             let (proposal, position) = (self.proposal, self.position);
             out.push(Effect::Ask(Request::Write { proposal, position, value: value.clone() }));
-            self.stage = Stage::Writing { answers: Answers::new(self.quorum), value };
+            self.stage = Stage::Writing { votes: Votes::new(self.quorum), value };
         }
     }
 
     fn written(&mut self, from: R) -> Option<Filled> {
-        let Stage::Writing { answers, value } = &mut self.stage else { return None };
-        answers.accept(from).then(|| Filled {
+        let Stage::Writing { votes, value } = &mut self.stage else { return None };
+        votes.accept(from).then(|| Filled {
             action: Action::learned(self.position, self.proposal, value.clone()),
             new: true,
         })

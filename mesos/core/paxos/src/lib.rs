@@ -66,7 +66,6 @@
 #![forbid(unsafe_code)]
 
 mod action;
-mod answers;
 mod catch_up;
 mod coordinator;
 mod effect;
@@ -74,6 +73,7 @@ mod fill;
 mod message;
 mod recovery;
 mod replica;
+mod votes;
 pub mod wire;
 
 #[cfg(test)]

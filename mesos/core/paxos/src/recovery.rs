@@ -8,18 +8,18 @@ use crate::{CatchUp, Effect, Metadata, Request, Response, Status};
 
 /// The replica statuses received in the current round.
 #[derive(Clone, Debug)]
-struct Census<R> {
+struct StatusPoll<R> {
     quorum: usize,
-    answers: BTreeMap<R, (Status, Option<(u64, u64)>)>,
+    responses: BTreeMap<R, (Status, Option<(u64, u64)>)>,
 }
 
-impl<R: Ord> Census<R> {
+impl<R: Ord> StatusPoll<R> {
     fn new(quorum: usize) -> Self {
-        Self { quorum, answers: BTreeMap::new() }
+        Self { quorum, responses: BTreeMap::new() }
     }
 
     fn count(&self, statuses: &[Status]) -> usize {
-        self.answers.values().filter(|(status, _)| statuses.contains(status)).count()
+        self.responses.values().filter(|(status, _)| statuses.contains(status)).count()
     }
 
     /// Returns the lowest first position and the highest last position, once a quorum is voting.
@@ -27,7 +27,7 @@ impl<R: Ord> Census<R> {
         if self.count(&[Status::Voting]) < self.quorum {
             return None;
         }
-        let ranges = self.answers.values().filter_map(|(_, range)| *range);
+        let ranges = self.responses.values().filter_map(|(_, range)| *range);
         ranges.reduce(|(begin, end), (first, last)| (begin.min(first), end.max(last)))
     }
 }
@@ -50,9 +50,9 @@ pub struct Recovery<R> {
 
 #[derive(Clone, Debug)]
 enum Stage<R> {
-    Asking(Census<R>),
-    Promises { range: (u64, u64), told: BTreeMap<R, u64> },
-    Looking { range: (u64, u64), promised: u64 },
+    Asking(StatusPoll<R>),
+    Promises { range: (u64, u64), promises: BTreeMap<R, u64> },
+    FindingMissing { range: (u64, u64), promised: u64 },
     CatchingUp { promised: u64, catch_up: CatchUp<R> },
     Voting,
 }
@@ -76,8 +76,8 @@ impl<R: Ord + Clone> Recovery<R> {
     /// Returns whether all replicas are present and empty while automatic initialization is disabled.
     #[must_use]
     pub fn needs_initialization(&self) -> bool {
-        let Stage::Asking(census) = &self.stage else { return false };
-        !self.auto_initialize && census.count(&[Status::Empty]) >= self.group()
+        let Stage::Asking(poll) = &self.stage else { return false };
+        !self.auto_initialize && poll.count(&[Status::Empty]) >= self.group()
     }
 
     fn group(&self) -> usize {
@@ -86,7 +86,7 @@ impl<R: Ord + Clone> Recovery<R> {
 
     /// Handles the local replica's missing positions, as [requested](Effect::FindMissing).
     pub fn missing(&mut self, missing: IntervalSet, out: &mut Vec<Effect>) {
-        let Stage::Looking { range: (begin, _), promised } = self.stage else { return };
+        let Stage::FindingMissing { range: (begin, _), promised } = self.stage else { return };
         let catch_up = CatchUp::new(self.quorum, promised.saturating_add(1), missing, begin, out);
         self.caught_up(promised, catch_up, out);
     }
@@ -94,15 +94,15 @@ impl<R: Ord + Clone> Recovery<R> {
     /// Handles a replica's response.
     pub fn receive(&mut self, from: R, response: Response, out: &mut Vec<Effect>) {
         match (&mut self.stage, response) {
-            (Stage::Asking(census), Response::Status { status, range }) => {
-                census.answers.insert(from, (status, range));
+            (Stage::Asking(poll), Response::Status { status, range }) => {
+                poll.responses.insert(from, (status, range));
                 self.decide(out);
             }
-            (Stage::Promises { range, told }, Response::PromiseRefused { promised }) => {
-                told.insert(from, promised);
-                if told.len() >= self.quorum {
-                    let (range, promised) = (*range, told.values().copied().max().unwrap_or(0));
-                    self.stage = Stage::Looking { range, promised };
+            (Stage::Promises { range, promises }, Response::PromiseRefused { promised }) => {
+                promises.insert(from, promised);
+                if promises.len() >= self.quorum {
+                    let (range, promised) = (*range, promises.values().copied().max().unwrap_or(0));
+                    self.stage = Stage::FindingMissing { range, promised };
                     out.push(Effect::FindMissing { to: range.1 });
                 }
             }
@@ -122,20 +122,20 @@ impl<R: Ord + Clone> Recovery<R> {
         match &mut self.stage {
             Stage::Voting if self.status == Status::Voting => {}
             Stage::Voting | Stage::Asking(_) => {
-                self.stage = Stage::Asking(Census::new(self.quorum));
+                self.stage = Stage::Asking(StatusPoll::new(self.quorum));
                 out.push(Effect::Ask(Request::Recover));
             }
             Stage::Promises { .. } => out.push(ask_for_promise()),
-            Stage::Looking { range, .. } => out.push(Effect::FindMissing { to: range.1 }),
+            Stage::FindingMissing { range, .. } => out.push(Effect::FindMissing { to: range.1 }),
             Stage::CatchingUp { catch_up, .. } => catch_up.retry(out),
         }
     }
 
     fn decide(&mut self, out: &mut Vec<Effect>) {
-        let Stage::Asking(census) = &self.stage else { return };
-        if let Some(range) = census.range() {
+        let Stage::Asking(poll) = &self.stage else { return };
+        if let Some(range) = poll.range() {
             self.update(Status::Recovering, 0, out);
-            self.stage = Stage::Promises { range, told: BTreeMap::new() };
+            self.stage = Stage::Promises { range, promises: BTreeMap::new() };
             out.push(ask_for_promise());
         } else if self.auto_initialize {
             // Initialization has two steps, so that no replica votes before all have reported that they are
@@ -144,11 +144,11 @@ impl<R: Ord + Clone> Recovery<R> {
             // the lost replica helped to choose is known to the voting one, because a replica that takes this
             // step has never voted.
             let all = self.group();
-            if self.status == Status::Empty && census.count(&[Status::Empty, Status::Starting]) >= all {
+            if self.status == Status::Empty && poll.count(&[Status::Empty, Status::Starting]) >= all {
                 self.update(Status::Starting, 0, out);
                 self.retry(out);
             } else if self.status == Status::Starting
-                && (census.count(&[Status::Voting]) > 0 || census.count(&[Status::Starting]) >= all)
+                && (poll.count(&[Status::Voting]) > 0 || poll.count(&[Status::Starting]) >= all)
             {
                 self.vote(0, out);
             }
@@ -192,8 +192,8 @@ pub struct Follower<R> {
 
 #[derive(Clone, Debug)]
 enum Following<R> {
-    Asking(Census<R>),
-    Looking {
+    Asking(StatusPoll<R>),
+    FindingMissing {
         begin: u64,
         end: u64,
     },
@@ -221,7 +221,7 @@ impl<R: Ord + Clone> Follower<R> {
     /// Starts the catch-up. `promised` is the local replica's promise.
     pub fn new(quorum: usize, promised: u64, out: &mut Vec<Effect>) -> Self {
         out.push(Effect::Ask(Request::Recover));
-        Self { quorum, promised, stage: Following::Asking(Census::new(quorum)) }
+        Self { quorum, promised, stage: Following::Asking(StatusPoll::new(quorum)) }
     }
 
     /// Returns the result, or `None` if the catch-up is still in progress.
@@ -236,7 +236,7 @@ impl<R: Ord + Clone> Follower<R> {
 
     /// Handles the local replica's missing positions, as [requested](Effect::FindMissing).
     pub fn missing(&mut self, missing: IntervalSet, out: &mut Vec<Effect>) {
-        let Following::Looking { begin, end } = self.stage else { return };
+        let Following::FindingMissing { begin, end } = self.stage else { return };
         let catch_up = CatchUp::new(self.quorum, self.promised.saturating_add(1), missing, begin, out);
         self.stage = if catch_up.is_done() {
             Following::Done { end }
@@ -248,14 +248,14 @@ impl<R: Ord + Clone> Follower<R> {
     /// Handles a replica's response.
     pub fn receive(&mut self, from: R, response: Response, out: &mut Vec<Effect>) {
         match &mut self.stage {
-            Following::Asking(census) => {
+            Following::Asking(poll) => {
                 let Response::Status { status, range } = response else { return };
-                census.answers.insert(from, (status, range));
-                let Some((begin, last)) = census.range() else { return };
+                poll.responses.insert(from, (status, range));
+                let Some((begin, last)) = poll.range() else { return };
                 self.stage = match last.checked_sub(1) {
                     Some(end) if end >= begin => {
                         out.push(Effect::FindMissing { to: end });
-                        Following::Looking { begin, end }
+                        Following::FindingMissing { begin, end }
                     }
                     _ => Following::Empty,
                 };
@@ -267,18 +267,18 @@ impl<R: Ord + Clone> Follower<R> {
                     self.stage = Following::Done { end };
                 }
             }
-            Following::Looking { .. } | Following::Done { .. } | Following::Empty => {}
+            Following::FindingMissing { .. } | Following::Done { .. } | Following::Empty => {}
         }
     }
 
     /// Resumes after a [pause](Effect::Pause), or retries after a response timeout.
     pub fn retry(&mut self, out: &mut Vec<Effect>) {
         match &mut self.stage {
-            Following::Asking(census) => {
-                census.answers.clear();
+            Following::Asking(poll) => {
+                poll.responses.clear();
                 out.push(Effect::Ask(Request::Recover));
             }
-            Following::Looking { end, .. } => out.push(Effect::FindMissing { to: *end }),
+            Following::FindingMissing { end, .. } => out.push(Effect::FindMissing { to: *end }),
             Following::CatchingUp { catch_up, .. } => catch_up.retry(out),
             Following::Done { .. } | Following::Empty => {}
         }

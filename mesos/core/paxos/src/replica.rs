@@ -54,7 +54,7 @@ impl Change {
 
 /// A position that the replica has but has not learned.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct Open {
+struct Unlearned {
     promised: u64,
     /// The proposal that wrote the position, if any.
     performed: Option<u64>,
@@ -71,7 +71,7 @@ pub struct Replica {
     end: u64,
     /// Positions between `begin` and `end` for which the replica has no action.
     holes: IntervalSet,
-    open: BTreeMap<u64, Open>,
+    unlearned: BTreeMap<u64, Unlearned>,
 }
 
 impl Default for Replica {
@@ -82,7 +82,7 @@ impl Default for Replica {
             begin: 0,
             end: 0,
             holes: IntervalSet::from(0..=0),
-            open: BTreeMap::new(),
+            unlearned: BTreeMap::new(),
         }
     }
 }
@@ -94,7 +94,7 @@ impl Replica {
         match change {
             Change::Metadata(metadata) => self.metadata = *metadata,
             Change::Action(action) => self.note(action),
-            Change::Learned { position } => drop(self.open.remove(position)),
+            Change::Learned { position } => drop(self.unlearned.remove(position)),
             Change::Truncated { to } => self.truncate(*to),
         }
     }
@@ -131,7 +131,7 @@ impl Replica {
             return IntervalSet::default();
         }
         let mut missing = &self.holes & &IntervalSet::from(first..=last);
-        for position in self.open.range(first..=last).map(|(position, _)| *position) {
+        for position in self.unlearned.range(first..=last).map(|(position, _)| *position) {
             missing.insert(position..=position);
         }
         if last > self.end {
@@ -196,10 +196,10 @@ impl Replica {
         actions: &A,
         changes: &mut Vec<Change>,
     ) -> Result<Response, A::Error> {
-        let answer = |action| Ok(Response::Promised { proposal, position, action });
+        let respond = |action| Ok(Response::Promised { proposal, position, action });
         if position < self.begin {
             // The tombstone shows the proposer that there is nothing to fill.
-            return answer(Some(Action::learned(position, proposal, Value::Nop { tombstone: true })));
+            return respond(Some(Action::learned(position, proposal, Value::Nop { tombstone: true })));
         }
         if !self.has(position) {
             let promised = self.metadata.promised;
@@ -207,19 +207,19 @@ impl Replica {
                 return Ok(Response::PromiseRefused { promised });
             }
             self.store(Action { position, promised: proposal, performed: None }, changes);
-            return answer(None);
+            return respond(None);
         }
-        let Some(open) = self.open.get_mut(&position) else {
+        let Some(unlearned) = self.unlearned.get_mut(&position) else {
             // A learned value is final, regardless of the proposal.
-            return answer(Some(actions.read(position)?));
+            return respond(Some(actions.read(position)?));
         };
-        if proposal <= open.promised {
-            return Ok(Response::PromiseRefused { promised: open.promised });
+        if proposal <= unlearned.promised {
+            return Ok(Response::PromiseRefused { promised: unlearned.promised });
         }
         let action = actions.read(position)?;
-        open.promised = proposal;
+        unlearned.promised = proposal;
         changes.push(Change::Action(Action { promised: proposal, ..action.clone() }));
-        answer(Some(action))
+        respond(Some(action))
     }
 
     fn write<A: Actions>(
@@ -235,12 +235,12 @@ impl Replica {
             let promised = self.metadata.promised;
             return Ok((proposal < promised).then_some(Response::WriteRefused { promised, position }));
         }
-        let promised = match self.open.get(&position) {
-            Some(open) if open.promised == proposal && open.performed == Some(proposal) => {
+        let promised = match self.unlearned.get(&position) {
+            Some(unlearned) if unlearned.promised == proposal && unlearned.performed == Some(proposal) => {
                 // A retry after a lost response.
                 return Ok(Some(Response::Written { proposal, position }));
             }
-            Some(open) => open.promised,
+            Some(unlearned) => unlearned.promised,
             None if !self.has(position) => self.metadata.promised,
             None => {
                 // A learned value is never overwritten, but a demoted coordinator must still get a rejection.
@@ -260,7 +260,7 @@ impl Replica {
     fn learn(&mut self, action: Action, changes: &mut Vec<Change>) {
         let position = action.position;
         let Some(Performed { proposal, learned: true, .. }) = action.performed else { return };
-        if position < self.begin || (self.has(position) && !self.open.contains_key(&position)) {
+        if position < self.begin || (self.has(position) && !self.unlearned.contains_key(&position)) {
             return;
         }
         // Store the truncation first. If a crash left only the action on disk, this replica would keep
@@ -272,9 +272,9 @@ impl Replica {
                 return;
             }
         }
-        if self.open.get(&position).is_some_and(|open| open.performed == Some(proposal)) {
+        if self.unlearned.get(&position).is_some_and(|unlearned| unlearned.performed == Some(proposal)) {
             // A proposal writes only one value per position, so the stored value is the learned one.
-            self.open.remove(&position);
+            self.unlearned.remove(&position);
             changes.push(Change::Learned { position });
         } else {
             self.store(action, changes);
@@ -304,10 +304,10 @@ impl Replica {
         }
         self.holes.remove(position..=position);
         match &action.performed {
-            Some(Performed { learned: true, .. }) => drop(self.open.remove(&position)),
+            Some(Performed { learned: true, .. }) => drop(self.unlearned.remove(&position)),
             performed => {
                 let performed = performed.as_ref().map(|performed| performed.proposal);
-                self.open.insert(position, Open { promised: action.promised, performed });
+                self.unlearned.insert(position, Unlearned { promised: action.promised, performed });
             }
         }
     }
@@ -317,7 +317,7 @@ impl Replica {
             self.begin = to;
             self.end = self.end.max(to - 1);
             self.holes.remove(0..=to - 1);
-            self.open = self.open.split_off(&to);
+            self.unlearned = self.unlearned.split_off(&to);
         }
     }
 }

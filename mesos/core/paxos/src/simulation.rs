@@ -8,9 +8,9 @@ use crate::{
 };
 
 /// A seeded random number generator.
-struct Draw(u64);
+struct Rng(u64);
 
-impl Draw {
+impl Rng {
     fn below(&mut self, bound: usize) -> usize {
         self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
         let mut number = self.0;
@@ -82,16 +82,16 @@ struct Machine {
 }
 
 #[derive(Clone)]
-enum Letter {
+enum Envelope {
     Ask { to: usize, from: (usize, u64), request: Request },
-    Answer { to: (usize, u64), from: usize, response: Response },
+    Reply { to: (usize, u64), from: usize, response: Response },
 }
 
 struct World {
-    draw: Draw,
+    rng: Rng,
     quorum: usize,
     machines: Vec<Machine>,
-    letters: Vec<Letter>,
+    in_flight: Vec<Envelope>,
     next_proposer: u64,
     next_value: u64,
     /// The values that any replica has learned.
@@ -106,10 +106,10 @@ impl World {
             || Machine { replica: Replica::default(), disk: Disk::default(), proposers: BTreeMap::new() };
         let machines = (1..2 * quorum).map(|_| machine()).collect();
         let mut world = Self {
-            draw: Draw(seed),
+            rng: Rng(seed),
             quorum,
             machines,
-            letters: Vec::new(),
+            in_flight: Vec::new(),
             next_proposer: 0,
             next_value: 0,
             agreed: BTreeMap::new(),
@@ -202,18 +202,18 @@ impl World {
 
     fn send(&mut self, at: usize, id: u64, request: &Request) {
         for to in 0..self.machines.len() {
-            self.letters.push(Letter::Ask { to, from: (at, id), request: request.clone() });
+            self.in_flight.push(Envelope::Ask { to, from: (at, id), request: request.clone() });
         }
     }
 
-    fn deliver(&mut self, letter: Letter) {
-        match letter {
-            Letter::Ask { to, from, request } => {
+    fn deliver(&mut self, envelope: Envelope) {
+        match envelope {
+            Envelope::Ask { to, from, request } => {
                 if let Some(response) = self.handle(to, request) {
-                    self.letters.push(Letter::Answer { to: from, from: to, response });
+                    self.in_flight.push(Envelope::Reply { to: from, from: to, response });
                 }
             }
-            Letter::Answer { to: (at, id), from, response } => {
+            Envelope::Reply { to: (at, id), from, response } => {
                 let mut out = Vec::new();
                 let outcome = match self.machines[at].proposers.get_mut(&id) {
                     None => return,
@@ -236,8 +236,8 @@ impl World {
     }
 
     /// Starts a proposer, or makes one retry, write or run for election.
-    fn stir(&mut self, at: usize) {
-        let choice = self.draw.below(8);
+    fn step_proposer(&mut self, at: usize) {
+        let choice = self.rng.below(8);
         let machine = &mut self.machines[at];
         let ids: Vec<u64> = machine.proposers.keys().copied().collect();
         let mut out = Vec::new();
@@ -253,10 +253,10 @@ impl World {
         if ids.is_empty() {
             return;
         }
-        let id = ids[self.draw.below(ids.len())];
+        let id = ids[self.rng.below(ids.len())];
         let promised = machine.replica.promised();
         self.next_value += 1;
-        let (value, back) = (self.next_value, self.draw.below(20) as u64);
+        let (value, back) = (self.next_value, self.rng.below(20) as u64);
         match machine.proposers.get_mut(&id).unwrap() {
             Proposer::Recovery(it) => it.retry(&mut out),
             Proposer::Follower(it) => it.retry(&mut out),
@@ -280,7 +280,7 @@ impl World {
         let machine = &mut self.machines[at];
         machine.proposers.clear();
         let unsynced = machine.disk.changes.len() - machine.disk.synced;
-        let kept = machine.disk.synced + self.draw.below(unsynced + 1);
+        let kept = machine.disk.synced + self.rng.below(unsynced + 1);
         machine.replica = machine.disk.restart(kept);
         self.recover(at);
     }
@@ -292,7 +292,7 @@ impl World {
         if !self.machines.iter().all(whole) {
             return;
         }
-        self.letters.clear();
+        self.in_flight.clear();
         self.machines[at] =
             Machine { replica: Replica::default(), disk: Disk::default(), proposers: BTreeMap::new() };
         for (other, id) in self.proposers() {
@@ -309,23 +309,23 @@ impl World {
 
     fn run(&mut self, steps: usize, disks: bool) {
         for _ in 0..steps {
-            let at = self.draw.below(self.machines.len());
-            match self.draw.below(400) {
+            let at = self.rng.below(self.machines.len());
+            match self.rng.below(400) {
                 0 => self.crash(at),
                 1 if disks => self.lose_disk(at),
-                2..40 => self.stir(at),
-                _ if self.letters.is_empty() => self.stir(at),
-                _ if self.letters.len() > 300 => self.letters.truncate(100),
+                2..40 => self.step_proposer(at),
+                _ if self.in_flight.is_empty() => self.step_proposer(at),
+                _ if self.in_flight.len() > 300 => self.in_flight.truncate(100),
                 _ => {
-                    let picked = self.draw.below(self.letters.len());
-                    let letter = self.letters.swap_remove(picked);
-                    if self.draw.chance(30) {
+                    let picked = self.rng.below(self.in_flight.len());
+                    let envelope = self.in_flight.swap_remove(picked);
+                    if self.rng.chance(30) {
                         continue;
                     }
-                    if self.draw.chance(30) {
-                        self.letters.push(letter.clone());
+                    if self.rng.chance(30) {
+                        self.in_flight.push(envelope.clone());
                     }
-                    self.deliver(letter);
+                    self.deliver(envelope);
                 }
             }
         }
@@ -333,12 +333,12 @@ impl World {
 
     /// Checks that, once faults stop, a new coordinator finds every acknowledged write.
     fn check_end(&mut self) {
-        self.letters.clear();
+        self.in_flight.clear();
         (0..self.machines.len()).for_each(|at| self.crash(at));
         for _ in 0..200 {
-            while !self.letters.is_empty() {
-                let letter = self.letters.remove(0);
-                self.deliver(letter);
+            while !self.in_flight.is_empty() {
+                let envelope = self.in_flight.remove(0);
+                self.deliver(envelope);
             }
             if self.machines.iter().all(|machine| machine.proposers.is_empty()) {
                 self.propose(0, Proposer::Coordinator(Coordinator::new(self.quorum)), Vec::new());
@@ -388,14 +388,14 @@ struct Seen {
 fn simulate(seeds: std::ops::Range<u64>, quorum: usize, steps: usize, disks: bool) -> Seen {
     let mut seen = Seen::default();
     for seed in seeds {
-        let told = std::panic::catch_unwind(|| {
+        let result = std::panic::catch_unwind(|| {
             let mut world = World::new(seed, quorum);
             world.run(steps, disks);
             world.check_end();
             let truncated = usize::from(world.machines.iter().all(|machine| machine.replica.begin() > 0));
             (world.written.len(), world.followed, truncated)
         });
-        let Ok((written, followed, truncated)) = told else { panic!("seed {seed}, quorum {quorum}") };
+        let Ok((written, followed, truncated)) = result else { panic!("seed {seed}, quorum {quorum}") };
         seen.written += written;
         seen.followed += followed;
         seen.truncated += truncated;

@@ -159,14 +159,14 @@ pub fn write_request(proposal: u64, position: u64, value: Value) -> proto::Write
 ///
 /// Fails if the response contains an invalid action or position.
 pub fn promised(message: proto::PromiseResponse) -> Result<Response, Malformed> {
-    Ok(match answer(message.r#type, message.okay) {
-        Answer::Accept => {
+    Ok(match verdict(message.r#type, message.okay) {
+        Verdict::Accept => {
             let action = message.action.map(Action::try_from).transpose()?;
             let at = message.position.or(action.as_ref().map(|action| action.position));
             Response::Promised { proposal: message.proposal, position: position(at.unwrap_or(0))?, action }
         }
-        Answer::Reject => Response::PromiseRefused { promised: message.proposal },
-        Answer::Ignored => Response::PromiseIgnored,
+        Verdict::Reject => Response::PromiseRefused { promised: message.proposal },
+        Verdict::Ignored => Response::PromiseIgnored,
     })
 }
 
@@ -174,14 +174,14 @@ pub fn promised(message: proto::PromiseResponse) -> Result<Response, Malformed> 
 #[must_use]
 pub fn written(message: &proto::WriteResponse) -> Response {
     let position = message.position;
-    match answer(message.r#type, message.okay) {
-        Answer::Accept => Response::Written { proposal: message.proposal, position },
-        Answer::Reject => Response::WriteRefused { promised: message.proposal, position },
-        Answer::Ignored => Response::WriteIgnored { position },
+    match verdict(message.r#type, message.okay) {
+        Verdict::Accept => Response::Written { proposal: message.proposal, position },
+        Verdict::Reject => Response::WriteRefused { promised: message.proposal, position },
+        Verdict::Ignored => Response::WriteIgnored { position },
     }
 }
 
-enum Answer {
+enum Verdict {
     Accept,
     Reject,
     Ignored,
@@ -189,13 +189,13 @@ enum Answer {
 
 /// Promise and write responses use the same type numbers. Responses from old replicas have only the `okay`
 /// flag.
-fn answer(kind: Option<i32>, okay: bool) -> Answer {
+fn verdict(kind: Option<i32>, okay: bool) -> Verdict {
     match kind.and_then(|kind| promise_response::Type::try_from(kind).ok()) {
-        Some(promise_response::Type::Accept) => Answer::Accept,
-        Some(promise_response::Type::Reject) => Answer::Reject,
-        Some(promise_response::Type::Ignored) => Answer::Ignored,
-        None if okay => Answer::Accept,
-        None => Answer::Reject,
+        Some(promise_response::Type::Accept) => Verdict::Accept,
+        Some(promise_response::Type::Reject) => Verdict::Reject,
+        Some(promise_response::Type::Ignored) => Verdict::Ignored,
+        None if okay => Verdict::Accept,
+        None => Verdict::Reject,
     }
 }
 

@@ -37,7 +37,7 @@ const CHUNK: usize = 256;
 
 /// Converts the LevelDB in `directory`, if any, to a store. A crash at any point leaves one of the two
 /// intact.
-pub(crate) fn take_over(directory: &Path) -> Result<(), StorageError> {
+pub(crate) fn import_leveldb(directory: &Path) -> Result<(), StorageError> {
     if has_leveldb(directory)? {
         must_be_unused(directory)?;
         let work = directory.join(WORK);
@@ -50,12 +50,12 @@ pub(crate) fn take_over(directory: &Path) -> Result<(), StorageError> {
     }
     if directory.join(IMPORTED).is_file() {
         Mark::remove(&Directory::new(directory))?;
-        put_away(directory).map_err(|error| failed(directory, error))?;
+        move_into_place(directory).map_err(|error| failed(directory, error))?;
     }
     Ok(())
 }
 
-/// Builds the store that [`take_over`] would create, in a temporary directory.
+/// Builds the store that [`import_leveldb`] would create, in a temporary directory.
 pub(crate) fn preview(directory: &Path) -> Result<Option<TempDir>, StorageError> {
     let (leveldb, imported) = (has_leveldb(directory)?, directory.join(IMPORTED));
     if !leveldb && !imported.is_file() {
@@ -90,7 +90,7 @@ fn has_leveldb(directory: &Path) -> Result<bool, StorageError> {
              it",
         )),
         (false, false) if has("MANIFEST-") && !has(IMPORTED) => {
-            Err(failed(directory, check::damaged(CURRENT, "it is missing")))
+            Err(failed(directory, check::corrupt(CURRENT, "it is missing")))
         }
         (leveldb, _) => Ok(leveldb),
     }
@@ -216,7 +216,7 @@ fn commit(directory: &Path) -> io::Result<()> {
 }
 
 /// Moves the old files aside and the new store into place.
-fn put_away(directory: &Path) -> io::Result<()> {
+fn move_into_place(directory: &Path) -> io::Result<()> {
     let disk = Directory::new(directory);
     for file in files(directory)? {
         fs::rename(&file, directory.join(KEPT).join(file.file_name().unwrap_or_default()))?;

@@ -39,7 +39,6 @@ mod location;
 mod log;
 mod network;
 pub mod offline;
-mod patience;
 mod proposer;
 mod replica;
 mod roles;
@@ -48,6 +47,7 @@ mod simulation;
 mod storage;
 #[cfg(test)]
 mod tests;
+mod timeout;
 
 pub use location::Location;
 pub use log::{Entry, Log, Reader, Writer};

@@ -9,7 +9,7 @@ use libprocess::disk::{Directory, Disk};
 use mesos_paxos::Replica;
 use tracing::error;
 
-use crate::storage::{Storage, StorageError, renewal};
+use crate::storage::{Storage, StorageError, replacement};
 use crate::{Options, identity, import};
 
 const LOCK: &str = "lock";
@@ -53,12 +53,12 @@ impl Engine {
         let (disk, lock): (Arc<dyn Disk>, _) = match location {
             Location::Directory(path) => {
                 let lock = lock(path)?;
-                import::take_over(path)?;
+                import::import_leveldb(path)?;
                 (Arc::new(Directory::new(path)), Some(lock))
             }
             Location::Disk(disk) => (Arc::clone(disk), None),
         };
-        renewal::finish(&*disk)?;
+        replacement::finish(&*disk)?;
         if let Some(options) = options {
             options.identity.iter().try_for_each(|identity| identity::claim(&*disk, identity))?;
             identity::keep_quorum(&*disk, options.quorum.max(1))?;
@@ -67,8 +67,8 @@ impl Engine {
             Err(error @ (StorageError::Damaged { .. } | StorageError::Missing { .. }))
                 if options.is_some_and(|options| options.quorum > 1) =>
             {
-                error!(%error, kept_in = renewal::ASIDE, "replica store is corrupt; recovering from peers");
-                renewal::renew(&*disk)?;
+                error!(%error, kept_in = replacement::CORRUPT_DIRECTORY, "replica store is corrupt; recovering from peers");
+                replacement::replace(&*disk)?;
                 Storage::open(disk)?
             }
             opened => opened?,

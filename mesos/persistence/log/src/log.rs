@@ -6,8 +6,8 @@ use mesos_paxos::{Follower, Recovery, Status, Value};
 
 use crate::location::Location;
 use crate::proposer::{Group, ProposerProcess, pause};
-use crate::replica::{Own, ReplicaProcess, Standing};
-use crate::roles::{Following, Order, Recovering, Writing};
+use crate::replica::{LocalReplica, ReplicaProcess, ReplicaState};
+use crate::roles::{Following, Operation, Recovering, Writing};
 use crate::{Network, Options};
 
 /// An entry of the log.
@@ -35,10 +35,10 @@ impl Log {
     pub fn start(node: &Node, location: impl Into<Location>, network: Network, options: Options) -> Self {
         let Options { quorum, auto_initialize, .. } = options;
         let replica = ReplicaProcess::new(location.into(), network.clone(), options);
-        let group = Group { own: Own(node.spawn(replica)), network, quorum: quorum.max(1) };
+        let group = Group { own: LocalReplica(node.spawn(replica)), network, quorum: quorum.max(1) };
         group.network.serve(group.own.upid().clone(), group.quorum);
         let (node, recovering) = (node.clone(), group.clone());
-        group.own.standing().on_any(move |standing| match standing.map(|standing| standing.status) {
+        group.own.state().on_any(move |state| match state.map(|state| state.status) {
             Ok(Status::Voting) | Err(_) => {}
             Ok(status) => {
                 let mut begin = Vec::new();
@@ -97,21 +97,21 @@ pub struct Reader {
 }
 
 impl Reader {
-    fn standing(&self) -> Future<Standing> {
+    fn state(&self) -> Future<ReplicaState> {
         let own = self.group.own.clone();
-        self.group.own.voting().and_then(move |()| own.standing())
+        self.group.own.voting().and_then(move |()| own.state())
     }
 
     /// Returns the first position that is not truncated.
     #[must_use]
     pub fn beginning(&self) -> Future<u64> {
-        self.standing().then(|standing| standing.begin)
+        self.state().then(|state| state.begin)
     }
 
     /// Returns this replica's last position.
     #[must_use]
     pub fn ending(&self) -> Future<u64> {
-        self.standing().then(|standing| standing.end)
+        self.state().then(|state| state.end)
     }
 
     /// Returns the entries from `from` to `to`, inclusive. Fails if the range is outside the log or contains
@@ -129,18 +129,18 @@ impl Reader {
     #[must_use]
     pub fn catchup(&self) -> Future<u64> {
         let group = self.group.clone();
-        self.group.own.standing().and_then(move |standing| {
-            if standing.status != Status::Voting {
+        self.group.own.state().and_then(move |state| {
+            if state.status != Status::Voting {
                 return Future::failed("cannot catch up: the replica is not voting until it has recovered");
             }
             let (done, caught_up) = Promise::pair();
             let mut begin = Vec::new();
-            let follower = Follower::new(group.quorum, standing.promised, &mut begin);
+            let follower = Follower::new(group.quorum, state.promised, &mut begin);
             let node = group.own.0.node().clone();
             let following =
                 ProposerProcess::new(Following { follower, done: Some(done) }, group.clone(), begin);
             node.spawn(following);
-            group.own.explain(caught_up)
+            group.own.with_failure_reason(caught_up)
         })
     }
 }
@@ -154,22 +154,22 @@ impl Reader {
 #[derive(Debug)]
 pub struct Writer {
     pid: Pid<ProposerProcess<Writing>>,
-    own: Own,
+    own: LocalReplica,
 }
 
 /// Submits an operation to a writer's process.
-fn give(pid: &Pid<ProposerProcess<Writing>>, order: Order) -> Future<Option<u64>> {
+fn submit(pid: &Pid<ProposerProcess<Writing>>, operation: Operation) -> Future<Option<u64>> {
     pid.ask_future(move |process, cx| {
         let (promise, future) = Promise::pair();
-        process.proposer.order(order, promise);
+        process.proposer.enqueue(operation, promise);
         process.perform(cx, Vec::new());
         future
     })
 }
 
 impl Writer {
-    fn order(&self, order: Order) -> Future<Option<u64>> {
-        self.own.explain(give(&self.pid, order))
+    fn run(&self, operation: Operation) -> Future<Option<u64>> {
+        self.own.with_failure_reason(submit(&self.pid, operation))
     }
 
     /// Runs an election to become the only writer, and learns all earlier writes. Returns the last position.
@@ -177,9 +177,9 @@ impl Writer {
     #[must_use]
     pub fn start(&self) -> Future<Option<u64>> {
         let (own, pid) = (self.own.clone(), self.pid.clone());
-        let promised = self.own.voting().and_then(move |()| own.standing());
+        let promised = self.own.voting().and_then(move |()| own.state());
         let elected =
-            promised.and_then(move |standing| give(&pid, Order::Elect { promised: standing.promised }));
+            promised.and_then(move |state| submit(&pid, Operation::Elect { promised: state.promised }));
         let node = self.own.0.node().clone();
         let upid = self.pid.upid().clone();
         let elected = elected.and_then(move |last| match last {
@@ -187,7 +187,7 @@ impl Writer {
             None => node.clock().sleep(pause(&node, &upid)).then(|()| None),
             last => Future::ready(last),
         });
-        self.own.explain(elected)
+        self.own.with_failure_reason(elected)
     }
 
     /// Appends an entry and returns its position once a quorum has it on disk. An entry larger than 1 GiB is
@@ -203,13 +203,13 @@ impl Writer {
                 "log entry of {length} bytes exceeds the limit of {ENTRY_BYTES_MAX} bytes"
             ));
         }
-        self.order(Order::Write(Value::Append(data)))
+        self.run(Operation::Write(Value::Append(data)))
     }
 
     /// Removes all positions before `to`, and returns the position of the truncation record.
     #[must_use]
     pub fn truncate(&self, to: u64) -> Future<Option<u64>> {
-        self.order(Order::Write(Value::Truncate { to }))
+        self.run(Operation::Write(Value::Truncate { to }))
     }
 }
 

@@ -57,10 +57,10 @@ pub fn initialize(location: impl Into<Location>) -> Result<bool, StorageError> {
 /// Fails if the store is corrupt or unreadable. A store that is being written concurrently may appear
 /// corrupt.
 pub fn summarize(directory: impl AsRef<Path>) -> Result<Summary, StorageError> {
-    let (storage, replica, _copy) = match look(directory.as_ref()) {
+    let (storage, replica, _copy) = match open_read_only(directory.as_ref()) {
         // Retry once: a concurrent write that overtakes the read can look like zeros followed by records.
-        Err(StorageError::Damaged { .. }) => look(directory.as_ref())?,
-        looked => looked?,
+        Err(StorageError::Damaged { .. }) => open_read_only(directory.as_ref())?,
+        opened => opened?,
     };
     let (begin, end) = (replica.begin(), replica.end());
     Ok(Summary {
@@ -88,7 +88,7 @@ pub fn visit(
     let directory = directory.as_ref();
     let _lock = lock_to_read(directory)?;
     import::must_be_unused(directory)?;
-    let (storage, _, _copy) = look(directory)?;
+    let (storage, _, _copy) = open_read_only(directory)?;
     for position in storage.positions(from.unwrap_or(0), to.unwrap_or(u64::MAX)) {
         if !visit(storage.read(position)?) {
             break;
@@ -99,7 +99,7 @@ pub fn visit(
 
 /// Opens the store in `directory` for reading. A LevelDB is first converted to a copy, which exists as long
 /// as the returned `TempDir`.
-fn look(directory: &Path) -> Result<(Storage, Replica, Option<TempDir>), StorageError> {
+fn open_read_only(directory: &Path) -> Result<(Storage, Replica, Option<TempDir>), StorageError> {
     let copy = import::preview(directory)?;
     let disk = Directory::new(copy.as_ref().map_or(directory, TempDir::path));
     let (storage, replica) = Storage::open(Arc::new(disk))?;

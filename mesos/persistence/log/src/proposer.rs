@@ -11,8 +11,8 @@ use stout::interval::IntervalSet;
 use tracing::warn;
 
 use crate::Network;
-use crate::patience::{Patience, RETRY};
-use crate::replica::{Own, encode};
+use crate::replica::{LocalReplica, encode};
+use crate::timeout::{ResponseTimeout, TIMEOUT_MIN};
 
 /// Minimum backoff after a conflict with another proposer. The maximum is twice this.
 const PAUSE: Duration = Duration::from_millis(100);
@@ -28,7 +28,7 @@ pub(crate) fn pause(node: &Node, pid: &Upid) -> Duration {
 /// The replicas of a log, including the local one.
 #[derive(Clone, Debug)]
 pub(crate) struct Group {
-    pub(crate) own: Own,
+    pub(crate) own: LocalReplica,
     pub(crate) network: Network,
     pub(crate) quorum: usize,
 }
@@ -55,7 +55,7 @@ pub(crate) enum Next {
     /// Wait for responses.
     Wait,
     /// Stay idle until an operation is submitted.
-    Rest,
+    Idle,
     /// Terminate.
     End,
 }
@@ -63,15 +63,15 @@ pub(crate) enum Next {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Retry {
     /// The response timeout expired.
-    Late,
+    Timeout,
     /// A conflict may have cleared, or a replica's status may have changed.
-    Anew,
+    Backoff,
 }
 
 pub(crate) struct ProposerProcess<P> {
     pub(crate) proposer: P,
     pub(crate) group: Group,
-    patience: Patience,
+    timeout: ResponseTimeout,
     /// The time and reason of the next retry.
     due: Option<(Time, Retry)>,
     /// The timer and its firing time, which is no later than `due`. It is reused across requests, because
@@ -86,15 +86,15 @@ impl<P: Proposer> Process for ProposerProcess<P> {
     fn initialize(&mut self, cx: &mut Context<Self>) {
         cx.install(|process: &mut Self, cx, from, message: proto::PromiseResponse| {
             match wire::promised(message) {
-                Ok(response) => process.answered(cx, from, response),
+                Ok(response) => process.handle_remote_response(cx, from, response),
                 Err(error) => warn!(%from, %error, "ignoring malformed PromiseResponse"),
             }
         });
         cx.install(|process: &mut Self, cx, from, message: proto::WriteResponse| {
-            process.answered(cx, from, wire::written(&message));
+            process.handle_remote_response(cx, from, wire::written(&message));
         });
         cx.install(|process: &mut Self, cx, from, message: proto::RecoverResponse| {
-            process.answered(cx, from, wire::recovered(&message));
+            process.handle_remote_response(cx, from, wire::recovered(&message));
         });
         let begin = std::mem::take(&mut self.begin);
         self.perform(cx, begin);
@@ -103,11 +103,11 @@ impl<P: Proposer> Process for ProposerProcess<P> {
 
 impl<P: Proposer> ProposerProcess<P> {
     pub(crate) fn new(proposer: P, group: Group, begin: Vec<Effect>) -> Self {
-        Self { proposer, patience: Patience::new(group.quorum), group, due: None, timer: None, begin }
+        Self { proposer, timeout: ResponseTimeout::new(group.quorum), group, due: None, timer: None, begin }
     }
 
     /// Handles a response from another node, ignoring senders outside the group.
-    fn answered(&mut self, cx: &mut Context<Self>, from: &Upid, response: Response) {
+    fn handle_remote_response(&mut self, cx: &mut Context<Self>, from: &Upid, response: Response) {
         if self.group.network.members().contains(from) && from != self.group.own.upid() {
             self.receive(cx, from.clone(), response);
         }
@@ -115,7 +115,7 @@ impl<P: Proposer> ProposerProcess<P> {
 
     fn receive(&mut self, cx: &mut Context<Self>, from: Upid, response: Response) {
         let mut out = Vec::new();
-        self.patience.heard(from.clone());
+        self.timeout.responded(from.clone());
         self.proposer.receive(from, response, &mut out);
         self.perform(cx, out);
     }
@@ -128,7 +128,7 @@ impl<P: Proposer> ProposerProcess<P> {
             let mut more = Vec::new();
             match self.proposer.settle(&mut more) {
                 Next::Wait => {}
-                Next::Rest => (self.due, self.patience) = (None, Patience::new(self.group.quorum)),
+                Next::Idle => (self.due, self.timeout) = (None, ResponseTimeout::new(self.group.quorum)),
                 Next::End => return cx.terminate(),
             }
             if more.is_empty() {
@@ -142,7 +142,7 @@ impl<P: Proposer> ProposerProcess<P> {
         match effect {
             Effect::Ask(request) => {
                 let own = self.group.own.upid().clone();
-                let answer = self.group.own.ask(request.clone());
+                let response = self.group.own.ask(request.clone());
                 let receive = cx.pid().defer(move |process: &mut Self, cx, response| match response {
                     Ok(Some(response)) => process.receive(cx, own.clone(), response),
                     Ok(None) => {}
@@ -150,23 +150,23 @@ impl<P: Proposer> ProposerProcess<P> {
                     // reason.
                     Err(_) => cx.terminate(),
                 });
-                answer.on_any(receive);
+                response.on_any(receive);
                 match request {
                     // A status response is valid however late it arrives.
-                    Request::Recover => self.retry_after(cx, RETRY, Retry::Anew),
-                    _ => self.retry_after(cx, self.patience.wait(), Retry::Late),
+                    Request::Recover => self.retry_after(cx, TIMEOUT_MIN, Retry::Backoff),
+                    _ => self.retry_after(cx, self.timeout.wait(), Retry::Timeout),
                 }
                 self.send_others(cx, request);
             }
             Effect::Learn { action, everywhere } => {
-                self.patience.progressed();
+                self.timeout.progressed();
                 self.group.own.learn(action.clone());
                 if everywhere {
                     self.send_others(cx, Request::Learned(action));
                 }
             }
             Effect::FindMissing { to } => {
-                self.patience.progressed();
+                self.timeout.progressed();
                 let found = cx.pid().defer(|process: &mut Self, cx, missing| {
                     if let Ok(missing) = missing {
                         let mut out = Vec::new();
@@ -177,7 +177,7 @@ impl<P: Proposer> ProposerProcess<P> {
                 self.group.own.missing(to).on_any(found);
             }
             Effect::Update(metadata) => self.group.own.update(metadata),
-            Effect::Pause => self.retry_after(cx, pause(cx.node(), cx.upid()), Retry::Anew),
+            Effect::Pause => self.retry_after(cx, pause(cx.node(), cx.upid()), Retry::Backoff),
         }
     }
 
@@ -201,8 +201,8 @@ impl<P: Proposer> ProposerProcess<P> {
         if due > at {
             return self.retry_after(cx, due.checked_duration_since(cx.now()).unwrap_or_default(), why);
         }
-        if why == Retry::Late {
-            self.patience.ran_out();
+        if why == Retry::Timeout {
+            self.timeout.expired();
         }
         let mut out = Vec::new();
         self.proposer.retry(&mut out);

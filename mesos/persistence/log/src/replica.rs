@@ -23,7 +23,7 @@ use tracing::{error, info, warn};
 use crate::location::{Engine, Location};
 use crate::storage::StorageError;
 use crate::{Entry, Network, Options};
-use job::{Answer, Asker, Job};
+use job::{DeferredResponse, Job, Requester};
 
 /// Time allowed for a new group member to become known to this replica.
 const MEMBER_WAIT: Duration = Duration::from_secs(1);
@@ -31,21 +31,21 @@ const MEMBER_WAIT: Duration = Duration::from_secs(1);
 /// Limit on the requests from unknown senders that are held for `MEMBER_WAIT`.
 const HELD_MAX: usize = 64;
 
-const ENDED: &str = "the replica has stopped";
+const STOPPED: &str = "the replica has stopped";
 
 /// How long a learned action waits to be batched with another write.
 const LINGER: Duration = Duration::from_millis(20);
 
 /// While a batch takes less than this, the actor writes small batches inline. Switching to another thread and
 /// back would add significant latency, and blocking a worker this briefly is harmless.
-const QUICK: Duration = Duration::from_millis(1);
+const FAST_BATCH_MAX: Duration = Duration::from_millis(1);
 
 /// Maximum number of [small](Job::is_small) jobs in a batch that is written inline.
 const SMALL_JOBS_MAX: usize = 8;
 
 /// A snapshot of a replica's status, promise and position range.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Standing {
+pub(crate) struct ReplicaState {
     pub(crate) status: Status,
     pub(crate) promised: u64,
     pub(crate) begin: u64,
@@ -54,7 +54,7 @@ pub(crate) struct Standing {
 
 /// The result of a batch: the engine and whether the disk counts as fast, or the error and the responses that
 /// must not be sent.
-type Trip = Result<(Box<Engine>, bool), (StorageError, Vec<Answer>)>;
+type BatchResult = Result<(Box<Engine>, bool), (StorageError, Vec<DeferredResponse>)>;
 
 enum Stage {
     /// The engine is being opened or is running a batch.
@@ -72,12 +72,12 @@ pub(crate) struct ReplicaProcess {
     urgent: bool,
     /// Whether a timer is set for the jobs that can wait.
     lingering: bool,
-    /// Whether the disk is real and has stayed under [`QUICK`] since the last sync began.
-    quick: bool,
+    /// Whether the disk is real and has stayed under [`FAST_BATCH_MAX`] since the last sync began.
+    fast_disk: bool,
     /// Promises to complete when the replica fails.
     watching: Vec<Promise<String>>,
     /// Whether the actor terminates as soon as its disk I/O completes.
-    ending: bool,
+    stopping: bool,
     /// Promises to complete when the replica starts voting, or `None` once it has.
     waiting: Option<Vec<Promise<()>>>,
     network: Network,
@@ -99,7 +99,7 @@ impl Process for ReplicaProcess {
         self.register(cx);
         cx.install(|replica, cx, from, message: proto::PromiseRequest| {
             let request = Request::Promise { proposal: message.proposal, position: message.position };
-            replica.asked_by_member(cx, from, Job::from_node(from, message.proposal, request));
+            replica.handle_member_request(cx, from, Job::from_node(from, message.proposal, request));
         });
         cx.install(|replica, cx, from, message: proto::WriteRequest| {
             let (proposal, position) = (message.proposal, message.position);
@@ -108,7 +108,7 @@ impl Process for ReplicaProcess {
             match value {
                 Ok(value) if position <= wire::POSITION_MAX => {
                     let request = Request::Write { proposal, position, value };
-                    replica.asked_by_member(cx, from, Job::from_node(from, proposal, request));
+                    replica.handle_member_request(cx, from, Job::from_node(from, proposal, request));
                 }
                 Ok(_) => warn!(%from, position, "ignoring WriteRequest with out-of-range position"),
                 Err(error) => warn!(%from, %error, "ignoring malformed WriteRequest"),
@@ -118,7 +118,7 @@ impl Process for ReplicaProcess {
             match Action::try_from(message.action) {
                 Ok(action) => {
                     let request = Request::Learned(action);
-                    replica.asked_by_member(cx, from, Job::Ask { request, reply: Asker::Nobody });
+                    replica.handle_member_request(cx, from, Job::Ask { request, reply: Requester::Discard });
                 }
                 Err(error) => warn!(%from, %error, "ignoring malformed LearnedMessage"),
             }
@@ -132,7 +132,7 @@ impl Process for ReplicaProcess {
 
     /// Waits for pending disk writes, so that the directory is unlocked afterwards.
     fn shutdown(&mut self, cx: &mut Context<Self>) {
-        self.ending = true;
+        self.stopping = true;
         self.work(cx);
         if !matches!(self.stage, Stage::Busy) {
             cx.terminate();
@@ -140,7 +140,7 @@ impl Process for ReplicaProcess {
     }
 
     fn finalize(&mut self, _cx: &mut Context<Self>) {
-        self.refuse(ENDED);
+        self.refuse(STOPPED);
     }
 }
 
@@ -152,9 +152,9 @@ impl ReplicaProcess {
             queued: Vec::new(),
             urgent: false,
             lingering: false,
-            quick: false,
+            fast_disk: false,
             watching: Vec::new(),
-            ending: false,
+            stopping: false,
             waiting: Some(Vec::new()),
             network,
             held: 0,
@@ -195,7 +195,7 @@ impl ReplicaProcess {
 
     /// Accepts a request that modifies the log only from a member. A new member may be known to its peers
     /// before it is known here, so requests from unknown senders are checked again after a delay.
-    fn asked_by_member(&mut self, cx: &mut Context<Self>, from: &Upid, job: Job) {
+    fn handle_member_request(&mut self, cx: &mut Context<Self>, from: &Upid, job: Job) {
         if self.is_member(cx, from) {
             return self.add(cx, job);
         }
@@ -222,10 +222,10 @@ impl ReplicaProcess {
         if let Stage::Failed(reason) = &self.stage {
             return job.fail(reason);
         }
-        if self.ending {
-            return job.fail(ENDED);
+        if self.stopping {
+            return job.fail(STOPPED);
         }
-        self.urgent |= !matches!(job, Job::Ask { reply: Asker::Nobody, .. });
+        self.urgent |= !matches!(job, Job::Ask { reply: Requester::Discard, .. });
         self.queued.push(job);
         self.work(cx);
     }
@@ -235,50 +235,50 @@ impl ReplicaProcess {
         if self.queued.is_empty() || !matches!(self.stage, Stage::Idle(_)) {
             return;
         }
-        if !std::mem::take(&mut self.urgent) && !self.ending {
+        if !std::mem::take(&mut self.urgent) && !self.stopping {
             return self.linger(cx);
         }
         let Stage::Idle(engine) = std::mem::replace(&mut self.stage, Stage::Busy) else { return };
-        match self.quick {
+        match self.fast_disk {
             // Go through the mailbox, so that the requests already in it join the batch.
-            true => cx.pid().tell(move |replica, cx| replica.go_to_disk(cx, engine)),
-            false => self.go_to_disk(cx, engine),
+            true => cx.pid().tell(move |replica, cx| replica.run_batch(cx, engine)),
+            false => self.run_batch(cx, engine),
         }
     }
 
-    fn go_to_disk(&mut self, cx: &mut Context<Self>, mut engine: Box<Engine>) {
+    fn run_batch(&mut self, cx: &mut Context<Self>, mut engine: Box<Engine>) {
         let jobs = std::mem::take(&mut self.queued);
         self.urgent = false;
         let is_small =
-            jobs.len() <= SMALL_JOBS_MAX && jobs.iter().all(Job::is_small) && engine.storage.has_room();
-        let (was_quick, is_real) = (self.quick, matches!(self.location, Location::Directory(_)));
+            jobs.len() <= SMALL_JOBS_MAX && jobs.iter().all(Job::is_small) && engine.storage.has_capacity();
+        let (was_fast, is_real) = (self.fast_disk, matches!(self.location, Location::Directory(_)));
         let (node, pid) = (cx.node().clone(), cx.upid().clone());
-        let trip = move || {
-            let (begun, mut answers) = (Instant::now(), Vec::with_capacity(jobs.len()));
-            match engine.run(jobs, &mut answers) {
+        let batch = move || {
+            let (begun, mut responses) = (Instant::now(), Vec::with_capacity(jobs.len()));
+            match engine.run(jobs, &mut responses) {
                 Ok(has_synced) => {
                     // A batch without a sync does not show that the disk is fast.
-                    let quick = is_real && (was_quick || has_synced) && begun.elapsed() < QUICK;
-                    answers.into_iter().for_each(|answer| answer(&node, &pid));
-                    Ok((engine, quick))
+                    let fast_disk = is_real && (was_fast || has_synced) && begun.elapsed() < FAST_BATCH_MAX;
+                    responses.into_iter().for_each(|respond| respond(&node, &pid));
+                    Ok((engine, fast_disk))
                 }
                 // Keep the responses until the failure is recorded, so that callers receive its cause.
-                Err(error) => Err((error, answers)),
+                Err(error) => Err((error, responses)),
             }
         };
-        match self.quick && is_small {
-            true => self.back_from_disk(cx, trip()),
-            false => cx.run_blocking(trip, Self::back_from_disk),
+        match self.fast_disk && is_small {
+            true => self.finish_batch(cx, batch()),
+            false => cx.run_blocking(batch, Self::finish_batch),
         }
     }
 
-    fn back_from_disk(&mut self, cx: &mut Context<Self>, trip: Trip) {
-        match trip {
-            Ok((engine, quick)) => {
-                self.quick = quick;
+    fn finish_batch(&mut self, cx: &mut Context<Self>, batch: BatchResult) {
+        match batch {
+            Ok((engine, fast_disk)) => {
+                self.fast_disk = fast_disk;
                 self.idle(cx, engine);
             }
-            Err((error, _answers)) => {
+            Err((error, _responses)) => {
                 self.fail(cx, format!("the log replica failed: {}", describe(&error)));
             }
         }
@@ -309,7 +309,7 @@ impl ReplicaProcess {
             self.show_recovered(true);
             waiting.into_iter().for_each(|promise| promise.set(()));
         }
-        if self.ending && self.queued.is_empty() {
+        if self.stopping && self.queued.is_empty() {
             drop(engine);
             return cx.terminate();
         }
@@ -323,7 +323,7 @@ impl ReplicaProcess {
         self.refuse(&reason);
         self.watching.drain(..).for_each(|promise| promise.set(reason.clone()));
         self.stage = Stage::Failed(reason);
-        if self.ending {
+        if self.stopping {
             cx.terminate();
         }
     }
@@ -365,18 +365,18 @@ pub(crate) fn describe(error: &dyn std::error::Error) -> String {
 
 /// A handle to the local replica. Requests sent through it are handled in order.
 #[derive(Clone, Debug)]
-pub(crate) struct Own(pub(crate) Pid<ReplicaProcess>);
+pub(crate) struct LocalReplica(pub(crate) Pid<ReplicaProcess>);
 
-impl Own {
+impl LocalReplica {
     fn job<T: Send + 'static>(&self, job: impl FnOnce(Promise<T>) -> Job + Send + 'static) -> Future<T> {
         let (promise, future) = Promise::pair();
         self.0.tell(move |replica, cx| replica.add(cx, job(promise)));
-        self.explain(future)
+        self.with_failure_reason(future)
     }
 
     /// Replaces the `Abandoned` error of `future` with the replica's failure reason, if the replica has
     /// failed.
-    pub(crate) fn explain<T: Send + 'static>(&self, future: Future<T>) -> Future<T> {
+    pub(crate) fn with_failure_reason<T: Send + 'static>(&self, future: Future<T>) -> Future<T> {
         let pid = self.0.clone();
         future.recover(move |error| match error {
             FutureError::Abandoned => pid.ask_future(|replica, _cx| match &replica.stage {
@@ -392,12 +392,12 @@ impl Own {
     }
 
     pub(crate) fn ask(&self, request: Request) -> Future<Option<Response>> {
-        self.job(|promise| Job::Ask { request, reply: Asker::Here(promise) })
+        self.job(|promise| Job::Ask { request, reply: Requester::Local(promise) })
     }
 
     /// Records a learned action. There is no need to wait, because later requests are handled after it.
     pub(crate) fn learn(&self, action: Action) {
-        let job = Job::Ask { request: Request::Learned(action), reply: Asker::Nobody };
+        let job = Job::Ask { request: Request::Learned(action), reply: Requester::Discard };
         self.0.tell(move |replica, cx| replica.add(cx, job));
     }
 
@@ -409,8 +409,8 @@ impl Own {
         self.job(move |found| Job::Missing { to, found })
     }
 
-    pub(crate) fn standing(&self) -> Future<Standing> {
-        self.job(|told| Job::Look { told })
+    pub(crate) fn state(&self) -> Future<ReplicaState> {
+        self.job(|promise| Job::GetState { promise })
     }
 
     pub(crate) fn read(&self, range: RangeInclusive<u64>) -> Future<Vec<Entry>> {

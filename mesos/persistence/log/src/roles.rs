@@ -77,7 +77,7 @@ impl Proposer for Following {
 }
 
 /// An operation submitted to a writer.
-pub(crate) enum Order {
+pub(crate) enum Operation {
     /// Runs an election with a proposal above the local replica's promise.
     Elect {
         promised: u64,
@@ -86,32 +86,32 @@ pub(crate) enum Order {
 }
 
 /// The written position, or `None` if another writer is active.
-pub(crate) type Place = Option<u64>;
+pub(crate) type WrittenPosition = Option<u64>;
 
 /// The proposer that runs a writer's operations in order.
 pub(crate) struct Writing {
     coordinator: Coordinator<Upid>,
-    orders: VecDeque<(Order, Promise<Place>)>,
+    queue: VecDeque<(Operation, Promise<WrittenPosition>)>,
     /// The promise of the operation in progress.
-    current: Option<Promise<Place>>,
+    current: Option<Promise<WrittenPosition>>,
     outcome: Option<Outcome>,
 }
 
 impl Writing {
     pub(crate) fn new(quorum: usize) -> Self {
         let coordinator = Coordinator::new(quorum);
-        Self { coordinator, orders: VecDeque::new(), current: None, outcome: None }
+        Self { coordinator, queue: VecDeque::new(), current: None, outcome: None }
     }
 
     /// Queues an operation. To start it, the process then calls `perform` with no effects.
-    pub(crate) fn order(&mut self, order: Order, promise: Promise<Place>) {
-        self.orders.push_back((order, promise));
+    pub(crate) fn enqueue(&mut self, operation: Operation, promise: Promise<WrittenPosition>) {
+        self.queue.push_back((operation, promise));
     }
 
-    fn begin(&mut self, order: Order, promise: Promise<Place>, out: &mut Vec<Effect>) {
-        let begun = match order {
-            Order::Elect { promised } => self.coordinator.elect(promised, out),
-            Order::Write(value) => self.coordinator.write(value, out).map(|()| None),
+    fn begin(&mut self, operation: Operation, promise: Promise<WrittenPosition>, out: &mut Vec<Effect>) {
+        let begun = match operation {
+            Operation::Elect { promised } => self.coordinator.elect(promised, out),
+            Operation::Write(value) => self.coordinator.write(value, out).map(|()| None),
         };
         match begun {
             // Already elected, so no response will follow.
@@ -152,8 +152,8 @@ impl Proposer for Writing {
             }
         }
         while self.current.is_none() {
-            let Some((order, promise)) = self.orders.pop_front() else { return Next::Rest };
-            self.begin(order, promise, out);
+            let Some((operation, promise)) = self.queue.pop_front() else { return Next::Idle };
+            self.begin(operation, promise, out);
         }
         Next::Wait
     }

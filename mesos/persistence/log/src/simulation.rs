@@ -1,6 +1,6 @@
 //! A simulation of replicas and writers on machines that crash and lose unsynced data.
 
-mod scenes;
+mod scenarios;
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};

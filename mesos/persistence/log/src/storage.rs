@@ -6,8 +6,8 @@
 //! everything after a corrupt record in its journal.
 //!
 //! Changes are appended to the last of a sequence of segment files and synced in batches. The index is kept
-//! in memory and rebuilt from the segments at startup. Segments that hold no live records are deleted when a
-//! new segment begins.
+//! in memory and rebuilt from the segments at startup. The oldest segments are deleted when a
+//! new segment begins, if they hold no live records.
 //!
 //! * Each record has a checksum and states how much of the segment before it was durable when it was written.
 //!   This distinguishes a torn write, which was never acknowledged, from corruption of acknowledged data.
@@ -23,8 +23,8 @@ mod crashes;
 mod error;
 mod frame;
 mod mark;
-pub(crate) mod renewal;
-mod room;
+mod preallocation;
+pub(crate) mod replacement;
 #[cfg(test)]
 mod tests;
 
@@ -38,7 +38,7 @@ use tracing::{info, warn};
 pub use error::StorageError;
 use frame::Entry;
 pub(crate) use mark::Mark;
-use room::Room;
+use preallocation::Preallocation;
 
 /// Size at which a new segment begins.
 const SEGMENT_BYTES: u64 = 16 << 20;
@@ -54,7 +54,7 @@ const SYNCS_PER_MARK: u32 = 32;
 
 /// The location of an action's record.
 #[derive(Clone, Copy, Debug)]
-struct Place {
+struct RecordLocation {
     segment: u64,
     offset: u64,
     length: usize,
@@ -67,7 +67,7 @@ pub(crate) struct Storage {
     segment_bytes: u64,
     /// For each segment, the number of positions whose latest record it holds.
     live: BTreeMap<u64, usize>,
-    places: BTreeMap<u64, Place>,
+    index: BTreeMap<u64, RecordLocation>,
     /// The state that is repeated at the start of each new segment.
     metadata: Metadata,
     begin: u64,
@@ -75,7 +75,7 @@ pub(crate) struct Storage {
     length: u64,
     synced: u64,
     open: bool,
-    room: Room,
+    preallocated: Preallocation,
     /// The number of syncs since the mark was last advanced.
     unmarked: u32,
     /// The unwritten records that follow `length`.
@@ -148,13 +148,13 @@ impl Storage {
             disk,
             segment_bytes,
             live: BTreeMap::new(),
-            places: BTreeMap::new(),
+            index: BTreeMap::new(),
             metadata: Metadata::default(),
             begin: 0,
             length: 0,
             synced: 0,
             open: false,
-            room: Room::default(),
+            preallocated: Preallocation::default(),
             unmarked: 0,
             staged: Vec::new(),
         };
@@ -174,8 +174,8 @@ impl Storage {
         let last = numbers.last().copied().unwrap_or_default();
         let (first, mut lengths) = (head.0, BTreeMap::from([(last - 1, head.1)]));
         for segment in (first..last).rev() {
-            let damaged = || StorageError::Damaged { file: name(segment), offset: 0 };
-            let (_, previous_length) = storage.head(segment)?.ok_or_else(damaged)?;
+            let corrupt = || StorageError::Damaged { file: name(segment), offset: 0 };
+            let (_, previous_length) = storage.head(segment)?.ok_or_else(corrupt)?;
             lengths.insert(segment.wrapping_sub(1), previous_length);
         }
         for segment in first..=last {
@@ -229,9 +229,9 @@ impl Storage {
         replica: &mut Replica,
     ) -> Result<(), StorageError> {
         let contents = self.contents(segment)?;
-        let damaged = |offset: usize| StorageError::Damaged { file: name(segment), offset: offset as u64 };
+        let corrupt = |offset: usize| StorageError::Damaged { file: name(segment), offset: offset as u64 };
         let end = length.map_or(contents.len(), |length| usize::try_from(length).unwrap_or(usize::MAX));
-        let counted = contents.get(..end).ok_or_else(|| damaged(contents.len()))?;
+        let counted = contents.get(..end).ok_or_else(|| corrupt(contents.len()))?;
         self.live.insert(segment, 0);
         let mut at = 0;
         while let Some(frame) = frame::get(&counted[at..], segment, at as u64) {
@@ -244,7 +244,7 @@ impl Storage {
             at += frame.length();
         }
         if at < end && (length.is_some() || frame::was_synced(counted, segment, at)) {
-            return Err(damaged(at));
+            return Err(corrupt(at));
         }
         if length.is_none() {
             // Continue the segment only if zeros follow. Otherwise a new record could fill a hole and revive
@@ -254,7 +254,7 @@ impl Storage {
                 info!(segment, offset = at, "discarding an unacknowledged torn write left by a crash");
             }
             self.length = at as u64;
-            self.room.end = end as u64;
+            self.preallocated.end = end as u64;
         }
         Ok(())
     }
@@ -266,7 +266,7 @@ impl Storage {
 
     /// Returns the positions from `from` to `to` that have a record.
     pub(crate) fn positions(&self, from: u64, to: u64) -> Vec<u64> {
-        let positions = self.places.range(from..).map(|(position, _)| *position);
+        let positions = self.index.range(from..).map(|(position, _)| *position);
         positions.take_while(|position| *position <= to).collect()
     }
 
@@ -290,13 +290,13 @@ impl Storage {
         if changes.is_empty() {
             return Ok(());
         }
-        if !self.has_room() {
+        if !self.has_capacity() {
             self.begin_segment()?;
         }
         let segment = self.last();
         for change in changes {
             let (offset, entry) = (self.length + self.staged.len() as u64, Entry::Change(change.clone()));
-            let data = frame::put_but_data(&mut self.staged, segment, offset, self.synced, &entry);
+            let data = frame::put_without_data(&mut self.staged, segment, offset, self.synced, &entry);
             if data.len() > COPIED_BYTES_MAX {
                 self.flush()?;
                 self.write(&data)?;
@@ -310,7 +310,7 @@ impl Storage {
     }
 
     /// Returns whether the next changes fit into the last segment. Starting a new one takes several syncs.
-    pub(crate) fn has_room(&self) -> bool {
+    pub(crate) fn has_capacity(&self) -> bool {
         self.open && self.length < self.segment_bytes
     }
 
@@ -332,7 +332,7 @@ impl Storage {
     /// Writes `bytes` after the valid part of the last segment.
     fn write(&mut self, bytes: &[u8]) -> Result<(), StorageError> {
         let segment = self.last();
-        self.room
+        self.preallocated
             .write(&*self.disk, &name(segment), self.length, bytes, self.segment_bytes)
             .map_err(failed("append to", segment))?;
         self.length += bytes.len() as u64;
@@ -352,10 +352,10 @@ impl Storage {
         Ok(())
     }
 
-    /// Advances the mark to the durable length, so that a lost tail can be detected. If `in_a_hurry` is set,
+    /// Advances the mark to the durable length, so that a lost tail can be detected. If `busy` is set,
     /// does so only every `SYNCS_PER_MARK` syncs.
-    pub(crate) fn mark(&mut self, in_a_hurry: bool) -> Result<(), StorageError> {
-        if self.unmarked >= if in_a_hurry { SYNCS_PER_MARK } else { 1 } {
+    pub(crate) fn mark(&mut self, busy: bool) -> Result<(), StorageError> {
+        if self.unmarked >= if busy { SYNCS_PER_MARK } else { 1 } {
             let mark = Mark { segment: self.last(), offset: self.synced };
             mark.write(&*self.disk).map_err(failed("record the durable length of", mark.segment))?;
             self.unmarked = 0;
@@ -380,7 +380,7 @@ impl Storage {
         self.disk.sync(&name(segment)).map_err(failed("sync", segment))?;
         self.disk.sync_dir("").map_err(failed("sync the directory of", segment))?;
         (self.length, self.synced, self.open) = (bytes.len() as u64, bytes.len() as u64, true);
-        self.room.end = self.length;
+        self.preallocated.end = self.length;
         let kept = self.live.split_off(&first);
         for old in std::mem::replace(&mut self.live, kept).into_keys() {
             if let Err(error) = self.disk.remove(&name(old)) {
@@ -396,28 +396,28 @@ impl Storage {
         match change {
             Change::Metadata(metadata) => self.metadata = *metadata,
             Change::Action(action) => {
-                let place = Place { segment, offset, length, learned: action.is_learned() };
-                if let Some(old) = self.places.insert(action.position, place) {
+                let place = RecordLocation { segment, offset, length, learned: action.is_learned() };
+                if let Some(old) = self.index.insert(action.position, place) {
                     self.forget(old);
                 }
                 *self.live.entry(segment).or_default() += 1;
             }
             Change::Learned { position } => {
-                if let Some(place) = self.places.get_mut(position) {
+                if let Some(place) = self.index.get_mut(position) {
                     place.learned = true;
                 }
             }
             Change::Truncated { to } => {
                 self.begin = self.begin.max(*to);
-                let kept = self.places.split_off(to);
-                for old in std::mem::replace(&mut self.places, kept).into_values() {
+                let kept = self.index.split_off(to);
+                for old in std::mem::replace(&mut self.index, kept).into_values() {
                     self.forget(old);
                 }
             }
         }
     }
 
-    fn forget(&mut self, place: Place) {
+    fn forget(&mut self, place: RecordLocation) {
         if let Some(live) = self.live.get_mut(&place.segment) {
             *live -= 1;
         }
@@ -428,8 +428,8 @@ impl Actions for Storage {
     type Error = StorageError;
 
     fn read(&self, position: u64) -> Result<Action, StorageError> {
-        let place = self.places.get(&position).ok_or(StorageError::NoPosition { position })?;
-        let Place { segment, offset, length, learned } = *place;
+        let place = self.index.get(&position).ok_or(StorageError::NoPosition { position })?;
+        let RecordLocation { segment, offset, length, learned } = *place;
         let bytes = match offset.checked_sub(self.length) {
             Some(at) if segment == self.last() => self.staged[at as usize..][..length].to_vec(),
             _ => self.disk.read_at(&name(segment), offset, length).map_err(failed("read from", segment))?,

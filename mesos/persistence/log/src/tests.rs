@@ -164,10 +164,10 @@ async fn lost_tail_is_detected() {
     let segment = directory.path().join(crate::storage::Storage::first_name());
     let whole = std::fs::read(&segment).unwrap();
     let last = whole.windows(8).position(|bytes| bytes == b"the last").unwrap();
-    for damaged in [whole[..last].to_vec(), [&whole[..last], &[0; 500]].concat(), vec![7; 500], Vec::new()] {
-        std::fs::write(&segment, damaged).unwrap();
-        let told = crate::offline::summarize(directory.path()).unwrap_err().to_string();
-        assert!(told.contains("is corrupt at byte"), "{told}");
+    for corrupt in [whole[..last].to_vec(), [&whole[..last], &[0; 500]].concat(), vec![7; 500], Vec::new()] {
+        std::fs::write(&segment, corrupt).unwrap();
+        let error = crate::offline::summarize(directory.path()).unwrap_err().to_string();
+        assert!(error.contains("is corrupt at byte"), "{error}");
     }
     node.shutdown().await;
 }
@@ -268,15 +268,15 @@ async fn replicas_without_auto_initialize_wait_for_initialization() {
 }
 
 /// A non-member that requests a promise for the highest possible proposal, and then the replica's status.
-struct Stranger {
+struct NonMember {
     replica: Upid,
-    answered: Option<Promise<()>>,
+    responded: Option<Promise<()>>,
 }
 
-impl Process for Stranger {
+impl Process for NonMember {
     fn initialize(&mut self, cx: &mut Context<Self>) {
-        cx.install(|stranger: &mut Self, _cx, _from, _message: proto::RecoverResponse| {
-            stranger.answered.take().into_iter().for_each(|answered| answered.set(()));
+        cx.install(|non_member: &mut Self, _cx, _from, _message: proto::RecoverResponse| {
+            non_member.responded.take().into_iter().for_each(|responded| responded.set(()));
         });
         cx.send(&self.replica, &proto::PromiseRequest { proposal: u64::MAX, position: None });
         cx.send(&self.replica, &proto::RecoverRequest {});
@@ -290,9 +290,9 @@ async fn non_member_cannot_modify_the_log() {
     let log = Log::start(&own, directory.path(), Network::default(), Options::default());
     log.recovered().await.unwrap();
     let other = node().await;
-    let (answered, answer) = Promise::pair();
-    other.spawn(Stranger { replica: log.upid().clone(), answered: Some(answered) });
-    answer.await.unwrap();
+    let (responded, response) = Promise::pair();
+    other.spawn(NonMember { replica: log.upid().clone(), responded: Some(responded) });
+    response.await.unwrap();
     own.clock().advance(Duration::from_secs(10)).await;
     own.clock().settle().await;
     assert_eq!(log.writer().start().await, Ok(Some(0)));

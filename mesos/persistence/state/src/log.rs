@@ -30,20 +30,20 @@ impl LogStorage {
 impl Storage for LogStorage {
     fn get(&self, name: &str) -> Future<Option<Variable>> {
         let name = name.to_owned();
-        self.pid.ask_future(|process, cx| process.order(cx, |done| Operation::Get { name, done }))
+        self.pid.ask_future(|process, cx| process.submit(cx, |done| Operation::Get { name, done }))
     }
 
     fn set(&self, variable: Variable, replaced: Version) -> Future<bool> {
         self.pid.ask_future(move |process, cx| {
-            process.order(cx, |done| Operation::Set { variable, replaced, done })
+            process.submit(cx, |done| Operation::Set { variable, replaced, done })
         })
     }
 
     fn expunge(&self, variable: Variable) -> Future<bool> {
-        self.pid.ask_future(|process, cx| process.order(cx, |done| Operation::Expunge { variable, done }))
+        self.pid.ask_future(|process, cx| process.submit(cx, |done| Operation::Expunge { variable, done }))
     }
 
     fn names(&self) -> Future<BTreeSet<String>> {
-        self.pid.ask_future(|process, cx| process.order(cx, |done| Operation::Names { done }))
+        self.pid.ask_future(|process, cx| process.submit(cx, |done| Operation::Names { done }))
     }
 }

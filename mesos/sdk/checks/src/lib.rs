@@ -64,8 +64,8 @@ pub trait CommandRunner: Send + Sync + 'static {
 
     /// Runs an HTTP or TCP probe in the network whose loopback address reaches the checked task. The default
     /// runs it in the current network. The probe enforces its own timeout.
-    fn in_network(&self, look: BoxFuture<'static, Outcome>) -> BoxFuture<'_, Outcome> {
-        look
+    fn in_network(&self, probe: BoxFuture<'static, Outcome>) -> BoxFuture<'_, Outcome> {
+        probe
     }
 }
 
@@ -149,20 +149,20 @@ impl Checks {
     /// # Cancel safety
     ///
     /// Dropping the future stops the checks. A running command is left to its runner.
-    pub fn watch<T>(&self, tell: T) -> impl Future<Output = ()> + Send + use<T>
+    pub fn watch<T>(&self, notify: T) -> impl Future<Output = ()> + Send + use<T>
     where
         T: Fn(Checked) + Clone + Send + 'static,
     {
-        let looks: Vec<_> = self
+        let loops: Vec<_> = self
             .checks
             .iter()
             .map(|check| {
                 let (runner, stopped) = (Arc::clone(&self.runner), Arc::clone(&self.stopped));
-                look(check.clone(), runner, stopped, self.paused.subscribe(), tell.clone())
+                run_check(check.clone(), runner, stopped, self.paused.subscribe(), notify.clone())
             })
             .collect();
         async move {
-            join_all(looks).await;
+            join_all(loops).await;
         }
     }
 
@@ -184,12 +184,12 @@ impl Checks {
     }
 }
 
-async fn look(
+async fn run_check(
     mut check: Check,
     runner: Arc<dyn CommandRunner>,
     stopped: Arc<AtomicBool>,
     mut paused: watch::Receiver<bool>,
-    tell: impl Fn(Checked),
+    notify: impl Fn(Checked),
 ) {
     let started = tokio::time::Instant::now();
     tokio::time::sleep(check.schedule.delay).await;
@@ -205,7 +205,7 @@ async fn look(
             continue;
         }
         if let Some(checked) = check.state.observe(&outcome, started.elapsed()) {
-            tell(checked);
+            notify(checked);
         }
         tokio::select! {
             () = tokio::time::sleep(check.schedule.interval) => {}
@@ -221,9 +221,9 @@ mod tests {
     use super::*;
 
     /// A runner that uses the command's text as the exit code.
-    struct Numbers;
+    struct ExitCodeRunner;
 
-    impl CommandRunner for Numbers {
+    impl CommandRunner for ExitCodeRunner {
         fn run<'a>(&'a self, command: &'a CommandInfo, _: Option<Duration>) -> BoxFuture<'a, Outcome> {
             let number = command.value.as_deref().unwrap_or_default().parse();
             Box::pin(async { number.map_or(Outcome::TimedOut, Outcome::Exited) })
@@ -247,10 +247,10 @@ mod tests {
             interval_seconds: Some(0.0),
             ..HealthCheck::default()
         };
-        let checks = Checks::new(Some(&check), Some(&health), Numbers);
-        let (tell, mut told) = tokio::sync::mpsc::unbounded_channel();
-        let watch = tokio::spawn(checks.watch(move |checked| drop(tell.send(checked))));
-        let two = [told.recv().await.unwrap(), told.recv().await.unwrap()];
+        let checks = Checks::new(Some(&check), Some(&health), ExitCodeRunner);
+        let (notify, mut reported) = tokio::sync::mpsc::unbounded_channel();
+        let watch = tokio::spawn(checks.watch(move |checked| drop(notify.send(checked))));
+        let two = [reported.recv().await.unwrap(), reported.recv().await.unwrap()];
         let mut status = checks.first_check_status().unwrap();
         status.command = Some(check_status_info::Command { exit_code: Some(1) });
         assert!(two.contains(&Checked::Check(status)), "{two:?}");
@@ -258,7 +258,7 @@ mod tests {
         assert!(two.contains(&Checked::Health(healthy)), "{two:?}");
         checks.stop();
         watch.await.unwrap();
-        assert_eq!(told.recv().await, None, "an unchanged result is reported only once");
+        assert_eq!(reported.recv().await, None, "an unchanged result is reported only once");
     }
 
     /// A runner that passes the test a sender for each command, and exits with the code that the test sends.
@@ -279,17 +279,17 @@ mod tests {
             grace_period_seconds: Some(20.0),
             ..HealthCheck::default()
         };
-        let checks = Checks::new(None, Some(&check), Numbers);
-        let (tell, mut told) = tokio::sync::mpsc::unbounded_channel();
+        let checks = Checks::new(None, Some(&check), ExitCodeRunner);
+        let (notify, mut reported) = tokio::sync::mpsc::unbounded_channel();
         let start = tokio::time::Instant::now();
-        tokio::spawn(checks.watch(move |_| tell.send(start.elapsed().as_secs()).unwrap()));
+        tokio::spawn(checks.watch(move |_| notify.send(start.elapsed().as_secs()).unwrap()));
         // The failure after 15 seconds is within the grace period.
-        assert_eq!([told.recv().await, told.recv().await], [Some(25), Some(35)]);
+        assert_eq!([reported.recv().await, reported.recv().await], [Some(25), Some(35)]);
         for (pause, next) in [(2, 37), (100, 137)] {
             checks.pause();
             tokio::time::sleep(Duration::from_secs(pause)).await;
             checks.resume();
-            assert_eq!(told.recv().await, Some(next));
+            assert_eq!(reported.recv().await, Some(next));
         }
     }
 
@@ -305,23 +305,23 @@ mod tests {
         };
         let (begin, mut begun) = tokio::sync::mpsc::unbounded_channel();
         let checks = Checks::new(None, Some(&check), Slow(begin));
-        let (tell, mut told) = tokio::sync::mpsc::unbounded_channel();
-        let watch = tokio::spawn(checks.watch(move |checked| drop(tell.send(checked))));
+        let (notify, mut reported) = tokio::sync::mpsc::unbounded_channel();
+        let watch = tokio::spawn(checks.watch(move |checked| drop(notify.send(checked))));
         let healthy = |healthy, kill| matches!(healthy, Some(Checked::Health(ref it)) if it.healthy != kill);
         begun.recv().await.unwrap().send(0).unwrap();
-        assert!(healthy(told.recv().await, false));
+        assert!(healthy(reported.recv().await, false));
         // Pause and resume while a command runs, so that its result is discarded.
         let find = begun.recv().await.unwrap();
         checks.pause();
         checks.resume();
         find.send(1).unwrap();
         let find = begun.recv().await.unwrap();
-        assert!(told.try_recv().is_err());
+        assert!(reported.try_recv().is_err());
         find.send(2).unwrap();
-        assert!(healthy(told.recv().await, true));
+        assert!(healthy(reported.recv().await, true));
         drop(checks);
         begun.recv().await.unwrap().send(0).unwrap();
-        assert!(healthy(told.recv().await, false), "results are reported after the handle is dropped");
+        assert!(healthy(reported.recv().await, false), "results are reported after the handle is dropped");
         watch.abort();
     }
 }

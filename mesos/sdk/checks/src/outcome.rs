@@ -103,9 +103,9 @@ impl HealthState {
             None => {
                 self.failures = 0;
                 self.seen_healthy = true;
-                let news = self.last != Some(true);
+                let changed = self.last != Some(true);
                 self.last = Some(true);
-                news.then_some(Health { healthy: true, kill: false, message: None })
+                changed.then_some(Health { healthy: true, kill: false, message: None })
             }
             Some(_) if !self.seen_healthy && since_start < self.grace_period => None,
             Some(problem) => {
@@ -142,7 +142,7 @@ mod tests {
     }
 
     /// Feeds in one outcome per second and returns the reported `(healthy, kill)` for each.
-    fn told(mut state: HealthState, outcomes: &[Outcome]) -> Vec<Option<(bool, bool)>> {
+    fn reported(mut state: HealthState, outcomes: &[Outcome]) -> Vec<Option<(bool, bool)>> {
         let seconds = (0..).map(Duration::from_secs);
         outcomes
             .iter()
@@ -157,21 +157,21 @@ mod tests {
     #[test]
     fn each_failure_is_reported_and_the_last_one_kills() {
         let expected = [Some((false, false)), Some((false, false)), Some((false, true))];
-        assert_eq!(told(health(0.0, 3), &[BAD, Outcome::TimedOut, Outcome::Answered(404)]), expected);
+        assert_eq!(reported(health(0.0, 3), &[BAD, Outcome::TimedOut, Outcome::Answered(404)]), expected);
     }
 
     #[test]
     fn success_is_reported_on_change_and_resets_failures() {
         let outcomes = [GOOD, GOOD, BAD, Outcome::Answered(302), BAD, Outcome::Connected];
         let (up, down) = (Some((true, false)), Some((false, false)));
-        assert_eq!(told(health(0.0, 2), &outcomes), [up, None, down, up, down, up]);
+        assert_eq!(reported(health(0.0, 2), &outcomes), [up, None, down, up, down, up]);
     }
 
     #[test]
     fn failures_in_the_grace_period_count_only_after_a_success() {
         let failed = Some((false, false));
-        assert_eq!(told(health(2.0, 9), &[BAD, BAD, BAD, BAD]), [None, None, failed, failed]);
-        assert_eq!(told(health(9.0, 9), &[BAD, GOOD, BAD]), [None, Some((true, false)), failed]);
+        assert_eq!(reported(health(2.0, 9), &[BAD, BAD, BAD, BAD]), [None, None, failed, failed]);
+        assert_eq!(reported(health(9.0, 9), &[BAD, GOOD, BAD]), [None, Some((true, false)), failed]);
     }
 
     #[test]

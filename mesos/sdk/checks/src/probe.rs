@@ -21,7 +21,7 @@ pub(crate) enum Probe {
     Http(String),
     Tcp(SocketAddr),
     /// An out-of-range port. The probe always fails, because ignoring it would leave the task unchecked.
-    NoPort(u32),
+    InvalidPort(u32),
 }
 
 /// The result of one probe.
@@ -96,7 +96,7 @@ impl Probe {
                 runner.in_network(Box::pin(async move { within(timeout, get(&url)).await })).await
             }
             Self::Tcp(address) => runner.in_network(Box::pin(within(timeout, connect(*address)))).await,
-            Self::NoPort(port) => Outcome::Failed(format!("invalid port {port}")),
+            Self::InvalidPort(port) => Outcome::Failed(format!("invalid port {port}")),
         }
     }
 }
@@ -111,11 +111,11 @@ fn loopback(protocol: Protocol) -> IpAddr {
 }
 
 fn tcp(address: IpAddr, port: u32) -> Probe {
-    u16::try_from(port).map_or(Probe::NoPort(port), |port| Probe::Tcp(SocketAddr::new(address, port)))
+    u16::try_from(port).map_or(Probe::InvalidPort(port), |port| Probe::Tcp(SocketAddr::new(address, port)))
 }
 
 fn http(scheme: &str, address: IpAddr, port: u32, path: Option<&str>) -> Probe {
-    let Ok(port) = u16::try_from(port) else { return Probe::NoPort(port) };
+    let Ok(port) = u16::try_from(port) else { return Probe::InvalidPort(port) };
     let path = path.unwrap_or("");
     let slash = if path.is_empty() || path.starts_with('/') { "" } else { "/" };
     Probe::Http(format!("{scheme}://{}{slash}{path}", SocketAddr::new(address, port)))
@@ -125,11 +125,11 @@ fn http(scheme: &str, address: IpAddr, port: u32, path: Option<&str>) -> Probe {
 ///
 /// # Cancel safety
 ///
-/// As cancel safe as `look`, which is dropped on timeout.
-pub async fn within(timeout: Option<Duration>, look: impl Future<Output = Outcome>) -> Outcome {
+/// As cancel safe as `probe`, which is dropped on timeout.
+pub async fn within(timeout: Option<Duration>, probe: impl Future<Output = Outcome>) -> Outcome {
     match timeout {
-        Some(timeout) => tokio::time::timeout(timeout, look).await.unwrap_or(Outcome::TimedOut),
-        None => look.await,
+        Some(timeout) => tokio::time::timeout(timeout, probe).await.unwrap_or(Outcome::TimedOut),
+        None => probe.await,
     }
 }
 
@@ -182,9 +182,9 @@ mod tests {
     use super::*;
 
     /// A runner whose result depends on the command's text.
-    struct Judge;
+    struct FakeRunner;
 
-    impl CommandRunner for Judge {
+    impl CommandRunner for FakeRunner {
         fn run<'a>(&'a self, command: &'a CommandInfo, timeout: Option<Duration>) -> BoxFuture<'a, Outcome> {
             let known = command.value.as_deref() == Some("known");
             let found = async move { if known { Outcome::Exited(7) } else { std::future::pending().await } };
@@ -192,16 +192,16 @@ mod tests {
         }
     }
 
-    async fn look(probe: Probe, timeout: Option<Duration>) -> Outcome {
-        probe.run(&Judge, timeout).await
+    async fn run_probe(probe: Probe, timeout: Option<Duration>) -> Outcome {
+        probe.run(&FakeRunner, timeout).await
     }
 
     #[tokio::test]
     async fn command_probe_uses_the_runner() {
         let command =
             |text: &str| Probe::Command(CommandInfo { value: Some(text.into()), ..Default::default() });
-        assert_eq!(look(command("known"), None).await, Outcome::Exited(7));
-        assert_eq!(look(command("other"), Some(Duration::ZERO)).await, Outcome::TimedOut);
+        assert_eq!(run_probe(command("known"), None).await, Outcome::Exited(7));
+        assert_eq!(run_probe(command("other"), Some(Duration::ZERO)).await, Outcome::TimedOut);
     }
 
     #[test]
@@ -214,12 +214,12 @@ mod tests {
     async fn tcp_probe_reports_success_and_failure() {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let address = listener.local_addr().unwrap();
-        assert_eq!(look(Probe::Tcp(address), None).await, Outcome::Connected);
+        assert_eq!(run_probe(Probe::Tcp(address), None).await, Outcome::Connected);
         // Bind without listening, which reserves the port and refuses connections.
         let closed = tokio::net::TcpSocket::new_v4().unwrap();
         closed.bind("127.0.0.1:0".parse().unwrap()).unwrap();
         let address = closed.local_addr().unwrap();
-        assert!(matches!(look(Probe::Tcp(address), None).await, Outcome::Failed(_)));
+        assert!(matches!(run_probe(Probe::Tcp(address), None).await, Outcome::Failed(_)));
     }
 
     #[tokio::test]
@@ -231,20 +231,21 @@ mod tests {
                 let mut request = vec![0; 4096];
                 let count = stream.read(&mut request).await.unwrap();
                 let request = String::from_utf8_lossy(&request[..count]).into_owned();
-                let answer = match request.split(' ').nth(1) {
+                let response = match request.split(' ').nth(1) {
                     Some("/a") => "302 Found\r\nLocation: b",
                     Some("/b") => "404 Not Found",
                     Some("/") => "200 OK",
                     _ => "500 Wrong",
                 };
-                let answer = format!("HTTP/1.1 {answer}\r\nContent-Length: 0\r\nConnection: close\r\n\r\n");
-                stream.write_all(answer.as_bytes()).await.unwrap();
+                let response =
+                    format!("HTTP/1.1 {response}\r\nContent-Length: 0\r\nConnection: close\r\n\r\n");
+                stream.write_all(response.as_bytes()).await.unwrap();
             }
         });
         let at = |path: Option<&str>| http("http", LOOPBACK, u32::from(address.port()), path);
-        assert_eq!(look(at(None), None).await, Outcome::Answered(200));
-        assert_eq!(look(at(Some("/a")), None).await, Outcome::Answered(404));
-        assert_eq!(look(at(Some("x")), None).await, Outcome::Answered(500));
+        assert_eq!(run_probe(at(None), None).await, Outcome::Answered(200));
+        assert_eq!(run_probe(at(Some("/a")), None).await, Outcome::Answered(404));
+        assert_eq!(run_probe(at(Some("x")), None).await, Outcome::Answered(500));
     }
 
     #[test]
@@ -265,8 +266,8 @@ mod tests {
             tcp: Some(check_info::Tcp { port: 70_000 }),
             ..Default::default()
         };
-        assert_eq!(Probe::of_check(&info), Some(Probe::NoPort(70_000)));
-        assert_eq!(http("http", LOOPBACK, 70_000, None), Probe::NoPort(70_000));
+        assert_eq!(Probe::of_check(&info), Some(Probe::InvalidPort(70_000)));
+        assert_eq!(http("http", LOOPBACK, 70_000, None), Probe::InvalidPort(70_000));
     }
 
     #[test]

@@ -40,7 +40,7 @@ pub enum CallError {
 impl CallError {
     /// Returns whether a retry may succeed, because the agent is unreachable or not ready yet. An agent
     /// responds with 404 until it has set up its routes.
-    pub(crate) fn is_passing(&self) -> bool {
+    pub(crate) fn is_transient(&self) -> bool {
         match self {
             Self::Unreachable { .. } => true,
             Self::Refused { code, .. } => matches!(code, 404 | 408 | 429 | 500 | 502..=504),
@@ -80,8 +80,8 @@ impl Agent {
 
     /// Sends a call and expects a 202 response.
     pub(crate) async fn send(&self, call: &Call) -> Result<(), CallError> {
-        let answer = tokio::time::timeout(CALL_WAIT_MAX, self.post(call));
-        let response = answer.await.map_err(|_| CallError::Unreachable {
+        let result = tokio::time::timeout(CALL_WAIT_MAX, self.post(call));
+        let response = result.await.map_err(|_| CallError::Unreachable {
             cause: format!("no response within {CALL_WAIT_MAX:?}"),
         })??;
         match response.status.as_u16() {
@@ -101,8 +101,8 @@ impl Agent {
 
     async fn post(&self, call: &Call) -> Result<ClientResponse, CallError> {
         let body = self.content_type.encode(call);
-        let answer = self.client.request(Method::POST, &self.url, self.headers.clone(), body).await;
-        answer.map_err(|error| CallError::Unreachable { cause: chain(&error) })
+        let result = self.client.request(Method::POST, &self.url, self.headers.clone(), body).await;
+        result.map_err(|error| CallError::Unreachable { cause: chain(&error) })
     }
 }
 

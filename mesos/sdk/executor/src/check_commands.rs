@@ -85,7 +85,7 @@ async fn run_nested(
     command: CommandInfo,
     timeout: Option<Duration>,
 ) -> Outcome {
-    let look = async {
+    let probe = async {
         match containers.session(id.clone(), command).await {
             Ok(()) => {}
             // The agent is unavailable, which is not a failure of the task.
@@ -100,7 +100,7 @@ async fn run_nested(
             Err(problem) => Outcome::Failed(problem),
         }
     };
-    let outcome = within(timeout, look).await;
+    let outcome = within(timeout, probe).await;
     if matches!(outcome, Outcome::TimedOut | Outcome::Interrupted) {
         // The session terminates once its client disconnects, and only a terminated container can be removed.
         let _ = containers.wait(id.clone()).await;

@@ -20,7 +20,7 @@ mod driver;
 mod executor;
 mod nested;
 mod options;
-mod own_lines;
+mod stderr;
 mod tasks;
 #[cfg(test)]
 mod testing;
@@ -36,7 +36,7 @@ fn main<E: Executor>(executor: impl FnOnce(&Options) -> E) -> ExitCode {
     // Tasks run as the same user and could otherwise read the executor's token from its environment and
     // memory.
     if let Err(error) = nix::sys::prctl::set_dumpable(false) {
-        own_lines::say(&format!(
+        stderr::log_line(&format!(
             "Failed to hide the executor's authentication token from its tasks: {error}"
         ));
     }
@@ -52,7 +52,7 @@ fn main<E: Executor>(executor: impl FnOnce(&Options) -> E) -> ExitCode {
     match outcome {
         Ok(()) => ExitCode::SUCCESS,
         Err(problem) => {
-            own_lines::say(&problem);
+            stderr::log_line(&problem);
             ExitCode::FAILURE
         }
     }

@@ -18,10 +18,10 @@ use crate::{CallError, Options};
 const RETRY_WAIT: Duration = Duration::from_secs(1);
 
 /// Size limit of a response, far above that of any container call.
-const ANSWER_SIZE_MAX: usize = 4 << 20;
+const RESPONSE_SIZE_MAX: usize = 4 << 20;
 
 /// The termination of a nested container.
-pub(crate) type Ended = response::WaitNestedContainer;
+pub(crate) type Termination = response::WaitNestedContainer;
 
 /// A client for the agent's container calls, used by an executor inside a container.
 #[derive(Clone)]
@@ -57,7 +57,7 @@ impl Containers {
             let launch = call::LaunchContainer { container_id, command, container, resources };
             Call { launch_container: Some(launch), ..Call::of(call::Type::LaunchContainer) }
         };
-        match self.persistently(&call).await {
+        match self.call_with_retry(&call).await {
             Ok(_) => Ok(()),
             Err((_, text)) => Err(text),
         }
@@ -96,10 +96,10 @@ impl Containers {
 
     /// Waits for a container to terminate. Returns `None` if the agent does not know the container. Retries
     /// while the agent is unavailable.
-    pub(crate) async fn wait(&self, container_id: ContainerId) -> Result<Option<Ended>, String> {
+    pub(crate) async fn wait(&self, container_id: ContainerId) -> Result<Option<Termination>, String> {
         let wait = call::WaitNestedContainer { container_id };
         let call = Call { wait_nested_container: Some(wait), ..Call::of(call::Type::WaitNestedContainer) };
-        match self.persistently(&call).await {
+        match self.call_with_retry(&call).await {
             Ok(body) => {
                 let response: Response = self
                     .content_type
@@ -116,7 +116,7 @@ impl Containers {
     pub(crate) async fn kill(&self, container_id: ContainerId, signal: i32) -> Result<(), CallError> {
         let kill = call::KillNestedContainer { container_id, signal: Some(signal) };
         let call = Call { kill_nested_container: Some(kill), ..Call::of(call::Type::KillNestedContainer) };
-        gone_is_fine(self.call(&call).await)
+        ignore_not_found(self.call(&call).await)
     }
 
     /// Removes a terminated container, without retrying.
@@ -124,12 +124,12 @@ impl Containers {
         let remove = call::RemoveNestedContainer { container_id };
         let call =
             Call { remove_nested_container: Some(remove), ..Call::of(call::Type::RemoveNestedContainer) };
-        gone_is_fine(self.call(&call).await)
+        ignore_not_found(self.call(&call).await)
     }
 
     /// Retries a call while the agent is unavailable. Returns the response body, or the status code and text
     /// of a rejection.
-    async fn persistently(&self, call: &Call) -> Result<Vec<u8>, (u16, String)> {
+    async fn call_with_retry(&self, call: &Call) -> Result<Vec<u8>, (u16, String)> {
         loop {
             match self.call(call).await {
                 Ok(body) => return Ok(body),
@@ -146,7 +146,7 @@ impl Containers {
         let response = self.request(self.headers.clone(), call).await?;
         match response.status.as_u16() {
             200 | 202 => {
-                let body = response.bytes(ANSWER_SIZE_MAX).await.map_err(|error| unreachable(&error))?;
+                let body = response.bytes(RESPONSE_SIZE_MAX).await.map_err(|error| unreachable(&error))?;
                 Ok(body.into())
             }
             _ => Err(refused(response).await),
@@ -155,8 +155,8 @@ impl Containers {
 
     async fn request(&self, headers: HeaderMap, call: &Call) -> Result<ClientResponse, CallError> {
         let body = self.content_type.encode(call);
-        let answer = self.client.request(Method::POST, &self.url, headers, body).await;
-        answer.map_err(|error| unreachable(&error))
+        let result = self.client.request(Method::POST, &self.url, headers, body).await;
+        result.map_err(|error| unreachable(&error))
     }
 }
 
@@ -166,14 +166,14 @@ fn unreachable(error: &ClientError) -> CallError {
 
 async fn refused(response: ClientResponse) -> CallError {
     let code = response.status.as_u16();
-    match response.bytes(ANSWER_SIZE_MAX).await {
+    match response.bytes(RESPONSE_SIZE_MAX).await {
         Ok(body) => CallError::Refused { code, text: String::from_utf8_lossy(&body).trim().to_owned() },
         Err(error) => unreachable(&error),
     }
 }
 
-fn gone_is_fine(answer: Result<Vec<u8>, CallError>) -> Result<(), CallError> {
-    match answer {
+fn ignore_not_found(result: Result<Vec<u8>, CallError>) -> Result<(), CallError> {
+    match result {
         Ok(_) | Err(CallError::Refused { code: 404, .. }) => Ok(()),
         Err(error) => Err(error),
     }

@@ -85,11 +85,11 @@ impl Options {
                 expected: "a duration such as 5secs",
             }),
         };
-        let truth = |name| given(name).is_some_and(|value| value == "1" || value == "true");
+        let is_true = |name| given(name).is_some_and(|value| value == "1" || value == "true");
         let endpoint = required("MESOS_AGENT_ENDPOINT")?;
         // `SSL_ENABLED` is the name that older Mesos versions used.
-        let speaks_tls = truth("LIBPROCESS_SSL_ENABLED") || truth("SSL_ENABLED");
-        let scheme = if speaks_tls { "https" } else { "http" };
+        let use_tls = is_true("LIBPROCESS_SSL_ENABLED") || is_true("SSL_ENABLED");
+        let scheme = if use_tls { "https" } else { "http" };
         let pid = given("MESOS_SLAVE_PID").unwrap_or_default();
         let process = pid.split_once('@').map_or("slave(1)", |(id, _)| id);
         let sandbox = given("MESOS_SANDBOX").map_or_else(|| required("MESOS_DIRECTORY"), Ok)?;
@@ -98,7 +98,7 @@ impl Options {
             executor_id: required("MESOS_EXECUTOR_ID")?.into(),
             agent_url: format!("{scheme}://{endpoint}/{process}"),
             sandbox: sandbox.into(),
-            checkpoint: truth("MESOS_CHECKPOINT"),
+            checkpoint: is_true("MESOS_CHECKPOINT"),
             recovery_timeout: duration("MESOS_RECOVERY_TIMEOUT", Duration::from_secs(15 * 60))?,
             subscription_backoff_max: duration("MESOS_SUBSCRIPTION_BACKOFF_MAX", Duration::from_secs(2))?,
             shutdown_grace_period: duration("MESOS_EXECUTOR_SHUTDOWN_GRACE_PERIOD", Duration::from_secs(5))?,

@@ -18,7 +18,7 @@ pub(crate) use fixture::{Fixture, health_check, shell, task};
 use crate::{Executor, Options, RunError, run};
 
 /// Timeout for any step of a test.
-const PATIENCE: Duration = Duration::from_secs(30);
+const TIMEOUT: Duration = Duration::from_secs(30);
 
 struct FakeAgentProcess {
     calls: mpsc::UnboundedSender<Call>,
@@ -41,7 +41,7 @@ struct Nested {
 }
 
 impl Nested {
-    fn answer(&self, exit_status: i32) -> Response {
+    fn wait_response(&self, exit_status: i32) -> Response {
         let ended =
             agent::response::WaitNestedContainer { exit_status: Some(exit_status), ..Default::default() };
         let response = agent::Response { wait_nested_container: Some(ended), ..agent::Response::default() };
@@ -51,8 +51,12 @@ impl Nested {
     fn end(&mut self, exit_status: i32) {
         self.session = None;
         self.exit_status = Some(exit_status);
-        let answers: Vec<Response> = self.waiting.iter().map(|_| self.answer(exit_status)).collect();
-        self.waiting.drain(..).zip(answers).for_each(|(promise, answer)| promise.set(answer));
+        let wait_responses: Vec<Response> =
+            self.waiting.iter().map(|_| self.wait_response(exit_status)).collect();
+        self.waiting
+            .drain(..)
+            .zip(wait_responses)
+            .for_each(|(promise, wait_response)| promise.set(wait_response));
     }
 }
 
@@ -140,12 +144,14 @@ impl FakeAgentProcess {
             let Some(index) = of(&wait.container_id) else { return Response::not_found().into() };
             let nested = &mut self.nested[index];
             if let Some(exit_status) = nested.exit_status {
-                return nested.answer(exit_status).into();
+                return nested.wait_response(exit_status).into();
             }
             let promise = Promise::new();
-            let answer = promise.future();
+            let wait_response = promise.future();
             nested.waiting.push(promise);
-            return Reply::later(async move { answer.await.unwrap_or_else(|_| Response::not_found()) });
+            return Reply::later(
+                async move { wait_response.await.unwrap_or_else(|_| Response::not_found()) },
+            );
         }
         if let Some(kill) = call.kill_nested_container {
             let Some(index) = of(&kill.container_id) else { return Response::not_found().into() };
@@ -208,7 +214,7 @@ impl FakeAgent {
     }
 
     pub(crate) async fn next_call(&mut self) -> Call {
-        tokio::time::timeout(PATIENCE, self.calls.recv()).await.expect("a call arrives in time").unwrap()
+        tokio::time::timeout(TIMEOUT, self.calls.recv()).await.expect("a call arrives in time").unwrap()
     }
 
     /// Receives the subscription and confirms it.
@@ -308,5 +314,5 @@ impl FakeAgent {
 
 /// Waits for an executor to exit.
 pub(crate) async fn ended(running: JoinHandle<Result<(), RunError>>) -> Result<(), RunError> {
-    tokio::time::timeout(PATIENCE, running).await.expect("the executor exits in time").unwrap()
+    tokio::time::timeout(TIMEOUT, running).await.expect("the executor exits in time").unwrap()
 }

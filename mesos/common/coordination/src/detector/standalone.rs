@@ -46,7 +46,7 @@ impl StandaloneDetector {
         let leader = master.and_then(|info| Leader::new(info).ok());
         let mut state = self.state();
         state.leader.clone_from(&leader);
-        state.watchers.iter_mut().for_each(|tell| tell(Ok(leader.clone())));
+        state.watchers.iter_mut().for_each(|notify| notify(Ok(leader.clone())));
     }
 
     fn state(&self) -> MutexGuard<'_, State> {
@@ -55,13 +55,13 @@ impl StandaloneDetector {
 }
 
 impl MasterDetector for StandaloneDetector {
-    fn watch(&self, mut tell: Tell) {
+    fn watch(&self, mut notify: Tell) {
         let mut state = self.state();
         let detected: Detected = Ok(state.leader.clone());
         if detected != Ok(None) {
-            tell(detected);
+            notify(detected);
         }
-        state.watchers.push(tell);
+        state.watchers.push(notify);
     }
 }
 

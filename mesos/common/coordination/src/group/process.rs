@@ -8,26 +8,26 @@ use stout::Backoff;
 use tracing::{info, warn};
 use zookeeper_client::Client;
 
-use super::session::{self, Problem};
-use super::{GroupError, GroupState, Member, Standing};
+use super::session::{self, SessionError};
+use super::{GroupError, GroupState, Member, MembershipState};
 use crate::url::ZooKeeperUrl;
 
 /// Timeout for closing the session when leaving the group.
-const GOODBYE_MAX: Duration = Duration::from_secs(2);
+const CLOSE_TIMEOUT: Duration = Duration::from_secs(2);
 
-type TellState = Box<dyn FnMut(GroupState) + Send>;
+type StateCallback = Box<dyn FnMut(GroupState) + Send>;
 
 pub(crate) struct GroupProcess {
     url: ZooKeeperUrl,
     session_timeout: Duration,
     session: Session,
     /// Incremented for each session, so that late results from an earlier one can be ignored.
-    number: u64,
+    generation: u64,
     backoff: Backoff,
-    seats: Vec<Seat>,
-    watchers: Vec<TellState>,
+    memberships: Vec<Membership>,
+    watchers: Vec<StateCallback>,
     /// Pending requests for the group's name, each with its proposed name.
-    naming: Vec<(String, Promise<String>)>,
+    name_requests: Vec<(String, Promise<String>)>,
     /// The state last reported to the watchers.
     state: GroupState,
 }
@@ -44,21 +44,25 @@ enum Session {
 }
 
 /// A requested membership, which is re-created whenever it is lost.
-pub(super) struct Seat {
+pub(super) struct Membership {
     label: Option<String>,
     data: Vec<u8>,
-    tell: Box<dyn FnMut(Standing) + Send>,
-    taken: bool,
+    notify: Box<dyn FnMut(MembershipState) + Send>,
+    active: bool,
 }
 
-impl Seat {
-    pub(super) fn new(label: Option<String>, data: Vec<u8>, tell: Box<dyn FnMut(Standing) + Send>) -> Self {
-        Self { label, data, tell, taken: false }
+impl Membership {
+    pub(super) fn new(
+        label: Option<String>,
+        data: Vec<u8>,
+        notify: Box<dyn FnMut(MembershipState) + Send>,
+    ) -> Self {
+        Self { label, data, notify, active: false }
     }
 
     fn lose(&mut self, reason: &str) {
-        if std::mem::replace(&mut self.taken, false) {
-            (self.tell)(Standing::Lost(reason.to_owned()));
+        if std::mem::replace(&mut self.active, false) {
+            (self.notify)(MembershipState::Lost(reason.to_owned()));
         }
     }
 }
@@ -78,28 +82,28 @@ impl GroupProcess {
             url,
             session_timeout,
             session: Session::Opening,
-            number: 0,
+            generation: 0,
             backoff: Backoff::new(Duration::from_secs(2), Duration::from_secs(60)),
-            seats: Vec::new(),
+            memberships: Vec::new(),
             watchers: Vec::new(),
-            naming: Vec::new(),
+            name_requests: Vec::new(),
         }
     }
 
-    pub(super) fn join(&mut self, cx: &mut Context<Self>, mut seat: Seat) {
+    pub(super) fn join(&mut self, cx: &mut Context<Self>, mut membership: Membership) {
         if let Session::Failed(error) = &self.session {
-            return (seat.tell)(Standing::Failed(error.clone()));
+            return (membership.notify)(MembershipState::Failed(error.clone()));
         }
-        self.seats.push(seat);
-        self.enter(cx, self.seats.len() - 1);
+        self.memberships.push(membership);
+        self.create_member(cx, self.memberships.len() - 1);
     }
 
-    pub(super) fn watch(&mut self, cx: &mut Context<Self>, mut tell: TellState) {
-        tell(self.state.clone());
-        self.watchers.push(tell);
+    pub(super) fn watch(&mut self, cx: &mut Context<Self>, mut notify: StateCallback) {
+        notify(self.state.clone());
+        self.watchers.push(notify);
         // Members are listed only once there is a watcher.
         if self.watchers.len() == 1 {
-            self.look(cx);
+            self.list_members(cx);
         }
     }
 
@@ -108,27 +112,27 @@ impl GroupProcess {
             return Future::failed(error.to_string());
         }
         let (promise, name) = Promise::pair();
-        self.naming.push((proposal, promise));
+        self.name_requests.push((proposal, promise));
         self.find_name(cx);
         name
     }
 
     fn find_name(&mut self, cx: &mut Context<Self>) {
-        let Some(proposal) = self.naming.first().map(|(proposal, _)| proposal.clone()) else { return };
+        let Some(proposal) = self.name_requests.first().map(|(proposal, _)| proposal.clone()) else { return };
         let find = |group: &Self, client| session::name(client, group.url.clone(), proposal);
-        self.work(cx, find, |group, _cx, name: String| {
-            group.naming.drain(..).for_each(|(_, promise)| promise.set(name.clone()));
+        self.run_in_session(cx, find, |group, _cx, name: String| {
+            group.name_requests.drain(..).for_each(|(_, promise)| promise.set(name.clone()));
         });
     }
 
     pub(super) fn leave(&mut self, cx: &mut Context<Self>) -> Future<()> {
-        self.number += 1;
+        self.generation += 1;
         let (promise, left) = Promise::pair();
         let clock = cx.node().clock().clone();
         let session = std::mem::replace(&mut self.session, Session::Left);
         let closed = async move {
             if let Session::Open { client, .. } = session {
-                clock.timeout(GOODBYE_MAX, session::closed(client)).await;
+                clock.timeout(CLOSE_TIMEOUT, session::closed(client)).await;
             }
         };
         cx.run(closed, |_group, cx, ()| {
@@ -139,132 +143,135 @@ impl GroupProcess {
     }
 
     fn connect(&mut self, cx: &mut Context<Self>) {
-        let number = self.number;
+        let generation = self.generation;
         let connected = session::connect(self.url.clone(), self.session_timeout);
         cx.run(connected, move |group, cx, connected| match connected {
             // Dropping the client closes the stale session.
-            _ if group.number != number => {}
+            _ if group.generation != generation => {}
             Ok(client) => group.connected(cx, client),
-            Err(problem) => group.end(cx, number, problem),
+            Err(problem) => group.end(cx, generation, problem),
         });
     }
 
     fn connected(&mut self, cx: &mut Context<Self>, client: Client) {
         let timeout = stout::duration::format(client.session_timeout());
         info!(url = %self.url, session = %client.session_id(), timeout, "opened ZooKeeper session");
-        let number = self.number;
-        let over = session::over(&client, cx.node().clock().clone());
-        cx.run(over, move |group, cx, reason| group.end(cx, number, Problem::Passing(reason)));
+        let generation = self.generation;
+        let expired = session::expired(&client, cx.node().clock().clone());
+        cx.run(expired, move |group, cx, reason| group.end(cx, generation, SessionError::Transient(reason)));
         self.session = Session::Open { client, since: cx.now() };
-        (0..self.seats.len()).for_each(|index| self.enter(cx, index));
+        (0..self.memberships.len()).for_each(|index| self.create_member(cx, index));
         self.find_name(cx);
-        self.look(cx);
+        self.list_members(cx);
     }
 
     /// Handles the end of a session or a failed connection attempt.
-    fn end(&mut self, cx: &mut Context<Self>, number: u64, problem: Problem) {
-        if self.number != number {
+    fn end(&mut self, cx: &mut Context<Self>, generation: u64, problem: SessionError) {
+        if self.generation != generation {
             return;
         }
-        self.number += 1;
+        self.generation += 1;
         // Reconnect without backoff if the session lasted at least one session timeout.
-        let was_good =
+        let was_stable =
             matches!(self.session, Session::Open { since, .. } if cx.now() - since >= self.session_timeout);
         match problem {
-            Problem::Passing(reason) => {
+            SessionError::Transient(reason) => {
                 warn!(url = %self.url, reason, "ZooKeeper session unavailable; retrying");
                 self.session = Session::Opening;
-                self.seats.iter_mut().for_each(|seat| seat.lose(&reason));
-                self.tell(GroupState::Unknown(reason));
-                if was_good {
+                self.memberships.iter_mut().for_each(|membership| membership.lose(&reason));
+                self.notify(GroupState::Unknown(reason));
+                if was_stable {
                     self.backoff.reset();
                     self.connect(cx);
                 } else {
                     cx.delay(self.backoff.advance(), Self::connect);
                 }
             }
-            Problem::Lasting(reason) => {
+            SessionError::Permanent(reason) => {
                 let error = GroupError { path: self.url.path().to_owned(), reason };
                 self.session = Session::Failed(error.clone());
-                self.seats.drain(..).for_each(|mut seat| (seat.tell)(Standing::Failed(error.clone())));
-                self.naming.drain(..).for_each(|(_, promise)| promise.fail(error.to_string()));
-                self.tell(GroupState::Failed(error));
+                self.memberships
+                    .drain(..)
+                    .for_each(|mut membership| (membership.notify)(MembershipState::Failed(error.clone())));
+                self.name_requests.drain(..).for_each(|(_, promise)| promise.fail(error.to_string()));
+                self.notify(GroupState::Failed(error));
             }
         }
     }
 
     /// Runs an operation in the current session, if any. The result is discarded if the session has ended in
     /// the meantime.
-    fn work<F, T>(
+    fn run_in_session<F, T>(
         &mut self,
         cx: &mut Context<Self>,
-        work: impl FnOnce(&Self, Client) -> F,
+        run_in_session: impl FnOnce(&Self, Client) -> F,
         done: impl FnOnce(&mut Self, &mut Context<Self>, T) + Send + 'static,
     ) where
-        F: std::future::Future<Output = Result<T, Problem>> + Send + 'static,
+        F: std::future::Future<Output = Result<T, SessionError>> + Send + 'static,
         T: Send + 'static,
     {
         let Session::Open { client, .. } = &self.session else { return };
-        let number = self.number;
-        cx.run(work(self, client.clone()), move |group, cx, outcome| match outcome {
-            _ if group.number != number => {}
+        let generation = self.generation;
+        cx.run(run_in_session(self, client.clone()), move |group, cx, outcome| match outcome {
+            _ if group.generation != generation => {}
             Ok(value) => done(group, cx, value),
-            Err(problem) => group.end(cx, number, problem),
+            Err(problem) => group.end(cx, generation, problem),
         });
     }
 
-    fn enter(&mut self, cx: &mut Context<Self>, index: usize) {
-        let Some(seat) = self.seats.get(index) else { return };
-        let (label, data) = (seat.label.clone(), seat.data.clone());
-        let enter = |group: &Self, client| session::enter(client, group.url.clone(), label, data);
-        self.work(cx, enter, move |group, cx, (sequence, path)| {
-            let seat = &mut group.seats[index];
-            seat.taken = true;
-            (seat.tell)(Standing::Member(sequence));
-            group.stay(cx, index, path);
+    fn create_member(&mut self, cx: &mut Context<Self>, index: usize) {
+        let Some(membership) = self.memberships.get(index) else { return };
+        let (label, data) = (membership.label.clone(), membership.data.clone());
+        let create_member =
+            |group: &Self, client| session::create_member(client, group.url.clone(), label, data);
+        self.run_in_session(cx, create_member, move |group, cx, (sequence, path)| {
+            let membership = &mut group.memberships[index];
+            membership.active = true;
+            (membership.notify)(MembershipState::Member(sequence));
+            group.watch_member(cx, index, path);
         });
     }
 
     /// Watches the node of one of this group's memberships, and rejoins if it is deleted.
-    fn stay(&mut self, cx: &mut Context<Self>, index: usize, path: String) {
-        let stay = |_: &Self, client| session::stay(client, path.clone());
+    fn watch_member(&mut self, cx: &mut Context<Self>, index: usize, path: String) {
+        let watch_member = |_: &Self, client| session::watch_member(client, path.clone());
         let path = path.clone();
-        self.work(cx, stay, move |group, cx, watcher| match watcher {
+        self.run_in_session(cx, watch_member, move |group, cx, watcher| match watcher {
             Some(watcher) => {
-                let number = group.number;
+                let generation = group.generation;
                 cx.run(session::changed(watcher), move |group, cx, ()| {
-                    if group.number == number {
-                        group.stay(cx, index, path);
+                    if group.generation == generation {
+                        group.watch_member(cx, index, path);
                     }
                 });
             }
             None => {
-                group.seats[index].lose(&format!("node {path} was deleted"));
-                group.enter(cx, index);
+                group.memberships[index].lose(&format!("node {path} was deleted"));
+                group.create_member(cx, index);
             }
         });
     }
 
-    fn look(&mut self, cx: &mut Context<Self>) {
+    fn list_members(&mut self, cx: &mut Context<Self>) {
         if self.watchers.is_empty() {
             return;
         }
-        let look = |group: &Self, client| session::look(client, group.url.path().to_owned());
-        self.work(cx, look, |group, cx, (members, watcher): (Vec<Member>, _)| {
-            group.tell(GroupState::Known(Arc::from(members)));
-            let number = group.number;
+        let list_members = |group: &Self, client| session::list_members(client, group.url.path().to_owned());
+        self.run_in_session(cx, list_members, |group, cx, (members, watcher): (Vec<Member>, _)| {
+            group.notify(GroupState::Known(Arc::from(members)));
+            let generation = group.generation;
             cx.run(session::changed(watcher), move |group, cx, ()| {
-                if group.number == number {
-                    group.look(cx);
+                if group.generation == generation {
+                    group.list_members(cx);
                 }
             });
         });
     }
 
-    fn tell(&mut self, state: GroupState) {
+    fn notify(&mut self, state: GroupState) {
         if self.state != state {
             self.state = state;
-            self.watchers.iter_mut().for_each(|tell| tell(self.state.clone()));
+            self.watchers.iter_mut().for_each(|notify| notify(self.state.clone()));
         }
     }
 }

@@ -14,27 +14,27 @@ const MEMBERS_MAX: usize = 1000;
 
 /// An error from a ZooKeeper operation.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Problem {
+pub(super) enum SessionError {
     /// A retry may succeed.
-    Passing(String),
+    Transient(String),
     /// Retrying cannot succeed.
-    Lasting(String),
+    Permanent(String),
 }
 
-impl Problem {
+impl SessionError {
     fn new(attempt: &str, error: &Error) -> Self {
         let reason = format!("{attempt}: {error}");
         match error {
             Error::AuthFailed | Error::NoAuth | Error::InvalidAcl | Error::NoChildrenForEphemerals => {
-                Self::Lasting(reason)
+                Self::Permanent(reason)
             }
-            _ => Self::Passing(reason),
+            _ => Self::Transient(reason),
         }
     }
 }
 
 /// Opens a session.
-pub(super) async fn connect(url: ZooKeeperUrl, timeout: Duration) -> Result<Client, Problem> {
+pub(super) async fn connect(url: ZooKeeperUrl, timeout: Duration) -> Result<Client, SessionError> {
     // The oldest supported protocol version is sufficient, and newer servers accept it too.
     let connector = Client::connector().with_server_version(3, 4, 0).with_session_timeout(timeout);
     let connector = match url.credentials() {
@@ -46,9 +46,11 @@ pub(super) async fn connect(url: ZooKeeperUrl, timeout: Duration) -> Result<Clie
     connected.map_err(|error| match error {
         Error::Timeout | Error::NoHosts | Error::ConnectionLoss => {
             let wait = stout::duration::format(timeout);
-            Problem::Passing(format!("failed to connect to a ZooKeeper server at {servers} within {wait}"))
+            SessionError::Transient(format!(
+                "failed to connect to a ZooKeeper server at {servers} within {wait}"
+            ))
         }
-        error => Problem::new(&format!("failed to open a ZooKeeper session at {servers}"), &error),
+        error => SessionError::new(&format!("failed to open a ZooKeeper session at {servers}"), &error),
     })
 }
 
@@ -58,7 +60,7 @@ pub(super) async fn connect(url: ZooKeeperUrl, timeout: Duration) -> Result<Clie
 /// The client declares a silent connection broken after two fifths of the session timeout. Another half of
 /// the timeout is allowed for reconnecting to a server. The remainder is a safety margin: a leader must
 /// notice the loss before another master can be elected.
-pub(super) fn over(client: &Client, clock: Clock) -> impl Future<Output = String> + Send + use<> {
+pub(super) fn expired(client: &Client, clock: Clock) -> impl Future<Output = String> + Send + use<> {
     let grace = client.session_timeout() / 2;
     let mut states = client.state_watcher();
     async move {
@@ -92,18 +94,18 @@ pub(super) async fn closed(client: Client) {
 ///
 /// If the connection breaks during the request, the node may or may not exist. The caller must then end the
 /// session, which removes it.
-pub(super) async fn enter(
+pub(super) async fn create_member(
     client: Client,
     url: ZooKeeperUrl,
     label: Option<String>,
     data: Vec<u8>,
-) -> Result<(i64, String), Problem> {
+) -> Result<(i64, String), SessionError> {
     let attempt = || format!("failed to create a node in {}", url.path());
-    let acls = make_group(&client, &url).await.map_err(|error| Problem::new(&attempt(), &error))?;
+    let acls = make_group(&client, &url).await.map_err(|error| SessionError::new(&attempt(), &error))?;
     let path = format!("{}/{}", url.path(), member::prefix(label.as_deref()));
     let options = CreateMode::EphemeralSequential.with_acls(Acls::new(&acls));
     let created = client.create(&path, &data, &options).await;
-    let (_, sequence) = created.map_err(|error| Problem::new(&attempt(), &error))?;
+    let (_, sequence) = created.map_err(|error| SessionError::new(&attempt(), &error))?;
     Ok((sequence.into_i64(), format!("{path}{sequence}")))
 }
 
@@ -119,11 +121,15 @@ async fn make_group(client: &Client, url: &ZooKeeperUrl) -> Result<Vec<Acl>, Err
 
 /// Returns the data of the group's node, first setting it to `proposal` if it is empty. The first writer
 /// wins.
-pub(super) async fn name(client: Client, url: ZooKeeperUrl, proposal: String) -> Result<String, Problem> {
-    let problem = |error| Problem::new(&format!("failed to name {}", url.path()), &error);
+pub(super) async fn name(
+    client: Client,
+    url: ZooKeeperUrl,
+    proposal: String,
+) -> Result<String, SessionError> {
+    let problem = |error| SessionError::new(&format!("failed to name {}", url.path()), &error);
     make_group(&client, &url).await.map_err(problem)?;
     loop {
-        let (name, stat) = again(|| client.get_data(url.path())).await.map_err(problem)?;
+        let (name, stat) = retry_read(|| client.get_data(url.path())).await.map_err(problem)?;
         if !name.is_empty() {
             return Ok(String::from_utf8_lossy(&name).into_owned());
         }
@@ -135,22 +141,29 @@ pub(super) async fn name(client: Client, url: ZooKeeperUrl, proposal: String) ->
 }
 
 /// Checks whether a member node still exists. If so, returns a watcher that fires when it changes.
-pub(super) async fn stay(client: Client, path: String) -> Result<Option<OneshotWatcher>, Problem> {
-    let found = again(|| client.check_and_watch_stat(&path)).await;
-    let (stat, watcher) = found.map_err(|error| Problem::new(&format!("failed to check {path}"), &error))?;
+pub(super) async fn watch_member(
+    client: Client,
+    path: String,
+) -> Result<Option<OneshotWatcher>, SessionError> {
+    let found = retry_read(|| client.check_and_watch_stat(&path)).await;
+    let (stat, watcher) =
+        found.map_err(|error| SessionError::new(&format!("failed to check {path}"), &error))?;
     Ok(stat.map(|_| watcher))
 }
 
 /// Returns the members of a group, oldest first, and a watcher that fires when they change.
-pub(super) async fn look(client: Client, path: String) -> Result<(Vec<Member>, OneshotWatcher), Problem> {
-    let problem = |error| Problem::new(&format!("failed to read {path}"), &error);
+pub(super) async fn list_members(
+    client: Client,
+    path: String,
+) -> Result<(Vec<Member>, OneshotWatcher), SessionError> {
+    let problem = |error| SessionError::new(&format!("failed to read {path}"), &error);
     let (names, watcher) = loop {
-        match again(|| client.list_and_watch_children(&path)).await {
+        match retry_read(|| client.list_and_watch_children(&path)).await {
             Err(Error::NoNode) => {}
             listed => break listed.map_err(problem)?,
         }
         // The group's node does not exist until the first member joins.
-        let (stat, watcher) = again(|| client.check_and_watch_stat(&path)).await.map_err(problem)?;
+        let (stat, watcher) = retry_read(|| client.check_and_watch_stat(&path)).await.map_err(problem)?;
         if stat.is_none() {
             return Ok((Vec::new(), watcher));
         }
@@ -160,7 +173,7 @@ pub(super) async fn look(client: Client, path: String) -> Result<(Vec<Member>, O
     found.sort_by_key(|((_, sequence), _)| *sequence);
     let mut members = Vec::new();
     for ((label, sequence), name) in found.into_iter().take(MEMBERS_MAX) {
-        match again(|| client.get_data(&format!("{path}/{name}"))).await {
+        match retry_read(|| client.get_data(&format!("{path}/{name}"))).await {
             Ok((data, _)) => members.push(Member { label: label.map(str::to_owned), sequence, data }),
             // The member left in the meantime, which also fires the watcher.
             Err(Error::NoNode) => {}
@@ -179,7 +192,7 @@ pub(super) async fn changed(watcher: OneshotWatcher) {
 }
 
 /// Retries a read after each connection loss. A retry blocks until the client reconnects or the session ends.
-async fn again<T, F: Future<Output = Result<T, Error>>>(read: impl Fn() -> F) -> Result<T, Error> {
+async fn retry_read<T, F: Future<Output = Result<T, Error>>>(read: impl Fn() -> F) -> Result<T, Error> {
     loop {
         match read().await {
             Err(Error::ConnectionLoss) => {}

@@ -4,8 +4,8 @@ use libprocess::Node;
 use mesos_coordination::{Group, GroupState, find};
 use mesos_testing::ZooKeeper;
 
+use crate::fixture::{Notifications, SESSION_TIMEOUT};
 use crate::proxy::{Mode, Proxy};
-use crate::rig::{SESSION_TIMEOUT, Told};
 
 /// Checks that the error names the faulty server's address, and that the group recovers once the server does.
 async fn check(mode: Mode) {
@@ -17,8 +17,8 @@ async fn check(mode: Mode) {
     let problem = find(&node, &url.parse().unwrap(), SESSION_TIMEOUT).await.unwrap_err().to_string();
     assert!(problem.contains(&url) && problem.contains("no leader found within 6secs: "), "{problem}");
     let group = Group::start(&node, url.parse().unwrap(), SESSION_TIMEOUT);
-    let (mut states, tell) = Told::new();
-    group.watch(tell);
+    let (mut states, notify) = Notifications::new();
+    group.watch(notify);
     let named = |state: &GroupState| match state {
         GroupState::Unknown(reason) if reason.contains("ZooKeeper") => Some(()),
         _ => None,

@@ -4,8 +4,8 @@ use mesos_coordination::{Candidacy, MasterAddress, MasterContender, find};
 use mesos_testing::ZooKeeper;
 use zookeeper_client::Client;
 
+use crate::fixture::{Candidate, Notifications, SESSION_TIMEOUT, port, watch};
 use crate::proxy::{Mode, Proxy};
-use crate::rig::{Candidate, SESSION_TIMEOUT, Told, port, watch};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn oldest_candidate_leads_and_next_takes_over_on_withdrawal() {
@@ -52,7 +52,7 @@ async fn partitioned_leader_loses_candidacy_before_failover() {
     assert_eq!(leader.until(port).await, 1);
     proxy.set(Mode::Silent);
     let lost = async {
-        let Candidacy::Lost(reason) = first.told.next().await else {
+        let Candidacy::Lost(reason) = first.notifications.next().await else {
             panic!("expected the candidacy to be lost")
         };
         assert!(reason.contains("timed out reconnecting"), "{reason}");
@@ -66,7 +66,7 @@ async fn partitioned_leader_loses_candidacy_before_failover() {
     assert!(lost < followed, "there were two leaders for {:?}", lost - followed);
     // After reconnecting, it is the youngest candidate.
     proxy.set(Mode::Forward);
-    assert_eq!(first.told.next().await, Candidacy::Entered);
+    assert_eq!(first.notifications.next().await, Candidacy::Entered);
     second.contender.withdraw().await.unwrap();
     assert_eq!(leader.until(port).await, 1);
 }
@@ -79,9 +79,9 @@ async fn only_candidates_need_credentials() {
     assert_eq!(watch(&master.node, &url).until(port).await, 1);
     let wrong = url.replace("zk://", "zk://ops:wrong@");
     let group = mesos_coordination::Group::start(&master.node, wrong.parse().unwrap(), SESSION_TIMEOUT);
-    let (mut told, tell) = Told::new();
-    mesos_coordination::ZooKeeperContender::new(group).contend(crate::rig::info(2), Box::new(tell));
-    let Candidacy::Failed(reason) = told.next().await else {
+    let (mut notifications, notify) = Notifications::new();
+    mesos_coordination::ZooKeeperContender::new(group).contend(crate::fixture::info(2), Box::new(notify));
+    let Candidacy::Failed(reason) = notifications.next().await else {
         panic!("expected the candidate to be rejected")
     };
     assert!(reason.contains("/secret/election") && reason.contains("not authorized"), "{reason}");

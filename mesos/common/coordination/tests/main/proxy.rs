@@ -37,7 +37,7 @@ impl Proxy {
         tokio::spawn(async move {
             while let Ok((client, _)) = listener.accept().await {
                 let server = TcpStream::connect(server).await.unwrap();
-                tokio::spawn(carry(client, server, modes.clone()));
+                tokio::spawn(forward(client, server, modes.clone()));
             }
         });
         Self { address, mode }
@@ -52,7 +52,7 @@ impl Proxy {
     }
 }
 
-async fn carry(mut client: TcpStream, mut server: TcpStream, modes: watch::Receiver<Mode>) {
+async fn forward(mut client: TcpStream, mut server: TcpStream, modes: watch::Receiver<Mode>) {
     let (mut to_server, mut to_client) = (vec![0; 4096], vec![0; 4096]);
     loop {
         let (bytes, up) = tokio::select! {

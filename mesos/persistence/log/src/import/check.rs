@@ -19,7 +19,7 @@ const HEAD: usize = 4 + 2 + 1;
 const FOOTER: usize = 48;
 const MAGIC: [u8; 8] = 0xdb47_7524_8b80_fb57_u64.to_le_bytes();
 
-pub(super) fn damaged(file: &str, why: impl Display) -> String {
+pub(super) fn corrupt(file: &str, why: impl Display) -> String {
     format!(
         "'{file}' is corrupt: {why}. Move the directory away so that the replica catches up from its \
          peers, or restore a backup if it is the only replica"
@@ -28,19 +28,19 @@ pub(super) fn damaged(file: &str, why: impl Display) -> String {
 
 /// Checks the files that the database references. A crash may have left others partly written.
 pub(super) fn database(disk: &dyn Disk) -> Result<(), String> {
-    let read = |name: &str| disk.read(name).map_err(|error| damaged(name, error));
+    let read = |name: &str| disk.read(name).map_err(|error| corrupt(name, error));
     let records = |name: &str| {
-        journal(&read(name)?).map_err(|at| damaged(name, format!("invalid record at byte {at}")))
+        journal(&read(name)?).map_err(|at| corrupt(name, format!("invalid record at byte {at}")))
     };
     let name = String::from_utf8(read(CURRENT)?).unwrap_or_default();
-    let name = name.strip_suffix('\n').ok_or_else(|| damaged(CURRENT, "it does not name a manifest"))?;
+    let name = name.strip_suffix('\n').ok_or_else(|| corrupt(CURRENT, "it does not name a manifest"))?;
     let mut manifest = Manifest::default();
     for edit in records(name)? {
-        manifest.apply(&edit).ok_or_else(|| damaged(name, "invalid manifest record"))?;
+        manifest.apply(&edit).ok_or_else(|| corrupt(name, "invalid manifest record"))?;
     }
     for (_, number) in manifest.tables {
         let name = format!("{number:06}.ldb");
-        table(&read(&name)?).ok_or_else(|| damaged(&name, "invalid block"))?;
+        table(&read(&name)?).ok_or_else(|| corrupt(&name, "invalid block"))?;
     }
     let names = disk.list("").map_err(|error| error.to_string())?;
     let numbers = names.iter().filter_map(|name| name.strip_suffix(".log")?.parse::<usize>().ok());
@@ -111,13 +111,13 @@ fn journal(contents: &[u8]) -> Result<Vec<Vec<u8>>, usize> {
     const LAST: u8 = 4;
     let (mut records, mut record, mut at) = (Vec::new(), None::<Vec<u8>>, 0);
     while at < contents.len() {
-        let (rest, room) = (&contents[at..], BLOCK - at % BLOCK);
-        if room < HEAD {
-            at += room;
+        let (rest, remaining) = (&contents[at..], BLOCK - at % BLOCK);
+        if remaining < HEAD {
+            at += remaining;
             continue;
         }
         let Some((kind, data)) = fragment(rest) else {
-            return if is_cut_off(rest, room) { Ok(records) } else { Err(at) };
+            return if is_torn_write(rest, remaining) { Ok(records) } else { Err(at) };
         };
         match (kind, &mut record) {
             (WHOLE | FIRST, None) => record = Some(data.to_vec()),
@@ -145,9 +145,9 @@ fn fragment(bytes: &[u8]) -> Option<(u8, &[u8])> {
 }
 
 /// Returns whether the rest of a journal is a torn write, which was never acknowledged.
-fn is_cut_off(rest: &[u8], room: usize) -> bool {
+fn is_torn_write(rest: &[u8], remaining: usize) -> bool {
     let Some(length) = length(rest) else { return true };
-    if length <= rest.len() || length > room {
+    if length <= rest.len() || length > remaining {
         return rest.iter().all(|byte| *byte == 0);
     }
     // A corrupt length looks the same, but then either the checksum matches the rest or other fragments

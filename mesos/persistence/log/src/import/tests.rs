@@ -47,7 +47,7 @@ fn assert_whole(directory: &Path) {
 fn import_preserves_all_records() {
     let directory = mesos();
     let before = contents(directory.path());
-    take_over(directory.path()).unwrap();
+    import_leveldb(directory.path()).unwrap();
     assert_whole(directory.path());
     assert!(!directory.path().join(CURRENT).exists());
     assert_eq!(contents(&directory.path().join(KEPT)), before);
@@ -71,7 +71,7 @@ fn import_resumes_after_a_crash() {
             commit(path).unwrap();
         }
         assert_whole(path);
-        take_over(path).unwrap();
+        import_leveldb(path).unwrap();
         assert_eq!(contents(path).into_keys().collect::<Vec<_>>(), [&Storage::first_name(), KEPT]);
         assert_whole(path);
     }
@@ -81,13 +81,13 @@ fn import_resumes_after_a_crash() {
 fn segments_are_rejected_if_mesos_ran_after_the_import() {
     let directory = mesos();
     let path = directory.path();
-    take_over(path).unwrap();
+    import_leveldb(path).unwrap();
     run_mesos(path);
-    for error in [take_over(path).unwrap_err(), offline::summarize(path).unwrap_err()] {
+    for error in [import_leveldb(path).unwrap_err(), offline::summarize(path).unwrap_err()] {
         assert!(error.to_string().contains("Mesos has run here since"), "{error}");
     }
     fs::remove_file(path.join(Storage::first_name())).unwrap();
-    take_over(path).unwrap();
+    import_leveldb(path).unwrap();
     assert_whole(path);
 }
 
@@ -99,14 +99,14 @@ fn corruption_of_any_leveldb_file_is_detected() {
         // The footer of a table contains padding that is not checked.
         let counts = |at: &usize| !name.ends_with(".ldb") || !(9..=42).contains(&(whole.len() - at));
         for at in (0..whole.len()).filter(counts) {
-            let mut damaged = whole.clone();
-            damaged[at] ^= 0x10;
-            fs::write(&file, damaged).unwrap();
+            let mut corrupt = whole.clone();
+            corrupt[at] ^= 0x10;
+            fs::write(&file, corrupt).unwrap();
             assert!(check::database(&Directory::new(directory.path())).is_err(), "byte {at} of {name}");
         }
-        let damaged = take_over(directory.path()).unwrap_err();
+        let corrupt = import_leveldb(directory.path()).unwrap_err();
         fs::remove_file(&file).unwrap();
-        for error in [damaged, take_over(directory.path()).unwrap_err()] {
+        for error in [corrupt, import_leveldb(directory.path()).unwrap_err()] {
             assert!(error.to_string().contains(&format!("'{name}' is corrupt")), "{error}");
         }
         fs::write(&file, whole).unwrap();
@@ -133,7 +133,7 @@ fn failed_import_leaves_the_leveldb_in_place() {
     database.close().unwrap();
     drop(database);
     let before = files(directory.path()).unwrap().len();
-    let error = take_over(directory.path()).unwrap_err().to_string();
+    let error = import_leveldb(directory.path()).unwrap_err().to_string();
     assert!(error.contains("0000000040"), "{error}");
     assert_eq!(files(directory.path()).unwrap().len(), before);
     assert!(directory.path().join(CURRENT).exists());

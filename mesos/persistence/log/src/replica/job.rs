@@ -7,7 +7,7 @@ use mesos_paxos::wire::{self, Reply};
 use mesos_paxos::{Actions, Metadata, Performed, Request, Response, Value};
 use stout::interval::IntervalSet;
 
-use super::Standing;
+use super::ReplicaState;
 use crate::Entry;
 use crate::location::Engine;
 use crate::storage::StorageError;
@@ -17,26 +17,26 @@ const SMALL_BYTES_MAX: usize = 16 << 10;
 
 /// An operation on the replica and its store. Responses are sent once the whole batch is durable.
 pub(super) enum Job {
-    Ask { request: Request, reply: Asker },
+    Ask { request: Request, reply: Requester },
     Update(Metadata),
     Missing { to: u64, found: Promise<IntervalSet> },
-    Look { told: Promise<Standing> },
+    GetState { promise: Promise<ReplicaState> },
     Read { range: RangeInclusive<u64>, entries: Promise<Vec<Entry>> },
 }
 
 /// The recipient of a response.
-pub(super) enum Asker {
-    Here(Promise<Option<Response>>),
-    There { pid: Upid, proposal: u64 },
-    Nobody,
+pub(super) enum Requester {
+    Local(Promise<Option<Response>>),
+    Remote { pid: Upid, proposal: u64 },
+    Discard,
 }
 
 /// A response to send once the batch is durable.
-pub(super) type Answer = Box<dyn FnOnce(&Node, &Upid) + Send>;
+pub(super) type DeferredResponse = Box<dyn FnOnce(&Node, &Upid) + Send>;
 
 impl Job {
     pub(super) fn from_node(from: &Upid, proposal: u64, request: Request) -> Self {
-        Self::Ask { request, reply: Asker::There { pid: from.clone(), proposal } }
+        Self::Ask { request, reply: Requester::Remote { pid: from.clone(), proposal } }
     }
 
     /// Returns whether the job is known to take little time apart from the sync.
@@ -54,10 +54,10 @@ impl Job {
     pub(super) fn fail(self, reason: &str) {
         let reason = reason.to_owned();
         match self {
-            Self::Ask { reply: Asker::Here(promise), .. } => promise.fail(reason),
+            Self::Ask { reply: Requester::Local(promise), .. } => promise.fail(reason),
             Self::Ask { .. } | Self::Update(_) => {}
             Self::Missing { found, .. } => found.fail(reason),
-            Self::Look { told } => told.fail(reason),
+            Self::GetState { promise } => promise.fail(reason),
             Self::Read { entries, .. } => entries.fail(reason),
         }
     }
@@ -66,7 +66,11 @@ impl Job {
 impl Engine {
     /// Runs a batch of jobs. Their responses may be sent only if this succeeds. Returns whether the batch
     /// required a sync.
-    pub(super) fn run(&mut self, jobs: Vec<Job>, answers: &mut Vec<Answer>) -> Result<bool, StorageError> {
+    pub(super) fn run(
+        &mut self,
+        jobs: Vec<Job>,
+        responses: &mut Vec<DeferredResponse>,
+    ) -> Result<bool, StorageError> {
         let (mut changes, mut promised) = (Vec::new(), false);
         for job in jobs {
             match job {
@@ -74,7 +78,7 @@ impl Engine {
                     let handled = self.replica.handle(request, &self.storage, &mut changes);
                     let (response, failed) =
                         handled.map_or_else(|error| (None, Some(error)), |it| (it, None));
-                    answers.push(answer(reply, response));
+                    responses.push(respond(reply, response));
                     failed.map_or(Ok(()), Err)?;
                 }
                 Job::Update(metadata) => {
@@ -82,24 +86,24 @@ impl Engine {
                 }
                 Job::Missing { to, found } => {
                     let missing = self.replica.missing(0..=to);
-                    answers.push(Box::new(|_, _| found.set(missing)));
+                    responses.push(Box::new(|_, _| found.set(missing)));
                 }
-                Job::Look { told } => {
+                Job::GetState { promise } => {
                     let (begin, end) = (self.replica.begin(), self.replica.end());
-                    let standing = Standing {
+                    let state = ReplicaState {
                         status: self.replica.status(),
                         promised: self.replica.promised(),
                         begin,
                         end,
                     };
-                    answers.push(Box::new(move |_, _| told.set(standing)));
+                    responses.push(Box::new(move |_, _| promise.set(state)));
                 }
                 Job::Read { range, entries } => {
                     let (read, failed) = match self.read(range) {
                         Ok(read) => (read, None),
                         Err(error) => (Err(error.to_string()), Some(error)),
                     };
-                    answers.push(Box::new(|_, _| match read {
+                    responses.push(Box::new(|_, _| match read {
                         Ok(read) => entries.set(read),
                         Err(reason) => entries.fail(reason),
                     }));
@@ -144,16 +148,16 @@ impl Engine {
 }
 
 /// Returns the closure that delivers a response to its recipient.
-fn answer(asker: Asker, response: Option<Response>) -> Answer {
-    match (asker, response) {
-        (Asker::Here(promise), response) => Box::new(|_, _| promise.set(response)),
-        (Asker::There { pid, proposal }, Some(response)) => {
+fn respond(requester: Requester, response: Option<Response>) -> DeferredResponse {
+    match (requester, response) {
+        (Requester::Local(promise), response) => Box::new(|_, _| promise.set(response)),
+        (Requester::Remote { pid, proposal }, Some(response)) => {
             Box::new(move |node, own| match wire::reply(response, proposal) {
                 Reply::Promise(message) => node.send(own, &pid, &message),
                 Reply::Write(message) => node.send(own, &pid, &message),
                 Reply::Recover(message) => node.send(own, &pid, &message),
             })
         }
-        (Asker::There { .. } | Asker::Nobody, _) => Box::new(|_, _| {}),
+        (Requester::Remote { .. } | Requester::Discard, _) => Box::new(|_, _| {}),
     }
 }

@@ -35,7 +35,7 @@ fn entries(storage: &Storage) -> Vec<Change> {
 }
 
 /// Returns a store with ten entries followed by preallocated zeros.
-fn roomy(sim: &Simulation, id: NodeId) -> Storage {
+fn preallocated_store(sim: &Simulation, id: NodeId) -> Storage {
     let mut storage = open(sim, id).unwrap();
     for position in 0..10 {
         storage.store(&[entry(position, 1)]).unwrap();
@@ -76,7 +76,7 @@ fn crash_preserves_synced_records_and_a_prefix_of_the_rest() {
 fn segment_that_ends_in_zeros_is_continued() {
     let mut sim = Simulation::new(1);
     let id = machine(&mut sim);
-    let bytes = roomy(&sim, id).bytes();
+    let bytes = preallocated_store(&sim, id).bytes();
     sim.restart(id);
     open(&sim, id).unwrap().store(&[entry(10, 2)]).unwrap();
     let storage = open(&sim, id).unwrap();
@@ -87,9 +87,9 @@ fn segment_that_ends_in_zeros_is_continued() {
 fn record_after_a_hole_is_never_revived() {
     let mut sim = Simulation::new(1);
     let id = machine(&mut sim);
-    let mut storage = roomy(&sim, id);
+    let mut storage = preallocated_store(&sim, id);
     storage.store(&[entry(10, 1), entry(11, 1)]).unwrap();
-    let hole = storage.places[&10];
+    let hole = storage.index[&10];
     storage.disk.write_at(&name(1), hole.offset, &vec![0; hole.length]).unwrap();
     open(&sim, id).unwrap().store(&[entry(10, 2)]).unwrap();
     assert_eq!(entries(&open(&sim, id).unwrap())[10..], [entry(10, 2)]);
@@ -99,7 +99,7 @@ fn record_after_a_hole_is_never_revived() {
 fn zeroed_synced_record_is_corruption() {
     let mut sim = Simulation::new(1);
     let id = machine(&mut sim);
-    let hole = roomy(&sim, id).places[&8];
+    let hole = preallocated_store(&sim, id).index[&8];
     sim.disk(id).unwrap().write_at(&name(1), hole.offset, &vec![0; hole.length]).unwrap();
     assert!(matches!(open(&sim, id), Err(StorageError::Damaged { offset, .. }) if offset == hole.offset));
 }
@@ -108,7 +108,7 @@ fn zeroed_synced_record_is_corruption() {
 fn segment_created_by_killed_process_survives_power_loss() {
     let mut sim = Simulation::new(1);
     let id = machine(&mut sim);
-    let killed = roomy(&sim, id);
+    let killed = preallocated_store(&sim, id);
     killed.disk.write(&name(2), &super::beginning(2, 1, killed.length, killed.metadata, 0)).unwrap();
     let mut storage = open(&sim, id).unwrap();
     storage.store(&[entry(10, 2)]).unwrap();

@@ -42,13 +42,13 @@ impl Frame<'_> {
 /// Appends a record that will be stored at `offset` in `segment`. Returns its length.
 pub(super) fn put(out: &mut Vec<u8>, segment: u64, offset: u64, synced: u64, entry: &Entry) -> usize {
     let start = out.len();
-    let data = put_but_data(out, segment, offset, synced, entry);
+    let data = put_without_data(out, segment, offset, synced, entry);
     out.extend_from_slice(&data);
     out.len() - start
 }
 
 /// Like `put`, but omits the entry data that ends the record, and returns that data instead.
-pub(super) fn put_but_data(
+pub(super) fn put_without_data(
     out: &mut Vec<u8>,
     segment: u64,
     offset: u64,

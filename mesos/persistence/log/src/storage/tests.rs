@@ -133,9 +133,9 @@ fn corruption_of_synced_records_is_detected() {
     let whole = scratch.disk().read(&name(1)).unwrap();
     let end = whole.len() - 29;
     for at in (0..end).step_by(7) {
-        let mut damaged = whole.clone();
-        damaged[at] ^= 0x10;
-        scratch.disk().write(&name(1), &damaged).unwrap();
+        let mut corrupt = whole.clone();
+        corrupt[at] ^= 0x10;
+        scratch.disk().write(&name(1), &corrupt).unwrap();
         let Err(error) = scratch.open() else { panic!("corruption of byte {at} was not detected") };
         assert!(matches!(error, StorageError::Damaged { .. }), "{error}");
     }

@@ -20,7 +20,7 @@ pub(super) enum Operation {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Stage {
     /// This process is not the elected writer.
-    Outside,
+    NotWriter,
     /// An election, a read or a write is in progress.
     Busy,
     /// This process is the writer and has loaded the variables.
@@ -44,13 +44,13 @@ impl LogStorageProcess {
         Self {
             reader: log.reader(),
             writer: log.writer(),
-            stage: Stage::Outside,
+            stage: Stage::NotWriter,
             waiting: VecDeque::new(),
             snapshots: Snapshots::default(),
         }
     }
 
-    pub(super) fn order<T>(
+    pub(super) fn submit<T>(
         &mut self,
         cx: &mut Context<Self>,
         operation: impl FnOnce(Promise<T>) -> Operation,
@@ -67,7 +67,7 @@ impl LogStorageProcess {
         }
         match self.stage {
             Stage::Busy => {}
-            Stage::Outside => self.start(cx),
+            Stage::NotWriter => self.start(cx),
             Stage::Ready => {
                 while self.stage == Stage::Ready
                     && let Some(operation) = self.waiting.pop_front()
@@ -105,7 +105,7 @@ impl LogStorageProcess {
     }
 
     fn fail(&mut self, reason: &str) {
-        self.stage = Stage::Outside;
+        self.stage = Stage::NotWriter;
         for operation in self.waiting.drain(..) {
             match operation {
                 Operation::Get { done, .. } => done.fail(reason.to_owned()),
@@ -154,7 +154,7 @@ impl LogStorageProcess {
         done: Promise<bool>,
     ) {
         // Unless the append succeeded, the cached state may be stale.
-        self.stage = Stage::Outside;
+        self.stage = Stage::NotWriter;
         let position = match appended {
             Ok(Some(position)) => position,
             Ok(None) => {

@@ -11,8 +11,8 @@ use nix::sys::signal::Signal;
 use tokio::sync::oneshot;
 use tokio::time::Instant;
 
-use super::runtime::{AsChild, Runtime, SendSignal, Started};
-use crate::own_lines::say;
+use super::runtime::{ChildRuntime, Runtime, SendSignal, Started};
+use crate::stderr::log_line;
 use crate::{Driver, Executor, Options, tasks};
 
 /// Part of the shutdown grace period reserved for reporting the task's termination after it is killed.
@@ -65,7 +65,7 @@ struct Kill {
 impl CommandExecutor {
     /// Creates a command executor that runs its task in the sandbox from `options`.
     pub fn new(options: &Options) -> Self {
-        Self::with_runtime(options, AsChild { sandbox: options.sandbox.clone() })
+        Self::with_runtime(options, ChildRuntime { sandbox: options.sandbox.clone() })
     }
 
     /// Creates a command executor that runs its task in `runtime`.
@@ -99,13 +99,13 @@ impl CommandExecutor {
         match started {
             Ok(started) => self.follow(driver, task, started),
             Err(problem) => {
-                say(&problem);
+                log_line(&problem);
                 let (state, reason) = match grace {
                     Some(_) => (TaskState::TaskKilled, None),
                     None => (TaskState::TaskFailed, self.runtime.failure_reason().map(i32::from)),
                 };
                 let status = self.status(&task.task_id, state);
-                self.tell_end(driver, TaskStatus { message: Some(problem), reason, ..status });
+                self.send_terminal_update(driver, TaskStatus { message: Some(problem), reason, ..status });
             }
         }
         if let Some(grace) = grace {
@@ -116,7 +116,7 @@ impl CommandExecutor {
     /// Sends `TASK_RUNNING`, starts the checks and waits for the task to terminate.
     fn follow(&mut self, driver: &Driver<Self>, task: TaskInfo, started: Started) {
         let Started { name, data, checks, ended, signal } = started;
-        say(&format!("Started task {} as {name}", task.task_id));
+        log_line(&format!("Started task {} as {name}", task.task_id));
         let check_status = checks.first_check_status();
         driver.update(TaskStatus {
             check_status,
@@ -127,9 +127,9 @@ impl CommandExecutor {
         if !self.connected {
             checks.pause();
         }
-        let teller = driver.clone();
-        let tell = move |checked| teller.tell(|executor, driver| executor.checked(driver, checked));
-        driver.run(checks.watch(tell), |_, _, ()| ());
+        let reporter = driver.clone();
+        let report = move |checked| reporter.tell(|executor, driver| executor.checked(driver, checked));
+        driver.run(checks.watch(report), |_, _, ()| ());
         let running = Running { task, signal, checks, kill: None, healthy: None, check_status };
         self.phase = Phase::Running(Box::new(running));
     }
@@ -168,7 +168,7 @@ impl CommandExecutor {
         status.message = message;
         driver.update(status);
         if kill {
-            say("Killing the task because it is unhealthy");
+            log_line("Killing the task because it is unhealthy");
             let grace = self.grace_period(None, &running.task);
             self.kill_task(driver, grace);
         }
@@ -201,7 +201,7 @@ impl CommandExecutor {
             if let Phase::Running(running) = &executor.phase
                 && running.kill.as_ref().is_some_and(|kill| kill.force_at == force_at)
             {
-                say(&format!("The task did not exit within {grace:?}: killing it"));
+                log_line(&format!("The task did not exit within {grace:?}: killing it"));
                 signal(driver, running, Signal::SIGKILL);
             }
         });
@@ -219,13 +219,13 @@ impl CommandExecutor {
             Ok(wait_status) => format!("{} {}", self.runtime.subject(), tasks::describe(wait_status)),
             Err(problem) => problem,
         };
-        say(&message);
+        log_line(&message);
         let status = TaskStatus { message: Some(message), ..self.running_status(running, state) };
-        self.tell_end(driver, status);
+        self.send_terminal_update(driver, status);
     }
 
     /// Sends the terminal status update and waits a limited time for its acknowledgement.
-    fn tell_end(&mut self, driver: &Driver<Self>, status: TaskStatus) {
+    fn send_terminal_update(&mut self, driver: &Driver<Self>, status: TaskStatus) {
         self.phase = Phase::Ended(driver.update(status));
         self.stop_soon(driver);
     }
@@ -275,7 +275,7 @@ impl Executor for CommandExecutor {
     }
 
     fn launch_group(&mut self, driver: &Driver<Self>, _group: TaskGroupInfo) {
-        say("The command executor does not support task groups");
+        log_line("The command executor does not support task groups");
         self.shutdown(driver);
     }
 
@@ -286,7 +286,7 @@ impl Executor for CommandExecutor {
             Phase::Idle | Phase::Ended(_) => return,
         };
         if task.task_id != task_id {
-            say(&format!("Ignoring kill request for unknown task {task_id}"));
+            log_line(&format!("Ignoring kill request for unknown task {task_id}"));
             return;
         }
         let grace = self.grace_period(kill_policy.as_ref(), task);
@@ -300,7 +300,7 @@ impl Executor for CommandExecutor {
     }
 
     fn error(&mut self, _driver: &Driver<Self>, message: &str) {
-        say(message);
+        log_line(message);
     }
 
     fn shutdown(&mut self, driver: &Driver<Self>) {
@@ -318,7 +318,7 @@ impl Executor for CommandExecutor {
 fn signal<E: Executor>(driver: &Driver<E>, running: &Running, signal: Signal) {
     driver.run((running.signal)(signal), move |_, _, result| {
         if let Err(error) = result {
-            say(&format!("Failed to send {signal} to the task: {error}"));
+            log_line(&format!("Failed to send {signal} to the task: {error}"));
         }
     });
 }

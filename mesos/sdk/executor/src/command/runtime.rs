@@ -59,11 +59,11 @@ pub struct Started {
 }
 
 /// A runtime that runs the task as a child process of the executor.
-pub(super) struct AsChild {
+pub(super) struct ChildRuntime {
     pub(super) sandbox: PathBuf,
 }
 
-impl Runtime for AsChild {
+impl Runtime for ChildRuntime {
     fn start(
         &self,
         task: &TaskInfo,

@@ -12,7 +12,7 @@ use mesos_api::v1::{
     container_info,
 };
 
-use crate::nested::Ended;
+use crate::nested::Termination;
 use crate::tasks;
 
 /// Returns the task's command, with `MESOS_CONTAINER_IP` set to the address of the shared container.
@@ -87,7 +87,7 @@ pub(super) fn link(sandbox: &Path, task: &TaskInfo, container_id: &ContainerId) 
 
 /// Fills in `status` from the container's termination. A state reported by the agent takes precedence,
 /// because the agent knows about resource limitations.
-pub(super) fn tell_end(status: &mut TaskStatus, ended: Option<&Ended>, killed: bool) {
+pub(super) fn set_terminal_status(status: &mut TaskStatus, ended: Option<&Termination>, killed: bool) {
     let state = |fallback| if killed { TaskState::TaskKilled } else { fallback };
     let Some(ended) = ended else {
         status.state = state(TaskState::TaskFailed) as i32;
@@ -108,8 +108,8 @@ pub(super) fn tell_end(status: &mut TaskStatus, ended: Option<&Ended>, killed: b
             status.message = Some("Command terminated with unknown status".to_owned());
         }
     }
-    if let Some(told) = ended.state {
-        status.state = told;
+    if let Some(terminal) = ended.state {
+        status.state = terminal;
     }
     status.reason = ended.reason.or(status.reason);
     status.limitation.clone_from(&ended.limitation);
@@ -129,27 +129,28 @@ mod tests {
 
     #[test]
     fn terminal_status_comes_from_exit_status_or_agent_state() {
-        let told = |ended: Option<Ended>, killed| {
+        let terminal = |ended: Option<Termination>, killed| {
             let mut status = TaskStatus::default();
-            tell_end(&mut status, ended.as_ref(), killed);
+            set_terminal_status(&mut status, ended.as_ref(), killed);
             (status.state(), status.reason, status.message.unwrap())
         };
-        let exited = |exit_status| Some(Ended { exit_status: Some(exit_status), ..Ended::default() });
+        let exited =
+            |exit_status| Some(Termination { exit_status: Some(exit_status), ..Termination::default() });
         assert_eq!(
-            told(exited(0), false),
+            terminal(exited(0), false),
             (TaskState::TaskFinished, None, "Command exited with status 0".into())
         );
         let failed = Some(Reason::CommandExecutorFailed as i32);
         assert_eq!(
-            told(exited(256), false),
+            terminal(exited(256), false),
             (TaskState::TaskFailed, failed, "Command exited with status 1".into())
         );
-        assert_eq!(told(exited(0), true).0, TaskState::TaskKilled);
-        assert_eq!(told(exited(15), true).1, None);
-        assert_eq!(told(None, false).0, TaskState::TaskFailed);
-        assert_eq!(told(Some(Ended::default()), false).2, "Command terminated with unknown status");
+        assert_eq!(terminal(exited(0), true).0, TaskState::TaskKilled);
+        assert_eq!(terminal(exited(15), true).1, None);
+        assert_eq!(terminal(None, false).0, TaskState::TaskFailed);
+        assert_eq!(terminal(Some(Termination::default()), false).2, "Command terminated with unknown status");
         let memory = Reason::ContainerLimitationMemory as i32;
-        let limited = Ended {
+        let limited = Termination {
             exit_status: Some(9),
             state: Some(TaskState::TaskFailed as i32),
             reason: Some(memory),
@@ -157,7 +158,7 @@ mod tests {
             limitation: Some(TaskResourceLimitation::default()),
         };
         assert_eq!(
-            told(Some(limited), true),
+            terminal(Some(limited), true),
             (TaskState::TaskFailed, Some(memory), "Command terminated with signal Killed: too much".into())
         );
     }

@@ -17,8 +17,8 @@ use uuid::Uuid;
 
 use super::container;
 use crate::check_commands::Nested;
-use crate::nested::{Containers, Ended};
-use crate::own_lines::say;
+use crate::nested::{Containers, Termination};
+use crate::stderr::log_line;
 use crate::{Driver, Executor, Options, tasks};
 
 /// An executor that runs task groups as nested containers.
@@ -103,7 +103,7 @@ impl DefaultExecutor {
         for info in group.tasks {
             let task_id = info.task_id.clone();
             if self.tasks.contains_key(&task_id) {
-                say(&format!("Ignoring duplicate task {task_id}"));
+                log_line(&format!("Ignoring duplicate task {task_id}"));
                 continue;
             }
             let container_id =
@@ -135,8 +135,8 @@ impl DefaultExecutor {
             }
         }
         for (task_id, problem) in failed {
-            say(&format!("Failed to launch the container of task {task_id}: {problem}"));
-            self.tell_end(driver, &task_id, |status, killed| {
+            log_line(&format!("Failed to launch the container of task {task_id}: {problem}"));
+            self.send_terminal_update(driver, &task_id, |status, killed| {
                 let state = if killed { TaskState::TaskKilled } else { TaskState::TaskFailed };
                 status.state = state as i32;
                 status.reason = Some(Reason::ContainerLaunchFailed as i32);
@@ -150,7 +150,7 @@ impl DefaultExecutor {
         task.launched = true;
         let waited = task.container_id.clone();
         if let Err(error) = container::link(&self.sandbox, &task.info, &waited) {
-            say(&format!("Failed to link the sandbox of task {task_id}: {error}"));
+            log_line(&format!("Failed to link the sandbox of task {task_id}: {error}"));
         }
         let containers = self.containers.clone();
         let id = task_id.clone();
@@ -173,12 +173,12 @@ impl DefaultExecutor {
         if !self.connected {
             checks.pause();
         }
-        let (teller, id) = (driver.clone(), task_id.clone());
-        let tell = move |checked| {
+        let (reporter, id) = (driver.clone(), task_id.clone());
+        let report = move |checked| {
             let id = id.clone();
-            teller.tell(move |executor, driver| executor.checked(driver, &id, checked));
+            reporter.tell(move |executor, driver| executor.checked(driver, &id, checked));
         };
-        driver.run(checks.watch(tell), |_, _, ()| ());
+        driver.run(checks.watch(report), |_, _, ()| ());
         task.checks = Some(checks);
         self.update_state(driver, task_id, TaskState::TaskRunning);
     }
@@ -199,16 +199,16 @@ impl DefaultExecutor {
                     status.message = message;
                 });
                 if kill {
-                    say(&format!("Killing task {task_id} because it is unhealthy"));
+                    log_line(&format!("Killing task {task_id} because it is unhealthy"));
                     self.kill_task(driver, task_id, None);
                 }
             }
         }
     }
 
-    fn ended(&mut self, driver: &Driver<Self>, task_id: &TaskId, ended: Result<Option<Ended>, String>) {
-        self.tell_end(driver, task_id, |status, killed| match ended {
-            Ok(ended) => container::tell_end(status, ended.as_ref(), killed),
+    fn ended(&mut self, driver: &Driver<Self>, task_id: &TaskId, ended: Result<Option<Termination>, String>) {
+        self.send_terminal_update(driver, task_id, |status, killed| match ended {
+            Ok(ended) => container::set_terminal_status(status, ended.as_ref(), killed),
             Err(problem) => {
                 status.state = TaskState::TaskFailed as i32;
                 status.message = Some(format!("Failed to wait for the task's container: {problem}"));
@@ -217,11 +217,11 @@ impl DefaultExecutor {
     }
 
     /// Sends a task's terminal update. The closure fills in the status, given whether the task was killed.
-    fn tell_end(
+    fn send_terminal_update(
         &mut self,
         driver: &Driver<Self>,
         task_id: &TaskId,
-        tell: impl FnOnce(&mut TaskStatus, bool),
+        fill_status: impl FnOnce(&mut TaskStatus, bool),
     ) {
         let Some(task) = self.tasks.get(task_id) else { return };
         let (group, killed) = (task.group, task.kill.is_some());
@@ -230,9 +230,9 @@ impl DefaultExecutor {
         }
         let mut state = TaskState::TaskFailed;
         self.update(driver, task_id, |status| {
-            tell(status, killed);
+            fill_status(status, killed);
             state = status.state();
-            say(&format!("Task {task_id}: {state:?}, {}", status.message()));
+            log_line(&format!("Task {task_id}: {state:?}, {}", status.message()));
         });
         self.tasks.remove(task_id);
         if state != TaskState::TaskFinished {
@@ -245,7 +245,7 @@ impl DefaultExecutor {
     fn kill_group(&mut self, driver: &Driver<Self>, group: u64, task_id: &TaskId) {
         let others = self.tasks.iter().filter(|(_, other)| other.group == group && other.kill.is_none());
         for other in others.map(|(id, _)| id.clone()).collect::<Vec<_>>() {
-            say(&format!("Killing task {other} because it is in the same group as {task_id}"));
+            log_line(&format!("Killing task {other} because it is in the same group as {task_id}"));
             self.kill_task(driver, &other, None);
         }
     }
@@ -283,8 +283,8 @@ impl DefaultExecutor {
         let kill = async move { containers.kill(container_id, signal as i32).await };
         driver.run(kill, move |_, driver, result| {
             let Err(error) = result else { return };
-            say(&format!("Failed to send {signal} to task {task_id}: {error}"));
-            if error.is_passing() {
+            log_line(&format!("Failed to send {signal} to task {task_id}: {error}"));
+            if error.is_transient() {
                 let again = Duration::from_secs(1);
                 driver.after(again, move |executor, driver| executor.signal(driver, &task_id, signal));
             }
@@ -334,13 +334,13 @@ impl Executor for DefaultExecutor {
     }
 
     fn launch(&mut self, driver: &Driver<Self>, _task: TaskInfo) {
-        say("The default executor supports only task groups");
+        log_line("The default executor supports only task groups");
         self.shutdown(driver);
     }
 
     fn launch_group(&mut self, driver: &Driver<Self>, group: TaskGroupInfo) {
         let Some(parent) = self.container_id.clone().filter(|_| !self.shutting_down) else {
-            say("Ignoring task group: no parent container is available");
+            log_line("Ignoring task group: no parent container is available");
             return;
         };
         let admitted = self.admit(driver, group, &parent);
@@ -363,7 +363,7 @@ impl Executor for DefaultExecutor {
 
     fn kill(&mut self, driver: &Driver<Self>, task_id: TaskId, kill_policy: Option<KillPolicy>) {
         if !self.tasks.contains_key(&task_id) {
-            say(&format!("Ignoring kill request for unknown task {task_id}"));
+            log_line(&format!("Ignoring kill request for unknown task {task_id}"));
         }
         self.kill_task(driver, &task_id, kill_policy.as_ref());
     }
@@ -376,7 +376,7 @@ impl Executor for DefaultExecutor {
     }
 
     fn error(&mut self, _driver: &Driver<Self>, message: &str) {
-        say(message);
+        log_line(message);
     }
 
     fn shutdown(&mut self, driver: &Driver<Self>) {

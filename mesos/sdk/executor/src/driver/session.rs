@@ -13,7 +13,7 @@ use tracing::{info, warn};
 
 use super::{Command, Driver, RunError};
 use crate::agent::{Agent, Events};
-use crate::own_lines::say;
+use crate::stderr::log_line;
 use crate::unacknowledged::Unacknowledged;
 use crate::{CallError, Executor, Options};
 
@@ -39,7 +39,7 @@ enum Link {
     Ended,
 }
 
-enum Happening<E> {
+enum LoopEvent<E> {
     Command(Command<E>),
     AttemptDue,
     Attempted(Result<Box<Events>, CallError>),
@@ -59,7 +59,7 @@ pub(super) struct Session<E> {
     backoff: Backoff,
     failures: u32,
     /// While unsubscribed, the deadline for subscribing and the timeout that it was computed from.
-    patience: Option<(Instant, Duration)>,
+    subscription_deadline: Option<(Instant, Duration)>,
     last_problem: String,
     unacknowledged: Unacknowledged,
     queue: VecDeque<Call>,
@@ -84,7 +84,10 @@ impl<E: Executor> Session<E> {
             backoff: Backoff::exponential(SUBSCRIPTION_BACKOFF_MIN, options.subscription_backoff_max)
                 .jitter(rand::random),
             failures: 0,
-            patience: Some((now + options.first_subscription_timeout, options.first_subscription_timeout)),
+            subscription_deadline: Some((
+                now + options.first_subscription_timeout,
+                options.first_subscription_timeout,
+            )),
             last_problem: String::new(),
             unacknowledged: Unacknowledged::default(),
             queue: VecDeque::new(),
@@ -107,17 +110,17 @@ impl<E: Executor> Session<E> {
             }
             self.send_next();
             match self.next().await {
-                Happening::Command(command) => self.command(command),
-                Happening::AttemptDue => self.attempt(),
-                Happening::Attempted(Ok(events)) => {
+                LoopEvent::Command(command) => self.command(command),
+                LoopEvent::AttemptDue => self.attempt(),
+                LoopEvent::Attempted(Ok(events)) => {
                     self.failures = 0;
                     self.link = Link::Subscribed(events);
                 }
-                Happening::Attempted(Err(error)) => self.attempt_failed(error),
-                Happening::Event(Ok(event)) => self.event(*event),
-                Happening::Event(Err(problem)) => self.disconnected(problem),
-                Happening::Sent(result) => self.sent(result),
-                Happening::DeadlinePassed => {
+                LoopEvent::Attempted(Err(error)) => self.attempt_failed(error),
+                LoopEvent::Event(Ok(event)) => self.event(*event),
+                LoopEvent::Event(Err(problem)) => self.disconnected(problem),
+                LoopEvent::Sent(result) => self.sent(result),
+                LoopEvent::DeadlinePassed => {
                     if let Some(error) = self.deadline_passed() {
                         return Err(error);
                     }
@@ -126,17 +129,17 @@ impl<E: Executor> Session<E> {
         }
     }
 
-    async fn next(&mut self) -> Happening<E> {
-        let deadlines = [self.overdue_at, self.stop_by, self.patience.map(|(at, _)| at)];
+    async fn next(&mut self) -> LoopEvent<E> {
+        let deadlines = [self.overdue_at, self.stop_by, self.subscription_deadline.map(|(at, _)| at)];
         let deadline = deadlines.into_iter().flatten().min();
         let link = async {
             match &mut self.link {
                 Link::Waiting(at) => {
                     sleep_until(*at).await;
-                    Happening::AttemptDue
+                    LoopEvent::AttemptDue
                 }
-                Link::Subscribing(attempt) => Happening::Attempted(attempt.await.map(Box::new)),
-                Link::Subscribed(events) => Happening::Event(events.next().await.map(Box::new)),
+                Link::Subscribing(attempt) => LoopEvent::Attempted(attempt.await.map(Box::new)),
+                Link::Subscribed(events) => LoopEvent::Event(events.next().await.map(Box::new)),
                 Link::Ended => std::future::pending().await,
             }
         };
@@ -153,10 +156,10 @@ impl<E: Executor> Session<E> {
             }
         };
         tokio::select! {
-            Some(command) = self.commands.recv() => Happening::Command(command),
-            happening = link => happening,
-            result = sending => Happening::Sent(result),
-            () = passed => Happening::DeadlinePassed,
+            Some(command) = self.commands.recv() => LoopEvent::Command(command),
+            event = link => event,
+            result = sending => LoopEvent::Sent(result),
+            () = passed => LoopEvent::DeadlinePassed,
         }
     }
 
@@ -202,7 +205,7 @@ impl<E: Executor> Session<E> {
         let Err(error) = result else { return };
         match call.update {
             // The agent did not receive the update, so resubscribe to resend it.
-            Some(_) if error.is_passing() => self.disconnected(error.to_string()),
+            Some(_) if error.is_transient() => self.disconnected(error.to_string()),
             Some(call::Update { status }) => {
                 warn!(task = %status.task_id, %error, "the agent rejected a status update");
                 self.unacknowledged.refused(status.uuid());
@@ -220,7 +223,7 @@ impl<E: Executor> Session<E> {
 
     fn attempt_failed(&mut self, error: CallError) {
         self.last_problem = error.to_string();
-        if error.is_passing() {
+        if error.is_transient() {
             info!(%error, "failed to subscribe; retrying");
             self.wait();
         } else {
@@ -247,7 +250,7 @@ impl<E: Executor> Session<E> {
             self.link = Link::Ended;
         } else if self.options.checkpoint {
             let timeout = self.options.recovery_timeout;
-            self.patience = Some((Instant::now() + timeout, timeout));
+            self.subscription_deadline = Some((Instant::now() + timeout, timeout));
             self.wait();
         } else {
             self.link = Link::Ended;
@@ -258,7 +261,7 @@ impl<E: Executor> Session<E> {
     /// Abandons the subscription permanently and shuts the executor down.
     fn end(&mut self, failure: RunError) {
         self.link = Link::Ended;
-        self.patience = None;
+        self.subscription_deadline = None;
         self.executor.error(&self.driver, &failure.to_string());
         self.failure = Some(failure);
         self.shut_down();
@@ -282,7 +285,7 @@ impl<E: Executor> Session<E> {
         if self.overdue_at.is_some_and(|at| at <= now) {
             return Some(RunError::Overdue { after: self.options.shutdown_grace_period });
         }
-        if let Some((at, after)) = self.patience
+        if let Some((at, after)) = self.subscription_deadline
             && at <= now
         {
             let cause = std::mem::take(&mut self.last_problem);
@@ -295,7 +298,7 @@ impl<E: Executor> Session<E> {
         let (executor, driver) = (&mut self.executor, &self.driver);
         match (event.r#type(), event) {
             (event::Type::Subscribed, Event { subscribed: Some(subscribed), .. }) => {
-                self.patience = None;
+                self.subscription_deadline = None;
                 executor.subscribed(driver, &subscribed);
             }
             (event::Type::Launch, Event { launch: Some(event::Launch { task }), .. }) => {
@@ -331,7 +334,7 @@ impl<E: Executor> Session<E> {
 fn exit_after(grace: Duration) {
     std::thread::spawn(move || {
         std::thread::sleep(grace);
-        say(&format!("The executor did not shut down within {grace:?}"));
+        log_line(&format!("The executor did not shut down within {grace:?}"));
         std::process::exit(1);
     });
 }

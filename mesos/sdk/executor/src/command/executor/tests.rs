@@ -118,11 +118,11 @@ async fn unacknowledged_terminal_update_is_resent_on_resubscription() {
 
 #[tokio::test]
 async fn terminal_update_is_retained_while_the_agent_is_disconnected() {
-    let impatient = |options: &Options| CommandExecutor {
+    let without_ack_wait = |options: &Options| CommandExecutor {
         acknowledgement_wait_max: Duration::ZERO,
         ..CommandExecutor::new(options)
     };
-    let mut f = Fixture::start(impatient).await;
+    let mut f = Fixture::start(without_ack_wait).await;
     f.launch(task("while ! [ -e go ]; do sleep 0.01; done")).await;
     f.agent.disconnect().await;
     // The executor resubscribes, but the agent does not confirm yet.

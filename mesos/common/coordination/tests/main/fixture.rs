@@ -10,34 +10,34 @@ use mesos_coordination::{
 use tokio::sync::mpsc::{UnboundedReceiver, unbounded_channel};
 
 /// Timeout for an expected notification.
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// In real time, because ZooKeeper does not use the test clock.
 pub(crate) const SESSION_TIMEOUT: Duration = Duration::from_secs(6);
 
 /// The notifications passed to a callback, in order.
-pub(crate) struct Told<T>(UnboundedReceiver<T>);
+pub(crate) struct Notifications<T>(UnboundedReceiver<T>);
 
-impl<T> Told<T> {
+impl<T> Notifications<T> {
     /// Returns a recorder and the callback that feeds it.
     pub(crate) fn new() -> (Self, impl FnMut(T) + Send + 'static)
     where
         T: Send + 'static,
     {
-        let (tell, told) = unbounded_channel();
+        let (notify, notifications) = unbounded_channel();
         // The test may have finished already.
-        (Self(told), move |what| drop(tell.send(what)))
+        (Self(notifications), move |what| drop(notify.send(what)))
     }
 
     pub(crate) async fn next(&mut self) -> T {
-        tokio::time::timeout(PATIENCE, self.0.recv())
+        tokio::time::timeout(TIMEOUT, self.0.recv())
             .await
             .expect("a notification arrives in time")
             .expect("the callback is still registered")
     }
 
     /// Returns the notifications received so far.
-    pub(crate) fn so_far(&mut self) -> Vec<T> {
+    pub(crate) fn drain(&mut self) -> Vec<T> {
         std::iter::from_fn(|| self.0.try_recv().ok()).collect()
     }
 
@@ -55,7 +55,7 @@ impl<T> Told<T> {
 pub(crate) struct Candidate {
     pub(crate) node: Node,
     pub(crate) contender: ZooKeeperContender,
-    pub(crate) told: Told<Candidacy>,
+    pub(crate) notifications: Notifications<Candidacy>,
 }
 
 impl Candidate {
@@ -68,10 +68,10 @@ impl Candidate {
     pub(crate) async fn enter_with(url: &str, port: u32, timeout: Duration) -> Self {
         let node = Node::builder().start().await.unwrap();
         let contender = ZooKeeperContender::new(Group::start(&node, url.parse().unwrap(), timeout));
-        let (mut told, tell) = Told::new();
-        contender.contend(info(port), Box::new(tell));
-        assert_eq!(told.next().await, Candidacy::Entered);
-        Self { node, contender, told }
+        let (mut notifications, notify) = Notifications::new();
+        contender.contend(info(port), Box::new(notify));
+        assert_eq!(notifications.next().await, Candidacy::Entered);
+        Self { node, contender, notifications }
     }
 }
 
@@ -87,12 +87,12 @@ pub(crate) fn info(port: u32) -> MasterInfo {
 }
 
 /// Starts a detector and records its notifications.
-pub(crate) fn watch(node: &Node, url: &str) -> Told<Detected> {
+pub(crate) fn watch(node: &Node, url: &str) -> Notifications<Detected> {
     let url = url.parse().unwrap();
-    let (told, tell) = Told::new();
+    let (notifications, notify) = Notifications::new();
     let group = Group::start(node, url, SESSION_TIMEOUT);
-    ZooKeeperDetector::new(group, &"zk://test/test".parse().unwrap()).watch(Box::new(tell));
-    told
+    ZooKeeperDetector::new(group, &"zk://test/test".parse().unwrap()).watch(Box::new(notify));
+    notifications
 }
 
 /// Returns the leader's port, if there is a leader.

@@ -4,13 +4,13 @@ use std::collections::BTreeSet;
 
 /// The replicas that accepted a request, and those that ignored it because they are not voting.
 #[derive(Clone, Debug)]
-pub(crate) struct Answers<R> {
+pub(crate) struct Votes<R> {
     quorum: usize,
     accepted: BTreeSet<R>,
     ignored: BTreeSet<R>,
 }
 
-impl<R: Ord> Answers<R> {
+impl<R: Ord> Votes<R> {
     pub(crate) fn new(quorum: usize) -> Self {
         Self { quorum, accepted: BTreeSet::new(), ignored: BTreeSet::new() }
     }

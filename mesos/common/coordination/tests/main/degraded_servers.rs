@@ -5,8 +5,8 @@ use std::time::Duration;
 use mesos_coordination::{Candidacy, MasterContender};
 use mesos_testing::ZooKeeper;
 
+use crate::fixture::{Candidate, SESSION_TIMEOUT, port, watch};
 use crate::proxy::{Mode, Proxy};
-use crate::rig::{Candidate, SESSION_TIMEOUT, port, watch};
 
 /// A session timeout long enough that the session does not expire on a busy machine.
 const LONG: Duration = Duration::from_secs(60);
@@ -23,10 +23,10 @@ async fn leader_and_elections_survive_loss_of_one_of_three_servers() {
     // The URL still lists the killed server.
     let third = Candidate::enter_with(&url, 3, LONG).await;
     assert_eq!(watch(&third.node, &url).until(port).await, 1);
-    assert_eq!(first.told.so_far(), []);
+    assert_eq!(first.notifications.drain(), []);
     first.contender.withdraw().await.unwrap();
     assert_eq!(leader.until(|detected| port(detected).filter(|port| *port != 1)).await, 2);
-    assert_eq!(second.told.so_far(), []);
+    assert_eq!(second.notifications.drain(), []);
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -41,7 +41,7 @@ async fn slow_responses_do_not_cause_loss_of_candidacy() {
     assert_eq!(leader.until(port).await, 1);
     first.contender.withdraw().await.unwrap();
     assert_eq!(leader.until(|detected| port(detected).filter(|port| *port != 1)).await, 2);
-    assert_eq!(second.told.so_far(), []);
+    assert_eq!(second.notifications.drain(), []);
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -53,8 +53,8 @@ async fn leader_whose_responses_time_out_loses_leadership_and_rejoins() {
     let second = Candidate::enter_with(&zookeeper.url(path), 2, LONG).await;
     let mut leader = watch(&second.node, &zookeeper.url(path));
     proxy.set(Mode::Slow(SESSION_TIMEOUT * 2));
-    assert!(matches!(first.told.next().await, Candidacy::Lost(_)));
+    assert!(matches!(first.notifications.next().await, Candidacy::Lost(_)));
     leader.until(|detected| port(detected).filter(|port| *port == 2)).await;
     proxy.set(Mode::Forward);
-    assert_eq!(first.told.next().await, Candidacy::Entered);
+    assert_eq!(first.notifications.next().await, Candidacy::Entered);
 }

@@ -10,11 +10,11 @@ use mesos_paxos::{Metadata, Status};
 use super::{Mark, StorageError, beginning, failed, name, segments};
 
 /// Directory that the corrupt segments are moved to.
-pub(crate) const ASIDE: &str = "damaged";
+pub(crate) const CORRUPT_DIRECTORY: &str = "damaged";
 /// Temporary name of the new store's first segment, until the old segments have been moved.
 const RENEWED: &str = "renewed";
 
-pub(crate) fn renew(disk: &dyn Disk) -> Result<(), StorageError> {
+pub(crate) fn replace(disk: &dyn Disk) -> Result<(), StorageError> {
     let bytes = beginning(1, 1, 0, Metadata { status: Status::Recovering, promised: 0 }, 0);
     disk.replace(RENEWED, &bytes).map_err(StorageError::disk("write", RENEWED))?;
     finish(disk)
@@ -27,8 +27,8 @@ pub(crate) fn finish(disk: &dyn Disk) -> Result<(), StorageError> {
     }
     Mark::remove(disk)?;
     for segment in segments(disk)? {
-        let moved = disk.rename(&name(segment), &format!("{ASIDE}/{}", name(segment)));
-        moved.and_then(|()| disk.sync_dir(ASIDE)).map_err(failed("move aside", segment))?;
+        let moved = disk.rename(&name(segment), &format!("{CORRUPT_DIRECTORY}/{}", name(segment)));
+        moved.and_then(|()| disk.sync_dir(CORRUPT_DIRECTORY)).map_err(failed("move aside", segment))?;
     }
     let named = disk.sync_dir("").and_then(|()| disk.rename(RENEWED, &name(1)));
     named.and_then(|()| disk.sync_dir("")).map_err(StorageError::disk("rename", RENEWED))

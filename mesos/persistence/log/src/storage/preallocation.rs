@@ -15,12 +15,12 @@ const AHEAD_BYTES: u64 = 256 << 10;
 const PAGE_BYTES: u64 = 4 << 10;
 /// Size limit of each write of zeros. Linux caches larger writes in larger units, which makes later small
 /// writes into them expensive.
-const PIECE_BYTES: u64 = 16 << 10;
-static ZEROS: [u8; PIECE_BYTES as usize] = [0; PIECE_BYTES as usize];
+const CHUNK_BYTES: u64 = 16 << 10;
+static ZEROS: [u8; CHUNK_BYTES as usize] = [0; CHUNK_BYTES as usize];
 
 /// The preallocated space in the last segment.
 #[derive(Default)]
-pub(super) struct Room {
+pub(super) struct Preallocation {
     /// The file's length.
     pub(super) end: u64,
     /// Size of the next preallocation: the bytes written in small batches since the last large one. This
@@ -29,7 +29,7 @@ pub(super) struct Room {
     ahead: u64,
 }
 
-impl Room {
+impl Preallocation {
     /// Writes a batch after the last record. If that exhausts the preallocated space, preallocates more, up
     /// to `limit`.
     pub(super) fn write(
@@ -49,9 +49,9 @@ impl Room {
         self.end = offset + length;
         let wanted = limit.min((self.end + self.ahead) / PAGE_BYTES * PAGE_BYTES);
         while self.end < wanted {
-            let piece = (PIECE_BYTES - self.end % PIECE_BYTES).min(wanted - self.end);
-            match disk.write_at(file, self.end, &ZEROS[..piece as usize]) {
-                Ok(()) => self.end += piece,
+            let chunk = (CHUNK_BYTES - self.end % CHUNK_BYTES).min(wanted - self.end);
+            match disk.write_at(file, self.end, &ZEROS[..chunk as usize]) {
+                Ok(()) => self.end += chunk,
                 // The batch itself was written, and preallocation is optional.
                 Err(error) if is_full(&error) => break,
                 Err(error) => return Err(error),
@@ -73,12 +73,12 @@ mod tests {
     use super::*;
 
     /// A disk of limited size that records where zeros are written.
-    struct Tape {
+    struct RecordingDisk {
         size: u64,
         zeros: Mutex<Vec<Range<u64>>>,
     }
 
-    impl Disk for Tape {
+    impl Disk for RecordingDisk {
         fn write_at(&self, _: &str, offset: u64, contents: &[u8]) -> io::Result<()> {
             let end = offset + contents.len() as u64;
             if end > self.size {
@@ -115,16 +115,16 @@ mod tests {
 
     /// Writes batches of the given lengths. Returns how often the file grew, and the ranges of zeros written.
     fn write(size: u64, batches: &[usize]) -> io::Result<(usize, Vec<Range<u64>>)> {
-        let tape = Tape { size, zeros: Mutex::default() };
-        let (mut room, mut offset, mut grown) = (Room::default(), 0, 0);
+        let disk = RecordingDisk { size, zeros: Mutex::default() };
+        let (mut preallocation, mut offset, mut grown) = (Preallocation::default(), 0, 0);
         for &length in batches {
-            let before = room.end;
-            room.write(&tape, "file", offset, &vec![1; length], u64::MAX)?;
+            let before = preallocation.end;
+            preallocation.write(&disk, "file", offset, &vec![1; length], u64::MAX)?;
             offset += length as u64;
-            grown += usize::from(room.end > before);
-            assert!(room.end <= offset + offset.min(AHEAD_BYTES));
+            grown += usize::from(preallocation.end > before);
+            assert!(preallocation.end <= offset + offset.min(AHEAD_BYTES));
         }
-        Ok((grown, tape.zeros.into_inner().unwrap()))
+        Ok((grown, disk.zeros.into_inner().unwrap()))
     }
 
     #[test]
@@ -132,7 +132,7 @@ mod tests {
         for length in [150, 10_000] {
             let (grown, zeros) = write(u64::MAX, &[length; 1000]).unwrap();
             assert!(grown < 50, "{grown} times");
-            assert!(zeros.iter().all(|piece| piece.end - piece.start <= PIECE_BYTES));
+            assert!(zeros.iter().all(|chunk| chunk.end - chunk.start <= CHUNK_BYTES));
         }
     }
 
