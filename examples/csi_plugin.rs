@@ -1,9 +1,10 @@
-//! A CSI plugin: volumes are directories below a temporary one, and links bring them to containers. It is all that a
-//! storage provider needs; `mesos csi-plugin` has the rest of CSI.
+//! A minimal CSI plugin. Volumes are subdirectories of a temporary directory, and are published to containers
+//! as symbolic links. It implements only the calls that a storage provider needs; `mesos csi-plugin`
+//! implements the rest of CSI.
 //!
 //! ```text
-//! cargo run --example csi_plugin                       try it out, by a client
-//! cargo run --example csi_plugin -- /run/csi.sock      serve others until it is killed
+//! cargo run --example csi_plugin                       # run against a built-in client
+//! cargo run --example csi_plugin -- /run/csi.sock      # serve until killed
 //! ```
 
 use std::error::Error;
@@ -17,24 +18,25 @@ use mesos_api::csi::v1::*;
 use mesos_csi::service::{Controller, ControllerServer, Identity, IdentityServer, NodeServer};
 use mesos_csi::{Plugin, PluginOptions, Service};
 
-/// Where the volumes are. The name of a directory is the id of a volume.
+/// The volume store. Each subdirectory of `root` is a volume, named by its ID.
 #[derive(Clone)]
 struct Directories {
     root: PathBuf,
 }
 
 impl Directories {
-    /// The directory of a volume. Ids come from others: none may lead elsewhere.
+    /// Returns the directory of a volume. IDs are untrusted input, so those that would escape `root` are
+    /// rejected.
     fn path(&self, id: &str) -> Result<PathBuf, Status> {
         match id {
-            "" | "." | ".." => Err(Status::invalid_argument("'volume_id' is missing, or no name")),
+            "" | "." | ".." => Err(Status::invalid_argument("'volume_id' is missing or invalid")),
             id if id.contains('/') => Err(Status::invalid_argument("'volume_id' contains a slash")),
             id => Ok(self.root.join(id)),
         }
     }
 }
 
-/// What the system refuses, in the words of gRPC.
+/// Converts an I/O error to a gRPC status.
 fn failed(error: io::Error) -> Status {
     match error.kind() {
         io::ErrorKind::NotFound => Status::not_found(error.to_string()),
@@ -65,7 +67,7 @@ impl Identity for Directories {
     }
 }
 
-// A call that is not here answers UNIMPLEMENTED, and no capability promises it.
+// Omitted calls return UNIMPLEMENTED, and no capability advertises them.
 #[mesos_csi::async_trait]
 impl Controller for Directories {
     async fn controller_get_capabilities(
@@ -77,13 +79,13 @@ impl Controller for Directories {
         Ok(ControllerGetCapabilitiesResponse { capabilities })
     }
 
-    // What frameworks are offered.
+    // The capacity that is offered to frameworks.
     async fn get_capacity(&self, _: GetCapacityRequest) -> Result<GetCapacityResponse, Status> {
         Ok(GetCapacityResponse { available_capacity: 1 << 30, ..Default::default() })
     }
 
     async fn create_volume(&self, request: CreateVolumeRequest) -> Result<CreateVolumeResponse, Status> {
-        // The same name gives the same volume.
+        // Idempotent: the same name returns the same volume.
         fs::create_dir_all(self.path(&request.name)?).map_err(failed)?;
         let volume = Volume { volume_id: request.name, ..Default::default() };
         Ok(CreateVolumeResponse { volume: Some(volume) })
@@ -149,7 +151,7 @@ async fn main() -> Result<(), Box<dyn Error>> {
     Ok(())
 }
 
-/// What an agent does with it, in short.
+/// Creates, publishes, unpublishes and deletes a volume, as an agent would.
 async fn use_it(node: &Node, socket: &Path, directory: &Path) -> Result<(), Box<dyn Error>> {
     let endpoint = format!("unix://{}", socket.display());
     let plugin = Plugin::connect(node, &endpoint, Service::Controller, PluginOptions::default()).await?;

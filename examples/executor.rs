@@ -1,6 +1,6 @@
-//! A custom executor: it says which task it got, works for a moment, and says that it is done. It is
-//! no program to be started by hand: an agent starts it for the first of its tasks, in their sandbox.
-//! `framework --executor` launches tasks with it.
+//! A custom executor that prints each task it receives, waits briefly and reports the task as finished. Do
+//! not run it directly: an agent starts it in the sandbox when its first task is launched.
+//! `framework --executor` launches tasks that use it.
 //!
 //! ```text
 //! cargo build --examples --package mesos-examples
@@ -14,7 +14,7 @@ use mesos_api::v1::{KillPolicy, TaskId, TaskInfo, TaskState, TaskStatus};
 use mesos_executor::{Driver, Executor, Options};
 
 struct Greeter {
-    /// The tasks that have begun and not ended.
+    /// Tasks that have started and are not yet terminal.
     live: Vec<TaskId>,
 }
 
@@ -23,26 +23,26 @@ impl Executor for Greeter {
         println!("got {}", task.task_id);
         self.live.push(task.task_id.clone());
         driver.update(status(&task.task_id, TaskState::TaskRunning, ""));
-        // Nothing here may block: what takes time comes back later, with the executor's state.
+        // Callbacks must not block: schedule a closure, which runs later with the executor's state.
         driver.after(Duration::from_millis(100), move |greeter, driver| {
             greeter.end(driver, &task.task_id, TaskState::TaskFinished, "greeted");
         });
     }
 
     fn kill(&mut self, driver: &Driver<Self>, task_id: TaskId, _kill_policy: Option<KillPolicy>) {
-        self.end(driver, &task_id, TaskState::TaskKilled, "told to stop");
+        self.end(driver, &task_id, TaskState::TaskKilled, "killed on request");
     }
 
     fn shutdown(&mut self, driver: &Driver<Self>) {
         for task_id in std::mem::take(&mut self.live) {
-            driver.update(status(&task_id, TaskState::TaskKilled, "the executor was told to stop"));
+            driver.update(status(&task_id, TaskState::TaskKilled, "the executor was shut down"));
         }
         driver.stop();
     }
 }
 
 impl Greeter {
-    /// Ends a task, unless it has ended: being done and being killed can cross.
+    /// Sends a terminal update unless the task is already terminal: completion can race with a kill.
     fn end(&mut self, driver: &Driver<Self>, task_id: &TaskId, state: TaskState, message: &str) {
         let Some(at) = self.live.iter().position(|live| live == task_id) else { return };
         self.live.swap_remove(at);
@@ -59,7 +59,7 @@ fn status(task_id: &TaskId, state: TaskState, message: &str) -> TaskStatus {
 
 #[tokio::main]
 async fn main() -> Result<(), Box<dyn Error>> {
-    // The agent says by the environment where it is and which executor this is.
+    // The agent passes its address and the executor's identity in environment variables.
     let options = Options::from_env()?;
     mesos_executor::run(Greeter { live: Vec::new() }, options).await?;
     Ok(())

@@ -1,8 +1,8 @@
-//! A framework: it takes what it is offered, launches a few tasks, and ends when they have.
+//! A minimal framework that accepts offers, launches a few tasks and exits when they have terminated.
 //!
 //! ```text
-//! cargo run --example framework                              # on a cluster made for it
-//! cargo run --example framework -- --master 10.0.0.1:5050    # on a running one
+//! cargo run --example framework                              # on a temporary local cluster
+//! cargo run --example framework -- --master 10.0.0.1:5050    # on an existing cluster
 //! cargo run --example framework -- --executor PROGRAM        # with a custom executor
 //! ```
 
@@ -22,18 +22,18 @@ use tokio::sync::oneshot;
 
 const TASKS: usize = 5;
 
-/// What one task needs.
+/// The resources of one task.
 const NEEDS: &str = "cpus:0.1;mem:32";
 
 struct Framework {
-    /// The program that runs the tasks, if it is not to be the agent's own.
+    /// The custom executor program, or `None` for the agent's built-in executor.
     executor: Option<String>,
-    /// Tasks that are not launched yet.
+    /// Tasks that have not been launched yet.
     waiting: Vec<TaskId>,
-    /// Tasks that are launched and have not ended.
+    /// Tasks that have been launched and are not yet terminal.
     live: BTreeSet<TaskId>,
     failed: usize,
-    /// Is told how many failed once all have ended.
+    /// Receives the number of failed tasks once all tasks are terminal.
     report: Option<oneshot::Sender<usize>>,
 }
 
@@ -42,7 +42,7 @@ impl Scheduler for Framework {
         println!("subscribed as {}", subscribed.framework_id);
     }
 
-    /// Each offer is some of one agent's resources, and ours until we use or decline it.
+    /// Each offer holds resources of one agent until the framework accepts or declines it.
     fn offers(&mut self, driver: &Driver, offers: Vec<Offer>) {
         for offer in offers {
             let tasks = self.fill(&offer);
@@ -55,7 +55,7 @@ impl Scheduler for Framework {
         }
     }
 
-    /// The library acknowledges each update when this returns; until then the agent sends it again.
+    /// The library acknowledges the update when this returns; until then the agent retries it.
     fn update(&mut self, driver: &Driver, status: TaskStatus) {
         let state = status.state();
         println!("{} {} {}", status.task_id, state.as_str_name(), status.message());
@@ -68,7 +68,7 @@ impl Scheduler for Framework {
             && self.live.is_empty()
             && let Some(report) = self.report.take()
         {
-            // Nobody acknowledges anything after the end.
+            // Acknowledge explicitly: nothing is acknowledged after the teardown.
             driver.acknowledge(&status);
             driver.teardown();
             let _ = report.send(self.failed);
@@ -77,11 +77,11 @@ impl Scheduler for Framework {
 }
 
 impl Framework {
-    /// As many of the waiting tasks as the offer has room for.
+    /// Returns as many waiting tasks as fit in the offer.
     fn fill(&mut self, offer: &Offer) -> Vec<TaskInfo> {
         let Ok(mut left) = Resources::from_protos(offer.resources.clone()) else { return Vec::new() };
         left.unallocate();
-        let needs = Resources::parse(NEEDS, "*").expect("the text above is right");
+        let needs = Resources::parse(NEEDS, "*").expect("the constant is a valid resource string");
         let mut tasks = Vec::new();
         while left.contains(&needs) {
             let Some(task_id) = self.waiting.pop() else { break };
@@ -114,7 +114,7 @@ impl Framework {
 }
 
 fn main() -> Result<ExitCode, Box<dyn Error>> {
-    // The agents of a cluster in this process start their executors as this program.
+    // In-process agents re-execute this program to start their executors.
     if let Some(code) = mesos_local::helpers::dispatch() {
         return Ok(code);
     }
@@ -124,16 +124,16 @@ fn main() -> Result<ExitCode, Box<dyn Error>> {
         let flag = match name.as_str() {
             "--master" => &mut master,
             "--executor" => &mut executor,
-            _ => return Err(format!("unknown argument '{name}': give --master or --executor").into()),
+            _ => return Err(format!("unknown argument '{name}': expected --master or --executor").into()),
         };
-        *flag = Some(arguments.next().ok_or_else(|| format!("{name} needs a value"))?);
+        *flag = Some(arguments.next().ok_or_else(|| format!("{name} requires a value"))?);
     }
     tokio::runtime::Runtime::new()?.block_on(run(master, executor))
 }
 
 async fn run(master: Option<String>, executor: Option<String>) -> Result<ExitCode, Box<dyn Error>> {
     let Some(master) = master else {
-        // The directory goes last, when nothing writes into it any more.
+        // Declared first so that it is removed last, after the cluster has stopped writing to it.
         let directory = tempfile::tempdir()?;
         let cluster = Cluster::start(mesos_local::Options::new(directory.path())).await?;
         let outcome = launch(cluster.master().to_string(), executor).await;
@@ -143,7 +143,7 @@ async fn run(master: Option<String>, executor: Option<String>) -> Result<ExitCod
     launch(master, executor).await
 }
 
-/// Runs the framework until all tasks have ended.
+/// Runs the framework until all tasks are terminal.
 async fn launch(master: String, executor: Option<String>) -> Result<ExitCode, Box<dyn Error>> {
     let node = Node::builder().start().await?;
     let (report, outcome) = oneshot::channel();

@@ -1,10 +1,12 @@
-//! A module for agents: it knows the secrets that tasks only name. `module.py` is the like in Python.
+//! A secret resolver module for agents: it resolves the secrets that tasks reference by name. `module.py` is
+//! a similar module in Python.
 //!
 //! ```text
-//! cargo run --example module        try it out, as an agent would
+//! cargo run --example module        # load and call the module as an agent would
 //! ```
 //!
-//! An agent starts it by `--secret_resolver=safe --modules=...`, with the path of this program as the parameter `command`.
+//! To use it on an agent, pass `--secret_resolver=safe --modules=...` and set the `command` parameter to the
+//! path of this program.
 
 use std::collections::BTreeMap;
 use std::error::Error;
@@ -19,7 +21,7 @@ use mesos_modules::{
 };
 use serde_json::json;
 
-/// Secrets by name: the parameters of the module.
+/// Secrets by name, taken from the module's parameters.
 #[derive(Clone)]
 struct Safe(BTreeMap<String, String>);
 
@@ -38,7 +40,8 @@ impl SecretResolver for Safe {
         request: Request<ResolveSecretRequest>,
     ) -> Result<Response<ResolveSecretResponse>, Status> {
         let name = request.into_inner().secret.and_then(|secret| secret.reference).unwrap_or_default().name;
-        let value = self.0.get(&name).ok_or_else(|| Status::not_found(format!("there is no '{name}'")))?;
+        let value =
+            self.0.get(&name).ok_or_else(|| Status::not_found(format!("secret '{name}' not found")))?;
         Ok(Response::new(ResolveSecretResponse { value: value.clone().into_bytes() }))
     }
 }
@@ -55,7 +58,7 @@ async fn main() -> Result<(), Box<dyn Error>> {
     Ok(mesos_modules::serve(server).await?)
 }
 
-/// What an agent does with it.
+/// Loads the module and resolves two secrets, as an agent would.
 async fn try_out() -> Result<(), Box<dyn Error>> {
     let program = std::env::current_exe()?.display().to_string();
     let parameters = json!([{ "key": "command", "value": format!("exec '{program}'") }, { "key": "db", "value": "12345" }]);
@@ -72,7 +75,7 @@ async fn try_out() -> Result<(), Box<dyn Error>> {
     let node = Node::builder().start().await?;
     let extensions =
         Extensions::load(&node, &flags, OtherFlags::default(), &Catalogue::read(&flags.listed, &[])?).await?;
-    let secrets = extensions.secrets.ok_or("the flags name a resolver")?;
+    let secrets = extensions.secrets.ok_or("no secret resolver was loaded")?;
     for name in ["db", "mail"] {
         let secret = json!({ "type": "REFERENCE", "reference": { "name": name } });
         let variables = json!([{ "name": "PASSWORD", "type": "SECRET", "secret": secret }]);

@@ -1,9 +1,9 @@
-//! A log on three machines: one writes as fast as it can, and removes what is old now and then; another reads along,
-//! without getting in its way.
+//! A replicated log with three replicas. One writes as fast as it can and periodically truncates old entries;
+//! another follows the log without disrupting the writer.
 //!
-//! Each machine is a node of its own here, with its own directory. A follower sees every entry, the last one at the
-//! latest once there is a later one. It would miss what is removed before it comes to it, so the writer removes only
-//! what was read.
+//! Each replica has its own node and directory. A follower sees every entry, although the last one may become
+//! visible only after a later one is written. It would miss entries that are truncated before it reaches
+//! them, so the writer truncates only entries that have been read.
 //!
 //! ```text
 //! cargo run --release --example replicated_log
@@ -16,7 +16,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use libprocess::Node;
 use mesos_log::{Log, Network, Options, Reader, Writer};
 
-/// So many entries are written.
+/// The number of entries to write.
 const ENTRIES: u64 = 500;
 
 #[tokio::main]
@@ -29,16 +29,16 @@ async fn main() -> Result<(), Box<dyn Error>> {
     let unread = AtomicU64::new(1);
     let reader = machines[1].1.reader();
     let ((), rounds) = tokio::try_join!(write(&writer, &unread), follow(&reader, &unread))?;
-    println!("{ENTRIES} entries written by one machine, undisturbed");
+    println!("{ENTRIES} entries written by one replica without interruption");
     let begin = reader.beginning().await?;
-    println!("all of them read by another in {rounds} rounds; its log begins at {begin} now");
+    println!("all entries read by another replica in {rounds} rounds; its log now begins at {begin}");
     for (node, _) in machines {
         node.shutdown().await;
     }
     Ok(())
 }
 
-/// Starts three replicas and tells each of the others.
+/// Starts three replicas and adds them to one network.
 async fn start(directory: &Path) -> Result<Vec<(Node, Log)>, Box<dyn Error>> {
     let network = Network::default();
     let mut machines = Vec::new();
@@ -62,16 +62,16 @@ async fn write(writer: &Writer, unread: &AtomicU64) -> Result<(), Box<dyn Error>
             writer.truncate(unread.load(Ordering::Relaxed)).await?.ok_or("another writer has started")?;
         }
     }
-    // The follower sees the last entry once there is something behind it.
+    // The follower sees the last entry once another entry follows it.
     writer.append("end").await?.ok_or("another writer has started")?;
     Ok(())
 }
 
-/// Reads all entries; says in how many rounds.
+/// Reads all entries and returns the number of rounds that took.
 async fn follow(reader: &Reader, unread: &AtomicU64) -> Result<u64, Box<dyn Error>> {
     let (mut seen, mut rounds) = (0, 0);
     while seen < ENTRIES {
-        // It fails as long as there is nothing to read.
+        // Catching up fails until there is something to read.
         let Ok(end) = reader.catchup().await else { continue };
         let next = unread.load(Ordering::Relaxed);
         if next > end {
@@ -79,7 +79,7 @@ async fn follow(reader: &Reader, unread: &AtomicU64) -> Result<u64, Box<dyn Erro
         }
         for entry in reader.read(next, end).await? {
             seen += 1;
-            assert_eq!(entry.data, seen.to_string(), "each entry comes once, and in its turn");
+            assert_eq!(entry.data, seen.to_string(), "entries are read once and in order");
         }
         unread.store(end + 1, Ordering::Relaxed);
         rounds += 1;

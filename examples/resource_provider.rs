@@ -1,5 +1,5 @@
-//! A resource provider: licenses of a program that an agent's machine has, and that tasks use like cpus. A cluster is made for
-//! it, and a framework that sees them in an offer.
+//! A resource provider for software licenses on an agent, which tasks consume like CPUs. The program starts a
+//! local cluster and a framework that receives the licenses in an offer.
 //!
 //! ```text
 //! cargo run --example resource_provider
@@ -30,7 +30,7 @@ struct Licenses {
 }
 
 impl Licenses {
-    /// Says what there is, in another version each time.
+    /// Reports the provider's resources with a new resource version.
     fn tell(&mut self, driver: &Driver<Self>) {
         let licenses = Resource {
             provider_id: self.id.clone(),
@@ -56,10 +56,10 @@ impl Provider for Licenses {
         self.tell(driver);
     }
 
-    /// Licenses cannot be turned into anything else, or reserved.
+    /// Fails every operation: licenses cannot be converted or reserved.
     fn apply(&mut self, driver: &Driver<Self>, operation: ApplyOperation) {
         refuse(driver, operation.operation_uuid, OperationState::OperationFailed);
-        // Master and agent take a reservation for made until they hear otherwise.
+        // The master and the agent apply a reservation speculatively, so report the actual state to undo it.
         self.tell(driver);
     }
 
@@ -69,7 +69,7 @@ impl Provider for Licenses {
         }
     }
 
-    /// Nothing is kept that could be forgotten now.
+    /// This provider stores no operation status, so there is nothing to clean up.
     fn acknowledged(&mut self, _: &Driver<Self>, _: AcknowledgeOperationStatus) {}
 }
 
@@ -101,7 +101,7 @@ impl Scheduler for Framework {
 }
 
 fn main() -> ExitCode {
-    // The program holds the cluster, so it is its helper, too.
+    // The in-process cluster re-executes this program to run its helpers.
     if let Some(code) = mesos_local::helpers::dispatch() {
         return code;
     }

@@ -1,5 +1,5 @@
-//! An actor: closures run on its state one at a time, so it needs no lock; a timer ticks on the clock
-//! of its node; and a route shows its state over HTTP.
+//! A minimal actor. Closures in its mailbox run on its state one at a time, so it needs no lock. It also has
+//! a timer on the node's clock and an HTTP route that exposes its state.
 //!
 //! ```text
 //! cargo run --example counter
@@ -11,7 +11,7 @@ use std::time::Duration;
 use libprocess::http::{Client, HeaderMap, Method, Request, Response};
 use libprocess::{Clock, Context, Node, Process, Time};
 
-/// Counts, on its own once a minute and whenever it is told to.
+/// A counter that increments once a minute and on request.
 #[derive(Default)]
 struct Counter {
     count: u64,
@@ -21,7 +21,7 @@ impl Process for Counter {
     const ID_PREFIX: &'static str = "counter";
 
     fn initialize(&mut self, cx: &mut Context<Self>) {
-        cx.route("count", "How far the counter is.", |counter, _cx, _request: Request| {
+        cx.route("count", "Returns the current count.", |counter, _cx, _request: Request| {
             Response::text(counter.count.to_string())
         });
         Self::tick_later(cx);
@@ -29,7 +29,7 @@ impl Process for Counter {
 }
 
 impl Counter {
-    /// A delay happens once: each tick asks for the next one.
+    /// Schedules the next tick. A delay fires only once, so each tick schedules its successor.
     fn tick_later(cx: &mut Context<Self>) {
         cx.delay(Duration::from_secs(60), |counter, cx| {
             counter.count += 1;
@@ -40,14 +40,15 @@ impl Counter {
 
 #[tokio::main]
 async fn main() -> Result<(), Box<dyn Error>> {
-    // A clock that stands still until it is told to go on: an hour passes in no time.
+    // A paused clock moves only when it is advanced, so an hour passes instantly.
     let clock = Clock::paused(Time::EPOCH);
     let node = Node::builder().clock(clock.clone()).start().await?;
     let counter = node.spawn_as("counter", Counter::default())?;
 
-    // Telling does not wait; asking waits for the answer, which comes after all that was told before.
+    // `tell` is fire-and-forget. `ask` returns a future for the reply, which reflects every message sent
+    // before it.
     counter.tell(|counter, _cx| counter.count += 100);
-    println!("told:     {}", counter.ask(|counter, _cx| counter.count).await?);
+    println!("tell:     {}", counter.ask(|counter, _cx| counter.count).await?);
 
     clock.advance(Duration::from_secs(3600)).await;
     println!("an hour:  {}", counter.ask(|counter, _cx| counter.count).await?);

@@ -1,5 +1,6 @@
-//! A gRPC service that an actor answers, and an actor that calls it. The messages are written by hand here, so that
-//! the program is one file; mostly they are generated, and so is the service (tonic-build and protox).
+//! A gRPC service backed by an actor, and an actor that calls it. The example uses the standard health
+//! service so that it fits in one file; you would normally generate messages and services with tonic-build
+//! and protox.
 //!
 //! ```text
 //! cargo run --example grpc_service
@@ -15,14 +16,14 @@ use tonic_health::pb::health_check_response::ServingStatus;
 use tonic_health::pb::health_server::{Health, HealthServer};
 use tonic_health::pb::{HealthCheckRequest, HealthCheckResponse};
 
-/// Knows which parts of a machine are well: the state behind the service.
+/// The state behind the service: the health of each part of a machine.
 struct Machine {
     parts: BTreeMap<String, bool>,
 }
 
 impl Process for Machine {}
 
-/// What tonic calls, from any thread. It holds a handle on the actor and no state, so it needs no lock.
+/// The tonic service, called from any thread. It holds only a handle to the actor, so it needs no lock.
 struct Service(Pid<Machine>);
 
 #[tonic::async_trait]
@@ -37,7 +38,7 @@ impl Health for Service {
         let status = ask(&self.0, move |machine, _cx| match machine.parts.get(&part) {
             Some(true) => Ok(ServingStatus::Serving),
             Some(false) => Ok(ServingStatus::NotServing),
-            None => Err(Status::not_found(format!("there is no '{part}'"))),
+            None => Err(Status::not_found(format!("unknown part '{part}'"))),
         });
         Ok(tonic::Response::new(HealthCheckResponse { status: status.await?.into() }))
     }
@@ -46,11 +47,11 @@ impl Health for Service {
         &self,
         _request: tonic::Request<HealthCheckRequest>,
     ) -> Result<tonic::Response<Self::WatchStream>, Status> {
-        Err(Status::unimplemented("nothing is watched"))
+        Err(Status::unimplemented("watch is not supported"))
     }
 }
 
-/// Asks the service about one part after the other.
+/// A client actor that checks the health of each part.
 struct Doctor {
     runtime: Runtime,
     channel: Channel,
@@ -60,7 +61,7 @@ impl Process for Doctor {}
 
 impl Doctor {
     fn examine(&mut self, _cx: &mut Context<Self>, part: &str) -> Future<CallResult<bool>> {
-        // The deadline runs on the clock of the node; discarding the future would cancel the call.
+        // The deadline is measured on the node's clock. Discarding the future cancels the call.
         let options = CallOptions::default().deadline(Duration::from_secs(5));
         self.runtime.healthy(&self.channel, part, options)
     }
@@ -78,14 +79,14 @@ async fn main() -> Result<(), Box<dyn Error>> {
     let (runtime, channel) = (Runtime::new(&node), Channel::new(&format!("http://{address}"))?);
     let doctor = node.spawn(Doctor { runtime: runtime.clone(), channel });
     for part in ["engine", "radio", "wings"] {
-        // A status that is not OK is an answer like any other.
+        // A non-OK status is a normal result, not a failure of the future.
         match doctor.ask_future(move |doctor, cx| doctor.examine(cx, part)).await? {
-            Ok(well) => println!("{part}: {}", if well { "well" } else { "not well" }),
+            Ok(healthy) => println!("{part}: {}", if healthy { "healthy" } else { "unhealthy" }),
             Err(status) => println!("{part}: {:?}, {}", status.code(), status.message()),
         }
     }
 
-    // The end in its order: no new calls, the end of those under way, then the server.
+    // Graceful shutdown: reject new calls, wait for calls in flight, then stop the server.
     runtime.terminate();
     runtime.wait().await?;
     server.shutdown().await;

@@ -1,5 +1,5 @@
-//! HTTP on an actor: a route with a parameter, a body that is read as it comes, events for browsers, and the
-//! files of a directory. The program is its own client; while it runs, `curl` and a browser work as well.
+//! An HTTP server on an actor: path parameters, a streaming request body, server-sent events and static
+//! files. The program acts as its own client; `curl` or a browser also works while it runs.
 //!
 //! ```text
 //! cargo run --example http_server
@@ -14,7 +14,7 @@ use libprocess::http::{
 };
 use libprocess::{Context, Node, Pid, Process};
 
-/// Notes by their names, and who wants to hear of new ones.
+/// Notes by name, and the subscribers to notify of new ones.
 #[derive(Default)]
 struct Notes {
     notes: BTreeMap<String, String>,
@@ -23,14 +23,15 @@ struct Notes {
 
 impl Process for Notes {
     fn initialize(&mut self, cx: &mut Context<Self>) {
-        // GET /notes/note/milk. The handler has the state at hand, like every closure of an actor.
-        cx.route("note/{name}", "One note.", |notes, _cx, request: Request| {
+        // GET /notes/note/milk. Like any closure run on an actor, the handler has access to the actor's
+        // state.
+        cx.route("note/{name}", "Returns one note.", |notes, _cx, request: Request| {
             let name = request.params.get("name").unwrap_or_default();
             notes.notes.get(name).map_or_else(Response::not_found, |note| Response::text(note.as_str()))
         });
 
-        // POST /notes/write/milk. The body is as long as the bound says and need not be in memory as a whole; the
-        // actor goes on with other things while it comes.
+        // POST /notes/write/milk. The body is streamed up to the size limit instead of being buffered, and
+        // the actor handles other messages while it arrives.
         let write = Route::new("write/{name}").help("Writes a note.").stream_body().body_bytes_max(1 << 20);
         cx.route_with(write, |_notes, cx, request: Request| {
             let (notes, name) = (cx.pid(), request.params.get("name").unwrap_or_default().to_owned());
@@ -39,7 +40,7 @@ impl Process for Notes {
         });
 
         // GET /notes/watch, with `new EventSource("/notes/watch")` in a browser.
-        cx.route("watch", "Each new note, as server-sent events.", |notes, _cx, _request| {
+        cx.route("watch", "Streams new notes as server-sent events.", |notes, _cx, _request| {
             let (watcher, response) = events(64 << 10);
             notes.watchers.push(watcher);
             response
@@ -55,7 +56,7 @@ impl Notes {
     }
 }
 
-/// Reads a body piece by piece, and gives the actor what is in it.
+/// Reads the body chunk by chunk and sends the note to the actor.
 async fn receive(notes: Pid<Notes>, name: String, mut body: BodyReader) -> Response {
     let mut note = Vec::new();
     while let Some(piece) = body.read().await {
@@ -64,17 +65,19 @@ async fn receive(notes: Pid<Notes>, name: String, mut body: BodyReader) -> Respo
             Err(error) => return Response::bad_request(error.to_string()),
         }
     }
-    let Ok(note) = String::from_utf8(note) else { return Response::bad_request("expecting text") };
+    let Ok(note) = String::from_utf8(note) else {
+        return Response::bad_request("the body must be UTF-8 text");
+    };
     notes.tell(move |notes, _cx| notes.add(name, note));
     Response::accepted()
 }
 
-/// Answers with files, on the task of the connection: no actor has to do anything for it.
+/// Serves static files on the connection's task, bypassing the actor's mailbox.
 struct Pages(std::path::PathBuf);
 
 impl Process for Pages {
     fn initialize(&mut self, cx: &mut Context<Self>) {
-        let app = Route::new("app").directory().help("The pages for the browser.");
+        let app = Route::new("app").directory().help("Serves the web app.");
         cx.serve_with(app, files("app", &self.0));
     }
 }
@@ -98,7 +101,7 @@ async fn main() -> Result<(), Box<dyn Error>> {
         };
     let mut watch = ask(Method::GET, "/notes/watch", "").await?;
     ask(Method::POST, "/notes/write/milk", "two bottles").await?;
-    let event = watch.chunk().await.ok_or("the stream has ended")??;
+    let event = watch.chunk().await.ok_or("the event stream closed")??;
     println!("{}", String::from_utf8_lossy(&event).trim_end());
     for path in ["/notes/note/milk", "/notes/note/honey", "/pages/app/", "/pages/app/../secret"] {
         println!("{}", String::from_utf8_lossy(&ask(Method::GET, path, "").await?.bytes(1024).await?));

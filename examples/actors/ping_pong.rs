@@ -1,6 +1,6 @@
-//! Two nodes, as if on two machines: messages there and back, and the news that the other is gone.
+//! Remote actors: two nodes exchange messages as if on two machines, and a link reports when the peer exits.
 //!
-//! Actors on one node are handed closures; between nodes travel messages, which have a name and bytes.
+//! Actors on the same node receive closures. Between nodes, a message is a name and a byte payload.
 //!
 //! ```text
 //! cargo run --example ping_pong
@@ -10,19 +10,19 @@ use std::error::Error;
 
 use libprocess::{Context, Node, Process, Promise, Upid};
 
-/// Answers each `ping` with a `pong` to whoever sent it.
+/// Replies to each `ping` with a `pong`.
 struct Ponger;
 
 impl Process for Ponger {
     const ID_PREFIX: &'static str = "ponger";
 
     fn initialize(&mut self, cx: &mut Context<Self>) {
-        // The answer goes to whoever asked, wherever that is.
+        // The reply goes to the sender, whether it is local or remote.
         cx.install_raw("ping", |_ponger, cx, from, body| cx.send_raw(from, "pong", body.to_vec()));
     }
 }
 
-/// Sends pings until it has had enough pongs, and waits for the end of the other one.
+/// Sends pings until it has received `ENOUGH` pongs, then waits for its peer to exit.
 struct Pinger {
     ponger: Upid,
     pongs: u32,
@@ -36,7 +36,7 @@ impl Process for Pinger {
     const ID_PREFIX: &'static str = "pinger";
 
     fn initialize(&mut self, cx: &mut Context<Self>) {
-        // Linked, all messages to the other node travel over one connection, in order.
+        // While linked, all messages to the other node use one connection and arrive in order.
         let ponger = self.ponger.clone();
         cx.link(&ponger);
         cx.install_raw("pong", |pinger, cx, _from, _body| pinger.pong(cx));
@@ -44,7 +44,7 @@ impl Process for Pinger {
     }
 
     fn exited(&mut self, _cx: &mut Context<Self>, pid: &Upid) {
-        println!("{pid} is gone");
+        println!("{pid} exited");
         if let Some(alone) = self.alone.take() {
             alone.set(());
         }
@@ -66,7 +66,7 @@ impl Pinger {
 async fn main() -> Result<(), Box<dyn Error>> {
     let (here, there) = (Node::builder().start().await?, Node::builder().start().await?);
     let ponger = there.spawn(Ponger);
-    // What the actor will tell us: that it has had enough, and that the other one is gone.
+    // The actor completes these promises when it has received all pongs and when its peer exits.
     let (enough, alone) = (Promise::new(), Promise::new());
     let (pongs, end) = (enough.future(), alone.future());
     here.spawn(Pinger { ponger: ponger.upid().clone(), pongs: 0, enough: Some(enough), alone: Some(alone) });

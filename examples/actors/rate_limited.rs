@@ -1,5 +1,5 @@
-//! Who may ask how often: each caller is held to a rate of its own, what is more waits, and what would make too
-//! many wait is refused. The program is its own clients, one of which tries again with growing waits.
+//! Per-client rate limiting: requests over the rate are queued, and are rejected once the queue is full. The
+//! program acts as its own clients, one of which retries with exponential backoff.
 //!
 //! ```text
 //! cargo run --example rate_limited
@@ -12,17 +12,17 @@ use libprocess::http::{Client, HeaderMap, Method, Reply, Request, Response, Stat
 use libprocess::sync::{Limit, Limiter, Rate, RateLimiter};
 use libprocess::{Context, Node, Process, collect};
 
-/// Answers with the time of day, but not too often.
+/// Serves the current time, subject to a rate limit.
 struct Oracle {
     limiter: Limiter<&'static str>,
 }
 
 impl Process for Oracle {
     fn initialize(&mut self, cx: &mut Context<Self>) {
-        cx.route("time", "What time it is.", |oracle, cx, request: Request| {
+        cx.route("time", "Returns the current time.", |oracle, cx, request: Request| {
             let who = request.query.get("who").unwrap_or("anybody").to_owned();
             match oracle.limiter.acquire(who.as_str()) {
-                // The answer waits for its turn; the actor does not.
+                // The response is delayed until a permit is available; the actor is not blocked.
                 Ok(turn) => {
                     let clock = cx.node().clock().clone();
                     Reply::later(async move {
@@ -46,7 +46,7 @@ async fn main() -> Result<(), Box<dyn Error>> {
     let limiter = Limiter::new(clock.clone())
         .exempt("operator")
         .limit("batch", limit)
-        // All others share one limit, and nobody waits for it.
+        // All other clients share one limit, with no queue.
         .others(limit.waiting_max(0));
     node.spawn_as("oracle", Oracle { limiter })?;
 
@@ -62,14 +62,14 @@ async fn main() -> Result<(), Box<dyn Error>> {
         ask(who).await?;
     }
 
-    // Who is refused tries again later, and waits longer each time.
+    // A rejected client retries with exponential backoff.
     let mut wait = Duration::from_millis(20);
     while ask("someone-else").await? != StatusCode::OK {
         clock.sleep(wait).await?;
         wait *= 2;
     }
 
-    // The same for what a program itself begins: some at once, and then no more than so many in a time.
+    // Outgoing work can be rate limited too: an initial burst, then a steady rate.
     let pace = RateLimiter::with_burst(clock, Rate::new(50, Duration::from_secs(1)), 3);
     collect((1..=5).map(|turn| pace.acquire().then(move |()| println!("turn {turn}")))).await?;
     node.shutdown().await;

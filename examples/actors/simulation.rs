@@ -1,7 +1,7 @@
-//! A test of actors that looks for the order of things in which they go wrong: a server leases something
-//! to one client at a time, the network fails, and clocks run a little fast or slow. A client that
-//! trusts its own clock for the whole lease may still hold it when the server has given it to the next one;
-//! one that gives it back a little early does not.
+//! Deterministic simulation testing: searches for a schedule that breaks an invariant. A server grants a
+//! lease to one client at a time while the network partitions and clocks drift. A client that trusts its own
+//! clock for the full lease may still hold it after the server has granted it to another; a client that
+//! releases it slightly early is safe.
 //!
 //! ```text
 //! cargo run --example simulation
@@ -16,7 +16,7 @@ use libprocess_test::{Simulation, Skew, check, find};
 
 const LEASE: Duration = Duration::from_secs(10);
 
-/// Leases to one client at a time, by its own clock.
+/// Grants the lease to one client at a time, timed by its own clock.
 #[derive(Default)]
 struct Server {
     leased_until: Time,
@@ -33,15 +33,15 @@ impl Process for Server {
     }
 }
 
-/// Who holds the lease: the test sees all of them at once.
+/// The clients that hold the lease, shared so that the test has a global view.
 type Holders = Arc<Mutex<BTreeSet<String>>>;
 
-/// Asks again and again, and holds the lease from when it is told until that long after it asked.
+/// Requests the lease repeatedly. It holds a granted lease until `LEASE` after it sent the request.
 struct Client {
     server: Upid,
     me: String,
     holders: Holders,
-    /// How much earlier than it must the client gives the lease back.
+    /// How long before expiry the client releases the lease.
     margin: Duration,
     asked: u8,
     asked_at: Time,
@@ -75,7 +75,7 @@ impl Client {
     }
 }
 
-/// Five minutes of a server and three clients, while the network comes and goes.
+/// Simulates a server and three clients for five minutes, with random network partitions.
 fn five_minutes(sim: &mut Simulation, margin: Duration) {
     let holders = Holders::default();
     let server = sim.node("server", |boot| drop(boot.node.spawn_as("server", Server::default())));
@@ -93,7 +93,7 @@ fn five_minutes(sim: &mut Simulation, margin: Duration) {
             };
             boot.node.spawn(client);
         });
-        // By a thousandth fast at most, or slow.
+        // Up to 0.1% fast or slow.
         let drift_ppm = i32::try_from(sim.draw(0..2001)).map_or(0, |ppm| ppm - 1000);
         sim.set_skew(client, Skew { ahead_nanos: 0, drift_ppm });
         sim.start(client);
@@ -110,18 +110,19 @@ fn five_minutes(sim: &mut Simulation, margin: Duration) {
 }
 
 fn main() {
-    // All is well with a margin: 100 seeds, more than eight hours.
+    // With a safety margin the invariant holds for 100 seeds, more than eight hours of simulated time.
     check(0..100, |sim| five_minutes(sim, Duration::from_millis(50)));
-    println!("no two clients hold the lease at once, if they give it back 50 ms early");
+    println!("no two clients hold the lease at once if they release it 50 ms early");
 
-    // Without one there is a seed with which it goes wrong, and it does so each time.
+    // Without a margin some seed violates the invariant, and that seed reproduces the failure every time.
     let found = find(0..100, |sim| five_minutes(sim, Duration::ZERO));
-    let found = found.expect("somebody's clock is slow");
-    println!("without that: seed {}: {}", found.seed(), found.message());
-    let again = find([found.seed()], |sim| five_minutes(sim, Duration::ZERO)).expect("the seed says it all");
+    let found = found.expect("a slow clock should violate the invariant");
+    println!("without a margin: seed {}: {}", found.seed(), found.message());
+    let again = find([found.seed()], |sim| five_minutes(sim, Duration::ZERO))
+        .expect("the seed should reproduce the failure");
     assert_eq!(found.trace().as_str(), again.trace().as_str());
     println!(
-        "the same {} lines of trace again; the last of them:\n{}",
+        "the replay produced the same {} trace lines, ending with:\n{}",
         again.trace().lines(),
         again.trace().tail(5)
     );

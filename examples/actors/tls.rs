@@ -1,5 +1,5 @@
-//! Two nodes that trust one authority: what passes between them is encrypted, and both show who they are. A third
-//! party without a certificate gets no answer.
+//! Mutual TLS between two nodes that trust the same certificate authority: traffic is encrypted and both
+//! sides authenticate. A client without a certificate is rejected.
 //!
 //! ```text
 //! cargo run --example tls
@@ -18,13 +18,13 @@ use openssl::pkey::{PKey, Private};
 use openssl::x509::extension::{BasicConstraints, SubjectAlternativeName};
 use openssl::x509::{X509, X509NameBuilder};
 
-/// Answers a message with a message, and a request with a text.
+/// Echoes messages and serves a greeting over HTTP.
 struct Echo;
 
 impl Process for Echo {
     fn initialize(&mut self, cx: &mut Context<Self>) {
         cx.install_raw("say", |_echo, cx, from, body| cx.send_raw(from, "said", body.to_vec()));
-        cx.route("hello", "Says hello.", |_echo, _cx, _request| Response::text("hello over TLS"));
+        cx.route("hello", "Returns a greeting.", |_echo, _cx, _request| Response::text("hello over TLS"));
     }
 }
 
@@ -44,8 +44,8 @@ impl Process for Caller {
     }
 }
 
-/// A certificate for 127.0.0.1 and its key, in PEM files; signed by itself, it is its own authority. Real ones come
-/// from the authority of an organization.
+/// Writes a self-signed certificate for 127.0.0.1 and its key as PEM files. The certificate is its own CA; in
+/// production, use certificates issued by your organization's CA.
 fn certificate(directory: &Path) -> Result<(PathBuf, PathBuf), Box<dyn Error>> {
     let key = PKey::ec_gen("prime256v1")?;
     let (certificate, key_file) = (directory.join("cert.pem"), directory.join("key.pem"));
@@ -76,7 +76,7 @@ fn sign(key: &PKey<Private>) -> Result<X509, ErrorStack> {
 async fn main() -> Result<(), Box<dyn Error>> {
     let directory = tempfile::tempdir()?;
     let (certificate, key) = certificate(directory.path())?;
-    // A program would take these from LIBPROCESS_SSL_* variables: `Settings::from_environment`.
+    // A real program would read these from the LIBPROCESS_SSL_* variables with `Settings::from_environment`.
     let mut settings = Settings::default();
     (settings.cert_file, settings.key_file) = (Some(certificate.clone()), Some(key));
     settings.ca_file = Some(certificate);
@@ -98,7 +98,7 @@ async fn main() -> Result<(), Box<dyn Error>> {
     let answer = get(Client::builder().tls(&tls).build()).await?;
     println!("{}", String::from_utf8_lossy(&answer));
     match get(Client::builder().trust_anyone().build()).await {
-        Ok(_) => return Err("somebody without a certificate was answered".into()),
+        Ok(_) => return Err("a client without a certificate was accepted".into()),
         Err(error) => println!("without a certificate: {error}"),
     }
 

@@ -1,8 +1,8 @@
-//! Following a message: what was done because of what, across actors and two machines.
+//! Distributed tracing: follows one request across actors on two nodes.
 //!
-//! A guest orders from the waiter, whose node is one machine; the kitchen with its oven is another. A subscriber takes
-//! note of the spans in which the messages are handled, and at the end prints which was sent in the handler of which. A
-//! real program gives them to OpenTelemetry or a log instead, and says `RUST_LOG=libprocess::message=trace`.
+//! A guest places an order with the waiter on one node; the kitchen and its oven are on another. A `tracing`
+//! layer records the span of each handled message, and the program prints the spans as a tree. A real program
+//! would export them to OpenTelemetry or a log, and set `RUST_LOG=libprocess::message=trace`.
 //!
 //! ```text
 //! cargo run --example trace
@@ -22,14 +22,14 @@ use tracing_subscriber::filter::Targets;
 use tracing_subscriber::layer::{self, Layer, SubscriberExt};
 use tracing_subscriber::util::SubscriberInitExt;
 
-/// Bakes, and knows nothing of machines.
+/// A local actor that is unaware of other nodes.
 struct Oven;
 
 impl Process for Oven {
     const ID_PREFIX: &'static str = "oven";
 }
 
-/// Has the oven bake what is ordered, and serves it to who ordered it.
+/// Passes each order to the oven and sends the dish back to the sender.
 struct Kitchen {
     oven: Pid<Oven>,
 }
@@ -46,7 +46,7 @@ impl Process for Kitchen {
     }
 }
 
-/// Passes orders on, and brings what is served.
+/// Forwards orders to the kitchen and delivers the dishes.
 struct Waiter {
     kitchen: Upid,
     guest: Option<Promise<String>>,
@@ -91,7 +91,7 @@ impl Fields {
     }
 }
 
-/// Takes note of the spans of messages. Between machines only their ids say what belongs together.
+/// A layer that records message spans. Across machines, spans are related only by their IDs.
 #[derive(Clone, Default)]
 struct Notes(Arc<Mutex<Vec<Fields>>>);
 
@@ -103,7 +103,7 @@ impl<S: tracing::Subscriber> Layer<S> for Notes {
     }
 }
 
-/// Prints what was handled because of the span with this id, each below what it was sent in.
+/// Prints the descendants of the span `parent_id`, each indented under its parent.
 fn print(notes: &[Fields], parent_id: &str, depth: usize) {
     for noted in notes.iter().filter(|noted| noted.get("parent_id") == parent_id) {
         let (kind, name, pid) = (noted.get("kind"), noted.get("name"), noted.get("pid"));
@@ -123,7 +123,7 @@ async fn main() -> Result<(), Box<dyn Error>> {
     let kitchen = there.spawn_as("kitchen", Kitchen { oven: there.spawn(Oven) })?;
     let waiter = here.spawn(Waiter { kitchen: kitchen.upid().clone(), guest: None });
 
-    // The context may come from somewhere else, such as the header `traceparent` of a request.
+    // The context could also come from outside, such as a request's `traceparent` header.
     let guest = TraceContext::root();
     let (promise, dish) = Promise::pair();
     guest.scope(|| waiter.tell(move |waiter, cx| waiter.order(cx, "pie", promise)));

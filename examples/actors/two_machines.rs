@@ -1,11 +1,11 @@
-//! What holds between two machines: messages from one process to another come in their order and at most once; a
-//! link tells of the end of a connection, once for each time that it is set; and setting it anew connects anew.
+//! Delivery guarantees between machines. Messages from one actor to another arrive in order and at most once.
+//! Each link produces one `exited` notification when the connection breaks, and linking again reconnects.
 //!
-//! Each side sends numbered messages, and counts what comes, what is missing and how often the link broke.
+//! Each side sends numbered messages and counts received messages, lost messages and broken links.
 //!
 //! ```text
-//! cargo run --example two_machines                                      # both in one program
-//! cargo run --example two_machines -- 10.0.0.1:7000 10.0.0.2:7000 500000  # one of them, until Ctrl-C
+//! cargo run --example two_machines                                      # both peers in one process
+//! cargo run --example two_machines -- 10.0.0.1:7000 10.0.0.2:7000 500000  # one peer, until Ctrl-C
 //! curl http://10.0.0.1:7000/peer/counts
 //! ```
 
@@ -18,20 +18,20 @@ use bytes::Bytes;
 use libprocess::http::Response;
 use libprocess::{Context, Node, Pid, Process, Promise, Upid};
 
-/// So many messages are sent at a time, and so long lies between them.
+/// The number of messages per batch; `BATCH_INTERVAL` separates the batches.
 const BATCH: u64 = 200;
 const PACE: Duration = Duration::from_millis(20);
 
-/// How long to wait before connecting anew.
+/// The delay before reconnecting.
 const RELINK: Duration = Duration::from_millis(100);
 
 struct Peer {
     other: Upid,
-    /// How many are to be sent.
+    /// The number of messages to send.
     total: u64,
     linked: bool,
     counts: Counts,
-    /// Kept when all has been sent and the other side has said that it has, too.
+    /// Completed once both sides have finished sending.
     complete: Option<Promise<()>>,
 }
 
@@ -39,14 +39,14 @@ struct Peer {
 struct Counts {
     sent: u64,
     received: u64,
-    /// The highest number that came.
+    /// The highest number received.
     last: u64,
     lost: u64,
-    /// Came later than one with a higher number, or twice. There are none.
+    /// Messages that arrived out of order or twice. Always zero.
     disordered: u64,
     links: u64,
     exits: u64,
-    /// Exits without a link. There are none.
+    /// `exited` notifications without a link. Always zero.
     unpromised: u64,
     ended: bool,
 }
@@ -55,7 +55,7 @@ impl Process for Peer {
     fn initialize(&mut self, cx: &mut Context<Self>) {
         cx.install_raw("number", |peer, _cx, _from, body| peer.take(number(body)));
         cx.install_raw("end", |peer, _cx, _from, body| peer.end(number(body)));
-        cx.route("counts", "What came and what did not, as JSON.", |peer, _cx, _request| {
+        cx.route("counts", "Returns the message and link counters as JSON.", |peer, _cx, _request| {
             Response::json(peer.counts.to_string())
         });
         self.link(cx);
@@ -77,7 +77,8 @@ impl Peer {
         cx.link(&self.other);
     }
 
-    /// Sends some, and the rest later: what cannot be sent fast enough waits in memory.
+    /// Sends one batch and schedules the next, because messages sent faster than the network allows queue up
+    /// in memory.
     fn send(&mut self, cx: &mut Context<Self>) {
         let until = self.total.min(self.counts.sent + BATCH);
         for number in self.counts.sent + 1..=until {
@@ -85,7 +86,7 @@ impl Peer {
         }
         self.counts.sent = until;
         if until == self.total {
-            // Again and again: this one may be lost like any other.
+            // Sent repeatedly, because it can be lost like any other message.
             cx.send_raw(&self.other, "end", until.to_string().into_bytes());
         }
         self.check();
@@ -135,7 +136,7 @@ impl fmt::Display for Counts {
     }
 }
 
-/// Starts one side on a node of its own.
+/// Spawns one peer on `node`.
 fn start(
     node: &Node,
     other: SocketAddr,
@@ -151,7 +152,7 @@ async fn report(peer: Pid<Peer>) -> Result<(), Box<dyn Error>> {
     let counts = peer.ask(|peer, _cx| peer.counts.clone()).await?;
     println!("{}: {counts}", peer.upid());
     let kept = counts.disordered == 0 && counts.unpromised == 0;
-    if kept { Ok(()) } else { Err("a promise was broken".into()) }
+    if kept { Ok(()) } else { Err("a delivery guarantee was violated".into()) }
 }
 
 #[tokio::main]

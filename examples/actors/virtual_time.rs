@@ -1,5 +1,5 @@
-//! How to test an actor that waits: on a clock that stands still until it is told to go on, a week takes a moment,
-//! nothing sleeps, and what happens is the same each time.
+//! Testing timers and timeouts with virtual time. On a paused clock a week passes instantly, nothing sleeps,
+//! and every run is deterministic.
 //!
 //! ```text
 //! cargo run --example virtual_time
@@ -11,7 +11,7 @@ use std::time::Duration;
 
 use libprocess::{Clock, Context, Node, Pid, Process, Time, Timer};
 
-/// Locks itself when it was not touched for a while, and says so once a day from then on.
+/// A screen that locks after an idle timeout, then issues a reminder once a day.
 struct Screen {
     idle_max: Duration,
     locks: Option<Timer>,
@@ -32,7 +32,7 @@ impl Screen {
         Self { idle_max, locks: None, locked_at: None, reminders: 0 }
     }
 
-    /// Begins to wait anew.
+    /// Restarts the idle timer.
     fn touch(&mut self, cx: &mut Context<Self>) {
         if let Some(timer) = self.locks.take() {
             timer.cancel();
@@ -54,12 +54,12 @@ impl Screen {
     }
 }
 
-/// A screen, and the clock that it lives by.
+/// Starts a screen on a node with a paused clock.
 async fn screen() -> Result<(Clock, Node, Pid<Screen>), Box<dyn Error>> {
     let clock = Clock::paused(Time::EPOCH);
     let node = Node::builder().clock(clock.clone()).start().await?;
     let screen = node.spawn(Screen::new(Duration::from_secs(300)));
-    // Nothing is left to do: the timer is set. Without this, time could go on before it is.
+    // Wait until the actor is idle. Otherwise the clock could advance before the timer is set.
     clock.settle().await;
     Ok((clock, node, screen))
 }
@@ -77,7 +77,7 @@ async fn main() -> Result<(), Box<dyn Error>> {
     println!("touched, 299 s:   {:?}", ask().await?);
     clock.advance(Duration::from_secs(1)).await;
     println!("one second more:  {:?}", ask().await?);
-    // All that is due on the way happens on the way, in its order.
+    // Every timer that falls due during the advance fires, in order.
     clock.advance(7 * DAY).await;
     println!("a week later:     {:?}", ask().await?);
 
@@ -90,7 +90,7 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn touched_screen_stays_open() {
+    async fn touched_screen_stays_unlocked() {
         let (clock, node, screen) = screen().await.unwrap();
         for _ in 0..100 {
             clock.advance(Duration::from_secs(299)).await;

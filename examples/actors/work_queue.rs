@@ -1,5 +1,4 @@
-//! Futures that actors give: several answers as one, the first of several, one that is too late, and work that
-//! stops since nobody wants its result any more.
+//! Composing actor futures: joining several (`collect`), racing them (`select`), timeouts and cancellation.
 //!
 //! ```text
 //! cargo run --example work_queue
@@ -11,7 +10,7 @@ use std::time::Duration;
 
 use libprocess::{Clock, Context, Future, Node, Pid, Process, Promise, Time, collect, select};
 
-/// Hands jobs to workers, one each at a time; what comes while all of them work waits.
+/// Assigns one job at a time to each worker, and queues jobs while all workers are busy.
 struct Dispatcher {
     idle: Vec<Pid<Worker>>,
     waiting: VecDeque<(u32, Promise<String>)>,
@@ -20,7 +19,7 @@ struct Dispatcher {
 impl Process for Dispatcher {}
 
 impl Dispatcher {
-    /// The result is not there when this returns: what it returns is the promise of it.
+    /// Queues a job and immediately returns a future for its result.
     fn submit(&mut self, cx: &mut Context<Self>, job: u32) -> Future<String> {
         let (promise, result) = Promise::pair();
         self.waiting.push_back((job, promise));
@@ -31,12 +30,12 @@ impl Dispatcher {
     fn assign(&mut self, cx: &mut Context<Self>) {
         while let Some((job, promise)) = self.waiting.pop_front() {
             if !promise.is_wanted() {
-                println!("job {job}: nobody waits for it any more");
+                println!("job {job}: canceled");
                 promise.discard();
                 continue;
             }
             let Some(worker) = self.idle.pop() else { return self.waiting.push_front((job, promise)) };
-            // An actor does not wait: the worker's answer comes back as another piece of work.
+            // An actor never blocks: the worker's result comes back through the mailbox as another closure.
             let done = worker.ask_future(move |worker, cx| worker.work(cx, job));
             cx.run(done, move |dispatcher, cx, done| {
                 promise.complete(done);
@@ -55,7 +54,7 @@ struct Worker {
 impl Process for Worker {}
 
 impl Worker {
-    /// Works for as long as it takes, on the clock of the node.
+    /// Simulates a job by sleeping on the node's clock.
     fn work(&mut self, cx: &mut Context<Self>, job: u32) -> Future<String> {
         let name = self.name;
         cx.node().clock().sleep(self.takes).then(move |()| format!("job {job} by {name}"))
@@ -64,7 +63,7 @@ impl Worker {
 
 #[tokio::main]
 async fn main() -> Result<(), Box<dyn Error>> {
-    // Time goes on when it is told to, so that what is printed is the same each time.
+    // A paused clock makes the output deterministic.
     let clock = Clock::paused(Time::EPOCH);
     let node = Node::builder().clock(clock.clone()).start().await?;
     let worker = |name, seconds| node.spawn(Worker { name, takes: Duration::from_secs(seconds) });
@@ -72,33 +71,32 @@ async fn main() -> Result<(), Box<dyn Error>> {
     let dispatcher = node.spawn(Dispatcher { idle, waiting: VecDeque::new() });
     let submit = |job| dispatcher.ask_future(move |dispatcher, cx| dispatcher.submit(cx, job));
     let pass = async |seconds| {
-        // Whoever is to wait begins to before time goes on.
+        // Let the actors set their timers before the clock advances.
         clock.settle().await;
         clock.advance(Duration::from_secs(seconds)).await;
     };
 
-    // All of several, in the order in which they were asked for.
+    // Wait for all results, in submission order.
     let all = collect([submit(1), submit(2), submit(3)]);
     pass(60).await;
     for result in all.await? {
         println!("{result}");
     }
 
-    // The first of several; the others are asked to stop.
+    // Wait for the first result; the other futures are canceled.
     let first = select([submit(4), submit(5)]);
     pass(2).await;
     let (place, result) = first.await?;
     println!("first: {result}, number {place} of the two");
 
-    // One that may take so long and no longer. It waits behind others here, and gets no worker at all once it
-    // has been discarded.
+    // Apply a timeout. This job is queued behind others, and never reaches a worker once it is discarded.
     let (busy, late) = (collect([submit(6), submit(7)]), submit(8));
     let late = late.after(&clock, Duration::from_secs(1), |late| {
         late.discard();
-        Future::failed("job 8: not done within a second")
+        Future::failed("job 8: timed out after one second")
     });
     pass(1).await;
-    println!("{}", late.await.err().ok_or("it was in time")?);
+    println!("{}", late.await.err().ok_or("job 8 should have timed out")?);
     pass(59).await;
     println!("{}", busy.await?.join(", "));
 

@@ -2,7 +2,8 @@
 
 use std::time::Duration;
 
-/// Delays that double from a minimum up to a maximum. It reads no clock and adds no jitter.
+/// Exponential backoff: delays that double from a minimum up to a maximum. It reads no clock and adds no
+/// jitter.
 ///
 /// A retry loop calls [`advance`](Self::advance). Code that counts attempts, or carries the previous delay in a timer,
 /// uses [`nth`](Self::nth) or [`after`](Self::after) on a constant.
@@ -25,20 +26,20 @@ pub struct Backoff {
 }
 
 impl Backoff {
-    /// Starts at `min`, or at `max` if that is shorter.
+    /// Creates a backoff that starts at `min`, or at `max` if that is shorter.
     #[must_use]
     pub const fn new(min: Duration, max: Duration) -> Self {
         let min = if min.as_nanos() < max.as_nanos() { min } else { max };
         Self { min, max, current: min }
     }
 
-    /// The longest delay.
+    /// Returns the maximum delay.
     #[must_use]
     pub const fn max(&self) -> Duration {
         self.max
     }
 
-    /// The delay that [`advance`](Self::advance) returns next.
+    /// Returns the delay that the next [`advance`](Self::advance) will return.
     #[must_use]
     pub const fn current(&self) -> Duration {
         self.current
@@ -50,18 +51,18 @@ impl Backoff {
         std::mem::replace(&mut self.current, next)
     }
 
-    /// Returns to the minimum, for example after a success.
+    /// Resets the delay to the minimum, for example after a success.
     pub fn reset(&mut self) {
         self.current = self.min;
     }
 
-    /// The delay after this many consecutive failures. 0 counts as 1.
+    /// Returns the delay after this many consecutive failures. 0 counts as 1.
     #[must_use]
     pub fn nth(&self, failures: u32) -> Duration {
         self.min.saturating_mul(2_u32.saturating_pow(failures.saturating_sub(1))).min(self.max)
     }
 
-    /// The delay that follows `previous`.
+    /// Returns the delay that follows `previous`.
     #[must_use]
     pub fn after(&self, previous: Duration) -> Duration {
         previous.saturating_mul(2).min(self.max)
@@ -75,7 +76,7 @@ mod tests {
     const SECOND: Duration = Duration::from_secs(1);
 
     #[test]
-    fn counting_and_advancing_give_the_same_delays() {
+    fn nth_and_advance_return_the_same_delays() {
         for (min, max, expected) in [(2, 60, [2, 4, 8, 16, 32, 60, 60]), (0, 5, [0; 7]), (9, 5, [5; 7])] {
             let mut backoff = Backoff::new(min * SECOND, max * SECOND);
             for (failures, expected) in (1..).zip(expected) {

@@ -1,4 +1,4 @@
-//! Byte sizes as text.
+//! Parsing and formatting of byte sizes.
 
 use std::fmt;
 use std::iter::Sum;
@@ -10,7 +10,7 @@ const MB: u64 = 1 << 20;
 const GB: u64 = 1 << 30;
 const TB: u64 = 1 << 40;
 
-/// A number of bytes, read and written with a unit: `32MB`.
+/// A size in bytes, parsed and formatted with a unit, such as `32MB`.
 ///
 /// Units are binary multiples: a KB is 1024 bytes. Arithmetic saturates.
 ///
@@ -29,41 +29,41 @@ const TB: u64 = 1 << 40;
 pub struct Bytes(pub u64);
 
 impl Bytes {
-    /// No bytes.
+    /// Zero bytes.
     pub const ZERO: Bytes = Bytes(0);
 
-    /// That many times 1024 bytes.
+    /// Creates a size of `count` KB (1024 bytes each).
     pub const fn kilobytes(count: u64) -> Bytes {
         Bytes(count.saturating_mul(KB))
     }
 
-    /// That many times 1024 KB.
+    /// Creates a size of `count` MB (1024 KB each).
     pub const fn megabytes(count: u64) -> Bytes {
         Bytes(count.saturating_mul(MB))
     }
 
-    /// That many times 1024 MB.
+    /// Creates a size of `count` GB (1024 MB each).
     pub const fn gigabytes(count: u64) -> Bytes {
         Bytes(count.saturating_mul(GB))
     }
 
-    /// That many times 1024 GB.
+    /// Creates a size of `count` TB (1024 GB each).
     pub const fn terabytes(count: u64) -> Bytes {
         Bytes(count.saturating_mul(TB))
     }
 
-    /// The number of bytes.
+    /// Returns the number of bytes.
     pub const fn bytes(self) -> u64 {
         self.0
     }
 
-    /// The size in MB, with its fraction.
+    /// Returns the size in MB, including the fractional part.
     pub fn as_megabytes(self) -> f64 {
         self.0 as f64 / MB as f64
     }
 }
 
-/// Why a text is not a byte size.
+/// An error parsing a [`Bytes`] value.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ParseBytesError {
     text: String,
@@ -72,7 +72,7 @@ pub struct ParseBytesError {
 
 impl fmt::Display for ParseBytesError {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(formatter, "'{}' is not a size such as 32MB: {}", self.text, self.reason)
+        write!(formatter, "invalid size '{}': {} (example: 32MB)", self.text, self.reason)
     }
 }
 
@@ -104,7 +104,7 @@ impl FromStr for Bytes {
     }
 }
 
-/// Written in the largest unit that loses nothing.
+/// Uses the largest unit that represents the size exactly.
 impl fmt::Display for Bytes {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         let units = [(TB, "TB"), (GB, "GB"), (MB, "MB"), (KB, "KB")];
@@ -150,7 +150,7 @@ impl Mul<u64> for Bytes {
     }
 }
 
-/// Division by zero gives the largest size: arithmetic on sizes never panics.
+/// Division by zero returns the maximum size, so arithmetic on sizes never panics.
 impl Div<u64> for Bytes {
     type Output = Bytes;
 
@@ -171,7 +171,7 @@ mod tests {
     use proptest::prelude::*;
 
     #[test]
-    fn units_are_read_in_any_case_and_are_binary() {
+    fn units_are_case_insensitive_and_binary() {
         for (text, bytes) in
             [("0B", 0), ("1b", 1), ("1KB", 1024), ("2mb", 2 << 20), ("3Gb", 3 << 30), ("1TB", 1 << 40)]
         {
@@ -180,7 +180,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_not_a_size_is_refused_with_the_reason() {
+    fn invalid_sizes_are_rejected_with_a_reason() {
         for (text, reason) in [
             ("", "missing"),
             ("32", "missing"),
@@ -198,7 +198,7 @@ mod tests {
     }
 
     #[test]
-    fn the_largest_unit_without_loss_is_written() {
+    fn display_uses_the_largest_exact_unit() {
         for (bytes, text) in
             [(0, "0B"), (1023, "1023B"), (1536, "1536B"), (3 << 20, "3MB"), (1 << 50, "1024TB")]
         {

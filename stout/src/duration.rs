@@ -1,4 +1,4 @@
-//! Durations as text: `10secs`, `1.5hrs`, `2weeks`.
+//! Parsing and formatting of durations such as `10secs`, `1.5hrs` and `2weeks`.
 //!
 //! # Examples
 //!
@@ -27,10 +27,10 @@ const UNITS: [(&str, u128); 8] = [
     ("weeks", 604_800_000_000_000),
 ];
 
-/// The longest duration that text can tell: signed 64 bits of nanoseconds, about 292 years.
+/// The longest duration that can be parsed: `i64::MAX` nanoseconds, about 292 years.
 pub const MAX: Duration = Duration::from_nanos(i64::MAX as u64);
 
-/// Why a text is not a duration.
+/// An error parsing a duration.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ParseDurationError {
     text: String,
@@ -39,17 +39,18 @@ pub struct ParseDurationError {
 
 impl fmt::Display for ParseDurationError {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(formatter, "'{}' is not a duration such as 10secs or 1.5hrs: {}", self.text, self.reason)
+        write!(formatter, "invalid duration '{}': {} (examples: 10secs, 1.5hrs)", self.text, self.reason)
     }
 }
 
 impl std::error::Error for ParseDurationError {}
 
-/// Reads a duration: a number, which may have a fraction, and a unit at once after it.
+/// Parses a duration: a number with an optional fraction, immediately followed by a unit.
 ///
 /// # Errors
 ///
-/// The text has no number, no known unit, or means more than [`MAX`].
+/// Returns an error if the number is missing, the unit is missing or unknown, or the duration exceeds
+/// [`MAX`].
 pub fn parse(text: &str) -> Result<Duration, ParseDurationError> {
     let error = |reason| ParseDurationError { text: text.to_owned(), reason };
     let end =
@@ -71,7 +72,8 @@ pub fn parse(text: &str) -> Result<Duration, ParseDurationError> {
     }
 }
 
-/// `0.digits * factor`, rounded to the nearest; digits beyond the eighteenth cannot matter.
+/// Returns `0.digits * factor`, rounded to the nearest integer. Digits after the eighteenth are
+/// insignificant.
 fn fraction_of(factor: u128, digits: &str) -> u128 {
     let digits = &digits[..digits.len().min(18)];
     let scale = 10u128.pow(digits.len() as u32);
@@ -79,11 +81,11 @@ fn fraction_of(factor: u128, digits: &str) -> u128 {
     (value * factor + scale / 2) / scale
 }
 
-/// Writes a duration in the largest unit it fills, or in the next smaller one where only that
-/// makes a whole number.
+/// Formats a duration in the largest unit that does not exceed it, or in the next smaller unit if only that
+/// gives a whole number.
 ///
-/// So ten days are `10days` and not `1.42857142857143weeks`. Where neither is whole, the
-/// fraction has up to fifteen significant digits.
+/// For example, ten days is `10days`, not `1.42857142857143weeks`. If neither unit gives a whole number, the
+/// result has up to fifteen significant digits.
 pub fn format(duration: Duration) -> String {
     let nanos = duration.as_nanos();
     let index = UNITS.iter().rposition(|(_, factor)| nanos >= *factor).unwrap_or(0);
@@ -100,7 +102,8 @@ pub fn format(duration: Duration) -> String {
     format!("{}{unit}", value.trim_end_matches('0').trim_end_matches('.'))
 }
 
-/// Writes a duration as one tells it: in its two largest units, and below a minute to a tenth of a second.
+/// Formats an approximate, human-readable duration: its two largest units or, under a minute, seconds with
+/// one decimal.
 ///
 /// ```
 /// # use std::time::Duration;
@@ -127,7 +130,7 @@ mod tests {
     use proptest::prelude::*;
 
     #[test]
-    fn every_unit_is_read() {
+    fn every_unit_is_parsed() {
         for (text, nanos) in [
             ("10ns", 10),
             ("1us", 1_000),
@@ -144,7 +147,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_not_a_duration_is_refused_with_the_reason() {
+    fn invalid_durations_are_rejected_with_a_reason() {
         for (text, reason) in [
             ("", "missing"),
             ("10", "missing"),
@@ -163,7 +166,7 @@ mod tests {
     }
 
     #[test]
-    fn the_unit_that_reads_best_is_written() {
+    fn format_chooses_the_most_readable_unit() {
         for (nanos, text) in [
             (0, "0ns"),
             (1_500, "1500ns"),
@@ -183,7 +186,7 @@ mod tests {
     }
 
     #[test]
-    fn long_durations_have_few_digits() {
+    fn approximate_format_has_few_digits() {
         for (secs, text) in [
             (0.04, "0secs"),
             (59.99, "59.9secs"),
@@ -197,7 +200,7 @@ mod tests {
     }
 
     proptest! {
-        /// A whole number of a unit, less than makes one of the next, is kept exactly.
+        /// A whole number of a unit that is less than one of the next unit round-trips exactly.
         #[test]
         fn whole_numbers_round_trip((unit, count) in (0usize..8).prop_flat_map(|unit| {
             let next = UNITS.get(unit + 1).map_or(MAX.as_nanos(), |(_, factor)| *factor);
@@ -207,7 +210,7 @@ mod tests {
             prop_assert_eq!(parse(&format(duration)), Ok(duration));
         }
 
-        /// Anything else is kept to fifteen significant digits.
+        /// Any other duration round-trips to fifteen significant digits.
         #[test]
         fn any_duration_nearly_round_trips(nanos in 0..=i64::MAX as u64 / 2) {
             let again = parse(&format(Duration::from_nanos(nanos))).unwrap();
@@ -216,7 +219,7 @@ mod tests {
         }
 
         #[test]
-        fn any_text_is_read_or_refused(text in ".{0,40}") {
+        fn parsing_arbitrary_text_never_panics(text in ".{0,40}") {
             let _ = parse(&text);
         }
     }

@@ -1,15 +1,15 @@
-//! Flags of a program, each declared once.
+//! Declarative command-line flags.
 //!
-//! A flag is a field of a struct that [`flags!`](macro@crate::flags) declares: its doc comment is
-//! the help text, and from the field come the command line, the environment, the values in
-//! files, the help, the effective values as JSON and the table for the documentation.
+//! Each flag is a field of a struct declared with [`flags!`](macro@crate::flags), and its doc comment is its
+//! help text. That one declaration provides parsing from the command line, the environment and files, the
+//! `--help` output, the effective values as JSON, and a Markdown reference table.
 //!
 //! ```
 //! use std::time::Duration;
 //! use stout::flags::{self, Parsed, Parser};
 //!
 //! stout::flags! {
-//!     /// What every server of ours can be told.
+//!     /// Flags shared by all servers.
 //!     pub struct NetworkFlags {
 //!         "Network" {
 //!             /// Port to listen on.
@@ -19,7 +19,7 @@
 //! }
 //!
 //! stout::flags! {
-//!     /// What this server can be told.
+//!     /// Flags of this server.
 //!     pub struct ServerFlags {
 //!         use network: NetworkFlags;
 //!
@@ -28,11 +28,11 @@
 //!             #[flag(required)]
 //!             work_dir: std::path::PathBuf,
 //!
-//!             /// How long a client may be silent.
+//!             /// Timeout for inactive agents.
 //!             #[flag(deprecated("slave_timeout"), check(flags::at_least(Duration::from_secs(1))))]
 //!             agent_timeout: Duration = Duration::from_mins(10),
 //!
-//!             /// Whether to refuse writes.
+//!             /// Reject writes.
 //!             read_only: bool,
 //!         }
 //!     }
@@ -51,20 +51,23 @@
 //! # Ok::<(), stout::flags::FlagsError>(())
 //! ```
 //!
-//! # Where values come from
+//! # Sources of values
 //!
-//! - The command line: `--name=value` or `--name value`; booleans are `--name`, `--no-name` or
-//!   `--name=false`. Hyphens and underscores in a name are the same.
-//! - The environment: `PREFIX_NAME`. The command line wins; variables that name no flag are
+//! - The command line: `--name=value` or `--name value`. Booleans are `--name`, `--no-name` or
+//!   `--name=false`. Hyphens and underscores in a name are interchangeable.
+//! - The environment: `PREFIX_NAME`. The command line takes precedence, and variables that match no flag are
 //!   ignored.
-//! - A file: a value `file:///path` is replaced by the file's content (but for flags that are
-//!   paths). JSON flags, and those that say `file`, take an absolute path as well.
+//! - A file: a value of `file:///path` is replaced by the file's contents, except for flags that are
+//!   themselves paths. JSON flags and flags with the `file` option also accept a plain absolute path.
 //!
-//! # Options of a flag
+//! # Flag options
 //!
-//! `required`; `default_is("text")`, how the help describes a default that is computed; `alias("name")`; `deprecated("name")`, an old name that works with a warning;
-//! `file`, an absolute path as value is replaced by the file's content; `check(function)`, a
-//! function from `&T` to `Result<(), String>` that looks at given values.
+//! - `required`: the flag must be set.
+//! - `default_is("text")`: describes a computed default in the help.
+//! - `alias("name")`: an alternative name.
+//! - `deprecated("name")`: an old name that still works, with a warning.
+//! - `file`: a value that is an absolute path is replaced by the file's contents.
+//! - `check(function)`: validates supplied values with a function from `&T` to `Result<(), String>`.
 
 mod check;
 mod declare;
@@ -87,18 +90,18 @@ pub use value::{FilePolicy, FlagValue};
 
 /// A struct of flags; implemented by [`flags!`](macro@crate::flags).
 pub trait Flags: Default {
-    /// What each flag is, in order of declaration.
+    /// Returns the specification of each flag, in declaration order.
     fn specs() -> Vec<FlagSpec>;
 
-    /// The flags from what was given, with defaults for the rest. What cannot be read is noted
-    /// in `given`, and the default stands in for it.
+    /// Builds the flags from the supplied values, using defaults for the rest. An invalid value is recorded
+    /// as an error in `given` and replaced by the default.
     fn read(given: &mut Given) -> Self;
 
-    /// The effective values as text, in order of declaration, without those that are unset.
+    /// Returns the effective values as text in declaration order, omitting unset flags.
     fn values(&self) -> Vec<(&'static str, String)>;
 }
 
-/// The effective values as an object of strings, sorted by name.
+/// Returns the effective values as a JSON object of strings, sorted by name.
 pub fn to_json(flags: &impl Flags) -> serde_json::Map<String, serde_json::Value> {
     let mut values = flags.values();
     values.sort_unstable();
@@ -183,7 +186,7 @@ macro_rules! flags {
     };
 }
 
-/// The declared default, or that of the type.
+/// Expands to the declared default, or to the type's default.
 #[doc(hidden)]
 #[macro_export]
 macro_rules! __flag_default {

@@ -1,6 +1,6 @@
-//! Files that survive a crash.
+//! Crash-safe file operations.
 //!
-//! Every error keeps its [`io::ErrorKind`] and says in its text what was done to which path.
+//! Every error keeps its [`io::ErrorKind`], and its message names the operation and the path.
 
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, Read, Write};
@@ -9,21 +9,22 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use crate::os;
 
-/// Replaces the file's content so that after a crash either the old or the new content is
-/// there, and after success the new one is.
+/// Atomically replaces a file's contents. After a crash the file has either the old or the new contents, and
+/// on success the new contents are durable.
 ///
-/// The bytes go to a temporary file in the same directory, which then takes the file's name. Nobody but its owner may read
-/// it.
+/// The bytes are written to a temporary file in the same directory, which is then renamed. Only the owner can
+/// read the file.
 ///
 /// # Errors
 ///
-/// The directory does not exist or cannot be written. The old content is then untouched, unless it
-/// is only the last step that fails: then the new content is there, and a crash may undo that.
+/// Returns an error if the directory does not exist or is not writable. The old contents are then intact,
+/// unless only the final directory sync failed: in that case the new contents are visible, but a crash may
+/// revert them.
 pub fn write_atomic(path: impl AsRef<Path>, bytes: &[u8]) -> io::Result<()> {
     let path = path.as_ref();
     let (temporary, file) = create_beside(path)?;
     write_and_rename(file, &temporary, path, bytes).inspect_err(|_| {
-        // The first error is the one to tell.
+        // Report the original error, not a cleanup failure.
         let _ = fs::remove_file(&temporary);
     })?;
     sync_parent(path)
@@ -35,8 +36,8 @@ fn write_and_rename(mut file: File, temporary: &Path, path: &Path, bytes: &[u8])
     fs::rename(temporary, path).map_err(told("replace", path))
 }
 
-/// A new file beside the other. A name may be taken: by what a process left behind when it crashed,
-/// that had the same id as we have.
+/// Creates a temporary file next to `path`. Retries if the name is taken, because a crashed process with the
+/// same PID may have left the file behind.
 fn create_beside(path: &Path) -> io::Result<(PathBuf, File)> {
     loop {
         let temporary = temporary_beside(path).map_err(told("find a temporary name for", path))?;
@@ -52,7 +53,7 @@ fn create_beside(path: &Path) -> io::Result<(PathBuf, File)> {
     }
 }
 
-/// A name that no other writer of this process uses, and no other process that runs beside it.
+/// Returns a name that is unique among all writers in this and other running processes.
 fn temporary_beside(path: &Path) -> io::Result<PathBuf> {
     static COUNTER: AtomicU64 = AtomicU64::new(0);
     let name = path.file_name().ok_or_else(|| io::Error::from(io::ErrorKind::InvalidInput))?;
@@ -63,13 +64,12 @@ fn temporary_beside(path: &Path) -> io::Result<PathBuf> {
     Ok(path.with_file_name(temporary))
 }
 
-/// Adds the bytes at the end of the file, creating it if need be, and waits until they are on
-/// disk.
+/// Appends bytes to a file, creating it if necessary, and syncs them to disk.
 ///
 /// # Errors
 ///
-/// The file cannot be created or written. Part of the bytes may then be in the file: what is
-/// read back must tell a torn tail from a whole record.
+/// Returns an error if the file cannot be created or written. Some of the bytes may have been written, so
+/// readers must be able to detect a torn final record.
 pub fn append(path: impl AsRef<Path>, bytes: &[u8]) -> io::Result<()> {
     let path = path.as_ref();
     let existed = path.exists();
@@ -78,11 +78,11 @@ pub fn append(path: impl AsRef<Path>, bytes: &[u8]) -> io::Result<()> {
     if existed { Ok(()) } else { sync_parent(path) }
 }
 
-/// Reads the whole file, or `None` when there is none.
+/// Reads a whole file, or returns `None` if it does not exist.
 ///
 /// # Errors
 ///
-/// The file is there and cannot be read.
+/// Returns an error if the file exists but cannot be read.
 pub fn read_if_exists(path: impl AsRef<Path>) -> io::Result<Option<Vec<u8>>> {
     let path = path.as_ref();
     match fs::read(path) {
@@ -92,11 +92,11 @@ pub fn read_if_exists(path: impl AsRef<Path>) -> io::Result<Option<Vec<u8>>> {
     }
 }
 
-/// Reads the whole file as text, refusing one of more than `size_max` bytes.
+/// Reads a whole file as text, up to a limit of `size_max` bytes.
 ///
 /// # Errors
 ///
-/// The file cannot be read, is larger, or is not UTF-8.
+/// Returns an error if the file cannot be read, exceeds the limit, or is not UTF-8.
 pub fn read_text(path: impl AsRef<Path>, size_max: u64) -> io::Result<String> {
     let path = path.as_ref();
     let read = || {
@@ -105,7 +105,7 @@ pub fn read_text(path: impl AsRef<Path>, size_max: u64) -> io::Result<String> {
         if text.len() as u64 > size_max {
             return Err(io::Error::new(
                 io::ErrorKind::FileTooLarge,
-                format!("it is larger than {size_max} bytes"),
+                format!("the file is larger than {size_max} bytes"),
             ));
         }
         Ok(text)
@@ -113,11 +113,11 @@ pub fn read_text(path: impl AsRef<Path>, size_max: u64) -> io::Result<String> {
     read().map_err(told("read", path))
 }
 
-/// Creates the directory and those above it, and waits until its entry is on disk.
+/// Creates a directory and any missing parents, and syncs the new entries to disk.
 ///
 /// # Errors
 ///
-/// A directory cannot be created, or a part of the path is a file.
+/// Returns an error if a directory cannot be created or a path component is a file.
 pub fn create_dir_durable(path: impl AsRef<Path>) -> io::Result<()> {
     let path = path.as_ref();
     if path.is_dir() {
@@ -133,12 +133,13 @@ pub fn create_dir_durable(path: impl AsRef<Path>) -> io::Result<()> {
     }
 }
 
-/// Removes the directory and all below it, however deep that is; one that is not there is no error.
-/// Symbolic links are removed, not followed.
+/// Recursively removes a directory of any depth. Succeeds if it does not exist. Symbolic links are removed,
+/// not followed.
 ///
 /// # Errors
 ///
-/// Something in it cannot be removed. So it is with a file system that is mounted below it, of which nothing is touched.
+/// Returns an error if an entry cannot be removed. That includes a mount point, whose contents are left
+/// untouched.
 pub fn remove_dir(path: impl AsRef<Path>) -> io::Result<()> {
     absent_is_fine(path.as_ref(), "remove directory", |path| {
         if path.symlink_metadata()?.is_symlink() {
@@ -149,20 +150,20 @@ pub fn remove_dir(path: impl AsRef<Path>) -> io::Result<()> {
     })
 }
 
-/// Removes all that is in the directory, as [`remove_dir`] does, and leaves the directory.
+/// Removes the contents of a directory like [`remove_dir`], but keeps the directory itself.
 ///
 /// # Errors
 ///
-/// Something in it cannot be removed.
+/// Returns an error if an entry cannot be removed.
 pub fn empty_dir(path: impl AsRef<Path>) -> io::Result<()> {
     absent_is_fine(path.as_ref(), "empty directory", os::empty_dir)
 }
 
-/// Removes the file; one that is not there is no error.
+/// Removes a file. Succeeds if it does not exist.
 ///
 /// # Errors
 ///
-/// The file cannot be removed.
+/// Returns an error if the file cannot be removed.
 pub fn remove_file(path: impl AsRef<Path>) -> io::Result<()> {
     absent_is_fine(path.as_ref(), "remove", |path| fs::remove_file(path))
 }
@@ -178,11 +179,11 @@ fn absent_is_fine(
     }
 }
 
-/// Waits until the directory's entries are on disk: names given, changed and removed.
+/// Syncs a directory to disk, making creations, renames and removals in it durable.
 ///
 /// # Errors
 ///
-/// The directory is not there or the disk refuses.
+/// Returns an error if the directory does not exist or the sync fails.
 pub fn sync_dir(path: impl AsRef<Path>) -> io::Result<()> {
     os::sync_dir(path.as_ref()).map_err(told("sync directory", path.as_ref()))
 }
@@ -194,7 +195,7 @@ fn sync_parent(path: &Path) -> io::Result<()> {
     }
 }
 
-/// Puts what was tried on what in front of the error's text.
+/// Returns a function that prefixes an error's message with the operation and path.
 fn told(action: &'static str, path: &Path) -> impl Fn(io::Error) -> io::Error {
     move |error| io::Error::new(error.kind(), format!("failed to {action} {}: {error}", path.display()))
 }
@@ -204,7 +205,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_file_is_replaced_whole_and_nothing_is_left_beside_it() {
+    fn write_atomic_replaces_the_file_and_leaves_no_temporary_file() {
         let dir = tempfile::tempdir().unwrap();
         let path = dir.path().join("state");
         write_atomic(&path, b"first and longer").unwrap();
@@ -232,9 +233,9 @@ mod tests {
         assert_eq!(fs::read_dir(dir.path()).unwrap().count(), 1);
     }
 
-    /// Where there are few processes, such as in a container, ids come again.
+    /// PIDs are often reused where there are few processes, such as in a container.
     #[test]
-    fn temporary_files_of_a_crashed_process_with_our_id_are_in_nobodys_way() {
+    fn stale_temporary_files_with_the_same_pid_are_skipped() {
         let dir = tempfile::tempdir().unwrap();
         let path = dir.path().join("state");
         for counter in 0..1000 {
@@ -247,7 +248,7 @@ mod tests {
     }
 
     #[test]
-    fn appended_bytes_follow_each_other() {
+    fn appends_are_concatenated() {
         let dir = tempfile::tempdir().unwrap();
         let path = dir.path().join("log");
         append(&path, b"a").unwrap();
@@ -256,7 +257,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_absent_is_read_and_removed_without_error() {
+    fn missing_path_is_read_and_removed_without_error() {
         let dir = tempfile::tempdir().unwrap();
         let path = dir.path().join("absent");
         assert_eq!(read_if_exists(&path).unwrap(), None);
@@ -265,7 +266,7 @@ mod tests {
     }
 
     #[test]
-    fn directories_are_created_with_those_above() {
+    fn directories_are_created_with_their_parents() {
         let dir = tempfile::tempdir().unwrap();
         let path = dir.path().join("a/b/c");
         create_dir_durable(&path).unwrap();
@@ -278,11 +279,11 @@ mod tests {
     }
 
     #[test]
-    fn what_is_too_deep_to_go_down_to_is_removed() {
+    fn very_deep_directory_tree_is_removed() {
         let dir = tempfile::tempdir().unwrap();
         let top = dir.path().join("top");
         fs::create_dir(&top).unwrap();
-        // A path that is so long has to be made from its end, too.
+        // The path is too long to use directly, so build the tree from the bottom up.
         for level in 0..5_000 {
             let above = dir.path().join("above");
             fs::create_dir(&above).unwrap();
@@ -300,7 +301,7 @@ mod tests {
     }
 
     #[test]
-    fn text_beyond_the_bound_is_refused() {
+    fn text_over_the_size_limit_is_rejected() {
         let dir = tempfile::tempdir().unwrap();
         let path = dir.path().join("text");
         fs::write(&path, "12345").unwrap();

@@ -1,4 +1,4 @@
-//! Sets of integers as ranges.
+//! Sets of integers, stored as ranges.
 
 use std::fmt;
 use std::ops::{BitAnd, BitOr, RangeInclusive, Sub};
@@ -6,11 +6,11 @@ use std::str::FromStr;
 
 /// An integer that an [`IntervalSet`] can hold.
 pub trait Element: Copy + Ord + fmt::Display + fmt::Debug + FromStr + private::Sealed {
-    /// The next larger integer.
+    /// Returns the next larger integer, or `None` on overflow.
     fn next(self) -> Option<Self>;
-    /// The next smaller integer.
+    /// Returns the next smaller integer, or `None` on underflow.
     fn previous(self) -> Option<Self>;
-    /// How many integers lie from `self` to `last`, both included, saturating.
+    /// Returns the number of integers in `self..=last`, saturating.
     fn count_to(self, last: Self) -> u64;
 }
 
@@ -40,7 +40,7 @@ macro_rules! element {
 
 element!(u8, u16, u32, u64);
 
-/// A set of integers kept as sorted ranges, such as ports.
+/// A set of integers, such as port numbers, stored as sorted ranges.
 ///
 /// Adjacent ranges are merged, so that equal sets have equal ranges.
 ///
@@ -58,7 +58,7 @@ element!(u8, u16, u32, u64);
 /// ```
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct IntervalSet<T = u64> {
-    /// First and last of each range: ascending, disjoint and not adjacent.
+    /// Inclusive bounds of the ranges, which are ascending, disjoint and non-adjacent.
     ranges: Vec<(T, T)>,
 }
 
@@ -69,12 +69,12 @@ impl<T> Default for IntervalSet<T> {
 }
 
 impl<T: Element> IntervalSet<T> {
-    /// The empty set.
+    /// Creates an empty set.
     pub const fn new() -> Self {
         IntervalSet { ranges: Vec::new() }
     }
 
-    /// Adds every integer of the range; an empty range adds nothing.
+    /// Adds every integer in `range`. An empty range has no effect.
     pub fn insert(&mut self, range: RangeInclusive<T>) {
         let (mut first, mut last) = range.into_inner();
         if first > last {
@@ -93,7 +93,7 @@ impl<T: Element> IntervalSet<T> {
         self.ranges.splice(start..end.max(start), [(first, last)]);
     }
 
-    /// Takes every integer of the range out; an empty range takes nothing.
+    /// Removes every integer in `range`. An empty range has no effect.
     pub fn remove(&mut self, range: RangeInclusive<T>) {
         let (first, last) = range.into_inner();
         if first > last {
@@ -108,29 +108,29 @@ impl<T: Element> IntervalSet<T> {
         self.ranges.splice(start..end, before.into_iter().chain(after));
     }
 
-    /// Whether the integer is in the set.
+    /// Returns whether the set contains `value`.
     pub fn contains(&self, value: T) -> bool {
         self.contains_range(value..=value)
     }
 
-    /// Whether every integer of the range is in the set.
+    /// Returns whether the set contains every integer in `range`.
     pub fn contains_range(&self, range: RangeInclusive<T>) -> bool {
         let (first, last) = range.into_inner();
         let index = self.ranges.partition_point(|(_, end)| *end < first);
         first > last || self.ranges.get(index).is_some_and(|(begin, end)| *begin <= first && last <= *end)
     }
 
-    /// Whether every integer of `other` is in the set.
+    /// Returns whether the set contains every integer in `other`.
     pub fn is_superset(&self, other: &Self) -> bool {
         other.ranges().all(|range| self.contains_range(range))
     }
 
-    /// Whether the sets share an integer.
+    /// Returns whether the sets have an integer in common.
     pub fn intersects(&self, other: &Self) -> bool {
         !self.intersection(other).is_empty()
     }
 
-    /// The integers of either set.
+    /// Returns the integers that are in either set.
     pub fn union(&self, other: &Self) -> Self {
         let mut ranges: Vec<(T, T)> = Vec::with_capacity(self.ranges.len() + other.ranges.len());
         ranges.extend(&self.ranges);
@@ -138,9 +138,9 @@ impl<T: Element> IntervalSet<T> {
         Self::merge(ranges)
     }
 
-    /// The integers of all these ranges, none of which is empty.
+    /// Builds a set from non-empty ranges in any order.
     fn merge(mut ranges: Vec<(T, T)>) -> Self {
-        // This sort knows ascending runs when it sees them.
+        // The stable sort is fast on input that consists of sorted runs.
         ranges.sort();
         ranges.dedup_by(|(begin, end), kept| {
             let joined = begin.previous().is_none_or(|before| before <= kept.1);
@@ -152,7 +152,7 @@ impl<T: Element> IntervalSet<T> {
         IntervalSet { ranges }
     }
 
-    /// The integers of this set that are not in `other`.
+    /// Returns the integers that are in this set but not in `other`.
     pub fn difference(&self, other: &Self) -> Self {
         let mut ranges = Vec::with_capacity(self.ranges.len());
         let mut holes = other.ranges.iter().peekable();
@@ -172,7 +172,7 @@ impl<T: Element> IntervalSet<T> {
                 match end.next().filter(|next| *next <= last) {
                     Some(next) => first = next,
                     None => {
-                        // The hole may reach into the next range: keep it.
+                        // The hole may extend into the next range, so do not consume it.
                         open = false;
                         break;
                     }
@@ -185,7 +185,7 @@ impl<T: Element> IntervalSet<T> {
         IntervalSet { ranges }
     }
 
-    /// The integers that are in both sets.
+    /// Returns the integers that are in both sets.
     pub fn intersection(&self, other: &Self) -> Self {
         let mut ranges = Vec::new();
         let (mut left, mut right) = (self.ranges.iter().peekable(), other.ranges.iter().peekable());
@@ -203,39 +203,39 @@ impl<T: Element> IntervalSet<T> {
         IntervalSet { ranges }
     }
 
-    /// The ranges, ascending.
+    /// Returns an iterator over the ranges in ascending order.
     pub fn ranges(&self) -> impl DoubleEndedIterator<Item = RangeInclusive<T>> + ExactSizeIterator + '_ {
         self.ranges.iter().map(|(first, last)| *first..=*last)
     }
 
-    /// Every integer, ascending.
+    /// Returns an iterator over the integers in ascending order.
     pub fn iter(&self) -> impl Iterator<Item = T> + '_ {
         self.ranges.iter().flat_map(|&(first, last)| {
             std::iter::successors(Some(first), move |value| value.next().filter(|next| *next <= last))
         })
     }
 
-    /// How many integers there are (at most `u64::MAX` is told).
+    /// Returns the number of integers, saturating at `u64::MAX`.
     pub fn count(&self) -> u64 {
         self.ranges.iter().fold(0, |sum: u64, (first, last)| sum.saturating_add(first.count_to(*last)))
     }
 
-    /// How many ranges there are.
+    /// Returns the number of ranges.
     pub fn range_count(&self) -> usize {
         self.ranges.len()
     }
 
-    /// Whether there is no integer.
+    /// Returns whether the set is empty.
     pub fn is_empty(&self) -> bool {
         self.ranges.is_empty()
     }
 
-    /// The smallest integer.
+    /// Returns the smallest integer, or `None` if the set is empty.
     pub fn first(&self) -> Option<T> {
         self.ranges.first().map(|(first, _)| *first)
     }
 
-    /// The largest integer.
+    /// Returns the largest integer, or `None` if the set is empty.
     pub fn last(&self) -> Option<T> {
         self.ranges.last().map(|(_, last)| *last)
     }
@@ -250,7 +250,7 @@ impl<T: Element> From<RangeInclusive<T>> for IntervalSet<T> {
 }
 
 impl<T: Element> Extend<RangeInclusive<T>> for IntervalSet<T> {
-    /// Takes much less time than to insert many ranges one by one.
+    /// Much faster than inserting many ranges one at a time.
     fn extend<I: IntoIterator<Item = RangeInclusive<T>>>(&mut self, ranges: I) {
         let mut all = std::mem::take(&mut self.ranges);
         all.extend(ranges.into_iter().map(RangeInclusive::into_inner).filter(|(first, last)| first <= last));
@@ -290,7 +290,7 @@ impl<T: Element> Sub for &IntervalSet<T> {
     }
 }
 
-/// `[1-3, 5-5]`.
+/// Formats the set as `[1-3, 5-5]`.
 impl<T: Element> fmt::Display for IntervalSet<T> {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         formatter.write_str("[")?;
@@ -302,7 +302,7 @@ impl<T: Element> fmt::Display for IntervalSet<T> {
     }
 }
 
-/// Why a text is not a set of ranges.
+/// An error parsing an [`IntervalSet`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ParseIntervalError {
     text: String,
@@ -313,7 +313,7 @@ impl fmt::Display for ParseIntervalError {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(
             formatter,
-            "'{}' is not a list of ranges such as [1-3, 5-5]: cannot read '{}'",
+            "invalid range list '{}': failed to parse '{}' (example: [1-3, 5-5])",
             self.text, self.part
         )
     }
@@ -353,13 +353,13 @@ mod tests {
     }
 
     #[test]
-    fn touching_ranges_are_merged() {
+    fn adjacent_ranges_are_merged() {
         assert_eq!(set("[1-3, 4-5, 9-9]").to_string(), "[1-5, 9-9]");
         assert_eq!(set("[5-9, 1-2, 3-4]").range_count(), 1);
     }
 
     #[test]
-    fn the_ends_of_the_integers_are_no_special_case() {
+    fn minimum_and_maximum_integers_are_handled() {
         let all = IntervalSet::from(0..=u64::MAX);
         assert_eq!(all.count(), u64::MAX);
         let mut holed = all.clone();
@@ -371,16 +371,16 @@ mod tests {
         assert_eq!(IntervalSet::<u8>::from(250..=255).iter().count(), 6);
     }
 
-    /// One by one, each of these would move all that came before it.
+    /// Inserting these one at a time would be quadratic, because each shifts all earlier ones.
     #[test]
-    fn a_million_ranges_in_the_worst_order_are_collected_at_once() {
+    fn million_ranges_in_reverse_order_are_collected_in_bulk() {
         let ranges = (0..1_000_000_u64).rev().map(|n| 3 * n..=3 * n);
         let set: IntervalSet<u64> = ranges.collect();
         assert_eq!((set.range_count(), set.count()), (1_000_000, 1_000_000));
     }
 
     #[test]
-    fn text_that_is_no_list_of_ranges_is_refused() {
+    fn invalid_range_lists_are_rejected() {
         for text in ["", "1-3", "[1]", "[3-1]", "[a-b]", "[1-3,]", "[1-3", "[1-99999999999999999999]"] {
             assert!(text.parse::<IntervalSet<u64>>().is_err(), "{text}");
         }
@@ -388,14 +388,15 @@ mod tests {
         assert_eq!(set("[ 1 - 3 ,5-5]").to_string(), "[1-3, 5-5]");
     }
 
-    /// Ranges within 0..=255, few enough to overlap often; some are empty (first > last).
+    /// Generates ranges within 0..=255, a domain small enough that they often overlap. Some are empty
+    /// (first > last).
     fn ranges() -> impl Strategy<Value = Vec<(bool, u8, u8)>> {
         let range = (any::<bool>(), any::<u8>(), 0u8..24)
             .prop_map(|(add, first, length)| (add, first, first.saturating_add(length).wrapping_sub(2)));
         prop::collection::vec(range, 0..24)
     }
 
-    /// The set and its model after the same insertions and removals.
+    /// Applies the same insertions and removals to a set and to its model.
     fn build(steps: &[(bool, u8, u8)]) -> (IntervalSet<u8>, BTreeSet<u8>) {
         let (mut set, mut model) = (IntervalSet::new(), BTreeSet::new());
         for &(add, first, last) in steps {

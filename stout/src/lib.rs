@@ -1,13 +1,14 @@
-//! What std lacks: sizes and durations as text, flags, intervals, versions, durable files.
+//! Utilities that complement `std`: byte sizes, durations, flags, interval sets, versions and crash-safe
+//! files.
 //!
-//! - [`Bytes`] and [`duration`] read and write `32MB` and `1.5hrs`;
-//! - [`Time`] is a point in time that a test can choose, [`Backoff`] computes retry delays;
-//! - [`interval`] holds sets of integers as ranges, [`Version`] compares semantic versions;
-//! - [`fs`] writes files that survive a crash;
-//! - [`proc`] shows the processes of this machine, [`give_way`] has a thread let others go first;
-//! - [`recordio`] cuts a stream of bytes into records;
-//! - [`mod@flags`] reads a program's flags, each declared once;
-//! - [`WireMessage`] is what a message must be to travel between processes.
+//! - [`Bytes`] and [`duration`] parse and format values such as `32MB` and `1.5hrs`.
+//! - [`Time`] is a timestamp that tests can control, and [`Backoff`] computes retry delays.
+//! - [`interval`] stores sets of integers as ranges, and [`Version`] compares semantic versions.
+//! - [`fs`] writes files atomically and durably.
+//! - [`proc`] lists and signals processes, and [`lower_priority`] lowers a thread's scheduling priority.
+//! - [`recordio`] frames a byte stream as length-prefixed records.
+//! - [`mod@flags`] parses command-line flags declared as struct fields.
+//! - [`WireMessage`] is the trait for messages sent between actors over the network.
 //!
 //! ```
 //! use stout::{Bytes, duration, interval::IntervalSet};

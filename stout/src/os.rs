@@ -1,4 +1,4 @@
-//! What differs between operating systems.
+//! Platform-specific code.
 
 use std::io;
 use std::path::Path;
@@ -8,7 +8,7 @@ mod empty;
 #[cfg(unix)]
 pub(crate) use empty::empty_dir;
 
-/// Removes all that is in the directory.
+/// Removes the contents of a directory.
 #[cfg(not(unix))]
 pub(crate) fn empty_dir(path: &Path) -> io::Result<()> {
     for entry in std::fs::read_dir(path)? {
@@ -21,26 +21,26 @@ pub(crate) fn empty_dir(path: &Path) -> io::Result<()> {
     Ok(())
 }
 
-/// Waits until the directory's entries are on disk.
+/// Syncs a directory's entries to disk.
 #[cfg(unix)]
 pub(crate) fn sync_dir(path: &Path) -> io::Result<()> {
     std::fs::File::open(path)?.sync_all()
 }
 
-/// Windows has no handle of a directory to flush: its journal orders renames by itself.
+/// Does nothing: Windows has no directory handle to flush, and its journal orders renames.
 #[cfg(not(unix))]
 pub(crate) fn sync_dir(_path: &Path) -> io::Result<()> {
     Ok(())
 }
 
-/// Lets all other threads of the machine go first from now on: for work that has time. There is no way back, neither for
-/// this thread nor for those that it starts. Elsewhere than on Linux it changes nothing, since it would there be said of
-/// the whole process.
+/// Lowers the scheduling priority of the current thread, for background work. The change cannot be undone,
+/// and threads that it spawns inherit it. It does nothing on platforms other than Linux, where it would apply
+/// to the whole process.
 pub fn give_way() {
-    /// Between 0, as everybody, and 19.
+    /// Between the default of 0 and the maximum of 19.
     #[cfg(target_os = "linux")]
     const NICENESS: i32 = 10;
-    // A thread that keeps its priority still works.
+    // Best effort: the thread still works at its old priority.
     #[cfg(target_os = "linux")]
     let _ = rustix::process::setpriority_process(None, NICENESS);
 }

@@ -1,4 +1,4 @@
-//! The processes of this machine as `/proc` shows them, and signals to whole families of them.
+//! Process information from `/proc`, and signals to whole process trees.
 //!
 //! ```
 //! use stout::proc;
@@ -17,56 +17,56 @@ use std::io;
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 
-/// Passes over `/proc` before a family that keeps growing is signalled as it is.
+/// The maximum number of scans of `/proc` before a process tree that keeps growing is signaled anyway.
 const FREEZE_PASSES_MAX: usize = 10;
 
-/// One process at one moment.
+/// A snapshot of one process, from `/proc/<pid>/stat`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Stat {
-    /// Its id.
+    /// The process ID.
     pub pid: u32,
-    /// The id of its parent.
+    /// The parent's process ID.
     pub ppid: u32,
-    /// Its process group.
+    /// The process group ID.
     pub group: u32,
-    /// Its session.
+    /// The session ID.
     pub session: u32,
-    /// Its state as one letter, `Z` for a process that has ended and was not waited for.
+    /// The state as one letter, such as `Z` for a zombie.
     pub state: char,
-    /// Time spent in its own code, in clock ticks.
+    /// User CPU time, in clock ticks.
     pub user_ticks: u64,
-    /// Time the kernel spent for it, in clock ticks.
+    /// System CPU time, in clock ticks.
     pub system_ticks: u64,
-    /// The same two of its children that have ended and were waited for.
+    /// User and system CPU time of reaped children, in clock ticks.
     pub children_ticks: (u64, u64),
-    /// Its threads.
+    /// The number of threads.
     pub threads: u32,
-    /// When it started, in clock ticks since the machine did. Tells it from a later process with
-    /// the same id.
+    /// The start time, in clock ticks since boot. It distinguishes the process from a later one that reuses
+    /// its PID.
     pub start_ticks: u64,
-    /// Memory that is present, in pages.
+    /// The resident set size, in pages.
     pub resident_pages: u64,
 }
 
 impl Stat {
-    /// Whether the process has ended, and only its parent's wait is missing.
+    /// Returns whether the process has exited and is only waiting to be reaped.
     #[must_use]
     pub fn has_ended(&self) -> bool {
         matches!(self.state, 'Z' | 'X' | 'x')
     }
 
-    /// Reads the one line of `/proc/<pid>/stat`.
+    /// Parses the contents of `/proc/<pid>/stat`.
     fn parse(line: &str) -> Option<Self> {
-        // The name is in parentheses and may hold anything, parentheses too.
+        // The name is in parentheses and can contain any character, including parentheses.
         let (head, tail) = line.rsplit_once(')')?;
         let pid = head.split(' ').next()?.parse().ok()?;
         let fields: Vec<&str> = tail.split_ascii_whitespace().collect();
-        // proc(5) counts from one, and `tail` begins with the third field.
+        // proc(5) numbers fields from one, and `tail` starts with the third.
         let field = |number: usize| fields.get(number.checked_sub(3)?).copied();
         let number = |field_number: usize| field(field_number)?.parse::<u64>().ok();
         let id = |field_number: usize| field(field_number)?.parse::<i64>().ok().map(|id| id.max(0) as u32);
-        // Times of children are signed in the kernel's own format.
+        // The kernel formats the children's times as signed integers.
         let ticks = |field_number: usize| Some(field(field_number)?.parse::<i64>().ok()?.max(0) as u64);
         Some(Self {
             pid,
@@ -84,11 +84,11 @@ impl Stat {
     }
 }
 
-/// A process, or `None` if there is none of this id.
+/// Returns information about a process, or `None` if it does not exist.
 ///
 /// # Errors
 ///
-/// `/proc` cannot be read or is not what it should be.
+/// Returns an error if `/proc` cannot be read or parsed.
 pub fn stat(pid: u32) -> io::Result<Option<Stat>> {
     let path = format!("/proc/{pid}/stat");
     match fs::read(&path) {
@@ -101,21 +101,22 @@ pub fn stat(pid: u32) -> io::Result<Option<Stat>> {
     }
 }
 
-/// A process that vanishes between the opening and the reading of its file gives `ESRCH`.
+/// Returns whether the error means that the process no longer exists. One that exits between `open` and
+/// `read` causes `ESRCH`.
 fn is_gone(error: &io::Error) -> bool {
     error.kind() == io::ErrorKind::NotFound || error.raw_os_error() == Some(nix::errno::Errno::ESRCH as i32)
 }
 
-/// All processes that can be seen.
+/// Returns all visible processes.
 ///
 /// # Errors
 ///
-/// `/proc` cannot be read.
+/// Returns an error if `/proc` cannot be read.
 pub fn snapshot() -> io::Result<Vec<Stat>> {
     let mut processes = Vec::new();
     for entry in fs::read_dir("/proc")? {
         let Some(pid) = entry?.file_name().to_str().and_then(|name| name.parse().ok()) else { continue };
-        // One that ended meanwhile, or is hidden from us, is as good as none.
+        // Skip processes that have exited in the meantime or are hidden.
         if let Ok(Some(stat)) = stat(pid) {
             processes.push(stat);
         }
@@ -123,9 +124,9 @@ pub fn snapshot() -> io::Result<Vec<Stat>> {
     Ok(processes)
 }
 
-/// Whom `root` has brought into the world, as far as that can still be told: its descendants, the
-/// members of the sessions and groups that `leaders` or any of them lead or led, and their
-/// descendants. Neither `root` itself nor the calling process is among them.
+/// Returns the processes that can still be traced to `root`: its descendants, the members of sessions and
+/// process groups that are or were led by `leaders` or by any process found, and their descendants. The
+/// result excludes `root` and the calling process.
 #[must_use]
 pub fn family(processes: &[Stat], root: u32, leaders: &[u32]) -> BTreeSet<u32> {
     let me = std::process::id();
@@ -150,21 +151,21 @@ pub fn family(processes: &[Stat], root: u32, leaders: &[u32]) -> BTreeSet<u32> {
     }
 }
 
-/// What became of a signal to a family.
+/// The result of signaling a process tree.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Signalled {
-    /// Processes that got it.
+    /// The number of processes that were signaled.
     pub sent: usize,
-    /// Processes that we may not signal.
+    /// The number of processes that the caller was not permitted to signal.
     pub refused: usize,
 }
 
-/// Sends `signal` to the [`family`] of `root`, which is stopped first so that none of it escapes
-/// by forking, and goes on afterwards.
+/// Sends `signal` to the [`process_tree`] of `root`. The processes are stopped first, so that none escapes by
+/// forking, and are resumed afterward.
 ///
 /// # Errors
 ///
-/// `/proc` cannot be read.
+/// Returns an error if `/proc` cannot be read.
 pub fn signal_family(root: u32, leaders: &[u32], signal: Signal) -> io::Result<Signalled> {
     let mut members = BTreeSet::new();
     for _ in 0..FREEZE_PASSES_MAX {
@@ -176,7 +177,7 @@ pub fn signal_family(root: u32, leaders: &[u32], signal: Signal) -> io::Result<S
             break;
         }
         for pid in new {
-            // Refusals are counted below, with the signal itself.
+            // Failures are counted below, when the actual signal is sent.
             let _ = kill(Pid::from_raw(pid as i32), Signal::SIGSTOP);
             members.insert(pid);
         }
@@ -205,7 +206,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_name_with_parentheses_and_spaces_is_no_obstacle() {
+    fn name_with_parentheses_and_spaces_is_parsed() {
         let line = "42 (a) b (c)) S 1 40 39 0 -1 4194560 1 2 3 4 50 60 -1 80 20 0 3 0 777 1000 99 1 1";
         let stat = Stat::parse(line).unwrap();
         assert_eq!((stat.pid, stat.state, stat.ppid, stat.group, stat.session), (42, 'S', 1, 40, 39));
@@ -221,17 +222,17 @@ mod tests {
     }
 
     #[test]
-    fn family_holds_descendants_and_sessions_that_they_lead() {
+    fn process_tree_includes_descendants_and_sessions_that_they_lead() {
         let processes = [
             process(10, 5, 10, 10), // the root
             process(11, 10, 11, 11),
             process(12, 11, 11, 11),
-            process(13, 1, 11, 11), // lost its parent
+            process(13, 1, 11, 11), // orphaned
             process(14, 13, 14, 14),
-            process(15, 1, 99, 99), // in a session that the caller knows of
-            process(20, 5, 10, 10), // in the root's own session, but no descendant
+            process(15, 1, 99, 99), // in a session passed as a leader
+            process(20, 5, 10, 10), // in the root's session, but not a descendant
             process(21, 1, 21, 21),
-            process(22, 1, 98, 10), // in a group that the caller knows of
+            process(22, 1, 98, 10), // in a group passed as a leader
         ];
         assert_eq!(family(&processes, 10, &[]), [11, 12, 13, 14].into());
         assert_eq!(family(&processes, 10, &[99]), [11, 12, 13, 14, 15].into());
@@ -239,7 +240,7 @@ mod tests {
         assert_eq!(family(&processes, 12, &[]), BTreeSet::new());
     }
 
-    /// A shell with two children, one of them in another session.
+    /// Spawns a shell with two children, one of them in another session.
     fn shell() -> Child {
         let script = "sleep 600 & setsid sleep 600 & echo ready; wait";
         let mut child = Command::new("sh").args(["-c", script]).stdout(Stdio::piped()).spawn().unwrap();
@@ -250,9 +251,9 @@ mod tests {
     }
 
     #[test]
-    fn killed_family_is_gone_and_its_root_is_not() {
+    fn killing_a_process_tree_spares_its_root() {
         let mut child = shell();
-        // setsid may not have executed sleep yet; it is a child all the same.
+        // setsid may not have executed sleep yet, but it is a child either way.
         let members = family(&snapshot().unwrap(), child.id(), &[]);
         assert_eq!(members.len(), 2, "{members:?}");
         assert_eq!(
@@ -264,7 +265,7 @@ mod tests {
     }
 
     #[test]
-    fn terminated_family_goes_on_to_end() {
+    fn process_tree_is_resumed_and_exits_after_sigterm() {
         let mut child = shell();
         signal_family(child.id(), &[], Signal::SIGTERM).unwrap();
         child.wait().unwrap();

@@ -1,4 +1,5 @@
-//! Record framing of streamed messages: a length in decimal, a line feed, that many bytes.
+//! RecordIO framing for message streams. Each record is its length in decimal, a line feed, and that many
+//! bytes.
 //!
 //! ```
 //! use stout::recordio::{Decoder, encode};
@@ -16,23 +17,23 @@ use std::error::Error;
 use std::fmt;
 use std::io::Write;
 
-/// Why a stream of records cannot be read any further.
+/// An error decoding a RecordIO stream.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum RecordError {
-    /// Something other than digits and a line feed where a record's length should be.
+    /// A record's length contains a byte other than a digit or a line feed.
     Length {
-        /// The first byte that is neither.
+        /// The unexpected byte.
         found: u8,
     },
-    /// A line feed without digits before it.
+    /// A record's length has no digits.
     EmptyLength,
-    /// A record that its reader does not want to hold in memory.
+    /// A record exceeds the decoder's size limit.
     TooLong {
-        /// The bound given to [`Decoder::new`].
+        /// The limit passed to [`Decoder::new`].
         limit: usize,
     },
-    /// The stream ended within a record or its length.
+    /// The stream ended in the middle of a record or its length.
     Truncated,
 }
 
@@ -43,15 +44,15 @@ impl fmt::Display for RecordError {
                 write!(f, "expected the length of a record in decimal digits, found byte 0x{found:02x}")
             }
             Self::EmptyLength => f.write_str("expected the length of a record, found an empty line"),
-            Self::TooLong { limit } => write!(f, "a record is longer than the {limit} bytes allowed"),
-            Self::Truncated => f.write_str("the stream ends inside a record"),
+            Self::TooLong { limit } => write!(f, "record exceeds the limit of {limit} bytes"),
+            Self::Truncated => f.write_str("unexpected end of stream inside a record"),
         }
     }
 }
 
 impl Error for RecordError {}
 
-/// Frames one record.
+/// Returns `record` with its length prefix.
 #[must_use]
 pub fn encode(record: &[u8]) -> Vec<u8> {
     let mut framed = Vec::with_capacity(record.len() + 8);
@@ -61,16 +62,16 @@ pub fn encode(record: &[u8]) -> Vec<u8> {
 
 /// Appends one framed record to `stream`.
 pub fn encode_into(record: &[u8], stream: &mut Vec<u8>) {
-    // A vector takes all that is written to it.
+    // Writing to a `Vec` cannot fail.
     let _ = writeln!(stream, "{}", record.len());
     stream.extend_from_slice(record);
 }
 
-/// Takes a stream of records apart, however it is cut into pieces.
+/// An incremental RecordIO decoder that accepts input in chunks of any size.
 ///
-/// Only plain digits are taken for a length: no sign, no hexadecimal, no white space. A length
-/// above the bound is refused before anything of the record is held in memory, and a decoder that
-/// has failed stays failed.
+/// A length must consist of decimal digits only, with no sign, hexadecimal prefix or whitespace. A length
+/// over the limit is rejected before any of the record is buffered. After an error, the decoder fails
+/// permanently.
 #[derive(Debug)]
 pub struct Decoder {
     limit: usize,
@@ -79,12 +80,12 @@ pub struct Decoder {
 
 #[derive(Debug)]
 enum State {
-    /// In front of a length's first digit, or behind some of its digits.
+    /// Reading a length, of which `digits` digits have been seen.
     Length {
         value: usize,
         digits: usize,
     },
-    /// Inside a record of `length` bytes.
+    /// Reading a record of `length` bytes.
     Record {
         record: Vec<u8>,
         length: usize,
@@ -97,24 +98,24 @@ impl State {
 }
 
 impl Decoder {
-    /// The bound for a single record unless there is reason for another: 64 MiB.
+    /// The default size limit of a record: 64 MiB.
     pub const DEFAULT_LIMIT: usize = 64 << 20;
 
-    /// How much memory is taken at once on the word of a length alone.
+    /// The maximum preallocation for a record, because its declared length is untrusted.
     const RESERVE_MAX: usize = 64 << 10;
 
-    /// A decoder for records of at most `limit` bytes each.
+    /// Creates a decoder for records of at most `limit` bytes each.
     #[must_use]
     pub fn new(limit: usize) -> Self {
         Self { limit, state: State::START }
     }
 
-    /// Takes the next piece of the stream and returns the records that are now complete.
+    /// Decodes the next chunk of the stream and returns the records that it completes.
     ///
     /// # Errors
     ///
-    /// When a length does not parse or exceeds the bound. Records that were complete before that
-    /// point of the same piece are dropped; each later call returns the same error.
+    /// Returns an error if a length is invalid or exceeds the limit. Earlier records in the same chunk are
+    /// dropped, and every later call returns the same error.
     pub fn push(&mut self, mut bytes: &[u8]) -> Result<Vec<Vec<u8>>, RecordError> {
         let mut records = Vec::new();
         while !bytes.is_empty() {
@@ -132,11 +133,11 @@ impl Decoder {
         }
     }
 
-    /// Checks that the stream ended between two records.
+    /// Checks that the stream ended at a record boundary.
     ///
     /// # Errors
     ///
-    /// [`RecordError::Truncated`] when it did not, or what made an earlier [`push`](Self::push) fail.
+    /// Returns [`RecordError::Truncated`] if it did not, or the error from an earlier [`push`](Self::push).
     pub fn finish(&self) -> Result<(), RecordError> {
         match &self.state {
             State::Length { digits: 0, .. } => Ok(()),
@@ -156,7 +157,7 @@ impl Decoder {
                         .filter(|value| *value <= self.limit)
                         .ok_or(RecordError::TooLong { limit: self.limit })?;
                     *digits += 1;
-                    // Leading zeros lengthen a number without end.
+                    // Leading zeros could otherwise extend a length indefinitely.
                     if *digits > 20 {
                         return Err(RecordError::TooLong { limit: self.limit });
                     }

@@ -1,4 +1,4 @@
-//! Points in time.
+//! Timestamps.
 
 use std::fmt;
 use std::ops::{Add, AddAssign, Sub, SubAssign};
@@ -26,38 +26,38 @@ pub struct Time(i64);
 impl Time {
     /// 1970-01-01 00:00:00 UTC.
     pub const EPOCH: Time = Time(0);
-    /// The latest time that can be told.
+    /// The latest representable time.
     pub const MAX: Time = Time(i64::MAX);
 
-    /// The time that many nanoseconds after (or, negative, before) the epoch.
+    /// Creates a time from nanoseconds since the epoch, negative for earlier times.
     pub const fn from_nanos(nanos: i64) -> Time {
         Time(nanos)
     }
 
-    /// Nanoseconds since the epoch.
+    /// Returns the nanoseconds since the epoch.
     pub const fn as_nanos(self) -> i64 {
         self.0
     }
 
-    /// The time that many seconds after the epoch; what is out of range saturates, NaN is the epoch.
+    /// Creates a time from seconds since the epoch. Out-of-range values saturate, and NaN becomes the epoch.
     pub fn from_secs_f64(secs: f64) -> Time {
         let whole = secs.trunc();
         let rest = ((secs - whole) * 1e9).round();
-        // Casts of floats saturate, and turn NaN into zero.
+        // Float casts saturate and convert NaN to zero.
         Time((whole as i64).saturating_mul(1_000_000_000).saturating_add(rest as i64))
     }
 
-    /// Seconds since the epoch, rounded to what a double can hold.
+    /// Returns the seconds since the epoch, rounded to `f64` precision.
     pub fn as_secs_f64(self) -> f64 {
         (self.0 / 1_000_000_000) as f64 + (self.0 % 1_000_000_000) as f64 / 1e9
     }
 
-    /// Whole seconds since the epoch, rounded down.
+    /// Returns the whole seconds since the epoch, rounded down.
     pub const fn as_secs(self) -> i64 {
         self.0.div_euclid(1_000_000_000)
     }
 
-    /// The time from `earlier` to this one, or `None` when `earlier` is later.
+    /// Returns the time elapsed since `earlier`, or `None` if `earlier` is later than `self`.
     pub fn checked_duration_since(self, earlier: Time) -> Option<Duration> {
         if self < earlier {
             return None;
@@ -123,7 +123,7 @@ impl Sub for Time {
     }
 }
 
-/// Seconds since the epoch with nine decimals.
+/// Formats the time as seconds since the epoch with nine decimal places.
 impl fmt::Debug for Time {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         let sign = if self.0 < 0 { "-" } else { "" };

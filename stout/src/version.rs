@@ -7,9 +7,9 @@ use std::str::FromStr;
 
 /// A version such as `1.5.0` or `1.5.0-rc1+build.7`.
 ///
-/// Compared by precedence: a pre-release comes before its release, numeric labels compare as
-/// numbers, and build labels do not count, neither in order nor in equality. Minor and patch
-/// number may be left out when read, and labels may have leading zeros.
+/// Versions are ordered by precedence: a pre-release sorts before its release, numeric labels compare as
+/// numbers, and build labels affect neither ordering nor equality. When parsing, the minor and patch numbers
+/// are optional, and labels may have leading zeros.
 ///
 /// # Examples
 ///
@@ -23,20 +23,20 @@ use std::str::FromStr;
 /// ```
 #[derive(Clone, Debug)]
 pub struct Version {
-    /// The first number.
+    /// The major version.
     pub major: u32,
-    /// The second number.
+    /// The minor version.
     pub minor: u32,
-    /// The third number.
+    /// The patch version.
     pub patch: u32,
-    /// Labels after `-`.
+    /// The pre-release labels, after `-`.
     pub prerelease: Vec<String>,
-    /// Labels after `+`.
+    /// The build labels, after `+`.
     pub build: Vec<String>,
 }
 
 impl Version {
-    /// A release.
+    /// Creates a release version with no labels.
     pub const fn new(major: u32, minor: u32, patch: u32) -> Version {
         Version { major, minor, patch, prerelease: Vec::new(), build: Vec::new() }
     }
@@ -46,7 +46,7 @@ impl Version {
     }
 }
 
-/// A pre-release label as it is compared: numbers come before words.
+/// The sort key of a pre-release label. Numbers sort before words.
 #[derive(PartialEq, Eq, PartialOrd, Ord, Hash)]
 enum Label<'a> {
     Number(u32),
@@ -102,7 +102,7 @@ impl fmt::Display for Version {
     }
 }
 
-/// Why a text is not a version.
+/// An error parsing a [`Version`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ParseVersionError {
     text: String,
@@ -111,7 +111,7 @@ pub struct ParseVersionError {
 
 impl fmt::Display for ParseVersionError {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(formatter, "'{}' is not a version such as 1.5.0: {}", self.text, self.reason)
+        write!(formatter, "invalid version '{}': {} (example: 1.5.0)", self.text, self.reason)
     }
 }
 
@@ -132,8 +132,8 @@ impl FromStr for Version {
         };
         let mut numbers = [0; 3];
         for (index, part) in rest.split('.').enumerate() {
-            let number = numbers.get_mut(index).ok_or_else(|| error("it has more than three numbers"))?;
-            *number = parse_number(part).ok_or_else(|| error("its parts must be whole numbers"))?;
+            let number = numbers.get_mut(index).ok_or_else(|| error("it has more than three components"))?;
+            *number = parse_number(part).ok_or_else(|| error("its components must be integers"))?;
         }
         let [major, minor, patch] = numbers;
         Ok(Version { major, minor, patch, prerelease, build })
@@ -150,7 +150,7 @@ fn parse_labels(text: &str) -> Result<Vec<String>, &'static str> {
         .map(|label| match label {
             "" => Err("a label is empty"),
             label if valid(label) => Ok(label.to_owned()),
-            _ => Err("labels may have letters, digits and hyphens only"),
+            _ => Err("labels may contain only letters, digits and hyphens"),
         })
         .collect()
 }
@@ -193,7 +193,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_not_a_version_is_refused() {
+    fn invalid_versions_are_rejected() {
         for text in [
             "",
             "a",

@@ -1,9 +1,9 @@
-//! The trait that lets a message travel between processes.
+//! The trait for messages sent between actors over the network.
 
-/// A message that travels between processes under a full protobuf name.
+/// A message that is sent between actors under its fully qualified protobuf name.
 ///
-/// The actor library sends and receives values of this trait without knowing how they are
-/// encoded; the crate that owns the messages implements it for each of them.
+/// The actor library sends and receives these values without knowing their encoding. The crate that defines
+/// the messages implements the trait for each of them.
 ///
 /// # Examples
 ///
@@ -30,16 +30,16 @@
 /// assert_eq!(Note::decode_wire(&note.encode_wire()), Ok(note));
 /// ```
 pub trait WireMessage: Sized + Send + 'static {
-    /// The name on the wire, e.g. `mesos.internal.PingSlaveMessage`.
+    /// Returns the name on the wire, such as `mesos.internal.PingSlaveMessage`.
     fn wire_name() -> &'static str;
 
-    /// The bytes that go over the wire.
+    /// Encodes the message.
     fn encode_wire(&self) -> Vec<u8>;
 
-    /// Reads what [`encode_wire`](Self::encode_wire) wrote.
+    /// Decodes a message produced by [`encode_wire`](Self::encode_wire).
     ///
     /// # Errors
     ///
-    /// The text says what is wrong, such as the name of a missing required field.
+    /// Returns a description of the problem, such as the name of a missing required field.
     fn decode_wire(bytes: &[u8]) -> Result<Self, String>;
 }

@@ -1,11 +1,13 @@
-//! Lets clients in that give the path of a unix socket for `:authority`, as grpc-go did for years (csi-sanity 5.0 is one).
+//! Workaround for clients that send a Unix socket path as `:authority`, as grpc-go did for years (csi-sanity
+//! 5.0, for example).
 //!
-//! That is no authority, and h2 resets such calls before anybody can look at them. A unix socket needs none, so the field is
-//! renamed as it is read, to `user-agent`. That changes one byte; and as both names have ten letters, the header tables of the
-//! two sides (RFC 7541) stay in step. No pseudo-header may follow an ordinary one, so only the fourth field is renamed.
+//! A path is not a valid authority, and h2 resets such streams before the application sees them. A Unix
+//! socket needs no authority, so the field is renamed to `user-agent` as it is read. That changes one byte,
+//! and because both names are ten characters long, the HPACK tables of both peers (RFC 7541) stay in sync. A
+//! pseudo-header must not follow a regular header, so only the fourth field is renamed.
 //!
-//! The C core of gRPC, on which grpcio stands, gives the path in the second field, with `%2F` for its slashes and not packed.
-//! There each `%` becomes a dash, which makes a name of it.
+//! The gRPC C core, which grpcio uses, sends the path in the second field, with `%2F` for slashes and without
+//! Huffman coding. In that case each `%` is replaced with a dash, which yields a valid host name.
 
 use std::io::{self, IoSlice};
 use std::iter::successors;
@@ -21,21 +23,21 @@ const FRAME_HEAD_BYTES: usize = 9;
 const HEADERS: u8 = 1;
 const PADDED_OR_PRIORITY: u8 = 0x28;
 
-/// How fields of these names begin that are added to the table.
+/// The first byte of an HPACK literal with incremental indexing and this indexed name.
 const AUTHORITY: u8 = 0x40 | 1;
 const USER_AGENT: u8 = 0x40 | 58;
 
-/// How it begins where the name is written out.
+/// The start of an `:authority` field with a literal name.
 const SPELLED_AUTHORITY: &[u8] = b"\x40\x0a:authority";
 
-/// A fourth field that does not begin within so many bytes is not looked for.
+/// The maximum number of header bytes to scan for the start of the fourth field.
 const SEEN_MAX: usize = 512;
 
-/// Follows the frames of a client, however they are cut into reads.
+/// An incremental scanner of a client's HTTP/2 frames, independent of read boundaries.
 struct Frames {
-    /// Bytes to come that are of no interest.
+    /// The number of upcoming bytes to pass through unexamined.
     skip: usize,
-    /// What has come of the present frame.
+    /// The bytes of the current frame received so far.
     seen: Vec<u8>,
 }
 
@@ -78,7 +80,8 @@ impl Frames {
     }
 }
 
-/// What follows the first field, if that is whole, and is in the table or added to it.
+/// Returns the bytes after the first field, if that field is complete and either indexed or added to the
+/// table.
 fn after_field(fields: &[u8]) -> Option<&[u8]> {
     match fields {
         [0x80..=0xfe, rest @ ..] | [0xff, 0..=0x7f, rest @ ..] => Some(rest),
@@ -88,7 +91,7 @@ fn after_field(fields: &[u8]) -> Option<&[u8]> {
     }
 }
 
-/// What follows a name or a value, if that is whole and not very long.
+/// Returns the bytes after an HPACK string, if the string is complete and its length takes at most two bytes.
 fn after_text(bytes: &[u8]) -> Option<&[u8]> {
     match bytes {
         [0x7f | 0xff, more @ 0..=0x7f, rest @ ..] => rest.get(0x7f + usize::from(*more)..),
@@ -97,12 +100,12 @@ fn after_text(bytes: &[u8]) -> Option<&[u8]> {
     }
 }
 
-/// Whether what comes next of this field is a letter of an authority.
+/// Returns whether the next byte of this field belongs to an authority value that is not Huffman-coded.
 fn is_in_plain_authority(begun: &[u8]) -> bool {
     matches!(begun.strip_prefix(SPELLED_AUTHORITY), Some([0..=0x7e, ..] | [0x7f, 0..=0x7f, ..]))
 }
 
-/// The connection of a client, whose authority does not count.
+/// A client connection that tolerates a socket path as `:authority`.
 pub(crate) struct AnyAuthority(UnixStream, Frames);
 
 impl AnyAuthority {
@@ -163,7 +166,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn nothing_but_an_authority_in_the_fourth_place_is_renamed_however_it_is_read() {
+    fn only_authority_in_fourth_field_is_renamed_for_any_read_size() {
         let frame = |kind, bytes: &[u8]| [&[0, 0, bytes.len() as u8, kind, 4, 0, 0, 0, 1], bytes].concat();
         let fourth = |name| [0x83, 0x86, 0x45, 2, b'/', AUTHORITY, name, 1, b'/'];
         let connection = |name| {
@@ -179,8 +182,8 @@ mod tests {
     }
 
     #[test]
-    fn escaped_path_becomes_a_name_and_nothing_else_changes() {
-        // Of the length that is written as the same byte, and one whose length takes two.
+    fn escaped_path_becomes_a_host_name_and_nothing_else_changes() {
+        // Both lengths contain the byte `%`: one is encoded in one byte, the other in two.
         for (length, letters) in [(&b"%"[..], 37), (b"\x7f%", 127 + 37)] {
             let connection = |sign: u8| {
                 let path = [&b"\x40\x05:path\x02/%"[..], SPELLED_AUTHORITY, length, &vec![sign; letters]];

@@ -1,4 +1,4 @@
-//! The way to one server.
+//! Client channels.
 
 use std::convert::Infallible;
 use std::fmt;
@@ -18,8 +18,8 @@ use crate::readiness::Readiness;
 use crate::target::Target;
 use crate::tls::Tls;
 
-/// The way to one server: it connects when it is first used, and anew, with growing waits, when the
-/// connection is lost. Cloning is cheap, and clones share the connection.
+/// A channel to a gRPC server. It connects lazily on first use and reconnects with exponential backoff when
+/// the connection is lost. Cloning is cheap, and clones share the connection.
 #[derive(Clone)]
 pub struct Channel {
     way: Arc<Way>,
@@ -31,44 +31,44 @@ struct Way {
     endpoint: Endpoint,
     tls: Option<(SslConnector, Arc<Tls>)>,
     readiness: Readiness,
-    /// Made in a tokio runtime, which the first call has.
+    /// Created by the first call, because it requires a tokio runtime.
     transport: OnceLock<tonic::transport::Channel>,
 }
 
 impl Channel {
-    /// A channel to `host:port`, `http://host:port`, `https://host:port` (which trusts the authorities of the
-    /// system), `unix:path` or `unix:///path`.
+    /// Creates a channel to `host:port`, `http://host:port`, `https://host:port` (verified against the
+    /// system's CA certificates), `unix:path` or `unix:///path`.
     ///
     /// # Errors
     ///
-    /// Fails when the text is none of these.
+    /// Returns an error if `target` has none of these forms.
     pub fn new(target: &str) -> Result<Self, ChannelError> {
         let target = Target::parse(target)?;
         let tls = matches!(target, Target::Tcp { tls: true, .. }).then(Tls::new);
         Self::to(target, tls)
     }
 
-    /// A channel over TLS, to `host:port` or `https://host:port`.
+    /// Creates a TLS channel to `host:port` or `https://host:port`.
     ///
     /// # Errors
     ///
-    /// Fails when the text is neither, or the files that `tls` names cannot be used.
+    /// Returns an error if `target` has neither form, or if the files in `tls` cannot be loaded.
     pub fn secure(target: &str, tls: Tls) -> Result<Self, ChannelError> {
         let wrong =
             |reason: &str| ChannelError::Target { target: target.to_owned(), reason: reason.to_owned() };
         if target.starts_with("http://") {
-            return Err(wrong("this is an address without TLS"));
+            return Err(wrong("TLS cannot be used with an http:// address"));
         }
         match Target::parse(target)? {
             Target::Tcp { host, port, .. } => Self::to(Target::Tcp { host, port, tls: true }, Some(tls)),
-            Target::Unix(_) => Err(wrong("a unix socket has no TLS")),
+            Target::Unix(_) => Err(wrong("TLS is not supported on Unix sockets")),
         }
     }
 
-    /// A channel to a unix socket, which need not be there yet.
+    /// Creates a channel to a Unix socket, which does not have to exist yet.
     #[must_use]
     pub fn unix(path: impl AsRef<Path>) -> Self {
-        // There is no host; servers want one all the same.
+        // A Unix socket has no host, but servers require one.
         Self::over(Target::unix(path.as_ref()), Endpoint::from_static("http://localhost"), None)
     }
 
@@ -89,8 +89,8 @@ impl Channel {
         Self { way: Arc::new(way), interceptors: Arc::default() }
     }
 
-    /// The same channel, which runs `f` on the metadata of every call made with it, after those that it has: it
-    /// may add to it, or end the call with a status.
+    /// Adds an interceptor that runs on the metadata of every call, after any existing interceptors. It can
+    /// add metadata, or reject the call by returning a status.
     #[must_use]
     pub fn with_interceptor(
         mut self,
@@ -101,7 +101,7 @@ impl Channel {
         self
     }
 
-    /// What generated clients are made from. Only within a tokio runtime.
+    /// Returns the transport for generated clients. Must be called within a tokio runtime.
     pub(crate) fn transport(&self, options: CallOptions) -> Transport {
         let way = &self.way;
         let transport = way.transport.get_or_init(|| {

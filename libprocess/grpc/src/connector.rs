@@ -1,4 +1,4 @@
-//! How a channel gets a connection: it tries until it has one.
+//! Connection establishment, with retries and exponential backoff.
 
 use std::pin::Pin;
 use std::sync::Arc;
@@ -16,15 +16,15 @@ use crate::readiness::Readiness;
 use crate::target::Target;
 use crate::tls::Tls;
 
-/// How long one try may take: real time, as the other side of a socket has it.
+/// The timeout of one connection attempt, in real time because the peer does not share the node's clock.
 const CONNECT_MAX: Duration = Duration::from_secs(20);
 
-/// The delay after the first failure. gRPC's own clients wait a second, but ours mostly connect to plugins on the same
-/// machine that are still starting.
+/// The delay after the first failure. Standard gRPC clients wait one second, but these channels mostly
+/// connect to local plugins that are still starting.
 const WAIT_MIN: Duration = Duration::from_millis(50);
 const WAIT_MAX: Duration = Duration::from_secs(10);
 
-/// What connecting to a target takes.
+/// The state needed to connect to a target.
 #[derive(Clone)]
 pub(crate) struct Connector {
     pub(crate) target: Target,
@@ -33,12 +33,12 @@ pub(crate) struct Connector {
 }
 
 impl Connector {
-    /// Tries until a connection is there; whoever does not want to wait for it hears of each failure.
+    /// Retries until it connects, and reports each failure to fail-fast calls.
     pub(crate) async fn connect(self) -> TokioIo<Stream> {
         let mut backoff = Backoff::new(WAIT_MIN, WAIT_MAX);
         loop {
             let tried = tokio::time::timeout(CONNECT_MAX, self.connect_once()).await;
-            match tried.unwrap_or_else(|_| Err("connecting took too long".to_owned())) {
+            match tried.unwrap_or_else(|_| Err("connection timed out".to_owned())) {
                 Ok(stream) => {
                     self.readiness.connected();
                     return TokioIo::new(stream);
@@ -47,7 +47,8 @@ impl Connector {
                     debug!(target = ?self.target, reason, "failed to connect to a gRPC server");
                     self.readiness.failed(reason);
                     tokio::time::sleep(WAIT_MIN).await;
-                    // A call that is to fail fast has a try made for it: the wait may be longer than its deadline.
+                    // A fail-fast call triggers a new attempt, because the backoff may be longer than its
+                    // deadline.
                     let _ = tokio::time::timeout(backoff.advance() - WAIT_MIN, self.readiness.asked()).await;
                 }
             }
@@ -59,17 +60,18 @@ impl Connector {
             Target::Unix(path) => {
                 let stream = UnixStream::connect(path).await;
                 let stream =
-                    stream.map_err(|error| format!("cannot connect to {}: {error}", path.display()))?;
+                    stream.map_err(|error| format!("failed to connect to {}: {error}", path.display()))?;
                 Ok(Box::pin(stream))
             }
             Target::Tcp { host, port, .. } => {
                 let stream = TcpStream::connect((host.as_str(), *port)).await;
-                let stream = stream.map_err(|error| format!("cannot connect to {host}:{port}: {error}"))?;
-                // A socket that does not take an option works without it.
+                let stream =
+                    stream.map_err(|error| format!("failed to connect to {host}:{port}: {error}"))?;
+                // The socket still works if the option cannot be set.
                 let _ = stream.set_nodelay(true);
                 let Some((connector, tls)) = &self.tls else { return Ok(Box::pin(stream)) };
                 let secured = secure(connector, tls.expected_name(host), stream).await;
-                secured.map_err(|reason| format!("no TLS with {host}:{port}: {reason}"))
+                secured.map_err(|reason| format!("TLS handshake with {host}:{port} failed: {reason}"))
             }
         }
     }
@@ -82,11 +84,11 @@ async fn secure(connector: &SslConnector, name: &str, stream: TcpStream) -> Resu
         let verified = stream.ssl().verify_result();
         return Err(match verified.as_raw() {
             0 => error.to_string(),
-            _ => format!("the server's certificate is refused: {}", verified.error_string()),
+            _ => format!("invalid server certificate: {}", verified.error_string()),
         });
     }
     if stream.ssl().selected_alpn_protocol() != Some(b"h2") {
-        return Err("the server does not speak HTTP/2".to_owned());
+        return Err("the server does not support HTTP/2".to_owned());
     }
     Ok(Box::pin(stream))
 }
@@ -94,7 +96,7 @@ async fn secure(connector: &SslConnector, name: &str, stream: TcpStream) -> Resu
 /// A connection of any kind.
 pub(crate) type Stream = Pin<Box<dyn ByteStream>>;
 
-/// What bytes come and go over.
+/// A bidirectional byte stream.
 pub(crate) trait ByteStream: AsyncRead + AsyncWrite + Send {}
 
 impl<T: AsyncRead + AsyncWrite + Send> ByteStream for T {}

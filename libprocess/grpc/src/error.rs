@@ -1,19 +1,19 @@
-//! What can be wrong with a channel or a server before any call.
+//! Errors from creating a channel or starting a server.
 
 use std::fmt;
 
-/// Why there is no channel to a target.
+/// An error creating a [`Channel`](crate::Channel).
 #[derive(Debug)]
 #[non_exhaustive]
 pub enum ChannelError {
-    /// The text names no server.
+    /// The target is not a valid server address.
     Target {
-        /// The text.
+        /// The invalid target.
         target: String,
-        /// What is wrong with it.
+        /// The reason why it is invalid.
         reason: String,
     },
-    /// The certificates or keys cannot be used.
+    /// The certificates or keys could not be loaded.
     Tls(String),
 }
 
@@ -21,35 +21,35 @@ impl fmt::Display for ChannelError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Target { target, reason } => {
-                write!(f, "'{target}' is no address of a gRPC server: {reason}")
+                write!(f, "invalid gRPC server address '{target}': {reason}")
             }
-            Self::Tls(reason) => write!(f, "TLS for gRPC cannot be set up: {reason}"),
+            Self::Tls(reason) => write!(f, "failed to configure TLS for gRPC: {reason}"),
         }
     }
 }
 
 impl std::error::Error for ChannelError {}
 
-/// Why a server does not start.
+/// An error starting a [`Server`](crate::Server).
 #[derive(Debug)]
 #[non_exhaustive]
 pub enum ServerError {
-    /// The address cannot be listened at.
+    /// The server could not listen on the address.
     Bind {
-        /// The address, or the path of the socket.
+        /// The address or socket path.
         address: String,
-        /// What the system says.
+        /// The underlying I/O error.
         error: std::io::Error,
     },
-    /// The certificates or keys cannot be used.
+    /// The certificates or keys could not be loaded.
     Tls(String),
 }
 
 impl fmt::Display for ServerError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Bind { address, error } => write!(f, "cannot serve gRPC at {address}: {error}"),
-            Self::Tls(reason) => write!(f, "TLS for gRPC cannot be set up: {reason}"),
+            Self::Bind { address, error } => write!(f, "failed to listen for gRPC on {address}: {error}"),
+            Self::Tls(reason) => write!(f, "failed to configure TLS for gRPC: {reason}"),
         }
     }
 }

@@ -1,12 +1,12 @@
-//! From a handler of a service to an actor.
+//! Helpers for forwarding requests from a service handler to an actor.
 
 use libprocess::bounded::{BoundedPid, Refused};
 use libprocess::{Context, Future, FutureError, Pid, Process, Promise};
 use tonic::Status;
 
-/// Has `process` answer a request: what a handler of a service is made of.
+/// Runs `f` on the actor `process` and returns its result. Use it to implement a service handler.
 ///
-/// A process that is gone makes the status `UNAVAILABLE`.
+/// If the actor has terminated, the status is `UNAVAILABLE`.
 ///
 /// ```
 /// # use libprocess::{Pid, Process};
@@ -23,7 +23,7 @@ use tonic::Status;
 ///
 /// # Errors
 ///
-/// Fails with the status that `f` gives, or the one that says that there was no answer.
+/// Returns the status that `f` returns, or a status that explains why the actor did not reply.
 pub async fn ask<P: Process, T: Send + 'static>(
     process: &Pid<P>,
     f: impl FnOnce(&mut P, &mut Context<P>) -> Result<T, Status> + Send + 'static,
@@ -31,28 +31,30 @@ pub async fn ask<P: Process, T: Send + 'static>(
     process.ask(f).await.unwrap_or_else(|error| Err(status_of(&error)))
 }
 
-/// Like [`ask`], for a process for which only so much may wait: one more request is refused with `RESOURCE_EXHAUSTED`,
-/// or waits where the [bound](libprocess::bounded::Bound) says so.
+/// Like [`ask`], for an actor with a bounded mailbox. If the mailbox is full, the request is rejected with
+/// `RESOURCE_EXHAUSTED` or waits for capacity (backpressure), depending on the actor's
+/// [`Bound`](libprocess::bounded::Bound).
 ///
 /// # Errors
 ///
-/// Fails with the status that `f` gives, or the one that says why there was no answer.
+/// Returns the status that `f` returns, or a status that explains why the actor did not reply.
 pub async fn ask_bounded<P: Process, T: Send + 'static>(
     process: &BoundedPid<P>,
     f: impl FnOnce(&mut P, &mut Context<P>) -> Result<T, Status> + Send + 'static,
 ) -> Result<T, Status> {
     let (promise, answer) = Promise::pair();
     match process.send(move |process, cx| promise.set(f(process, cx))).await {
-        Err(Refused::Full(_)) => Err(Status::resource_exhausted("as much waits for an answer as may")),
+        Err(Refused::Full(_)) => Err(Status::resource_exhausted("too many pending requests")),
         _ => answer.await.unwrap_or_else(|error| Err(status_of(&error))),
     }
 }
 
-/// Like [`ask`], for an answer that takes the process some time. When the client goes away, the future is discarded.
+/// Like [`ask`], for an asynchronous reply. If the client cancels the call or disconnects, the future is
+/// discarded.
 ///
 /// # Errors
 ///
-/// Fails with the status that the future gives, or the one that says how it failed.
+/// Returns the status that the future resolves to, or a status that describes how the future failed.
 pub async fn ask_future<P: Process, T: Send + 'static>(
     process: &Pid<P>,
     f: impl FnOnce(&mut P, &mut Context<P>) -> Future<Result<T, Status>> + Send + 'static,
@@ -61,7 +63,7 @@ pub async fn ask_future<P: Process, T: Send + 'static>(
     (&mut asked.0).await.unwrap_or_else(|error| Err(status_of(&error)))
 }
 
-/// An answer that nobody wants any more once this is dropped.
+/// A guard that discards the future when it is dropped.
 struct Asked<T: Send + 'static>(Future<T>);
 
 impl<T: Send + 'static> Drop for Asked<T> {
@@ -74,7 +76,7 @@ fn status_of(error: &FutureError) -> Status {
     match error {
         FutureError::Failed(failure) => Status::internal(failure.to_string()),
         FutureError::Discarded => Status::cancelled("the operation was discarded"),
-        FutureError::Abandoned => Status::unavailable("the process that answers has ended"),
+        FutureError::Abandoned => Status::unavailable("the actor handling the request has terminated"),
     }
 }
 
@@ -92,7 +94,7 @@ mod tests {
     impl Process for Volumes {}
 
     #[tokio::test]
-    async fn one_request_too_many_exhausts_the_process() {
+    async fn full_mailbox_returns_resource_exhausted() {
         let node = Node::builder().start().await.unwrap();
         let volumes = node.spawn_bounded(Volumes::default(), Bound::refuse(1));
         assert_eq!(ask_bounded(&volumes, |_volumes, _cx| Ok(7)).await.unwrap(), 7);
@@ -102,7 +104,7 @@ mod tests {
             let _ = (started.send(()), held.recv());
         });
         assert!(busy.is_ok() && starts.await.is_ok());
-        assert!(volumes.try_tell(|_volumes, _cx| {}).is_ok(), "one may wait");
+        assert!(volumes.try_tell(|_volumes, _cx| {}).is_ok(), "the mailbox holds one message");
         let refused = ask_bounded(&volumes, |_volumes, _cx| Ok(())).await.unwrap_err();
         assert_eq!(refused.code(), Code::ResourceExhausted);
         drop(release);
@@ -113,7 +115,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn operation_hears_when_its_client_goes_away() {
+    async fn future_is_discarded_when_client_cancels() {
         let node = Node::builder().start().await.unwrap();
         let volumes = node.spawn(Volumes::default());
         let (asked, is_asked) = tokio::sync::oneshot::channel();

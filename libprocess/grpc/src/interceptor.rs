@@ -1,4 +1,4 @@
-//! What every request passes before it leaves.
+//! Interceptors for outgoing requests.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -8,15 +8,15 @@ use tonic::service::Interceptor;
 use tonic::service::interceptor::InterceptedService;
 use tonic::{Request, Status};
 
-/// Changes the metadata of a request, or refuses it.
+/// A function that modifies a request's metadata or rejects the request.
 pub(crate) type Intercept = Arc<dyn Fn(&mut MetadataMap) -> Result<(), Status> + Send + Sync>;
 
-/// What clients that tonic generates are made from, for the length of one [`run`](crate::Runtime::run).
+/// The transport for tonic-generated clients, valid for one [`run`](crate::Runtime::run).
 ///
-/// It adds the metadata and the deadline of the call, and does what the channel's interceptors say.
+/// It adds the call's metadata and deadline to each request, and applies the channel's interceptors.
 pub type Transport = InterceptedService<tonic::transport::Channel, CallInterceptor>;
 
-/// The interceptors of a channel, and what one call adds.
+/// An interceptor that applies a call's metadata and deadline, followed by the channel's interceptors.
 #[derive(Clone)]
 pub struct CallInterceptor {
     pub(crate) interceptors: Arc<[Intercept]>,
@@ -30,10 +30,12 @@ impl std::fmt::Debug for CallInterceptor {
     }
 }
 
-/// Servers are told a little more than the deadline, so that it is this side that says that it has passed.
+/// Added to the timeout sent to the server, so that the client is the side that reports the deadline as
+/// exceeded.
 const DEADLINE_GRACE: Duration = Duration::from_millis(250);
 
-/// There is no way to write much longer ones; and no server will wait for them.
+/// The longest timeout sent to a server. `grpc-timeout` cannot encode much more, and no server would wait
+/// that long.
 const TOLD_MAX: Duration = Duration::from_secs(1 << 35);
 
 impl Interceptor for CallInterceptor {

@@ -1,13 +1,13 @@
 //! gRPC for libprocess actors.
 //!
-//! A [`Runtime`] makes calls and gives back [`Future`](libprocess::Future)s: discarding one cancels the
-//! call, the node's clock counts the deadline, and [`Runtime::terminate`] lets what is under way come to
-//! its end. A [`Channel`] is a server's address, over TCP, TLS or a unix socket; it connects when it is
-//! first used, and anew with growing waits when the connection is lost. A [`Server`] hosts services that
-//! tonic generates, whose handlers [`ask`] an actor.
+//! A [`Runtime`] makes calls and returns [`Future`](libprocess::Future)s. Discarding a future cancels its
+//! call, deadlines are measured on the node's clock, and [`Runtime::terminate`] starts a graceful shutdown in
+//! which calls in flight complete. A [`Channel`] connects to a server over TCP, TLS or a Unix socket; it
+//! connects lazily and reconnects with exponential backoff. A [`Server`] hosts tonic-generated services,
+//! whose handlers forward requests to an actor with [`ask`].
 //!
-//! As in Mesos' gRPC client, a status that is not OK is an answer: the future is ready with `Err(status)`.
-//! It fails only when no call was made.
+//! As in the Mesos gRPC client, a non-OK status is a normal result: the future resolves to `Err(status)`. The
+//! future itself fails only if the call was never made.
 //!
 //! ```
 //! use libprocess::{Node, Process};
@@ -16,7 +16,7 @@
 //! # fn main() -> Result<(), Box<dyn std::error::Error>> {
 //! # tokio::runtime::Runtime::new()?.block_on(async {
 //! let node = Node::builder().start().await?;
-//! // A server that only says that it is well.
+//! // A server with only the health service.
 //! let server = Server::builder().with_health().bind("127.0.0.1:0".parse()?, &node).await?;
 //!
 //! let runtime = Runtime::new(&node);
@@ -32,7 +32,7 @@
 //! # }
 //! ```
 //!
-//! Clients that tonic generates work as they are: [`Runtime::run`] hands them the transport.
+//! To use a tonic-generated client, pass it the transport provided by [`Runtime::run`].
 
 #![forbid(unsafe_code)]
 

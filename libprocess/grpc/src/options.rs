@@ -1,13 +1,13 @@
-//! How one call is to be made.
+//! Per-call options.
 
 use std::time::Duration;
 
 use tonic::metadata::MetadataMap;
 
-/// The deadline of a call that names none, as in Mesos.
+/// The default deadline, as in Mesos.
 const DEADLINE: Duration = Duration::from_secs(5);
 
-/// How one call is to be made.
+/// Options for one call: its deadline, wait-for-ready behavior and metadata.
 #[derive(Debug, Clone)]
 pub struct CallOptions {
     pub(crate) deadline: Option<Duration>,
@@ -16,37 +16,39 @@ pub struct CallOptions {
 }
 
 impl Default for CallOptions {
-    /// Five seconds, in which it waits for a server that is not there yet.
+    /// Returns options with a five-second deadline, during which the call waits for the server to become
+    /// available.
     fn default() -> Self {
         Self { deadline: Some(DEADLINE), wait_for_ready: true, metadata: MetadataMap::new() }
     }
 }
 
 impl CallOptions {
-    /// How long the call may take, on the clock of the node; the server is told. After that its status is
-    /// `DEADLINE_EXCEEDED`. For a call that streams, this is the time until the stream begins.
+    /// Sets the call's timeout, which is measured on the node's clock and propagated to the server. When it
+    /// expires, the call completes with `DEADLINE_EXCEEDED`. For a streaming call, it applies only until the
+    /// stream starts.
     #[must_use]
     pub fn deadline(mut self, deadline: Duration) -> Self {
         self.deadline = Some(deadline);
         self
     }
 
-    /// Lets the call take as long as it takes.
+    /// Removes the deadline, so that the call never times out.
     #[must_use]
     pub fn without_deadline(mut self) -> Self {
         self.deadline = None;
         self
     }
 
-    /// Ends the call with the status `UNAVAILABLE` as soon as connecting fails, instead of waiting for the
-    /// server until the deadline.
+    /// Disables wait-for-ready: the call completes with `UNAVAILABLE` as soon as a connection attempt fails,
+    /// instead of waiting for the server until the deadline.
     #[must_use]
     pub fn fail_fast(mut self) -> Self {
         self.wait_for_ready = false;
         self
     }
 
-    /// Sends this with the call.
+    /// Sets the metadata to send with the call.
     #[must_use]
     pub fn metadata(mut self, metadata: MetadataMap) -> Self {
         self.metadata = metadata;

@@ -1,10 +1,10 @@
-//! Whether a channel's last try to connect failed.
+//! Tracks whether a channel's latest connection attempt failed.
 
 use std::sync::Arc;
 
 use tokio::sync::{Notify, watch};
 
-/// Shared by the connector of a channel, which tells, and its calls, which may want to fail.
+/// Connection failures, published by a channel's connector and observed by its fail-fast calls.
 #[derive(Debug, Clone)]
 pub(crate) struct Readiness {
     failures: watch::Sender<Failures>,
@@ -13,9 +13,9 @@ pub(crate) struct Readiness {
 
 #[derive(Debug, Clone, Default)]
 struct Failures {
-    /// How often connecting failed so far.
+    /// The number of failed connection attempts so far.
     count: u64,
-    /// How it failed last, while it does.
+    /// The reason for the latest failure, cleared on a successful connection.
     last: Option<String>,
 }
 
@@ -35,12 +35,12 @@ impl Readiness {
         });
     }
 
-    /// Waits until a call wants to know whether connecting fails now.
+    /// Waits until a fail-fast call requests a connection attempt.
     pub(crate) async fn asked(&self) {
         self.asked.notified().await;
     }
 
-    /// Waits for a try to connect that fails after now, and says why it did.
+    /// Waits for the next failed connection attempt and returns its reason.
     pub(crate) async fn failure(&self) -> String {
         let mut failures = self.failures.subscribe();
         let before = failures.borrow_and_update().count;
@@ -49,7 +49,7 @@ impl Readiness {
         let reason = next.ok().and_then(|failures| failures.last.clone());
         match reason {
             Some(reason) => reason,
-            // Not while `self` holds the sender.
+            // Unreachable while `self` holds the sender.
             None => std::future::pending().await,
         }
     }

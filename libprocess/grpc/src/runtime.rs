@@ -1,4 +1,4 @@
-//! Making calls.
+//! The client runtime.
 
 use std::error::Error;
 use std::fmt;
@@ -22,7 +22,8 @@ use crate::codec::{BytesCodec, decode};
 use crate::interceptor::Transport;
 use crate::options::CallOptions;
 
-/// Makes calls for the processes of a node, and knows which are under way. Clones are the same runtime.
+/// A gRPC client runtime that makes calls for a node's actors and tracks the calls in flight. Clones share
+/// the same state.
 #[derive(Clone)]
 pub struct Runtime {
     node: Node,
@@ -36,19 +37,19 @@ struct Calls {
     waiting: Vec<Promise<()>>,
 }
 
-/// The outcome of a call, once it has been made: the answer, or the status that is not OK.
+/// The result of a call: the response or a non-OK status.
 pub type CallResult<T> = Result<T, Status>;
 
 impl Runtime {
-    /// A runtime whose calls run on the tokio runtime of `node`, and whose deadlines its clock counts.
+    /// Creates a runtime that runs calls on the tokio runtime of `node` and measures deadlines on its clock.
     #[must_use]
     pub fn new(node: &Node) -> Self {
         Self { node: node.clone(), calls: Arc::default() }
     }
 
-    /// Calls the method at `path` (`/package.Service/Method`).
+    /// Makes a unary call to the method at `path` (`/package.Service/Method`).
     ///
-    /// The future is ready with the answer or the status; it fails when the runtime has been terminated.
+    /// The future resolves to the response or a status, and fails if the runtime has been terminated.
     /// Discarding it cancels the call.
     ///
     /// ```
@@ -93,7 +94,7 @@ impl Runtime {
         })
     }
 
-    /// Calls a method that answers with a stream. Dropping the stream cancels the call.
+    /// Makes a server-streaming call. Dropping the stream cancels the call.
     pub fn call_streaming<Req, Res>(
         &self,
         channel: &Channel,
@@ -105,7 +106,7 @@ impl Runtime {
         Req: Message + 'static,
         Res: Message + Default + 'static,
     {
-        // The server would count the deadline against the whole stream.
+        // The deadline is not sent, because the server would apply it to the whole stream.
         self.run_with(channel, options, false, move |transport| async move {
             let mut grpc = ready(transport).await?;
             let codec = ProstCodec::<Req, Res>::default();
@@ -114,8 +115,8 @@ impl Runtime {
         })
     }
 
-    /// Whether the server says that it serves `service`, by the health protocol of gRPC; the empty name stands
-    /// for the server as a whole.
+    /// Checks whether `service` is serving, using the gRPC health checking protocol. An empty name refers to
+    /// the server as a whole.
     pub fn healthy(
         &self,
         channel: &Channel,
@@ -129,7 +130,8 @@ impl Runtime {
         })
     }
 
-    /// Makes any call, with a client that tonic generates: `f` gets what such clients are made from.
+    /// Makes a call with a tonic-generated client. `f` receives the transport from which to construct the
+    /// client.
     ///
     /// ```
     /// # use libprocess::Future;
@@ -179,7 +181,8 @@ impl Runtime {
         self.node.run_io(async move {
             let CallOptions { deadline, wait_for_ready, metadata } = options;
             let told = CallOptions { deadline: deadline.filter(|_| tell_deadline), wait_for_ready, metadata };
-            // A call of tonic is kilobytes, which each future around it would hold and copy once more.
+            // A tonic call future is several kilobytes. Box it so that each enclosing future does not store
+            // and copy it.
             let call = Box::pin(f(channel.transport(told)));
             let late = async {
                 match deadline {
@@ -190,16 +193,16 @@ impl Runtime {
             let outcome = tokio::select! {
                 biased;
                 () = cancelled.notified() => None,
-                // It listens before the call has anything connect.
+                // Polled first, so that it subscribes before the call triggers a connection attempt.
                 reason = channel.readiness().failure(), if !wait_for_ready => {
                     Some(Err(Status::unavailable(reason)))
                 }
                 result = call => Some(result.map_err(connection_lost)),
-                _ = late => Some(Err(Status::deadline_exceeded("the deadline has passed"))),
+                _ = late => Some(Err(Status::deadline_exceeded("deadline exceeded"))),
             };
-            // Before whoever waits for the end of all calls goes on.
+            // Complete the promise before `wait` can resolve.
             match outcome {
-                // Also when the answer came before the wish to discard it was seen.
+                // A discard request takes precedence even if the response arrived first.
                 Some(result) if !promise.discard_requested() => promise.set(result),
                 _ => promise.discard(),
             }
@@ -208,12 +211,12 @@ impl Runtime {
         future
     }
 
-    /// Makes no more calls: each one fails. Those under way go on to their end.
+    /// Starts a graceful shutdown: new calls fail, and calls in flight run to completion.
     pub fn terminate(&self) {
         change(&self.calls, |calls| calls.terminated = true);
     }
 
-    /// A future that is ready once the runtime has been terminated and no call is under way.
+    /// Returns a future that resolves once the runtime has been terminated and no calls are in flight.
     #[must_use]
     pub fn wait(&self) -> Future<()> {
         let (promise, future) = Promise::watching();
@@ -234,7 +237,8 @@ impl Runtime {
     }
 }
 
-/// Changes something, and tells those who wait for the end if that is now: without the lock, which they may want.
+/// Applies `f` and, if the runtime is now drained, wakes the waiters. They are woken outside the lock, which
+/// their callbacks may need.
 fn change(calls: &Mutex<Calls>, f: impl FnOnce(&mut Calls)) {
     let told = {
         let mut calls = calls.lock();
@@ -245,7 +249,7 @@ fn change(calls: &Mutex<Calls>, f: impl FnOnce(&mut Calls)) {
     told.into_iter().for_each(|waiting| waiting.set(()));
 }
 
-/// That a call is under way.
+/// A guard that counts a call as in flight until it is dropped.
 struct UnderWay(Arc<Mutex<Calls>>);
 
 impl Drop for UnderWay {
@@ -271,12 +275,11 @@ async fn ready(transport: Transport) -> CallResult<Grpc<Transport>> {
 }
 
 fn path_of(path: &'static str) -> CallResult<PathAndQuery> {
-    path.parse()
-        .map_err(|error| Status::invalid_argument(format!("'{path}' is no path of a method: {error}")))
+    path.parse().map_err(|error| Status::invalid_argument(format!("invalid method path '{path}': {error}")))
 }
 
-/// tonic gives a connection that breaks under a call no status of its own, or says that the call was cancelled if it
-/// had not been sent; in gRPC both are `UNAVAILABLE`.
+/// Maps a broken connection to `UNAVAILABLE`, as gRPC specifies. tonic reports it as `UNKNOWN`, or as
+/// `CANCELLED` if the call had not been sent.
 fn connection_lost(status: Status) -> Status {
     let source = status.source().filter(|source| source.is::<tonic::transport::Error>());
     let (Code::Unknown | Code::Cancelled, Some(source)) = (status.code(), source) else { return status };

@@ -1,4 +1,4 @@
-//! Hosting services.
+//! The gRPC server.
 
 use std::convert::Infallible;
 use std::fmt;
@@ -27,20 +27,20 @@ use crate::error::ServerError;
 use crate::routes::{Route, Routes};
 use crate::tls::Tls;
 
-/// How long a client may take for its TLS handshake.
+/// The timeout for a client's TLS handshake.
 const HANDSHAKE_MAX: Duration = Duration::from_secs(10);
 
-/// So many handshakes may be under way.
+/// The maximum number of concurrent TLS handshakes.
 const HANDSHAKES_MAX: usize = 256;
 
-/// How long to wait when a connection cannot be accepted, as when no more files may be opened.
+/// The delay after a failed `accept`, for example when the open file limit is reached.
 const ACCEPT_RETRY_WAIT: Duration = Duration::from_millis(100);
 
-/// How long calls that are under way may take when the server shuts down.
+/// How long shutdown waits for calls in flight.
 const SHUTDOWN_MAX: Duration = Duration::from_secs(5);
 
-/// Hosts services that tonic generates. It lives until [`shutdown`](Server::shutdown), or until its tokio
-/// runtime ends.
+/// A server for tonic-generated services. It runs until [`shutdown`](Server::shutdown) is called or its tokio
+/// runtime shuts down.
 pub struct Server {
     address: Option<SocketAddr>,
     path: Option<PathBuf>,
@@ -48,32 +48,36 @@ pub struct Server {
     served: watch::Receiver<()>,
 }
 
-/// Says what a [`Server`] is to host.
+/// A builder for a [`Server`].
 #[derive(Debug, Default)]
-#[must_use = "a server begins with `bind` or `bind_unix`"]
+#[must_use = "the server does not start until `bind` or `bind_unix` is called"]
 pub struct ServerBuilder {
     routes: Routes,
     tls: Option<Tls>,
 }
 
 impl Server {
-    /// Begins to describe a server.
+    /// Returns a builder with no services.
     pub fn builder() -> ServerBuilder {
         ServerBuilder::default()
     }
 
-    /// Where it listens; `None` for a unix socket.
+    /// Returns the local address, or `None` for a Unix socket.
     #[must_use]
     pub fn address(&self) -> Option<SocketAddr> {
         self.address
     }
 
-    /// Takes no more calls, waits a little for those under way, and removes its unix socket.
+    /// Shuts down gracefully: stops accepting calls, waits up to five seconds for calls in flight, and
+    /// removes the Unix socket, if any.
     pub async fn shutdown(mut self) {
         let _ = self.stop.send(true);
         let ended = async { while self.served.changed().await.is_ok() {} };
         if tokio::time::timeout(SHUTDOWN_MAX, ended).await.is_err() {
-            warn!("a gRPC server still has calls after {} seconds: leaving them", SHUTDOWN_MAX.as_secs());
+            warn!(
+                "gRPC server shutdown timed out after {} seconds; abandoning calls in flight",
+                SHUTDOWN_MAX.as_secs()
+            );
         }
         if let Some(path) = &self.path {
             remove_socket(path);
@@ -91,7 +95,7 @@ impl fmt::Debug for Server {
 }
 
 impl ServerBuilder {
-    /// Hosts a service, as tonic generates it (`EchoServer::new(echo)`).
+    /// Adds a tonic-generated service, such as `EchoServer::new(echo)`.
     pub fn add_service<S>(mut self, service: S) -> Self
     where
         S: Service<http::Request<Body>, Response = http::Response<Body>, Error = Infallible>
@@ -106,23 +110,24 @@ impl ServerBuilder {
         self
     }
 
-    /// Answers the health protocol of gRPC: the server as a whole is well while it listens.
+    /// Adds the gRPC health checking service, which reports the server as a whole as serving while it is
+    /// listening.
     pub fn with_health(self) -> Self {
         let (_, service) = tonic_health::server::health_reporter();
         self.add_service(service)
     }
 
-    /// Listens with TLS; `tls` must have an identity.
+    /// Enables TLS. `tls` must have an [identity](Tls::identity).
     pub fn tls(mut self, tls: Tls) -> Self {
         self.tls = Some(tls);
         self
     }
 
-    /// Listens at an address; port 0 stands for a free one.
+    /// Starts the server on a TCP address. Port 0 selects a free port.
     ///
     /// # Errors
     ///
-    /// Fails when the address is in use or not ours, or the files of TLS cannot be used.
+    /// Returns an error if the address is in use or not local, or if the TLS files cannot be loaded.
     pub async fn bind(self, address: SocketAddr, node: &Node) -> Result<Server, ServerError> {
         let wrong = |error| ServerError::Bind { address: address.to_string(), error };
         let listener = TcpListener::bind(address).await.map_err(wrong)?;
@@ -157,11 +162,12 @@ impl ServerBuilder {
         Ok(Server { address: Some(address), path: None, stop, served })
     }
 
-    /// Listens at a unix socket. One that an earlier server has left is replaced.
+    /// Starts the server on a Unix socket, replacing a stale socket left by an earlier server.
     ///
     /// # Errors
     ///
-    /// Fails when the socket cannot be made, or somebody listens there, or another kind of file has the path.
+    /// Returns an error if the socket cannot be created, another server is listening on it, or the path
+    /// exists and is not a socket.
     pub async fn bind_unix(self, path: impl AsRef<Path>, node: &Node) -> Result<Server, ServerError> {
         self.serve_unix(path.as_ref().to_owned(), node)
     }
@@ -169,9 +175,9 @@ impl ServerBuilder {
     fn serve_unix(self, path: PathBuf, node: &Node) -> Result<Server, ServerError> {
         let wrong = |error| ServerError::Bind { address: path.display().to_string(), error };
         if self.tls.is_some() {
-            return Err(ServerError::Tls("a unix socket has no TLS".to_owned()));
+            return Err(ServerError::Tls("TLS is not supported on Unix sockets".to_owned()));
         }
-        // Nobody answers at what a killed server leaves; nor at any other file, which is not ours to remove.
+        // A stale socket refuses connections. So does any other kind of file, which must not be removed.
         if std::fs::symlink_metadata(&path).is_ok_and(|file| file.file_type().is_socket())
             && std::os::unix::net::UnixStream::connect(&path)
                 .is_err_and(|error| error.kind() == io::ErrorKind::ConnectionRefused)
@@ -198,20 +204,20 @@ where
 {
     let (serving, served) = watch::channel(());
     node.run(async move {
-        // tonic tries again at once, and would keep a worker for as long as the error lasts.
+        // tonic retries immediately, which would spin a worker thread for as long as the error persists.
         let incoming = incoming.then(pause_after_error);
         let server = tonic::transport::Server::builder();
         if let Err(error) = server.serve_with_incoming_shutdown(routes, incoming, stop(stopped)).await {
-            warn!(%error, "a gRPC server ended");
+            warn!(%error, "gRPC server failed");
         }
         drop(serving);
     });
     served
 }
 
-/// Waits until the server is told to shut down.
+/// Waits until shutdown is requested.
 async fn stop(mut stopped: watch::Receiver<bool>) {
-    // An error when the `Server` was dropped: it serves on.
+    // An error means that the `Server` handle was dropped, which does not stop the server.
     if stopped.wait_for(|stopped| *stopped).await.is_err() {
         std::future::pending::<()>().await;
     }
@@ -225,7 +231,7 @@ async fn pause_after_error<C>(accepted: io::Result<C>) -> io::Result<C> {
     accepted
 }
 
-/// Takes in connections, and passes on those whose handshake succeeds.
+/// Accepts connections and forwards those that complete the TLS handshake.
 async fn accept(
     listener: TcpListener,
     acceptor: SslAcceptor,
@@ -252,8 +258,8 @@ async fn accept(
                         }))
                         .await;
                 }
-                Ok(Err(reason)) => debug!(reason, "a TLS handshake failed"),
-                Err(_) => debug!("a TLS handshake took too long"),
+                Ok(Err(reason)) => debug!(reason, "TLS handshake failed"),
+                Err(_) => debug!("TLS handshake timed out"),
             }
         });
     }
@@ -333,7 +339,7 @@ impl tokio::io::AsyncWrite for TcpConnection {
 
 fn remove_socket(path: &Path) {
     if let Err(error) = std::fs::remove_file(path) {
-        debug!(path = %path.display(), %error, "failed to remove a unix socket");
+        debug!(path = %path.display(), %error, "failed to remove Unix socket");
     }
 }
 
@@ -342,7 +348,7 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn connection_that_cannot_be_accepted_is_not_tried_again_at_once() {
+    async fn failed_accept_is_retried_after_a_delay() {
         let node = Node::builder().start().await.unwrap();
         let (tries, mut tried) = mpsc::unbounded_channel();
         let incoming = tokio_stream::iter(0..2).map(move |_| {

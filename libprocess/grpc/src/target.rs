@@ -1,4 +1,4 @@
-//! Where a server is.
+//! Parsing of server addresses.
 
 use std::path::{Path, PathBuf};
 
@@ -6,29 +6,29 @@ use tonic::transport::Uri;
 
 use crate::error::ChannelError;
 
-/// The address of a server, as a text names it.
+/// A parsed server address.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Target {
-    /// A host and port, with TLS or without.
+    /// A host and port, with or without TLS.
     Tcp { host: String, port: u16, tls: bool },
-    /// The path of a unix socket.
+    /// The path of a Unix socket.
     Unix(PathBuf),
 }
 
 impl Target {
-    /// Reads `host:port`, `http://host:port`, `https://host[:port]`, `unix:path` or `unix:///path`.
+    /// Parses `host:port`, `http://host:port`, `https://host[:port]`, `unix:path` or `unix:///path`.
     pub(crate) fn parse(text: &str) -> Result<Self, ChannelError> {
         let wrong =
             |reason: &str| ChannelError::Target { target: text.to_owned(), reason: reason.to_owned() };
         if let Some(path) = text.strip_prefix("unix:") {
-            // `unix://` is followed by an absolute path, so that its third slash belongs to that.
+            // `unix://` is followed by an absolute path, so the third slash is part of the path.
             let path = match path.strip_prefix("//") {
                 Some(path) if path.starts_with('/') => path,
                 Some(_) => return Err(wrong("the path after 'unix://' must be absolute")),
                 None => path,
             };
             return match path {
-                "" => Err(wrong("the path of the socket is missing")),
+                "" => Err(wrong("the socket path is missing")),
                 path => Ok(Self::Unix(PathBuf::from(path))),
             };
         }
@@ -37,15 +37,15 @@ impl Target {
         let tls = match uri.scheme_str() {
             Some("http") => false,
             Some("https") => true,
-            other => return Err(wrong(&format!("the scheme '{}' is unknown", other.unwrap_or_default()))),
+            other => return Err(wrong(&format!("unsupported scheme '{}'", other.unwrap_or_default()))),
         };
         if uri.path_and_query().is_some_and(|path| path.as_str() != "/") {
-            return Err(wrong("an address has no path"));
+            return Err(wrong("the address must not have a path"));
         }
         let after_host =
             uri.authority().and_then(|it| it.as_str().rsplit_once(']').or(it.as_str().split_once(':')));
         if uri.port_u16().is_none() && after_host.is_some_and(|(_, port)| !port.is_empty()) {
-            return Err(wrong("the port is no number up to 65535"));
+            return Err(wrong("the port must be a number up to 65535"));
         }
         let host = uri.host().filter(|host| !host.is_empty()).ok_or_else(|| wrong("the host is missing"))?;
         let port = match (uri.port_u16(), tls) {
@@ -57,7 +57,7 @@ impl Target {
         Ok(Self::Tcp { host, port, tls })
     }
 
-    /// What goes into the `:authority` of requests.
+    /// Returns the origin, which determines the `:authority` of requests.
     pub(crate) fn origin(&self) -> String {
         match self {
             Self::Tcp { host, port, tls } => {
@@ -81,7 +81,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn targets_are_read() {
+    fn valid_targets_are_parsed() {
         let tcp = |host: &str, port, tls| Target::Tcp { host: host.to_owned(), port, tls };
         let rows = [
             ("127.0.0.1:50", tcp("127.0.0.1", 50, false)),
@@ -100,17 +100,17 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_target_is_refused_with_the_reason() {
+    fn invalid_targets_are_rejected_with_a_reason() {
         let rows = [
             ("", "empty"),
             ("host", "port is missing"),
             ("ftp://host:1", "scheme 'ftp'"),
-            ("http://host:1/path", "no path"),
-            ("unix:", "path of the socket is missing"),
+            ("http://host:1/path", "must not have a path"),
+            ("unix:", "socket path is missing"),
             ("unix://relative", "absolute"),
-            ("host:99999", "no number up to 65535"),
-            ("https://host:99999", "no number up to 65535"),
-            ("https://[::1]:99999", "no number up to 65535"),
+            ("host:99999", "a number up to 65535"),
+            ("https://host:99999", "a number up to 65535"),
+            ("https://[::1]:99999", "a number up to 65535"),
             ("a b:1", "invalid"),
         ];
         for (text, reason) in rows {

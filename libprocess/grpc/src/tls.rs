@@ -1,4 +1,4 @@
-//! Certificates and keys.
+//! TLS configuration.
 
 use std::path::{Path, PathBuf};
 
@@ -8,9 +8,9 @@ use openssl::ssl::{
 };
 use openssl::x509::store::X509StoreBuilder;
 
-/// What TLS needs beside an address: whom to trust, and who one is.
+/// TLS settings for a client or server: the trusted certificate authorities and the local identity.
 ///
-/// A client without any setting trusts the authorities of the system. Both sides speak TLS 1.2 or 1.3.
+/// By default, a client trusts the system's CA certificates. Clients and servers use TLS 1.2 or 1.3.
 #[derive(Debug, Clone, Default)]
 pub struct Tls {
     authorities: Option<PathBuf>,
@@ -18,32 +18,32 @@ pub struct Tls {
     server_name: Option<String>,
 }
 
-/// HTTP/2, with its length before it, as ALPN wants it.
+/// The HTTP/2 protocol ID in ALPN's length-prefixed format.
 const H2: &[u8] = b"\x02h2";
 
 impl Tls {
-    /// Nothing set.
+    /// Creates the default settings.
     #[must_use]
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// Trusts the authorities in this PEM file, and no others. A server asks its clients for certificates of
-    /// theirs then.
+    /// Trusts only the CA certificates in this PEM file. On a server, this requires clients to present a
+    /// certificate issued by one of them (mutual TLS).
     #[must_use]
     pub fn authorities(mut self, file: impl AsRef<Path>) -> Self {
         self.authorities = Some(file.as_ref().to_owned());
         self
     }
 
-    /// Shows this certificate chain, and has its key; both are PEM files.
+    /// Sets the certificate chain to present and its private key. Both are PEM files.
     #[must_use]
     pub fn identity(mut self, certificate: impl AsRef<Path>, key: impl AsRef<Path>) -> Self {
         self.identity = Some((certificate.as_ref().to_owned(), key.as_ref().to_owned()));
         self
     }
 
-    /// Expects the server's certificate to be for this name, and not for the host of its address.
+    /// Verifies the server's certificate against this name instead of the host in its address.
     #[must_use]
     pub fn server_name(mut self, name: impl Into<String>) -> Self {
         self.server_name = Some(name.into());
@@ -61,7 +61,7 @@ impl Tls {
         builder.set_min_proto_version(Some(SslVersion::TLS1_2)).map_err(set)?;
         builder.set_alpn_protos(H2).map_err(set)?;
         if let Some(file) = &self.authorities {
-            // A connector begins with those of the system.
+            // A new connector trusts the system's CAs, so replace its store.
             builder.set_cert_store(X509StoreBuilder::new().map_err(set)?.build());
             builder.set_ca_file(file).map_err(|error| cannot_read("authorities", file, &error))?;
         }
@@ -72,14 +72,14 @@ impl Tls {
             file.map_err(|error| cannot_read("key", key, &error))?;
             builder
                 .check_private_key()
-                .map_err(|error| cannot_read("key of the certificate", key, &error))?;
+                .map_err(|error| cannot_read("key for the certificate", key, &error))?;
         }
         Ok(builder.build())
     }
 
     pub(crate) fn acceptor(&self) -> Result<SslAcceptor, String> {
         let Some((certificate, key)) = &self.identity else {
-            return Err("a server needs a certificate and its key".to_owned());
+            return Err("a server requires a certificate and a private key".to_owned());
         };
         let set = |error: openssl::error::ErrorStack| error.to_string();
         let mut builder = SslAcceptor::mozilla_intermediate_v5(SslMethod::tls_server()).map_err(set)?;
@@ -87,11 +87,11 @@ impl Tls {
         chain.map_err(|error| cannot_read("certificate", certificate, &error))?;
         let file = builder.set_private_key_file(key, SslFiletype::PEM);
         file.map_err(|error| cannot_read("key", key, &error))?;
-        builder.check_private_key().map_err(|error| cannot_read("key of the certificate", key, &error))?;
+        builder.check_private_key().map_err(|error| cannot_read("key for the certificate", key, &error))?;
         if let Some(file) = &self.authorities {
             builder.set_ca_file(file).map_err(|error| cannot_read("authorities", file, &error))?;
             builder.set_verify(SslVerifyMode::PEER | SslVerifyMode::FAIL_IF_NO_PEER_CERT);
-            // Without it OpenSSL fails the handshake of who resumes a session.
+            // Without this, OpenSSL fails the handshake of a client that resumes a session.
             builder.set_session_id_context(b"libprocess-grpc").map_err(set)?;
         }
         select_h2(&mut builder);
@@ -105,5 +105,5 @@ fn select_h2(builder: &mut SslAcceptorBuilder) {
 }
 
 fn cannot_read(what: &str, file: &Path, error: &openssl::error::ErrorStack) -> String {
-    format!("cannot use {} as the {what}: {error}", file.display())
+    format!("failed to load {} as the {what}: {error}", file.display())
 }

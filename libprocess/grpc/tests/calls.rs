@@ -1,4 +1,4 @@
-//! Calls, their ends, and the end of the runtime.
+//! Tests of call results, deadlines, cancellation and runtime shutdown.
 
 use std::time::Duration;
 
@@ -21,7 +21,7 @@ fn called(name: &str) -> Seen {
 }
 
 #[tokio::test]
-async fn answers_and_statuses_come_back() {
+async fn responses_and_statuses_are_returned() {
     let mut world = World::new().await;
     let server = world.server().bind_unix(world.socket(), &world.node).await.unwrap();
     let (runtime, channel) = (Runtime::new(&world.node), Channel::unix(world.socket()));
@@ -40,7 +40,7 @@ async fn answers_and_statuses_come_back() {
     assert_eq!(wrong("/no.Such/Method").await.unwrap().unwrap_err().code(), Code::Unimplemented);
     assert_eq!(wrong("no path").await.unwrap().unwrap_err().code(), Code::InvalidArgument);
 
-    // The process that answers is gone.
+    // The actor behind the service has terminated.
     world.process.terminate();
     world.process.wait().await.unwrap();
     assert_eq!(call("ok").await.unwrap().unwrap_err().code(), Code::Unavailable);
@@ -65,9 +65,9 @@ async fn discarding_cancels_the_call_at_the_server() {
     world.node.shutdown().await;
 }
 
-/// The deadline of a call to a server that is not there, on the clock of the node.
+/// With no server, the deadline expires on the node's clock.
 #[tokio::test]
-async fn call_without_a_server_ends_at_its_deadline() {
+async fn call_without_a_server_times_out_at_its_deadline() {
     let clock = Clock::paused(Time::EPOCH);
     let node = Node::builder().clock(clock.clone()).start().await.unwrap();
     let world = World::on(node);
@@ -83,7 +83,7 @@ async fn call_without_a_server_ends_at_its_deadline() {
 }
 
 #[tokio::test]
-async fn call_that_does_not_wait_fails_with_the_cause() {
+async fn fail_fast_call_reports_the_connection_error() {
     let world = World::new().await;
     let (runtime, channel) = (Runtime::new(&world.node), Channel::unix(world.socket()));
     let options = CallOptions::default().fail_fast();
@@ -95,7 +95,7 @@ async fn call_that_does_not_wait_fails_with_the_cause() {
 }
 
 #[tokio::test]
-async fn terminated_runtime_drains_and_makes_no_calls() {
+async fn terminated_runtime_drains_and_rejects_new_calls() {
     let mut world = World::new().await;
     let server = world.server().bind_unix(world.socket(), &world.node).await.unwrap();
     let (runtime, channel) = (Runtime::new(&world.node), Channel::unix(world.socket()));
@@ -105,7 +105,7 @@ async fn terminated_runtime_drains_and_makes_no_calls() {
     let hanging = call("hang");
     assert_eq!(world.next().await, called("hang"));
     runtime.terminate();
-    let FutureError::Failed(failure) = call("ok").await.unwrap_err() else { panic!("no failure") };
+    let FutureError::Failed(failure) = call("ok").await.unwrap_err() else { panic!("expected a failure") };
     assert_eq!(failure.to_string(), "Runtime has been terminated.");
     let drained = runtime.wait();
     assert!(drained.is_pending() && hanging.is_pending());
@@ -118,7 +118,7 @@ async fn terminated_runtime_drains_and_makes_no_calls() {
 }
 
 #[tokio::test]
-async fn streams_flow_as_they_are_read_and_end_when_dropped() {
+async fn stream_is_read_incrementally_and_canceled_on_drop() {
     let mut world = World::new().await;
     let server = world.server().bind_unix(world.socket(), &world.node).await.unwrap();
     let (runtime, channel) = (Runtime::new(&world.node), Channel::unix(world.socket()));
@@ -141,7 +141,7 @@ async fn generated_clients_metadata_and_interceptors_work_together() {
             metadata.insert("token", who);
             Ok(())
         }
-        None => Err(libprocess_grpc::Status::unauthenticated("who is it?")),
+        None => Err(libprocess_grpc::Status::unauthenticated("missing credentials")),
     });
     let runtime = Runtime::new(&world.node);
     let mut metadata = libprocess_grpc::MetadataMap::new();
@@ -160,7 +160,7 @@ async fn generated_clients_metadata_and_interceptors_work_together() {
 }
 
 #[tokio::test]
-async fn who_hears_of_the_end_may_look_at_the_runtime() {
+async fn wait_callback_can_use_the_runtime_without_deadlock() {
     let world = World::new().await;
     let runtime = Runtime::new(&world.node);
     let (same, (told, hears)) = (runtime.clone(), std::sync::mpsc::channel());
@@ -170,7 +170,7 @@ async fn who_hears_of_the_end_may_look_at_the_runtime() {
 }
 
 #[tokio::test]
-async fn deadline_may_be_far_away() {
+async fn very_long_deadline_is_accepted() {
     let world = World::new().await;
     let _server = world.server().bind_unix(world.socket(), &world.node).await.unwrap();
     let (runtime, channel) = (Runtime::new(&world.node), Channel::unix(world.socket()));

@@ -1,4 +1,4 @@
-//! Connections that come and go.
+//! Tests of connecting, reconnecting and binding.
 
 use libprocess_grpc::{CallOptions, Channel, Code, Runtime};
 
@@ -10,7 +10,7 @@ async fn call_waits_for_a_server_that_starts_later() {
     let (runtime, channel) = (Runtime::new(&world.node), Channel::unix(world.socket()));
     let options = CallOptions::default().without_deadline();
     let waiting = runtime.healthy(&channel, "", options);
-    // One that does not wait sees that there is none.
+    // A fail-fast call reports that no server is listening.
     let failed = runtime.healthy(&channel, "", CallOptions::default().fail_fast()).await.unwrap();
     assert_eq!(failed.unwrap_err().code(), Code::Unavailable);
     let server = world.server().bind_unix(world.socket(), &world.node).await.unwrap();
@@ -20,7 +20,7 @@ async fn call_waits_for_a_server_that_starts_later() {
 }
 
 #[tokio::test]
-async fn channel_connects_anew_when_the_server_was_restarted() {
+async fn channel_reconnects_after_server_restart() {
     let world = World::new().await;
     let server = world.server().bind("127.0.0.1:0".parse().unwrap(), &world.node).await.unwrap();
     let address = server.address().unwrap();
@@ -35,7 +35,7 @@ async fn channel_connects_anew_when_the_server_was_restarted() {
 }
 
 #[tokio::test]
-async fn socket_of_a_dead_server_is_replaced_and_that_of_a_live_one_is_not() {
+async fn stale_socket_is_replaced_and_live_socket_is_not() {
     let world = World::new().await;
     drop(std::os::unix::net::UnixListener::bind(world.socket()).unwrap());
     assert!(world.socket().exists());
@@ -49,18 +49,18 @@ async fn socket_of_a_dead_server_is_replaced_and_that_of_a_live_one_is_not() {
 }
 
 #[tokio::test]
-async fn address_in_use_is_told() {
+async fn address_in_use_is_reported() {
     let world = World::new().await;
     let server = world.server().bind("127.0.0.1:0".parse().unwrap(), &world.node).await.unwrap();
     let address = server.address().unwrap();
     let error = world.server().bind(address, &world.node).await.unwrap_err().to_string();
-    assert!(error.starts_with(&format!("cannot serve gRPC at {address}: ")), "{error}");
+    assert!(error.starts_with(&format!("failed to listen for gRPC on {address}: ")), "{error}");
     server.shutdown().await;
     world.node.shutdown().await;
 }
 
 #[tokio::test]
-async fn file_that_is_no_socket_is_not_replaced() {
+async fn regular_file_at_socket_path_is_not_replaced() {
     let world = World::new().await;
     std::fs::write(world.socket(), "precious").unwrap();
     let error = world.server().bind_unix(world.socket(), &world.node).await.unwrap_err().to_string();
@@ -70,10 +70,10 @@ async fn file_that_is_no_socket_is_not_replaced() {
 }
 
 #[tokio::test]
-async fn call_that_is_to_fail_fast_does_not_wait_out_the_backoff() {
+async fn fail_fast_call_skips_the_backoff() {
     let world = World::new().await;
     let (runtime, channel) = (Runtime::new(&world.node), Channel::unix(world.socket()));
-    // By then the wait between two tries is longer than the deadline.
+    // After this many attempts, the backoff exceeds the deadline.
     for _ in 0..10 {
         let failed = runtime.healthy(&channel, "", CallOptions::default().fail_fast()).await.unwrap();
         assert_eq!(failed.unwrap_err().code(), Code::Unavailable);

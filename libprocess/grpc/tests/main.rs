@@ -1,4 +1,4 @@
-//! Calls and servers, over real sockets.
+//! Integration tests of clients and servers over real sockets.
 
 mod calls;
 mod channels;

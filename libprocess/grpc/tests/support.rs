@@ -1,4 +1,4 @@
-//! A service whose answers a test decides, on an actor.
+//! An actor-backed test service with scripted responses.
 
 use std::path::PathBuf;
 use std::pin::Pin;
@@ -12,15 +12,15 @@ use tonic::{Request, Response};
 use tonic_health::pb::health_server::{Health, HealthServer};
 use tonic_health::pb::{HealthCheckRequest, HealthCheckResponse};
 
-/// Answers by the name that is asked for.
+/// An actor that chooses its response by the requested service name.
 pub(crate) struct Answers {
-    /// What comes in is told here.
+    /// Reports incoming calls to the test.
     seen: mpsc::UnboundedSender<Seen>,
-    /// Calls that hang until their client is gone.
+    /// Calls that stay pending until they are released or canceled.
     hanging: Vec<Promise<Result<i32, Status>>>,
 }
 
-/// What the service has seen.
+/// An event observed by the service.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) enum Seen {
     Called { name: String, token: Option<String>, deadline: bool },
@@ -44,7 +44,7 @@ impl Answers {
         }
     }
 
-    /// Lets the calls that hang come to their end.
+    /// Completes all pending calls.
     pub(crate) fn release(&mut self) {
         self.hanging.drain(..).for_each(|promise| promise.set(Ok(1)));
     }
@@ -55,7 +55,7 @@ pub(crate) struct Service {
     seen: mpsc::UnboundedSender<Seen>,
 }
 
-/// Tells that a call was dropped before its answer.
+/// A guard that reports a call that was dropped before its response.
 struct Watch {
     name: String,
     seen: mpsc::UnboundedSender<Seen>,
@@ -112,7 +112,7 @@ impl Health for Service {
     }
 }
 
-/// A node with the service.
+/// A node running the test service.
 pub(crate) struct World {
     pub(crate) node: Node,
     pub(crate) process: Pid<Answers>,
@@ -143,6 +143,6 @@ impl World {
 
     pub(crate) async fn next(&mut self) -> Seen {
         let next = tokio::time::timeout(std::time::Duration::from_secs(20), self.seen.recv()).await;
-        next.expect("the service sees something").unwrap()
+        next.expect("timed out waiting for a service event").unwrap()
     }
 }

@@ -1,4 +1,4 @@
-//! Certificates, good and bad.
+//! Tests of TLS certificate verification.
 
 use std::net::TcpStream;
 use std::path::{Path, PathBuf};
@@ -40,7 +40,7 @@ impl Authority {
         self.dir.join("ca.pem")
     }
 
-    /// A certificate for a name, and its key.
+    /// Issues a certificate for `name` and returns the paths of the certificate and its key.
     fn issue(&self, name: &str) -> (PathBuf, PathBuf) {
         let key = PKey::from_rsa(Rsa::generate(2048).unwrap()).unwrap();
         let mut builder = begin(&key, name);
@@ -88,14 +88,14 @@ async fn check(world: &World, server: &Server, tls: Tls) -> Result<bool, Status>
 }
 
 #[tokio::test]
-async fn certificate_must_be_of_a_trusted_authority_and_for_the_name() {
+async fn certificate_must_match_a_trusted_ca_and_the_server_name() {
     let world = World::new().await;
     let (ours, other) = (Authority::new(world.dir.path(), "ours"), Authority::new(world.dir.path(), "other"));
     let (certificate, key) = ours.issue("localhost");
     let server = serve(&world, Tls::new().identity(certificate, key)).await;
     assert!(check(&world, &server, Tls::new().authorities(ours.file())).await.unwrap());
     for (tls, reason) in [
-        (Tls::new().authorities(other.file()), "certificate is refused"),
+        (Tls::new().authorities(other.file()), "invalid server certificate"),
         (Tls::new().authorities(ours.file()).server_name("elsewhere"), "ostname mismatch"),
     ] {
         let status = check(&world, &server, tls).await.unwrap_err();
@@ -107,7 +107,7 @@ async fn certificate_must_be_of_a_trusted_authority_and_for_the_name() {
 }
 
 #[tokio::test]
-async fn server_with_authorities_asks_for_certificates() {
+async fn server_with_ca_requires_client_certificates() {
     let world = World::new().await;
     let ours = Authority::new(world.dir.path(), "ours");
     let (certificate, key) = ours.issue("localhost");
@@ -123,19 +123,19 @@ async fn server_with_authorities_asks_for_certificates() {
 }
 
 #[tokio::test]
-async fn files_that_cannot_be_used_are_named() {
+async fn invalid_tls_settings_are_reported() {
     let world = World::new().await;
     let missing = world.dir.path().join("missing.pem");
     let error = Channel::secure("a:1", Tls::new().authorities(&missing)).unwrap_err().to_string();
     assert!(error.contains("missing.pem as the authorities"), "{error}");
     let error = Channel::secure("http://a:1", Tls::new()).unwrap_err().to_string();
-    assert!(error.contains("without TLS"), "{error}");
+    assert!(error.contains("TLS cannot be used"), "{error}");
     let bound = world.server().tls(Tls::new()).bind("127.0.0.1:0".parse().unwrap(), &world.node).await;
-    assert!(bound.unwrap_err().to_string().contains("needs a certificate"));
+    assert!(bound.unwrap_err().to_string().contains("requires a certificate"));
     world.node.shutdown().await;
 }
 
-/// OpenSSL takes whom the system trusts from the environment, so the test runs once more as a program of its own.
+/// OpenSSL locates the system's CAs through the environment, so the test re-executes itself in a subprocess.
 #[tokio::test]
 async fn named_authority_is_trusted_in_place_of_those_of_the_system() {
     let Some(dir) = std::env::var_os("AUTHORITIES_OF_TEST").map(PathBuf::from) else {
@@ -152,13 +152,13 @@ async fn named_authority_is_trusted_in_place_of_those_of_the_system() {
     let server = serve(&world, Tls::new().identity(certificate, key)).await;
     assert!(check(&world, &server, Tls::new()).await.unwrap());
     let status = check(&world, &server, Tls::new().authorities(ours.file())).await.unwrap_err();
-    assert!(status.message().contains("certificate is refused"), "{status}");
+    assert!(status.message().contains("invalid server certificate"), "{status}");
     server.shutdown().await;
     world.node.shutdown().await;
 }
 
 #[tokio::test]
-async fn server_goes_on_when_its_handle_is_dropped() {
+async fn server_keeps_running_after_its_handle_is_dropped() {
     let world = World::new().await;
     let ours = Authority::new(world.dir.path(), "ours");
     let (certificate, key) = ours.issue("localhost");
@@ -170,7 +170,7 @@ async fn server_goes_on_when_its_handle_is_dropped() {
 }
 
 #[tokio::test]
-async fn client_with_a_certificate_may_resume_its_session() {
+async fn client_with_a_certificate_can_resume_its_session() {
     let world = World::new().await;
     let ours = Authority::new(world.dir.path(), "ours");
     let (certificate, key) = ours.issue("localhost");
@@ -178,7 +178,7 @@ async fn client_with_a_certificate_may_resume_its_session() {
     let address = server.address().unwrap();
     let client = tokio::task::spawn_blocking(move || {
         let mut builder = SslConnector::builder(SslMethod::tls_client()).unwrap();
-        // Its sessions are known when the handshake is done.
+        // In TLS 1.2 the session is available as soon as the handshake completes.
         builder.set_max_proto_version(Some(SslVersion::TLS1_2)).unwrap();
         builder.set_ca_file(ours.file()).unwrap();
         builder.set_certificate_chain_file(certificate).unwrap();
@@ -186,7 +186,7 @@ async fn client_with_a_certificate_may_resume_its_session() {
         let connector = builder.build();
         let first = connector.connect("localhost", TcpStream::connect(address).unwrap()).unwrap();
         let mut again = connector.configure().unwrap();
-        // SAFETY: the session is one of this context.
+        // SAFETY: the session was created by this context.
         unsafe { again.set_session(first.ssl().session().unwrap()) }.unwrap();
         again.connect("localhost", TcpStream::connect(address).unwrap()).unwrap().ssl().session_reused()
     });

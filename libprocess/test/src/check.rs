@@ -1,4 +1,4 @@
-//! Many seeds, and the one that fails.
+//! Runs a test with many seeds and reports the first failure.
 
 use std::any::Any;
 use std::fmt;
@@ -6,17 +6,18 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use crate::{Simulation, Trace};
 
-/// In the environment: the one seed that is to be run.
+/// The environment variable that selects a single seed to run.
 pub(crate) const SEED_VARIABLE: &str = "LIBPROCESS_TEST_SEED";
-/// In the environment: the file that the trace of that seed is written to.
+/// The environment variable that names the output file for that seed's trace.
 const TRACE_VARIABLE: &str = "LIBPROCESS_TEST_TRACE";
-/// So many lines of a trace are printed.
+/// The number of trace lines printed on failure.
 const LINES_SHOWN: usize = 40;
 
-/// Runs a test with each seed, and panics at the first one that fails, saying how to replay it.
+/// Runs a simulation test with each seed. On the first failure, panics with instructions for replaying that
+/// seed.
 ///
-/// With `LIBPROCESS_TEST_SEED` in the environment it runs that seed and no other;
-/// `LIBPROCESS_TEST_TRACE` then names a file for its trace.
+/// If `LIBPROCESS_TEST_SEED` is set, only that seed runs, and its trace is written to the file named by
+/// `LIBPROCESS_TEST_TRACE`, if set.
 ///
 /// ```
 /// use std::time::Duration;
@@ -30,7 +31,7 @@ const LINES_SHOWN: usize = 40;
 ///
 /// # Panics
 ///
-/// Panics when the test does, and when the environment holds no seed.
+/// Panics if the test panics, or if `LIBPROCESS_TEST_SEED` is not a number.
 pub fn check(seeds: impl IntoIterator<Item = u64>, test: impl Fn(&mut Simulation)) {
     let Ok(text) = std::env::var(SEED_VARIABLE) else {
         if let Some(found) = find(seeds, test) {
@@ -39,7 +40,7 @@ pub fn check(seeds: impl IntoIterator<Item = u64>, test: impl Fn(&mut Simulation
         return;
     };
     let seed = text.trim().parse();
-    let seed: u64 = seed.unwrap_or_else(|_| panic!("{SEED_VARIABLE} must be a number, and is '{text}'"));
+    let seed: u64 = seed.unwrap_or_else(|_| panic!("invalid {SEED_VARIABLE} '{text}': expected a number"));
     let run = Run::of(seed, &test);
     if let Ok(path) = std::env::var(TRACE_VARIABLE) {
         std::fs::write(&path, run.trace.as_str())
@@ -48,10 +49,11 @@ pub fn check(seeds: impl IntoIterator<Item = u64>, test: impl Fn(&mut Simulation
     if let Some(message) = run.failure {
         panic!("{}", Finding { seed, message, trace: run.trace, replay: None });
     }
-    eprintln!("seed {seed} passes; its trace has {} lines", run.trace.lines());
+    eprintln!("seed {seed} passed; its trace has {} lines", run.trace.lines());
 }
 
-/// Runs a test with each seed until one fails. That one is run a second time, to see whether it is the same.
+/// Runs a test with each seed and returns the first failure. The failing seed is run a second time to detect
+/// nondeterminism.
 pub fn find(seeds: impl IntoIterator<Item = u64>, test: impl Fn(&mut Simulation)) -> Option<Finding> {
     seeds.into_iter().find_map(|seed| {
         let run = Run::of(seed, &test);
@@ -61,7 +63,7 @@ pub fn find(seeds: impl IntoIterator<Item = u64>, test: impl Fn(&mut Simulation)
     })
 }
 
-/// A seed with which a test fails.
+/// A failing seed, with its panic message and trace.
 #[derive(Debug, Clone)]
 pub struct Finding {
     seed: u64,
@@ -71,28 +73,28 @@ pub struct Finding {
 }
 
 impl Finding {
-    /// The seed.
+    /// Returns the seed.
     pub fn seed(&self) -> u64 {
         self.seed
     }
 
-    /// What the test says.
+    /// Returns the test's panic message.
     pub fn message(&self) -> &str {
         &self.message
     }
 
-    /// What happened.
+    /// Returns the trace of the failing run.
     pub fn trace(&self) -> &Trace {
         &self.trace
     }
 
-    /// How to run the seed again.
+    /// Returns the shell command that replays the seed.
     pub fn replay_command(&self) -> String {
         replay_command(self.seed)
     }
 }
 
-/// How to run the test of this thread with one seed.
+/// Returns the shell command that runs the current thread's test with one seed.
 pub(crate) fn replay_command(seed: u64) -> String {
     let thread = std::thread::current();
     // The test harness names threads after their tests.
@@ -103,17 +105,20 @@ pub(crate) fn replay_command(seed: u64) -> String {
 impl fmt::Display for Finding {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         writeln!(f, "seed {} fails: {}", self.seed, self.message)?;
-        writeln!(f, "the last of {} lines of its trace:", self.trace.lines())?;
+        writeln!(f, "end of the trace ({} lines in total):", self.trace.lines())?;
         self.trace.tail(LINES_SHOWN).lines().try_for_each(|line| writeln!(f, "    {line}"))?;
         if let Some((first, second)) = self.replay.as_ref().and_then(|replay| self.trace.difference(replay)) {
-            writeln!(f, "a second run of the seed differs, so that something in the test is not simulated:")?;
+            writeln!(
+                f,
+                "the test is nondeterministic: a second run of the seed produced a different trace:"
+            )?;
             writeln!(f, "    first:  {first}\n    second: {second}")?;
         }
         write!(f, "replay it with: {}", self.replay_command())
     }
 }
 
-/// One seed.
+/// The outcome of running one seed.
 struct Run {
     failure: Option<String>,
     trace: Trace,
@@ -126,7 +131,7 @@ impl Run {
     }
 }
 
-/// Runs a test; what it says if it fails.
+/// Runs a test and returns its panic message if it fails.
 pub(crate) fn failure_of(simulation: &mut Simulation, test: &impl Fn(&mut Simulation)) -> Option<String> {
     catch_unwind(AssertUnwindSafe(|| test(simulation))).err().map(|panic| text(&*panic))
 }
@@ -134,6 +139,6 @@ pub(crate) fn failure_of(simulation: &mut Simulation, test: &impl Fn(&mut Simula
 fn text(panic: &(dyn Any + Send)) -> String {
     let text = panic.downcast_ref::<&str>().copied();
     text.or_else(|| panic.downcast_ref::<String>().map(String::as_str))
-        .unwrap_or("a panic without text")
+        .unwrap_or("panic with a non-string payload")
         .to_owned()
 }

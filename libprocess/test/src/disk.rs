@@ -1,4 +1,4 @@
-//! Disks that forget.
+//! Simulated disks that lose unsynced data in a crash.
 
 mod files;
 #[cfg(test)]
@@ -17,18 +17,18 @@ use files::Files;
 
 pub use files::DiskLoss;
 
-/// The disk of a simulated node, from a start to a crash. After the crash all operations on this handle
-/// fail, and the next start gets another one, with exactly what was synced, unless the test wants
-/// [something else](DiskLoss).
+/// A handle to a simulated node's disk, valid until the node crashes. After a crash, all operations on the
+/// handle fail. The restarted node gets a new handle that contains exactly the synced data, unless the test
+/// selects another [`DiskLoss`] mode.
 ///
-/// It is a [`Disk`]: what a process does on it can be done on a directory of the machine as well.
+/// It implements [`Disk`], so the same actor code also runs on a real directory.
 #[derive(Clone)]
 pub struct SimulatedDisk {
     drive: Arc<Drive>,
     life: u32,
 }
 
-/// What stays in the machine when its node crashes.
+/// The storage of a machine, which persists across crashes of its node.
 pub(crate) struct Drive {
     node: NodeId,
     world: Arc<Mutex<World>>,
@@ -41,9 +41,9 @@ struct State {
     life: u32,
     failing: bool,
     loss: DiskLoss,
-    /// After so many more changes the node crashes.
+    /// The number of further changes that succeed before the node crashes.
     fuse: Option<u64>,
-    /// That has happened, and the node is not buried yet.
+    /// Whether that crash was triggered and the node has not been torn down yet.
     died: bool,
 }
 
@@ -52,12 +52,12 @@ impl Drive {
         Arc::new(Self { node, world, state: Mutex::default() })
     }
 
-    /// The disk for a life of the node.
+    /// Returns a handle for the node's current incarnation.
     pub(crate) fn handle(self: &Arc<Self>) -> SimulatedDisk {
         SimulatedDisk { drive: Arc::clone(self), life: self.state.lock().life }
     }
 
-    /// Loses what was not synced.
+    /// Discards unsynced data.
     pub(crate) fn crash(&self) {
         let state = &mut *self.state.lock();
         state.life += 1;
@@ -66,7 +66,7 @@ impl Drive {
         state.files.crash(state.loss, |most| world.draw_index(most + 1));
     }
 
-    /// Has all operations fail, or work again.
+    /// Sets whether all operations fail.
     pub(crate) fn set_failing(&self, failing: bool) {
         self.state.lock().failing = failing;
     }
@@ -75,12 +75,12 @@ impl Drive {
         self.state.lock().loss = loss;
     }
 
-    /// Has the node crash at the change after so many more.
+    /// Makes the node crash at the first change after `changes` more have succeeded.
     pub(crate) fn set_fuse(&self, changes: u64) {
         self.state.lock().fuse = Some(changes);
     }
 
-    /// Whether the node has crashed by that.
+    /// Returns whether the scheduled crash was triggered.
     pub(crate) fn has_died(&self) -> bool {
         self.state.lock().died
     }
@@ -93,22 +93,22 @@ impl Drive {
 }
 
 impl SimulatedDisk {
-    /// Does something with the files, unless the node has crashed since or the disk fails.
+    /// Runs `act` on the files, unless the node has crashed or the disk is failing.
     fn with<T>(&self, act: impl FnOnce(&mut Files) -> io::Result<T>) -> io::Result<T> {
         let state = &mut *self.drive.state.lock();
         if state.life != self.life || state.died {
             return Err(io::Error::other("the node of this simulated disk has crashed"));
         }
         if state.failing {
-            return Err(io::Error::other("the simulated disk fails, as the test wants it to"));
+            return Err(io::Error::other("simulated disk failure injected by the test"));
         }
         act(&mut state.files)
     }
 
-    /// Changes something, unless the node crashes at this very change.
+    /// Applies a change, unless it triggers the scheduled crash.
     fn change<T>(&self, act: impl FnOnce(&mut Files) -> io::Result<T>) -> io::Result<T> {
         if self.burn() {
-            // Nothing of what its handler still does reaches anybody.
+            // The handler keeps running, but no other node may observe its effects.
             self.drive.world.lock().silence(self.drive.node);
         }
         self.with(act)
@@ -133,7 +133,7 @@ impl SimulatedDisk {
     }
 }
 
-/// Checks the name of a directory; the topmost one has none.
+/// Validates a directory name. The empty name is the root.
 fn check_directory(directory: &str) -> io::Result<()> {
     if directory.is_empty() { Ok(()) } else { check_name(directory) }
 }

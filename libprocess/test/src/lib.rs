@@ -1,11 +1,10 @@
-//! Many `libprocess` nodes in one test, run from one seed.
+//! Deterministic simulation testing for `libprocess` actors: many nodes in one test, driven by one seed.
 //!
-//! A [`Simulation`] has nodes that are machines to each other, with processes that are not written for it.
-//! It decides what they cannot: which process runs next, how long a message takes, when a connection
-//! breaks, what the time is. All of that comes from a seed, in one thread, without sockets and without
-//! waiting, so that hours of a cluster pass in a moment, and a seed that shows a fault shows it
-//! each time. [`check`] runs a test with many seeds and prints how to replay the one that fails; [`sweep()`] uses all
-//! cores, and names all that fail.
+//! A [`Simulation`] runs unmodified actors on nodes that appear to each other as separate machines. It
+//! controls every source of nondeterminism: actor scheduling, message latency, connection failures and time.
+//! All of these derive from a seed, on a single thread, without sockets or sleeping, so hours of cluster time
+//! pass in moments and a failing seed fails on every run. [`check`] runs a test with many seeds and prints
+//! how to replay the first failure; [`sweep()`] uses all cores and reports every failure.
 //!
 //! ```
 //! use std::time::Duration;
@@ -14,7 +13,7 @@
 //! use libprocess::{Context, Process, Upid};
 //! use libprocess_test::{SimulatedDisk, check};
 //!
-//! /// Counts what it gets, and keeps the count on its disk before it says so.
+//! /// Counts requests, and persists the count before it replies.
 //! struct Counter {
 //!     disk: SimulatedDisk,
 //!     count: u8,
@@ -31,17 +30,17 @@
 //!     }
 //! }
 //!
-//! /// Adds one each second, and remembers the highest count it was told.
+//! /// Sends a request every second, and checks that the count keeps increasing.
 //! struct Client {
 //!     counter: Upid,
-//!     told: u8,
+//!     highest: u8,
 //! }
 //!
 //! impl Process for Client {
 //!     fn initialize(&mut self, cx: &mut Context<Self>) {
 //!         cx.install_raw("Added", |client, _cx, _from, body| {
-//!             assert!(body[0] > client.told, "the counter has forgotten what it said");
-//!             client.told = body[0];
+//!             assert!(body[0] > client.highest, "the counter lost an acknowledged count");
+//!             client.highest = body[0];
 //!         });
 //!         Self::add(cx);
 //!     }
@@ -62,7 +61,7 @@
 //!     });
 //!     let counter = Upid::new("counter", sim.address(server));
 //!     let client = sim.node("client", move |boot| {
-//!         boot.node.spawn_as("client", Client { counter: counter.clone(), told: 0 }).unwrap();
+//!         boot.node.spawn_as("client", Client { counter: counter.clone(), highest: 0 }).unwrap();
 //!     });
 //!     for _ in 0..5 {
 //!         let wait = sim.draw_duration(Duration::ZERO..Duration::from_secs(10));
@@ -78,26 +77,29 @@
 //! });
 //! ```
 //!
-//! What is simulated:
+//! The simulation covers:
 //!
-//! * **Order.** Of all processes and background futures that can run, on any node, one is drawn.
-//! * **Time.** It stands while anything can run, then jumps to what happens next. Each node has a clock of
-//!   its own, which may be [ahead, behind, fast or slow](Skew), and may [leap](Simulation::leap). It is for that node and
-//!   for the test: a process of another node that gets hold of it may find it late.
-//! * **Network.** Messages and links between nodes go over connections that keep their order, as with
-//!   sockets, and that are [slow, lose packets](Conditions), are [cut](Simulation::cut) one way or both, and
-//!   break. Whoever linked hears of it by `exited`.
-//! * **Crashes.** A node [ends](Simulation::crash) without a word and [starts](Simulation::restart) again.
-//! * **Disks.** A [`SimulatedDisk`] has after a crash what was synced, and no more, or [some of
-//!   it](DiskLoss); the crash may come [between two operations](Simulation::crash_at_change). Processes that are given
-//!   a [`Disk`](libprocess::disk::Disk) run on either kind. Disks may be [slow](Simulation::set_disk_latency).
+//! * **Scheduling.** The next task is chosen at random from all runnable actors and background futures on all
+//!   nodes.
+//! * **Time.** Virtual time stands still while anything is runnable, then jumps to the next event. Each node
+//!   has its own clock, which can [have an offset or drift](Skew) and can [jump forward](Simulation::leap).
+//!   Only that node and the test should read it: an actor on another node may see a stale value.
+//! * **Network.** Messages and links between nodes use ordered connections, as with sockets. Connections have
+//!   [latency and packet loss](Conditions), can be [partitioned](Simulation::cut) in one or both directions,
+//!   and can break. Linked actors are notified through `exited`.
+//! * **Crashes.** A node can [crash](Simulation::crash) without warning and [restart](Simulation::restart).
+//! * **Disks.** After a crash, a [`SimulatedDisk`] keeps only the synced data, or optionally [some unsynced
+//!   data](DiskLoss) as well. A crash can occur [between two operations](Simulation::crash_at_change). Actors
+//!   written against [`Disk`](libprocess::disk::Disk) run on both simulated and real disks. Disks can have
+//!   [latency](Simulation::set_disk_latency).
 //!
-//! What is not: HTTP between the nodes, and what goes past `libprocess`. A process that reads the system's
-//! clock, draws from the system's randomness, walks through a `HashMap` or starts a thread has a test that
-//! differs from run to run; the seed for what it draws is [`Boot::seed`]. What is given to `tokio::spawn`
-//! instead of [`Context::run`](libprocess::Context::run) fails the test, and so do tokio's timers.
+//! It does not cover HTTP between nodes, or anything that bypasses `libprocess`. An actor that reads the
+//! system clock, uses system randomness, iterates over a `HashMap` or starts a thread makes its test
+//! nondeterministic; seed random number generators with [`Boot::seed`]. Using `tokio::spawn` instead of
+//! [`Context::run`](libprocess::Context::run) fails the test, as do tokio's timers.
 //!
-//! A panic in a process or in a callback of a future, such as that of an assertion, fails the test with the seed at hand.
+//! A panic in an actor or in a future's callback, such as a failed assertion, fails the test and reports the
+//! seed.
 
 #![forbid(unsafe_code)]
 

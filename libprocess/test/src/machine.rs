@@ -1,4 +1,4 @@
-//! A machine of a simulation, and the node that runs on it.
+//! Simulated machines and the nodes that run on them.
 
 use std::future::Future;
 use std::net::{Ipv4Addr, SocketAddr};
@@ -15,10 +15,10 @@ use crate::ready::{Ready, Turns};
 use crate::skew::{Skew, SkewedClock};
 use crate::world::World;
 
-/// As C++ libprocess programs choose it.
+/// The port of every simulated node, conventional for C++ libprocess programs.
 const PORT: u16 = 5050;
 
-/// A node of a [`Simulation`](crate::Simulation), also while it is down.
+/// The identifier of a node in a [`Simulation`](crate::Simulation). It stays valid while the node is down.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct NodeId(usize);
 
@@ -27,7 +27,7 @@ impl NodeId {
         Self(index)
     }
 
-    /// The place of the node among those of its simulation, from 0 on.
+    /// Returns the node's zero-based index in its simulation.
     pub fn index(self) -> usize {
         self.0
     }
@@ -38,17 +38,17 @@ impl NodeId {
     }
 }
 
-/// What a node that starts has: given to the closure that spawns its processes.
+/// The context of a starting node, passed to the closure that spawns its actors.
 #[derive(Debug, Clone)]
 #[non_exhaustive]
 pub struct Boot {
     /// The node.
     pub node: Node,
-    /// Its disk, with what the node had synced before it crashed.
+    /// The node's disk, with the data that was synced before the last crash.
     pub disk: SimulatedDisk,
-    /// How often the node has started before.
+    /// The number of times the node has started before.
     pub restarts: u32,
-    /// A number drawn for this start: the seed for what processes draw themselves.
+    /// A random seed for this start, for the actors' own random number generators.
     pub seed: u64,
 }
 
@@ -64,17 +64,17 @@ pub(crate) struct Machine {
     pub(crate) running: Option<Running>,
 }
 
-/// A node, from a start to a crash.
+/// A running node, from a start to a crash.
 pub(crate) struct Running {
     pub(crate) node: Node,
     pub(crate) clock: SkewedClock,
-    /// Whether its clock is set, and may have got other timers since `alarm` was noted.
+    /// Whether its clock is up to date. If so, its timers may have changed since `alarm` was recorded.
     pub(crate) awake: bool,
     /// The true time of its next timer.
     pub(crate) alarm: Option<Time>,
     life: Life,
     turns: Arc<Turns>,
-    /// Nothing runs on it; but the node ends with it, as it does when a program is killed.
+    /// Runs no tasks, but shutting it down terminates the node as if its program were killed.
     tokio: tokio::runtime::Runtime,
     tasks: usize,
 }
@@ -101,7 +101,7 @@ impl Running {
             match pin!(builder.start()).poll(&mut Context::from_waker(Waker::noop())) {
                 Poll::Ready(node) => node?,
                 Poll::Pending => {
-                    return Err(std::io::Error::other("a simulated node does not start at once"));
+                    return Err(std::io::Error::other("the simulated node did not start synchronously"));
                 }
             }
         };
@@ -109,18 +109,18 @@ impl Running {
         Ok(Self { node, clock, awake: true, alarm: None, life, turns, tokio, tasks })
     }
 
-    /// Whether somebody has started a task that nobody runs.
+    /// Returns whether a task was spawned on tokio, where it would never run.
     pub(crate) fn has_stray_tasks(&self) -> bool {
         self.tokio.metrics().num_alive_tasks() > self.tasks
     }
 
-    /// Calls something as the main function of the node's program would.
+    /// Runs `f` in the node's runtime context, like the main function of its program.
     pub(crate) fn enter<R>(&self, f: impl FnOnce() -> R) -> R {
         let _entered = self.tokio.enter();
         f()
     }
 
-    /// Ends the node at once, without another word.
+    /// Terminates the node immediately, without a graceful shutdown.
     pub(crate) fn kill(self, ready: &Ready, world: &Mutex<World>) {
         self.turns.end();
         world.lock().detach(self.life, false);

@@ -1,13 +1,13 @@
 //! The network between the nodes of a simulation.
 //!
-//! It is modelled on what TCP does to `libprocess::remote`. From each node there is at most one connection
-//! to an address, which carries messages one way and keeps their order. A lost packet makes what is on
-//! the connection late. Nothing gets through a direction that is cut; what was sent waits, and goes on when
-//! that heals, unless somebody loses patience first and the connection breaks. A connection needs both
-//! directions to be made, and to live: without acknowledgements it breaks, although all arrives.
+//! It models how `libprocess::remote` behaves over TCP. A node has at most one connection to each address,
+//! which carries messages in order in one direction. A lost packet delays everything behind it on the
+//! connection. Nothing crosses a cut direction: sent messages are held and delivered when the cut heals,
+//! unless the connection times out first. A connection needs both directions to be established and to stay
+//! alive: without acknowledgments it breaks, even if every message arrives.
 //!
-//! Of what was on its way when a connection breaks, the first part may still arrive, even after what is
-//! sent on the next connection.
+//! When a connection breaks, a prefix of the messages in flight may still arrive, even after messages sent on
+//! the next connection.
 
 mod carry;
 mod cuts;
@@ -28,20 +28,20 @@ use crate::world::World;
 
 pub(crate) use nic::Nic;
 
-/// What the way from one node to another is like.
+/// The network conditions from one node to another.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Conditions {
-    /// How long a packet takes, drawn for each message.
+    /// The one-way latency, chosen at random for each message.
     pub latency: Range<Duration>,
-    /// How likely a packet is lost, which makes it and what comes behind it late by at least 200 ms. After
-    /// eight losses in a row the connection breaks.
+    /// The probability of packet loss. A loss delays that message and those behind it by at least 200 ms.
+    /// Eight consecutive losses break the connection.
     pub loss: f64,
-    /// How long a connection survives without an answer.
+    /// The connection timeout: how long a connection survives without acknowledgments.
     pub patience: Range<Duration>,
 }
 
 impl Default for Conditions {
-    /// Half a millisecond to five, no losses, and five seconds to a minute of patience.
+    /// Returns a latency of 0.5 to 5 ms, no packet loss, and a connection timeout of 5 to 60 seconds.
     fn default() -> Self {
         Self {
             latency: Duration::from_micros(500)..Duration::from_millis(5),
@@ -51,28 +51,28 @@ impl Default for Conditions {
     }
 }
 
-/// One life of a node, from a start to a crash.
+/// One incarnation of a node, from a start to a crash.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Life {
     pub(crate) node: NodeId,
     pub(crate) number: u32,
 }
 
-/// What happens later on the network.
+/// A scheduled network event.
 pub(crate) enum Event {
-    /// A connection is made, or cannot be.
+    /// A connection attempt succeeds or fails.
     Handshake(u64),
     /// The next message arrives.
     Arrival(u64),
-    /// Somebody has had no answer for too long, if the cut is still there.
+    /// The connection times out, if the cut is still in place.
     Impatience { connection: u64, cut: u64 },
-    /// The sender hears that the other side has ended.
+    /// The sender learns that the receiver has terminated.
     Reset(u64),
     /// The connection breaks.
     Break(u64),
 }
 
-/// What is to be told to a node, once nothing of the world is held.
+/// A notification to deliver to a node after the world's lock is released.
 pub(crate) enum Arrival {
     Message { node: NodeId, port: Port, message: Message },
     Disconnected { node: NodeId, port: Port, peer: SocketAddr },
@@ -83,7 +83,7 @@ pub(crate) struct Message {
     pub(crate) to: Upid,
     pub(crate) name: String,
     pub(crate) body: Bytes,
-    /// When it arrives, if it is on its way.
+    /// The arrival time, if the message is in flight.
     arrives: Option<Time>,
 }
 
@@ -103,7 +103,7 @@ pub(crate) struct Network {
     connection_count: u64,
     /// The connection on which a node sends to an address.
     current: BTreeMap<(NodeId, SocketAddr), u64>,
-    /// The directions that are cut, with the numbers of the cuts.
+    /// The directions that are cut, each with the ID of its cut.
     cuts: BTreeMap<(NodeId, NodeId), u64>,
     cut_count: u64,
     conditions: Conditions,
@@ -113,7 +113,7 @@ pub(crate) struct Network {
 struct Host {
     name: String,
     address: SocketAddr,
-    /// Of the node that runs there.
+    /// The incarnation number and port of the running node, if any.
     up: Option<(u32, Port)>,
 }
 
@@ -125,24 +125,24 @@ struct Connection {
     began: Time,
     messages: VecDeque<Message>,
     bytes: usize,
-    /// How many of the messages are on their way.
+    /// The number of messages in flight.
     sent: usize,
     last_arrival: Time,
-    /// What waits for a cut to heal.
+    /// Whether delivery is waiting for a cut to heal.
     stalled: bool,
-    /// That the other side has ended could not be told because of a cut.
+    /// Whether a cut has blocked the reset from the terminated receiver.
     reset_held_up: bool,
 }
 
-/// How far a connection is.
+/// The state of a connection.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Stage {
     Connecting,
-    /// To that life of the receiver.
+    /// Connected to this incarnation of the receiver.
     Open(u32),
-    /// The receiver has ended, and the sender has not heard of it.
+    /// The receiver has terminated, and the sender has not been notified yet.
     Dead,
-    /// The sender does not use it any more; what is on its way may arrive.
+    /// The sender has stopped using it, but messages in flight may still arrive.
     Tail(u32),
 }
 
@@ -153,7 +153,7 @@ impl Network {
 }
 
 impl World {
-    /// Enters a machine, on which nothing runs yet.
+    /// Registers a machine that is not running a node yet.
     pub(crate) fn add_host(&mut self, name: &str, address: SocketAddr) -> NodeId {
         let node = NodeId::new(self.network.hosts.len());
         self.network.hosts.push(Host { name: name.to_owned(), address, up: None });
@@ -165,7 +165,7 @@ impl World {
         self.network.host_name(node)
     }
 
-    /// A node has started.
+    /// Connects a node that has started to the network.
     fn attach(&mut self, life: Life, port: Port) {
         if let Some(host) = self.network.hosts.get_mut(life.node.index()) {
             host.up = Some((life.number, port));
@@ -181,7 +181,7 @@ impl World {
         (*number == life.number).then_some(port)
     }
 
-    /// Has nobody hear of a node any more that is about to be ended.
+    /// Disconnects a node that is about to crash, so that nothing more it sends is delivered.
     pub(crate) fn silence(&mut self, node: NodeId) {
         let up = self.network.hosts.get(node.index()).and_then(|host| host.up.as_ref());
         if let Some(number) = up.map(|(number, _)| *number) {
@@ -189,7 +189,7 @@ impl World {
         }
     }
 
-    /// Ends a node. What it has sent goes on if it had the time to say goodbye.
+    /// Disconnects a node. After a graceful shutdown, its messages in flight are still delivered.
     pub(crate) fn detach(&mut self, life: Life, says_goodbye: bool) {
         if !self.is_up(life) {
             return;
@@ -212,7 +212,7 @@ impl World {
         }
     }
 
-    /// Writes about a connection into the trace.
+    /// Records a connection event in the trace.
     fn note_on(&mut self, number: u64, what: fmt::Arguments<'_>) {
         let since_start = self.since_start();
         let Some(trace) = &mut self.trace else { return };

@@ -1,4 +1,4 @@
-//! Everything that can run, of all nodes.
+//! The run queue shared by all nodes.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -11,7 +11,7 @@ use parking_lot::Mutex;
 use crate::NodeId;
 use crate::world::World;
 
-/// The one run queue.
+/// The global run queue.
 #[derive(Default)]
 pub(crate) struct Ready {
     queues: Mutex<Queues>,
@@ -19,25 +19,25 @@ pub(crate) struct Ready {
 
 #[derive(Default)]
 struct Queues {
-    /// In no order: what is next is drawn.
+    /// Unordered, because the next task is chosen at random.
     ready: Vec<(NodeId, Runnable)>,
-    /// What belonged to nodes that have crashed.
+    /// The tasks of crashed nodes.
     dead: Vec<Runnable>,
     panics: Vec<String>,
 }
 
 impl Ready {
-    /// How many can run.
+    /// Returns the number of runnable tasks.
     pub(crate) fn len(&self) -> usize {
         self.queues.lock().ready.len()
     }
 
-    /// Takes one out.
+    /// Removes and returns the task at `index`.
     pub(crate) fn take(&self, index: usize) -> (NodeId, Runnable) {
         self.queues.lock().ready.swap_remove(index)
     }
 
-    /// Has nothing of a node run any more.
+    /// Moves a node's tasks out of the run queue.
     fn remove(&self, node: NodeId) {
         let queues = &mut *self.queues.lock();
         let (gone, ready): (Vec<_>, Vec<_>) = queues.ready.drain(..).partition(|(of, _)| *of == node);
@@ -45,24 +45,24 @@ impl Ready {
         queues.dead.extend(gone.into_iter().map(|(_, runnable)| runnable));
     }
 
-    /// Drops what nodes that have crashed left, and what that sets off.
+    /// Drops the tasks of crashed nodes, including any that dropping them schedules.
     pub(crate) fn bury(&self) {
         loop {
             let dead = std::mem::take(&mut self.queues.lock().dead);
             if dead.is_empty() {
                 return;
             }
-            drop(dead); // Without the lock: each may schedule others.
+            drop(dead); // Outside the lock, because dropping a task may schedule others.
         }
     }
 
-    /// The panics since this was asked last.
+    /// Returns the panics since the last call.
     pub(crate) fn panics(&self) -> Vec<String> {
         std::mem::take(&mut self.queues.lock().panics)
     }
 }
 
-/// The seam between a node, from a start to a crash, and the run queue.
+/// The scheduler of one incarnation of a node, which feeds the global run queue.
 pub(crate) struct Turns {
     node: NodeId,
     ready: Arc<Ready>,
@@ -75,7 +75,7 @@ impl Turns {
         Self { node, ready, world, dead: AtomicBool::new(false) }
     }
 
-    /// Has nothing run any more.
+    /// Stops running the node's tasks.
     pub(crate) fn end(&self) {
         self.dead.store(true, Ordering::SeqCst);
         self.ready.remove(self.node);

@@ -1,4 +1,4 @@
-//! The simulation itself: what happens next, and what the test does to the nodes.
+//! The simulation's event loop and its API for tests.
 
 mod clocks;
 mod failures;
@@ -23,22 +23,22 @@ use crate::ready::Ready;
 use crate::world::World;
 use crate::{Skew, Trace, panics};
 
-/// What can run has to come to an end at some instant: after so many runs somebody goes round in circles.
+/// The limit on task runs at one instant. Exceeding it indicates a livelock.
 const RUNS_PER_INSTANT_MAX: u64 = 250_000;
 
-/// Nodes that run in one thread, in an order, over a network and in a time that are made up from a
-/// seed.
+/// A deterministic simulation of a cluster. All nodes run on one thread, and scheduling, the network and time
+/// derive from a seed.
 ///
-/// Nothing happens by itself: the nodes run while the test [runs the simulation](Simulation::run_for), or
-/// [waits](Simulation::wait) for something. What is drawn is which process or future runs next, how long
-/// messages take, and when connections break. Time passes when nothing can run: it jumps to the next
-/// timer or arrival.
+/// Nodes make progress only while the test [runs the simulation](Simulation::run_for) or
+/// [waits](Simulation::wait) for a future. The seed determines which actor or future runs next, how long
+/// messages take, and when connections break. When nothing is runnable, time jumps to the next timer or
+/// message arrival.
 pub struct Simulation {
     seed: u64,
     world: Arc<Mutex<World>>,
     ready: Arc<Ready>,
     machines: Vec<Machine>,
-    /// When nodes have their next timers.
+    /// The time of each node's next timer.
     alarms: BTreeSet<(Time, NodeId)>,
     calls: BTreeMap<(Time, u64), Call>,
     call_count: u64,
@@ -49,7 +49,7 @@ pub struct Simulation {
 type Call = Box<dyn FnOnce(&mut Simulation)>;
 
 impl Simulation {
-    /// A simulation without nodes.
+    /// Creates a simulation with no nodes.
     pub fn new(seed: u64) -> Self {
         panics::watch();
         Self {
@@ -65,26 +65,26 @@ impl Simulation {
         }
     }
 
-    /// One that takes the same course, and spends no time on writing it down.
+    /// Creates a simulation that behaves identically but records no trace, which is faster.
     pub(crate) fn untraced(seed: u64) -> Self {
         let simulation = Self::new(seed);
         simulation.world.lock().trace = None;
         simulation
     }
 
-    /// What all is drawn from.
+    /// Returns the seed.
     pub fn seed(&self) -> u64 {
         self.seed
     }
 
-    /// Adds a node and starts it: `boot` spawns its processes, now and at each [restart](Self::restart).
+    /// Adds a node and starts it. `boot` spawns its actors, now and on every [restart](Self::restart).
     pub fn node(&mut self, name: &str, boot: impl FnMut(&Boot) + 'static) -> NodeId {
         let id = self.add(name, boot);
         self.start(id);
         id
     }
 
-    /// Adds a node that does not start yet.
+    /// Adds a node without starting it.
     pub fn add(&mut self, name: &str, boot: impl FnMut(&Boot) + 'static) -> NodeId {
         let address = NodeId::new(self.machines.len()).address();
         let id = self.world.lock().add_host(name, address);
@@ -104,7 +104,7 @@ impl Simulation {
     ///
     /// # Panics
     ///
-    /// Panics when the node cannot start, or is of another simulation.
+    /// Panics if the node cannot start or belongs to another simulation.
     pub fn start(&mut self, id: NodeId) {
         if self.is_up(id) {
             return;
@@ -128,82 +128,82 @@ impl Simulation {
         machine.running = Some(running);
     }
 
-    /// The node, unless it is down.
+    /// Returns the node, or `None` if it is down.
     pub fn get(&self, id: NodeId) -> Option<&Node> {
         self.machines.get(id.index())?.running.as_ref().map(|running| &running.node)
     }
 
-    /// Whether a node has started and not crashed since.
+    /// Returns whether the node has started and not crashed since.
     pub fn is_up(&self, id: NodeId) -> bool {
         self.get(id).is_some()
     }
 
-    /// The address of a node, which stays the same.
+    /// Returns the node's address, which is stable across restarts.
     pub fn address(&self, id: NodeId) -> SocketAddr {
         id.address()
     }
 
-    /// How much time has passed.
+    /// Returns the simulated time since the start.
     pub fn elapsed(&self) -> Duration {
         self.world.lock().since_start()
     }
 
-    /// What has happened so far; nothing in a [sweep](crate::sweep()).
+    /// Returns the trace so far, which is empty in a [sweep](crate::sweep()).
     pub fn trace(&self) -> Trace {
         self.world.lock().trace.clone().unwrap_or_default()
     }
 
-    /// Writes a line into the trace.
+    /// Adds a line to the trace.
     pub fn note(&self, text: &str) {
         self.world.lock().note(format_args!("note {}", text.escape_debug()));
     }
 
-    /// Lets the nodes go on as long as a process panics: by default the simulation panics, too.
+    /// Keeps the simulation running when an actor panics. By default, the simulation panics too.
     pub fn tolerate_panics(&mut self) {
         self.panics_fail = false;
     }
 
-    /// A number of the range, drawn; the beginning of one that is empty.
+    /// Returns a random number in `range`, or its start if it is empty.
     pub fn draw(&mut self, range: Range<u64>) -> u64 {
         self.world.lock().draw(range)
     }
 
-    /// A time between two, drawn.
+    /// Returns a random duration in `range`.
     pub fn draw_duration(&mut self, range: Range<Duration>) -> Duration {
         self.world.lock().draw_duration(&range)
     }
 
-    /// One of some, drawn; `None` if there are none.
+    /// Returns a random element, or `None` if `choices` is empty.
     pub fn pick<T: Clone>(&mut self, choices: &[T]) -> Option<T> {
         let index = self.world.lock().draw_index(choices.len());
         choices.get(index).cloned()
     }
 
-    /// True with this probability.
+    /// Returns `true` with the given probability.
     pub fn chance(&mut self, probability: f64) -> bool {
         self.world.lock().chance(probability)
     }
 
-    /// Does something to the simulation when so much time has passed.
+    /// Schedules `f` to run on the simulation after `wait` of simulated time.
     pub fn after(&mut self, wait: Duration, f: impl FnOnce(&mut Simulation) + 'static) {
         let due = self.world.lock().now + wait;
         self.call_count += 1;
         self.calls.insert((due, self.call_count), Box::new(f));
     }
 
-    /// Lets so much time pass.
+    /// Runs the simulation for `duration` of simulated time.
     pub fn run_for(&mut self, duration: Duration) {
         let end = self.world.lock().now + duration;
         while self.step(end) {}
         self.wake_all();
     }
 
-    /// Has everything run that can, without letting time pass.
+    /// Runs until nothing is runnable, without advancing time.
     pub fn settle(&mut self) {
         self.run_for(Duration::ZERO);
     }
 
-    /// Runs until a condition holds, but not longer than `limit`; says whether it does.
+    /// Runs until `condition` holds or `limit` has elapsed, and returns whether it holds.
     pub fn run_until(&mut self, limit: Duration, mut condition: impl FnMut() -> bool) -> bool {
         let end = self.world.lock().now + limit;
         loop {
@@ -216,9 +216,9 @@ impl Simulation {
         }
     }
 
-    /// Runs until a future is ready, and gives its output; `None` if that takes longer than `limit`.
+    /// Runs until `future` is ready and returns its output, or `None` if the timeout `limit` expires first.
     ///
-    /// It is how a test asks a process: `sim.wait(limit, pid.ask(...))`.
+    /// Use it to query an actor from a test: `sim.wait(limit, pid.ask(...))`.
     pub fn wait<F: Future>(&mut self, limit: Duration, future: F) -> Option<F::Output> {
         let end = self.world.lock().now + limit;
         let woken = Arc::new(Woken(AtomicBool::new(true)));
@@ -236,15 +236,15 @@ impl Simulation {
         }
     }
 
-    /// A step after which the test looks at the nodes.
+    /// Takes a step and updates all clocks, so that the test can inspect the nodes.
     fn step_in_sight(&mut self, end: Time) -> bool {
         let goes_on = self.step(end);
         self.wake_all();
         goes_on
     }
 
-    /// Has one thing run or, if nothing can, time go on to when something happens; false when that is
-    /// after `end`, which it is now.
+    /// Runs one task or, if none is runnable, advances time to the next event. Returns `false` if there is no
+    /// event by `end`, in which case the time is now `end`.
     fn step(&mut self, end: Time) -> bool {
         if self.run_one() {
             return true;
@@ -273,21 +273,21 @@ impl Simulation {
         self.runs_at_this_instant += 1;
         assert!(
             self.runs_at_this_instant <= RUNS_PER_INSTANT_MAX,
-            "the simulation does not get on: something has run {RUNS_PER_INSTANT_MAX} times, and time stands still"
+            "livelock in the simulation: tasks ran {RUNS_PER_INSTANT_MAX} times without time advancing"
         );
         let panics = self.panics();
         if self.machines.get(node.index()).is_some_and(|machine| machine.drive.has_died()) {
-            self.crash(node); // What it did after that does not count.
+            self.crash(node); // Ignore any panic after the simulated crash.
             return true;
         }
         self.note_panics(panics);
         true
     }
 
-    /// The panics since this was asked last.
+    /// Returns the panics since the last call.
     fn panics(&self) -> Vec<String> {
         let (of_processes, all) = (self.ready.panics(), panics::take());
-        // What is known by the name of its process is told so.
+        // Prefer the reports that name the actor.
         if of_processes.is_empty() { all } else { of_processes }
     }
 
@@ -298,7 +298,7 @@ impl Simulation {
         }
     }
 
-    /// When something happens next.
+    /// Returns the time of the next event.
     fn next_time(&mut self) -> Option<Time> {
         let timers = self.rest().into_iter();
         let calls = self.calls.first_key_value().map(|((due, _), _)| *due);
@@ -331,7 +331,7 @@ impl Simulation {
         }
     }
 
-    /// Tells a node what has arrived; nothing of the world is held.
+    /// Delivers a notification to a node. The world's lock must not be held.
     fn tell(&mut self, arrival: Option<Arrival>) {
         match arrival {
             Some(Arrival::Message { node, port, message }) => {

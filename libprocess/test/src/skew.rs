@@ -1,28 +1,27 @@
-//! Clocks that differ from the true time.
+//! Clock skew and drift.
 
 use std::time::Duration;
 
 use libprocess::{Clock, Time};
 
-/// How the clock of a node differs from the true time of the simulation.
+/// The offset and drift of a node's clock relative to the simulation's true time.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Skew {
-    /// How far it is ahead when the node starts, in nanoseconds; behind, if negative.
+    /// The clock's offset when the node starts, in nanoseconds. A negative value puts it behind.
     pub ahead_nanos: i64,
-    /// By how many millionths it runs faster than the time; slower, if negative. More than 500,000
-    /// either way counts as 500,000.
+    /// The clock's drift in parts per million, clamped to ±500,000. A negative value makes it run slow.
     pub drift_ppm: i32,
 }
 
 const MILLION: i128 = 1_000_000;
 const DRIFT_PPM_MAX: i32 = 500_000;
 
-/// The clock of a node, and how to tell its time from the true one.
+/// A node's clock, with conversions between its local time and true time.
 pub(crate) struct SkewedClock {
     pub(crate) clock: Clock,
     began: Time,
     began_local: Time,
-    /// How many millionths of a second the clock makes in a second.
+    /// Local microseconds per true second.
     rate: i128,
 }
 
@@ -33,31 +32,31 @@ impl SkewedClock {
         Self { clock: Clock::paused(local), began: now, began_local: local, rate }
     }
 
-    /// The time on the clock at a true time.
+    /// Converts a true time to local time.
     fn local(&self, time: Time) -> Time {
         let passed = i128::from(time.as_nanos()) - i128::from(self.began.as_nanos());
         after(self.began_local, passed * self.rate / MILLION)
     }
 
-    /// The first true time at which the clock shows this time.
+    /// Returns the earliest true time at which the clock reads `local`.
     fn true_time(&self, local: Time) -> Time {
         let passed = i128::from(local.as_nanos()) - i128::from(self.began_local.as_nanos());
         let scaled = passed.max(0) * MILLION;
         after(self.began, (scaled + self.rate - 1) / self.rate)
     }
 
-    /// The true time of the next timer.
+    /// Returns the true time of the next timer.
     pub(crate) fn next_timer(&self) -> Option<Time> {
         self.clock.next_timer().map(|due| self.true_time(due))
     }
 
-    /// Puts the clock forward at a true time, and fires what is due by that.
+    /// Jumps the clock forward at true time `now`, and fires the timers that become due.
     pub(crate) fn leap(&mut self, now: Time, by: Duration) {
         self.began_local += by;
         self.advance_to(now);
     }
 
-    /// Fires what is due at a true time.
+    /// Advances the clock to a true time and fires the due timers.
     pub(crate) fn advance_to(&self, time: Time) {
         self.clock.advance_to(self.local(time));
     }
@@ -73,7 +72,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn timer_is_due_at_the_first_instant_at_which_its_clock_shows_its_time() {
+    fn timer_is_due_at_the_earliest_instant_its_clock_reaches_the_deadline() {
         for ahead_nanos in [0, 5_000_000_000, -5_000_000_000] {
             for drift_ppm in [0, 1, -1, 333, -333, 500_000, -500_000, i32::MAX] {
                 let start = Time::from_nanos(10_000_000_000);

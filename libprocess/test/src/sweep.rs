@@ -1,4 +1,4 @@
-//! Very many seeds, on all cores.
+//! Runs many seeds in parallel.
 
 use std::collections::BTreeMap;
 use std::num::NonZero;
@@ -9,18 +9,18 @@ use parking_lot::Mutex;
 use crate::check::{SEED_VARIABLE, failure_of, replay_command};
 use crate::{Simulation, check};
 
-/// After so many seeds it is said how far they are.
+/// The number of seeds between progress reports.
 const PROGRESS_INTERVAL: usize = 100;
 
-/// Runs a test with each seed, on all cores, and goes on when one fails. Failures and progress are printed as they come,
-/// which `cargo test` shows with `--nocapture`.
+/// Runs a test with each seed in parallel on all cores, continuing after failures. Failures and progress are
+/// printed as they occur; pass `--nocapture` to see them under `cargo test`.
 ///
-/// It is for tests that take long, and so writes no [trace](Simulation::trace). With `LIBPROCESS_TEST_SEED` in the
-/// environment it is the same as [`check`](fn@check), which does.
+/// It is meant for long-running tests, so it records no [trace](Simulation::trace). If `LIBPROCESS_TEST_SEED`
+/// is set, it behaves like [`check`](fn@check), which does.
 ///
 /// # Panics
 ///
-/// Panics in the end if the test did, naming each such seed with its reason.
+/// Panics after all seeds have run if any failed, listing each failing seed and its message.
 pub fn sweep(seeds: impl IntoIterator<Item = u64>, test: impl Fn(&mut Simulation) + Sync) {
     if std::env::var_os(SEED_VARIABLE).is_some() {
         return check(seeds, test);

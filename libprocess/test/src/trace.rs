@@ -1,13 +1,13 @@
-//! What happened in a simulation, line by line.
+//! The event trace of a simulation.
 
 use std::fmt::{self, Write};
 use std::time::Duration;
 
-/// So much text is kept; what comes later only goes into the digest.
+/// The limit on stored text. Later lines only update the digest.
 const TEXT_BYTES_MAX: usize = 64 << 20;
 
-/// The record of a simulation: each run of a process or future, message, timer, connection, crash and
-/// write to disk that was synced, with its time. Two runs from one seed have the same one, byte for byte.
+/// A timestamped record of a simulation: every actor or future run, message, timer, connection, crash and
+/// disk sync. Two runs with the same seed produce byte-identical traces.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Trace {
     text: String,
@@ -25,7 +25,7 @@ impl Default for Trace {
 const FNV_BASIS: u64 = 0xcbf2_9ce4_8422_2325;
 const FNV_PRIME: u64 = 0x0100_0000_01b3;
 
-/// A number for bytes, the same on all machines (FNV-1a).
+/// Returns a platform-independent hash of `bytes` (FNV-1a).
 pub(crate) fn digest(bytes: &[u8]) -> u64 {
     digest_on(FNV_BASIS, bytes)
 }
@@ -47,22 +47,22 @@ impl Trace {
         }
     }
 
-    /// The text, from the beginning on: all of it, unless it is longer than 64 MiB.
+    /// Returns the text of the trace, truncated to the first 64 MiB.
     pub fn as_str(&self) -> &str {
         &self.text
     }
 
-    /// How many lines there are.
+    /// Returns the number of lines.
     pub fn lines(&self) -> u64 {
         self.lines
     }
 
-    /// A number for all of the lines, by which two traces can be compared.
+    /// Returns a hash of all lines, for comparing traces.
     pub fn digest(&self) -> u64 {
         self.digest
     }
 
-    /// The last lines.
+    /// Returns the last `lines` lines.
     pub fn tail(&self, lines: usize) -> &str {
         let starts = self.text.trim_end().rmatch_indices('\n').map(|(end, _)| end + 1);
         starts.take(lines).enumerate().last().map_or(self.text.as_str(), |(index, start)| {
@@ -70,7 +70,8 @@ impl Trace {
         })
     }
 
-    /// The first line in which two traces differ, as it is in each of them: empty where it has ended.
+    /// Returns the first differing line of each trace, with an empty string for a trace that has no more
+    /// lines.
     pub fn difference<'a>(&'a self, other: &'a Self) -> Option<(&'a str, &'a str)> {
         let (mut ours, mut theirs) = (self.text.lines(), other.text.lines());
         loop {
@@ -106,7 +107,7 @@ mod tests {
     }
 
     #[test]
-    fn tail_is_the_last_lines() {
+    fn tail_returns_the_last_lines() {
         let lines = trace(&["a", "b", "c"]);
         assert_eq!(lines.tail(1), "1.500000000 c\n");
         assert_eq!(lines.tail(2), "1.500000000 b\n1.500000000 c\n");

@@ -1,4 +1,4 @@
-//! What all nodes of a simulation share: the time, the draws, the trace, the network.
+//! State shared by all nodes of a simulation: time, the random number generator, the trace and the network.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -12,19 +12,19 @@ use rand::{RngExt, SeedableRng};
 use crate::network::{Event, Network};
 use crate::{NodeId, Trace};
 
-/// When simulations begin, so that clocks can be behind: the first day of 2020.
+/// The start time of a simulation, January 1, 2020. It is after the epoch so that clocks can be behind.
 const BEGAN: Time = Time::from_nanos(1_577_836_800_000_000_000);
 
 pub(crate) struct World {
     pub(crate) now: Time,
     rng: Xoshiro256PlusPlus,
-    /// Unless none is written.
+    /// `None` if tracing is disabled.
     pub(crate) trace: Option<Trace>,
     pub(crate) network: Network,
-    /// In the order of their times; those of one instant in that in which they came up.
+    /// Ordered by time, then by scheduling order.
     events: BTreeMap<(Time, u64), Event>,
     event_count: u64,
-    /// How long work that may block takes, where it takes time.
+    /// The latency of blocking work, for nodes that have one configured.
     disk_latencies: BTreeMap<NodeId, Range<Duration>>,
 }
 
@@ -51,7 +51,7 @@ impl World {
         }
     }
 
-    /// Writes down which of those that could run did.
+    /// Records which of the runnable tasks was chosen.
     pub(crate) fn note_run(&mut self, node: NodeId, index: usize, count: usize) {
         let Some(trace) = &mut self.trace else { return };
         let (name, since_start) = (self.network.host_name(node), self.now - BEGAN);
@@ -71,19 +71,19 @@ impl World {
         self.events.first_key_value().map(|((time, _), _)| *time)
     }
 
-    /// Takes out what is due now.
+    /// Removes and returns the next event if it is due.
     pub(crate) fn pop_due(&mut self) -> Option<Event> {
         let entry = self.events.first_entry()?;
         (entry.key().0 <= self.now).then(|| entry.remove())
     }
 
-    /// A number of the range; its beginning if it is empty.
+    /// Returns a random number in `range`, or its start if it is empty.
     pub(crate) fn draw(&mut self, range: Range<u64>) -> u64 {
         if range.end - range.start.min(range.end) <= 1 { range.start } else { self.rng.random_range(range) }
     }
 
     pub(crate) fn draw_index(&mut self, count: usize) -> usize {
-        // It is smaller than a `usize`.
+        // The result is less than `count`, so it fits in a `usize`.
         self.draw(0..count as u64) as usize
     }
 

@@ -1,4 +1,4 @@
-//! Five nodes that send each other numbers while everything happens to them.
+//! A workload of five nodes that exchange numbered messages under random faults.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -15,25 +15,25 @@ use crate::support::{ms, secs};
 
 const NODES: usize = 5;
 
-/// A number of a life of a node; no other message to the same node has both.
+/// The sender's incarnation and a sequence number, which together are unique per receiver.
 pub(crate) type Number = (u32, u32);
 
-/// What all nodes did, as they saw it.
+/// The events that the nodes observed.
 #[derive(Default)]
 pub(crate) struct Record {
     /// By sender and receiver, in the order in which they were sent.
     pub(crate) sent: BTreeMap<(usize, usize), Vec<Number>>,
     pub(crate) received: BTreeMap<(usize, usize), Vec<Number>>,
-    /// By who linked, and to whom.
+    /// By linking node and link target.
     pub(crate) exits: BTreeMap<(usize, usize), usize>,
 }
 
-/// What the nodes of a simulation have in common.
+/// State shared by all nodes.
 #[derive(Clone, Default)]
 struct Common {
     record: Arc<Mutex<Record>>,
     quiet: Arc<AtomicBool>,
-    /// A fault on purpose: what was sent last is sent again after an exit, as if it had not arrived.
+    /// A deliberate bug: after an exit, the last message is resent as if it had been lost.
     resends: bool,
 }
 
@@ -76,7 +76,7 @@ impl Process for Chatter {
 
 impl Chatter {
     fn index(&self, pid: &Upid) -> usize {
-        self.peers.iter().position(|peer| peer == pid).expect("nobody else sends")
+        self.peers.iter().position(|peer| peer == pid).expect("the sender is a known peer")
     }
 
     fn link(&mut self, cx: &mut Context<Self>, peer: usize) {
@@ -108,8 +108,7 @@ impl Chatter {
     }
 }
 
-/// Runs the nodes, has everything happen to them, and then lets them come to rest. `resends` is the
-/// fault on purpose.
+/// Runs the nodes under random faults, then lets them quiesce. `resends` enables the deliberate bug.
 pub(crate) fn chat(sim: &mut Simulation, resends: bool) -> Arc<Mutex<Record>> {
     let common = Common { resends, ..Common::default() };
     let latency_max = sim.draw(1..200);
@@ -164,7 +163,7 @@ fn disturb(sim: &mut Simulation, nodes: &[NodeId]) {
     }
 }
 
-/// What the trace says about a connection.
+/// A connection, as reconstructed from the trace.
 #[derive(Default)]
 struct Connection {
     ends: (usize, usize),
@@ -173,10 +172,10 @@ struct Connection {
     ended: bool,
 }
 
-/// Holds what the nodes have seen against what the network did.
+/// Checks the nodes' observations against the network trace.
 pub(crate) fn verify(sim: &Simulation, record: &Record) {
     let (mut connections, exits) = read(sim.trace().as_str(), record);
-    assert_eq!(record.exits, exits, "each break is one exit for each link, and there is no other exit");
+    assert_eq!(record.exits, exits, "each broken connection causes exactly one exit per link");
     let mut on: BTreeMap<(usize, usize, Number), u64> = BTreeMap::new();
     for (number, connection) in &connections {
         let (from, to) = connection.ends;
@@ -184,17 +183,17 @@ pub(crate) fn verify(sim: &Simulation, record: &Record) {
     }
     for ((from, to), received) in &record.received {
         for message in received {
-            let number = on.get(&(*from, *to, *message)).expect("nothing arrives that was not sent");
+            let number = on.get(&(*from, *to, *message)).expect("every received message was sent");
             connections.entry(*number).or_default().received.push(*message);
         }
     }
     for (number, Connection { sent, received, ended, .. }) in connections {
         assert!(sent.starts_with(&received), "connection {number}: sent {sent:?}, received {received:?}");
-        assert!(ended || sent == received, "connection {number} lives, and something is missing");
+        assert!(ended || sent == received, "connection {number} is open but lost messages");
     }
 }
 
-/// The connections of a trace, and how often one broke for a sender that lived on.
+/// Parses a trace into its connections and the number of breaks that each surviving sender saw.
 fn read(trace: &str, record: &Record) -> (BTreeMap<u64, Connection>, BTreeMap<(usize, usize), usize>) {
     let mut connections: BTreeMap<u64, Connection> = BTreeMap::new();
     let mut exits = BTreeMap::new();
@@ -215,18 +214,18 @@ fn read(trace: &str, record: &Record) -> (BTreeMap<u64, Connection>, BTreeMap<(u
             }
             "gone" | "dead" => connection.ended = true,
             "connect" | "open" | "arrive" | "lost" => {}
-            other => panic!("the trace says '{other}' of a connection"),
+            other => panic!("unexpected connection event '{other}' in the trace"),
         }
     }
     (connections, exits)
 }
 
-/// No number arrives twice: what the fault on purpose breaks.
+/// Checks that no number arrived twice, which the deliberate bug violates.
 pub(crate) fn verify_no_duplicates(record: &Record) {
     for (ends, received) in &record.received {
         let mut seen = received.clone();
         seen.sort_unstable();
         seen.dedup();
-        assert_eq!(seen.len(), received.len(), "a number arrived twice from and to {ends:?}");
+        assert_eq!(seen.len(), received.len(), "a number arrived twice between nodes {ends:?}");
     }
 }

@@ -1,4 +1,4 @@
-//! Time.
+//! Tests of virtual time and clock skew.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -9,7 +9,7 @@ use parking_lot::Mutex;
 
 use crate::support::{ms, secs};
 
-/// Writes down when it is, each second of its clock.
+/// Records the local time once per second.
 struct Ticker(Arc<Mutex<Vec<Time>>>);
 
 impl Process for Ticker {
@@ -29,7 +29,7 @@ fn ticks(sim: &mut Simulation, name: &str, skew: Skew) -> Arc<Mutex<Vec<Time>>> 
 }
 
 #[test]
-fn clocks_are_ahead_and_run_fast_as_they_are_told_to() {
+fn clocks_have_the_configured_offset_and_drift() {
     let sim = &mut Simulation::new(1);
     let right = ticks(sim, "right", Skew::default());
     let ahead = ticks(sim, "ahead", Skew { ahead_nanos: 5_000_000_000, drift_ppm: 0 });
@@ -56,7 +56,7 @@ fn clocks_are_ahead_and_run_fast_as_they_are_told_to() {
 }
 
 #[test]
-fn time_jumps_to_what_happens_next() {
+fn time_jumps_to_the_next_event() {
     let sim = &mut Simulation::new(1);
     let ticks = ticks(sim, "a", Skew::default());
     assert!(sim.run_until(secs(3600), || ticks.lock().len() == 11));
@@ -67,7 +67,7 @@ fn time_jumps_to_what_happens_next() {
 }
 
 #[test]
-fn test_can_do_things_at_a_time() {
+fn scheduled_actions_run_at_their_time() {
     let sim = &mut Simulation::new(1);
     let node = sim.node("a", |_| {});
     sim.after(secs(5), move |sim| sim.crash(node));
@@ -95,7 +95,7 @@ fn timeouts_and_sleeps_follow_the_clock_of_their_node() {
 }
 
 #[test]
-fn clock_that_leaps_fires_its_timers_at_once_and_stays_ahead() {
+fn clock_jump_fires_timers_at_once_and_stays_ahead() {
     let sim = &mut Simulation::new(1);
     let id = sim.node("a", |_| {});
     let clock = sim.get(id).unwrap().clock().clone();
@@ -108,7 +108,7 @@ fn clock_that_leaps_fires_its_timers_at_once_and_stays_ahead() {
 }
 
 #[test]
-fn clock_of_an_idle_node_is_right_whenever_the_test_looks() {
+fn idle_node_clock_is_current_whenever_the_test_reads_it() {
     let sim = &mut Simulation::new(1);
     ticks(sim, "busy", Skew::default());
     let id = sim.node("idle", |_| {});

@@ -1,4 +1,4 @@
-//! Nodes that end without a word, and what is left of them.
+//! Tests of node crashes and the state that survives them.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
@@ -9,7 +9,7 @@ use libprocess_test::{DiskLoss, SimulatedDisk, Simulation, check};
 
 use crate::support::{listen, ms, numbers, pid, say, secs};
 
-/// Appends each number it is told to a file, and syncs it at each fifth.
+/// Appends each received number to a file, and syncs after every fifth.
 struct Log {
     disk: SimulatedDisk,
     finalized: Arc<AtomicU32>,
@@ -33,13 +33,13 @@ impl Process for Log {
 
 impl Drop for Log {
     fn drop(&mut self) {
-        // The last words of a node that has crashed.
+        // A write during the teardown of a crashed node must have no effect.
         let _ = self.disk.write("log", b"flushed while it was dropped");
     }
 }
 
 #[test]
-fn node_that_crashed_finds_exactly_what_it_had_synced() {
+fn crashed_node_keeps_exactly_its_synced_data() {
     check(0..20, |sim| {
         let finalized = Arc::new(AtomicU32::new(0));
         let counts = Arc::clone(&finalized);
@@ -61,7 +61,7 @@ fn node_that_crashed_finds_exactly_what_it_had_synced() {
     });
 }
 
-/// Answers with a number only when it is on the disk for good.
+/// Acknowledges a number only after it is durable.
 struct Promises(SimulatedDisk);
 
 impl Process for Promises {
@@ -76,7 +76,7 @@ impl Process for Promises {
 }
 
 #[test]
-fn crash_between_two_operations_lets_nothing_out_that_is_not_on_the_disk() {
+fn crash_between_operations_acknowledges_only_durable_data() {
     let (mut answered, mut lost) = (0, 0);
     for seed in 0..60 {
         let sim = &mut Simulation::new(seed);
@@ -102,7 +102,7 @@ fn crash_between_two_operations_lets_nothing_out_that_is_not_on_the_disk() {
 }
 
 #[test]
-fn restart_is_a_start_with_the_same_address_and_the_next_number() {
+fn restart_keeps_the_address_and_increments_the_restart_count() {
     let sim = &mut Simulation::new(1);
     let starts = Arc::new(AtomicU32::new(0));
     let counts = Arc::clone(&starts);
@@ -114,7 +114,7 @@ fn restart_is_a_start_with_the_same_address_and_the_next_number() {
     sim.restart(node);
     assert_eq!(sim.get(node).unwrap().address(), address);
     assert_eq!(starts.load(Ordering::Relaxed), 2);
-    assert!(old.spawn_as("late", Quiet).is_err(), "the old one is gone");
+    assert!(old.spawn_as("late", Quiet).is_err(), "the old node has terminated");
     sim.restart_with(node, |boot| drop(boot.node.spawn_as("other", Quiet).unwrap()));
     assert!(sim.get(node).unwrap().spawn_as("other", Quiet).is_err());
 }
@@ -124,7 +124,7 @@ struct Quiet;
 impl Process for Quiet {}
 
 #[test]
-fn crash_is_one_exit_and_what_comes_after_the_restart_arrives() {
+fn crash_causes_one_exit_and_messages_arrive_after_restart() {
     check(0..50, |sim| {
         let (b, heard_by_b) = listen(sim, "b", &[]);
         let to_b = pid(sim, b, "b");
@@ -145,7 +145,7 @@ fn crash_is_one_exit_and_what_comes_after_the_restart_arrives() {
 }
 
 #[test]
-fn what_waits_for_a_process_of_a_crashed_node_is_abandoned() {
+fn futures_of_a_crashed_node_are_abandoned() {
     let sim = &mut Simulation::new(1);
     let id = sim.node("a", |_| {});
     let node = sim.get(id).unwrap().clone();
@@ -172,13 +172,13 @@ impl Process for Asserts {
 
 #[test]
 #[should_panic(expected = "the process asserts@10.0.0.1:5050 panicked: on purpose")]
-fn panic_in_a_process_is_one_of_the_simulation() {
+fn panic_in_an_actor_fails_the_simulation() {
     let mut sim = Simulation::new(1);
     sim.node("a", |boot| drop(boot.node.spawn_as("asserts", Asserts(None)).unwrap()));
     sim.run_for(secs(1));
 }
 
-/// Asserts where the library goes on after a panic.
+/// Panics in a callback, where libprocess catches the panic and continues.
 struct CallsBack;
 
 impl Process for CallsBack {
@@ -189,14 +189,14 @@ impl Process for CallsBack {
 
 #[test]
 #[should_panic(expected = "a callback panicked: on purpose")]
-fn panic_in_a_callback_is_one_of_the_simulation() {
+fn panic_in_a_callback_fails_the_simulation() {
     let mut sim = Simulation::new(1);
     sim.node("a", |boot| drop(boot.node.spawn_as("calls-back", CallsBack).unwrap()));
     sim.run_for(secs(1));
 }
 
 #[test]
-fn panic_that_is_tolerated_ends_its_process_only() {
+fn tolerated_panic_terminates_only_its_actor() {
     let mut sim = Simulation::new(1);
     sim.tolerate_panics();
     let node = sim.node("a", |boot| drop(boot.node.spawn_as("asserts", Asserts(None)).unwrap()));
@@ -213,16 +213,16 @@ impl Process for Strays {
 }
 
 #[test]
-#[should_panic(expected = "node 'a' was given to tokio::spawn")]
-fn task_that_nobody_would_run_is_found() {
+#[should_panic(expected = "node 'a' was spawned with tokio::spawn")]
+fn task_spawned_on_tokio_is_detected() {
     let mut sim = Simulation::new(1);
     sim.node("a", |boot| drop(boot.node.spawn(Strays)));
     sim.run_for(secs(1));
 }
 
 #[test]
-#[should_panic(expected = "the simulation does not get on")]
-fn what_goes_round_in_circles_is_found() {
+#[should_panic(expected = "livelock in the simulation")]
+fn livelock_is_detected() {
     let mut sim = Simulation::new(1);
     sim.node("a", |boot| {
         boot.node.run(std::future::poll_fn(|cx| {
@@ -234,7 +234,7 @@ fn what_goes_round_in_circles_is_found() {
 }
 
 #[test]
-fn slow_disk_needs_its_time_and_loses_what_a_crash_interrupts() {
+fn slow_disk_delays_writes_and_a_crash_loses_those_in_flight() {
     check(0..5, |sim| {
         let node = sim.node("a", |_boot| {});
         sim.set_disk_latency(node, ms(10)..ms(20));

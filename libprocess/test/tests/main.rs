@@ -1,4 +1,4 @@
-//! What simulations promise.
+//! Integration tests of the simulation's guarantees.
 
 mod chatter;
 mod clocks;

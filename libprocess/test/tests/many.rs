@@ -1,4 +1,4 @@
-//! Very many seeds of the five nodes.
+//! Runs the five-node workload with many seeds.
 
 use libprocess_test::check;
 

@@ -1,4 +1,4 @@
-//! Latency, losses, cuts and broken connections.
+//! Tests of latency, packet loss, partitions and broken connections.
 
 use std::sync::Arc;
 
@@ -8,7 +8,7 @@ use libprocess_test::{Conditions, Simulation, check};
 use crate::support::{listen, ms, numbers, pid, say, secs};
 
 #[test]
-fn messages_take_as_long_as_the_network_says_and_keep_their_order() {
+fn messages_have_the_configured_latency_and_arrive_in_order() {
     check(0..20, |sim| {
         let (a, _) = listen(sim, "a", &[]);
         let (b, heard) = listen(sim, "b", &[]);
@@ -26,7 +26,7 @@ fn messages_take_as_long_as_the_network_says_and_keep_their_order() {
 }
 
 #[test]
-fn cut_one_way_lets_the_other_way_through() {
+fn one_way_cut_does_not_block_the_other_direction() {
     let sim = &mut Simulation::new(1);
     let (a, heard_by_a) = listen(sim, "a", &[]);
     let (b, heard_by_b) = listen(sim, "b", &[]);
@@ -44,18 +44,18 @@ fn cut_one_way_lets_the_other_way_through() {
     assert_eq!(numbers(&heard_by_b), [1]);
     sim.heal();
     sim.run_for(secs(1));
-    assert_eq!(numbers(&heard_by_b), [1, 2], "it was on a connection that lived on");
+    assert_eq!(numbers(&heard_by_b), [1, 2], "the connection survived the cut");
 }
 
 #[test]
-fn partition_that_lasts_is_an_exit_on_both_sides_and_a_short_one_is_none() {
+fn long_partition_causes_exits_on_both_sides_and_short_one_does_not() {
     check(0..50, |sim| {
         let one = pid(sim, sim_id(0), "a");
         let other = pid(sim, sim_id(1), "b");
         let (a, heard_by_a) = listen(sim, "a", std::slice::from_ref(&other));
         let (b, heard_by_b) = listen(sim, "b", std::slice::from_ref(&one));
         sim.run_for(secs(1));
-        // The first one was set before there was a `b`.
+        // The first link was created before `b` existed.
         let early = numbers(&heard_by_a).len();
         assert!(early <= 1);
         sim.partition(a, b);
@@ -70,14 +70,14 @@ fn partition_that_lasts_is_an_exit_on_both_sides_and_a_short_one_is_none() {
     });
 }
 
-/// The id that the next node will have.
+/// Returns the ID that the node at `index` will have.
 fn sim_id(index: usize) -> libprocess_test::NodeId {
     let mut other = Simulation::new(0);
     (0..=index).map(|_| other.add("", |_| {})).last().unwrap()
 }
 
 #[test]
-fn link_to_nobody_is_one_exit() {
+fn link_to_unreachable_address_causes_one_exit() {
     let sim = &mut Simulation::new(3);
     let nobody: Upid = "x@10.9.9.9:1".parse().unwrap();
     let b = sim.add("b", |_| {});
@@ -87,7 +87,7 @@ fn link_to_nobody_is_one_exit() {
 }
 
 #[test]
-fn connection_that_is_broken_on_purpose_is_an_exit_and_the_next_message_makes_another() {
+fn broken_connection_causes_an_exit_and_the_next_message_reconnects() {
     check(0..20, |sim| {
         let (b, heard_by_b) = listen(sim, "b", &[]);
         let to_b = pid(sim, b, "b");
@@ -123,7 +123,7 @@ impl Process for Anew {
 }
 
 #[test]
-fn link_set_anew_keeps_the_order_and_tells_of_no_exit() {
+fn relink_preserves_order_and_causes_no_exit() {
     check(0..50, |sim| {
         let (b, heard) = listen(sim, "b", &[]);
         let to_b = pid(sim, b, "b");
@@ -135,7 +135,7 @@ fn link_set_anew_keeps_the_order_and_tells_of_no_exit() {
 }
 
 #[test]
-fn node_that_shuts_down_says_what_it_had_to_say() {
+fn graceful_shutdown_delivers_messages_in_flight() {
     check(0..20, |sim| {
         let (b, heard_by_b) = listen(sim, "b", &[]);
         let (a, _) = listen(sim, "a", &[]);

@@ -1,4 +1,4 @@
-//! A seed says it all.
+//! Tests that a seed fully determines a run.
 
 use libprocess_test::{Simulation, Trace, find, sweep};
 
@@ -11,7 +11,7 @@ fn trace(seed: u64) -> Trace {
 }
 
 #[test]
-fn same_seed_gives_the_same_trace() {
+fn same_seed_produces_the_same_trace() {
     for seed in 0..10 {
         let (one, other) = (trace(seed), trace(seed));
         assert_eq!(one.difference(&other), None);
@@ -22,7 +22,7 @@ fn same_seed_gives_the_same_trace() {
 }
 
 #[test]
-fn different_seeds_give_different_traces() {
+fn different_seeds_produce_different_traces() {
     let mut digests: Vec<u64> = (0..10).map(|seed| trace(seed).digest()).collect();
     digests.sort_unstable();
     digests.dedup();
@@ -30,7 +30,7 @@ fn different_seeds_give_different_traces() {
 }
 
 #[test]
-fn same_seed_gives_the_same_trace_inside_of_another_runtime_and_thread() {
+fn same_seed_produces_the_same_trace_in_another_runtime_or_thread() {
     let here = trace(3);
     let runtime = tokio::runtime::Builder::new_current_thread().build().unwrap();
     let there = runtime.block_on(async { trace(3) });
@@ -38,20 +38,20 @@ fn same_seed_gives_the_same_trace_inside_of_another_runtime_and_thread() {
     assert_eq!(std::thread::spawn(|| trace(3)).join().unwrap(), here);
 }
 
-/// The fault of `chatter::Common::resends`: it needs an exit after a message that did arrive.
+/// The bug is `chatter::Common::resends`, triggered by an exit after a message that was delivered.
 #[test]
-fn fault_on_purpose_is_found_and_replayed_from_the_seed_that_is_printed() {
+fn deliberate_bug_is_found_and_replayed_from_the_printed_seed() {
     let test = |sim: &mut Simulation| verify_no_duplicates(&chat(sim, true).lock());
-    let found = find(0..200, test).expect("the fault is there");
+    let found = find(0..200, test).expect("some seed triggers the bug");
     assert!(found.message().contains("arrived twice"), "{}", found.message());
 
     let printed = found.to_string();
     let command = printed.lines().last().unwrap();
     let seed = command.split("LIBPROCESS_TEST_SEED=").nth(1).unwrap().split(' ').next().unwrap();
-    assert!(command.ends_with(
-        "cargo test replay::fault_on_purpose_is_found_and_replayed_from_the_seed_that_is_printed"
-    ));
-    assert!(!printed.contains("differs"), "{printed}");
+    assert!(
+        command.ends_with("cargo test replay::deliberate_bug_is_found_and_replayed_from_the_printed_seed")
+    );
+    assert!(!printed.contains("nondeterministic"), "{printed}");
 
     let again = find([seed.parse().unwrap()], test).expect("the same seed fails again");
     assert_eq!(again.message(), found.message());
@@ -60,7 +60,7 @@ fn fault_on_purpose_is_found_and_replayed_from_the_seed_that_is_printed() {
 }
 
 #[test]
-fn what_is_not_simulated_is_reported_as_such() {
+fn nondeterminism_is_reported() {
     let runs = std::sync::atomic::AtomicU32::new(0);
     let found = find([1], |sim| {
         let count = runs.fetch_add(1, std::sync::atomic::Ordering::Relaxed);
@@ -68,22 +68,22 @@ fn what_is_not_simulated_is_reported_as_such() {
         panic!("on purpose");
     });
     let printed = found.unwrap().to_string();
-    assert!(printed.contains("something in the test is not simulated"), "{printed}");
+    assert!(printed.contains("the test is nondeterministic"), "{printed}");
     assert!(printed.contains("note run 0") && printed.contains("note run 1"), "{printed}");
 }
 
 #[test]
-fn sweep_names_all_seeds_that_fail() {
+fn sweep_reports_all_failing_seeds() {
     let test = |sim: &mut Simulation| assert!(sim.seed() % 4 != 1, "bad luck");
     sweep(2..5, test);
     let panic = std::panic::catch_unwind(|| sweep(0..8, test)).unwrap_err();
     let text = panic.downcast_ref::<String>().unwrap();
     assert!(text.starts_with("2 of 8 seeds fail:\nseed 1: bad luck\nseed 5: bad luck\n"), "{text}");
-    assert!(text.contains("SEED=1 cargo test replay::sweep_names_all_seeds_that_fail"), "{text}");
+    assert!(text.contains("SEED=1 cargo test replay::sweep_reports_all_failing_seeds"), "{text}");
 }
 
 #[test]
-fn seed_of_a_sweep_takes_the_course_of_its_replay() {
+fn untraced_sweep_run_matches_its_traced_replay() {
     sweep(0..4, |sim| {
         let replay = &mut Simulation::new(sim.seed());
         chat(sim, false);

@@ -1,4 +1,4 @@
-//! Processes that tests of several subjects use.
+//! Actors and helpers shared by the tests.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -15,10 +15,10 @@ pub(crate) fn secs(secs: u64) -> Duration {
     Duration::from_secs(secs)
 }
 
-/// What a [`Listener`] hears: when, on the clock of its node, from whom, and what.
+/// The events that a [`Listener`] received: local time, sender ID and number.
 pub(crate) type Heard = Arc<Mutex<Vec<(Time, String, u8)>>>;
 
-/// Writes down each message `Say` and each exit, which is number 255.
+/// Records each `Say` message, and each exit as the number 255.
 pub(crate) struct Listener {
     pub(crate) heard: Heard,
     pub(crate) links: Vec<Upid>,
@@ -52,7 +52,7 @@ pub(crate) fn pid(sim: &Simulation, node: NodeId, id: &str) -> Upid {
     Upid::new(id, sim.address(node))
 }
 
-/// Sends numbers from one node to a process of another.
+/// Sends numbers from one node to an actor on another.
 pub(crate) fn say(sim: &Simulation, from: NodeId, to: &Upid, numbers: impl IntoIterator<Item = u8>) {
     let node = sim.get(from).expect("the sender is up");
     let from = Upid::new("test", node.address());

@@ -1,4 +1,4 @@
-//! Checks that many flags share.
+//! Common validators for flag values.
 
 use std::ops::RangeInclusive;
 
@@ -8,27 +8,27 @@ fn text(value: &impl FlagValue) -> String {
     value.to_text().unwrap_or_default()
 }
 
-/// The value must be `least` or more.
+/// Returns a validator that requires a value of at least `least`.
 pub fn at_least<T: FlagValue + PartialOrd>(least: T) -> impl Fn(&T) -> Result<(), String> {
     move |value| {
         if *value >= least {
             return Ok(());
         }
-        Err(format!("'{}' is less than {}", text(value), text(&least)))
+        Err(format!("'{}' is less than the minimum of {}", text(value), text(&least)))
     }
 }
 
-/// The value must lie in the range.
+/// Returns a validator that requires a value within `range`.
 pub fn within<T: FlagValue + PartialOrd>(range: RangeInclusive<T>) -> impl Fn(&T) -> Result<(), String> {
     move |value| {
         if range.contains(value) {
             return Ok(());
         }
-        Err(format!("'{}' is not within {} and {}", text(value), text(range.start()), text(range.end())))
+        Err(format!("'{}' is not between {} and {}", text(value), text(range.start()), text(range.end())))
     }
 }
 
-/// The value must be one of these.
+/// Returns a validator that requires one of `choices`.
 pub fn one_of(choices: &'static [&'static str]) -> impl Fn(&String) -> Result<(), String> {
     move |value| {
         if choices.contains(&value.as_str()) {

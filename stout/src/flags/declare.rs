@@ -1,34 +1,34 @@
-//! What is known of a flag before any value is.
+//! Flag declarations.
 
 use super::{FilePolicy, FlagValue};
 
-/// What a flag is, without its type.
+/// A type-erased description of a flag.
 #[derive(Clone, Debug)]
 pub struct FlagSpec {
     /// The name, with underscores.
     pub name: &'static str,
-    /// The title it stands under in the help.
+    /// The heading under which the flag appears in the help.
     pub group: &'static str,
     /// The help text: paragraphs separated by an empty line.
     pub help: String,
-    /// The default as text, or `None` when the flag is then unset.
+    /// The default as text, or `None` if the flag is unset by default.
     pub default: Option<String>,
-    /// What the value is, e.g. `DURATION`.
+    /// The placeholder for the value in the help, such as `DURATION`.
     pub hint: &'static str,
-    /// Whether it can be given without a value, and negated.
+    /// Whether the flag can be negated and used without a value.
     pub boolean: bool,
-    /// Whether it must be given.
+    /// Whether the flag is required.
     pub required: bool,
-    /// Other names that are as good.
+    /// Alternative names.
     pub aliases: Vec<&'static str>,
-    /// Old names that work with a warning.
+    /// Deprecated names, which still work with a warning.
     pub deprecated: Vec<&'static str>,
-    /// When a value is replaced by the content of a file.
+    /// The rule for reading the value from a file.
     pub file: FilePolicy,
 }
 
 impl FlagSpec {
-    /// Every name that the flag can be given by, its own first.
+    /// Returns all names of the flag, starting with the canonical one.
     pub fn names(&self) -> impl Iterator<Item = &'static str> + '_ {
         std::iter::once(self.name).chain(self.aliases.iter().copied()).chain(self.deprecated.iter().copied())
     }
@@ -36,7 +36,7 @@ impl FlagSpec {
 
 type Check<T> = Box<dyn Fn(&T) -> Result<(), String>>;
 
-/// A flag being declared.
+/// A builder for one flag's declaration.
 pub struct Flag<T> {
     pub(super) spec: FlagSpec,
     pub(super) default: T,
@@ -44,7 +44,7 @@ pub struct Flag<T> {
 }
 
 impl<T: FlagValue> Flag<T> {
-    /// A flag with the lines of its doc comment.
+    /// Creates a flag whose help text is the doc comment lines in `doc`.
     pub fn new(name: &'static str, group: &'static str, doc: &[&str], default: T) -> Flag<T> {
         let spec = FlagSpec {
             name,
@@ -61,44 +61,44 @@ impl<T: FlagValue> Flag<T> {
         Flag { spec, default, checks: Vec::new() }
     }
 
-    /// The flag must be given.
+    /// Makes the flag required.
     pub fn required(mut self) -> Self {
         self.spec.required = true;
         self.spec.default = None;
         self
     }
 
-    /// How help and documentation describe a default that differs from machine to machine.
+    /// Sets the description of a machine-dependent default, for the help and documentation.
     pub fn default_is(mut self, description: &str) -> Self {
         self.spec.default = Some(description.to_owned());
         self
     }
 
-    /// Another name that is as good.
+    /// Adds an alternative name.
     pub fn alias(mut self, name: &'static str) -> Self {
         self.spec.aliases.push(name);
         self
     }
 
-    /// An old name that works with a warning.
+    /// Adds a deprecated name, which still works with a warning.
     pub fn deprecated(mut self, name: &'static str) -> Self {
         self.spec.deprecated.push(name);
         self
     }
 
-    /// An absolute path as value is replaced by the file's content, as `file://` always is.
+    /// Reads the value from a file if it is an absolute path, as is always done for `file://`.
     pub fn file(mut self) -> Self {
         self.spec.file = FilePolicy::UriOrAbsolutePath;
         self
     }
 
-    /// A condition on values that are given.
+    /// Adds a validator for supplied values.
     pub fn check(mut self, check: impl Fn(&T) -> Result<(), String> + 'static) -> Self {
         self.checks.push(Box::new(check));
         self
     }
 
-    /// What is known without the type.
+    /// Converts the flag into its type-erased description.
     pub fn into_spec(self) -> FlagSpec {
         self.spec
     }

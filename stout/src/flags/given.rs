@@ -1,4 +1,4 @@
-//! Values as they were given, before they have a type.
+//! Raw flag values, before parsing.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -7,18 +7,18 @@ use std::path::Path;
 use super::{FilePolicy, Flag, FlagValue};
 use crate::fs;
 
-/// A file that holds a flag's value may have this many bytes.
+/// The size limit of a file that holds a flag's value.
 const FILE_SIZE_MAX: u64 = 64 << 20;
 
-/// What was given for one flag.
+/// The raw value of one flag.
 #[derive(Clone, Debug)]
 pub(super) struct Text {
     pub(super) value: String,
-    /// How it was given, as the user wrote it: `--port` or `MESOS_PORT`.
+    /// The name as the user wrote it, such as `--port` or `MESOS_PORT`.
     pub(super) via: String,
 }
 
-/// What the command line and the environment gave, by the flags' own names.
+/// Raw values from the command line and the environment, keyed by canonical flag name.
 #[derive(Debug, Default)]
 pub struct Given {
     pub(super) texts: BTreeMap<&'static str, Text>,
@@ -26,19 +26,19 @@ pub struct Given {
 }
 
 impl Given {
-    /// The flag's value. Without one, or with one that cannot be read, it is the default; the
-    /// latter and a required flag that was not given are noted as problems.
+    /// Parses and returns a flag's value, or its default if the value is absent or invalid. An invalid value
+    /// or a missing required flag is recorded as an error.
     pub fn take<T: FlagValue>(&mut self, flag: Flag<T>) -> T {
         let Some(text) = self.texts.remove(flag.spec.name) else {
             if flag.spec.required {
-                self.problems.push(format!("flag '--{}' is required but was not given", flag.spec.name));
+                self.problems.push(format!("flag '--{}' is required", flag.spec.name));
             }
             return flag.default;
         };
         match read(&flag, &text.value) {
             Ok(value) => value,
             Err(problem) => {
-                self.problems.push(format!("flag '{}' has a bad value: {problem}", text.via));
+                self.problems.push(format!("invalid value for flag '{}': {problem}", text.via));
                 flag.default
             }
         }
@@ -52,7 +52,7 @@ fn read<T: FlagValue>(flag: &Flag<T>, text: &str) -> Result<T, String> {
     Ok(value)
 }
 
-/// The text itself, or what is in the file that it names (without the newline at its end).
+/// Returns `text`, or the contents of the file that it names, without trailing whitespace.
 fn content(text: &str, policy: FilePolicy) -> Result<Cow<'_, str>, String> {
     let uri = text.strip_prefix("file://");
     let path = match policy {

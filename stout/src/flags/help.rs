@@ -1,4 +1,4 @@
-//! Flags explained: for the terminal and for the documentation.
+//! Generates `--help` output and Markdown reference tables.
 
 use std::fmt::Write;
 
@@ -7,7 +7,7 @@ use super::{FlagSpec, Flags};
 const WIDTH: usize = 92;
 const INDENT: &str = "      ";
 
-/// The help text of a program with these flags.
+/// Returns the help text of a program with these flags.
 pub fn help(program: &str, about: &str, specs: &[FlagSpec]) -> String {
     let mut text = format!("Usage: {program} [--name=value ...]\n\n");
     wrap(&mut text, "", about);
@@ -40,7 +40,7 @@ fn title(spec: &FlagSpec) -> String {
     format!("  {}{note}\n", forms.join(", "))
 }
 
-/// Group titles in order of their first flag.
+/// Returns the group titles in order of first appearance.
 fn groups(specs: &[FlagSpec]) -> Vec<&'static str> {
     let mut groups = Vec::new();
     for spec in specs {
@@ -70,7 +70,7 @@ fn wrap(out: &mut String, indent: &str, text: &str) {
     }
 }
 
-/// The flags as Markdown: one table a group, under a heading of the second level.
+/// Returns the flags as Markdown, with a second-level heading and a table for each group.
 pub fn docs_table<F: Flags>() -> String {
     let specs = F::specs();
     let mut text = String::new();

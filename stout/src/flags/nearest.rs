@@ -1,6 +1,6 @@
-//! What somebody may have meant who wrote a name wrongly.
+//! Suggestions for misspelled names.
 
-/// The one of the `known` names that `name` was probably meant to be, if any is near enough.
+/// Returns the `known` name that is closest to `name`, if it is similar enough to be a likely typo.
 ///
 /// ```
 /// use stout::flags::nearest;

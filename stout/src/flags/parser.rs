@@ -1,4 +1,4 @@
-//! From the command line and the environment to a struct of flags.
+//! Parses the command line and the environment into a struct of flags.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -6,7 +6,7 @@ use std::fmt;
 use super::given::Text;
 use super::{FlagSpec, Flags, Given, help, nearest};
 
-/// Reads flags for one program.
+/// A flag parser for one program.
 #[derive(Clone, Debug)]
 pub struct Parser {
     program: String,
@@ -15,36 +15,36 @@ pub struct Parser {
     prefix: String,
 }
 
-/// What the user asked for.
+/// The result of parsing: the action that the user requested.
 #[derive(Debug)]
 #[must_use]
 pub enum Parsed<F> {
-    /// To run with these flags.
+    /// Run with these flags.
     Flags {
         /// The flags.
         flags: F,
-        /// What to tell the user, such as the use of deprecated names.
+        /// Warnings to show to the user, such as for deprecated names.
         warnings: Vec<String>,
     },
-    /// To be shown this text (`--help`).
+    /// Print this help text (`--help`).
     Help(String),
-    /// To be shown the version (`--version`).
+    /// Print the version (`--version`).
     Version,
 }
 
-/// Everything that is wrong with what was given, one line each.
+/// All errors found while parsing flags, displayed one per line.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FlagsError {
     problems: Vec<String>,
 }
 
 impl FlagsError {
-    /// An error of one problem, such as two flags that exclude each other.
+    /// Creates an error with one message, for example about mutually exclusive flags.
     pub fn new(problem: impl Into<String>) -> FlagsError {
         FlagsError { problems: vec![problem.into()] }
     }
 
-    /// What is wrong.
+    /// Returns the error messages.
     pub fn problems(&self) -> &[String] {
         &self.problems
     }
@@ -59,7 +59,7 @@ impl fmt::Display for FlagsError {
 impl std::error::Error for FlagsError {}
 
 impl Parser {
-    /// A parser for the program, with a sentence or more on what it does.
+    /// Creates a parser for `program`. `about` describes the program in the help.
     pub fn new(program: impl Into<String>, about: impl Into<String>) -> Parser {
         Parser {
             program: program.into(),
@@ -69,7 +69,7 @@ impl Parser {
         }
     }
 
-    /// Also reads this process' environment variables that begin with the prefix.
+    /// Also reads flags from this process's environment variables that start with `prefix`.
     pub fn environment(self, prefix: &str) -> Parser {
         let text = |(name, value): (std::ffi::OsString, std::ffi::OsString)| {
             Some((name.into_string().ok()?, value.into_string().ok()?))
@@ -77,7 +77,7 @@ impl Parser {
         self.environment_from(prefix, std::env::vars_os().filter_map(text))
     }
 
-    /// Also reads these variables, as far as they begin with the prefix.
+    /// Also reads flags from those `variables` that start with `prefix`.
     pub fn environment_from<N: Into<String>, V: Into<String>>(
         mut self,
         prefix: &str,
@@ -88,11 +88,11 @@ impl Parser {
         self
     }
 
-    /// Reads the flags from the arguments (without the program's name) and the environment.
+    /// Parses flags from `arguments`, which exclude the program name, and from the environment.
     ///
     /// # Errors
     ///
-    /// All problems at once: unknown flags, bad values, required flags that are missing.
+    /// Reports all unknown flags, invalid values and missing required flags at once.
     pub fn parse<F: Flags>(
         &self,
         arguments: impl IntoIterator<Item = impl Into<String>>,
@@ -119,7 +119,7 @@ impl Parser {
     }
 }
 
-/// Flags by each of their names.
+/// An index of flags by every name and alias.
 struct Names<'a>(BTreeMap<&'static str, &'a FlagSpec>);
 
 impl<'a> Names<'a> {
@@ -138,7 +138,7 @@ impl<'a> Names<'a> {
         self.0.get(name).copied()
     }
 
-    /// The name that the user may have meant.
+    /// Returns the closest known name, as a suggestion.
     fn nearest(&self, name: &str) -> Option<&'static str> {
         nearest(name, self.0.keys().copied())
     }
@@ -155,7 +155,7 @@ impl Collector {
         let mut arguments = arguments.into_iter().peekable();
         while let Some(argument) = arguments.next() {
             let Some(rest) = argument.strip_prefix("--").filter(|rest| !rest.is_empty()) else {
-                self.problem(format!("argument '{argument}' is not a flag: flags begin with '--'"));
+                self.problem(format!("unexpected argument '{argument}': flags start with '--'"));
                 continue;
             };
             let (written, value) = match rest.split_once('=') {
@@ -170,14 +170,14 @@ impl Collector {
                 }
                 (None, _) => {
                     self.problem(unknown(names, written, &name));
-                    // Its value, if it has one, is not to be told as a second problem.
+                    // Skip its value, if any, so that it is not reported as a second error.
                     arguments.next_if(|next| value.is_none() && !next.starts_with('-'));
                     continue;
                 }
             };
             let value = match value {
                 Some(_) if negated => {
-                    self.problem(format!("flag '--{written}' takes no value"));
+                    self.problem(format!("flag '--{written}' does not take a value"));
                     continue;
                 }
                 Some(value) if spec.boolean && value.is_empty() => "true".to_owned(),
@@ -186,7 +186,10 @@ impl Collector {
                 None => match arguments.next_if(|next| !next.starts_with("--")) {
                     Some(value) => value,
                     None => {
-                        self.problem(format!("flag '--{written}' needs a value: --{written}={}", spec.hint));
+                        self.problem(format!(
+                            "flag '--{written}' requires a value: --{written}={}",
+                            spec.hint
+                        ));
                         continue;
                     }
                 },
@@ -205,16 +208,16 @@ impl Collector {
         }
     }
 
-    /// `name` is the one of the flag's names that was used.
+    /// Records a value. `name` is the name or alias that the user wrote.
     fn add(&mut self, spec: &FlagSpec, name: &str, text: Text) {
         if spec.deprecated.contains(&name) {
             self.warnings.push(format!("flag '{}' is deprecated: use '--{}'", text.via, spec.name));
         }
         if let Some(other) = self.given.texts.get(spec.name) {
             let problem = if other.via == text.via {
-                format!("flag '{}' is given twice", text.via)
+                format!("flag '{}' is specified more than once", text.via)
             } else {
-                format!("'{}' and '{}' are the same flag: give one of them", other.via, text.via)
+                format!("'{}' and '{}' are the same flag: specify only one", other.via, text.via)
             };
             return self.problem(problem);
         }
@@ -232,10 +235,10 @@ fn normal(name: &str) -> String {
 
 fn unknown(names: &Names<'_>, written: &str, name: &str) -> String {
     if let Some(positive) = name.strip_prefix("no_").filter(|positive| names.get(positive).is_some()) {
-        return format!("flag '--{written}' is unknown: '--{positive}' is not a boolean");
+        return format!("unknown flag '--{written}': '--{positive}' is not a boolean");
     }
     match names.nearest(name) {
-        Some(nearest) => format!("flag '--{written}' is unknown: did you mean '--{nearest}'?"),
-        None => format!("flag '--{written}' is unknown: --help lists all flags"),
+        Some(nearest) => format!("unknown flag '--{written}': did you mean '--{nearest}'?"),
+        None => format!("unknown flag '--{written}': run with --help to list all flags"),
     }
 }

@@ -5,20 +5,20 @@ use super::*;
 use crate::Bytes;
 
 crate::flags! {
-    /// Shared.
+    /// Shared flags.
     struct Logging {
         "Logging" {
-            /// Which messages to write.
+            /// Minimum log level.
             #[flag(check(one_of(&["INFO", "WARNING"])))]
             logging_level: String = String::from("INFO"),
-            /// Write nothing to the terminal.
+            /// Disable terminal output.
             quiet: bool,
         }
     }
 }
 
 crate::flags! {
-    /// All kinds.
+    /// Flags of every type.
     struct Everything {
         use logging: Logging;
 
@@ -34,9 +34,9 @@ crate::flags! {
             /// The second paragraph | has a bar.
             #[flag(deprecated("slave_timeout"), alias("timeout"), check(at_least(Duration::from_mins(10))))]
             agent_timeout: Duration = Duration::from_mins(10),
-            /// Who may do what.
+            /// Access control lists.
             acls: Option<serde_json::Value>,
-            /// Where the leader is.
+            /// Address of the master.
             #[flag(file)]
             master: Option<String>,
             /// Where files go.
@@ -44,12 +44,12 @@ crate::flags! {
             work_dir: PathBuf,
             /// Whether to guess.
             guess: Option<bool>,
-            /// How much to keep.
+            /// Cache size.
             cache: Bytes = Bytes::gigabytes(2),
-            /// What share to keep free.
+            /// Fraction to keep free.
             #[flag(check(within(0.0..=1.0)))]
             headroom: f64 = 0.1,
-            /// Which roles there are.
+            /// Allowed roles.
             roles: Vec<String>,
         }
     }
@@ -64,7 +64,7 @@ fn parse(arguments: &[&str], environment: &[(&str, &str)]) -> Result<(Everything
     }
 }
 
-/// Flags from arguments to which the required ones are added.
+/// Parses `arguments` together with the required flag.
 fn flags(arguments: &[&str]) -> Everything {
     let mut arguments = arguments.to_vec();
     arguments.push("--work_dir=/w");
@@ -74,13 +74,13 @@ fn flags(arguments: &[&str]) -> Everything {
 fn problem(arguments: &[&str]) -> String {
     let mut arguments = arguments.to_vec();
     arguments.push("--work_dir=/w");
-    let problems = parse(&arguments, &[]).expect_err("the arguments are wrong");
+    let problems = parse(&arguments, &[]).expect_err("the arguments are invalid");
     assert_eq!(problems.len(), 1, "{problems:?}");
     problems[0].clone()
 }
 
 #[test]
-fn every_form_of_the_command_line_is_read() {
+fn every_command_line_form_is_parsed() {
     for arguments in [&["--port=6000"][..], &["--port", "6000"], &["--PORT=6000"]] {
         assert_eq!(flags(arguments).port, 6000);
     }
@@ -103,7 +103,7 @@ fn every_form_of_the_command_line_is_read() {
 }
 
 #[test]
-fn the_command_line_wins_over_the_environment() {
+fn command_line_overrides_the_environment() {
     let environment =
         [("MESOS_PORT", "6000"), ("MESOS_WORK_DIR", "/e"), ("MESOS_UNKNOWN", "x"), ("PORT", "1")];
     assert_eq!(parse(&[], &environment).unwrap().0.port, 6000);
@@ -112,7 +112,7 @@ fn the_command_line_wins_over_the_environment() {
 }
 
 #[test]
-fn old_names_work_with_a_warning_and_not_beside_the_new_one() {
+fn deprecated_name_warns_and_conflicts_with_the_new_name() {
     let (flags, warnings) = parse(&["--slave_timeout=1hrs", "--work_dir=/w"], &[]).unwrap();
     assert_eq!(flags.agent_timeout, Duration::from_hours(1));
     assert!(
@@ -121,11 +121,11 @@ fn old_names_work_with_a_warning_and_not_beside_the_new_one() {
     );
     let both = problem(&["--slave_timeout=1hrs", "--agent_timeout=2hrs"]);
     assert!(both.contains("same flag"), "{both}");
-    assert!(problem(&["--port=1", "--port=2"]).contains("twice"));
+    assert!(problem(&["--port=1", "--port=2"]).contains("more than once"));
 }
 
 #[test]
-fn problems_are_told_all_at_once_with_the_name_that_was_used() {
+fn all_errors_are_reported_with_the_name_that_was_used() {
     let problems = parse(&["--prot=1", "--quiet=maybe", "stray"], &[("MESOS_PORT", "70000")]).unwrap_err();
     let text = problems.join("\n");
     for part in ["did you mean '--port'", "'maybe' is not a boolean", "'stray'", "MESOS_PORT", "--work_dir"] {
@@ -135,23 +135,23 @@ fn problems_are_told_all_at_once_with_the_name_that_was_used() {
 }
 
 #[test]
-fn wrong_arguments_are_refused() {
+fn invalid_arguments_are_rejected() {
     for (arguments, part) in [
-        (&["--port"][..], "needs a value"),
-        (&["--port", "--quiet"], "needs a value"),
+        (&["--port"][..], "requires a value"),
+        (&["--port", "--quiet"], "requires a value"),
         (&["--no-port"], "'--port' is not a boolean"),
-        (&["--no-quiet=true"], "takes no value"),
-        (&["--xyzzy_plugh=1"], "--help lists"),
-        (&["--xyzzy_plugh", "1"], "--help lists"),
-        (&["--agent_timeout=9mins"], "less than 10mins"),
-        (&["--headroom=1.5"], "not within 0 and 1"),
+        (&["--no-quiet=true"], "does not take a value"),
+        (&["--xyzzy_plugh=1"], "run with --help"),
+        (&["--xyzzy_plugh", "1"], "run with --help"),
+        (&["--agent_timeout=9mins"], "less than the minimum of 10mins"),
+        (&["--headroom=1.5"], "not between 0 and 1"),
         (&["--headroom=NaN"], "not a number"),
         (&["--logging_level=LOUD"], "not one of INFO, WARNING"),
-        (&["--acls={"], "not valid JSON"),
+        (&["--acls={"], "invalid JSON"),
         (&["--acls=/does/not/exist"], "/does/not/exist"),
         (&["--ip=localhost"], "not an IP address"),
         (&["--cache=2"], "unit is missing"),
-        (&["--"], "not a flag"),
+        (&["--"], "unexpected argument"),
     ] {
         let problem = problem(arguments);
         assert!(problem.contains(part), "{arguments:?}: {problem}");
@@ -159,7 +159,7 @@ fn wrong_arguments_are_refused() {
 }
 
 #[test]
-fn values_are_read_from_files_where_that_is_declared() {
+fn values_are_read_from_files_where_declared() {
     let dir = tempfile::tempdir().unwrap();
     let path = dir.path().join("value");
     std::fs::write(&path, "{\"a\": 1}\n").unwrap();
@@ -178,7 +178,7 @@ fn values_are_read_from_files_where_that_is_declared() {
 fn help_shows_every_flag_with_its_default_in_its_group() {
     let Ok(Parsed::Help(text)) = Parser::new("test", "Tests.").parse::<Everything>(["--port=x", "--help"])
     else {
-        panic!("help was asked for")
+        panic!("expected the help text")
     };
     for spec in Everything::specs() {
         assert!(text.contains(spec.name), "{} is missing", spec.name);
@@ -197,7 +197,7 @@ fn help_shows_every_flag_with_its_default_in_its_group() {
 }
 
 #[test]
-fn effective_values_are_strings_and_unset_ones_are_left_out() {
+fn effective_values_are_strings_and_omit_unset_flags() {
     let json = to_json(&flags(&["--roles=a,b", "--acls={\"b\":1,\"a\":[ ]}"]));
     let expected = serde_json::json!({
         "acls": "{\"b\":1,\"a\":[]}",
@@ -214,7 +214,7 @@ fn effective_values_are_strings_and_unset_ones_are_left_out() {
 }
 
 #[test]
-fn the_table_for_the_documentation_has_a_row_for_each_flag() {
+fn docs_table_has_a_row_for_each_flag() {
     let table = docs_table::<Everything>();
     assert!(table.contains("## Logging\n"), "{table}");
     assert!(table.contains("| `work_dir` | required | Where files go. |"), "{table}");

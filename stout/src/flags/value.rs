@@ -1,4 +1,4 @@
-//! Types that a flag can have.
+//! Flag value types.
 
 use std::net::IpAddr;
 use std::path::PathBuf;
@@ -6,34 +6,34 @@ use std::time::Duration;
 
 use crate::{Bytes, duration};
 
-/// When a value is replaced by the content of a file.
+/// The rule for when a flag's value is read from a file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FilePolicy {
     /// Never: the value is itself a path.
     Never,
-    /// When it begins with `file://`.
+    /// When it starts with `file://`.
     Uri,
-    /// When it begins with `file://` or with `/`.
+    /// When it starts with `file://` or `/`.
     UriOrAbsolutePath,
 }
 
-/// A type that a flag can have.
+/// A type that can be the value of a flag.
 pub trait FlagValue: Sized {
-    /// What to write in the help for the value, e.g. `DURATION`.
+    /// The placeholder for the value in the help, such as `DURATION`.
     const HINT: &'static str;
-    /// Whether the flag can be given without a value, and negated.
+    /// Whether the flag can be negated and used without a value.
     const BOOLEAN: bool = false;
-    /// When a value is replaced by the content of a file.
+    /// The rule for reading the value from a file.
     const FILE: FilePolicy = FilePolicy::Uri;
 
-    /// Reads the value.
+    /// Parses the value.
     ///
     /// # Errors
     ///
-    /// The text says what the value should be.
+    /// Returns a message that describes the expected format.
     fn from_text(text: &str) -> Result<Self, String>;
 
-    /// The value as [`from_text`](Self::from_text) reads it, or `None` when unset.
+    /// Formats the value as [`from_text`](Self::from_text) accepts it, or returns `None` if it is unset.
     fn to_text(&self) -> Option<String>;
 }
 
@@ -44,7 +44,7 @@ impl FlagValue for String {
         Ok(text.to_owned())
     }
 
-    /// The empty text counts as unset.
+    /// An empty string counts as unset.
     fn to_text(&self) -> Option<String> {
         Some(self.clone()).filter(|text| !text.is_empty())
     }
@@ -74,7 +74,7 @@ macro_rules! integer {
 
             fn from_text(text: &str) -> Result<Self, String> {
                 text.parse().map_err(|_| {
-                    format!("'{text}' is not a whole number from {} to {}", <$integer>::MIN, <$integer>::MAX)
+                    format!("'{text}' is not an integer from {} to {}", <$integer>::MIN, <$integer>::MAX)
                 })
             }
 
@@ -104,7 +104,7 @@ impl FlagValue for PathBuf {
     const HINT: &'static str = "PATH";
     const FILE: FilePolicy = FilePolicy::Never;
 
-    /// A path may be written as `file:///path`, too.
+    /// Also accepts `file:///path`.
     fn from_text(text: &str) -> Result<Self, String> {
         match text.strip_prefix("file://").unwrap_or(text) {
             "" => Err("the path is empty".to_owned()),
@@ -158,7 +158,7 @@ impl FlagValue for serde_json::Value {
     const FILE: FilePolicy = FilePolicy::UriOrAbsolutePath;
 
     fn from_text(text: &str) -> Result<Self, String> {
-        serde_json::from_str(text).map_err(|error| format!("it is not valid JSON: {error}"))
+        serde_json::from_str(text).map_err(|error| format!("invalid JSON: {error}"))
     }
 
     fn to_text(&self) -> Option<String> {
@@ -180,7 +180,7 @@ impl<T: FlagValue> FlagValue for Option<T> {
     }
 }
 
-/// A list, separated by commas; empty parts are skipped.
+/// A comma-separated list. Empty elements are skipped.
 impl<T: FlagValue> FlagValue for Vec<T> {
     const HINT: &'static str = "LIST";
 
@@ -188,7 +188,7 @@ impl<T: FlagValue> FlagValue for Vec<T> {
         text.split(',').map(str::trim).filter(|part| !part.is_empty()).map(T::from_text).collect()
     }
 
-    /// The empty list counts as unset.
+    /// An empty list counts as unset.
     fn to_text(&self) -> Option<String> {
         let parts: Vec<String> = self.iter().filter_map(T::to_text).collect();
         (!parts.is_empty()).then(|| parts.join(","))

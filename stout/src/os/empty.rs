@@ -1,4 +1,4 @@
-//! Removing what is in a directory, however deep it goes.
+//! Removes the contents of a directory tree of any depth.
 
 use std::ffi::CStr;
 use std::io;
@@ -13,13 +13,14 @@ use nix::unistd::{UnlinkatFlags, unlinkat};
 
 const DIRECTORY: OFlag = OFlag::O_DIRECTORY.union(OFlag::O_NOFOLLOW).union(OFlag::O_CLOEXEC);
 
-/// So many levels are gone down to.
+/// The maximum recursion depth.
 const DEPTH_MAX: usize = 8;
 
-/// Removes all that is in the directory. No link is followed, also none that takes the place of a directory meanwhile.
+/// Removes the contents of a directory. Symbolic links are never followed, even if one concurrently replaces
+/// a directory.
 ///
-/// Who fills a directory may nest others in it without end: going down to them would take the stack of the thread, or all
-/// open files of the process. What is too far down comes up to the top instead, until nothing is left.
+/// Directories can be nested arbitrarily deep, and unbounded recursion would exhaust the stack or the open
+/// file limit. Directories below `DEPTH_MAX` are therefore moved to the top and removed in a later pass.
 pub(crate) fn empty_dir(path: &Path) -> io::Result<()> {
     let top = open(path, OFlag::O_DIRECTORY | OFlag::O_CLOEXEC, Mode::empty())?;
     let mut names = 0_u64;
@@ -27,13 +28,13 @@ pub(crate) fn empty_dir(path: &Path) -> io::Result<()> {
     Ok(())
 }
 
-/// Takes away the entries of a directory that is so many levels below `top`. Says whether there was any.
+/// Removes the entries of a directory that is `depth` levels below `top`. Returns whether it had any.
 fn clear(directory: &OwnedFd, depth: usize, top: &OwnedFd, names: &mut u64) -> nix::Result<bool> {
     each(directory, |name, is_directory| {
         if !is_directory {
             return remove(directory, name, UnlinkatFlags::NoRemoveDir);
         }
-        // Also finds out whether something is mounted there, before anything in it is touched.
+        // This also detects a mount point before anything in it is touched.
         match unlinkat(directory, name, UnlinkatFlags::RemoveDir) {
             Ok(()) | Err(Errno::ENOENT) => return Ok(()),
             Err(Errno::ENOTEMPTY | Errno::EEXIST) => {}
@@ -47,7 +48,7 @@ fn clear(directory: &OwnedFd, depth: usize, top: &OwnedFd, names: &mut u64) -> n
     })
 }
 
-/// Does something with each entry of a directory, of which it is told whether it is one, too. Says whether there was any.
+/// Calls `run` with each entry's name and whether it is a directory. Returns whether there were any entries.
 fn each(directory: &OwnedFd, mut run: impl FnMut(&CStr, bool) -> nix::Result<()>) -> nix::Result<bool> {
     let mut found = false;
     for entry in Dir::openat(directory, ".", DIRECTORY, Mode::empty())?.iter() {
@@ -59,7 +60,7 @@ fn each(directory: &OwnedFd, mut run: impl FnMut(&CStr, bool) -> nix::Result<()>
         found = true;
         let is_directory = match entry.file_type() {
             Some(kind) => kind == Type::Directory,
-            // Some file systems do not say.
+            // Some file systems do not report the entry type.
             None => {
                 let mode = fstatat(directory, name, AtFlags::AT_SYMLINK_NOFOLLOW)?.st_mode;
                 SFlag::from_bits_truncate(mode) & SFlag::S_IFMT == SFlag::S_IFDIR
@@ -72,13 +73,13 @@ fn each(directory: &OwnedFd, mut run: impl FnMut(&CStr, bool) -> nix::Result<()>
 
 fn remove(directory: &OwnedFd, name: &CStr, flag: UnlinkatFlags) -> nix::Result<()> {
     match unlinkat(directory, name, flag) {
-        // Somebody else removes it, or has put something in it again: the next round will see.
+        // It was removed or refilled concurrently; the next pass handles what remains.
         Err(Errno::ENOENT | Errno::ENOTEMPTY) => Ok(()),
         removed => removed,
     }
 }
 
-/// Moves a directory into `top`, by a name that is free.
+/// Moves a directory into `top` under an unused name.
 fn bring_up(from: &OwnedFd, name: &CStr, top: &OwnedFd, names: &mut u64) -> nix::Result<()> {
     loop {
         *names += 1;

@@ -10,16 +10,16 @@ fn records(stream: &[u8]) -> Result<Vec<Vec<u8>>, RecordError> {
 }
 
 #[test]
-fn record_is_its_length_and_its_bytes() {
+fn record_is_framed_with_its_length() {
     assert_eq!(encode(b"hello"), b"5\nhello");
     assert_eq!(records(b"5\nhello0\n").unwrap(), [b"hello".to_vec(), Vec::new()]);
     assert_eq!(records(b"").unwrap(), Vec::<Vec<u8>>::new());
     assert_eq!(records(b"11\n{\"a\":\n\"b\"}\n").unwrap(), [b"{\"a\":\n\"b\"}\n".to_vec()]);
 }
 
-/// Mesos' parser also takes signs and hexadecimal, the last as a huge length.
+/// The Mesos parser also accepts signs and hexadecimal, the latter as a huge length.
 #[test]
-fn only_digits_are_a_length() {
+fn length_must_be_decimal_digits() {
     for (stream, found) in [
         ("+5\nhello", b'+'),
         ("-1\n", b'-'),
@@ -35,7 +35,7 @@ fn only_digits_are_a_length() {
 }
 
 #[test]
-fn record_above_the_bound_is_refused_by_its_length_alone() {
+fn oversized_record_is_rejected_by_its_length_alone() {
     let too_long = Err(RecordError::TooLong { limit: 100 });
     assert_eq!(records(b"101"), too_long);
     assert_eq!(records(b"99999999999999999999999999"), too_long);
@@ -53,7 +53,7 @@ fn failed_decoder_stays_failed() {
 }
 
 #[test]
-fn end_inside_a_record_is_noticed() {
+fn truncated_stream_is_detected() {
     for stream in ["5\nhell", "5\n", "5"] {
         assert_eq!(records(stream.as_bytes()), Err(RecordError::Truncated), "{stream}");
     }
@@ -61,7 +61,7 @@ fn end_inside_a_record_is_noticed() {
 
 proptest! {
     #[test]
-    fn records_are_the_same_however_the_stream_is_cut(
+    fn records_do_not_depend_on_chunk_boundaries(
         sent in prop::collection::vec(prop::collection::vec(any::<u8>(), 0..50), 0..20),
         cuts in prop::collection::vec(1_usize..30, 1..50),
     ) {

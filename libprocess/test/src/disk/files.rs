@@ -1,39 +1,40 @@
-//! What is on a disk, and what is left of it after a crash.
+//! The files on a simulated disk, and their crash semantics.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 
 use libprocess::disk::parent;
 
-/// So much fits on a disk.
+/// The capacity of a disk.
 const BYTES_MAX: usize = 1 << 30;
-/// A write over a file is torn at multiples of this.
+/// The granularity of torn writes.
 const SECTOR: usize = 512;
 
-/// What a crash takes of what was not synced.
+/// How much unsynced data a crash loses.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum DiskLoss {
-    /// All of it.
+    /// All unsynced data is lost.
     #[default]
     Everything,
-    /// What the seed says, since a system writes to its disk also when nobody asks it to: of each file a
-    /// first part of what was added may be left, of one written anew a first part of that, and of changes
-    /// of names the first ones. Of what was written at an offset any sectors of 512 bytes may be left.
+    /// A random part is lost, determined by the seed, because an operating system also writes back data
+    /// without a sync. A prefix of the appended data, a prefix of a rewritten file, and a prefix of the
+    /// directory changes may survive. Of a write at an offset, any subset of its 512-byte sectors may
+    /// survive.
     Drawn,
 }
 
 #[derive(Default)]
 pub(super) struct Files {
-    /// What is under a name now, and what was when names were synced.
+    /// The file number of each name. `durable_names` is the same mapping as of the last directory sync.
     names: BTreeMap<String, u64>,
     durable_names: BTreeMap<String, u64>,
-    /// What lies between the two.
+    /// The unsynced changes that turn `durable_names` into `names`.
     changes: Vec<Change>,
     contents: BTreeMap<u64, Contents>,
     count: u64,
 }
 
-/// A change of names.
+/// A directory change: a creation, rename or removal.
 struct Change {
     file: u64,
     from: Option<String>,
@@ -48,17 +49,17 @@ pub(super) struct Contents {
     undo: Vec<Undo>,
 }
 
-/// What a part of a file had before it was written over; beyond its end that is zeros.
+/// The previous contents of an overwritten range, with zeros beyond the old end of the file.
 struct Undo {
     offset: usize,
     before: Vec<u8>,
 }
 
-/// What of a file was synced.
+/// The synced contents of a file.
 enum Durable {
-    /// The first bytes of those it has now, once the writes over them are undone.
+    /// A prefix of the current contents, after undoing overwrites.
     Prefix(usize),
-    /// What it had before.
+    /// The contents before the file was rewritten.
     Other(Vec<u8>),
 }
 
@@ -126,7 +127,7 @@ impl Files {
         change.apply(&mut self.names);
     }
 
-    /// Makes the changes in a directory durable, and those that they follow from.
+    /// Makes a directory's changes durable, along with the earlier changes that they depend on.
     pub(super) fn sync_dir(&mut self, directory: &str) {
         let (mut files, mut names) = (BTreeSet::new(), BTreeSet::new());
         let mut kept = Vec::new();
@@ -168,7 +169,7 @@ impl Files {
         names.into_iter().collect()
     }
 
-    /// Loses what was not synced. `draw` gives a number up to another one: how much is left.
+    /// Discards unsynced data. `random(n)` returns a number in `0..=n` that decides how much survives.
     pub(super) fn crash(&mut self, loss: DiskLoss, mut draw: impl FnMut(usize) -> usize) {
         let mut left = |most: usize| if loss == DiskLoss::Drawn { draw(most) } else { 0 };
         let changes = std::mem::take(&mut self.changes);
@@ -181,7 +182,7 @@ impl Files {
             let now = contents.bytes.len();
             match std::mem::take(&mut contents.durable) {
                 Durable::Prefix(length) => contents.bytes.truncate(length + left(now - length)),
-                // Written anew or not; and if so, how much of it.
+                // Either the rewrite is lost entirely, or a prefix of it survives.
                 Durable::Other(before) if left(1) == 0 => contents.bytes = before,
                 Durable::Other(_) => contents.bytes.truncate(left(now)),
             }
@@ -189,7 +190,7 @@ impl Files {
         }
     }
 
-    /// Drops what no name leads to, now or after a crash.
+    /// Drops files that are unreachable both now and after any crash.
     fn forget_nameless(&mut self) {
         let mut named: BTreeSet<u64> = self.changes.iter().map(|change| change.file).collect();
         named.extend(self.names.values().chain(self.durable_names.values()));
@@ -198,7 +199,7 @@ impl Files {
 }
 
 fn none(name: &str) -> io::Error {
-    io::Error::new(io::ErrorKind::NotFound, format!("there is no file '{name}'"))
+    io::Error::new(io::ErrorKind::NotFound, format!("file '{name}' not found"))
 }
 
 impl Contents {
@@ -210,7 +211,7 @@ impl Contents {
         part.copy_from_slice(bytes);
     }
 
-    /// Takes back those sectors of the writes at an offset that are lost.
+    /// Reverts the lost sectors of writes at an offset.
     fn undo(&mut self, mut is_lost: impl FnMut() -> bool) {
         while let Some(Undo { mut offset, before }) = self.undo.pop() {
             let (first, rest) = before.split_at(before.len().min(SECTOR - offset % SECTOR));

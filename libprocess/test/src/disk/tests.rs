@@ -1,4 +1,4 @@
-//! What is left.
+//! Tests of which data survives a crash.
 
 use super::*;
 
@@ -7,7 +7,7 @@ fn drive() -> Arc<Drive> {
 }
 
 #[test]
-fn crash_loses_exactly_what_was_not_synced() {
+fn crash_loses_exactly_the_unsynced_data() {
     let drive = drive();
     let disk = drive.handle();
     disk.append("log", b"one ").unwrap();
@@ -17,14 +17,14 @@ fn crash_loses_exactly_what_was_not_synced() {
     disk.write("nameless", b"contents are synced, the name is not").unwrap();
     disk.sync("nameless").unwrap();
     drive.crash();
-    assert!(disk.read("log").is_err(), "the handle is that of the life before");
+    assert!(disk.read("log").is_err(), "the handle belongs to the previous incarnation");
     let disk = drive.handle();
     assert_eq!(disk.read("log").unwrap(), b"one ");
     assert_eq!(disk.list("").unwrap(), ["log"]);
 }
 
 #[test]
-fn write_over_a_file_is_all_or_nothing_only_once_it_is_synced() {
+fn rewrite_is_durable_only_after_sync() {
     let drive = drive();
     let disk = drive.handle();
     disk.replace("a/state", b"first").unwrap();
@@ -67,7 +67,7 @@ fn rename_and_removal_are_undone_until_their_directory_is_synced() {
 }
 
 #[test]
-fn failing_disk_fails_until_it_works_again() {
+fn failing_disk_returns_errors_until_it_recovers() {
     let drive = drive();
     let disk = drive.handle();
     drive.set_failing(true);
@@ -77,7 +77,7 @@ fn failing_disk_fails_until_it_works_again() {
 }
 
 #[test]
-fn rename_between_directories_is_durable_as_a_whole() {
+fn rename_between_directories_is_atomically_durable() {
     for synced in ["a", "b"] {
         let drive = drive();
         let disk = drive.handle();
@@ -94,7 +94,7 @@ fn rename_between_directories_is_durable_as_a_whole() {
 }
 
 #[test]
-fn drawn_loss_leaves_first_parts_of_what_was_not_synced_and_all_that_was() {
+fn random_loss_keeps_synced_data_and_a_prefix_of_unsynced_data() {
     let drive = drive();
     drive.set_loss(DiskLoss::Drawn);
     let mut lengths = std::collections::BTreeSet::new();
@@ -116,7 +116,7 @@ fn drawn_loss_leaves_first_parts_of_what_was_not_synced_and_all_that_was() {
 }
 
 #[test]
-fn replaced_file_is_the_old_one_or_the_new_one_whatever_is_lost() {
+fn replace_is_atomic_under_random_loss() {
     let drive = drive();
     drive.set_loss(DiskLoss::Drawn);
     drive.handle().replace("state", b"old").unwrap();
@@ -156,7 +156,7 @@ fn writes_at_an_offset_are_undone_until_they_are_synced() {
 }
 
 #[test]
-fn drawn_loss_leaves_any_sectors_of_a_write_at_an_offset() {
+fn random_loss_keeps_any_subset_of_overwritten_sectors() {
     let drive = drive();
     drive.set_loss(DiskLoss::Drawn);
     let mut seen = std::collections::BTreeSet::new();

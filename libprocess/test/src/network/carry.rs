@@ -1,4 +1,4 @@
-//! Connections, from the handshake to the end.
+//! The connection lifecycle, from handshake to close.
 
 use std::collections::VecDeque;
 use std::net::SocketAddr;
@@ -11,15 +11,15 @@ use super::{Arrival, Connection, Event, Life, Message, Stage};
 use crate::NodeId;
 use crate::world::World;
 
-/// How long making a connection may take, and how long it is until the next try.
+/// The connection timeout. `CONNECT_RETRY` is the interval between attempts.
 const CONNECT_MAX: Duration = Duration::from_secs(10);
 const CONNECT_RETRY: Duration = Duration::from_secs(1);
-/// How long it takes until a lost packet is sent again, doubled with each loss.
+/// The retransmission delay, which doubles with each consecutive loss.
 const RESEND_WAIT: Duration = Duration::from_millis(200);
 const LOSSES_MAX: u32 = 8;
-/// How long what was sent may take when its connection is replaced.
+/// How long messages in flight may take to arrive after their connection is replaced.
 const REPLACED_MAX: Duration = Duration::from_secs(1);
-/// So much may wait for a receiver, as with sockets.
+/// The limit on bytes queued for a receiver, as with sockets.
 const PENDING_BYTES_MAX: usize = 256 << 20;
 
 impl World {
@@ -35,7 +35,7 @@ impl World {
         self.note_on(number, format_args!("send {message}"));
         let Some(connection) = self.network.connections.get_mut(&number) else { return };
         if connection.stage == Stage::Dead {
-            return; // On its way to nobody.
+            return; // The receiver has terminated.
         }
         connection.bytes += message.body.len();
         let full = connection.bytes > PENDING_BYTES_MAX;
@@ -47,7 +47,7 @@ impl World {
         }
     }
 
-    /// The connection to an address, which is made if there is none; `None` if the node has ended.
+    /// Returns the connection to an address, opening one if necessary, or `None` if the node has terminated.
     pub(crate) fn connect(&mut self, life: Life, to_address: SocketAddr) -> Option<u64> {
         if !self.is_up(life) {
             return None;
@@ -58,7 +58,7 @@ impl World {
         Some(self.open(life, to_address, VecDeque::new(), self.now))
     }
 
-    /// Begins a connection, on which nothing arrives before `earliest`.
+    /// Opens a connection on which nothing arrives before `earliest`.
     fn open(
         &mut self,
         from: Life,
@@ -87,13 +87,13 @@ impl World {
         self.note_on(number, format_args!("connect"));
         let takes = match to {
             Some(to) => self.latency(from.node, to) + self.latency(to, from.node),
-            None => CONNECT_RETRY, // Somewhere out there somebody says no.
+            None => CONNECT_RETRY, // An unknown address refuses the connection.
         };
         self.schedule_in(takes, Event::Handshake(number));
         number
     }
 
-    /// Replaces a connection: what waits goes over the new one, behind what is on its way.
+    /// Replaces a connection. Queued messages move to the new one and arrive after those in flight.
     pub(crate) fn reconnect(&mut self, life: Life, to_address: SocketAddr) {
         let Some(number) = self.network.current.get(&(life.node, to_address)).copied() else { return };
         let latest = self.now + REPLACED_MAX;
@@ -104,14 +104,14 @@ impl World {
         let waiting = connection.messages.split_off(connection.sent);
         let in_time = |message: &Message| message.arrives.is_some_and(|arrives| arrives <= latest);
         let kept = connection.messages.iter().take_while(|message| in_time(message)).count();
-        // Not at the same instant.
+        // Strictly after the last arrival on the old connection.
         let earliest = connection.last_arrival.clamp(self.now, latest) + Duration::from_nanos(1);
         let kept = if connection.stalled { 0 } else { kept };
         self.retire(number, kept, "replaced");
         self.open(life, to_address, waiting, earliest);
     }
 
-    /// Has what was not sent yet be on its way, if the connection is open.
+    /// Transmits the queued messages if the connection is open.
     fn transmit(&mut self, number: u64) {
         let Some(connection) = self.network.connections.get(&number) else { return };
         let (Stage::Open(_), Some(to)) = (connection.stage, connection.to) else { return };
@@ -136,7 +136,7 @@ impl World {
         }
     }
 
-    /// How long a packet takes, and whether its sender gives up.
+    /// Returns a random transmission time, and whether repeated losses break the connection.
     fn draw_transmission(&mut self, from: NodeId, to: NodeId) -> (Duration, bool) {
         let mut takes = self.latency(from, to);
         let loss = self.conditions(from, to).loss;
@@ -156,7 +156,7 @@ impl World {
         }
     }
 
-    /// Sends again what a cut held up.
+    /// Retransmits the messages that a cut blocked.
     pub(super) fn resume(&mut self, number: u64) {
         let Some(connection) = self.network.connections.get_mut(&number) else { return };
         connection.stalled = false;
@@ -165,7 +165,7 @@ impl World {
         self.transmit(number);
     }
 
-    /// Has an event happen; gives what is to be told to a node.
+    /// Processes an event and returns the notification to deliver to a node, if any.
     pub(crate) fn happen(&mut self, event: Event) -> Option<Arrival> {
         match event {
             Event::Handshake(number) => self.shake_hands(number),
@@ -208,7 +208,7 @@ impl World {
         let (Stage::Open(life) | Stage::Tail(life)) = connection.stage else { return None };
         let due = connection.messages.front()?.arrives.is_some_and(|arrives| arrives <= self.now);
         if !due || connection.stalled {
-            return None; // It was sent again since.
+            return None; // The message has been rescheduled.
         }
         let tail = matches!(connection.stage, Stage::Tail(_));
         if self.is_cut(connection.from.node, to) {
@@ -247,7 +247,7 @@ impl World {
         self.break_off(number, "reset")
     }
 
-    /// Breaks a connection for its sender. The first part of what was on its way may still arrive.
+    /// Breaks a connection on the sender's side. A prefix of the messages in flight may still arrive.
     pub(super) fn break_off(&mut self, number: u64, why: &str) -> Option<Arrival> {
         let connection = self.network.connections.get(&number)?;
         let (from, peer, sent) = (connection.from, connection.to_address, connection.sent);
@@ -261,14 +261,14 @@ impl World {
         Some(Arrival::Disconnected { node: from.node, port: self.port(from)?.clone(), peer })
     }
 
-    /// Has a connection end for its sender, but what is on its way arrive.
+    /// Closes a connection on the sender's side, but delivers the messages in flight.
     pub(super) fn abandon(&mut self, number: u64) {
         let Some(connection) = self.network.connections.get(&number) else { return };
         let kept = if connection.stalled { 0 } else { connection.sent };
         self.retire(number, kept, "closed");
     }
 
-    /// Takes a connection out of use; of what is on its way, so many messages go on.
+    /// Takes a connection out of use, keeping the first `kept` messages in flight.
     fn retire(&mut self, number: u64, kept: usize, why: &str) {
         let Some(connection) = self.network.connections.get_mut(&number) else { return };
         let key = (connection.from.node, connection.to_address);
@@ -291,7 +291,7 @@ impl World {
         }
     }
 
-    /// The receiver has ended: the sender will hear of it.
+    /// Handles the receiver's termination and schedules a reset for the sender.
     pub(super) fn kill(&mut self, number: u64) {
         let Some(connection) = self.network.connections.get_mut(&number) else { return };
         let lost = connection.messages.len();
@@ -306,7 +306,7 @@ impl World {
         }
     }
 
-    /// What was still on its way is lost.
+    /// Drops the messages that are still in flight.
     pub(super) fn lose(&mut self, number: u64) {
         let lost = self.network.connections.get(&number).map_or(0, |connection| connection.messages.len());
         self.note_on(number, format_args!("lost {lost}"));

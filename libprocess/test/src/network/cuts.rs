@@ -1,4 +1,4 @@
-//! Which way nothing gets through.
+//! Network partitions, as one-way cuts.
 
 use super::{Arrival, Event, Stage};
 use crate::NodeId;
@@ -9,7 +9,7 @@ impl World {
         self.network.cuts.contains_key(&(from, to))
     }
 
-    /// Lets nothing through from one node to another.
+    /// Blocks all traffic from one node to another.
     pub(crate) fn cut(&mut self, from: NodeId, to: NodeId) {
         if from == to || self.is_cut(from, to) {
             return;
@@ -26,7 +26,7 @@ impl World {
         }
     }
 
-    /// Lets everything through again from one node to another.
+    /// Restores traffic from one node to another.
     pub(crate) fn heal(&mut self, from: NodeId, to: NodeId) {
         if self.network.cuts.remove(&(from, to)).is_none() {
             return;
@@ -44,13 +44,13 @@ impl World {
         }
     }
 
-    /// Lets everything through.
+    /// Removes all cuts.
     pub(crate) fn heal_all(&mut self) {
         let cuts: Vec<_> = self.network.cuts.keys().copied().collect();
         cuts.into_iter().for_each(|(from, to)| self.heal(from, to));
     }
 
-    /// The connections between two nodes that are made and in use, with who sends and who receives.
+    /// Returns the established connections in use between two nodes, each with its sender and receiver.
     fn between(&self, one: NodeId, other: NodeId) -> Vec<(u64, NodeId, NodeId)> {
         let connections = self.network.connections.iter();
         let ends = connections.filter_map(|(number, connection)| {
@@ -69,7 +69,7 @@ impl World {
         if is_this((from, to)) || is_this((to, from)) { self.break_off(number, "break") } else { None }
     }
 
-    /// The connection on which one node sends to another.
+    /// Returns the connection on which `from` sends to `to`.
     pub(crate) fn connection_between(&self, from: NodeId, to: NodeId) -> Option<u64> {
         let address = self.network.hosts.get(to.index())?.address;
         self.network.current.get(&(from, address)).copied()

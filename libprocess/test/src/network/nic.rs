@@ -1,4 +1,4 @@
-//! The seam between a node and the network.
+//! The adapter between a node and the simulated network.
 
 use std::io;
 use std::net::SocketAddr;
@@ -11,7 +11,7 @@ use parking_lot::Mutex;
 use super::Life;
 use crate::world::World;
 
-/// What a node has in place of sockets, from a start to a crash.
+/// A network interface that replaces sockets for one incarnation of a node.
 pub(crate) struct Nic {
     life: Life,
     world: Arc<Mutex<World>>,

@@ -1,4 +1,5 @@
-//! The clocks of the nodes. At most instants only one node has something to do, so a clock is set only when it may be read.
+//! The nodes' clocks. Usually only one node is active at an instant, so a clock is updated only when it may
+//! be read.
 
 use libprocess::Time;
 
@@ -6,7 +7,7 @@ use super::Simulation;
 use crate::NodeId;
 
 impl Simulation {
-    /// Sets the clock of a node, before anything of it runs; that fires what is due.
+    /// Updates a node's clock and fires its due timers. Called before any of its tasks run.
     pub(super) fn wake(&mut self, id: NodeId) {
         let Some(running) = &mut self.machines[id.index()].running else { return };
         if !running.awake {
@@ -16,12 +17,12 @@ impl Simulation {
         }
     }
 
-    /// Sets all clocks, before the test goes on, which may use any.
+    /// Updates all clocks before control returns to the test, which may read any of them.
     pub(super) fn wake_all(&mut self) {
         (0..self.machines.len()).for_each(|index| self.wake(NodeId::new(index)));
     }
 
-    /// Leaves the nodes alone, as nothing can run; says when the first of them has a timer.
+    /// Marks all nodes as idle once nothing is runnable, and returns the time of the earliest timer.
     pub(super) fn rest(&mut self) -> Option<Time> {
         for machine in &mut self.machines {
             let Some(running) = &mut machine.running else { continue };
@@ -31,8 +32,8 @@ impl Simulation {
             running.awake = false;
             assert!(
                 !running.has_stray_tasks(),
-                "something on node '{}' was given to tokio::spawn, where a simulation does not run it: \
-                 Context::run and Node::run do",
+                "a task on node '{}' was spawned with tokio::spawn, which a simulation does not run; use \
+                 Context::run or Node::run",
                 machine.name
             );
             let next = running.clock.next_timer();
@@ -46,14 +47,14 @@ impl Simulation {
         self.alarms.first().map(|(due, _)| *due)
     }
 
-    /// Wakes the nodes that have a timer by this time.
+    /// Wakes the nodes that have a timer due by `time`.
     pub(super) fn fire_timers(&mut self, time: Time) {
         while let Some(&(due, id)) = self.alarms.first()
             && due <= time
         {
             self.alarms.pop_first();
             let machine = &mut self.machines[id.index()];
-            // It may be that of a life that has ended.
+            // The alarm may belong to an earlier incarnation.
             if machine.running.as_mut().and_then(|running| running.alarm.take_if(|at| *at == due)).is_some() {
                 self.world.lock().note(format_args!("{} timer", machine.name));
                 self.wake(id);

@@ -1,4 +1,4 @@
-//! What a test does to its nodes.
+//! Fault injection.
 
 use std::ops::Range;
 use std::time::Duration;
@@ -10,39 +10,39 @@ use crate::network::{Conditions, Event};
 use crate::skew::Skew;
 
 impl Simulation {
-    /// Ends a node at once, as when its program is killed: its processes do not finalize, what is on the
-    /// way to it is lost, and of its disk is left what was synced. Who linked to its processes hears of
-    /// it as soon as the network allows.
+    /// Crashes a node, as if its program were killed. Its actors are not finalized, messages in flight to it
+    /// are lost, and its disk keeps only synced data. Actors linked to its actors are notified as soon as the
+    /// network allows.
     pub fn crash(&mut self, id: NodeId) {
         let Some(machine) = self.machines.get_mut(id.index()) else { return };
         let Some(running) = machine.running.take() else { return };
         self.world.lock().note(format_args!("{} crashes", machine.name));
-        machine.drive.crash(); // First: nobody writes while the node ends.
+        machine.drive.crash(); // Crash the disk first, so that nothing is written during teardown.
         running.kill(&self.ready, &self.world);
     }
 
-    /// Crashes a node in the midst of what it does: when it changes something on its disk, or syncs it, after
-    /// that many more changes. That one does not happen, and what its handler does then, nobody sees.
+    /// Schedules a crash in the middle of a handler. After `changes` more disk changes or syncs, the next one
+    /// is not applied and crashes the node. Nothing that the handler does afterward is observable.
     pub fn crash_at_change(&mut self, id: NodeId, changes: u64) {
         if let Some(machine) = self.machines.get(id.index()) {
             machine.drive.set_fuse(changes);
         }
     }
 
-    /// What crashes of a node take from its disk, from now on: by default all that was not synced.
+    /// Sets how much unsynced data the node's disk loses in future crashes. By default it loses all of it.
     pub fn set_disk_loss(&mut self, id: NodeId, loss: DiskLoss) {
         if let Some(machine) = self.machines.get(id.index()) {
             machine.drive.set_loss(loss);
         }
     }
 
-    /// Starts a node again, which crashes first if it is up.
+    /// Restarts a node, crashing it first if it is up.
     pub fn restart(&mut self, id: NodeId) {
         self.crash(id);
         self.start(id);
     }
 
-    /// Starts a node again, with other processes from now on.
+    /// Restarts a node with a new `boot` closure, which also applies to later restarts.
     pub fn restart_with(&mut self, id: NodeId, boot: impl FnMut(&Boot) + 'static) {
         self.crash(id);
         if let Some(machine) = self.machines.get_mut(id.index()) {
@@ -51,42 +51,42 @@ impl Simulation {
         self.start(id);
     }
 
-    /// Lets nothing through between two nodes.
+    /// Partitions two nodes from each other in both directions.
     pub fn partition(&mut self, one: NodeId, other: NodeId) {
         self.cut(one, other);
         self.cut(other, one);
     }
 
-    /// Lets nothing through between the nodes of one group and those of another.
+    /// Partitions every node in `group` from every node in `others`.
     pub fn split(&mut self, group: &[NodeId], others: &[NodeId]) {
         group.iter().for_each(|one| others.iter().for_each(|other| self.partition(*one, *other)));
     }
 
-    /// Lets nothing through between a node and all others.
+    /// Partitions a node from all other nodes.
     pub fn isolate(&mut self, id: NodeId) {
         let others: Vec<NodeId> = self.machines.iter().map(|machine| machine.id).collect();
         self.split(&[id], &others);
     }
 
-    /// Lets nothing through one way: what the other node sends arrives still, for as long as its connection
-    /// lives without answers.
+    /// Creates a one-way partition from `from` to `to`. Messages in the other direction still arrive until
+    /// their connection times out for lack of acknowledgments.
     pub fn cut(&mut self, from: NodeId, to: NodeId) {
         self.world.lock().cut(from, to);
     }
 
-    /// Undoes all cuts and partitions.
+    /// Heals all cuts and partitions.
     pub fn heal(&mut self) {
         self.world.lock().heal_all();
     }
 
-    /// Undoes cuts and partitions between two nodes.
+    /// Heals the cuts and partitions between two nodes.
     pub fn heal_between(&mut self, one: NodeId, other: NodeId) {
         let world = &mut *self.world.lock();
         world.heal(one, other);
         world.heal(other, one);
     }
 
-    /// Breaks the connection on which one node sends to another, if there is one.
+    /// Breaks the connection on which `from` sends to `to`, if there is one.
     pub fn break_connection(&mut self, from: NodeId, to: NodeId) {
         let world = &mut *self.world.lock();
         if let Some(number) = world.connection_between(from, to) {
@@ -94,26 +94,26 @@ impl Simulation {
         }
     }
 
-    /// What the network is like, everywhere, from now on.
+    /// Sets the network conditions between all nodes.
     pub fn set_conditions(&mut self, conditions: Conditions) {
         self.world.lock().set_conditions(conditions);
     }
 
-    /// What the way from one node to another is like, from now on.
+    /// Sets the network conditions from one node to another.
     pub fn set_conditions_between(&mut self, from: NodeId, to: NodeId, conditions: Conditions) {
         self.world.lock().set_conditions_between(from, to, conditions);
     }
 
-    /// How the clock of a node differs from the true time, from its next start on. That is all that a node notices when
-    /// the date of its machine is set: [its clock](libprocess::Clock::system) reads the date once.
+    /// Sets a node's clock skew, effective from its next start. This also models a change of the system time,
+    /// because [a node's clock](libprocess::Clock::system) reads the system time only once.
     pub fn set_skew(&mut self, id: NodeId, skew: Skew) {
         if let Some(machine) = self.machines.get_mut(id.index()) {
             machine.skew = skew;
         }
     }
 
-    /// Puts the clock of a node forward until its next start, as that of a virtual machine that catches up: the timers on
-    /// the way all fire at once.
+    /// Jumps a node's clock forward until its next start, like a virtual machine that catches up after a
+    /// pause. All timers in the skipped interval fire at once.
     pub fn leap(&mut self, id: NodeId, by: Duration) {
         let Some(machine) = self.machines.get_mut(id.index()) else { return };
         let Some(running) = &mut machine.running else { return };
@@ -122,21 +122,21 @@ impl Simulation {
         running.clock.leap(now, by);
     }
 
-    /// How long a node's work that [may block](libprocess::Node::run_blocking) takes, from now on: what it reads and
-    /// writes, above all. It is drawn for each piece of work, which is lost if the node crashes before that. By default it
-    /// takes no time.
+    /// Sets the latency of a node's [blocking work](libprocess::Node::run_blocking), which is mostly disk
+    /// I/O. Each task gets a random latency from the range, and is lost if the node crashes before it
+    /// elapses. The default is zero.
     pub fn set_disk_latency(&mut self, id: NodeId, latency: Range<Duration>) {
         self.world.lock().set_disk_latency(id, latency);
     }
 
-    /// Has all operations of a node on its disk fail, or work again.
+    /// Sets whether all operations on a node's disk fail.
     pub fn set_disk_failing(&mut self, id: NodeId, failing: bool) {
         if let Some(machine) = self.machines.get(id.index()) {
             machine.drive.set_failing(failing);
         }
     }
 
-    /// The disk of a node: of one that is down, what its next start will find.
+    /// Returns a node's disk. If the node is down, the disk holds the data that its next start will find.
     pub fn disk(&self, id: NodeId) -> Option<SimulatedDisk> {
         self.machines.get(id.index()).map(|machine| machine.drive.handle())
     }

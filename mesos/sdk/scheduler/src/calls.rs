@@ -1,4 +1,4 @@
-//! Calls as the master takes them.
+//! Constructors for scheduler calls.
 
 use mesos_api::v1::TaskInfo;
 use mesos_api::v1::offer::{Operation, operation};
@@ -63,7 +63,7 @@ pub(crate) fn shutdown(shutdown: call::Shutdown) -> Call {
     Call { shutdown: Some(shutdown), ..call(call::Type::Shutdown) }
 }
 
-/// The operation that launches tasks.
+/// Returns a `LAUNCH` operation for the tasks.
 pub(crate) fn launch(task_infos: Vec<TaskInfo>) -> Operation {
     Operation {
         r#type: Some(operation::Type::Launch as i32),

@@ -1,4 +1,4 @@
-//! What a framework says of itself and of its connection.
+//! Framework and connection settings.
 
 use std::time::Duration;
 
@@ -6,45 +6,51 @@ use mesos_api::media::ContentType;
 use mesos_api::v1::FrameworkInfo;
 use mesos_auth::Credential;
 
-/// How a framework connects.
+/// The configuration of a framework and its connection to the master.
 #[derive(Debug, Clone)]
 #[non_exhaustive]
 pub struct Config {
-    /// Where a master listens: `host:port`, maybe with `http://` or `https://` before it; else it is reached as the
-    /// `LIBPROCESS_SSL_*` variables say. One that does not lead
-    /// sends the framework on to the one that does. Or where to find out who leads, now and after each failover:
-    /// `zk://host:port,host:port/path`, with `user:password@` before the hosts if need be. Or `file:///path` of a file
-    /// that holds one of these.
+    /// The master's address, in one of these forms:
+    ///
+    /// * `host:port`, optionally prefixed with `http://` or `https://`. Without a scheme, the
+    ///   `LIBPROCESS_SSL_*` variables determine whether TLS is used. A master that is not the leader
+    ///   redirects the framework to the leader.
+    /// * `zk://host:port,host:port/path`, optionally with `user:password@` before the hosts, to detect the
+    ///   leader through ZooKeeper at startup and after each failover.
+    /// * `file:///path`, a file that contains one of the above.
     pub master: String,
-    /// The framework. With an id it takes the place of the one that had this id.
+    /// The framework's description. If it has an ID, this scheduler takes over the existing framework with
+    /// that ID (failover).
     pub framework: FrameworkInfo,
-    /// What is shown to a master that asks who this is. The framework's principal is the one of it, unless the framework
-    /// names one.
+    /// The credential for authenticating with the master. Its principal is also the framework's, unless the
+    /// framework sets its own.
     pub credential: Option<Credential>,
-    /// Roles of the framework in which it wants no offers for now.
+    /// The roles for which offers are initially suppressed.
     pub suppressed_roles: Vec<String>,
-    /// The form of calls and events.
+    /// The encoding of calls and events.
     pub content_type: ContentType,
-    /// Whether the scheduler acknowledges updates itself, by [`Driver::acknowledge`](crate::Driver::acknowledge) and
-    /// [`Driver::acknowledge_operation`](crate::Driver::acknowledge_operation), instead of the library once
-    /// [`Scheduler::update`](crate::Scheduler::update) or
-    /// [`Scheduler::operation_update`](crate::Scheduler::operation_update) has returned.
+    /// Whether the scheduler acknowledges status updates itself, with
+    /// [`Driver::acknowledge`](crate::Driver::acknowledge) and
+    /// [`Driver::acknowledge_operation`](crate::Driver::acknowledge_operation). Otherwise the library
+    /// acknowledges each one when [`Scheduler::update`](crate::Scheduler::update) or
+    /// [`Scheduler::operation_update`](crate::Scheduler::operation_update) returns.
     pub explicit_acknowledgements: bool,
-    /// How long the master may take to answer a call. It is given up then, and a subscription is tried
-    /// again.
+    /// The timeout for the master's response to a call. A call that times out is abandoned; a subscription is
+    /// retried.
     pub answer_wait_max: Duration,
-    /// How long to wait after a failed connection before the next try; each further try waits
-    /// twice as long, up to [`retry_wait_max`](Self::retry_wait_max).
+    /// The initial delay before reconnecting. It doubles after each failed attempt (exponential backoff), up
+    /// to [`retry_wait_max`](Self::retry_wait_max).
     pub retry_wait_min: Duration,
-    /// The longest wait between two tries to connect.
+    /// The maximum delay between connection attempts.
     pub retry_wait_max: Duration,
-    /// How long ZooKeeper may be silent before it is taken that no master leads.
+    /// The ZooKeeper session timeout. If ZooKeeper is unreachable for this long, the library assumes that
+    /// there is no leader.
     pub zk_session_timeout: Duration,
 }
 
 impl Config {
-    /// The usual: protobuf, implicit acknowledgements, thirty seconds for an answer, tries half a second to
-    /// fifteen seconds apart.
+    /// Creates a configuration with the defaults: protobuf, implicit acknowledgments, a 30-second response
+    /// timeout, and a reconnection backoff from 0.5 to 15 seconds.
     pub fn new(master: impl Into<String>, framework: FrameworkInfo) -> Self {
         Self {
             master: master.into(),

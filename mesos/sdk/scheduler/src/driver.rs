@@ -1,4 +1,4 @@
-//! How a framework talks to the master.
+//! Handles for sending calls to the master and waiting for a framework to stop.
 
 use std::sync::Arc;
 
@@ -12,28 +12,28 @@ use mesos_api::v1::{
 
 use crate::calls;
 
-/// A handle through which a framework calls the master, from any thread. Calls arrive in the order
-/// in which one thread makes them. As in Mesos, a call made while there is no subscription is
-/// dropped, and an accepted one promises nothing: what became of it comes as an event.
+/// A handle for sending calls to the master from any thread. Calls from one thread arrive in order. As in
+/// Mesos, a call made while the framework is not subscribed is dropped, and the master accepting a call does
+/// not mean that it succeeded: the outcome arrives as an event.
 #[derive(Clone)]
 pub struct Driver {
     pub(crate) send: Arc<dyn Fn(Request) + Send + Sync>,
 }
 
-/// What a driver asks its process to do.
+/// A request from a driver to the scheduler actor.
 pub(crate) enum Request {
     Call(Box<Call>),
     Stop { teardown: bool },
 }
 
 impl Driver {
-    /// Makes any call; the framework id is filled in.
+    /// Sends an arbitrary call, filling in the framework ID.
     pub fn call(&self, call: Call) {
         (self.send)(Request::Call(Box::new(call)));
     }
 
-    /// Accepts offers of one agent, for operations that are carried out in order. What they leave
-    /// over is declined with the filters.
+    /// Accepts offers from one agent and applies the operations in order. Unused resources are declined with
+    /// `filters`.
     pub fn accept(
         &self,
         offers: impl IntoIterator<Item = OfferId>,
@@ -44,33 +44,35 @@ impl Driver {
         self.call(calls::accept(call::Accept { offer_ids, operations, filters }));
     }
 
-    /// Accepts offers of one agent, to launch tasks.
+    /// Accepts offers from one agent and launches tasks on them.
     pub fn launch(&self, offers: impl IntoIterator<Item = OfferId>, tasks: Vec<TaskInfo>) {
         self.accept(offers, vec![calls::launch(tasks)], None);
     }
 
-    /// Declines offers; without filters, their resources stay away for five seconds.
+    /// Declines offers. Without filters, their resources are not offered to this framework again for five
+    /// seconds.
     pub fn decline(&self, offers: impl IntoIterator<Item = OfferId>, filters: Option<Filters>) {
         let offer_ids = offers.into_iter().collect();
         self.call(calls::decline(call::Decline { offer_ids, filters }));
     }
 
-    /// Lifts all filters and suppressions, in these roles or, without any, in all.
+    /// Clears the filters and resumes offers for these roles, or for all roles if `roles` is empty.
     pub fn revive(&self, roles: Vec<String>) {
         self.call(calls::revive(roles));
     }
 
-    /// Asks for no offers until revived, in these roles or, without any, in all.
+    /// Suppresses offers for these roles, or for all roles if `roles` is empty, until they are revived.
     pub fn suppress(&self, roles: Vec<String>) {
         self.call(calls::suppress(roles));
     }
 
-    /// Kills a task, by its own kill policy or the one given.
+    /// Kills a task. `kill_policy` overrides the task's own kill policy.
     pub fn kill(&self, task_id: TaskId, agent_id: Option<AgentId>, kill_policy: Option<KillPolicy>) {
         self.call(calls::kill(call::Kill { task_id, agent_id, kill_policy }));
     }
 
-    /// Acknowledges an update. One without a uuid or an agent needs none, and this does nothing then.
+    /// Acknowledges a status update. Does nothing if the update has no UUID or agent ID, because it then
+    /// needs no acknowledgment.
     pub fn acknowledge(&self, status: &TaskStatus) {
         if let (Some(agent_id), Some(uuid)) = (&status.agent_id, &status.uuid) {
             let (agent_id, task_id) = (agent_id.clone(), status.task_id.clone());
@@ -78,7 +80,7 @@ impl Driver {
         }
     }
 
-    /// Asks for the states of these tasks or, without any, of all that are live.
+    /// Requests reconciliation of these tasks, or of all non-terminal tasks if `tasks` is empty.
     pub fn reconcile(&self, tasks: Vec<(TaskId, Option<AgentId>)>) {
         let tasks = tasks
             .into_iter()
@@ -87,8 +89,8 @@ impl Driver {
         self.call(calls::reconcile(call::Reconcile { tasks }));
     }
 
-    /// Acknowledges what became of an operation. A status without a uuid or an operation id needs none, and this does
-    /// nothing then.
+    /// Acknowledges an operation status update. Does nothing if the status has no UUID or operation ID,
+    /// because it then needs no acknowledgment.
     pub fn acknowledge_operation(&self, status: &OperationStatus) {
         if let (Some(operation_id), Some(uuid)) = (&status.operation_id, &status.uuid) {
             self.call(calls::acknowledge_operation(call::AcknowledgeOperationStatus {
@@ -100,7 +102,8 @@ impl Driver {
         }
     }
 
-    /// Asks for the states of these operations or, without any, of all that have an id and are not acknowledged.
+    /// Requests reconciliation of these operations or, if `operations` is empty, of all unacknowledged
+    /// operations that have an ID.
     pub fn reconcile_operations(&self, operations: Vec<(OperationId, Option<AgentId>)>) {
         let operations = operations.into_iter().map(|(operation_id, agent_id)| {
             call::reconcile_operations::Operation { operation_id, agent_id, resource_provider_id: None }
@@ -108,23 +111,23 @@ impl Driver {
         self.call(calls::reconcile_operations(operations.collect()));
     }
 
-    /// Sends bytes to an executor, which may or may not get them.
+    /// Sends a message to an executor. Delivery is best effort.
     pub fn message(&self, agent_id: AgentId, executor_id: ExecutorId, data: Vec<u8>) {
         self.call(calls::message(call::Message { agent_id, executor_id, data }));
     }
 
-    /// Ends an executor and its tasks.
+    /// Shuts down an executor and its tasks.
     pub fn shutdown_executor(&self, executor_id: ExecutorId, agent_id: AgentId) {
         self.call(calls::shutdown(call::Shutdown { executor_id, agent_id }));
     }
 
-    /// Ends the framework: the master kills its tasks, and its id is used up. The library stops once the master has
-    /// answered; [`Running::wait`] tells whether it was told.
+    /// Tears down the framework: the master kills its tasks, and its ID cannot be reused. The library stops
+    /// once the master responds; [`Running::wait`] reports whether the teardown reached it.
     pub fn teardown(&self) {
         (self.send)(Request::Stop { teardown: true });
     }
 
-    /// Disconnects, and leaves the framework to its failover timeout.
+    /// Disconnects without a teardown. The master keeps the framework until its failover timeout expires.
     pub fn stop(&self) {
         (self.send)(Request::Stop { teardown: false });
     }
@@ -136,7 +139,7 @@ impl std::fmt::Debug for Driver {
     }
 }
 
-/// A framework that [runs](crate::start).
+/// A running framework, returned by [`start`](crate::start).
 #[derive(Debug)]
 pub struct Running {
     pub(crate) driver: Driver,
@@ -144,17 +147,17 @@ pub struct Running {
 }
 
 impl Running {
-    /// The handle that the scheduler is given, too.
+    /// Returns a driver, equivalent to the one passed to the scheduler's callbacks.
     pub fn driver(&self) -> Driver {
         self.driver.clone()
     }
 
-    /// Waits until the framework stops: its id, if it ever got one.
+    /// Waits until the framework stops, and returns its ID if it was assigned one.
     ///
     /// # Errors
     ///
-    /// Fails with the text of [`Scheduler::error`](crate::Scheduler::error) when it could not go on, with the reason
-    /// when it was to be [torn down](Driver::teardown) and the master could not be told, and is abandoned when the
+    /// Fails with the message passed to [`Scheduler::error`](crate::Scheduler::error) after a fatal error, or
+    /// with the cause if a [teardown](Driver::teardown) did not reach the master. Fails as abandoned if the
     /// node shut down.
     pub async fn wait(self) -> Result<Option<FrameworkId>, libprocess::FutureError> {
         self.ended.await

@@ -1,4 +1,4 @@
-//! Where the master is, and where the next one.
+//! Leader detection and master failover.
 
 use libprocess::Context;
 use mesos_coordination::{Detected, Group, MasterAddress, MasterDetector, ZooKeeperDetector};
@@ -8,7 +8,7 @@ use crate::Scheduler;
 use crate::process::{Link, SchedulerProcess, driver};
 
 impl<S: Scheduler> SchedulerProcess<S> {
-    /// Subscribes at the master of the configuration, or at each one that is elected.
+    /// Subscribes to the configured master or, with ZooKeeper, to each elected leader.
     pub(crate) fn find_master(&mut self, cx: &mut Context<Self>) {
         let master = &self.config.master;
         if !["zk://", "file://"].iter().any(|scheme| master.trim_start().starts_with(scheme)) {
@@ -34,7 +34,7 @@ impl<S: Scheduler> SchedulerProcess<S> {
         };
         match &self.link {
             Link::Closing { .. } => {}
-            // It is still there, whoever leads now: that is for ZooKeeper to say.
+            // Keep the working subscription unless ZooKeeper names a different leader.
             Link::Up { .. } if leader.is_none() || leader == self.master => self.home = leader,
             Link::Up { .. } => {
                 self.link = Link::Down;
@@ -49,7 +49,7 @@ impl<S: Scheduler> SchedulerProcess<S> {
     fn go_to(&mut self, cx: &mut Context<Self>, master: Option<String>) {
         match &master {
             Some(master) => info!(master, "subscribing"),
-            None => self.scheduler.unavailable(&driver(&cx.pid()), "no master leads".to_owned()),
+            None => self.scheduler.unavailable(&driver(&cx.pid()), "no leading master".to_owned()),
         }
         self.home.clone_from(&master);
         self.master = master;

@@ -1,9 +1,8 @@
-//! The scheduler library: a framework in Rust.
+//! A scheduler library for writing Mesos frameworks in Rust.
 //!
-//! A framework is a [`Scheduler`]: what it does when offers and updates come. [`start`] connects it
-//! to a master over the v1 HTTP API, keeps it connected, subscribes again after a failure with the
-//! framework id it was given, acknowledges updates, and hands it a [`Driver`] through which it
-//! answers.
+//! Implement [`Scheduler`] to handle offers and status updates. [`start`] subscribes it to a master over the
+//! v1 HTTP API, resubscribes with the assigned framework ID after a disconnection or failover, and
+//! acknowledges status updates. Each callback receives a [`Driver`] for sending calls to the master.
 //!
 //! ```no_run
 //! use libprocess::Node;

@@ -15,10 +15,10 @@ use crate::driver::Request;
 use crate::subscription::{self, Events, Unsubscribed};
 use crate::{Config, Driver, Running, Scheduler, calls};
 
-/// So many heartbeats may fail to come before the connection is taken for broken.
+/// The number of missed heartbeats after which the connection is considered broken.
 const HEARTBEATS_MISSED_MAX: u32 = 5;
 
-/// Starts a framework on `node`; it goes on until it is stopped, torn down, or refused.
+/// Starts a framework on `node`. It runs until it is stopped, torn down, or rejected by the master.
 pub fn start<S: Scheduler>(node: &Node, mut config: Config, scheduler: S) -> Running {
     if let Some(credential) = &config.credential {
         config.framework.principal.get_or_insert_with(|| credential.principal.clone());
@@ -48,14 +48,14 @@ pub(crate) fn driver<S: Scheduler>(pid: &Pid<SchedulerProcess<S>>) -> Driver {
 
 pub(crate) struct SchedulerProcess<S> {
     pub(crate) config: Config,
-    /// The master that we were told of.
+    /// The configured or detected master, used as the fallback after a failed redirect.
     pub(crate) home: Option<String>,
-    /// Where the leading master is believed to be.
+    /// The presumed leading master.
     pub(crate) master: Option<String>,
     pub(crate) scheduler: S,
     client: Client,
     pub(crate) link: Link,
-    /// Numbers the subscriptions, so that what comes late from an old one is told apart.
+    /// A generation counter, used to ignore late events from an earlier subscription.
     pub(crate) subscriptions: u64,
     pub(crate) backoff: Backoff,
     watchdog: Option<Timer>,
@@ -67,10 +67,10 @@ pub(crate) enum Link {
     Up {
         calls: mpsc::UnboundedSender<Call>,
         heartbeat: Duration,
-        /// Dropped with the link, it ends the reading of events and so the connection.
+        /// Dropping this stops the event reader, which closes the connection.
         reading: oneshot::Sender<()>,
     },
-    /// The last calls are being made, for which the connection must stay.
+    /// The final calls are in flight, and need the connection to stay open.
     Closing {
         _reading: oneshot::Sender<()>,
     },
@@ -94,9 +94,9 @@ impl<S: Scheduler> SchedulerProcess<S> {
         }
     }
 
-    /// Subscribes at the master, if there is one.
+    /// Subscribes to the master, if one is known.
     pub(crate) fn connect(&mut self, cx: &mut Context<Self>) {
-        // Nothing that is still under way counts any more.
+        // Invalidate any attempt that is still in flight.
         self.subscriptions += 1;
         let Some(master) = self.master.clone() else { return };
         let subscription = self.subscriptions;
@@ -118,16 +118,16 @@ impl<S: Scheduler> SchedulerProcess<S> {
         match outcome {
             Ok(events) => self.listen(cx, master, events),
             Err(Unsubscribed::Redirected(leader)) => {
-                info!(leader, "another master leads");
-                let reason = format!("{master} says that {leader} leads");
+                info!(leader, "redirected to the leading master");
+                let reason = format!("{master} redirected to the leading master {leader}");
                 self.scheduler.unavailable(&driver(&cx.pid()), reason);
                 self.master = Some(leader);
                 self.retry(cx);
             }
             Err(Unsubscribed::Unavailable(reason)) => {
-                info!(master, reason, "cannot subscribe now");
+                info!(master, reason, "failed to subscribe; retrying");
                 self.scheduler.unavailable(&driver(&cx.pid()), reason);
-                // Whoever was the leader may be gone: back to the one we were told of.
+                // The leader from a redirect may be gone, so fall back to the original master.
                 self.master.clone_from(&self.home);
                 self.retry(cx);
             }
@@ -141,7 +141,7 @@ impl<S: Scheduler> SchedulerProcess<S> {
         let (calls, waiting) = mpsc::unbounded_channel();
         let refused = cx.pid().defer(|process: &mut Self, cx, (kind, text)| process.refused(cx, kind, text));
         let stream_id = events.stream_id.clone();
-        // On the node, for what is sent when this process stops is to arrive.
+        // Run on the node, so that calls sent just before this actor stops are still delivered.
         let made = cx.node().run(self.client().call_in_order(master, stream_id, waiting, refused));
         cx.run(made, |process, cx, _| {
             if matches!(process.link, Link::Closing { .. }) {
@@ -155,7 +155,7 @@ impl<S: Scheduler> SchedulerProcess<S> {
             loop {
                 let next = tokio::select! {
                     next = events.next() => next,
-                    _ = &mut stopped => return "it was stopped".to_owned(),
+                    _ = &mut stopped => return "the driver was stopped".to_owned(),
                 };
                 match next {
                     Ok(event) => pid.tell(move |process, cx| {
@@ -170,12 +170,12 @@ impl<S: Scheduler> SchedulerProcess<S> {
         cx.run(read, move |process, cx, reason| process.lost(cx, subscription, &reason));
     }
 
-    /// The subscription has ended, unless a later one has taken its place.
+    /// Handles the loss of a subscription, unless a later one has replaced it.
     fn lost(&mut self, cx: &mut Context<Self>, subscription: u64, reason: &str) {
         if subscription != self.subscriptions {
             return;
         }
-        info!(reason, "the subscription ended");
+        info!(reason, "disconnected from the master");
         self.link = Link::Down;
         self.stop_watchdog();
         self.scheduler.disconnected(&driver(&cx.pid()));
@@ -185,7 +185,7 @@ impl<S: Scheduler> SchedulerProcess<S> {
 
     fn retry(&mut self, cx: &mut Context<Self>) {
         let wait = self.backoff.advance();
-        // A number that no subscription has: nothing that is still under way counts any more.
+        // Start a new generation, which invalidates everything still in flight.
         self.subscriptions += 1;
         let attempt = self.subscriptions;
         cx.delay(wait, move |process, cx| {
@@ -253,7 +253,7 @@ impl<S: Scheduler> SchedulerProcess<S> {
                 self.give_up(cx, text);
             }
             event::Type::Heartbeat => {}
-            event::Type::Unknown => debug!("ignoring an event of an unknown type"),
+            event::Type::Unknown => debug!("ignoring event of unknown type"),
         }
     }
 
@@ -273,7 +273,7 @@ impl<S: Scheduler> SchedulerProcess<S> {
         let Link::Up { heartbeat, .. } = &self.link else { return };
         let subscription = self.subscriptions;
         self.watchdog = Some(cx.delay(*heartbeat * HEARTBEATS_MISSED_MAX, move |process, cx| {
-            process.lost(cx, subscription, "the master sends no heartbeats any more");
+            process.lost(cx, subscription, "timed out waiting for a heartbeat from the master");
         }));
     }
 
@@ -291,16 +291,18 @@ impl<S: Scheduler> SchedulerProcess<S> {
         }
     }
 
-    /// Ends once the master has answered.
+    /// Sends `TEARDOWN` and stops once the master has responded.
     fn tear_down(&mut self, cx: &mut Context<Self>) {
         self.call(calls::teardown());
         self.stop_watchdog();
         match std::mem::replace(&mut self.link, Link::Down) {
             Link::Up { reading, .. } => self.link = Link::Closing { _reading: reading },
             Link::Closing { _reading } => self.link = Link::Closing { _reading },
-            Link::Down => return self.end(cx, Err("there is no master to tear the framework down".into())),
+            Link::Down => {
+                return self.end(cx, Err("failed to tear down the framework: no master is connected".into()));
+            }
         }
-        // What comes from the subscription does not count any more.
+        // Ignore further events from this subscription.
         self.subscriptions += 1;
     }
 
@@ -313,7 +315,7 @@ impl<S: Scheduler> SchedulerProcess<S> {
 
     fn call(&mut self, mut call: Call) {
         let Link::Up { calls, .. } = &self.link else {
-            debug!(kind = call.r#type().as_str_name(), "dropping a call, for there is no subscription");
+            debug!(kind = call.r#type().as_str_name(), "dropping call: not subscribed");
             return;
         };
         call.framework_id.clone_from(&self.config.framework.id);

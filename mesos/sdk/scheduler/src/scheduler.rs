@@ -1,4 +1,4 @@
-//! What a framework does when something happens.
+//! The callbacks that a framework implements.
 
 use mesos_api::v1::scheduler::call;
 use mesos_api::v1::scheduler::event::{Failure, Subscribed};
@@ -6,56 +6,55 @@ use mesos_api::v1::{AgentId, ExecutorId, InverseOffer, Offer, OfferId, Operation
 
 use crate::Driver;
 
-/// A framework: what it does when something happens. Every method but [`Scheduler::offers`] may be
-/// left out.
+/// A framework's event callbacks. Only [`Scheduler::offers`] is required.
 ///
-/// The methods run one at a time and must not block; work that takes time goes elsewhere and comes
-/// back by [`Driver`] calls, which can be made from any thread.
+/// Callbacks run one at a time and must not block. Run long work elsewhere, and act on its result through a
+/// [`Driver`], which can be used from any thread.
 pub trait Scheduler: Sized + Send + 'static {
-    /// The master has taken the framework in, for the first time or again; its id is in
-    /// `subscribed`. After a failover the master knows nothing of earlier offers.
+    /// Called when the framework has subscribed or resubscribed; `subscribed` contains its ID. Offers from
+    /// before a failover are no longer valid.
     fn subscribed(&mut self, _driver: &Driver, _subscribed: Subscribed) {}
 
-    /// The connection is lost; the library is trying to get it back.
+    /// Called when the connection to the master is lost. The library reconnects automatically.
     fn disconnected(&mut self, _driver: &Driver) {}
 
-    /// No master has the framework now; the library goes on trying. `reason` says how the last subscription ended,
-    /// or what came of the last try.
+    /// Called when the framework is not subscribed to any master. The library keeps retrying. `reason`
+    /// describes why the last subscription or attempt failed.
     fn unavailable(&mut self, _driver: &Driver, _reason: String) {}
 
-    /// Resources are on offer. Each offer must be accepted or declined, or it stays with us.
+    /// Called with resource offers. The framework holds each offer until it accepts or declines it.
     fn offers(&mut self, driver: &Driver, offers: Vec<Offer>);
 
-    /// An offer is void.
+    /// Called when an offer is rescinded and can no longer be accepted.
     fn rescinded(&mut self, _driver: &Driver, _offer: OfferId) {}
 
-    /// Somebody wants resources of ours back, for maintenance.
+    /// Called with inverse offers, which ask the framework to release resources for maintenance.
     fn inverse_offers(&mut self, _driver: &Driver, _offers: Vec<InverseOffer>) {}
 
-    /// An inverse offer is void.
+    /// Called when an inverse offer is rescinded.
     fn inverse_offer_rescinded(&mut self, _driver: &Driver, _offer: OfferId) {}
 
-    /// A task is in a new state.
+    /// Called with a task status update.
     fn update(&mut self, _driver: &Driver, _status: TaskStatus) {}
 
-    /// There is news of an operation that was given an [id](mesos_api::v1::offer::Operation::id), or that was
-    /// [asked about](Driver::reconcile_operations).
+    /// Called with a status update for an operation that has an [ID](mesos_api::v1::offer::Operation::id) or
+    /// that was [reconciled](Driver::reconcile_operations).
     fn operation_update(&mut self, _driver: &Driver, _status: OperationStatus) {}
 
-    /// An executor sent us bytes.
+    /// Called with a message from an executor.
     fn message(&mut self, _driver: &Driver, _agent: AgentId, _executor: ExecutorId, _data: Vec<u8>) {}
 
-    /// An executor ended, or, without an executor id, an agent is gone.
+    /// Called when an executor has terminated or, if `failure` has no executor ID, when an agent is lost.
     fn failure(&mut self, _driver: &Driver, _failure: Failure) {}
 
-    /// The master refused a call of this kind, or did not get it; `text` says why.
+    /// Called when the master rejected a call of type `kind` or did not receive it. `text` is the reason.
     fn refused(&mut self, _driver: &Driver, kind: call::Type, text: String) {
-        tracing::warn!(kind = kind.as_str_name(), text, "the master refused a call");
+        tracing::warn!(kind = kind.as_str_name(), text, "call to the master failed");
     }
 
-    /// The framework cannot go on: it was refused, or another instance has taken its place. The
-    /// driver stops after this.
+    /// Called on a fatal error: the master rejected the framework, or another scheduler instance took it
+    /// over. The driver then stops.
     fn error(&mut self, _driver: &Driver, text: String) {
-        tracing::error!(text, "the framework cannot go on");
+        tracing::error!(text, "fatal framework error");
     }
 }

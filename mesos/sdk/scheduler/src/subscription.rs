@@ -1,4 +1,4 @@
-//! One subscription: the stream of its events, and its calls in their order.
+//! The HTTP side of a subscription: its event stream and its ordered calls.
 
 use std::time::Duration;
 
@@ -10,22 +10,22 @@ use mesos_auth::Credential;
 use tokio::sync::mpsc;
 use tokio::time::timeout;
 
-/// The header that ties calls to the subscription they belong to.
+/// The header that associates a call with its subscription.
 const STREAM_ID: &str = "mesos-stream-id";
 
-/// An event longer than this ends the subscription.
+/// The size limit of an event. A larger one closes the subscription.
 const EVENT_BYTES_MAX: usize = 64 << 20;
 
-/// The longest text of a refusal that is read.
+/// The size limit for reading an error response body.
 const REFUSAL_BYTES_MAX: usize = 64 << 10;
 
-/// Why there is no subscription.
+/// The reason that a subscription attempt failed.
 pub(crate) enum Unsubscribed {
-    /// Another master leads, or will: try there, or again.
+    /// The master redirected to this leader.
     Redirected(String),
-    /// Nothing has been decided; it may work later.
+    /// A transient failure; a retry may succeed.
     Unavailable(String),
-    /// The master will never take this framework in.
+    /// The master rejected the framework permanently.
     Refused(String),
 }
 
@@ -38,7 +38,7 @@ pub(crate) struct Events {
     pub(crate) stream_id: String,
 }
 
-/// How calls are made.
+/// An HTTP client for scheduler calls.
 #[derive(Clone)]
 pub(crate) struct Client {
     pub(crate) http: http::Client,
@@ -47,7 +47,7 @@ pub(crate) struct Client {
     pub(crate) answer_wait_max: Duration,
 }
 
-/// The scheme and authority of a master, however it was given.
+/// Returns the scheme and authority of a master, adding the default scheme if it has none.
 fn origin(master: &str) -> String {
     let master = master.trim_end_matches('/');
     if master.contains("://") {
@@ -57,7 +57,7 @@ fn origin(master: &str) -> String {
     }
 }
 
-/// Where calls go.
+/// Returns the URL of a master's scheduler API.
 fn url(master: &str) -> String {
     format!("{}/master/api/v1/scheduler", origin(master))
 }
@@ -82,7 +82,7 @@ impl Client {
         let sent = self.http.request(Method::POST, url, headers, self.content_type.encode(call));
         match timeout(self.answer_wait_max, sent).await {
             Ok(answer) => answer.map_err(|error| describe(&error)),
-            Err(_) => Err(format!("no answer from {url} within {:?}", self.answer_wait_max)),
+            Err(_) => Err(format!("no response from {url} within {:?}", self.answer_wait_max)),
         }
     }
 
@@ -100,7 +100,7 @@ impl Client {
         {
             return Err(Unsubscribed::Redirected(leader));
         }
-        let text = format!("{} answers {}", origin(master), self.refusal(response).await);
+        let text = format!("{} responded with {}", origin(master), self.refusal(response).await);
         match status {
             StatusCode::TEMPORARY_REDIRECT | StatusCode::NOT_FOUND | StatusCode::SERVICE_UNAVAILABLE => {
                 Err(Unsubscribed::Unavailable(text))
@@ -109,8 +109,8 @@ impl Client {
         }
     }
 
-    /// Makes calls one after the other, each once the one before was answered; gives what was refused
-    /// to `refused`. Ends when the sender is dropped and all that waited is sent.
+    /// Sends calls in order, each after the response to the previous one, and reports failures to `refused`.
+    /// Returns once the sender is dropped and the queue is drained.
     pub(crate) async fn call_in_order(
         self,
         master: String,
@@ -121,9 +121,9 @@ impl Client {
         let url = url(&master);
         while let Some(call) = calls.recv().await {
             match self.post(&url, Some(&stream_id), &call).await {
-                // What RECONCILE_OPERATIONS is answered with comes as events, too.
+                // The response to RECONCILE_OPERATIONS is also delivered as events.
                 Ok(response) if matches!(response.status, StatusCode::ACCEPTED | StatusCode::OK) => {
-                    // Read to its end, the connection serves the next call.
+                    // Drain the body so that the connection can be reused.
                     let _ = timeout(self.answer_wait_max, response.bytes(REFUSAL_BYTES_MAX)).await;
                 }
                 Ok(response) => refused((call.r#type(), self.refusal(response).await)),
@@ -141,13 +141,14 @@ impl Client {
     }
 }
 
-/// The origin that a location such as `//host:port/master/api/v1/scheduler` leads to from a master.
+/// Resolves a redirect location such as `//host:port/master/api/v1/scheduler` against a master, and returns
+/// its origin.
 fn leader(master: &str, location: &str) -> Option<String> {
     let leader = url::Url::parse(master).ok()?.join(location).ok()?;
     (location.contains("//") && leader.origin().is_tuple()).then(|| leader.origin().ascii_serialization())
 }
 
-/// What was tried, and what is at the bottom of its failure.
+/// Formats an error with its root cause.
 fn describe(error: &dyn std::error::Error) -> String {
     let mut cause = error.source();
     while let Some(source) = cause.and_then(std::error::Error::source) {
@@ -157,16 +158,17 @@ fn describe(error: &dyn std::error::Error) -> String {
 }
 
 impl Events {
-    /// The next event.
+    /// Returns the next event.
     ///
     /// # Errors
     ///
-    /// Says why the stream ended.
+    /// Returns the reason that the stream closed.
     pub(crate) async fn next(&mut self) -> Result<Event, String> {
         loop {
             if let Some(record) = self.ready.pop_front() {
                 let event = self.content_type.decode(&record);
-                return event.map_err(|error| format!("the master sent no scheduler event: {error}"));
+                return event
+                    .map_err(|error| format!("failed to decode a scheduler event from the master: {error}"));
             }
             match self.response.chunk().await {
                 Some(Ok(chunk)) => {
@@ -184,7 +186,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn masters_are_named_with_and_without_scheme() {
+    fn master_address_is_accepted_with_or_without_scheme() {
         for master in ["127.0.0.1:5050", "http://127.0.0.1:5050", "http://127.0.0.1:5050/"] {
             assert_eq!(url(master), "http://127.0.0.1:5050/master/api/v1/scheduler");
         }
@@ -192,7 +194,7 @@ mod tests {
     }
 
     #[test]
-    fn location_without_scheme_keeps_that_of_the_master() {
+    fn location_without_scheme_inherits_the_master_scheme() {
         let check = |master, location, expected: Option<&str>| {
             assert_eq!(leader(master, location).as_deref(), expected, "{location}");
         };

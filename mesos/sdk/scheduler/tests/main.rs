@@ -1,4 +1,4 @@
-//! The scheduler library against a master that the test plays.
+//! Tests of the scheduler library against a fake master.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -11,10 +11,10 @@ use mesos_api::{ContentType, recordio};
 use mesos_scheduler::{Config, Driver, Scheduler};
 use tokio::sync::mpsc;
 
-/// Answers as the test wants, and keeps what it was asked.
+/// A master that sends scripted responses and records the calls it receives.
 struct FakeMaster {
     content_type: ContentType,
-    /// Answers for the subscriptions to come; without one they succeed.
+    /// Responses to the next subscription attempts. Once it is empty, subscriptions succeed.
     refusals: Vec<Response>,
     stream: Option<Writer>,
     seen: mpsc::UnboundedSender<Call>,
@@ -23,7 +23,9 @@ struct FakeMaster {
 
 impl Process for FakeMaster {
     fn initialize(&mut self, cx: &mut Context<Self>) {
-        cx.route("api/v1/scheduler", "Takes calls.", |master, _cx, request| master.answer(&request));
+        cx.route("api/v1/scheduler", "Accepts scheduler calls.", |master, _cx, request| {
+            master.answer(&request)
+        });
     }
 }
 
@@ -134,7 +136,7 @@ impl Stage {
         tokio::time::timeout(Duration::from_secs(20), self.calls.recv()).await.expect("a call").unwrap()
     }
 
-    /// Lets time pass until the library does something, since what crosses a socket takes real time.
+    /// Advances the clock until a call arrives. It polls because socket I/O takes real time.
     async fn call_after(&mut self, step: Duration) -> Call {
         for _ in 0..2000 {
             self.clock.advance(step).await;
@@ -143,7 +145,7 @@ impl Stage {
             }
             tokio::time::sleep(Duration::from_millis(5)).await;
         }
-        panic!("no call came");
+        panic!("timed out waiting for a call");
     }
 }
 
@@ -161,7 +163,7 @@ fn update() -> Event {
 }
 
 #[tokio::test]
-async fn offers_and_updates_reach_the_framework_and_are_answered() {
+async fn offers_and_updates_reach_the_framework_and_its_calls_reach_the_master() {
     for content_type in [ContentType::Json, ContentType::Protobuf] {
         let mut stage = stage(content_type, Vec::new()).await;
         assert_eq!(stage.call().await.r#type(), call::Type::Subscribe);
@@ -190,7 +192,7 @@ async fn offers_and_updates_reach_the_framework_and_are_answered() {
 }
 
 #[tokio::test]
-async fn news_of_an_operation_is_acknowledged_if_somebody_waits_for_that() {
+async fn operation_update_is_acknowledged_only_if_it_has_a_uuid() {
     let mut stage = stage(ContentType::Json, Vec::new()).await;
     stage.call().await;
     stage.seen().await;
@@ -204,13 +206,13 @@ async fn news_of_an_operation_is_acknowledged_if_somebody_waits_for_that() {
         stage.master.tell(move |master, _cx| master.tell(&event));
         assert_eq!(stage.seen().await, Seen::Operation(OperationState::OperationFinished));
     }
-    // The one without a uuid was asked for.
+    // The status without a UUID is a reconciliation response, which needs no acknowledgment.
     let acknowledge = stage.call().await.acknowledge_operation_status.unwrap();
     assert_eq!((acknowledge.operation_id, acknowledge.uuid), ("o".into(), vec![7; 16]));
 }
 
 #[tokio::test]
-async fn broken_subscription_is_renewed_with_the_id() {
+async fn broken_subscription_is_renewed_with_the_framework_id() {
     let mut stage = stage(ContentType::Protobuf, Vec::new()).await;
     assert_eq!(stage.call().await.framework_id, None);
     assert_eq!(stage.seen().await, Seen::Subscribed("f-1".into()));
@@ -222,7 +224,7 @@ async fn broken_subscription_is_renewed_with_the_id() {
 }
 
 #[tokio::test]
-async fn silent_master_is_left() {
+async fn missed_heartbeats_cause_resubscription() {
     let mut stage = stage(ContentType::Protobuf, Vec::new()).await;
     stage.call().await;
     stage.seen().await;
@@ -231,7 +233,7 @@ async fn silent_master_is_left() {
     assert_eq!(stage.seen().await, Seen::Disconnected);
 }
 
-/// Tells only why there is no subscription.
+/// A scheduler that only reports why it is not subscribed.
 struct Waiting(mpsc::UnboundedSender<String>);
 
 impl Scheduler for Waiting {
@@ -243,7 +245,7 @@ impl Scheduler for Waiting {
 }
 
 #[tokio::test]
-async fn master_that_does_not_answer_is_told_of_and_tried_again() {
+async fn unresponsive_master_is_reported_and_retried() {
     let node = Node::builder().start().await.unwrap();
     let silent = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
     let address = silent.local_addr().unwrap().to_string();
@@ -256,25 +258,25 @@ async fn master_that_does_not_answer_is_told_of_and_tried_again() {
     for _ in 0..2 {
         let _connection = silent.accept().await.unwrap();
         let reason = reasons.recv().await.unwrap();
-        assert!(reason.contains("no answer") && reason.contains(&address), "{reason}");
+        assert!(reason.contains("no response") && reason.contains(&address), "{reason}");
     }
     running.driver().stop();
     running.wait().await.unwrap();
 }
 
 #[tokio::test]
-async fn unavailable_master_is_tried_again_and_a_refusal_is_final() {
+async fn unavailable_master_is_retried_and_rejection_is_fatal() {
     let refusals = vec![Response::service_unavailable("later"), Response::bad_request("no user")];
     let mut stage = stage(ContentType::Json, refusals).await;
     stage.call().await;
     stage.call_after(Duration::from_millis(500)).await;
-    let Seen::Error(text) = stage.seen().await else { panic!("it goes on") };
+    let Seen::Error(text) = stage.seen().await else { panic!("expected a fatal error") };
     assert!(text.contains("400") && text.contains("no user"), "{text}");
     assert!(stage.running.wait().await.is_err());
 }
 
 #[tokio::test]
-async fn framework_is_torn_down_once_the_master_has_answered() {
+async fn teardown_completes_after_the_master_responds() {
     let mut stage = stage(ContentType::Protobuf, Vec::new()).await;
     stage.call().await;
     stage.seen().await;
@@ -285,7 +287,7 @@ async fn framework_is_torn_down_once_the_master_has_answered() {
 }
 
 #[tokio::test]
-async fn teardown_that_no_master_hears_of_fails() {
+async fn teardown_without_a_subscription_fails() {
     let mut stage = stage(ContentType::Json, vec![Response::service_unavailable("later")]).await;
     stage.call().await;
     stage.running.driver().teardown();
@@ -294,7 +296,7 @@ async fn teardown_that_no_master_hears_of_fails() {
 }
 
 #[tokio::test]
-async fn follower_sends_us_on_to_the_leader() {
+async fn follower_redirects_to_the_leader() {
     let node = Node::builder().start().await.unwrap();
     let location = format!("//{}/master/api/v1/scheduler", node.address());
     let (calls, mut received) = mpsc::unbounded_channel();
@@ -323,5 +325,5 @@ async fn follower_sends_us_on_to_the_leader() {
         }
         tokio::time::sleep(Duration::from_millis(5)).await;
     }
-    panic!("the leader was not asked");
+    panic!("the leader received no call");
 }
