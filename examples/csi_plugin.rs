@@ -143,7 +143,7 @@ async fn main() -> Result<(), Box<dyn Error>> {
         .await?;
     println!("serving at unix://{}", socket.display());
     match std::env::args().len() {
-        1 => use_it(&node, &socket, directory.path()).await?,
+        1 => run_client(&node, &socket, directory.path()).await?,
         _ => std::future::pending().await,
     }
     server.shutdown().await;
@@ -152,7 +152,7 @@ async fn main() -> Result<(), Box<dyn Error>> {
 }
 
 /// Creates, publishes, unpublishes and deletes a volume, as an agent would.
-async fn use_it(node: &Node, socket: &Path, directory: &Path) -> Result<(), Box<dyn Error>> {
+async fn run_client(node: &Node, socket: &Path, directory: &Path) -> Result<(), Box<dyn Error>> {
     let endpoint = format!("unix://{}", socket.display());
     let plugin = Plugin::connect(node, &endpoint, Service::Controller, PluginOptions::default()).await?;
     let create = CreateVolumeRequest { name: "data".into(), ..Default::default() };

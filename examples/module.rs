@@ -49,7 +49,7 @@ impl SecretResolver for Safe {
 #[tokio::main]
 async fn main() -> Result<(), Box<dyn Error>> {
     if std::env::var_os(ENDPOINT_VARIABLE).is_none() {
-        return try_out().await;
+        return run_demo().await;
     }
     let safe = Safe(serde_json::from_str(&std::env::var(PARAMETERS_VARIABLE)?)?);
     let server = Server::builder()
@@ -59,7 +59,7 @@ async fn main() -> Result<(), Box<dyn Error>> {
 }
 
 /// Loads the module and resolves two secrets, as an agent would.
-async fn try_out() -> Result<(), Box<dyn Error>> {
+async fn run_demo() -> Result<(), Box<dyn Error>> {
     let program = std::env::current_exe()?.display().to_string();
     let parameters = json!([{ "key": "command", "value": format!("exec '{program}'") }, { "key": "db", "value": "12345" }]);
     let flags = ModuleFlags {

@@ -31,7 +31,7 @@ struct Licenses {
 
 impl Licenses {
     /// Reports the provider's resources with a new resource version.
-    fn tell(&mut self, driver: &Driver<Self>) {
+    fn report_state(&mut self, driver: &Driver<Self>) {
         let licenses = Resource {
             provider_id: self.id.clone(),
             name: "licenses".into(),
@@ -53,14 +53,14 @@ impl Provider for Licenses {
     fn subscribed(&mut self, driver: &Driver<Self>, id: ResourceProviderId) {
         println!("subscribed as {id}");
         self.id = Some(id);
-        self.tell(driver);
+        self.report_state(driver);
     }
 
     /// Fails every operation: licenses cannot be converted or reserved.
     fn apply(&mut self, driver: &Driver<Self>, operation: ApplyOperation) {
         refuse(driver, operation.operation_uuid, OperationState::OperationFailed);
         // The master and the agent apply a reservation speculatively, so report the actual state to undo it.
-        self.tell(driver);
+        self.report_state(driver);
     }
 
     fn reconcile(&mut self, driver: &Driver<Self>, request: ReconcileOperations) {

@@ -54,8 +54,8 @@ async fn main() -> Result<(), Box<dyn Error>> {
     println!("an hour:  {}", counter.ask(|counter, _cx| counter.count).await?);
 
     let url = format!("http://{}/counter/count", node.address());
-    let answer = Client::new().request(Method::GET, &url, HeaderMap::new(), Vec::<u8>::new()).await?;
-    println!("by HTTP:  {}", String::from_utf8_lossy(&answer.bytes(1024).await?));
+    let response = Client::new().request(Method::GET, &url, HeaderMap::new(), Vec::<u8>::new()).await?;
+    println!("by HTTP:  {}", String::from_utf8_lossy(&response.bytes(1024).await?));
 
     node.shutdown().await;
     Ok(())

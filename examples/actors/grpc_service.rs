@@ -52,15 +52,15 @@ impl Health for Service {
 }
 
 /// A client actor that checks the health of each part.
-struct Doctor {
+struct HealthChecker {
     runtime: Runtime,
     channel: Channel,
 }
 
-impl Process for Doctor {}
+impl Process for HealthChecker {}
 
-impl Doctor {
-    fn examine(&mut self, _cx: &mut Context<Self>, part: &str) -> Future<CallResult<bool>> {
+impl HealthChecker {
+    fn check(&mut self, _cx: &mut Context<Self>, part: &str) -> Future<CallResult<bool>> {
         // The deadline is measured on the node's clock. Discarding the future cancels the call.
         let options = CallOptions::default().deadline(Duration::from_secs(5));
         self.runtime.healthy(&self.channel, part, options)
@@ -77,10 +77,10 @@ async fn main() -> Result<(), Box<dyn Error>> {
 
     let address = server.address().ok_or("a TCP server has an address")?;
     let (runtime, channel) = (Runtime::new(&node), Channel::new(&format!("http://{address}"))?);
-    let doctor = node.spawn(Doctor { runtime: runtime.clone(), channel });
+    let checker = node.spawn(HealthChecker { runtime: runtime.clone(), channel });
     for part in ["engine", "radio", "wings"] {
         // A non-OK status is a normal result, not a failure of the future.
-        match doctor.ask_future(move |doctor, cx| doctor.examine(cx, part)).await? {
+        match checker.ask_future(move |checker, cx| checker.check(cx, part)).await? {
             Ok(healthy) => println!("{part}: {}", if healthy { "healthy" } else { "unhealthy" }),
             Err(status) => println!("{part}: {:?}, {}", status.code(), status.message()),
         }

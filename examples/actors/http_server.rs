@@ -59,8 +59,8 @@ impl Notes {
 /// Reads the body chunk by chunk and sends the note to the actor.
 async fn receive(notes: Pid<Notes>, name: String, mut body: BodyReader) -> Response {
     let mut note = Vec::new();
-    while let Some(piece) = body.read().await {
-        match piece {
+    while let Some(chunk) = body.read().await {
+        match chunk {
             Ok(bytes) => note.extend_from_slice(&bytes),
             Err(error) => return Response::bad_request(error.to_string()),
         }
@@ -95,9 +95,9 @@ async fn main() -> Result<(), Box<dyn Error>> {
     let ask =
         async |method: Method, path: &str, body: &'static str| -> Result<ClientResponse, Box<dyn Error>> {
             let url = format!("http://{}{path}", node.address());
-            let answer = client.request(method.clone(), &url, HeaderMap::new(), body).await?;
-            println!("{method} {path}: {}", answer.status);
-            Ok(answer)
+            let response = client.request(method.clone(), &url, HeaderMap::new(), body).await?;
+            println!("{method} {path}: {}", response.status);
+            Ok(response)
         };
     let mut watch = ask(Method::GET, "/notes/watch", "").await?;
     ask(Method::POST, "/notes/write/milk", "two bottles").await?;

@@ -13,21 +13,21 @@ use libprocess::sync::{Limit, Limiter, Rate, RateLimiter};
 use libprocess::{Context, Node, Process, collect};
 
 /// Serves the current time, subject to a rate limit.
-struct Oracle {
+struct TimeService {
     limiter: Limiter<&'static str>,
 }
 
-impl Process for Oracle {
+impl Process for TimeService {
     fn initialize(&mut self, cx: &mut Context<Self>) {
         cx.route("time", "Returns the current time.", |oracle, cx, request: Request| {
-            let who = request.query.get("who").unwrap_or("anybody").to_owned();
-            match oracle.limiter.acquire(who.as_str()) {
+            let client_name = request.query.get("who").unwrap_or("anybody").to_owned();
+            match oracle.limiter.acquire(client_name.as_str()) {
                 // The response is delayed until a permit is available; the actor is not blocked.
                 Ok(turn) => {
                     let clock = cx.node().clock().clone();
                     Reply::later(async move {
                         match turn.await {
-                            Ok(()) => Response::text(format!("{who}: it is {:?}", clock.now())),
+                            Ok(()) => Response::text(format!("{client_name}: it is {:?}", clock.now())),
                             Err(error) => Response::service_unavailable(error.to_string()),
                         }
                     })
@@ -48,18 +48,18 @@ async fn main() -> Result<(), Box<dyn Error>> {
         .limit("batch", limit)
         // All other clients share one limit, with no queue.
         .others(limit.waiting_max(0));
-    node.spawn_as("oracle", Oracle { limiter })?;
+    node.spawn_as("oracle", TimeService { limiter })?;
 
     let (client, address) = (Client::new(), node.address());
-    let ask = async |who: &str| -> Result<StatusCode, Box<dyn Error>> {
-        let url = format!("http://{address}/oracle/time?who={who}");
-        let answer = client.request(Method::GET, &url, HeaderMap::new(), "").await?;
-        let status = answer.status;
-        println!("{status}: {}", String::from_utf8_lossy(&answer.bytes(1024).await?));
+    let ask = async |client_name: &str| -> Result<StatusCode, Box<dyn Error>> {
+        let url = format!("http://{address}/oracle/time?who={client_name}");
+        let response = client.request(Method::GET, &url, HeaderMap::new(), "").await?;
+        let status = response.status;
+        println!("{status}: {}", String::from_utf8_lossy(&response.bytes(1024).await?));
         Ok(status)
     };
-    for who in ["operator", "operator", "batch", "batch", "batch", "someone"] {
-        ask(who).await?;
+    for client_name in ["operator", "operator", "batch", "batch", "batch", "someone"] {
+        ask(client_name).await?;
     }
 
     // A rejected client retries with exponential backoff.
@@ -70,8 +70,8 @@ async fn main() -> Result<(), Box<dyn Error>> {
     }
 
     // Outgoing work can be rate limited too: an initial burst, then a steady rate.
-    let pace = RateLimiter::with_burst(clock, Rate::new(50, Duration::from_secs(1)), 3);
-    collect((1..=5).map(|turn| pace.acquire().then(move |()| println!("turn {turn}")))).await?;
+    let throttle = RateLimiter::with_burst(clock, Rate::new(50, Duration::from_secs(1)), 3);
+    collect((1..=5).map(|turn| throttle.acquire().then(move |()| println!("turn {turn}")))).await?;
     node.shutdown().await;
     Ok(())
 }

@@ -94,7 +94,7 @@ fn five_minutes(sim: &mut Simulation, margin: Duration) {
             boot.node.spawn(client);
         });
         // Up to 0.1% fast or slow.
-        let drift_ppm = i32::try_from(sim.draw(0..2001)).map_or(0, |ppm| ppm - 1000);
+        let drift_ppm = i32::try_from(sim.random_range(0..2001)).map_or(0, |ppm| ppm - 1000);
         sim.set_skew(client, Skew { ahead_nanos: 0, drift_ppm });
         sim.start(client);
         clients.push(client);
@@ -103,7 +103,7 @@ fn five_minutes(sim: &mut Simulation, margin: Duration) {
         if let Some(client) = sim.pick(&clients) {
             sim.cut(server, client);
         }
-        let wait = sim.draw_duration(Duration::ZERO..Duration::from_secs(10));
+        let wait = sim.random_duration(Duration::ZERO..Duration::from_secs(10));
         sim.run_for(wait);
         sim.heal();
     }

@@ -30,14 +30,14 @@ impl Process for Echo {
 
 struct Caller {
     echo: Upid,
-    heard: Option<Promise<String>>,
+    reply: Option<Promise<String>>,
 }
 
 impl Process for Caller {
     fn initialize(&mut self, cx: &mut Context<Self>) {
         cx.install_raw("said", |caller, _cx, _from, body| {
-            if let Some(heard) = caller.heard.take() {
-                heard.set(String::from_utf8_lossy(body).into_owned());
+            if let Some(reply) = caller.reply.take() {
+                reply.set(String::from_utf8_lossy(body).into_owned());
             }
         });
         cx.send_raw(&self.echo, "say", b"a message over TLS".to_vec());
@@ -87,16 +87,16 @@ async fn main() -> Result<(), Box<dyn Error>> {
     let there = Node::builder().bind(localhost).tls(tls.clone()).start().await?;
     let here = Node::builder().bind(localhost).tls(tls.clone()).start().await?;
     let echo = there.spawn_as("echo", Echo)?;
-    let (promise, heard) = Promise::pair();
-    here.spawn(Caller { echo: echo.upid().clone(), heard: Some(promise) });
-    println!("{}", heard.await?);
+    let (promise, reply) = Promise::pair();
+    here.spawn(Caller { echo: echo.upid().clone(), reply: Some(promise) });
+    println!("{}", reply.await?);
 
     let url = format!("https://{}/echo/hello", there.address());
     let get = async |client: Client| {
         client.request(Method::GET, &url, HeaderMap::new(), "").await?.bytes(1024).await
     };
-    let answer = get(Client::builder().tls(&tls).build()).await?;
-    println!("{}", String::from_utf8_lossy(&answer));
+    let response = get(Client::builder().tls(&tls).build()).await?;
+    println!("{}", String::from_utf8_lossy(&response));
     match get(Client::builder().trust_anyone().build()).await {
         Ok(_) => return Err("a client without a certificate was accepted".into()),
         Err(error) => println!("without a certificate: {error}"),

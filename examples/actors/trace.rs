@@ -93,9 +93,9 @@ impl Fields {
 
 /// A layer that records message spans. Across machines, spans are related only by their IDs.
 #[derive(Clone, Default)]
-struct Notes(Arc<Mutex<Vec<Fields>>>);
+struct SpanRecorder(Arc<Mutex<Vec<Fields>>>);
 
-impl<S: tracing::Subscriber> Layer<S> for Notes {
+impl<S: tracing::Subscriber> Layer<S> for SpanRecorder {
     fn on_new_span(&self, attributes: &Attributes<'_>, _id: &Id, _context: layer::Context<'_, S>) {
         let mut fields = Fields::default();
         attributes.record(&mut fields);
@@ -104,19 +104,19 @@ impl<S: tracing::Subscriber> Layer<S> for Notes {
 }
 
 /// Prints the descendants of the span `parent_id`, each indented under its parent.
-fn print(notes: &[Fields], parent_id: &str, depth: usize) {
-    for noted in notes.iter().filter(|noted| noted.get("parent_id") == parent_id) {
-        let (kind, name, pid) = (noted.get("kind"), noted.get("name"), noted.get("pid"));
+fn print(spans: &[Fields], parent_id: &str, depth: usize) {
+    for span in spans.iter().filter(|span| span.get("parent_id") == parent_id) {
+        let (kind, name, pid) = (span.get("kind"), span.get("name"), span.get("pid"));
         println!("{:indent$}{pid}: {kind} {name}", "", indent = 2 * depth);
-        print(notes, noted.get("span_id"), depth + 1);
+        print(spans, span.get("span_id"), depth + 1);
     }
 }
 
 #[tokio::main]
 async fn main() -> Result<(), Box<dyn Error>> {
-    let notes = Notes::default();
+    let spans = SpanRecorder::default();
     let messages = Targets::new().with_target(TARGET, LevelFilter::TRACE);
-    tracing_subscriber::registry().with(notes.clone()).with(messages).try_init()?;
+    tracing_subscriber::registry().with(spans.clone()).with(messages).try_init()?;
 
     // Two nodes in one program behave like two machines.
     let (here, there) = (Node::builder().start().await?, Node::builder().start().await?);
@@ -132,7 +132,7 @@ async fn main() -> Result<(), Box<dyn Error>> {
     there.shutdown().await;
 
     println!("trace {:032x}", guest.trace_id());
-    let notes = notes.0.lock().unwrap_or_else(|poisoned| poisoned.into_inner());
-    print(&notes, &format!("{:016x}", guest.span_id()), 1);
+    let spans = spans.0.lock().unwrap_or_else(|poisoned| poisoned.into_inner());
+    print(&spans, &format!("{:016x}", guest.span_id()), 1);
     Ok(())
 }

@@ -20,10 +20,10 @@ use libprocess::{Context, Node, Pid, Process, Promise, Upid};
 
 /// The number of messages per batch; `BATCH_INTERVAL` separates the batches.
 const BATCH: u64 = 200;
-const PACE: Duration = Duration::from_millis(20);
+const BATCH_INTERVAL: Duration = Duration::from_millis(20);
 
 /// The delay before reconnecting.
-const RELINK: Duration = Duration::from_millis(100);
+const RELINK_DELAY: Duration = Duration::from_millis(100);
 
 struct Peer {
     other: Upid,
@@ -66,7 +66,7 @@ impl Process for Peer {
         self.counts.exits += 1;
         self.counts.unpromised += u64::from(!self.linked);
         self.linked = false;
-        cx.delay(RELINK, Self::link);
+        cx.delay(RELINK_DELAY, Self::link);
     }
 }
 
@@ -90,7 +90,7 @@ impl Peer {
             cx.send_raw(&self.other, "end", until.to_string().into_bytes());
         }
         self.check();
-        cx.delay(PACE, Self::send);
+        cx.delay(BATCH_INTERVAL, Self::send);
     }
 
     fn take(&mut self, number: u64) {

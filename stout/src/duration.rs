@@ -107,10 +107,10 @@ pub fn format(duration: Duration) -> String {
 ///
 /// ```
 /// # use std::time::Duration;
-/// assert_eq!(stout::duration::rough(Duration::from_secs(93_784)), "1days 2hrs");
-/// assert_eq!(stout::duration::rough(Duration::from_millis(7_519)), "7.5secs");
+/// assert_eq!(stout::duration::format_approximate(Duration::from_secs(93_784)), "1days 2hrs");
+/// assert_eq!(stout::duration::format_approximate(Duration::from_millis(7_519)), "7.5secs");
 /// ```
-pub fn rough(duration: Duration) -> String {
+pub fn format_approximate(duration: Duration) -> String {
     let tenths = duration.as_millis() / 100;
     let secs = u128::from(duration.as_secs());
     if secs < 60 {
@@ -122,6 +122,12 @@ pub fn rough(duration: Duration) -> String {
     let rest = duration.as_nanos() % factor / smaller_factor;
     let whole = format!("{}{unit}", duration.as_nanos() / factor);
     if rest == 0 { whole } else { format!("{whole} {rest}{smaller}") }
+}
+
+#[deprecated(note = "use `format_approximate`")]
+#[doc(hidden)]
+pub fn rough(duration: Duration) -> String {
+    format_approximate(duration)
 }
 
 #[cfg(test)]
@@ -195,7 +201,7 @@ mod tests {
             (3_600.0, "1hrs"),
             (31_536_000.0, "52weeks 1days"),
         ] {
-            assert_eq!(rough(Duration::from_secs_f64(secs)), text);
+            assert_eq!(format_approximate(Duration::from_secs_f64(secs)), text);
         }
     }
 

@@ -70,22 +70,22 @@
 //! - `check(function)`: validates supplied values with a function from `&T` to `Result<(), String>`.
 
 mod check;
-mod declare;
 mod given;
 mod help;
 mod nearest;
 mod parser;
+mod spec;
 mod value;
 
 #[cfg(test)]
 mod tests;
 
 pub use check::{at_least, one_of, within};
-pub use declare::{Flag, FlagSpec};
 pub use given::Given;
 pub use help::{docs_table, help};
 pub use nearest::nearest;
 pub use parser::{FlagsError, Parsed, Parser};
+pub use spec::{Flag, FlagSpec};
 pub use value::{FilePolicy, FlagValue};
 
 /// A struct of flags; implemented by [`flags!`](macro@crate::flags).

@@ -22,7 +22,7 @@ use crate::os;
 /// revert them.
 pub fn write_atomic(path: impl AsRef<Path>, bytes: &[u8]) -> io::Result<()> {
     let path = path.as_ref();
-    let (temporary, file) = create_beside(path)?;
+    let (temporary, file) = create_temporary(path)?;
     write_and_rename(file, &temporary, path, bytes).inspect_err(|_| {
         // Report the original error, not a cleanup failure.
         let _ = fs::remove_file(&temporary);
@@ -31,16 +31,16 @@ pub fn write_atomic(path: impl AsRef<Path>, bytes: &[u8]) -> io::Result<()> {
 }
 
 fn write_and_rename(mut file: File, temporary: &Path, path: &Path, bytes: &[u8]) -> io::Result<()> {
-    file.write_all(bytes).and_then(|()| file.sync_all()).map_err(told("write", temporary))?;
+    file.write_all(bytes).and_then(|()| file.sync_all()).map_err(with_context("write", temporary))?;
     drop(file);
-    fs::rename(temporary, path).map_err(told("replace", path))
+    fs::rename(temporary, path).map_err(with_context("replace", path))
 }
 
 /// Creates a temporary file next to `path`. Retries if the name is taken, because a crashed process with the
 /// same PID may have left the file behind.
-fn create_beside(path: &Path) -> io::Result<(PathBuf, File)> {
+fn create_temporary(path: &Path) -> io::Result<(PathBuf, File)> {
     loop {
-        let temporary = temporary_beside(path).map_err(told("find a temporary name for", path))?;
+        let temporary = temporary_path(path).map_err(with_context("find a temporary name for", path))?;
         let mut options = OpenOptions::new();
         options.write(true).create_new(true);
         #[cfg(unix)]
@@ -48,13 +48,13 @@ fn create_beside(path: &Path) -> io::Result<(PathBuf, File)> {
         match options.open(&temporary) {
             Ok(file) => return Ok((temporary, file)),
             Err(error) if error.kind() == io::ErrorKind::AlreadyExists => {}
-            Err(error) => return Err(told("create", &temporary)(error)),
+            Err(error) => return Err(with_context("create", &temporary)(error)),
         }
     }
 }
 
 /// Returns a name that is unique among all writers in this and other running processes.
-fn temporary_beside(path: &Path) -> io::Result<PathBuf> {
+fn temporary_path(path: &Path) -> io::Result<PathBuf> {
     static COUNTER: AtomicU64 = AtomicU64::new(0);
     let name = path.file_name().ok_or_else(|| io::Error::from(io::ErrorKind::InvalidInput))?;
     let counter = COUNTER.fetch_add(1, Ordering::Relaxed);
@@ -73,8 +73,9 @@ fn temporary_beside(path: &Path) -> io::Result<PathBuf> {
 pub fn append(path: impl AsRef<Path>, bytes: &[u8]) -> io::Result<()> {
     let path = path.as_ref();
     let existed = path.exists();
-    let mut file = OpenOptions::new().append(true).create(true).open(path).map_err(told("open", path))?;
-    file.write_all(bytes).and_then(|()| file.sync_all()).map_err(told("append to", path))?;
+    let mut file =
+        OpenOptions::new().append(true).create(true).open(path).map_err(with_context("open", path))?;
+    file.write_all(bytes).and_then(|()| file.sync_all()).map_err(with_context("append to", path))?;
     if existed { Ok(()) } else { sync_parent(path) }
 }
 
@@ -88,7 +89,7 @@ pub fn read_if_exists(path: impl AsRef<Path>) -> io::Result<Option<Vec<u8>>> {
     match fs::read(path) {
         Ok(bytes) => Ok(Some(bytes)),
         Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
-        Err(error) => Err(told("read", path)(error)),
+        Err(error) => Err(with_context("read", path)(error)),
     }
 }
 
@@ -110,7 +111,7 @@ pub fn read_text(path: impl AsRef<Path>, size_max: u64) -> io::Result<String> {
         }
         Ok(text)
     };
-    read().map_err(told("read", path))
+    read().map_err(with_context("read", path))
 }
 
 /// Creates a directory and any missing parents, and syncs the new entries to disk.
@@ -128,7 +129,7 @@ pub fn create_dir_durable(path: impl AsRef<Path>) -> io::Result<()> {
     }
     match fs::create_dir(path) {
         Err(error) if error.kind() == io::ErrorKind::AlreadyExists && path.is_dir() => Ok(()),
-        Err(error) => Err(told("create directory", path)(error)),
+        Err(error) => Err(with_context("create directory", path)(error)),
         Ok(()) => sync_parent(path),
     }
 }
@@ -141,7 +142,7 @@ pub fn create_dir_durable(path: impl AsRef<Path>) -> io::Result<()> {
 /// Returns an error if an entry cannot be removed. That includes a mount point, whose contents are left
 /// untouched.
 pub fn remove_dir(path: impl AsRef<Path>) -> io::Result<()> {
-    absent_is_fine(path.as_ref(), "remove directory", |path| {
+    ignore_not_found(path.as_ref(), "remove directory", |path| {
         if path.symlink_metadata()?.is_symlink() {
             return fs::remove_file(path);
         }
@@ -156,7 +157,7 @@ pub fn remove_dir(path: impl AsRef<Path>) -> io::Result<()> {
 ///
 /// Returns an error if an entry cannot be removed.
 pub fn empty_dir(path: impl AsRef<Path>) -> io::Result<()> {
-    absent_is_fine(path.as_ref(), "empty directory", os::empty_dir)
+    ignore_not_found(path.as_ref(), "empty directory", os::empty_dir)
 }
 
 /// Removes a file. Succeeds if it does not exist.
@@ -165,16 +166,16 @@ pub fn empty_dir(path: impl AsRef<Path>) -> io::Result<()> {
 ///
 /// Returns an error if the file cannot be removed.
 pub fn remove_file(path: impl AsRef<Path>) -> io::Result<()> {
-    absent_is_fine(path.as_ref(), "remove", |path| fs::remove_file(path))
+    ignore_not_found(path.as_ref(), "remove", |path| fs::remove_file(path))
 }
 
-fn absent_is_fine(
+fn ignore_not_found(
     path: &Path,
     action: &'static str,
     run: impl Fn(&Path) -> io::Result<()>,
 ) -> io::Result<()> {
     match run(path) {
-        Err(error) if error.kind() != io::ErrorKind::NotFound => Err(told(action, path)(error)),
+        Err(error) if error.kind() != io::ErrorKind::NotFound => Err(with_context(action, path)(error)),
         _ => Ok(()),
     }
 }
@@ -185,7 +186,7 @@ fn absent_is_fine(
 ///
 /// Returns an error if the directory does not exist or the sync fails.
 pub fn sync_dir(path: impl AsRef<Path>) -> io::Result<()> {
-    os::sync_dir(path.as_ref()).map_err(told("sync directory", path.as_ref()))
+    os::sync_dir(path.as_ref()).map_err(with_context("sync directory", path.as_ref()))
 }
 
 fn sync_parent(path: &Path) -> io::Result<()> {
@@ -196,7 +197,7 @@ fn sync_parent(path: &Path) -> io::Result<()> {
 }
 
 /// Returns a function that prefixes an error's message with the operation and path.
-fn told(action: &'static str, path: &Path) -> impl Fn(io::Error) -> io::Error {
+fn with_context(action: &'static str, path: &Path) -> impl Fn(io::Error) -> io::Error {
     move |error| io::Error::new(error.kind(), format!("failed to {action} {}: {error}", path.display()))
 }
 

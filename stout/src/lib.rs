@@ -40,7 +40,10 @@ mod wire;
 
 pub use backoff::Backoff;
 pub use bytes::{Bytes, ParseBytesError};
+#[allow(deprecated)]
+#[doc(hidden)]
 pub use os::give_way;
+pub use os::lower_priority;
 pub use time::Time;
 pub use version::{ParseVersionError, Version};
 pub use wire::WireMessage;

@@ -6,7 +6,7 @@
 //! let me = proc::stat(std::process::id())?.expect("this process runs");
 //! let all = proc::snapshot()?;
 //! assert!(all.iter().any(|process| process.pid == me.pid));
-//! assert!(proc::family(&all, me.pid, &[]).is_empty(), "this process has no children");
+//! assert!(proc::process_tree(&all, me.pid, &[]).is_empty(), "this process has no children");
 //! # Ok::<(), std::io::Error>(())
 //! ```
 
@@ -52,8 +52,15 @@ pub struct Stat {
 impl Stat {
     /// Returns whether the process has exited and is only waiting to be reaped.
     #[must_use]
-    pub fn has_ended(&self) -> bool {
+    pub fn has_exited(&self) -> bool {
         matches!(self.state, 'Z' | 'X' | 'x')
+    }
+
+    #[deprecated(note = "use `has_exited`")]
+    #[doc(hidden)]
+    #[must_use]
+    pub fn has_ended(&self) -> bool {
+        self.has_exited()
     }
 
     /// Parses the contents of `/proc/<pid>/stat`.
@@ -128,7 +135,7 @@ pub fn snapshot() -> io::Result<Vec<Stat>> {
 /// process groups that are or were led by `leaders` or by any process found, and their descendants. The
 /// result excludes `root` and the calling process.
 #[must_use]
-pub fn family(processes: &[Stat], root: u32, leaders: &[u32]) -> BTreeSet<u32> {
+pub fn process_tree(processes: &[Stat], root: u32, leaders: &[u32]) -> BTreeSet<u32> {
     let me = std::process::id();
     let mut found = BTreeSet::new();
     loop {
@@ -151,6 +158,13 @@ pub fn family(processes: &[Stat], root: u32, leaders: &[u32]) -> BTreeSet<u32> {
     }
 }
 
+#[deprecated(note = "use `process_tree`")]
+#[doc(hidden)]
+#[must_use]
+pub fn family(processes: &[Stat], root: u32, leaders: &[u32]) -> BTreeSet<u32> {
+    process_tree(processes, root, leaders)
+}
+
 /// The result of signaling a process tree.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Signalled {
@@ -166,12 +180,12 @@ pub struct Signalled {
 /// # Errors
 ///
 /// Returns an error if `/proc` cannot be read.
-pub fn signal_family(root: u32, leaders: &[u32], signal: Signal) -> io::Result<Signalled> {
+pub fn signal_process_tree(root: u32, leaders: &[u32], signal: Signal) -> io::Result<Signalled> {
     let mut members = BTreeSet::new();
     for _ in 0..FREEZE_PASSES_MAX {
         let processes = snapshot()?;
-        let now = family(&processes, root, leaders);
-        let live = |pid: &u32| processes.iter().any(|process| process.pid == *pid && !process.has_ended());
+        let now = process_tree(&processes, root, leaders);
+        let live = |pid: &u32| processes.iter().any(|process| process.pid == *pid && !process.has_exited());
         let new: Vec<u32> = now.into_iter().filter(|pid| !members.contains(pid) && live(pid)).collect();
         if new.is_empty() {
             break;
@@ -196,6 +210,12 @@ pub fn signal_family(root: u32, leaders: &[u32], signal: Signal) -> io::Result<S
         }
     }
     Ok(result)
+}
+
+#[deprecated(note = "use `signal_process_tree`")]
+#[doc(hidden)]
+pub fn signal_family(root: u32, leaders: &[u32], signal: Signal) -> io::Result<Signalled> {
+    signal_process_tree(root, leaders, signal)
 }
 
 #[cfg(test)]
@@ -234,10 +254,10 @@ mod tests {
             process(21, 1, 21, 21),
             process(22, 1, 98, 10), // in a group passed as a leader
         ];
-        assert_eq!(family(&processes, 10, &[]), [11, 12, 13, 14].into());
-        assert_eq!(family(&processes, 10, &[99]), [11, 12, 13, 14, 15].into());
-        assert_eq!(family(&processes, 10, &[98]), [11, 12, 13, 14, 22].into());
-        assert_eq!(family(&processes, 12, &[]), BTreeSet::new());
+        assert_eq!(process_tree(&processes, 10, &[]), [11, 12, 13, 14].into());
+        assert_eq!(process_tree(&processes, 10, &[99]), [11, 12, 13, 14, 15].into());
+        assert_eq!(process_tree(&processes, 10, &[98]), [11, 12, 13, 14, 22].into());
+        assert_eq!(process_tree(&processes, 12, &[]), BTreeSet::new());
     }
 
     /// Spawns a shell with two children, one of them in another session.
@@ -254,10 +274,10 @@ mod tests {
     fn killing_a_process_tree_spares_its_root() {
         let mut child = shell();
         // setsid may not have executed sleep yet, but it is a child either way.
-        let members = family(&snapshot().unwrap(), child.id(), &[]);
+        let members = process_tree(&snapshot().unwrap(), child.id(), &[]);
         assert_eq!(members.len(), 2, "{members:?}");
         assert_eq!(
-            signal_family(child.id(), &[], Signal::SIGKILL).unwrap(),
+            signal_process_tree(child.id(), &[], Signal::SIGKILL).unwrap(),
             Signalled { sent: 2, refused: 0 }
         );
         assert!(child.wait().unwrap().success(), "the shell outlives its children");
@@ -267,7 +287,7 @@ mod tests {
     #[test]
     fn process_tree_is_resumed_and_exits_after_sigterm() {
         let mut child = shell();
-        signal_family(child.id(), &[], Signal::SIGTERM).unwrap();
+        signal_process_tree(child.id(), &[], Signal::SIGTERM).unwrap();
         child.wait().unwrap();
     }
 }

@@ -28,7 +28,7 @@ const AUTHORITY: u8 = 0x40 | 1;
 const USER_AGENT: u8 = 0x40 | 58;
 
 /// The start of an `:authority` field with a literal name.
-const SPELLED_AUTHORITY: &[u8] = b"\x40\x0a:authority";
+const LITERAL_AUTHORITY: &[u8] = b"\x40\x0a:authority";
 
 /// The maximum number of header bytes to scan for the start of the fourth field.
 const SEEN_MAX: usize = 512;
@@ -51,12 +51,12 @@ impl Frames {
             let skipped = self.skip.min(bytes.len());
             self.skip -= skipped;
             let Some((byte, rest)) = bytes[skipped..].split_first_mut() else { return };
-            self.look_at(byte);
+            self.scan_byte(byte);
             bytes = rest;
         }
     }
 
-    fn look_at(&mut self, byte: &mut u8) {
+    fn scan_byte(&mut self, byte: &mut u8) {
         let fields = self.seen.get(FRAME_HEAD_BYTES..);
         let (before, begun) = successors(fields, |fields| after_field(fields)).enumerate().last().unzip();
         let is_fourth = before == Some(3);
@@ -102,7 +102,7 @@ fn after_text(bytes: &[u8]) -> Option<&[u8]> {
 
 /// Returns whether the next byte of this field belongs to an authority value that is not Huffman-coded.
 fn is_in_plain_authority(begun: &[u8]) -> bool {
-    matches!(begun.strip_prefix(SPELLED_AUTHORITY), Some([0..=0x7e, ..] | [0x7f, 0..=0x7f, ..]))
+    matches!(begun.strip_prefix(LITERAL_AUTHORITY), Some([0..=0x7e, ..] | [0x7f, 0..=0x7f, ..]))
 }
 
 /// A client connection that tolerates a socket path as `:authority`.
@@ -186,7 +186,7 @@ mod tests {
         // Both lengths contain the byte `%`: one is encoded in one byte, the other in two.
         for (length, letters) in [(&b"%"[..], 37), (b"\x7f%", 127 + 37)] {
             let connection = |sign: u8| {
-                let path = [&b"\x40\x05:path\x02/%"[..], SPELLED_AUTHORITY, length, &vec![sign; letters]];
+                let path = [&b"\x40\x05:path\x02/%"[..], LITERAL_AUTHORITY, length, &vec![sign; letters]];
                 let fields = [&path.concat()[..], b"\x83\x86\x40\x01%\x01%"].concat();
                 let head = vec![0, 0, fields.len() as u8, HEADERS, 4, 0, 0, 0, 1];
                 [vec![1; PREFACE_BYTES], head, fields].concat()

@@ -22,11 +22,11 @@ use crate::tls::Tls;
 /// the connection is lost. Cloning is cheap, and clones share the connection.
 #[derive(Clone)]
 pub struct Channel {
-    way: Arc<Way>,
+    inner: Arc<Inner>,
     interceptors: Arc<[Intercept]>,
 }
 
-struct Way {
+struct Inner {
     target: Target,
     endpoint: Endpoint,
     tls: Option<(SslConnector, Arc<Tls>)>,
@@ -54,14 +54,14 @@ impl Channel {
     ///
     /// Returns an error if `target` has neither form, or if the files in `tls` cannot be loaded.
     pub fn secure(target: &str, tls: Tls) -> Result<Self, ChannelError> {
-        let wrong =
+        let invalid =
             |reason: &str| ChannelError::Target { target: target.to_owned(), reason: reason.to_owned() };
         if target.starts_with("http://") {
-            return Err(wrong("TLS cannot be used with an http:// address"));
+            return Err(invalid("TLS cannot be used with an http:// address"));
         }
         match Target::parse(target)? {
             Target::Tcp { host, port, .. } => Self::to(Target::Tcp { host, port, tls: true }, Some(tls)),
-            Target::Unix(_) => Err(wrong("TLS is not supported on Unix sockets")),
+            Target::Unix(_) => Err(invalid("TLS is not supported on Unix sockets")),
         }
     }
 
@@ -85,8 +85,8 @@ impl Channel {
 
     fn over(target: Target, endpoint: Endpoint, tls: Option<(SslConnector, Arc<Tls>)>) -> Self {
         let (readiness, transport) = (Readiness::new(), OnceLock::new());
-        let way = Way { target, endpoint, tls, readiness, transport };
-        Self { way: Arc::new(way), interceptors: Arc::default() }
+        let inner = Inner { target, endpoint, tls, readiness, transport };
+        Self { inner: Arc::new(inner), interceptors: Arc::default() }
     }
 
     /// Adds an interceptor that runs on the metadata of every call, after any existing interceptors. It can
@@ -103,18 +103,18 @@ impl Channel {
 
     /// Returns the transport for generated clients. Must be called within a tokio runtime.
     pub(crate) fn transport(&self, options: CallOptions) -> Transport {
-        let way = &self.way;
-        let transport = way.transport.get_or_init(|| {
+        let inner = &self.inner;
+        let transport = inner.transport.get_or_init(|| {
             let connector = Connector {
-                target: way.target.clone(),
-                tls: way.tls.clone(),
-                readiness: way.readiness.clone(),
+                target: inner.target.clone(),
+                tls: inner.tls.clone(),
+                readiness: inner.readiness.clone(),
             };
             let connect = tower::service_fn(move |_| {
                 let connector = connector.clone();
                 async move { Ok::<_, Infallible>(connector.connect().await) }
             });
-            way.endpoint.connect_with_connector_lazy(connect)
+            inner.endpoint.connect_with_connector_lazy(connect)
         });
         let interceptor = CallInterceptor {
             interceptors: Arc::clone(&self.interceptors),
@@ -125,12 +125,12 @@ impl Channel {
     }
 
     pub(crate) fn readiness(&self) -> &Readiness {
-        &self.way.readiness
+        &self.inner.readiness
     }
 }
 
 impl fmt::Debug for Channel {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Channel").field("target", &self.way.target).finish_non_exhaustive()
+        f.debug_struct("Channel").field("target", &self.inner.target).finish_non_exhaustive()
     }
 }

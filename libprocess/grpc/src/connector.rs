@@ -17,12 +17,12 @@ use crate::target::Target;
 use crate::tls::Tls;
 
 /// The timeout of one connection attempt, in real time because the peer does not share the node's clock.
-const CONNECT_MAX: Duration = Duration::from_secs(20);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// The delay after the first failure. Standard gRPC clients wait one second, but these channels mostly
 /// connect to local plugins that are still starting.
-const WAIT_MIN: Duration = Duration::from_millis(50);
-const WAIT_MAX: Duration = Duration::from_secs(10);
+const BACKOFF_MIN: Duration = Duration::from_millis(50);
+const BACKOFF_MAX: Duration = Duration::from_secs(10);
 
 /// The state needed to connect to a target.
 #[derive(Clone)]
@@ -35,9 +35,9 @@ pub(crate) struct Connector {
 impl Connector {
     /// Retries until it connects, and reports each failure to fail-fast calls.
     pub(crate) async fn connect(self) -> TokioIo<Stream> {
-        let mut backoff = Backoff::new(WAIT_MIN, WAIT_MAX);
+        let mut backoff = Backoff::new(BACKOFF_MIN, BACKOFF_MAX);
         loop {
-            let tried = tokio::time::timeout(CONNECT_MAX, self.connect_once()).await;
+            let tried = tokio::time::timeout(CONNECT_TIMEOUT, self.connect_once()).await;
             match tried.unwrap_or_else(|_| Err("connection timed out".to_owned())) {
                 Ok(stream) => {
                     self.readiness.connected();
@@ -46,10 +46,14 @@ impl Connector {
                 Err(reason) => {
                     debug!(target = ?self.target, reason, "failed to connect to a gRPC server");
                     self.readiness.failed(reason);
-                    tokio::time::sleep(WAIT_MIN).await;
+                    tokio::time::sleep(BACKOFF_MIN).await;
                     // A fail-fast call triggers a new attempt, because the backoff may be longer than its
                     // deadline.
-                    let _ = tokio::time::timeout(backoff.advance() - WAIT_MIN, self.readiness.asked()).await;
+                    let _ = tokio::time::timeout(
+                        backoff.advance() - BACKOFF_MIN,
+                        self.readiness.attempt_requested(),
+                    )
+                    .await;
                 }
             }
         }

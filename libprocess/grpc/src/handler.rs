@@ -42,10 +42,10 @@ pub async fn ask_bounded<P: Process, T: Send + 'static>(
     process: &BoundedPid<P>,
     f: impl FnOnce(&mut P, &mut Context<P>) -> Result<T, Status> + Send + 'static,
 ) -> Result<T, Status> {
-    let (promise, answer) = Promise::pair();
+    let (promise, response) = Promise::pair();
     match process.send(move |process, cx| promise.set(f(process, cx))).await {
         Err(Refused::Full(_)) => Err(Status::resource_exhausted("too many pending requests")),
-        _ => answer.await.unwrap_or_else(|error| Err(status_of(&error))),
+        _ => response.await.unwrap_or_else(|error| Err(status_of(&error))),
     }
 }
 
@@ -59,14 +59,14 @@ pub async fn ask_future<P: Process, T: Send + 'static>(
     process: &Pid<P>,
     f: impl FnOnce(&mut P, &mut Context<P>) -> Future<Result<T, Status>> + Send + 'static,
 ) -> Result<T, Status> {
-    let mut asked = Asked(process.ask_future(f));
+    let mut asked = DiscardOnDrop(process.ask_future(f));
     (&mut asked.0).await.unwrap_or_else(|error| Err(status_of(&error)))
 }
 
 /// A guard that discards the future when it is dropped.
-struct Asked<T: Send + 'static>(Future<T>);
+struct DiscardOnDrop<T: Send + 'static>(Future<T>);
 
-impl<T: Send + 'static> Drop for Asked<T> {
+impl<T: Send + 'static> Drop for DiscardOnDrop<T> {
     fn drop(&mut self) {
         self.0.discard();
     }
@@ -121,13 +121,13 @@ mod tests {
         let (asked, is_asked) = tokio::sync::oneshot::channel();
         let server = volumes.clone();
         let call = tokio::spawn(async move {
-            let answer = ask_future(&server, |volumes, _cx| {
-                let (promise, answer) = Promise::pair();
+            let response = ask_future(&server, |volumes, _cx| {
+                let (promise, response) = Promise::pair();
                 volumes.0.push(promise);
                 let _ = asked.send(());
-                answer
+                response
             });
-            answer.await
+            response.await
         });
         is_asked.await.unwrap();
         call.abort();

@@ -36,14 +36,14 @@ const DEADLINE_GRACE: Duration = Duration::from_millis(250);
 
 /// The longest timeout sent to a server. `grpc-timeout` cannot encode much more, and no server would wait
 /// that long.
-const TOLD_MAX: Duration = Duration::from_secs(1 << 35);
+const TIMEOUT_MAX: Duration = Duration::from_secs(1 << 35);
 
 impl Interceptor for CallInterceptor {
     fn call(&mut self, mut request: Request<()>) -> Result<Request<()>, Status> {
         if let Some(deadline) = self.deadline {
-            let told = deadline.saturating_add(DEADLINE_GRACE);
-            if told <= TOLD_MAX {
-                request.set_timeout(told);
+            let timeout = deadline.saturating_add(DEADLINE_GRACE);
+            if timeout <= TIMEOUT_MAX {
+                request.set_timeout(timeout);
             }
         }
         for entry in self.metadata.iter() {

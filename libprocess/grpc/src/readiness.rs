@@ -8,7 +8,7 @@ use tokio::sync::{Notify, watch};
 #[derive(Debug, Clone)]
 pub(crate) struct Readiness {
     failures: watch::Sender<Failures>,
-    asked: Arc<Notify>,
+    attempt_requested: Arc<Notify>,
 }
 
 #[derive(Debug, Clone, Default)]
@@ -21,7 +21,7 @@ struct Failures {
 
 impl Readiness {
     pub(crate) fn new() -> Self {
-        Self { failures: watch::Sender::new(Failures::default()), asked: Arc::default() }
+        Self { failures: watch::Sender::new(Failures::default()), attempt_requested: Arc::default() }
     }
 
     pub(crate) fn connected(&self) {
@@ -36,15 +36,15 @@ impl Readiness {
     }
 
     /// Waits until a fail-fast call requests a connection attempt.
-    pub(crate) async fn asked(&self) {
-        self.asked.notified().await;
+    pub(crate) async fn attempt_requested(&self) {
+        self.attempt_requested.notified().await;
     }
 
     /// Waits for the next failed connection attempt and returns its reason.
     pub(crate) async fn failure(&self) -> String {
         let mut failures = self.failures.subscribe();
         let before = failures.borrow_and_update().count;
-        self.asked.notify_one();
+        self.attempt_requested.notify_one();
         let next = failures.wait_for(|failures| failures.count > before && failures.last.is_some()).await;
         let reason = next.ok().and_then(|failures| failures.last.clone());
         match reason {

@@ -33,7 +33,7 @@ pub struct Runtime {
 #[derive(Default)]
 struct Calls {
     terminated: bool,
-    under_way: usize,
+    in_flight: usize,
     waiting: Vec<Promise<()>>,
 }
 
@@ -125,8 +125,8 @@ impl Runtime {
     ) -> Future<CallResult<bool>> {
         let request = HealthCheckRequest { service: service.to_owned() };
         let asked = self.call(channel, "/grpc.health.v1.Health/Check", request, options);
-        asked.then(|answer| {
-            answer.map(|answer: HealthCheckResponse| answer.status() == ServingStatus::Serving)
+        asked.then(|response| {
+            response.map(|response: HealthCheckResponse| response.status() == ServingStatus::Serving)
         })
     }
 
@@ -162,14 +162,14 @@ impl Runtime {
         &self,
         channel: &Channel,
         options: CallOptions,
-        tell_deadline: bool,
+        send_deadline: bool,
         f: impl FnOnce(Transport) -> F + Send + 'static,
     ) -> Future<CallResult<T>>
     where
         T: Send + 'static,
         F: StdFuture<Output = CallResult<T>> + Send + 'static,
     {
-        let Some(under_way) = self.begin() else {
+        let Some(in_flight) = self.begin() else {
             return Future::failed("Runtime has been terminated.");
         };
         let promise = Promise::new();
@@ -180,10 +180,10 @@ impl Runtime {
         let (channel, clock) = (channel.clone(), self.node.clock().clone());
         self.node.run_io(async move {
             let CallOptions { deadline, wait_for_ready, metadata } = options;
-            let told = CallOptions { deadline: deadline.filter(|_| tell_deadline), wait_for_ready, metadata };
+            let sent = CallOptions { deadline: deadline.filter(|_| send_deadline), wait_for_ready, metadata };
             // A tonic call future is several kilobytes. Box it so that each enclosing future does not store
             // and copy it.
-            let call = Box::pin(f(channel.transport(told)));
+            let call = Box::pin(f(channel.transport(sent)));
             let late = async {
                 match deadline {
                     Some(deadline) => clock.timeout(deadline, pending::<()>()).await,
@@ -206,7 +206,7 @@ impl Runtime {
                 Some(result) if !promise.discard_requested() => promise.set(result),
                 _ => promise.discard(),
             }
-            drop(under_way);
+            drop(in_flight);
         });
         future
     }
@@ -227,34 +227,34 @@ impl Runtime {
         future
     }
 
-    fn begin(&self) -> Option<UnderWay> {
+    fn begin(&self) -> Option<InFlight> {
         let mut calls = self.calls.lock();
         if calls.terminated {
             return None;
         }
-        calls.under_way += 1;
-        Some(UnderWay(Arc::clone(&self.calls)))
+        calls.in_flight += 1;
+        Some(InFlight(Arc::clone(&self.calls)))
     }
 }
 
 /// Applies `f` and, if the runtime is now drained, wakes the waiters. They are woken outside the lock, which
 /// their callbacks may need.
 fn change(calls: &Mutex<Calls>, f: impl FnOnce(&mut Calls)) {
-    let told = {
+    let waiters = {
         let mut calls = calls.lock();
         f(&mut calls);
-        let drained = calls.terminated && calls.under_way == 0;
+        let drained = calls.terminated && calls.in_flight == 0;
         if drained { std::mem::take(&mut calls.waiting) } else { Vec::new() }
     };
-    told.into_iter().for_each(|waiting| waiting.set(()));
+    waiters.into_iter().for_each(|waiting| waiting.set(()));
 }
 
 /// A guard that counts a call as in flight until it is dropped.
-struct UnderWay(Arc<Mutex<Calls>>);
+struct InFlight(Arc<Mutex<Calls>>);
 
-impl Drop for UnderWay {
+impl Drop for InFlight {
     fn drop(&mut self) {
-        change(&self.0, |calls| calls.under_way -= 1);
+        change(&self.0, |calls| calls.in_flight -= 1);
     }
 }
 
@@ -263,7 +263,7 @@ impl fmt::Debug for Runtime {
         let calls = self.calls.lock();
         f.debug_struct("Runtime")
             .field("terminated", &calls.terminated)
-            .field("under_way", &calls.under_way)
+            .field("in_flight", &calls.in_flight)
             .finish_non_exhaustive()
     }
 }

@@ -28,16 +28,16 @@ use crate::routes::{Route, Routes};
 use crate::tls::Tls;
 
 /// The timeout for a client's TLS handshake.
-const HANDSHAKE_MAX: Duration = Duration::from_secs(10);
+const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The maximum number of concurrent TLS handshakes.
 const HANDSHAKES_MAX: usize = 256;
 
 /// The delay after a failed `accept`, for example when the open file limit is reached.
-const ACCEPT_RETRY_WAIT: Duration = Duration::from_millis(100);
+const ACCEPT_RETRY_DELAY: Duration = Duration::from_millis(100);
 
 /// How long shutdown waits for calls in flight.
-const SHUTDOWN_MAX: Duration = Duration::from_secs(5);
+const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// A server for tonic-generated services. It runs until [`shutdown`](Server::shutdown) is called or its tokio
 /// runtime shuts down.
@@ -73,10 +73,10 @@ impl Server {
     pub async fn shutdown(mut self) {
         let _ = self.stop.send(true);
         let ended = async { while self.served.changed().await.is_ok() {} };
-        if tokio::time::timeout(SHUTDOWN_MAX, ended).await.is_err() {
+        if tokio::time::timeout(SHUTDOWN_TIMEOUT, ended).await.is_err() {
             warn!(
                 "gRPC server shutdown timed out after {} seconds; abandoning calls in flight",
-                SHUTDOWN_MAX.as_secs()
+                SHUTDOWN_TIMEOUT.as_secs()
             );
         }
         if let Some(path) = &self.path {
@@ -129,9 +129,9 @@ impl ServerBuilder {
     ///
     /// Returns an error if the address is in use or not local, or if the TLS files cannot be loaded.
     pub async fn bind(self, address: SocketAddr, node: &Node) -> Result<Server, ServerError> {
-        let wrong = |error| ServerError::Bind { address: address.to_string(), error };
-        let listener = TcpListener::bind(address).await.map_err(wrong)?;
-        self.serve_tcp(listener.local_addr().map_err(wrong)?, listener, node)
+        let bind_error = |error| ServerError::Bind { address: address.to_string(), error };
+        let listener = TcpListener::bind(address).await.map_err(bind_error)?;
+        self.serve_tcp(listener.local_addr().map_err(bind_error)?, listener, node)
     }
 
     // This and `serve_unix` are not `async`: tonic's server would be compiled again in every crate that awaits them.
@@ -173,7 +173,7 @@ impl ServerBuilder {
     }
 
     fn serve_unix(self, path: PathBuf, node: &Node) -> Result<Server, ServerError> {
-        let wrong = |error| ServerError::Bind { address: path.display().to_string(), error };
+        let bind_error = |error| ServerError::Bind { address: path.display().to_string(), error };
         if self.tls.is_some() {
             return Err(ServerError::Tls("TLS is not supported on Unix sockets".to_owned()));
         }
@@ -184,7 +184,7 @@ impl ServerBuilder {
         {
             remove_socket(&path);
         }
-        let listener = UnixListener::bind(&path).map_err(wrong)?;
+        let listener = UnixListener::bind(&path).map_err(bind_error)?;
         let (stop, stopped) = watch::channel(false);
         let incoming = UnixListenerStream::new(listener).map(|stream| stream.map(AnyAuthority::new));
         let served = serve(node, self.routes, incoming, stopped);
@@ -226,7 +226,7 @@ async fn stop(mut stopped: watch::Receiver<bool>) {
 async fn pause_after_error<C>(accepted: io::Result<C>) -> io::Result<C> {
     if let Err(error) = &accepted {
         warn!(%error, "failed to accept a gRPC connection");
-        tokio::time::sleep(ACCEPT_RETRY_WAIT).await;
+        tokio::time::sleep(ACCEPT_RETRY_DELAY).await;
     }
     accepted
 }
@@ -249,7 +249,7 @@ async fn accept(
         let Ok((stream, _)) = pause_after_error(accepted).await else { continue };
         let (acceptor, connections) = (acceptor.clone(), connections.clone());
         handshakes.spawn(async move {
-            match tokio::time::timeout(HANDSHAKE_MAX, handshake(&acceptor, stream)).await {
+            match tokio::time::timeout(HANDSHAKE_TIMEOUT, handshake(&acceptor, stream)).await {
                 Ok(Ok(stream)) => {
                     let _ = connections
                         .send(Ok(TcpConnection {
@@ -358,7 +358,7 @@ mod tests {
         let (_stop, stopped) = watch::channel(false);
         serve(&node, Routes::default(), incoming, stopped);
         let (first, second) = (tried.recv().await.unwrap(), tried.recv().await.unwrap());
-        assert!(second - first >= ACCEPT_RETRY_WAIT);
+        assert!(second - first >= ACCEPT_RETRY_DELAY);
         node.shutdown().await;
     }
 }

@@ -18,40 +18,41 @@ pub(crate) enum Target {
 impl Target {
     /// Parses `host:port`, `http://host:port`, `https://host[:port]`, `unix:path` or `unix:///path`.
     pub(crate) fn parse(text: &str) -> Result<Self, ChannelError> {
-        let wrong =
+        let invalid =
             |reason: &str| ChannelError::Target { target: text.to_owned(), reason: reason.to_owned() };
         if let Some(path) = text.strip_prefix("unix:") {
             // `unix://` is followed by an absolute path, so the third slash is part of the path.
             let path = match path.strip_prefix("//") {
                 Some(path) if path.starts_with('/') => path,
-                Some(_) => return Err(wrong("the path after 'unix://' must be absolute")),
+                Some(_) => return Err(invalid("the path after 'unix://' must be absolute")),
                 None => path,
             };
             return match path {
-                "" => Err(wrong("the socket path is missing")),
+                "" => Err(invalid("the socket path is missing")),
                 path => Ok(Self::Unix(PathBuf::from(path))),
             };
         }
         let full = if text.contains("://") { text.to_owned() } else { format!("http://{text}") };
-        let uri: Uri = full.parse().map_err(|error| wrong(&format!("{error}")))?;
+        let uri: Uri = full.parse().map_err(|error| invalid(&format!("{error}")))?;
         let tls = match uri.scheme_str() {
             Some("http") => false,
             Some("https") => true,
-            other => return Err(wrong(&format!("unsupported scheme '{}'", other.unwrap_or_default()))),
+            other => return Err(invalid(&format!("unsupported scheme '{}'", other.unwrap_or_default()))),
         };
         if uri.path_and_query().is_some_and(|path| path.as_str() != "/") {
-            return Err(wrong("the address must not have a path"));
+            return Err(invalid("the address must not have a path"));
         }
         let after_host =
             uri.authority().and_then(|it| it.as_str().rsplit_once(']').or(it.as_str().split_once(':')));
         if uri.port_u16().is_none() && after_host.is_some_and(|(_, port)| !port.is_empty()) {
-            return Err(wrong("the port must be a number up to 65535"));
+            return Err(invalid("the port must be a number up to 65535"));
         }
-        let host = uri.host().filter(|host| !host.is_empty()).ok_or_else(|| wrong("the host is missing"))?;
+        let host =
+            uri.host().filter(|host| !host.is_empty()).ok_or_else(|| invalid("the host is missing"))?;
         let port = match (uri.port_u16(), tls) {
             (Some(port), _) => port,
             (None, true) => 443,
-            (None, false) => return Err(wrong("the port is missing")),
+            (None, false) => return Err(invalid("the port is missing")),
         };
         let host = host.trim_start_matches('[').trim_end_matches(']').to_owned();
         Ok(Self::Tcp { host, port, tls })

@@ -109,7 +109,7 @@ async fn terminated_runtime_drains_and_rejects_new_calls() {
     assert_eq!(failure.to_string(), "Runtime has been terminated.");
     let drained = runtime.wait();
     assert!(drained.is_pending() && hanging.is_pending());
-    world.process.tell(|answers, _cx| answers.release());
+    world.process.tell(|responder, _cx| responder.release());
     assert_eq!(hanging.await.unwrap().unwrap().status, 1);
     drained.await.unwrap();
     runtime.wait().await.unwrap();
@@ -125,7 +125,7 @@ async fn stream_is_read_incrementally_and_canceled_on_drop() {
     let path = "/grpc.health.v1.Health/Watch";
     let opened = runtime.call_streaming(&channel, path, request("all"), CallOptions::default());
     let stream: Streaming<HealthCheckResponse> = opened.await.unwrap().unwrap();
-    let first: Vec<_> = stream.take(4).map(|answer| answer.unwrap().status).collect().await;
+    let first: Vec<_> = stream.take(4).map(|response| response.unwrap().status).collect().await;
     assert_eq!(first, [0, 1, 2, 0]);
     assert_eq!(world.next().await, Seen::Cancelled("all".to_owned()));
     server.shutdown().await;
@@ -146,10 +146,10 @@ async fn generated_clients_metadata_and_interceptors_work_together() {
     let runtime = Runtime::new(&world.node);
     let mut metadata = libprocess_grpc::MetadataMap::new();
     metadata.insert("who", "me".parse().unwrap());
-    let answer = runtime.run(&channel, CallOptions::default().metadata(metadata), |transport| async move {
+    let response = runtime.run(&channel, CallOptions::default().metadata(metadata), |transport| async move {
         Ok(HealthClient::new(transport).check(request("ok")).await?.into_inner().status)
     });
-    assert_eq!(answer.await.unwrap().unwrap(), 1);
+    assert_eq!(response.await.unwrap().unwrap(), 1);
     let token = Some("me".to_owned());
     assert_eq!(world.next().await, Seen::Called { name: "ok".to_owned(), token, deadline: true });
     let refused =
@@ -163,10 +163,10 @@ async fn generated_clients_metadata_and_interceptors_work_together() {
 async fn wait_callback_can_use_the_runtime_without_deadlock() {
     let world = World::new().await;
     let runtime = Runtime::new(&world.node);
-    let (same, (told, hears)) = (runtime.clone(), std::sync::mpsc::channel());
-    runtime.wait().on_any(move |_| told.send(format!("{same:?}")).unwrap());
+    let (same, (sender, receiver)) = (runtime.clone(), std::sync::mpsc::channel());
+    runtime.wait().on_any(move |_| sender.send(format!("{same:?}")).unwrap());
     runtime.terminate();
-    assert!(hears.recv().unwrap().contains("terminated: true"));
+    assert!(receiver.recv().unwrap().contains("terminated: true"));
 }
 
 #[tokio::test]
@@ -176,7 +176,7 @@ async fn very_long_deadline_is_accepted() {
     let (runtime, channel) = (Runtime::new(&world.node), Channel::unix(world.socket()));
     for deadline in [Duration::from_secs(1 << 40), Duration::MAX] {
         let options = CallOptions::default().deadline(deadline);
-        let answer = runtime.call::<_, HealthCheckResponse>(&channel, CHECK, request("ok"), options);
-        assert_eq!(answer.await.unwrap().unwrap().status, 1);
+        let response = runtime.call::<_, HealthCheckResponse>(&channel, CHECK, request("ok"), options);
+        assert_eq!(response.await.unwrap().unwrap().status, 1);
     }
 }

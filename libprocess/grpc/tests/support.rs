@@ -13,7 +13,7 @@ use tonic_health::pb::health_server::{Health, HealthServer};
 use tonic_health::pb::{HealthCheckRequest, HealthCheckResponse};
 
 /// An actor that chooses its response by the requested service name.
-pub(crate) struct Answers {
+pub(crate) struct Responder {
     /// Reports incoming calls to the test.
     seen: mpsc::UnboundedSender<Seen>,
     /// Calls that stay pending until they are released or canceled.
@@ -27,10 +27,10 @@ pub(crate) enum Seen {
     Cancelled(String),
 }
 
-impl Process for Answers {}
+impl Process for Responder {}
 
-impl Answers {
-    fn answer(&mut self, name: &str) -> Future<Result<i32, Status>> {
+impl Responder {
+    fn respond(&mut self, name: &str) -> Future<Result<i32, Status>> {
         match name {
             "hang" => {
                 let promise = Promise::new();
@@ -51,7 +51,7 @@ impl Answers {
 }
 
 pub(crate) struct Service {
-    process: Pid<Answers>,
+    process: Pid<Responder>,
     seen: mpsc::UnboundedSender<Seen>,
 }
 
@@ -59,12 +59,12 @@ pub(crate) struct Service {
 struct Watch {
     name: String,
     seen: mpsc::UnboundedSender<Seen>,
-    answered: bool,
+    responded: bool,
 }
 
 impl Drop for Watch {
     fn drop(&mut self) {
-        if !self.answered {
+        if !self.responded {
             let _ = self.seen.send(Seen::Cancelled(self.name.clone()));
         }
     }
@@ -80,14 +80,14 @@ impl Health for Service {
         let token = header("token").map(str::to_owned);
         let deadline = header("grpc-timeout").is_some();
         let name = request.get_ref().service.clone();
-        let mut watch = Watch { name: name.clone(), seen: self.seen.clone(), answered: false };
+        let mut watch = Watch { name: name.clone(), seen: self.seen.clone(), responded: false };
         let called = Seen::Called { name: name.clone(), token, deadline };
-        let answer = ask_future(&self.process, move |answers, _cx| {
-            let _ = answers.seen.send(called);
-            answers.answer(&name)
+        let respond = ask_future(&self.process, move |responder, _cx| {
+            let _ = responder.seen.send(called);
+            responder.respond(&name)
         });
-        let status = answer.await;
-        watch.answered = true;
+        let status = respond.await;
+        watch.responded = true;
         Ok(Response::new(HealthCheckResponse { status: status? }))
     }
 
@@ -115,7 +115,7 @@ impl Health for Service {
 /// A node running the test service.
 pub(crate) struct World {
     pub(crate) node: Node,
-    pub(crate) process: Pid<Answers>,
+    pub(crate) process: Pid<Responder>,
     pub(crate) seen: mpsc::UnboundedReceiver<Seen>,
     sender: mpsc::UnboundedSender<Seen>,
     pub(crate) dir: Arc<tempfile::TempDir>,
@@ -128,7 +128,7 @@ impl World {
 
     pub(crate) fn on(node: Node) -> Self {
         let (sender, seen) = mpsc::unbounded_channel();
-        let process = node.spawn(Answers { seen: sender.clone(), hanging: Vec::new() });
+        let process = node.spawn(Responder { seen: sender.clone(), hanging: Vec::new() });
         Self { node, process, seen, sender, dir: Arc::new(tempfile::tempdir().unwrap()) }
     }
 

@@ -143,8 +143,8 @@ async fn named_authority_is_trusted_in_place_of_those_of_the_system() {
         let mut test = std::process::Command::new(std::env::current_exe().unwrap());
         test.arg("named_authority_is_trusted_in_place").env("AUTHORITIES_OF_TEST", dir.path());
         let output = test.env("SSL_CERT_FILE", dir.path().join("system/ca.pem")).output().unwrap();
-        let said = String::from_utf8_lossy(&output.stdout);
-        return assert!(said.contains("ok. 1 passed"), "{said}");
+        let stdout = String::from_utf8_lossy(&output.stdout);
+        return assert!(stdout.contains("ok. 1 passed"), "{stdout}");
     };
     let (ours, system) = (Authority::new(&dir, "ours"), Authority::new(&dir, "system"));
     let world = World::new().await;

@@ -25,7 +25,7 @@ pub use files::DiskLoss;
 #[derive(Clone)]
 pub struct SimulatedDisk {
     drive: Arc<Drive>,
-    life: u32,
+    incarnation: u32,
 }
 
 /// The storage of a machine, which persists across crashes of its node.
@@ -38,11 +38,11 @@ pub(crate) struct Drive {
 #[derive(Default)]
 struct State {
     files: Files,
-    life: u32,
+    incarnation: u32,
     failing: bool,
     loss: DiskLoss,
     /// The number of further changes that succeed before the node crashes.
-    fuse: Option<u64>,
+    changes_until_crash: Option<u64>,
     /// Whether that crash was triggered and the node has not been torn down yet.
     died: bool,
 }
@@ -54,16 +54,16 @@ impl Drive {
 
     /// Returns a handle for the node's current incarnation.
     pub(crate) fn handle(self: &Arc<Self>) -> SimulatedDisk {
-        SimulatedDisk { drive: Arc::clone(self), life: self.state.lock().life }
+        SimulatedDisk { drive: Arc::clone(self), incarnation: self.state.lock().incarnation }
     }
 
     /// Discards unsynced data.
     pub(crate) fn crash(&self) {
         let state = &mut *self.state.lock();
-        state.life += 1;
-        (state.fuse, state.died) = (None, false);
+        state.incarnation += 1;
+        (state.changes_until_crash, state.died) = (None, false);
         let world = &mut *self.world.lock();
-        state.files.crash(state.loss, |most| world.draw_index(most + 1));
+        state.files.crash(state.loss, |most| world.random_index(most + 1));
     }
 
     /// Sets whether all operations fail.
@@ -76,8 +76,8 @@ impl Drive {
     }
 
     /// Makes the node crash at the first change after `changes` more have succeeded.
-    pub(crate) fn set_fuse(&self, changes: u64) {
-        self.state.lock().fuse = Some(changes);
+    pub(crate) fn crash_after_changes(&self, changes: u64) {
+        self.state.lock().changes_until_crash = Some(changes);
     }
 
     /// Returns whether the scheduled crash was triggered.
@@ -96,7 +96,7 @@ impl SimulatedDisk {
     /// Runs `act` on the files, unless the node has crashed or the disk is failing.
     fn with<T>(&self, act: impl FnOnce(&mut Files) -> io::Result<T>) -> io::Result<T> {
         let state = &mut *self.drive.state.lock();
-        if state.life != self.life || state.died {
+        if state.incarnation != self.incarnation || state.died {
             return Err(io::Error::other("the node of this simulated disk has crashed"));
         }
         if state.failing {
@@ -107,26 +107,26 @@ impl SimulatedDisk {
 
     /// Applies a change, unless it triggers the scheduled crash.
     fn change<T>(&self, act: impl FnOnce(&mut Files) -> io::Result<T>) -> io::Result<T> {
-        if self.burn() {
+        if self.count_change() {
             // The handler keeps running, but no other node may observe its effects.
             self.drive.world.lock().silence(self.drive.node);
         }
         self.with(act)
     }
 
-    fn burn(&self) -> bool {
+    fn count_change(&self) -> bool {
         let state = &mut *self.drive.state.lock();
-        if state.life != self.life || state.died {
+        if state.incarnation != self.incarnation || state.died {
             return false;
         }
-        match state.fuse {
+        match state.changes_until_crash {
             None => false,
             Some(0) => {
                 state.died = true;
                 true
             }
             Some(changes) => {
-                state.fuse = Some(changes - 1);
+                state.changes_until_crash = Some(changes - 1);
                 false
             }
         }
@@ -147,8 +147,8 @@ impl Disk for SimulatedDisk {
     fn write(&self, name: &str, contents: &[u8]) -> io::Result<()> {
         check_name(name)?;
         self.change(|files| {
-            files.check_room(contents.len())?;
-            files.find_or_make(name).replace(contents);
+            files.check_capacity(contents.len())?;
+            files.find_or_create(name).replace(contents);
             Ok(())
         })
     }
@@ -156,8 +156,8 @@ impl Disk for SimulatedDisk {
     fn append(&self, name: &str, contents: &[u8]) -> io::Result<()> {
         check_name(name)?;
         self.change(|files| {
-            files.check_room(contents.len())?;
-            files.find_or_make(name).bytes.extend_from_slice(contents);
+            files.check_capacity(contents.len())?;
+            files.find_or_create(name).bytes.extend_from_slice(contents);
             Ok(())
         })
     }
@@ -168,7 +168,7 @@ impl Disk for SimulatedDisk {
         self.change(|files| {
             let length = files.find(name)?.bytes.len();
             if !contents.is_empty() {
-                files.check_room(offset.saturating_add(contents.len()).saturating_sub(length))?;
+                files.check_capacity(offset.saturating_add(contents.len()).saturating_sub(length))?;
                 files.find(name)?.write_at(offset, contents);
             }
             Ok(())

@@ -64,7 +64,7 @@
 //!         boot.node.spawn_as("client", Client { counter: counter.clone(), highest: 0 }).unwrap();
 //!     });
 //!     for _ in 0..5 {
-//!         let wait = sim.draw_duration(Duration::ZERO..Duration::from_secs(10));
+//!         let wait = sim.random_duration(Duration::ZERO..Duration::from_secs(10));
 //!         sim.run_for(wait);
 //!         if sim.chance(0.5) {
 //!             sim.restart(server);
@@ -82,7 +82,7 @@
 //! * **Scheduling.** The next task is chosen at random from all runnable actors and background futures on all
 //!   nodes.
 //! * **Time.** Virtual time stands still while anything is runnable, then jumps to the next event. Each node
-//!   has its own clock, which can [have an offset or drift](Skew) and can [jump forward](Simulation::leap).
+//!   has its own clock, which can [have an offset or drift](Skew) and can [jump forward](Simulation::jump_clock).
 //!   Only that node and the test should read it: an actor on another node may see a stale value.
 //! * **Network.** Messages and links between nodes use ordered connections, as with sockets. Connections have
 //!   [latency and packet loss](Conditions), can be [partitioned](Simulation::cut) in one or both directions,
@@ -108,7 +108,7 @@ mod disk;
 mod machine;
 mod network;
 mod panics;
-mod ready;
+mod run_queue;
 mod simulation;
 mod skew;
 mod sweep;

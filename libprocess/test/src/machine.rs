@@ -10,12 +10,12 @@ use libprocess::{Node, Time};
 use parking_lot::Mutex;
 
 use crate::disk::{Drive, SimulatedDisk};
-use crate::network::{Life, Nic};
-use crate::ready::{Ready, Turns};
+use crate::network::{Incarnation, Nic};
+use crate::run_queue::{NodeScheduler, RunQueue};
 use crate::skew::{Skew, SkewedClock};
 use crate::world::World;
 
-/// The port of every simulated node, conventional for C++ libprocess programs.
+/// The port of every simulated node, which is the default port of a Mesos master.
 const PORT: u16 = 5050;
 
 /// The identifier of a node in a [`Simulation`](crate::Simulation). It stays valid while the node is down.
@@ -72,8 +72,8 @@ pub(crate) struct Running {
     pub(crate) awake: bool,
     /// The true time of its next timer.
     pub(crate) alarm: Option<Time>,
-    life: Life,
-    turns: Arc<Turns>,
+    incarnation: Incarnation,
+    scheduler: Arc<NodeScheduler>,
     /// Runs no tasks, but shutting it down terminates the node as if its program were killed.
     tokio: tokio::runtime::Runtime,
     tasks: usize,
@@ -83,19 +83,19 @@ impl Running {
     pub(crate) fn start(
         machine: &Machine,
         now: Time,
-        ready: &Arc<Ready>,
+        ready: &Arc<RunQueue>,
         world: &Arc<Mutex<World>>,
     ) -> std::io::Result<Self> {
         let tokio = tokio::runtime::Builder::new_current_thread().build()?;
-        let life = Life { node: machine.id, number: machine.starts };
-        let turns = Arc::new(Turns::new(machine.id, Arc::clone(ready), Arc::clone(world)));
+        let incarnation = Incarnation { node: machine.id, number: machine.starts };
+        let scheduler = Arc::new(NodeScheduler::new(machine.id, Arc::clone(ready), Arc::clone(world)));
         let clock = SkewedClock::new(now, machine.skew);
         let builder = Node::builder()
             .bind(machine.id.address())
             .hostname(&machine.name)
             .clock(clock.clock.clone())
-            .scheduler(Arc::clone(&turns) as _)
-            .network(Arc::new(Nic::new(life, Arc::clone(world))));
+            .scheduler(Arc::clone(&scheduler) as _)
+            .network(Arc::new(Nic::new(incarnation, Arc::clone(world))));
         let node = {
             let _entered = tokio.enter();
             match pin!(builder.start()).poll(&mut Context::from_waker(Waker::noop())) {
@@ -106,7 +106,7 @@ impl Running {
             }
         };
         let tasks = tokio.metrics().num_alive_tasks();
-        Ok(Self { node, clock, awake: true, alarm: None, life, turns, tokio, tasks })
+        Ok(Self { node, clock, awake: true, alarm: None, incarnation, scheduler, tokio, tasks })
     }
 
     /// Returns whether a task was spawned on tokio, where it would never run.
@@ -121,11 +121,11 @@ impl Running {
     }
 
     /// Terminates the node immediately, without a graceful shutdown.
-    pub(crate) fn kill(self, ready: &Ready, world: &Mutex<World>) {
-        self.turns.end();
-        world.lock().detach(self.life, false);
+    pub(crate) fn kill(self, ready: &RunQueue, world: &Mutex<World>) {
+        self.scheduler.end();
+        world.lock().detach(self.incarnation, false);
         drop(self.node);
         self.tokio.shutdown_background();
-        ready.bury();
+        ready.drop_dead_tasks();
     }
 }

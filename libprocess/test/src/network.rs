@@ -9,7 +9,7 @@
 //! When a connection breaks, a prefix of the messages in flight may still arrive, even after messages sent on
 //! the next connection.
 
-mod carry;
+mod connection;
 mod cuts;
 mod nic;
 
@@ -53,7 +53,7 @@ impl Default for Conditions {
 
 /// One incarnation of a node, from a start to a crash.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Life {
+pub(crate) struct Incarnation {
     pub(crate) node: NodeId,
     pub(crate) number: u32,
 }
@@ -65,7 +65,7 @@ pub(crate) enum Event {
     /// The next message arrives.
     Arrival(u64),
     /// The connection times out, if the cut is still in place.
-    Impatience { connection: u64, cut: u64 },
+    Timeout { connection: u64, cut: u64 },
     /// The sender learns that the receiver has terminated.
     Reset(u64),
     /// The connection breaks.
@@ -118,7 +118,7 @@ struct Host {
 }
 
 struct Connection {
-    from: Life,
+    from: Incarnation,
     to_address: SocketAddr,
     to: Option<NodeId>,
     stage: Stage,
@@ -131,7 +131,7 @@ struct Connection {
     /// Whether delivery is waiting for a cut to heal.
     stalled: bool,
     /// Whether a cut has blocked the reset from the terminated receiver.
-    reset_held_up: bool,
+    reset_blocked: bool,
 }
 
 /// The state of a connection.
@@ -166,54 +166,62 @@ impl World {
     }
 
     /// Connects a node that has started to the network.
-    fn attach(&mut self, life: Life, port: Port) {
-        if let Some(host) = self.network.hosts.get_mut(life.node.index()) {
-            host.up = Some((life.number, port));
+    fn attach(&mut self, incarnation: Incarnation, port: Port) {
+        if let Some(host) = self.network.hosts.get_mut(incarnation.node.index()) {
+            host.up = Some((incarnation.number, port));
         }
     }
 
-    fn is_up(&self, life: Life) -> bool {
-        self.port(life).is_some()
+    fn is_up(&self, incarnation: Incarnation) -> bool {
+        self.port(incarnation).is_some()
     }
 
-    fn port(&self, life: Life) -> Option<&Port> {
-        let (number, port) = self.network.hosts.get(life.node.index())?.up.as_ref()?;
-        (*number == life.number).then_some(port)
+    fn port(&self, incarnation: Incarnation) -> Option<&Port> {
+        let (number, port) = self.network.hosts.get(incarnation.node.index())?.up.as_ref()?;
+        (*number == incarnation.number).then_some(port)
     }
 
     /// Disconnects a node that is about to crash, so that nothing more it sends is delivered.
     pub(crate) fn silence(&mut self, node: NodeId) {
         let up = self.network.hosts.get(node.index()).and_then(|host| host.up.as_ref());
         if let Some(number) = up.map(|(number, _)| *number) {
-            self.detach(Life { node, number }, false);
+            self.detach(Incarnation { node, number }, false);
         }
     }
 
     /// Disconnects a node. After a graceful shutdown, its messages in flight are still delivered.
-    pub(crate) fn detach(&mut self, life: Life, says_goodbye: bool) {
-        if !self.is_up(life) {
+    pub(crate) fn detach(&mut self, incarnation: Incarnation, graceful: bool) {
+        if !self.is_up(incarnation) {
             return;
         }
-        if let Some(host) = self.network.hosts.get_mut(life.node.index()) {
+        if let Some(host) = self.network.hosts.get_mut(incarnation.node.index()) {
             host.up = None;
         }
         let numbers: Vec<u64> = self.network.connections.keys().copied().collect();
         for number in numbers {
             let Some(connection) = self.network.connections.get(&number) else { continue };
             let (from, to, stage) = (connection.from, connection.to, connection.stage);
-            let receives = to == Some(life.node);
+            let receives = to == Some(incarnation.node);
             match stage {
-                _ if from == life && says_goodbye => self.abandon(number),
-                _ if from == life => drop(self.break_off(number, "gone")),
-                Stage::Open(number_there) if receives && number_there == life.number => self.kill(number),
-                Stage::Tail(number_there) if receives && number_there == life.number => self.lose(number),
+                _ if from == incarnation && graceful => self.abandon(number),
+                _ if from == incarnation => drop(self.break_connection(number, "gone")),
+                Stage::Open(receiver_incarnation)
+                    if receives && receiver_incarnation == incarnation.number =>
+                {
+                    self.kill(number)
+                }
+                Stage::Tail(receiver_incarnation)
+                    if receives && receiver_incarnation == incarnation.number =>
+                {
+                    self.lose(number)
+                }
                 _ => {}
             }
         }
     }
 
     /// Records a connection event in the trace.
-    fn note_on(&mut self, number: u64, what: fmt::Arguments<'_>) {
+    fn trace_connection(&mut self, number: u64, what: fmt::Arguments<'_>) {
         let since_start = self.since_start();
         let Some(trace) = &mut self.trace else { return };
         let Some(connection) = self.network.connections.get(&number) else { return };
@@ -245,6 +253,6 @@ impl World {
 
     fn latency(&mut self, from: NodeId, to: NodeId) -> Duration {
         let range = self.conditions(from, to).latency.clone();
-        self.draw_duration(&range)
+        self.random_duration(&range)
     }
 }

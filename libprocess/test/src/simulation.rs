@@ -19,7 +19,7 @@ use parking_lot::Mutex;
 use crate::disk::Drive;
 use crate::machine::{Boot, Machine, NodeId, Running};
 use crate::network::Arrival;
-use crate::ready::Ready;
+use crate::run_queue::RunQueue;
 use crate::world::World;
 use crate::{Skew, Trace, panics};
 
@@ -36,7 +36,7 @@ const RUNS_PER_INSTANT_MAX: u64 = 250_000;
 pub struct Simulation {
     seed: u64,
     world: Arc<Mutex<World>>,
-    ready: Arc<Ready>,
+    ready: Arc<RunQueue>,
     machines: Vec<Machine>,
     /// The time of each node's next timer.
     alarms: BTreeSet<(Time, NodeId)>,
@@ -113,7 +113,7 @@ impl Simulation {
             let world = &mut *self.world.lock();
             let name = world.host_name(id).to_owned();
             world.note(format_args!("{name} starts"));
-            (world.now, world.draw(0..u64::MAX))
+            (world.now, world.random_range(0..u64::MAX))
         };
         let machine = &mut self.machines[id.index()];
         let running = Running::start(machine, now, &self.ready, &self.world)
@@ -164,18 +164,30 @@ impl Simulation {
     }
 
     /// Returns a random number in `range`, or its start if it is empty.
+    pub fn random_range(&mut self, range: Range<u64>) -> u64 {
+        self.world.lock().random_range(range)
+    }
+
+    #[deprecated(note = "use `random_range`")]
+    #[doc(hidden)]
     pub fn draw(&mut self, range: Range<u64>) -> u64 {
-        self.world.lock().draw(range)
+        self.random_range(range)
     }
 
     /// Returns a random duration in `range`.
+    pub fn random_duration(&mut self, range: Range<Duration>) -> Duration {
+        self.world.lock().random_duration(&range)
+    }
+
+    #[deprecated(note = "use `random_duration`")]
+    #[doc(hidden)]
     pub fn draw_duration(&mut self, range: Range<Duration>) -> Duration {
-        self.world.lock().draw_duration(&range)
+        self.random_duration(range)
     }
 
     /// Returns a random element, or `None` if `choices` is empty.
     pub fn pick<T: Clone>(&mut self, choices: &[T]) -> Option<T> {
-        let index = self.world.lock().draw_index(choices.len());
+        let index = self.world.lock().random_index(choices.len());
         choices.get(index).cloned()
     }
 
@@ -210,7 +222,7 @@ impl Simulation {
             if condition() {
                 return true;
             }
-            if !self.step_in_sight(end) {
+            if !self.step_and_sync_clocks(end) {
                 return condition();
             }
         }
@@ -230,17 +242,17 @@ impl Simulation {
                     return Some(output);
                 }
             }
-            if !self.step_in_sight(end) && !woken.0.load(Ordering::SeqCst) {
+            if !self.step_and_sync_clocks(end) && !woken.0.load(Ordering::SeqCst) {
                 return None;
             }
         }
     }
 
     /// Takes a step and updates all clocks, so that the test can inspect the nodes.
-    fn step_in_sight(&mut self, end: Time) -> bool {
-        let goes_on = self.step(end);
+    fn step_and_sync_clocks(&mut self, end: Time) -> bool {
+        let progressed = self.step(end);
         self.wake_all();
-        goes_on
+        progressed
     }
 
     /// Runs one task or, if none is runnable, advances time to the next event. Returns `false` if there is no
@@ -264,10 +276,10 @@ impl Simulation {
         }
         let index = {
             let world = &mut *self.world.lock();
-            world.draw_index(count)
+            world.random_index(count)
         };
         let (node, runnable) = self.ready.take(index);
-        self.world.lock().note_run(node, index, count);
+        self.world.lock().trace_run(node, index, count);
         self.wake(node);
         runnable.run();
         self.runs_at_this_instant += 1;
@@ -300,7 +312,7 @@ impl Simulation {
 
     /// Returns the time of the next event.
     fn next_time(&mut self) -> Option<Time> {
-        let timers = self.rest().into_iter();
+        let timers = self.mark_idle().into_iter();
         let calls = self.calls.first_key_value().map(|((due, _), _)| *due);
         timers.chain(calls).chain(self.world.lock().next_event()).min()
     }
@@ -318,9 +330,9 @@ impl Simulation {
             let arrival = {
                 let world = &mut *self.world.lock();
                 let Some(event) = world.pop_due() else { break };
-                world.happen(event)
+                world.handle_event(event)
             };
-            self.tell(arrival);
+            self.deliver(arrival);
         }
         while let Some(entry) = self.calls.first_entry()
             && entry.key().0 <= time
@@ -332,7 +344,7 @@ impl Simulation {
     }
 
     /// Delivers a notification to a node. The world's lock must not be held.
-    fn tell(&mut self, arrival: Option<Arrival>) {
+    fn deliver(&mut self, arrival: Option<Arrival>) {
         match arrival {
             Some(Arrival::Message { node, port, message }) => {
                 self.wake(node);

@@ -51,7 +51,7 @@ impl SkewedClock {
     }
 
     /// Jumps the clock forward at true time `now`, and fires the timers that become due.
-    pub(crate) fn leap(&mut self, now: Time, by: Duration) {
+    pub(crate) fn jump(&mut self, now: Time, by: Duration) {
         self.began_local += by;
         self.advance_to(now);
     }

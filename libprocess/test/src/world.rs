@@ -13,7 +13,7 @@ use crate::network::{Event, Network};
 use crate::{NodeId, Trace};
 
 /// The start time of a simulation, January 1, 2020. It is after the epoch so that clocks can be behind.
-const BEGAN: Time = Time::from_nanos(1_577_836_800_000_000_000);
+const START: Time = Time::from_nanos(1_577_836_800_000_000_000);
 
 pub(crate) struct World {
     pub(crate) now: Time,
@@ -31,7 +31,7 @@ pub(crate) struct World {
 impl World {
     pub(crate) fn new(seed: u64) -> Self {
         Self {
-            now: BEGAN,
+            now: START,
             rng: Xoshiro256PlusPlus::seed_from_u64(seed),
             trace: Some(Trace::default()),
             network: Network::default(),
@@ -42,19 +42,19 @@ impl World {
     }
 
     pub(crate) fn since_start(&self) -> Duration {
-        self.now - BEGAN
+        self.now - START
     }
 
     pub(crate) fn note(&mut self, what: fmt::Arguments<'_>) {
         if let Some(trace) = &mut self.trace {
-            trace.add(self.now - BEGAN, what);
+            trace.add(self.now - START, what);
         }
     }
 
     /// Records which of the runnable tasks was chosen.
-    pub(crate) fn note_run(&mut self, node: NodeId, index: usize, count: usize) {
+    pub(crate) fn trace_run(&mut self, node: NodeId, index: usize, count: usize) {
         let Some(trace) = &mut self.trace else { return };
-        let (name, since_start) = (self.network.host_name(node), self.now - BEGAN);
+        let (name, since_start) = (self.network.host_name(node), self.now - START);
         trace.add(since_start, format_args!("{name} run {index}/{count}"));
     }
 
@@ -78,27 +78,27 @@ impl World {
     }
 
     /// Returns a random number in `range`, or its start if it is empty.
-    pub(crate) fn draw(&mut self, range: Range<u64>) -> u64 {
+    pub(crate) fn random_range(&mut self, range: Range<u64>) -> u64 {
         if range.end - range.start.min(range.end) <= 1 { range.start } else { self.rng.random_range(range) }
     }
 
-    pub(crate) fn draw_index(&mut self, count: usize) -> usize {
+    pub(crate) fn random_index(&mut self, count: usize) -> usize {
         // The result is less than `count`, so it fits in a `usize`.
-        self.draw(0..count as u64) as usize
+        self.random_range(0..count as u64) as usize
     }
 
-    pub(crate) fn draw_duration(&mut self, range: &Range<Duration>) -> Duration {
+    pub(crate) fn random_duration(&mut self, range: &Range<Duration>) -> Duration {
         let nanos = |duration: Duration| u64::try_from(duration.as_nanos()).unwrap_or(u64::MAX);
-        Duration::from_nanos(self.draw(nanos(range.start)..nanos(range.end)))
+        Duration::from_nanos(self.random_range(nanos(range.start)..nanos(range.end)))
     }
 
     pub(crate) fn set_disk_latency(&mut self, node: NodeId, latency: Range<Duration>) {
         self.disk_latencies.insert(node, latency);
     }
 
-    pub(crate) fn draw_disk_latency(&mut self, node: NodeId) -> Duration {
+    pub(crate) fn random_disk_latency(&mut self, node: NodeId) -> Duration {
         let latency = self.disk_latencies.get(&node).cloned();
-        latency.map_or(Duration::ZERO, |latency| self.draw_duration(&latency))
+        latency.map_or(Duration::ZERO, |latency| self.random_duration(&latency))
     }
 
     pub(crate) fn chance(&mut self, probability: f64) -> bool {

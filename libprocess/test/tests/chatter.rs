@@ -39,7 +39,7 @@ struct Common {
 
 struct Chatter {
     me: usize,
-    life: u32,
+    incarnation: u32,
     peers: Vec<Upid>,
     linked: [bool; NODES],
     last: [u32; NODES],
@@ -102,8 +102,8 @@ impl Chatter {
 
     fn send(&self, cx: &mut Context<Self>, peer: usize, number: u32) {
         let mut record = self.common.record.lock();
-        record.sent.entry((self.me, peer)).or_default().push((self.life, number));
-        let body = [self.life.to_be_bytes(), number.to_be_bytes()].concat();
+        record.sent.entry((self.me, peer)).or_default().push((self.incarnation, number));
+        let body = [self.incarnation.to_be_bytes(), number.to_be_bytes()].concat();
         cx.send_raw(&self.peers[peer], "Number", body);
     }
 }
@@ -111,15 +111,15 @@ impl Chatter {
 /// Runs the nodes under random faults, then lets them quiesce. `resends` enables the deliberate bug.
 pub(crate) fn chat(sim: &mut Simulation, resends: bool) -> Arc<Mutex<Record>> {
     let common = Common { resends, ..Common::default() };
-    let latency_max = sim.draw(1..200);
-    let loss = if sim.chance(0.5) { 0.0 } else { sim.draw(0..30) as f64 / 100.0 };
+    let latency_max = sim.random_range(1..200);
+    let loss = if sim.chance(0.5) { 0.0 } else { sim.random_range(0..30) as f64 / 100.0 };
     sim.set_conditions(Conditions { latency: ms(0)..ms(latency_max), loss, patience: secs(1)..secs(10) });
     let nodes: Vec<NodeId> =
         ["a", "b", "c", "d", "e"].into_iter().map(|name| sim.add(name, boot(common.clone()))).collect();
     nodes.iter().for_each(|node| sim.start(*node));
-    for _ in 0..sim.draw(5..25) {
-        disturb(sim, &nodes);
-        let wait = sim.draw_duration(Duration::ZERO..secs(1));
+    for _ in 0..sim.random_range(5..25) {
+        inject_fault(sim, &nodes);
+        let wait = sim.random_duration(Duration::ZERO..secs(1));
         sim.run_for(wait);
     }
     sim.heal();
@@ -137,7 +137,7 @@ fn boot(common: Common) -> impl FnMut(&Boot) {
         let me = peers.iter().position(|pid| pid.address() == boot.node.address()).unwrap();
         let chatter = Chatter {
             me,
-            life: boot.restarts,
+            incarnation: boot.restarts,
             peers,
             linked: [false; NODES],
             last: [0; NODES],
@@ -148,9 +148,9 @@ fn boot(common: Common) -> impl FnMut(&Boot) {
     }
 }
 
-fn disturb(sim: &mut Simulation, nodes: &[NodeId]) {
+fn inject_fault(sim: &mut Simulation, nodes: &[NodeId]) {
     let (Some(one), Some(other)) = (sim.pick(nodes), sim.pick(nodes)) else { return };
-    match sim.draw(0..9) {
+    match sim.random_range(0..9) {
         0 => sim.cut(one, other),
         1 => sim.partition(one, other),
         2 => sim.isolate(one),

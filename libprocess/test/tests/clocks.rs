@@ -101,7 +101,7 @@ fn clock_jump_fires_timers_at_once_and_stays_ahead() {
     let clock = sim.get(id).unwrap().clock().clone();
     let (start, soon, late) = (clock.now(), clock.sleep(secs(50)), clock.sleep(secs(70)));
     sim.run_for(secs(1));
-    sim.leap(id, secs(60));
+    sim.jump_clock(id, secs(60));
     assert!(soon.state().has_ended());
     assert_eq!(sim.wait(secs(100), late), Some(Ok(())));
     assert_eq!((sim.elapsed(), clock.now()), (secs(10), start + secs(70)));

@@ -7,7 +7,7 @@ use libprocess::disk::Disk;
 use libprocess::{Context, Future, Process, Upid};
 use libprocess_test::{DiskLoss, SimulatedDisk, Simulation, check};
 
-use crate::support::{listen, ms, numbers, pid, say, secs};
+use crate::support::{listen, ms, numbers, pid, secs, send_numbers};
 
 /// Appends each received number to a file, and syncs after every fifth.
 struct Log {
@@ -48,8 +48,8 @@ fn crashed_node_keeps_exactly_its_synced_data() {
             boot.node.spawn_as("log", log).unwrap();
         });
         let (test, _) = listen(sim, "test", &[]);
-        let count = u8::try_from(sim.draw(1..30)).unwrap();
-        say(sim, test, &pid(sim, node, "log"), 0..count);
+        let count = u8::try_from(sim.random_range(1..30)).unwrap();
+        send_numbers(sim, test, &pid(sim, node, "log"), 0..count);
         sim.run_for(secs(1));
         let disk = sim.disk(node).unwrap();
         assert_eq!(disk.read("log").unwrap().len(), usize::from(count));
@@ -62,14 +62,14 @@ fn crashed_node_keeps_exactly_its_synced_data() {
 }
 
 /// Acknowledges a number only after it is durable.
-struct Promises(SimulatedDisk);
+struct DurableLog(SimulatedDisk);
 
-impl Process for Promises {
+impl Process for DurableLog {
     fn initialize(&mut self, cx: &mut Context<Self>) {
-        cx.install_raw("Say", |promises, cx, from, body| {
-            promises.0.append("numbers", body).unwrap();
-            promises.0.sync("numbers").unwrap();
-            promises.0.sync_dir("").unwrap();
+        cx.install_raw("Say", |log, cx, from, body| {
+            log.0.append("numbers", body).unwrap();
+            log.0.sync("numbers").unwrap();
+            log.0.sync_dir("").unwrap();
             cx.send_raw(&Upid::new("test", from.address()), "Say", body.to_vec());
         });
     }
@@ -77,28 +77,28 @@ impl Process for Promises {
 
 #[test]
 fn crash_between_operations_acknowledges_only_durable_data() {
-    let (mut answered, mut lost) = (0, 0);
+    let (mut acknowledged, mut lost) = (0, 0);
     for seed in 0..60 {
         let sim = &mut Simulation::new(seed);
         let node = sim.node("a", |boot| {
-            boot.node.spawn_as("promises", Promises(boot.disk.clone())).unwrap();
+            boot.node.spawn_as("promises", DurableLog(boot.disk.clone())).unwrap();
         });
-        let (test, heard) = listen(sim, "test", &[]);
-        let changes = sim.draw(0..12);
+        let (test, received) = listen(sim, "test", &[]);
+        let changes = sim.random_range(0..12);
         sim.crash_at_change(node, changes);
         if seed % 2 == 0 {
             sim.set_disk_loss(node, DiskLoss::Drawn);
         }
-        say(sim, test, &pid(sim, node, "promises"), [1, 2, 3]);
+        send_numbers(sim, test, &pid(sim, node, "promises"), [1, 2, 3]);
         sim.run_for(secs(1));
         assert_eq!(sim.is_up(node), changes >= 9);
         let left = sim.disk(node).unwrap().read("numbers").unwrap_or_default();
-        let heard = numbers(&heard);
-        assert!(left.starts_with(&heard) && [1, 2, 3].starts_with(&left), "{left:?} {heard:?}");
-        answered += heard.len();
+        let received = numbers(&received);
+        assert!(left.starts_with(&received) && [1, 2, 3].starts_with(&left), "{left:?} {received:?}");
+        acknowledged += received.len();
         lost += 3 - left.len();
     }
-    assert!(answered > 0 && lost > 0);
+    assert!(acknowledged > 0 && lost > 0);
 }
 
 #[test]
@@ -114,33 +114,33 @@ fn restart_keeps_the_address_and_increments_the_restart_count() {
     sim.restart(node);
     assert_eq!(sim.get(node).unwrap().address(), address);
     assert_eq!(starts.load(Ordering::Relaxed), 2);
-    assert!(old.spawn_as("late", Quiet).is_err(), "the old node has terminated");
-    sim.restart_with(node, |boot| drop(boot.node.spawn_as("other", Quiet).unwrap()));
-    assert!(sim.get(node).unwrap().spawn_as("other", Quiet).is_err());
+    assert!(old.spawn_as("late", Idle).is_err(), "the old node has terminated");
+    sim.restart_with(node, |boot| drop(boot.node.spawn_as("other", Idle).unwrap()));
+    assert!(sim.get(node).unwrap().spawn_as("other", Idle).is_err());
 }
 
-struct Quiet;
+struct Idle;
 
-impl Process for Quiet {}
+impl Process for Idle {}
 
 #[test]
 fn crash_causes_one_exit_and_messages_arrive_after_restart() {
     check(0..50, |sim| {
-        let (b, heard_by_b) = listen(sim, "b", &[]);
+        let (b, received_by_b) = listen(sim, "b", &[]);
         let to_b = pid(sim, b, "b");
-        let (a, heard_by_a) = listen(sim, "a", std::slice::from_ref(&to_b));
+        let (a, received_by_a) = listen(sim, "a", std::slice::from_ref(&to_b));
         sim.run_for(secs(1));
-        say(sim, a, &to_b, [1, 2]);
-        let wait = sim.draw_duration(std::time::Duration::ZERO..secs(1));
+        send_numbers(sim, a, &to_b, [1, 2]);
+        let wait = sim.random_duration(std::time::Duration::ZERO..secs(1));
         sim.run_for(wait);
-        let before = numbers(&heard_by_b);
+        let before = numbers(&received_by_b);
         assert!([1, 2].starts_with(&before));
         sim.restart(b);
         sim.run_for(secs(1));
-        assert_eq!(numbers(&heard_by_a), [255]);
-        say(sim, a, &to_b, [3]);
+        assert_eq!(numbers(&received_by_a), [255]);
+        send_numbers(sim, a, &to_b, [3]);
         sim.run_for(secs(1));
-        assert_eq!(numbers(&heard_by_b), [before, vec![3]].concat());
+        assert_eq!(numbers(&received_by_b), [before, vec![3]].concat());
     });
 }
 
@@ -149,7 +149,7 @@ fn futures_of_a_crashed_node_are_abandoned() {
     let sim = &mut Simulation::new(1);
     let id = sim.node("a", |_| {});
     let node = sim.get(id).unwrap().clone();
-    let pid = node.spawn(Quiet);
+    let pid = node.spawn(Idle);
     let never = pid.ask_future(|_, _| libprocess::Promise::<()>::new().future());
     let background = node.run(std::future::pending::<()>());
     let wait = pid.wait();
@@ -179,9 +179,9 @@ fn panic_in_an_actor_fails_the_simulation() {
 }
 
 /// Panics in a callback, where libprocess catches the panic and continues.
-struct CallsBack;
+struct PanickingCallback;
 
-impl Process for CallsBack {
+impl Process for PanickingCallback {
     fn initialize(&mut self, _cx: &mut Context<Self>) {
         Future::ready(()).on_any(|_| panic!("on purpose"));
     }
@@ -191,7 +191,7 @@ impl Process for CallsBack {
 #[should_panic(expected = "a callback panicked: on purpose")]
 fn panic_in_a_callback_fails_the_simulation() {
     let mut sim = Simulation::new(1);
-    sim.node("a", |boot| drop(boot.node.spawn_as("calls-back", CallsBack).unwrap()));
+    sim.node("a", |boot| drop(boot.node.spawn_as("calls-back", PanickingCallback).unwrap()));
     sim.run_for(secs(1));
 }
 
@@ -201,12 +201,12 @@ fn tolerated_panic_terminates_only_its_actor() {
     sim.tolerate_panics();
     let node = sim.node("a", |boot| drop(boot.node.spawn_as("asserts", Asserts(None)).unwrap()));
     sim.run_for(secs(1));
-    assert!(sim.get(node).unwrap().spawn_as("asserts", Quiet).is_ok());
+    assert!(sim.get(node).unwrap().spawn_as("asserts", Idle).is_ok());
 }
 
-struct Strays;
+struct TokioSpawner;
 
-impl Process for Strays {
+impl Process for TokioSpawner {
     fn initialize(&mut self, _cx: &mut Context<Self>) {
         tokio::spawn(async {});
     }
@@ -216,7 +216,7 @@ impl Process for Strays {
 #[should_panic(expected = "node 'a' was spawned with tokio::spawn")]
 fn task_spawned_on_tokio_is_detected() {
     let mut sim = Simulation::new(1);
-    sim.node("a", |boot| drop(boot.node.spawn(Strays)));
+    sim.node("a", |boot| drop(boot.node.spawn(TokioSpawner)));
     sim.run_for(secs(1));
 }
 

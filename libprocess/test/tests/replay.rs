@@ -88,6 +88,6 @@ fn untraced_sweep_run_matches_its_traced_replay() {
         let replay = &mut Simulation::new(sim.seed());
         chat(sim, false);
         chat(replay, false);
-        assert_eq!(sim.draw(0..u64::MAX), replay.draw(0..u64::MAX));
+        assert_eq!(sim.random_range(0..u64::MAX), replay.random_range(0..u64::MAX));
     });
 }

@@ -162,7 +162,7 @@ impl Collector {
                 Some((name, value)) => (name, Some(value.to_owned())),
                 None => (rest, None),
             };
-            let name = normal(written);
+            let name = normalize(written);
             let (spec, negated) = match (names.get(&name), name.strip_prefix("no_")) {
                 (Some(spec), _) => (spec, false),
                 (None, Some(positive)) if names.get(positive).is_some_and(|spec| spec.boolean) => {
@@ -229,7 +229,7 @@ impl Collector {
     }
 }
 
-fn normal(name: &str) -> String {
+fn normalize(name: &str) -> String {
     name.to_ascii_lowercase().replace('-', "_")
 }
 

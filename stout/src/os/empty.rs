@@ -30,7 +30,7 @@ pub(crate) fn empty_dir(path: &Path) -> io::Result<()> {
 
 /// Removes the entries of a directory that is `depth` levels below `top`. Returns whether it had any.
 fn clear(directory: &OwnedFd, depth: usize, top: &OwnedFd, names: &mut u64) -> nix::Result<bool> {
-    each(directory, |name, is_directory| {
+    for_each_entry(directory, |name, is_directory| {
         if !is_directory {
             return remove(directory, name, UnlinkatFlags::NoRemoveDir);
         }
@@ -41,7 +41,7 @@ fn clear(directory: &OwnedFd, depth: usize, top: &OwnedFd, names: &mut u64) -> n
             Err(error) => return Err(error),
         }
         if depth == DEPTH_MAX {
-            return bring_up(directory, name, top, names);
+            return move_to_top(directory, name, top, names);
         }
         clear(&openat(directory, name, DIRECTORY, Mode::empty())?, depth + 1, top, names)?;
         remove(directory, name, UnlinkatFlags::RemoveDir)
@@ -49,7 +49,10 @@ fn clear(directory: &OwnedFd, depth: usize, top: &OwnedFd, names: &mut u64) -> n
 }
 
 /// Calls `run` with each entry's name and whether it is a directory. Returns whether there were any entries.
-fn each(directory: &OwnedFd, mut run: impl FnMut(&CStr, bool) -> nix::Result<()>) -> nix::Result<bool> {
+fn for_each_entry(
+    directory: &OwnedFd,
+    mut run: impl FnMut(&CStr, bool) -> nix::Result<()>,
+) -> nix::Result<bool> {
     let mut found = false;
     for entry in Dir::openat(directory, ".", DIRECTORY, Mode::empty())?.iter() {
         let entry = entry?;
@@ -80,7 +83,7 @@ fn remove(directory: &OwnedFd, name: &CStr, flag: UnlinkatFlags) -> nix::Result<
 }
 
 /// Moves a directory into `top` under an unused name.
-fn bring_up(from: &OwnedFd, name: &CStr, top: &OwnedFd, names: &mut u64) -> nix::Result<()> {
+fn move_to_top(from: &OwnedFd, name: &CStr, top: &OwnedFd, names: &mut u64) -> nix::Result<()> {
     loop {
         *names += 1;
         match renameat(from, name, top, format!(".removed-{names}").as_str()) {

@@ -93,14 +93,14 @@ impl Change {
 impl Files {
     pub(super) fn find(&mut self, name: &str) -> io::Result<&mut Contents> {
         let number = self.number(name)?;
-        self.contents.get_mut(&number).ok_or_else(|| none(name))
+        self.contents.get_mut(&number).ok_or_else(|| not_found(name))
     }
 
     fn number(&self, name: &str) -> io::Result<u64> {
-        self.names.get(name).copied().ok_or_else(|| none(name))
+        self.names.get(name).copied().ok_or_else(|| not_found(name))
     }
 
-    pub(super) fn find_or_make(&mut self, name: &str) -> &mut Contents {
+    pub(super) fn find_or_create(&mut self, name: &str) -> &mut Contents {
         let file = self.names.get(name).copied().unwrap_or_else(|| {
             self.count += 1;
             self.change(Change { file: self.count, from: None, to: Some(name.to_owned()) });
@@ -145,10 +145,10 @@ impl Files {
         durable.into_iter().rev().for_each(|change| change.apply(&mut self.durable_names));
         kept.reverse();
         self.changes = kept;
-        self.forget_nameless();
+        self.drop_unreachable();
     }
 
-    pub(super) fn check_room(&self, more: usize) -> io::Result<()> {
+    pub(super) fn check_capacity(&self, more: usize) -> io::Result<()> {
         let used: usize = self.contents.values().map(|contents| contents.bytes.len()).sum();
         if used.saturating_add(more) > BYTES_MAX {
             return Err(io::Error::new(io::ErrorKind::StorageFull, "the simulated disk is full"));
@@ -170,13 +170,13 @@ impl Files {
     }
 
     /// Discards unsynced data. `random(n)` returns a number in `0..=n` that decides how much survives.
-    pub(super) fn crash(&mut self, loss: DiskLoss, mut draw: impl FnMut(usize) -> usize) {
-        let mut left = |most: usize| if loss == DiskLoss::Drawn { draw(most) } else { 0 };
+    pub(super) fn crash(&mut self, loss: DiskLoss, mut random: impl FnMut(usize) -> usize) {
+        let mut left = |most: usize| if loss == DiskLoss::Drawn { random(most) } else { 0 };
         let changes = std::mem::take(&mut self.changes);
         let count = left(changes.len());
         changes.into_iter().take(count).for_each(|change| change.apply(&mut self.durable_names));
         self.names = self.durable_names.clone();
-        self.forget_nameless();
+        self.drop_unreachable();
         for contents in self.contents.values_mut() {
             contents.undo(|| left(1) == 0);
             let now = contents.bytes.len();
@@ -191,14 +191,14 @@ impl Files {
     }
 
     /// Drops files that are unreachable both now and after any crash.
-    fn forget_nameless(&mut self) {
+    fn drop_unreachable(&mut self) {
         let mut named: BTreeSet<u64> = self.changes.iter().map(|change| change.file).collect();
         named.extend(self.names.values().chain(self.durable_names.values()));
         self.contents.retain(|number, _| named.contains(number));
     }
 }
 
-fn none(name: &str) -> io::Error {
+fn not_found(name: &str) -> io::Error {
     io::Error::new(io::ErrorKind::NotFound, format!("file '{name}' not found"))
 }
 

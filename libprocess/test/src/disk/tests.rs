@@ -121,7 +121,7 @@ fn replace_is_atomic_under_random_loss() {
     drive.set_loss(DiskLoss::Drawn);
     drive.handle().replace("state", b"old").unwrap();
     for changes in 0..100 {
-        drive.set_fuse(changes % 5);
+        drive.crash_after_changes(changes % 5);
         let replaced = drive.handle().replace("state", b"new");
         assert_eq!(replaced.is_err(), changes % 5 < 4);
         drive.crash();
@@ -140,13 +140,13 @@ fn writes_at_an_offset_are_undone_until_they_are_synced() {
     assert_eq!(disk.write_at("log", u64::MAX, b"x").unwrap_err().kind(), io::ErrorKind::StorageFull);
     disk.write_at("log", 0, b"a").unwrap();
     disk.sync("log").unwrap();
-    for anew in [false, true] {
+    for rewrite in [false, true] {
         let disk = drive.handle();
         for (offset, contents) in [(1, "bb"), (2, "ccc"), (6, "d"), (99, "")] {
             disk.write_at("log", offset, contents.as_bytes()).unwrap();
         }
         assert_eq!(disk.read("log").unwrap(), b"abccc\0d");
-        if anew {
+        if rewrite {
             disk.write("log", b"e").unwrap();
             disk.write_at("log", 0, b"f").unwrap();
         }

@@ -21,8 +21,8 @@ impl World {
         self.note(format_args!("{what}"));
         for (connection, sender, receiver) in self.between(from, to) {
             let range = self.conditions(sender, receiver).patience.clone();
-            let wait = self.draw_duration(&range);
-            self.schedule_in(wait, Event::Impatience { connection, cut });
+            let wait = self.random_duration(&range);
+            self.schedule_in(wait, Event::Timeout { connection, cut });
         }
     }
 
@@ -37,7 +37,7 @@ impl World {
             let Some(connection) = self.network.connections.get_mut(&number) else { continue };
             if sender == from && connection.stalled {
                 self.resume(number);
-            } else if sender == to && std::mem::take(&mut connection.reset_held_up) {
+            } else if sender == to && std::mem::take(&mut connection.reset_blocked) {
                 let takes = self.latency(from, to);
                 self.schedule_in(takes, Event::Reset(number));
             }
@@ -62,11 +62,11 @@ impl World {
         ends.collect()
     }
 
-    pub(super) fn lose_patience(&mut self, number: u64, cut: u64) -> Option<Arrival> {
+    pub(super) fn time_out(&mut self, number: u64, cut: u64) -> Option<Arrival> {
         let connection = self.network.connections.get(&number)?;
         let (from, to) = (connection.from.node, connection.to?);
         let is_this = |way| self.network.cuts.get(&way) == Some(&cut);
-        if is_this((from, to)) || is_this((to, from)) { self.break_off(number, "break") } else { None }
+        if is_this((from, to)) || is_this((to, from)) { self.break_connection(number, "break") } else { None }
     }
 
     /// Returns the connection on which `from` sends to `to`.

@@ -8,43 +8,43 @@ use libprocess::Upid;
 use libprocess::remote::{Network, Port};
 use parking_lot::Mutex;
 
-use super::Life;
+use super::Incarnation;
 use crate::world::World;
 
 /// A network interface that replaces sockets for one incarnation of a node.
 pub(crate) struct Nic {
-    life: Life,
+    incarnation: Incarnation,
     world: Arc<Mutex<World>>,
 }
 
 impl Nic {
-    pub(crate) fn new(life: Life, world: Arc<Mutex<World>>) -> Self {
-        Self { life, world }
+    pub(crate) fn new(incarnation: Incarnation, world: Arc<Mutex<World>>) -> Self {
+        Self { incarnation, world }
     }
 }
 
 impl Network for Nic {
     fn start(&self, port: Port) -> io::Result<()> {
-        self.world.lock().attach(self.life, port);
+        self.world.lock().attach(self.incarnation, port);
         Ok(())
     }
 
     fn send(&self, from: &Upid, to: &Upid, name: &str, body: &[u8]) {
-        self.world.lock().send(self.life, from, to, name, body);
+        self.world.lock().send(self.incarnation, from, to, name, body);
     }
 
     fn connect(&self, to: SocketAddr) {
-        self.world.lock().connect(self.life, to);
+        self.world.lock().connect(self.incarnation, to);
     }
 
     fn reconnect(&self, to: SocketAddr) {
-        self.world.lock().reconnect(self.life, to);
+        self.world.lock().reconnect(self.incarnation, to);
     }
 
     fn close(&self) {
         let world = &mut *self.world.lock();
-        let name = world.host_name(self.life.node).to_owned();
+        let name = world.host_name(self.incarnation.node).to_owned();
         world.note(format_args!("{name} closes"));
-        world.detach(self.life, true);
+        world.detach(self.incarnation, true);
     }
 }

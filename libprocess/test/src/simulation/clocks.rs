@@ -23,7 +23,7 @@ impl Simulation {
     }
 
     /// Marks all nodes as idle once nothing is runnable, and returns the time of the earliest timer.
-    pub(super) fn rest(&mut self) -> Option<Time> {
+    pub(super) fn mark_idle(&mut self) -> Option<Time> {
         for machine in &mut self.machines {
             let Some(running) = &mut machine.running else { continue };
             if !running.awake {

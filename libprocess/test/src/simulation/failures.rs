@@ -25,7 +25,7 @@ impl Simulation {
     /// is not applied and crashes the node. Nothing that the handler does afterward is observable.
     pub fn crash_at_change(&mut self, id: NodeId, changes: u64) {
         if let Some(machine) = self.machines.get(id.index()) {
-            machine.drive.set_fuse(changes);
+            machine.drive.crash_after_changes(changes);
         }
     }
 
@@ -114,12 +114,18 @@ impl Simulation {
 
     /// Jumps a node's clock forward until its next start, like a virtual machine that catches up after a
     /// pause. All timers in the skipped interval fire at once.
-    pub fn leap(&mut self, id: NodeId, by: Duration) {
+    pub fn jump_clock(&mut self, id: NodeId, by: Duration) {
         let Some(machine) = self.machines.get_mut(id.index()) else { return };
         let Some(running) = &mut machine.running else { return };
         self.world.lock().note(format_args!("{} leaps {by:?}", machine.name));
         let now = self.world.lock().now;
-        running.clock.leap(now, by);
+        running.clock.jump(now, by);
+    }
+
+    #[deprecated(note = "use `jump_clock`")]
+    #[doc(hidden)]
+    pub fn leap(&mut self, id: NodeId, by: Duration) {
+        self.jump_clock(id, by);
     }
 
     /// Sets the latency of a node's [blocking work](libprocess::Node::run_blocking), which is mostly disk

@@ -12,10 +12,10 @@ impl<S: Scheduler> SchedulerProcess<S> {
     pub(crate) fn find_master(&mut self, cx: &mut Context<Self>) {
         let master = &self.config.master;
         if !["zk://", "file://"].iter().any(|scheme| master.trim_start().starts_with(scheme)) {
-            return self.go_to(cx, Some(master.clone()));
+            return self.switch_master(cx, Some(master.clone()));
         }
         match master.parse() {
-            Ok(MasterAddress::Standalone(address)) => self.go_to(cx, Some(address)),
+            Ok(MasterAddress::Standalone(address)) => self.switch_master(cx, Some(address)),
             Ok(MasterAddress::ZooKeeper(url)) => {
                 let group = Group::start(cx.node(), url.clone(), self.config.zk_session_timeout);
                 let pid = cx.pid();
@@ -23,35 +23,35 @@ impl<S: Scheduler> SchedulerProcess<S> {
                     pid.tell(move |process, cx| process.detected(cx, detected));
                 }));
             }
-            Err(error) => self.give_up(cx, error.to_string()),
+            Err(error) => self.fail(cx, error.to_string()),
         }
     }
 
     fn detected(&mut self, cx: &mut Context<Self>, detected: Detected) {
         let leader = match detected {
             Ok(leader) => leader.map(|leader| leader.pid.address().to_string()),
-            Err(error) => return self.give_up(cx, error.to_string()),
+            Err(error) => return self.fail(cx, error.to_string()),
         };
         match &self.link {
             Link::Closing { .. } => {}
             // Keep the working subscription unless ZooKeeper names a different leader.
-            Link::Up { .. } if leader.is_none() || leader == self.master => self.home = leader,
+            Link::Up { .. } if leader.is_none() || leader == self.master => self.fallback_master = leader,
             Link::Up { .. } => {
                 self.link = Link::Down;
                 self.stop_watchdog();
                 self.scheduler.disconnected(&driver(&cx.pid()));
-                self.go_to(cx, leader);
+                self.switch_master(cx, leader);
             }
-            Link::Down => self.go_to(cx, leader),
+            Link::Down => self.switch_master(cx, leader),
         }
     }
 
-    fn go_to(&mut self, cx: &mut Context<Self>, master: Option<String>) {
+    fn switch_master(&mut self, cx: &mut Context<Self>, master: Option<String>) {
         match &master {
             Some(master) => info!(master, "subscribing"),
             None => self.scheduler.unavailable(&driver(&cx.pid()), "no leading master".to_owned()),
         }
-        self.home.clone_from(&master);
+        self.fallback_master.clone_from(&master);
         self.master = master;
         self.backoff.reset();
         self.connect(cx);

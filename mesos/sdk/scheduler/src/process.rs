@@ -12,7 +12,7 @@ use tokio::sync::{mpsc, oneshot};
 use tracing::{debug, info};
 
 use crate::driver::Request;
-use crate::subscription::{self, Events, Unsubscribed};
+use crate::subscription::{self, Events, SubscribeError};
 use crate::{Config, Driver, Running, Scheduler, calls};
 
 /// The number of missed heartbeats after which the connection is considered broken.
@@ -27,7 +27,7 @@ pub fn start<S: Scheduler>(node: &Node, mut config: Config, scheduler: S) -> Run
     let future = ended.future();
     let pid = node.spawn(SchedulerProcess {
         backoff: Backoff::new(config.retry_wait_min, config.retry_wait_max),
-        home: None,
+        fallback_master: None,
         master: None,
         config,
         scheduler,
@@ -49,7 +49,7 @@ pub(crate) fn driver<S: Scheduler>(pid: &Pid<SchedulerProcess<S>>) -> Driver {
 pub(crate) struct SchedulerProcess<S> {
     pub(crate) config: Config,
     /// The configured or detected master, used as the fallback after a failed redirect.
-    pub(crate) home: Option<String>,
+    pub(crate) fallback_master: Option<String>,
     /// The presumed leading master.
     pub(crate) master: Option<String>,
     pub(crate) scheduler: S,
@@ -90,7 +90,7 @@ impl<S: Scheduler> SchedulerProcess<S> {
             http: self.client.clone(),
             credential: self.config.credential.clone(),
             content_type: self.config.content_type,
-            answer_wait_max: self.config.answer_wait_max,
+            response_timeout: self.config.answer_wait_max,
         }
     }
 
@@ -114,24 +114,24 @@ impl<S: Scheduler> SchedulerProcess<S> {
         });
     }
 
-    fn connected(&mut self, cx: &mut Context<Self>, master: String, outcome: Result<Events, Unsubscribed>) {
+    fn connected(&mut self, cx: &mut Context<Self>, master: String, outcome: Result<Events, SubscribeError>) {
         match outcome {
             Ok(events) => self.listen(cx, master, events),
-            Err(Unsubscribed::Redirected(leader)) => {
+            Err(SubscribeError::Redirected(leader)) => {
                 info!(leader, "redirected to the leading master");
                 let reason = format!("{master} redirected to the leading master {leader}");
                 self.scheduler.unavailable(&driver(&cx.pid()), reason);
                 self.master = Some(leader);
                 self.retry(cx);
             }
-            Err(Unsubscribed::Unavailable(reason)) => {
+            Err(SubscribeError::Unavailable(reason)) => {
                 info!(master, reason, "failed to subscribe; retrying");
                 self.scheduler.unavailable(&driver(&cx.pid()), reason);
                 // The leader from a redirect may be gone, so fall back to the original master.
-                self.master.clone_from(&self.home);
+                self.master.clone_from(&self.fallback_master);
                 self.retry(cx);
             }
-            Err(Unsubscribed::Refused(text)) => self.give_up(cx, text),
+            Err(SubscribeError::Refused(text)) => self.fail(cx, text),
         }
     }
 
@@ -250,7 +250,7 @@ impl<S: Scheduler> SchedulerProcess<S> {
             }
             event::Type::Error => {
                 let text = event.error.map(|error| error.message).unwrap_or_default();
-                self.give_up(cx, text);
+                self.fail(cx, text);
             }
             event::Type::Heartbeat => {}
             event::Type::Unknown => debug!("ignoring event of unknown type"),
@@ -323,7 +323,7 @@ impl<S: Scheduler> SchedulerProcess<S> {
         let _ = calls.send(call);
     }
 
-    pub(crate) fn give_up(&mut self, cx: &mut Context<Self>, text: String) {
+    pub(crate) fn fail(&mut self, cx: &mut Context<Self>, text: String) {
         self.scheduler.error(&driver(&cx.pid()), text.clone());
         self.end(cx, Err(text));
     }

@@ -17,10 +17,10 @@ const STREAM_ID: &str = "mesos-stream-id";
 const EVENT_BYTES_MAX: usize = 64 << 20;
 
 /// The size limit for reading an error response body.
-const REFUSAL_BYTES_MAX: usize = 64 << 10;
+const ERROR_BYTES_MAX: usize = 64 << 10;
 
 /// The reason that a subscription attempt failed.
-pub(crate) enum Unsubscribed {
+pub(crate) enum SubscribeError {
     /// The master redirected to this leader.
     Redirected(String),
     /// A transient failure; a retry may succeed.
@@ -44,7 +44,7 @@ pub(crate) struct Client {
     pub(crate) http: http::Client,
     pub(crate) credential: Option<Credential>,
     pub(crate) content_type: ContentType,
-    pub(crate) answer_wait_max: Duration,
+    pub(crate) response_timeout: Duration,
 }
 
 /// Returns the scheme and authority of a master, adding the default scheme if it has none.
@@ -80,14 +80,14 @@ impl Client {
             headers.insert(header::AUTHORIZATION, http::basic_authorization(principal, secret));
         }
         let sent = self.http.request(Method::POST, url, headers, self.content_type.encode(call));
-        match timeout(self.answer_wait_max, sent).await {
-            Ok(answer) => answer.map_err(|error| describe(&error)),
-            Err(_) => Err(format!("no response from {url} within {:?}", self.answer_wait_max)),
+        match timeout(self.response_timeout, sent).await {
+            Ok(response) => response.map_err(|error| describe(&error)),
+            Err(_) => Err(format!("no response from {url} within {:?}", self.response_timeout)),
         }
     }
 
-    pub(crate) async fn subscribe(&self, master: &str, call: &Call) -> Result<Events, Unsubscribed> {
-        let response = self.post(&url(master), None, call).await.map_err(Unsubscribed::Unavailable)?;
+    pub(crate) async fn subscribe(&self, master: &str, call: &Call) -> Result<Events, SubscribeError> {
+        let response = self.post(&url(master), None, call).await.map_err(SubscribeError::Unavailable)?;
         let (status, content_type) = (response.status, self.content_type);
         if status == StatusCode::OK {
             let stream_id = response.header(STREAM_ID).unwrap_or_default().to_owned();
@@ -98,14 +98,14 @@ impl Client {
             && let Some(leader) =
                 response.header("location").and_then(|location| leader(&origin(master), location))
         {
-            return Err(Unsubscribed::Redirected(leader));
+            return Err(SubscribeError::Redirected(leader));
         }
-        let text = format!("{} responded with {}", origin(master), self.refusal(response).await);
+        let text = format!("{} responded with {}", origin(master), self.error_message(response).await);
         match status {
             StatusCode::TEMPORARY_REDIRECT | StatusCode::NOT_FOUND | StatusCode::SERVICE_UNAVAILABLE => {
-                Err(Unsubscribed::Unavailable(text))
+                Err(SubscribeError::Unavailable(text))
             }
-            _ => Err(Unsubscribed::Refused(text)),
+            _ => Err(SubscribeError::Refused(text)),
         }
     }
 
@@ -124,17 +124,17 @@ impl Client {
                 // The response to RECONCILE_OPERATIONS is also delivered as events.
                 Ok(response) if matches!(response.status, StatusCode::ACCEPTED | StatusCode::OK) => {
                     // Drain the body so that the connection can be reused.
-                    let _ = timeout(self.answer_wait_max, response.bytes(REFUSAL_BYTES_MAX)).await;
+                    let _ = timeout(self.response_timeout, response.bytes(ERROR_BYTES_MAX)).await;
                 }
-                Ok(response) => refused((call.r#type(), self.refusal(response).await)),
+                Ok(response) => refused((call.r#type(), self.error_message(response).await)),
                 Err(problem) => refused((call.r#type(), problem)),
             }
         }
     }
 
-    async fn refusal(&self, response: ClientResponse) -> String {
+    async fn error_message(&self, response: ClientResponse) -> String {
         let status = response.status;
-        match timeout(self.answer_wait_max, response.bytes(REFUSAL_BYTES_MAX)).await {
+        match timeout(self.response_timeout, response.bytes(ERROR_BYTES_MAX)).await {
             Ok(Ok(text)) if !text.is_empty() => format!("{status}: {}", String::from_utf8_lossy(&text)),
             _ => status.to_string(),
         }

@@ -24,13 +24,13 @@ struct FakeMaster {
 impl Process for FakeMaster {
     fn initialize(&mut self, cx: &mut Context<Self>) {
         cx.route("api/v1/scheduler", "Accepts scheduler calls.", |master, _cx, request| {
-            master.answer(&request)
+            master.respond(&request)
         });
     }
 }
 
 impl FakeMaster {
-    fn answer(&mut self, request: &Request) -> Reply {
+    fn respond(&mut self, request: &Request) -> Reply {
         assert_eq!(request.header("content-type"), Some(self.content_type.name()));
         let call: Call = self.content_type.decode(&request.body).unwrap();
         let kind = call.r#type();
@@ -104,7 +104,7 @@ impl Scheduler for Framework {
     }
 }
 
-struct Stage {
+struct Fixture {
     clock: Clock,
     master: Pid<FakeMaster>,
     calls: mpsc::UnboundedReceiver<Call>,
@@ -112,7 +112,7 @@ struct Stage {
     running: mesos_scheduler::Running,
 }
 
-async fn stage(content_type: ContentType, refusals: Vec<Response>) -> Stage {
+async fn fixture(content_type: ContentType, refusals: Vec<Response>) -> Fixture {
     let clock = Clock::paused(Time::EPOCH);
     let node = Node::builder().clock(clock.clone()).start().await.unwrap();
     let (calls, received) = mpsc::unbounded_channel();
@@ -124,10 +124,10 @@ async fn stage(content_type: ContentType, refusals: Vec<Response>) -> Stage {
     let mut config = Config::new(node.address().to_string(), framework);
     config.content_type = content_type;
     let running = mesos_scheduler::start(&node, config, Framework(tell));
-    Stage { clock, master, calls: received, seen, running }
+    Fixture { clock, master, calls: received, seen, running }
 }
 
-impl Stage {
+impl Fixture {
     async fn seen(&mut self) -> Seen {
         tokio::time::timeout(Duration::from_secs(20), self.seen.recv()).await.expect("an event").unwrap()
     }
@@ -165,9 +165,9 @@ fn update() -> Event {
 #[tokio::test]
 async fn offers_and_updates_reach_the_framework_and_its_calls_reach_the_master() {
     for content_type in [ContentType::Json, ContentType::Protobuf] {
-        let mut stage = stage(content_type, Vec::new()).await;
-        assert_eq!(stage.call().await.r#type(), call::Type::Subscribe);
-        assert_eq!(stage.seen().await, Seen::Subscribed("f-1".into()));
+        let mut fixture = fixture(content_type, Vec::new()).await;
+        assert_eq!(fixture.call().await.r#type(), call::Type::Subscribe);
+        assert_eq!(fixture.seen().await, Seen::Subscribed("f-1".into()));
         let offer = Offer {
             id: OfferId { value: "o".into() },
             framework_id: "f-1".into(),
@@ -177,25 +177,25 @@ async fn offers_and_updates_reach_the_framework_and_its_calls_reach_the_master()
         };
         let mut offers = Event { offers: Some(event::Offers { offers: vec![offer] }), ..Event::default() };
         offers.set_type(event::Type::Offers);
-        stage.master.tell(move |master, _cx| {
+        fixture.master.tell(move |master, _cx| {
             master.tell(&offers);
             master.tell(&update());
         });
-        assert_eq!(stage.seen().await, Seen::Offers(1));
-        assert_eq!(stage.seen().await, Seen::Update(TaskState::TaskRunning));
-        let decline = stage.call().await;
+        assert_eq!(fixture.seen().await, Seen::Offers(1));
+        assert_eq!(fixture.seen().await, Seen::Update(TaskState::TaskRunning));
+        let decline = fixture.call().await;
         assert_eq!(decline.framework_id, Some("f-1".into()));
         assert_eq!(decline.decline.unwrap().offer_ids[0].value, "o");
-        let acknowledge = stage.call().await.acknowledge.unwrap();
+        let acknowledge = fixture.call().await.acknowledge.unwrap();
         assert_eq!(acknowledge.uuid, [7; 16]);
     }
 }
 
 #[tokio::test]
 async fn operation_update_is_acknowledged_only_if_it_has_a_uuid() {
-    let mut stage = stage(ContentType::Json, Vec::new()).await;
-    stage.call().await;
-    stage.seen().await;
+    let mut fixture = fixture(ContentType::Json, Vec::new()).await;
+    fixture.call().await;
+    fixture.seen().await;
     let mut status = OperationStatus { operation_id: Some("o".into()), ..OperationStatus::default() };
     status.set_state(OperationState::OperationFinished);
     let news = OperationStatus { uuid: Some([7; 16].into()), ..status.clone() };
@@ -203,34 +203,34 @@ async fn operation_update_is_acknowledged_only_if_it_has_a_uuid() {
         let update = event::UpdateOperationStatus { status };
         let mut event = Event { update_operation_status: Some(update), ..Event::default() };
         event.set_type(event::Type::UpdateOperationStatus);
-        stage.master.tell(move |master, _cx| master.tell(&event));
-        assert_eq!(stage.seen().await, Seen::Operation(OperationState::OperationFinished));
+        fixture.master.tell(move |master, _cx| master.tell(&event));
+        assert_eq!(fixture.seen().await, Seen::Operation(OperationState::OperationFinished));
     }
     // The status without a UUID is a reconciliation response, which needs no acknowledgment.
-    let acknowledge = stage.call().await.acknowledge_operation_status.unwrap();
+    let acknowledge = fixture.call().await.acknowledge_operation_status.unwrap();
     assert_eq!((acknowledge.operation_id, acknowledge.uuid), ("o".into(), vec![7; 16]));
 }
 
 #[tokio::test]
 async fn broken_subscription_is_renewed_with_the_framework_id() {
-    let mut stage = stage(ContentType::Protobuf, Vec::new()).await;
-    assert_eq!(stage.call().await.framework_id, None);
-    assert_eq!(stage.seen().await, Seen::Subscribed("f-1".into()));
-    stage.master.ask(|master, _cx| master.stream = None).await.unwrap();
-    assert_eq!(stage.seen().await, Seen::Disconnected);
-    let again = stage.call_after(Duration::from_millis(500)).await;
+    let mut fixture = fixture(ContentType::Protobuf, Vec::new()).await;
+    assert_eq!(fixture.call().await.framework_id, None);
+    assert_eq!(fixture.seen().await, Seen::Subscribed("f-1".into()));
+    fixture.master.ask(|master, _cx| master.stream = None).await.unwrap();
+    assert_eq!(fixture.seen().await, Seen::Disconnected);
+    let again = fixture.call_after(Duration::from_millis(500)).await;
     assert_eq!(again.framework_id, Some("f-1".into()));
-    assert_eq!(stage.seen().await, Seen::Subscribed("f-1".into()));
+    assert_eq!(fixture.seen().await, Seen::Subscribed("f-1".into()));
 }
 
 #[tokio::test]
 async fn missed_heartbeats_cause_resubscription() {
-    let mut stage = stage(ContentType::Protobuf, Vec::new()).await;
-    stage.call().await;
-    stage.seen().await;
-    let again = stage.call_after(Duration::from_secs(5)).await;
+    let mut fixture = fixture(ContentType::Protobuf, Vec::new()).await;
+    fixture.call().await;
+    fixture.seen().await;
+    let again = fixture.call_after(Duration::from_secs(5)).await;
     assert_eq!(again.r#type(), call::Type::Subscribe);
-    assert_eq!(stage.seen().await, Seen::Disconnected);
+    assert_eq!(fixture.seen().await, Seen::Disconnected);
 }
 
 /// A scheduler that only reports why it is not subscribed.
@@ -267,31 +267,31 @@ async fn unresponsive_master_is_reported_and_retried() {
 #[tokio::test]
 async fn unavailable_master_is_retried_and_rejection_is_fatal() {
     let refusals = vec![Response::service_unavailable("later"), Response::bad_request("no user")];
-    let mut stage = stage(ContentType::Json, refusals).await;
-    stage.call().await;
-    stage.call_after(Duration::from_millis(500)).await;
-    let Seen::Error(text) = stage.seen().await else { panic!("expected a fatal error") };
+    let mut fixture = fixture(ContentType::Json, refusals).await;
+    fixture.call().await;
+    fixture.call_after(Duration::from_millis(500)).await;
+    let Seen::Error(text) = fixture.seen().await else { panic!("expected a fatal error") };
     assert!(text.contains("400") && text.contains("no user"), "{text}");
-    assert!(stage.running.wait().await.is_err());
+    assert!(fixture.running.wait().await.is_err());
 }
 
 #[tokio::test]
 async fn teardown_completes_after_the_master_responds() {
-    let mut stage = stage(ContentType::Protobuf, Vec::new()).await;
-    stage.call().await;
-    stage.seen().await;
-    stage.running.driver().teardown();
-    let teardown = stage.call().await;
+    let mut fixture = fixture(ContentType::Protobuf, Vec::new()).await;
+    fixture.call().await;
+    fixture.seen().await;
+    fixture.running.driver().teardown();
+    let teardown = fixture.call().await;
     assert_eq!((teardown.r#type(), teardown.framework_id), (call::Type::Teardown, Some("f-1".into())));
-    assert_eq!(stage.running.wait().await.unwrap(), Some("f-1".into()));
+    assert_eq!(fixture.running.wait().await.unwrap(), Some("f-1".into()));
 }
 
 #[tokio::test]
 async fn teardown_without_a_subscription_fails() {
-    let mut stage = stage(ContentType::Json, vec![Response::service_unavailable("later")]).await;
-    stage.call().await;
-    stage.running.driver().teardown();
-    let reason = stage.running.wait().await.unwrap_err().to_string();
+    let mut fixture = fixture(ContentType::Json, vec![Response::service_unavailable("later")]).await;
+    fixture.call().await;
+    fixture.running.driver().teardown();
+    let reason = fixture.running.wait().await.unwrap_err().to_string();
     assert!(reason.contains("no master"), "{reason}");
 }
 
@@ -310,16 +310,16 @@ async fn follower_redirects_to_the_leader() {
     node.spawn_as("master", leader).unwrap();
     let location = Arc::new(location);
     let follower_location = Arc::clone(&location);
-    let mut stage = stage(
+    let mut fixture = fixture(
         ContentType::Protobuf,
         vec![
             Response::new(StatusCode::TEMPORARY_REDIRECT).with_header("Location", follower_location.as_str()),
         ],
     )
     .await;
-    stage.call().await;
+    fixture.call().await;
     for _ in 0..2000 {
-        stage.clock.advance(Duration::from_millis(500)).await;
+        fixture.clock.advance(Duration::from_millis(500)).await;
         if received.try_recv().is_ok() {
             return;
         }

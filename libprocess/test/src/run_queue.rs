@@ -13,7 +13,7 @@ use crate::world::World;
 
 /// The global run queue.
 #[derive(Default)]
-pub(crate) struct Ready {
+pub(crate) struct RunQueue {
     queues: Mutex<Queues>,
 }
 
@@ -26,7 +26,7 @@ struct Queues {
     panics: Vec<String>,
 }
 
-impl Ready {
+impl RunQueue {
     /// Returns the number of runnable tasks.
     pub(crate) fn len(&self) -> usize {
         self.queues.lock().ready.len()
@@ -46,7 +46,7 @@ impl Ready {
     }
 
     /// Drops the tasks of crashed nodes, including any that dropping them schedules.
-    pub(crate) fn bury(&self) {
+    pub(crate) fn drop_dead_tasks(&self) {
         loop {
             let dead = std::mem::take(&mut self.queues.lock().dead);
             if dead.is_empty() {
@@ -63,15 +63,15 @@ impl Ready {
 }
 
 /// The scheduler of one incarnation of a node, which feeds the global run queue.
-pub(crate) struct Turns {
+pub(crate) struct NodeScheduler {
     node: NodeId,
-    ready: Arc<Ready>,
+    ready: Arc<RunQueue>,
     world: Arc<Mutex<World>>,
     dead: AtomicBool,
 }
 
-impl Turns {
-    pub(crate) fn new(node: NodeId, ready: Arc<Ready>, world: Arc<Mutex<World>>) -> Self {
+impl NodeScheduler {
+    pub(crate) fn new(node: NodeId, ready: Arc<RunQueue>, world: Arc<Mutex<World>>) -> Self {
         Self { node, ready, world, dead: AtomicBool::new(false) }
     }
 
@@ -82,7 +82,7 @@ impl Turns {
     }
 }
 
-impl Scheduler for Turns {
+impl Scheduler for NodeScheduler {
     fn schedule(&self, runnable: Runnable) {
         let queues = &mut *self.ready.queues.lock();
         if self.dead.load(Ordering::SeqCst) {
@@ -93,7 +93,7 @@ impl Scheduler for Turns {
     }
 
     fn blocking_time(&self) -> Duration {
-        self.world.lock().draw_disk_latency(self.node)
+        self.world.lock().random_disk_latency(self.node)
     }
 
     fn panicked(&self, process: Option<&Upid>, text: &str) {

@@ -7,15 +7,15 @@ use std::time::Duration;
 use bytes::Bytes;
 use libprocess::{Time, Upid};
 
-use super::{Arrival, Connection, Event, Life, Message, Stage};
+use super::{Arrival, Connection, Event, Incarnation, Message, Stage};
 use crate::NodeId;
 use crate::world::World;
 
 /// The connection timeout. `CONNECT_RETRY` is the interval between attempts.
-const CONNECT_MAX: Duration = Duration::from_secs(10);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
 const CONNECT_RETRY: Duration = Duration::from_secs(1);
 /// The retransmission delay, which doubles with each consecutive loss.
-const RESEND_WAIT: Duration = Duration::from_millis(200);
+const RETRANSMIT_DELAY: Duration = Duration::from_millis(200);
 const LOSSES_MAX: u32 = 8;
 /// How long messages in flight may take to arrive after their connection is replaced.
 const REPLACED_MAX: Duration = Duration::from_secs(1);
@@ -23,8 +23,8 @@ const REPLACED_MAX: Duration = Duration::from_secs(1);
 const PENDING_BYTES_MAX: usize = 256 << 20;
 
 impl World {
-    pub(crate) fn send(&mut self, life: Life, from: &Upid, to: &Upid, name: &str, body: &[u8]) {
-        let Some(number) = self.connect(life, to.address()) else { return };
+    pub(crate) fn send(&mut self, incarnation: Incarnation, from: &Upid, to: &Upid, name: &str, body: &[u8]) {
+        let Some(number) = self.connect(incarnation, to.address()) else { return };
         let message = Message {
             from: from.clone(),
             to: to.clone(),
@@ -32,7 +32,7 @@ impl World {
             body: Bytes::copy_from_slice(body),
             arrives: None,
         };
-        self.note_on(number, format_args!("send {message}"));
+        self.trace_connection(number, format_args!("send {message}"));
         let Some(connection) = self.network.connections.get_mut(&number) else { return };
         if connection.stage == Stage::Dead {
             return; // The receiver has terminated.
@@ -48,20 +48,20 @@ impl World {
     }
 
     /// Returns the connection to an address, opening one if necessary, or `None` if the node has terminated.
-    pub(crate) fn connect(&mut self, life: Life, to_address: SocketAddr) -> Option<u64> {
-        if !self.is_up(life) {
+    pub(crate) fn connect(&mut self, incarnation: Incarnation, to_address: SocketAddr) -> Option<u64> {
+        if !self.is_up(incarnation) {
             return None;
         }
-        if let Some(number) = self.network.current.get(&(life.node, to_address)) {
+        if let Some(number) = self.network.current.get(&(incarnation.node, to_address)) {
             return Some(*number);
         }
-        Some(self.open(life, to_address, VecDeque::new(), self.now))
+        Some(self.open(incarnation, to_address, VecDeque::new(), self.now))
     }
 
     /// Opens a connection on which nothing arrives before `earliest`.
     fn open(
         &mut self,
-        from: Life,
+        from: Incarnation,
         to_address: SocketAddr,
         messages: VecDeque<Message>,
         earliest: Time,
@@ -80,11 +80,11 @@ impl World {
             sent: 0,
             last_arrival: earliest,
             stalled: false,
-            reset_held_up: false,
+            reset_blocked: false,
         };
         self.network.connections.insert(number, connection);
         self.network.current.insert((from.node, to_address), number);
-        self.note_on(number, format_args!("connect"));
+        self.trace_connection(number, format_args!("connect"));
         let takes = match to {
             Some(to) => self.latency(from.node, to) + self.latency(to, from.node),
             None => CONNECT_RETRY, // An unknown address refuses the connection.
@@ -94,11 +94,11 @@ impl World {
     }
 
     /// Replaces a connection. Queued messages move to the new one and arrive after those in flight.
-    pub(crate) fn reconnect(&mut self, life: Life, to_address: SocketAddr) {
-        let Some(number) = self.network.current.get(&(life.node, to_address)).copied() else { return };
+    pub(crate) fn reconnect(&mut self, incarnation: Incarnation, to_address: SocketAddr) {
+        let Some(number) = self.network.current.get(&(incarnation.node, to_address)).copied() else { return };
         let latest = self.now + REPLACED_MAX;
         let Some(connection) = self.network.connections.get_mut(&number) else { return };
-        if connection.from != life {
+        if connection.from != incarnation {
             return;
         }
         let waiting = connection.messages.split_off(connection.sent);
@@ -108,7 +108,7 @@ impl World {
         let earliest = connection.last_arrival.clamp(self.now, latest) + Duration::from_nanos(1);
         let kept = if connection.stalled { 0 } else { kept };
         self.retire(number, kept, "replaced");
-        self.open(life, to_address, waiting, earliest);
+        self.open(incarnation, to_address, waiting, earliest);
     }
 
     /// Transmits the queued messages if the connection is open.
@@ -118,7 +118,7 @@ impl World {
         let (from, sent, count) = (connection.from.node, connection.sent, connection.messages.len());
         let was_idle = sent == 0;
         for index in sent..count {
-            let (takes, breaks) = self.draw_transmission(from, to);
+            let (takes, breaks) = self.random_transmission(from, to);
             let now = self.now;
             let Some(connection) = self.network.connections.get_mut(&number) else { return };
             let arrives = (now + takes).max(connection.last_arrival);
@@ -137,12 +137,12 @@ impl World {
     }
 
     /// Returns a random transmission time, and whether repeated losses break the connection.
-    fn draw_transmission(&mut self, from: NodeId, to: NodeId) -> (Duration, bool) {
+    fn random_transmission(&mut self, from: NodeId, to: NodeId) -> (Duration, bool) {
         let mut takes = self.latency(from, to);
         let loss = self.conditions(from, to).loss;
         let mut losses = 0;
         while losses < LOSSES_MAX && self.chance(loss) {
-            takes += RESEND_WAIT * 2u32.pow(losses);
+            takes += RETRANSMIT_DELAY * 2u32.pow(losses);
             losses += 1;
         }
         (takes, losses == LOSSES_MAX)
@@ -166,36 +166,38 @@ impl World {
     }
 
     /// Processes an event and returns the notification to deliver to a node, if any.
-    pub(crate) fn happen(&mut self, event: Event) -> Option<Arrival> {
+    pub(crate) fn handle_event(&mut self, event: Event) -> Option<Arrival> {
         match event {
-            Event::Handshake(number) => self.shake_hands(number),
+            Event::Handshake(number) => self.handshake(number),
             Event::Arrival(number) => self.arrive(number),
-            Event::Impatience { connection, cut } => self.lose_patience(connection, cut),
+            Event::Timeout { connection, cut } => self.time_out(connection, cut),
             Event::Reset(number) => self.reset(number),
-            Event::Break(number) => self.break_off(number, "break"),
+            Event::Break(number) => self.break_connection(number, "break"),
         }
     }
 
-    fn shake_hands(&mut self, number: u64) -> Option<Arrival> {
+    fn handshake(&mut self, number: u64) -> Option<Arrival> {
         let connection = self.network.connections.get(&number)?;
         if connection.stage != Stage::Connecting {
             return None;
         }
-        let (from, to, latest) = (connection.from.node, connection.to, connection.began + CONNECT_MAX);
-        let Some(to) = to else { return self.break_off(number, "refused") };
+        let (from, to, latest) = (connection.from.node, connection.to, connection.began + CONNECT_TIMEOUT);
+        let Some(to) = to else { return self.break_connection(number, "refused") };
         if self.is_cut(from, to) || self.is_cut(to, from) {
             if self.now >= latest {
-                return self.break_off(number, "timeout");
+                return self.break_connection(number, "timeout");
             }
             let again = (self.now + CONNECT_RETRY).min(latest);
             self.schedule_at(again, Event::Handshake(number));
             return None;
         }
         let up = self.network.hosts.get(to.index()).and_then(|host| host.up.as_ref());
-        let Some(life) = up.map(|(life, _)| *life) else { return self.break_off(number, "refused") };
-        self.note_on(number, format_args!("open"));
+        let Some(incarnation) = up.map(|(incarnation, _)| *incarnation) else {
+            return self.break_connection(number, "refused");
+        };
+        self.trace_connection(number, format_args!("open"));
         if let Some(connection) = self.network.connections.get_mut(&number) {
-            connection.stage = Stage::Open(life);
+            connection.stage = Stage::Open(incarnation);
             connection.last_arrival = connection.last_arrival.max(self.now);
         }
         self.transmit(number);
@@ -205,7 +207,7 @@ impl World {
     fn arrive(&mut self, number: u64) -> Option<Arrival> {
         let connection = self.network.connections.get(&number)?;
         let to = connection.to?;
-        let (Stage::Open(life) | Stage::Tail(life)) = connection.stage else { return None };
+        let (Stage::Open(incarnation) | Stage::Tail(incarnation)) = connection.stage else { return None };
         let due = connection.messages.front()?.arrives.is_some_and(|arrives| arrives <= self.now);
         if !due || connection.stalled {
             return None; // The message has been rescheduled.
@@ -224,8 +226,8 @@ impl World {
         connection.sent -= 1;
         connection.bytes -= message.body.len();
         let ends = tail && connection.messages.is_empty();
-        let port = self.port(Life { node: to, number: life }).cloned();
-        self.note_on(number, format_args!("arrive {message}"));
+        let port = self.port(Incarnation { node: to, number: incarnation }).cloned();
+        self.trace_connection(number, format_args!("arrive {message}"));
         if ends {
             self.network.connections.remove(&number);
         } else {
@@ -241,20 +243,20 @@ impl World {
         }
         let (from, to) = (connection.from.node, connection.to?);
         if self.is_cut(to, from) {
-            self.network.connections.get_mut(&number)?.reset_held_up = true;
+            self.network.connections.get_mut(&number)?.reset_blocked = true;
             return None;
         }
-        self.break_off(number, "reset")
+        self.break_connection(number, "reset")
     }
 
     /// Breaks a connection on the sender's side. A prefix of the messages in flight may still arrive.
-    pub(super) fn break_off(&mut self, number: u64, why: &str) -> Option<Arrival> {
+    pub(super) fn break_connection(&mut self, number: u64, why: &str) -> Option<Arrival> {
         let connection = self.network.connections.get(&number)?;
         let (from, peer, sent) = (connection.from, connection.to_address, connection.sent);
         let through = connection.to.is_some_and(|to| !self.is_cut(from.node, to)) && !connection.stalled;
         let kept = match connection.stage {
             Stage::Tail(_) => return None,
-            Stage::Open(_) if through => self.draw_index(sent + 1),
+            Stage::Open(_) if through => self.random_index(sent + 1),
             _ => 0,
         };
         self.retire(number, kept, why);
@@ -277,16 +279,16 @@ impl World {
         connection.sent = connection.messages.len();
         connection.bytes = connection.messages.iter().map(|message| message.body.len()).sum();
         let going = match connection.stage {
-            Stage::Open(life) if kept > 0 => Some(life),
+            Stage::Open(incarnation) if kept > 0 => Some(incarnation),
             Stage::Tail(_) => return,
             _ => None,
         };
-        self.note_on(number, format_args!("{why} lost {lost}"));
+        self.trace_connection(number, format_args!("{why} lost {lost}"));
         if self.network.current.get(&key) == Some(&number) {
             self.network.current.remove(&key);
         }
         match (going, self.network.connections.get_mut(&number)) {
-            (Some(life), Some(connection)) => connection.stage = Stage::Tail(life),
+            (Some(incarnation), Some(connection)) => connection.stage = Stage::Tail(incarnation),
             _ => drop(self.network.connections.remove(&number)),
         }
     }
@@ -299,7 +301,7 @@ impl World {
         (connection.sent, connection.bytes) = (0, 0);
         connection.stage = Stage::Dead;
         let (from, to) = (connection.from.node, connection.to);
-        self.note_on(number, format_args!("dead lost {lost}"));
+        self.trace_connection(number, format_args!("dead lost {lost}"));
         if let Some(to) = to {
             let takes = self.latency(to, from);
             self.schedule_in(takes, Event::Reset(number));
@@ -309,7 +311,7 @@ impl World {
     /// Drops the messages that are still in flight.
     pub(super) fn lose(&mut self, number: u64) {
         let lost = self.network.connections.get(&number).map_or(0, |connection| connection.messages.len());
-        self.note_on(number, format_args!("lost {lost}"));
+        self.trace_connection(number, format_args!("lost {lost}"));
         self.network.connections.remove(&number);
     }
 }
