@@ -1,4 +1,4 @@
-//! The containerizer that an agent has if it runs Docker containers.
+//! The containerizer of an agent that runs Docker containers.
 
 mod leftovers;
 mod process;
@@ -18,25 +18,28 @@ use tracing::warn;
 use crate::{EngineError, Options};
 use process::DockerProcess;
 
-/// Starts a containerizer that has the engine run containers of type `DOCKER`, and `mesos` all others.
+/// Starts a containerizer that runs containers of type `DOCKER` on the Docker engine and delegates all others
+/// to `mesos`.
 ///
 /// # Errors
 ///
-/// There is no engine, or one that is too old. One that hangs is no error: it must not keep an agent from taking up the
-/// containers that run.
+/// Fails if the engine is unreachable or too old. A timeout is not an error: a hung engine must not prevent
+/// the agent from recovering its running containers.
 pub async fn start(
     node: &Node,
     options: Options,
     mesos: Arc<dyn Containerizer>,
 ) -> Result<Arc<dyn Containerizer>, EngineError> {
     match options.engine().check_version().await {
-        Err(error) if error.is_timeout() => warn!(%error, "starting all the same"),
+        Err(error) if error.is_timeout() => {
+            warn!(%error, "Docker version check timed out; continuing startup")
+        }
         checked => checked?,
     }
     Ok(Arc::new(Composing(node.spawn(DockerProcess::new(options, mesos)))))
 }
 
-/// All calls go through the process, also those that it only passes on, so that none overtakes a launch.
+/// Routes every call through the actor, even those that it only forwards, so that no call overtakes a launch.
 struct Composing(Pid<DockerProcess>);
 
 impl Composing {

@@ -1,4 +1,4 @@
-//! The calls to a Docker engine, each with a deadline. Requests and responses are the JSON of the Docker Engine API.
+//! Client for the Docker Engine API. Every call has a timeout. Requests and responses are untyped JSON.
 
 mod transport;
 
@@ -19,16 +19,16 @@ use serde_json::{Value, json};
 
 use self::transport::{Request, read, send};
 
-/// The oldest API that measures a container at once: that of Docker 20.10.
+/// The oldest API version that supports one-shot container statistics (Docker 20.10).
 const API_VERSION_MIN: (u32, u32) = (1, 41);
 
-/// The longest wait for an answer that the agent can do without.
+/// Upper limit on the timeout of nonessential calls.
 const GLANCE_MAX: Duration = Duration::from_secs(5);
 
-/// What the engine says ends up in status updates, and is cut here.
+/// Engine error messages end up in status updates, so they are truncated to this length.
 const MESSAGE_CHARS_MAX: usize = 1000;
 
-/// Why the engine has not done something.
+/// A failed call to the Docker engine.
 #[derive(Debug, thiserror::Error)]
 #[error("the Docker engine failed to {doing}: {cause}")]
 pub struct EngineError {
@@ -38,11 +38,11 @@ pub struct EngineError {
 
 #[derive(Debug, PartialEq, thiserror::Error)]
 pub(crate) enum Cause {
-    #[error("no answer within {}", stout::duration::format(*.0))]
+    #[error("no response within {}", stout::duration::format(*.0))]
     TimedOut(Duration),
     #[error("{message} ({code})")]
     Refused { code: u16, message: String },
-    /// It cannot be reached, or not be understood.
+    /// The engine is unreachable or its response is invalid.
     #[error("{0}")]
     Broken(String),
 }
@@ -73,18 +73,19 @@ impl EngineError {
 
 type Answer<T> = Result<T, EngineError>;
 
-/// Where an engine listens, and how long it is waited for.
+/// The socket and request timeout of a Docker engine.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub(crate) struct Engine {
     pub(crate) socket: PathBuf,
     pub(crate) timeout: Duration,
 }
 
-/// The output of a container: frames of a stream number, three zero bytes, a big-endian `u32` length, and the data.
+/// A container's output stream. Each frame has a stream number, three zero bytes, a big-endian `u32` length
+/// and the data.
 pub(crate) type Attached = TokioIo<Upgraded>;
 
 impl Engine {
-    /// Sends a request, and gives the whole body of the response to `parse`.
+    /// Sends a request and passes the complete response body to `parse`.
     async fn call<T>(
         &self,
         doing: &'static str,
@@ -104,12 +105,12 @@ impl Engine {
         Box::pin(within(timeout, doing, async { read(send(&self.socket, request).await?).await }))
     }
 
-    /// A call whose response has no body of interest.
+    /// Sends a request and discards the response body.
     async fn perform(&self, doing: &'static str, request: Request) -> Answer<()> {
         self.fetch(doing, self.timeout, request).await.map(drop)
     }
 
-    /// Fails unless there is an engine that is new enough.
+    /// Checks that the engine is reachable and supports the minimum API version.
     pub(crate) async fn check_version(&self) -> Answer<()> {
         let check = |body: &[u8]| {
             let response = object(body)?;
@@ -117,13 +118,13 @@ impl Engine {
             let numbers = version.split_once('.').and_then(|(a, b)| a.parse().ok().zip(b.parse().ok()));
             if numbers < Some(API_VERSION_MIN) {
                 return Err(Cause::broken(format!(
-                    "its API is '{version}'; Docker 20.10 or later is needed"
+                    "found API version '{version}', but Docker 20.10 or later is required"
                 )));
             }
             Ok(())
         };
         self.call(
-            "tell a usable version",
+            "report a supported version",
             self.timeout.min(GLANCE_MAX),
             Request::new(Method::GET, "/version"),
             check,
@@ -133,7 +134,7 @@ impl Engine {
 
     pub(crate) async fn has_image(&self, image: &str) -> Answer<bool> {
         let request = Request::new(Method::GET, format!("/images/{image}/json"));
-        Ok(found(self.call("look for the image", self.timeout, request, object).await)?.is_some())
+        Ok(found(self.call("look up the image", self.timeout, request, object).await)?.is_some())
     }
 
     pub(crate) async fn pull(&self, image: &str, login: Option<Login>, timeout: Duration) -> Answer<()> {
@@ -145,7 +146,8 @@ impl Engine {
         let request = Request::new(Method::POST, "/images/create")
             .query("fromImage", image)
             .header(HeaderName::from_static("x-registry-auth"), URL_SAFE.encode(credentials.to_string()));
-        // The status is 200 once the pull has begun. A later failure is one of the progress messages.
+        // The engine responds with 200 as soon as the pull starts, and reports later failures in the progress
+        // messages.
         let check = |body: &[u8]| {
             for message in serde_json::Deserializer::from_slice(body).into_iter::<Value>() {
                 let message = message.map_err(Cause::broken)?;
@@ -164,7 +166,7 @@ impl Engine {
         self.perform("create the container", request).await
     }
 
-    /// What the container prints from now on.
+    /// Attaches to the container and returns its output from this point on.
     pub(crate) async fn attach(&self, name: &str) -> Answer<Attached> {
         let request =
             container(Method::POST, name, "/attach").header(CONNECTION, "Upgrade").header(UPGRADE, "tcp");
@@ -184,14 +186,15 @@ impl Engine {
         self.call("inspect the container", self.timeout, container(Method::GET, name, "/json"), object).await
     }
 
-    /// The exit code. It times out, too, if the container just goes on running.
+    /// Waits for the container to exit and returns its exit code. Also times out if the container is still
+    /// running.
     pub(crate) async fn wait(&self, name: &str) -> Answer<u8> {
         let exit_code = |body: &[u8]| match object(body)?["StatusCode"].as_i64() {
             Some(code) => Ok(u8::try_from(code).unwrap_or(u8::MAX)),
-            None => Err(Cause::broken("its response has no 'StatusCode'")),
+            None => Err(Cause::broken("the response has no 'StatusCode'")),
         };
         self.call(
-            "tell how the container ended",
+            "report the container's exit status",
             self.timeout,
             container(Method::POST, name, "/wait"),
             exit_code,
@@ -204,40 +207,37 @@ impl Engine {
             .await
     }
 
-    /// Ends a container, by force after `grace`. That it has ended, or is not there, is as good.
+    /// Stops a container, killing it after `grace`. Succeeds if it has already exited or does not exist.
     pub(crate) async fn stop(&self, name: &str, grace: Duration) -> Answer<()> {
         let request = container(Method::POST, name, "/stop").query("t", grace.as_secs_f64().ceil() as i32);
         found(self.fetch("stop the container", self.timeout.saturating_add(grace), request).await).map(drop)
     }
 
-    /// Removes a container, if it is there, with those of its volumes that have no name.
+    /// Removes a container and its anonymous volumes. Succeeds if it does not exist.
     pub(crate) async fn remove(&self, name: &str) -> Answer<()> {
         let request = container(Method::DELETE, name, "").query("v", true).query("force", true);
         found(self.perform("remove the container", request).await).map(drop)
     }
 
     pub(crate) async fn update(&self, name: &str, body: Value) -> Answer<()> {
-        self.perform(
-            "change the limits of the container",
-            container(Method::POST, name, "/update").json(&body),
-        )
-        .await
+        self.perform("update the container's limits", container(Method::POST, name, "/update").json(&body))
+            .await
     }
 
     pub(crate) async fn stats(&self, name: &str) -> Answer<Value> {
         let request = container(Method::GET, name, "/stats").query("stream", false).query("one-shot", true);
         let measured = |body: &[u8]| {
             let stats = object(body)?;
-            // An engine that cannot measure answers with zeros, which would look like counters that begin anew.
+            // An engine that cannot collect statistics returns zeros, which would look like a counter reset.
             match stats["cpu_stats"]["cpu_usage"]["total_usage"].as_u64() {
-                None | Some(0) => Err(Cause::broken("it has no figures")),
+                None | Some(0) => Err(Cause::broken("no statistics are available")),
                 Some(_) => Ok(stats),
             }
         };
-        self.call("measure the container", self.timeout.min(GLANCE_MAX), request, measured).await
+        self.call("report the container's statistics", self.timeout.min(GLANCE_MAX), request, measured).await
     }
 
-    /// The containers with a label, `name=value`, whether they run or not.
+    /// Lists all containers, running or not, that have the label `name=value`.
     pub(crate) async fn list(&self, label: String) -> Answer<Vec<Value>> {
         let request = Request::new(Method::GET, "/containers/json")
             .query("all", true)
@@ -248,14 +248,14 @@ impl Engine {
         .await
     }
 
-    /// Starts a command in a container; gives its id.
+    /// Starts a command in a container and returns its exec ID.
     pub(crate) async fn exec(&self, name: &str, config: Value) -> Answer<String> {
         const DOING: &str = "start a command in the container";
         let id = |body: &[u8]| {
             object(body)?["Id"]
                 .as_str()
                 .map(str::to_owned)
-                .ok_or_else(|| Cause::broken("its response has no 'Id'"))
+                .ok_or_else(|| Cause::broken("the response has no 'Id'"))
         };
         let id =
             self.call(DOING, self.timeout, container(Method::POST, name, "/exec").json(&config), id).await?;
@@ -286,7 +286,7 @@ async fn within<T>(
     outcome.map_err(|cause| EngineError { doing, cause })
 }
 
-/// `None` if the engine does not have what was asked about.
+/// Maps a "not found" error to `None`.
 pub(crate) fn found<T>(answer: Answer<T>) -> Answer<Option<T>> {
     match answer {
         Err(error) if error.is_not_found() => Ok(None),

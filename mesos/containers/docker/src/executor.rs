@@ -1,4 +1,4 @@
-//! The process that stands in for a Docker container, and is the executor if that is for a command task.
+//! The proxy process of a Docker container. For a command task, it is also the executor.
 
 mod checks;
 mod container;
@@ -23,19 +23,19 @@ use crate::translate::{Plan, answers, command};
 use checks::Inside;
 use container::Container;
 
-/// Why something could not be done, for the framework.
+/// An error whose message is reported to the framework.
 type Problem = Box<dyn Error + Send + Sync>;
 
-/// The `main` of the program that [`Options::executor`](crate::Options::executor) names: everything it needs is in the
-/// environment.
+/// Entry point of the program named by [`Options::executor`](crate::Options::executor). Reads all of its
+/// inputs from the environment.
 pub fn executor_main() -> ExitCode {
     let Some(stand_in) = StandIn::from_env() else {
-        eprintln!("The Docker executor is started by an agent");
+        eprintln!("The Docker executor must be started by an agent");
         return ExitCode::FAILURE;
     };
     run(stand_in.clone()).unwrap_or_else(|problem| {
         eprintln!("{problem}");
-        // It is in the sandbox at least.
+        // If this fails, the error is still in the sandbox's stderr.
         let _ = stand_in.tell_launch_failure(&problem.to_string());
         ExitCode::FAILURE
     })
@@ -52,7 +52,7 @@ fn run(stand_in: StandIn) -> Result<ExitCode, Problem> {
     tokio::runtime::Builder::new_current_thread().enable_all().build()?.block_on(run_executor(plan, stand_in))
 }
 
-/// Runs the container of an executor that speaks for itself, and ends as that does.
+/// Runs the container of a custom executor and returns its exit code.
 async fn run_executor(plan: Arc<Plan>, stand_in: StandIn) -> Result<ExitCode, Problem> {
     image::provide(&plan).await?;
     let (container, output) = Container::start(&plan, plan.body.clone(), stand_in).await?;
@@ -60,7 +60,7 @@ async fn run_executor(plan: Arc<Plan>, stand_in: StandIn) -> Result<ExitCode, Pr
     Ok(ended.map_or(ExitCode::FAILURE, ExitCode::from))
 }
 
-/// Runs the task of the command executor as a container.
+/// The command executor's runtime for running a task as a Docker container.
 #[derive(Clone)]
 struct InDocker {
     plan: Arc<Plan>,

@@ -1,12 +1,13 @@
 //! The Docker containerizer and its executor.
 //!
-//! [`start`] puts a containerizer in front of the Mesos containerizer. It takes containers of type `DOCKER`, which a
-//! Docker engine runs, and passes all others on.
+//! [`start`] wraps the Mesos containerizer. The wrapper runs containers of type `DOCKER` on a Docker engine
+//! and forwards all others.
 //!
-//! For each Docker container the Mesos containerizer runs a [stand-in](mesos_containerizer::StandIn): a process of the
-//! machine, [`executor_main`], that pulls the image, starts the container, copies its output, and ends with it. For a
-//! command task it is the executor, too. So sandboxes, fetching, logs and recovery are those of all containers, and the
-//! agent itself asks the engine only to measure, resize, stop and remove. Every call has a deadline.
+//! For each Docker container, the Mesos containerizer runs a [proxy process](mesos_containerizer::StandIn) on
+//! the host, [`executor_main`], which pulls the image, starts the container, copies its output and exits with
+//! it. For a command task, the proxy is also the executor. Sandboxes, fetching, logs and recovery therefore
+//! work as for any other container, and the agent itself calls the engine only to collect statistics and to
+//! resize, stop and remove containers. Every call has a timeout.
 
 #![forbid(unsafe_code)]
 

@@ -1,4 +1,4 @@
-//! What an operator says about Docker containers.
+//! Configuration of the Docker containerizer.
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -9,39 +9,40 @@ use mesos_images::Credentials;
 
 use crate::engine::Engine;
 
-/// What holds for all Docker containers of an agent.
+/// Settings that apply to all Docker containers on an agent.
 #[derive(Debug, Clone)]
 #[cfg_attr(test, derive(Default))]
 pub struct Options {
-    /// `--docker_socket`: where the engine listens.
+    /// `--docker_socket`: path of the engine's socket.
     pub socket: PathBuf,
-    /// `--docker_timeout`: how long the engine may take to answer.
+    /// `--docker_timeout`: timeout for engine requests.
     pub timeout: Duration,
-    /// `--docker_pull_timeout`: how long it may take to pull an image.
+    /// `--docker_pull_timeout`: timeout for pulling an image.
     pub pull_timeout: Duration,
-    /// `--docker_stop_timeout`: how long a container that is destroyed may take to end by itself.
+    /// `--docker_stop_timeout`: grace period before a container that is being destroyed is killed.
     pub stop_timeout: Duration,
-    /// `--docker_remove_delay`: how long the engine keeps a container that has ended.
+    /// `--docker_remove_delay`: how long to keep a container after it exits.
     pub remove_delay: Duration,
-    /// `--docker_kill_orphans`: whether containers of an earlier agent are ended that nobody wants back.
+    /// `--docker_kill_orphans`: whether to kill containers of a previous agent that were not recovered.
     pub kill_orphans: bool,
-    /// `--docker_config`: who the agent is to registries.
+    /// `--docker_config`: the agent's registry credentials.
     pub credentials: Credentials,
-    /// `--work_dir`: tells the containers of this agent from those of others on the same engine.
+    /// `--work_dir`: distinguishes this agent's containers from those of other agents on the same engine.
     pub work_dir: PathBuf,
-    /// `--sandbox_directory`: where a container sees its sandbox.
+    /// `--sandbox_directory`: path of the sandbox inside a container.
     pub sandbox_directory: PathBuf,
-    /// `--cgroups_enable_cfs`: whether cpus are a limit, and not only a share.
+    /// `--cgroups_enable_cfs`: whether `cpus` is a hard limit in addition to a share.
     pub enable_cfs: bool,
-    /// `--cgroups_limit_swap`: whether the limit of memory counts swap as well.
+    /// `--cgroups_limit_swap`: whether the memory limit includes swap.
     pub limit_swap: bool,
-    /// `--executor_environment_variables`, which are not for tasks.
+    /// `--executor_environment_variables`: variables for executors, which tasks do not receive.
     pub executor_environment: Option<BTreeMap<String, String>>,
-    /// What executors inherit from the agent otherwise. It describes the machine, and stays out of containers.
+    /// Variables that executors inherit from the agent if that flag is unset. They describe the host, so
+    /// containers do not receive them.
     pub inherited_environment: BTreeMap<String, String>,
-    /// Whether containers of other types are refused.
+    /// Whether to reject non-Docker containers.
     pub docker_only: bool,
-    /// The program that ends up in [`executor_main`](crate::executor_main).
+    /// The program that calls [`executor_main`](crate::executor_main).
     pub executor: Helper,
 }
 

@@ -1,7 +1,7 @@
-//! From Mesos' messages to the engine's, and back. Nothing here reads a clock, a file or a socket.
+//! Translation between Mesos messages and the Docker Engine API. This module does no I/O and reads no clock.
 //!
-//! A container is put together as the JSON that the engine's documentation shows. An error is a sentence for the
-//! framework, and names the field.
+//! A container's configuration is built as the JSON shown in the engine's documentation. Errors are messages
+//! for the framework that name the offending field.
 
 pub(crate) mod answers;
 pub(crate) mod command;
@@ -23,39 +23,40 @@ use crate::Options;
 use crate::engine::Engine;
 pub(crate) use limits::Limits;
 
-/// What comes before the id in the name of a container, as in Mesos.
+/// Prefix of the ID in a Docker container's name, as in Mesos.
 const NAME_PREFIX: &str = "mesos-";
 
-/// The label that says whose a container is.
+/// The label that identifies the agent that owns a container.
 pub(crate) const OWNER_LABEL: &str = "org.apache.mesos.work_dir";
 
-/// What the engine calls a container.
+/// Returns the Docker name of the container with this ID.
 pub(crate) fn name(id: &str) -> String {
     format!("{NAME_PREFIX}{id}")
 }
 
-/// The instructions of a stand-in: all that it takes to run a container.
+/// Everything that a proxy process needs to run a container.
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) struct Plan {
     pub(crate) engine: Engine,
     pub(crate) name: String,
     pub(crate) sandbox: PathBuf,
-    /// Where its persistent volumes are on the machine.
+    /// Host paths of the container's persistent volumes.
     pub(crate) volumes: Vec<PathBuf>,
     pub(crate) image: ImageName,
     pub(crate) force_pull: bool,
-    /// The agent's own, for the registry of the image.
+    /// The agent's credentials for the image's registry.
     pub(crate) login: Option<Login>,
     pub(crate) pull_timeout: Duration,
     pub(crate) stop_timeout: Duration,
-    /// Whether the container is for a command task. The body has no command then: that comes with the task.
+    /// Whether the container runs a command task. If so, `body` has no command, because it arrives with the
+    /// task.
     pub(crate) for_task: bool,
     pub(crate) body: Value,
 }
 
 pub(crate) fn plan(id: &str, config: &ContainerConfig, options: &Options) -> Result<Plan, String> {
-    let info = config.container.as_ref().ok_or("it has no ContainerInfo")?;
-    let docker = info.docker.as_ref().ok_or("a container of type DOCKER needs 'docker'")?;
+    let info = config.container.as_ref().ok_or("a ContainerInfo is required")?;
+    let docker = info.docker.as_ref().ok_or("'docker' is required for a container of type DOCKER")?;
     refuse_unsupported(info, config)?;
     let image = ImageName::parse(&docker.image, &Source::default()).map_err(|error| error.to_string())?;
     let name = name(id);
@@ -69,7 +70,7 @@ pub(crate) fn plan(id: &str, config: &ContainerConfig, options: &Options) -> Res
     volumes::add(&mut body, info, config, &options.sandbox_directory)?;
     network::add(&mut body, info, docker, &config.resources)?;
     parameters::add(&mut body, &docker.parameters)?;
-    // Last, so that no parameter hides the container from its agent.
+    // Set last, so that no parameter can hide the container from its agent.
     body["Labels"][OWNER_LABEL] = json!(options.work_dir.to_string_lossy());
     if !config.image_is_for_task {
         command::set(&mut body, &config.command)?;
@@ -89,7 +90,8 @@ pub(crate) fn plan(id: &str, config: &ContainerConfig, options: &Options) -> Res
     })
 }
 
-/// To pass over these would run something else than was asked for, perhaps with more rights.
+/// Rejects unsupported fields. Ignoring them would run something other than what was requested, possibly with
+/// more privileges.
 fn refuse_unsupported(info: &ContainerInfo, config: &ContainerConfig) -> Result<(), String> {
     let linux = info.linux_info.as_ref().is_some_and(|linux| *linux != Default::default());
     let rlimits = info.rlimit_info.as_ref().is_some_and(|info| !info.rlimits.is_empty());
@@ -97,16 +99,16 @@ fn refuse_unsupported(info: &ContainerInfo, config: &ContainerConfig) -> Result<
     let unsupported = [
         (linux, "'linux_info': use the parameters cap-add, cap-drop and pid"),
         (rlimits, "'rlimit_info': use the parameter ulimit"),
-        (info.tty_info.is_some(), "'tty_info': use the type MESOS"),
-        (gpus, "gpus: use the type MESOS"),
+        (info.tty_info.is_some(), "'tty_info': use a container of type MESOS"),
+        (gpus, "gpus: use a container of type MESOS"),
     ];
     match unsupported.iter().find(|(asked, _)| *asked) {
-        Some((_, what)) => Err(format!("a Docker container cannot have {what}")),
+        Some((_, what)) => Err(format!("Docker containers do not support {what}")),
         None => Ok(()),
     }
 }
 
-/// Removes the members that are not set, at any depth.
+/// Recursively removes null members.
 fn without_nulls(value: Value) -> Value {
     match value {
         Value::Array(items) => items.into_iter().map(without_nulls).collect(),
@@ -118,7 +120,7 @@ fn without_nulls(value: Value) -> Value {
     }
 }
 
-/// Adds to a list, which may not be there yet.
+/// Appends `item` to `list`, creating the list if necessary.
 fn push(list: &mut Value, item: Value) {
     match list {
         Value::Array(items) => items.push(item),

@@ -1,4 +1,5 @@
-//! Archives, recognised by name and unpacked without leaving the directory.
+//! Archive extraction. The format is detected from the file name, and entries cannot escape the destination
+//! directory.
 
 mod destination;
 mod tarball;
@@ -13,55 +14,55 @@ use flate2::read::MultiGzDecoder;
 
 use destination::Destination;
 
-/// Why an archive was not unpacked, or not to its end.
+/// An error that prevented or interrupted the extraction of an archive.
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
 pub enum ArchiveError {
-    /// An entry would land outside of the directory, or is something that is not unpacked.
-    #[error("refused entry '{entry}': {problem}")]
+    /// An entry would be written outside the directory, or has an unsupported type.
+    #[error("rejected entry '{entry}': {problem}")]
     Refused {
         /// The entry's name.
         entry: String,
-        /// Why.
+        /// The reason for the rejection.
         problem: &'static str,
     },
-    /// The archive is damaged, or not what its name says.
-    #[error("the archive cannot be read: {0}")]
+    /// The archive is corrupt, or its format does not match its name.
+    #[error("failed to read the archive: {0}")]
     Damaged(String),
     /// An entry could not be written.
-    #[error("cannot write {}: {cause}", path.display())]
+    #[error("failed to write {}: {cause}", path.display())]
     Write {
         /// The file or directory.
         path: PathBuf,
-        /// What was found.
+        /// The underlying error.
         cause: io::Error,
     },
-    /// The archive holds more than is unpacked from one archive.
-    #[error("the archive holds more than {0}")]
+    /// The archive exceeds the extraction limits.
+    #[error("the archive exceeds the limit of {0}")]
     TooLarge(String),
 }
 
-/// How much one archive may unpack to.
+/// Limits on the extracted contents of one archive.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ArchiveLimits {
-    /// Files, directories and links.
+    /// Maximum number of files, directories and links.
     pub entries_max: u64,
-    /// Bytes of all files together.
+    /// Maximum total size of the files, in bytes.
     pub bytes_max: u64,
 }
 
 impl Default for ArchiveLimits {
-    /// A million entries, 256 GB.
+    /// Returns limits of one million entries and 256 GB.
     fn default() -> Self {
         Self { entries_max: 1_000_000, bytes_max: 256 << 30 }
     }
 }
 
-/// What a file holds, by its name.
+/// The format of an archive, as indicated by its file name.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Kind {
     Tar(Compression),
-    /// One file.
+    /// A single compressed file.
     Single(Compression),
     Zip,
 }
@@ -75,7 +76,7 @@ pub(crate) enum Compression {
     Zstd,
 }
 
-/// Endings in the order in which they are tried: `.tar.gz` before `.gz`.
+/// File name suffixes in the order in which they are tried, so that `.tar.gz` precedes `.gz`.
 const ENDINGS: &[(&str, Kind)] = &[
     (".tar", Kind::Tar(Compression::None)),
     (".tgz", Kind::Tar(Compression::Gzip)),
@@ -100,12 +101,12 @@ impl Kind {
     }
 }
 
-/// Unpacks `archive` into `directory`.
+/// Extracts `archive` into `directory`.
 ///
-/// No entry is written outside of `directory`: one whose name is absolute or climbs with `..`, or
-/// whose way leads through a symbolic link out of the directory, is refused, and so are device
-/// nodes. Symbolic links themselves are unpacked whatever they point to; modes are unpacked
-/// without set-user-id, set-group-id and sticky bits; owners are not unpacked.
+/// Nothing is written outside `directory`. An entry is rejected if its path is absolute, contains `..` or
+/// passes through a symbolic link that points outside the directory, or if it is a device node. Symbolic
+/// links themselves are extracted regardless of their target. The setuid, setgid and sticky bits are cleared,
+/// and ownership is not restored.
 pub(crate) fn extract(
     kind: Kind,
     archive: &Path,
@@ -114,7 +115,7 @@ pub(crate) fn extract(
 ) -> Result<(), ArchiveError> {
     let open = || {
         File::open(archive)
-            .map_err(|error| ArchiveError::Damaged(format!("cannot open {}: {error}", archive.display())))
+            .map_err(|error| ArchiveError::Damaged(format!("failed to open {}: {error}", archive.display())))
     };
     let mut destination = Destination::new(directory, limits);
     match kind {
@@ -129,8 +130,8 @@ pub(crate) fn extract(
     destination.finish()
 }
 
-/// The path of `file` below `directory`, with the directories above it made and what lay there
-/// removed; refuses a way that leads out of `directory`.
+/// Returns the path of `file` under `directory`, after creating its parent directories and removing any
+/// existing file. Rejects a path that escapes `directory`.
 pub(crate) fn place(directory: &Path, file: &Path) -> Result<PathBuf, ArchiveError> {
     Destination::new(directory, ArchiveLimits::default()).vacate(file.as_os_str().as_encoded_bytes())
 }

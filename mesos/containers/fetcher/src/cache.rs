@@ -1,8 +1,9 @@
-//! Files that were fetched before.
+//! The fetcher cache.
 //!
-//! Each container fetches in processes of its own, which may be killed at any time. So the cache is nothing but a
-//! directory: when a file was changed is when it was used, and a lock on it, which ends with its process, says that it is
-//! in use. One that is under way is there already, with a suffix, for others to wait for.
+//! Each container fetches in its own processes, which can be killed at any time, so all cache state lives in
+//! one directory. A file's modification time records its last use, and a file lock, which is released when
+//! its process exits, marks it as in use. A download in flight already has a file, with a suffix, that other
+//! processes can wait on.
 
 mod directory;
 mod eviction;
@@ -20,31 +21,33 @@ use directory::{Directory, Locked};
 pub(crate) use link::Answer;
 pub use link::CacheLink;
 
-/// A cache that any number of processes of one user share. Others use it by a [`CacheLink`]. All methods block.
+/// A cache shared by any number of processes of one user. Other users access it through a [`CacheLink`]. All
+/// methods block.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Cache {
-    /// Where it is. Nothing there is touched but the directory `cached`.
+    /// The parent directory of the cache. Only its subdirectory `cached` is modified.
     pub directory: PathBuf,
-    /// How many bytes its files may have together, with those that are being written.
+    /// Maximum total size of the cached files in bytes, including those being written.
     pub size_max: u64,
 }
 
 enum Found {
-    /// The file, which is not evicted while this lasts.
+    /// The file is cached. It cannot be evicted while this lock is held.
     Present(Locked),
-    /// Whoever asked is to fetch it, and others wait for that.
+    /// The caller must fetch the file, and other processes wait for it.
     Missing(Claim),
-    /// Waiting was in vain, and now yet another one fetches it.
+    /// The fetch that the caller waited for did not fill the cache, and another process is now fetching the
+    /// file.
     Contended,
 }
 
 impl Cache {
-    /// Makes the directory, and removes all files that nobody is using. That must be done after a crash of the machine,
-    /// since nothing is synced.
+    /// Creates the directory and removes all files that are not in use. This is required after a host crash,
+    /// because cache files are never synced to disk.
     ///
     /// # Errors
     ///
-    /// When the directory cannot be written, or is open to another user.
+    /// Fails if the directory is not writable or is accessible to another user.
     pub fn clear(&self) -> io::Result<()> {
         let directory = Directory::open(&self.directory)?;
         let _lock = directory.lock()?;
@@ -52,17 +55,17 @@ impl Cache {
         idle.try_for_each(|entry| fs::remove_file(entry.path))
     }
 
-    /// How many bytes are taken.
+    /// Returns the total size of the cached files in bytes.
     ///
     /// # Errors
     ///
-    /// When the directory cannot be read.
+    /// Fails if the directory cannot be read.
     pub fn size(&self) -> io::Result<u64> {
         Ok(Directory::open(&self.directory)?.entries()?.iter().map(|entry| entry.size).sum())
     }
 
-    /// Waits for whoever fetches the same, but only once: else all who want a file that is too large, or whose server
-    /// hangs, would take turns.
+    /// Looks up `key`, waiting at most once for a concurrent fetch of the same file. Waiting repeatedly would
+    /// serialize all fetches of a file that is too large to cache or whose server hangs.
     fn find(&self, key: &str) -> io::Result<Found> {
         let directory = Directory::open(&self.directory)?;
         for may_wait in [true, false] {
@@ -74,7 +77,7 @@ impl Cache {
             let file =
                 File::options().write(true).create(true).truncate(false).open(directory.partial(key))?;
             if let Some(file) = Locked::unless_taken(&file)? {
-                // Somebody may have been killed while it wrote.
+                // A previous writer may have been killed and left partial content.
                 file.set_len(0)?;
                 let (key, size_max) = (key.to_owned(), self.size_max);
                 return Ok(Found::Missing(Claim { directory, key, file, size_max, is_filled: false }));
@@ -88,7 +91,7 @@ impl Cache {
     }
 }
 
-/// The right to add one file.
+/// The exclusive right to add one file to the cache.
 struct Claim {
     directory: Directory,
     key: String,
@@ -98,7 +101,7 @@ struct Claim {
 }
 
 impl Claim {
-    /// Makes room, and takes it. False if there can be none.
+    /// Reserves `size` bytes, evicting files as needed. Returns `false` if not enough space can be freed.
     fn reserve(&self, size: u64) -> io::Result<bool> {
         let _lock = self.directory.lock()?;
         let Some(room) = self.size_max.checked_sub(size) else { return Ok(false) };
@@ -110,7 +113,7 @@ impl Claim {
         Ok(true)
     }
 
-    /// Writes as many bytes as were reserved, and lets others have them.
+    /// Writes the reserved number of bytes and publishes the file.
     fn fill(mut self, content: impl Read, mode: u32) -> io::Result<()> {
         copy_exactly(content, &*self.file, self.file.metadata()?.len())?;
         self.file.set_modified(SystemTime::now())?;
@@ -127,7 +130,7 @@ impl Drop for Claim {
         if !self.is_filled
             && let Ok(_lock) = self.directory.lock()
         {
-            // What stays is the first to be evicted.
+            // If this fails, the partial file is the first to be evicted.
             let _ = fs::remove_file(self.directory.partial(&self.key));
         }
     }

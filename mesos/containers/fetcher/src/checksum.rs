@@ -1,4 +1,5 @@
-//! What a file must hash to. Mesos' message has no field for that, so it is the fragment of the URI, which no server sees.
+//! Checksum verification. The Mesos `URI` message has no checksum field, so the checksum is given in the
+//! URI's fragment, which is never sent to the server.
 
 use std::fs::File;
 use std::io::{self, BufRead, BufReader};
@@ -8,7 +9,7 @@ use sha2::{Digest, Sha256, Sha512};
 
 const BUFFER_SIZE: usize = 256 * 1024;
 
-/// A digest in lower-case hexadecimal digits.
+/// A digest in lowercase hexadecimal.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Checksum {
     Sha256(String),
@@ -16,7 +17,7 @@ pub(crate) enum Checksum {
 }
 
 impl Checksum {
-    /// Takes the checksum off the end of a URI, if it has one.
+    /// Splits the checksum fragment, if any, from a URI.
     pub(crate) fn split(uri: &str) -> Result<(&str, Option<Self>), String> {
         let Some((rest, fragment)) = uri.rsplit_once('#') else { return Ok((uri, None)) };
         match fragment.to_ascii_lowercase().split_once('=') {
@@ -26,7 +27,7 @@ impl Checksum {
         }
     }
 
-    /// Reads a file, and says what is wrong with it.
+    /// Verifies the file at `path` against this checksum.
     pub(crate) fn verify(&self, path: &Path) -> Result<(), String> {
         let (expected, found) = match self {
             Self::Sha256(expected) => (expected, digest::<Sha256>(path)),
@@ -34,15 +35,15 @@ impl Checksum {
         };
         match found {
             Ok(found) if found == *expected => Ok(()),
-            Ok(found) => Err(format!("what arrived has another checksum, {found}")),
-            Err(error) => Err(format!("cannot work out its checksum: {error}")),
+            Ok(found) => Err(format!("checksum mismatch: expected {expected}, got {found}")),
+            Err(error) => Err(format!("failed to compute the checksum: {error}")),
         }
     }
 }
 
 fn digits(text: &str, count: usize) -> Result<String, String> {
     if text.len() != count || !text.bytes().all(|byte| byte.is_ascii_hexdigit()) {
-        return Err(format!("its checksum must be {count} hexadecimal digits"));
+        return Err(format!("invalid checksum: expected {count} hexadecimal digits"));
     }
     Ok(text.to_owned())
 }

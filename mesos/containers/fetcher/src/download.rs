@@ -1,4 +1,4 @@
-//! Files of a web server.
+//! HTTP and HTTPS downloads.
 
 use std::error::Error;
 use std::os::unix::fs::OpenOptionsExt;
@@ -17,11 +17,11 @@ use crate::redirect;
 
 const REDIRECTS_MAX: usize = 10;
 
-/// What cannot stand in a request, beside all that is not ASCII. Without `%`, so that nothing is encoded twice.
+/// Characters to percent-encode in a request, in addition to all non-ASCII bytes. Excludes `%` to avoid
+/// double encoding.
 const ENCODED: &AsciiSet = &CONTROLS.add(b' ').add(b'"').add(b'<').add(b'>').add(b'`');
 
-/// Downloads a URL into a file that does not exist yet. Only the status 200 will do, after at most
-/// ten redirects.
+/// Downloads a URL to a new file. Follows up to ten redirects and requires a final status of 200.
 pub(crate) async fn download(
     item: &Item,
     client: &Client,
@@ -45,7 +45,7 @@ struct Transfer<'a> {
 }
 
 impl Transfer<'_> {
-    /// The answer with the file.
+    /// Sends the request, follows redirects and returns the final response.
     async fn request(&self, client: &Client, url: &str) -> Result<ClientResponse, FetchError> {
         let mut url = encoded(url.split('#').next().unwrap_or(url).as_bytes());
         for _ in 0..=REDIRECTS_MAX {
@@ -59,13 +59,15 @@ impl Transfer<'_> {
                 (200, _) => return Ok(response),
                 (301 | 302 | 303 | 307 | 308, Some(location)) => {
                     url = redirect::resolve(&url, &location).ok_or_else(|| {
-                        self.problem(format!("the server redirects to '{location}', which is not http"))
+                        self.problem(format!(
+                            "the server redirected to '{location}', which is not an HTTP URL"
+                        ))
                     })?;
                 }
                 _ => return Err(FetchError::Status { uri: self.item.uri.clone(), code }),
             }
         }
-        Err(self.problem(format!("the server redirects more than {REDIRECTS_MAX} times")))
+        Err(self.problem(format!("the server redirected more than {REDIRECTS_MAX} times")))
     }
 
     async fn receive(&self, mut response: ClientResponse) -> Result<(), FetchError> {
@@ -97,7 +99,7 @@ impl Transfer<'_> {
         FetchError::Download { uri: self.item.uri.clone(), cause }
     }
 
-    /// The whole chain in one line: the last cause is the one that helps.
+    /// Joins the whole error chain into one line, since the root cause is usually the useful part.
     fn failed(&self, error: &ClientError) -> FetchError {
         let mut text = error.to_string();
         let mut source = error.source();
@@ -117,7 +119,7 @@ impl Transfer<'_> {
     }
 }
 
-/// Notices a server that sends just enough to look alive.
+/// Detects a server that sends just enough data to avoid the stall timeout.
 struct Pace {
     window: Duration,
     since: Instant,
@@ -129,7 +131,7 @@ impl Pace {
         Self { window, since, bytes: 0 }
     }
 
-    /// Counts what arrived; true when a whole window passed at less than a byte a second.
+    /// Records received bytes. Returns `true` if a whole window has elapsed at less than one byte per second.
     fn is_too_slow(&mut self, bytes: usize, now: Instant) -> bool {
         self.bytes = self.bytes.saturating_add(bytes as u64);
         let passed = now - self.since;

@@ -1,4 +1,4 @@
-//! Why something could not be fetched.
+//! Fetch errors.
 
 use std::io;
 use std::path::PathBuf;
@@ -6,16 +6,16 @@ use std::time::Duration;
 
 use crate::archive::ArchiveError;
 
-/// Why a URI could not be fetched.
+/// An error fetching a URI.
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
 pub enum FetchError {
-    /// The URI, or the file name that goes with it, breaks a rule.
+    /// The URI or its output file name is invalid.
     #[error("failed to fetch '{uri}': {problem}")]
     Invalid {
         /// The URI.
         uri: String,
-        /// What is wrong with it.
+        /// The reason that it is invalid.
         problem: String,
     },
     /// A local file could not be copied.
@@ -23,35 +23,35 @@ pub enum FetchError {
     Copy {
         /// The URI.
         uri: String,
-        /// The file.
+        /// The source file.
         from: PathBuf,
-        /// Its place in the sandbox.
+        /// The destination in the sandbox.
         to: PathBuf,
-        /// What was found.
+        /// The underlying error.
         cause: io::Error,
     },
-    /// The server could not be reached, or the transfer broke.
+    /// The server was unreachable or the transfer failed.
     #[error("failed to fetch '{uri}': {cause}")]
     Download {
         /// The URI.
         uri: String,
-        /// What was found.
+        /// The underlying error.
         cause: String,
     },
-    /// The server answered with something else than the file.
-    #[error("failed to fetch '{uri}': the server answered {code}, not 200")]
+    /// The server responded with a status other than 200.
+    #[error("failed to fetch '{uri}': the server responded with status {code}, expected 200")]
     Status {
         /// The URI.
         uri: String,
         /// The status code.
         code: u16,
     },
-    /// Nothing arrived for too long.
-    #[error("failed to fetch '{uri}': nothing arrived for {timeout:?}")]
+    /// The download stalled.
+    #[error("failed to fetch '{uri}': the download stalled for {timeout:?}")]
     Stalled {
         /// The URI.
         uri: String,
-        /// How long was waited.
+        /// The stall timeout that elapsed.
         timeout: Duration,
     },
     /// The sandbox could not be written.
@@ -61,25 +61,25 @@ pub enum FetchError {
         uri: String,
         /// The file or directory.
         path: PathBuf,
-        /// What was found.
+        /// The underlying error.
         cause: io::Error,
     },
-    /// What was fetched could not be unpacked.
+    /// The fetched archive could not be extracted.
     #[error("failed to fetch '{uri}': cannot extract {}: {cause}", path.display())]
     Extract {
         /// The URI.
         uri: String,
         /// The archive.
         path: PathBuf,
-        /// What was found.
+        /// The underlying error.
         cause: ArchiveError,
     },
-    /// What was fetched does not have the checksum that its URI names.
+    /// The fetched file does not match the checksum in its URI.
     #[error("failed to fetch '{uri}': {problem}")]
     Checksum {
         /// The URI.
         uri: String,
-        /// What was found.
+        /// The mismatch, or the error that prevented verification.
         problem: String,
     },
 }

@@ -1,4 +1,4 @@
-//! Working through the URIs of a command.
+//! Fetches the URIs of a command.
 
 use std::fs::{self, Permissions};
 use std::io;
@@ -13,21 +13,21 @@ use crate::cache::Answer;
 use crate::item::{Item, Source, Treatment};
 use crate::{CacheLink, FetchError, FetchOptions, download, hadoop, local};
 
-/// What to fetch, and where to.
+/// The URIs to fetch and their destination.
 #[derive(Debug, Clone, PartialEq)]
 pub struct FetchPlan {
     /// The URIs, in the order in which they are fetched.
     pub uris: Vec<Uri>,
-    /// The directory that gets the files; it must exist.
+    /// The destination directory, which must exist.
     pub sandbox: PathBuf,
-    /// How sources are found and reached.
+    /// Options for locating and accessing sources.
     pub options: FetchOptions,
-    /// How much one archive may unpack to.
+    /// Extraction limits for each archive.
     pub limits: ArchiveLimits,
 }
 
 impl FetchPlan {
-    /// Fetches `uris` into `sandbox`, with the defaults for the rest.
+    /// Creates a plan that fetches `uris` into `sandbox` with default options and limits.
     pub fn new(uris: Vec<Uri>, sandbox: impl Into<PathBuf>) -> Self {
         Self {
             uris,
@@ -38,26 +38,26 @@ impl FetchPlan {
     }
 }
 
-/// Checks the URIs without fetching any.
+/// Validates the URIs without fetching them.
 ///
 /// # Errors
 ///
-/// [`FetchError::Invalid`] for the first URI that breaks a rule.
+/// Returns [`FetchError::Invalid`] for the first invalid URI.
 pub fn validate(uris: &[Uri], frameworks_home: Option<&Path>) -> Result<(), FetchError> {
     uris.iter().try_for_each(|uri| Item::new(uri, frameworks_home).map(drop))
 }
 
-/// Fetches everything a plan names, in order; `progress` gets a line for the log of the task at
-/// each step. A `cache` that fails is done without.
+/// Fetches the plan's URIs in order, calling `progress` with a line for the task's log at each step. If the
+/// `cache` fails, fetching continues without it.
 ///
 /// # Errors
 ///
-/// The first URI that could not be fetched. All URIs are checked before the first is fetched. What
-/// was fetched before stays.
+/// Returns the error of the first URI that fails. All URIs are validated before any is fetched. Files that
+/// were already fetched are kept.
 ///
 /// # Cancel safety
 ///
-/// Dropping the future stops the download under way; an extraction under way goes on.
+/// Dropping the future cancels a download in flight, but an extraction in progress continues.
 pub async fn fetch(
     plan: &FetchPlan,
     cache: Option<CacheLink>,
@@ -76,7 +76,7 @@ pub async fn fetch(
     Ok(())
 }
 
-/// Whether Hadoop's client would be started for one of these URIs.
+/// Returns whether any of these URIs requires the Hadoop client.
 ///
 /// ```
 /// use mesos_api::v1::command_info::Uri;
@@ -90,7 +90,7 @@ pub fn needs_hadoop(uris: &[Uri]) -> bool {
     uris.iter().any(|uri| Item::new(uri, None).is_ok_and(|item| matches!(item.source, Source::Hadoop(_))))
 }
 
-/// Where files come from.
+/// Obtains files from the cache or from their source.
 struct Sources<'a> {
     plan: &'a FetchPlan,
     client: Client,
@@ -98,7 +98,8 @@ struct Sources<'a> {
 }
 
 impl Sources<'_> {
-    /// Brings the file to `path`; says what the cache had to do with it.
+    /// Fetches the file to `path`. Returns a suffix for the progress line that describes how the cache was
+    /// used.
     async fn obtain(&mut self, item: &Item, path: &Path) -> Result<&'static str, FetchError> {
         if !item.wants_cache {
             return self.transfer(item, path).await.map(|()| "");
@@ -108,7 +109,7 @@ impl Sources<'_> {
         if answer == Some(Answer::Present) && verify(item, path).await.is_ok() {
             return Ok(" from the cache");
         }
-        // The cache may have left half a file there.
+        // The cache may have left a partial file.
         let path = place(item, &self.plan.sandbox)?;
         self.transfer(item, &path).await?;
         let is_kept = answer == Some(Answer::Wanted)
@@ -116,7 +117,8 @@ impl Sources<'_> {
         Ok(if is_kept { " and to the cache" } else { " without the cache" })
     }
 
-    /// After an error the two ends are out of step, so the link is given up.
+    /// Runs `work` on the cache connection. An error leaves the protocol out of sync, so the connection is
+    /// then dropped.
     async fn with_cache<T: Send + 'static>(
         &mut self,
         work: impl FnOnce(&CacheLink) -> io::Result<T> + Send + 'static,
@@ -140,7 +142,7 @@ impl Sources<'_> {
     }
 }
 
-/// Removes a file that does not have the checksum of its URI.
+/// Verifies the URI's checksum, if any, and removes the file if verification fails.
 async fn verify(item: &Item, path: &Path) -> Result<(), FetchError> {
     let Some(checksum) = item.checksum.clone() else { return Ok(()) };
     let path = path.to_owned();
@@ -149,7 +151,8 @@ async fn verify(item: &Item, path: &Path) -> Result<(), FetchError> {
         .map_err(|problem| FetchError::Checksum { uri: item.uri.clone(), problem })
 }
 
-/// Where the file goes, with the directories above it made, and what lay there removed.
+/// Returns the item's path in the sandbox, after creating its parent directories and removing any existing
+/// file.
 fn place(item: &Item, sandbox: &Path) -> Result<PathBuf, FetchError> {
     archive::place(sandbox, &item.output).map_err(|error| {
         let path = sandbox.join(&item.output);
@@ -160,7 +163,8 @@ fn place(item: &Item, sandbox: &Path) -> Result<PathBuf, FetchError> {
     })
 }
 
-/// Unpacks the file or makes it executable; says what was done.
+/// Extracts the file or makes it executable. Returns a suffix for the progress line that describes the
+/// action.
 async fn treat(item: &Item, path: &Path, plan: &FetchPlan) -> Result<&'static str, FetchError> {
     match (item.treatment, Kind::of(path)) {
         (Treatment::Keep, _) => Ok(""),
@@ -180,7 +184,8 @@ async fn treat(item: &Item, path: &Path, plan: &FetchPlan) -> Result<&'static st
             blocking(move || archive::extract(kind, &archive, &sandbox, limits)).await.map_err(|cause| {
                 FetchError::Extract { uri: item.uri.clone(), path: path.to_owned(), cause }
             })?;
-            // As in Mesos, a cached archive takes no room in the sandbox. One of its entries may have its name by now.
+            // As in Mesos, a cached archive is not kept in the sandbox. Compare inodes, since an extracted
+            // entry may have replaced it.
             if item.wants_cache && inode() == before {
                 let _ = fs::remove_file(path);
             }
@@ -189,13 +194,13 @@ async fn treat(item: &Item, path: &Path, plan: &FetchPlan) -> Result<&'static st
     }
 }
 
-/// Runs what blocks on a thread made for that.
+/// Runs `work` on the blocking thread pool.
 pub(crate) async fn blocking<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> T {
     match tokio::task::spawn_blocking(work).await {
         Ok(output) => output,
         Err(error) => match error.try_into_panic() {
             Ok(panic) => std::panic::resume_unwind(panic),
-            // Only when the runtime shuts down; then nobody polls this again.
+            // This happens only during runtime shutdown, after which the future is never polled again.
             Err(_) => std::future::pending().await,
         },
     }

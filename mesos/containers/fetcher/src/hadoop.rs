@@ -1,4 +1,4 @@
-//! Files that Hadoop's client knows the way to.
+//! Fetching through the Hadoop client.
 
 use std::env;
 use std::path::{Path, PathBuf};
@@ -12,10 +12,11 @@ use tokio::time::timeout;
 use crate::item::Item;
 use crate::{FetchError, FetchOptions};
 
-/// The agent's settings may hold secrets, and the task's user can read the client's environment.
+/// Prefixes of variables hidden from the client. The agent's settings may contain secrets, and the task's
+/// user can read the client's environment.
 const HIDDEN_PREFIXES: [&str; 2] = ["MESOS_", "LIBPROCESS_"];
 
-/// Has the client copy a file or a directory. It complains to the standard error of this process.
+/// Copies a file or directory with the Hadoop client, which inherits this process's stderr.
 pub(crate) async fn copy(
     item: &Item,
     url: &str,
@@ -28,14 +29,14 @@ pub(crate) async fn copy(
         cause: format!("the Hadoop client '{}' {what}", program.display()),
     };
     let mut client = command(&program, url, path).spawn().map(Client).map_err(|error| {
-        failed(format!("is needed for this scheme, and cannot be started (see --hadoop_home): {error}"))
+        failed(format!("is required for this scheme but failed to start (see --hadoop_home): {error}"))
     })?;
     match timeout(options.hadoop_timeout, client.0.wait()).await {
-        Ok(Ok(status)) if !status.success() => Err(failed(format!("ended with {status}; see stderr"))),
-        Ok(Ok(_)) if !path.exists() => Err(failed("has copied nothing".into())),
+        Ok(Ok(status)) if !status.success() => Err(failed(format!("failed with {status}; see stderr"))),
+        Ok(Ok(_)) if !path.exists() => Err(failed("did not copy anything".into())),
         Ok(Ok(_)) => Ok(()),
-        Ok(Err(error)) => Err(failed(format!("cannot be waited for: {error}"))),
-        Err(_) => Err(failed(format!("took longer than {:?}", options.hadoop_timeout))),
+        Ok(Err(error)) => Err(failed(format!("could not be waited for: {error}"))),
+        Err(_) => Err(failed(format!("timed out after {:?}", options.hadoop_timeout))),
     }
 }
 
@@ -57,12 +58,12 @@ fn command(program: &Path, url: &str, path: &Path) -> Command {
     command
 }
 
-/// The client is a script: when it is given up, what it has started must end as well.
+/// Kills the client's process group on drop. The client is a script, so its children must be killed too.
 struct Client(Child);
 
 impl Drop for Client {
     fn drop(&mut self) {
-        // It has an id until it was waited for, and so long nobody else can have that.
+        // `id` is `Some` until the child is reaped, and the pid cannot be reused before then.
         if let Some(id) = self.0.id() {
             let _ = killpg(Pid::from_raw(id.cast_signed()), Signal::SIGKILL);
         }

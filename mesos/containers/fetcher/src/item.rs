@@ -1,4 +1,4 @@
-//! A URI of a command, checked: where its bytes come from and where they go.
+//! Validation of a command's URIs, which resolves each to a source and a destination.
 
 use std::path::{Component, Path, PathBuf};
 
@@ -7,18 +7,18 @@ use mesos_api::v1::command_info::Uri;
 use crate::FetchError;
 use crate::checksum::Checksum;
 
-/// Where the bytes of a URI come from.
+/// The source of a URI's content.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Source {
-    /// A file of this machine.
+    /// A local file.
     Local(PathBuf),
-    /// A web server.
+    /// An HTTP or HTTPS URL.
     Web(String),
-    /// Whatever Hadoop's client makes of it.
+    /// Any other URI, which is passed to the Hadoop client.
     Hadoop(String),
 }
 
-/// What happens to a file once it is there.
+/// The action applied to a file after it is fetched.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Treatment {
     Keep,
@@ -31,7 +31,7 @@ pub(crate) enum Treatment {
 pub(crate) struct Item {
     pub(crate) uri: String,
     pub(crate) source: Source,
-    /// Relative to the sandbox, and inside it.
+    /// A relative path that stays inside the sandbox.
     pub(crate) output: PathBuf,
     pub(crate) treatment: Treatment,
     pub(crate) checksum: Option<Checksum>,
@@ -46,7 +46,7 @@ impl Item {
             return Err(invalid("the URI is empty".into()));
         }
         if let Some(refused) = value.chars().find(|c| matches!(c, '\\' | '\'') || c.is_control()) {
-            return Err(invalid(format!("the URI holds the character {refused:?}")));
+            return Err(invalid(format!("the URI contains the forbidden character {refused:?}")));
         }
         let (location, checksum) = Checksum::split(value).map_err(invalid)?;
         let source = source(location, frameworks_home).map_err(invalid)?;
@@ -55,7 +55,7 @@ impl Item {
                 inside(file).map_err(|problem| invalid(format!("output_file '{file}' {problem}")))?
             }
             None => inside(base_name(location, &source).map_err(invalid)?)
-                .map_err(|problem| invalid(format!("its file name {problem}")))?,
+                .map_err(|problem| invalid(format!("the file name {problem}")))?,
         };
         let treatment = if uri.executable.unwrap_or(false) {
             Treatment::MakeExecutable
@@ -74,14 +74,14 @@ fn source(uri: &str, frameworks_home: Option<&Path>) -> Result<Source, String> {
         return match frameworks_home {
             _ if path.is_absolute() => Ok(Source::Local(path.to_owned())),
             Some(home) if !home.as_os_str().is_empty() => Ok(Source::Local(home.join(path))),
-            _ => Err("a relative path needs --frameworks_home".into()),
+            _ => Err("a relative path requires --frameworks_home".into()),
         };
     };
     match scheme.to_ascii_lowercase().as_str() {
         "file" => {
             let path = rest.strip_prefix("localhost").unwrap_or(rest);
             if !path.starts_with('/') {
-                return Err("a file URI needs an absolute path".into());
+                return Err("a file URI requires an absolute path".into());
             }
             Ok(Source::Local(PathBuf::from(path)))
         }
@@ -92,15 +92,15 @@ fn source(uri: &str, frameworks_home: Option<&Path>) -> Result<Source, String> {
             _ => Err("the URI has no path".into()),
         },
         "ftp" | "ftps" => {
-            Err(format!("the scheme '{scheme}' is not supported: serve the file by http or https"))
+            Err(format!("the scheme '{scheme}' is not supported; serve the file over HTTP or HTTPS"))
         }
-        // Nothing that the client would take for an option.
+        // Exclude URIs that the client could parse as an option.
         _ if scheme.starts_with(|c: char| c.is_ascii_alphabetic()) => Ok(Source::Hadoop(uri.to_owned())),
-        _ => Err(format!("'{scheme}' is no scheme")),
+        _ => Err(format!("invalid scheme '{scheme}'")),
     }
 }
 
-/// The last part of the path; a query and a fragment are not part of it.
+/// Returns the last path segment, without the query or fragment.
 fn base_name<'a>(uri: &'a str, source: &Source) -> Result<&'a str, String> {
     let path = match source {
         Source::Local(_) | Source::Hadoop(_) => uri.trim_end_matches('/'),
@@ -108,14 +108,14 @@ fn base_name<'a>(uri: &'a str, source: &Source) -> Result<&'a str, String> {
     };
     match path.rsplit('/').next() {
         Some(name) if !name.is_empty() => Ok(name),
-        _ => Err("the URI names no file".into()),
+        _ => Err("the URI has no file name".into()),
     }
 }
 
-/// `file` as a path that, joined to a directory, stays in it.
+/// Converts `file` to a relative path that cannot escape the directory that it is joined to.
 fn inside(file: &str) -> Result<PathBuf, &'static str> {
     if file.contains(['\\', '\'', '\0']) {
-        return Err("holds a refused character");
+        return Err("contains a forbidden character");
     }
     let mut path = PathBuf::new();
     for component in Path::new(file).components() {
@@ -127,7 +127,11 @@ fn inside(file: &str) -> Result<PathBuf, &'static str> {
             }
         }
     }
-    if path.as_os_str().is_empty() || file.ends_with('/') { Err("names no file") } else { Ok(path) }
+    if path.as_os_str().is_empty() || file.ends_with('/') {
+        Err("is empty or names a directory")
+    } else {
+        Ok(path)
+    }
 }
 
 #[cfg(test)]
@@ -153,7 +157,7 @@ mod tests {
     }
 
     #[test]
-    fn uris_name_a_source_and_a_file() {
+    fn uri_resolves_to_a_source_and_a_file_name() {
         let local = |path: &str| Source::Local(PathBuf::from(path));
         let web = |uri: &str| Source::Web(uri.into());
         check("/a/b.tgz", Ok((local("/a/b.tgz"), "b.tgz")));
@@ -169,25 +173,25 @@ mod tests {
     }
 
     #[test]
-    fn bad_uris_are_refused_with_the_rule() {
+    fn invalid_uris_are_rejected_with_the_reason() {
         check("", Err("empty"));
         check("file://a/b", Err("absolute path"));
         check("http://h", Err("no path"));
         check("http://h/", Err("no path"));
-        check("http://h/a/", Err("names no file"));
+        check("http://h/a/", Err("has no file name"));
         check("ftp://h/a", Err("'ftp' is not supported"));
-        check("-D://h/a", Err("no scheme"));
+        check("-D://h/a", Err("invalid scheme"));
         check("/a#sha256=abc", Err("64 hexadecimal digits"));
         check("/a/it's", Err("character '\\''"));
         check("/a/b\\c", Err("character '\\\\'"));
         check("/a/..", Err("not within the sandbox"));
-        check("/", Err("names no file"));
+        check("/", Err("has no file name"));
     }
 
     #[test]
-    fn relative_path_needs_a_home() {
+    fn relative_path_requires_frameworks_home() {
         let error = Item::new(&uri("a"), None).unwrap_err().to_string();
-        assert_eq!(error, "failed to fetch 'a': a relative path needs --frameworks_home");
+        assert_eq!(error, "failed to fetch 'a': a relative path requires --frameworks_home");
     }
 
     #[test]
@@ -209,7 +213,7 @@ mod tests {
     }
 
     #[test]
-    fn executable_wins_over_extract() {
+    fn executable_takes_precedence_over_extract() {
         let treatment = |executable, extract| {
             Item::new(&Uri { executable, extract, ..uri("/x") }, None).map(|item| item.treatment).ok()
         };

@@ -1,19 +1,18 @@
-//! Fetches and unpacks what a task names by URI.
+//! Fetches a task's URIs and extracts archives.
 //!
-//! [`fetch()`] works through the URIs of a command in order: a file of this machine (`/path`,
-//! `file:///path`, or a path below `--frameworks_home`) is copied, an `http` or `https` URI is
-//! downloaded, and other schemes are left to Hadoop's client. A URI that ends in `#sha256=` or `#sha512=` and
-//! a digest is held against that. What looks like an archive by its name is unpacked into the sandbox, unless
-//! the URI says otherwise.
+//! [`fetch()`] processes the URIs of a command in order. It copies local files (`/path`, `file:///path`, or a
+//! path relative to `--frameworks_home`), downloads `http` and `https` URIs, and passes other schemes to the
+//! Hadoop client. If a URI ends in `#sha256=` or `#sha512=` and a digest, the file is verified against that
+//! digest. Files named like archives are extracted into the sandbox unless the URI disables extraction.
 //!
-//! Archives are unpacked in this process. No entry leaves the sandbox: one that would is refused,
-//! and the fetch fails.
+//! Archives are extracted in this process. An entry that would escape the sandbox is rejected, which fails
+//! the fetch.
 //!
-//! Whoever calls [`fetch`] reads local files with its own rights. To fetch on behalf of a user, call
-//! it in a process that runs as that user, as the containerizer does.
+//! [`fetch`] reads local files with the caller's privileges. To fetch on behalf of a user, call it in a
+//! process that runs as that user, as the containerizer does.
 //!
-//! A URI with `cache` is fetched once for each user. The [`Cache`] is kept by a process with the agent's rights,
-//! and reached by a [`CacheLink`].
+//! A URI with `cache` set is fetched once per user. The [`Cache`] is managed by a process with the agent's
+//! privileges and accessed through a [`CacheLink`].
 //!
 //! ```
 //! use mesos_api::v1::command_info::Uri;

@@ -1,4 +1,4 @@
-//! Files of this machine.
+//! Copying of local files.
 
 use std::fs::{File, OpenOptions, Permissions};
 use std::io;
@@ -9,7 +9,7 @@ use crate::FetchError;
 use crate::fetch::blocking;
 use crate::item::Item;
 
-/// Copies a file with its mode, without set-user-id, set-group-id and sticky bits.
+/// Copies a file and its mode, clearing the setuid, setgid and sticky bits.
 pub(crate) async fn copy(item: &Item, from: &Path, to: &Path) -> Result<(), FetchError> {
     let paths = (from.to_owned(), to.to_owned());
     blocking(move || copy_file(&paths.0, &paths.1)).await.map_err(|cause| FetchError::Copy {
@@ -21,9 +21,9 @@ pub(crate) async fn copy(item: &Item, from: &Path, to: &Path) -> Result<(), Fetc
 }
 
 fn copy_file(from: &Path, to: &Path) -> io::Result<()> {
-    // Looked at before it is opened: opening a pipe would wait for its other end.
+    // Check before opening, because opening a FIFO blocks until it has a writer.
     if !from.metadata()?.is_file() {
-        return Err(io::Error::new(io::ErrorKind::InvalidInput, "it is not a regular file"));
+        return Err(io::Error::new(io::ErrorKind::InvalidInput, "not a regular file"));
     }
     let mut source = File::open(from)?;
     let mode = source.metadata()?.permissions().mode() & 0o777;

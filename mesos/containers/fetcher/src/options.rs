@@ -1,4 +1,4 @@
-//! What an operator says about fetching.
+//! Configuration of the fetcher.
 
 use std::path::PathBuf;
 use std::time::Duration;
@@ -6,21 +6,21 @@ use std::time::Duration;
 use libprocess::http::Client;
 use serde::{Deserialize, Serialize};
 
-/// What holds for all URIs of an agent.
+/// Settings that apply to all URIs on an agent.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct FetchOptions {
-    /// Where relative paths are looked up.
+    /// The base directory for relative paths.
     pub frameworks_home: Option<PathBuf>,
-    /// How long a download may stand still: it fails when less than a byte a second arrived over this time.
+    /// A download fails if it receives less than one byte per second over this period.
     pub stall_timeout: Duration,
-    /// Certificates, as PEM, that are trusted beside those of the system.
+    /// A PEM file of certificates to trust in addition to the system's.
     pub ca_file: Option<PathBuf>,
-    /// Whether a server must show a certificate that is trusted, and made for it.
+    /// Whether to require a trusted server certificate that matches the host name.
     pub verify_tls: bool,
-    /// The directory with `bin/hadoop`. Without it `HADOOP_HOME` counts, and then `PATH`.
+    /// The directory that contains `bin/hadoop`. Falls back to `HADOOP_HOME`, then to `PATH`.
     pub hadoop_home: Option<PathBuf>,
-    /// How long Hadoop's client may take for one URI.
+    /// Timeout for the Hadoop client, per URI.
     pub hadoop_timeout: Duration,
 }
 

@@ -1,4 +1,4 @@
-//! Where a redirect leads.
+//! Resolution of HTTP redirects.
 
 use url::Url;
 
@@ -14,7 +14,7 @@ mod tests {
     use super::resolve;
 
     #[test]
-    fn locations_are_resolved_against_where_they_were_found() {
+    fn location_is_resolved_against_the_request_url() {
         let base = "http://h:81/a/b/c.tgz?q=1";
         for (location, expected) in [
             ("https://other/x", Some("https://other/x")),

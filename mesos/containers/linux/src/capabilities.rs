@@ -1,4 +1,4 @@
-//! The parts that root's power is made of.
+//! Linux capabilities.
 
 use std::fmt;
 use std::io;
@@ -6,7 +6,7 @@ use std::io;
 use caps::{CapSet, Capability, CapsHashSet};
 use serde::{Deserialize, Serialize};
 
-/// A set of capabilities, one bit for each as the kernel numbers them.
+/// A set of capabilities, stored as a bit mask indexed by the kernel's capability numbers.
 ///
 /// ```
 /// use mesos_linux::capabilities::Capabilities;
@@ -20,41 +20,43 @@ use serde::{Deserialize, Serialize};
 pub struct Capabilities(u64);
 
 impl Capabilities {
-    /// Whether `other` has all of them.
+    /// Returns whether this set is a subset of `other`.
     #[must_use]
     pub fn is_within(self, other: Self) -> bool {
         self.0 & !other.0 == 0
     }
 
-    /// Those that `other` does not have.
+    /// Returns the capabilities in this set that are not in `other`.
     #[must_use]
     pub fn without(self, other: Self) -> Self {
         Self(self.0 & !other.0)
     }
 
-    /// What the calling thread can do now.
+    /// Returns the calling thread's effective set.
     ///
     /// # Errors
     ///
-    /// The kernel does not tell.
+    /// Fails if the set cannot be read.
     pub fn effective() -> io::Result<Self> {
         read(CapSet::Effective)
     }
 
-    /// What the calling thread and all that come after it can ever do.
+    /// Returns the calling thread's bounding set, which limits the capabilities that it and its descendants
+    /// can gain.
     ///
     /// # Errors
     ///
-    /// The kernel does not tell.
+    /// Fails if the set cannot be read.
     pub fn bounding() -> io::Result<Self> {
         read(CapSet::Bounding)
     }
 
-    /// Takes all others away from the calling thread, and from all that come after it, for good.
+    /// Permanently drops all other capabilities from the bounding set of the calling thread and its
+    /// descendants.
     ///
     /// # Errors
     ///
-    /// The thread has no right to, which is `SETPCAP`.
+    /// Fails if the thread lacks `SETPCAP`.
     pub fn bound(self) -> io::Result<()> {
         for capability in caps::read(None, CapSet::Bounding).map_err(io::Error::other)? {
             if self.0 & capability.bitmask() == 0 {
@@ -64,14 +66,15 @@ impl Capabilities {
         Ok(())
     }
 
-    /// Gives the calling thread these and no others, and the programs that it executes as well, whoever runs them.
+    /// Gives the calling thread exactly these capabilities. Programs that it executes keep them, regardless
+    /// of the user.
     ///
     /// # Errors
     ///
-    /// The thread does not have one of them.
+    /// Fails if the thread lacks one of them.
     pub fn assume(self) -> io::Result<()> {
         let set = self.to_set();
-        // Permitted last: nothing can be taken from where it is no more.
+        // Set the permitted set last, because the others can only take capabilities that are still permitted.
         for kind in [CapSet::Inheritable, CapSet::Effective, CapSet::Permitted] {
             caps::set(None, kind, &set).map_err(io::Error::other)?;
         }
@@ -89,7 +92,7 @@ fn read(kind: CapSet) -> io::Result<Capabilities> {
 }
 
 impl FromIterator<u8> for Capabilities {
-    /// Those with these numbers. The kernel has less than 64.
+    /// Builds a set from capability numbers. The kernel defines fewer than 64.
     fn from_iter<T: IntoIterator<Item = u8>>(numbers: T) -> Self {
         Self(numbers.into_iter().fold(0, |bits, number| bits | 1u64.checked_shl(number.into()).unwrap_or(0)))
     }

@@ -1,7 +1,7 @@
-//! Control groups of both versions.
+//! Control groups, v1 and v2.
 //!
-//! In version 1 each controller has a [`Hierarchy`] of its own, in version 2 all share one. A [`Cgroup`] is a
-//! directory in it; what it bounds and measures is in its files.
+//! In cgroups v1 each controller has its own [`Hierarchy`], and in v2 all controllers share one. A [`Cgroup`]
+//! is a directory in a hierarchy, and its control files hold its limits and statistics.
 
 mod bpf;
 mod destroy;
@@ -23,7 +23,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::KernelError;
 
-/// One control group, which may or may not be there.
+/// A control group, which may not exist yet.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Cgroup {
     path: PathBuf,
@@ -31,35 +31,35 @@ pub struct Cgroup {
 }
 
 impl Cgroup {
-    /// The cgroup at a relative path in a hierarchy.
+    /// Returns the cgroup at a relative path in `hierarchy`.
     #[must_use]
     pub fn new(hierarchy: &Hierarchy, name: impl AsRef<Path>) -> Self {
         Self { path: hierarchy.path.join(name), version: hierarchy.version }
     }
 
-    /// Its directory.
+    /// Returns the cgroup's directory.
     #[must_use]
     pub fn path(&self) -> &Path {
         &self.path
     }
 
-    /// The version of its hierarchy.
+    /// Returns the version of the cgroup's hierarchy.
     #[must_use]
     pub fn version(&self) -> Version {
         self.version
     }
 
-    /// Whether it is there.
+    /// Returns whether the cgroup exists.
     #[must_use]
     pub fn exists(&self) -> bool {
         self.path.is_dir()
     }
 
-    /// Makes it, and those above it. Done already is as good.
+    /// Creates the cgroup and any missing ancestors. Idempotent.
     ///
     /// # Errors
     ///
-    /// The kernel refuses, such as for want of rights.
+    /// Fails if the kernel rejects the operation, for example because of missing privileges.
     pub fn create(&self) -> Result<(), KernelError> {
         match fs::create_dir(&self.path) {
             Ok(()) => self.inherit_cpuset(),
@@ -71,7 +71,7 @@ impl Cgroup {
                 };
                 Self { path: parent.to_owned(), version: self.version }.create()?;
                 match fs::create_dir(&self.path) {
-                    // Two who make cgroups below it may both have found it missing.
+                    // A concurrent caller may have created it in the meantime.
                     Err(error) if error.kind() != io::ErrorKind::AlreadyExists => {
                         Err(KernelError::at("create cgroup", &self.path)(error))
                     }
@@ -82,7 +82,8 @@ impl Cgroup {
         }
     }
 
-    /// In version 1 a new cgroup has no processors and no memory, and takes no process before it does.
+    /// Copies the parent's cpuset. A new v1 cgroup has no CPUs or memory nodes, and accepts no processes
+    /// until it does.
     fn inherit_cpuset(&self) -> Result<(), KernelError> {
         if self.version == Version::V2 || !self.has("cpuset.cpus") {
             return Ok(());
@@ -97,40 +98,40 @@ impl Cgroup {
         Ok(())
     }
 
-    /// The processes in it, not those in cgroups below.
+    /// Returns the processes in this cgroup, excluding those in descendants.
     ///
     /// # Errors
     ///
-    /// It is not there.
+    /// Fails if the cgroup does not exist.
     pub fn processes(&self) -> Result<Vec<u32>, KernelError> {
         let text = self.read("cgroup.procs")?;
         Ok(text.lines().filter_map(|line| line.trim().parse().ok()).collect())
     }
 
-    /// How many threads are in it, not in cgroups below.
+    /// Returns the number of threads in this cgroup, excluding those in descendants.
     ///
     /// # Errors
     ///
-    /// It is not there.
+    /// Fails if the cgroup does not exist.
     pub fn threads(&self) -> Result<usize, KernelError> {
         let file = if self.version == Version::V1 { "tasks" } else { "cgroup.threads" };
         Ok(self.read(file)?.lines().count())
     }
 
-    /// Moves a process into it.
+    /// Moves a process into this cgroup.
     ///
     /// # Errors
     ///
-    /// There is no such process, or the cgroup takes none.
+    /// Fails if the process does not exist or the cgroup does not accept processes.
     pub fn add(&self, pid: u32) -> Result<(), KernelError> {
         self.write("cgroup.procs", pid)
     }
 
-    /// The cgroups right below it.
+    /// Returns the direct children of this cgroup.
     ///
     /// # Errors
     ///
-    /// It is not there.
+    /// Fails if the cgroup does not exist.
     pub fn children(&self) -> Result<Vec<Self>, KernelError> {
         let mut children = Vec::new();
         for entry in fs::read_dir(&self.path).map_err(KernelError::at("list cgroup", &self.path))? {
@@ -142,59 +143,60 @@ impl Cgroup {
         Ok(children)
     }
 
-    /// The cgroup of a name right below it, which may not be there.
+    /// Returns the child with this name, which may not exist.
     #[must_use]
     pub fn child(&self, name: &str) -> Self {
         Self { path: self.path.join(name), version: self.version }
     }
 
-    /// Itself and all cgroups below it, but for those that go meanwhile.
+    /// Returns this cgroup and all its descendants, skipping any that are removed concurrently.
     #[must_use]
     pub fn family(&self) -> Vec<Self> {
         let below = self.children().unwrap_or_default();
         std::iter::once(self.clone()).chain(below.iter().flat_map(Self::family)).collect()
     }
 
-    /// Whether it has a file of this name: what kernels offer differs.
+    /// Returns whether a control file exists. The available files depend on the kernel.
     #[must_use]
     pub fn has(&self, file: &str) -> bool {
         self.path.join(file).exists()
     }
 
-    /// The text of a file.
+    /// Reads a control file.
     ///
     /// # Errors
     ///
-    /// There is no such file.
+    /// Fails if the file does not exist.
     pub fn read(&self, file: &str) -> Result<String, KernelError> {
         let path = self.path.join(file);
-        // These files do not tell their length: `take` keeps std from asking, and from beginning with tiny reads.
+        // Control files do not report their size. `take` stops std from querying it and from starting with
+        // tiny reads.
         let mut text = String::with_capacity(2048);
         let read = fs::File::open(&path).and_then(|file| file.take(u64::MAX).read_to_string(&mut text));
         read.map(|_| text).map_err(KernelError::at("read", &path))
     }
 
-    /// The number in a file; "max" is the largest there is.
+    /// Reads a control file that contains one number. `max` is returned as `u64::MAX`.
     ///
     /// # Errors
     ///
-    /// There is no such file, or no number in it.
+    /// Fails if the file does not exist or does not contain a number.
     pub fn read_number(&self, file: &str) -> Result<u64, KernelError> {
         let text = self.read(file)?;
         match text.trim() {
             "max" => Ok(u64::MAX),
             text => text.parse().map_err(|_| {
-                let cause = io::Error::new(io::ErrorKind::InvalidData, format!("'{text}' is no number"));
+                let cause = io::Error::new(io::ErrorKind::InvalidData, format!("'{text}' is not a number"));
                 KernelError::at("read", &self.path.join(file))(cause)
             }),
         }
     }
 
-    /// The numbers of a file whose lines are names and numbers.
+    /// Reads a control file of `name value` lines.
     ///
     /// # Errors
     ///
-    /// There is no such file.
+    /// Fails if the file does not exist.
     pub fn read_values(&self, file: &str) -> Result<BTreeMap<String, u64>, KernelError> {
         let text = self.read(file)?;
         let pair = |line: &str| {
@@ -204,14 +206,14 @@ impl Cgroup {
         Ok(text.lines().filter_map(pair).collect())
     }
 
-    /// Writes a value into a file.
+    /// Writes a value to a control file.
     ///
     /// # Errors
     ///
-    /// There is no such file, or the kernel does not take the value.
+    /// Fails if the file does not exist or the kernel rejects the value.
     pub fn write(&self, file: &str, value: impl Display) -> Result<(), KernelError> {
         let path = self.path.join(file);
-        // In one piece, as the kernel wants it, and without making a file where there is none.
+        // Use a single write, as the kernel requires, and never create the file.
         let written = fs::OpenOptions::new()
             .write(true)
             .open(&path)
@@ -220,15 +222,15 @@ impl Cgroup {
     }
 }
 
-/// Moves the calling process, which has one thread, into the cgroup of this directory.
+/// Moves the calling process, which must be single-threaded, into the cgroup at `directory`.
 ///
 /// # Errors
 ///
-/// The cgroup is not there, or takes no process.
+/// Fails if the cgroup does not exist or does not accept processes.
 pub fn join(directory: &Path) -> Result<(), KernelError> {
     let cgroup = Cgroup { path: directory.to_owned(), version: Version::V1 };
-    // To the kernel, 0 is who writes. To move a whole process it holds up all forks of the machine, which takes
-    // milliseconds; version 1 can move a thread without that.
+    // Pid 0 means the writer. Moving a whole process blocks all forks on the host and takes milliseconds,
+    // whereas v1 can move a single thread without that cost.
     match cgroup.write("tasks", 0) {
         Err(error) if error.is_not_found() => cgroup.write("cgroup.procs", 0),
         joined => joined,
@@ -251,18 +253,18 @@ mod tests {
     }
 
     #[test]
-    fn files_are_read_as_the_kernel_writes_them() {
+    fn control_files_are_parsed_in_the_kernel_format() {
         let files = [("pids.max", "max\n"), ("cpu.stat", "nr_periods 3\nodd\nuser_usec 7\n"), ("x", "y\n")];
         let (_directory, cgroup) = cgroup(&files);
         assert_eq!(cgroup.read_number("pids.max").unwrap(), u64::MAX);
         let values = cgroup.read_values("cpu.stat").unwrap();
         assert_eq!(values, [("nr_periods".to_owned(), 3), ("user_usec".to_owned(), 7)].into());
         let error = cgroup.read_number("x").unwrap_err().to_string();
-        assert!(error.ends_with("/a/b/x: 'y' is no number"), "{error}");
+        assert!(error.ends_with("/a/b/x: 'y' is not a number"), "{error}");
     }
 
     #[test]
-    fn no_file_is_made_where_the_kernel_has_none() {
+    fn write_does_not_create_a_missing_control_file() {
         let (_directory, cgroup) = cgroup(&[]);
         let error = cgroup.write("memory.max", 5).unwrap_err();
         assert!(error.is_not_found() && !cgroup.has("memory.max"), "{error}");

@@ -1,36 +1,36 @@
-//! What the kernel refuses.
+//! Errors from kernel interfaces.
 
 use std::io;
 use std::path::{Path, PathBuf};
 
-/// The kernel, or a file of it, did not do what was asked.
+/// A failed system call or operation on a kernel file.
 #[derive(Debug, thiserror::Error)]
 #[error("failed to {doing} {}: {cause}", path.display())]
 pub struct KernelError {
-    /// What was attempted.
+    /// The operation that failed, as a verb phrase.
     pub doing: &'static str,
-    /// On what.
+    /// The path that the operation applied to.
     pub path: PathBuf,
-    /// What was found.
+    /// The underlying error.
     pub cause: io::Error,
 }
 
 impl KernelError {
-    /// What was attempted, on what, and what was found.
+    /// Creates an error from the failed operation, its path and its cause.
     #[must_use]
     pub fn new(doing: &'static str, path: &Path, cause: io::Error) -> Self {
         Self { doing, path: path.to_owned(), cause }
     }
 
-    /// For `map_err`.
+    /// Returns a constructor for use with `map_err`.
     pub(crate) fn at<E: Into<io::Error>>(doing: &'static str, path: &Path) -> impl FnOnce(E) -> Self {
         move |cause| Self::new(doing, path, cause.into())
     }
 
-    /// Whether what was asked for is not there.
+    /// Returns whether the file or cgroup does not exist.
     #[must_use]
     pub fn is_not_found(&self) -> bool {
-        // A cgroup that is removed while its file is open gives ENODEV.
+        // The kernel returns ENODEV if a cgroup is removed while its file is open.
         self.cause.kind() == io::ErrorKind::NotFound
             || self.cause.raw_os_error() == Some(nix::errno::Errno::ENODEV as i32)
     }

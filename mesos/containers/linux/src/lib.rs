@@ -1,8 +1,8 @@
-//! What a Linux kernel offers to keep processes apart, as safe calls.
+//! Safe wrappers around the Linux kernel's process isolation features.
 //!
-//! [`cgroups`] bound and measure what groups of processes use, in version 1 and 2; [`namespaces`] and [`mounts`]
-//! decide what a process sees; [`capabilities`], [`limits`] and [`seccomp`] what it may do. What a container
-//! *should* be is for others to say.
+//! [`cgroups`] (v1 and v2) limit and measure the resource usage of groups of processes. [`namespaces`] and
+//! [`mounts`] control what a process can see, and [`capabilities`], [`limits`] and [`seccomp`] control what
+//! it can do. This crate provides only the mechanisms and leaves container policy to its callers.
 //!
 //! ```no_run
 //! use std::time::Duration;

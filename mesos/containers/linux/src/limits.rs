@@ -4,7 +4,7 @@ use std::io;
 
 use nix::sys::resource::{RLIM_INFINITY, Resource, getrlimit, setrlimit};
 
-/// What can be limited, by the names of `setrlimit(2)` without `RLIMIT_`.
+/// The supported resources, by their `setrlimit(2)` names without the `RLIMIT_` prefix.
 const RESOURCES: [(&str, Resource); 16] = [
     ("AS", Resource::RLIMIT_AS),
     ("CORE", Resource::RLIMIT_CORE),
@@ -27,11 +27,11 @@ const RESOURCES: [(&str, Resource); 16] = [
 fn find(name: &str) -> io::Result<Resource> {
     let found = RESOURCES.iter().find(|(known, _)| *known == name);
     found.map(|(_, resource)| *resource).ok_or_else(|| {
-        io::Error::new(io::ErrorKind::InvalidInput, format!("there is no resource limit '{name}'"))
+        io::Error::new(io::ErrorKind::InvalidInput, format!("unknown resource limit '{name}'"))
     })
 }
 
-/// Limits the calling process; without a value there is no limit.
+/// Sets a resource limit of the calling process. `None` means unlimited.
 ///
 /// ```
 /// mesos_linux::limits::set("CORE", Some(0), Some(0))?;
@@ -41,17 +41,17 @@ fn find(name: &str) -> io::Result<Resource> {
 ///
 /// # Errors
 ///
-/// There is no limit of this name, or the hard one would be raised without the right to.
+/// Fails if `name` is unknown, or if the process lacks the privilege to raise the hard limit.
 pub fn set(name: &str, soft: Option<u64>, hard: Option<u64>) -> io::Result<()> {
     let value = |limit: Option<u64>| limit.unwrap_or(RLIM_INFINITY);
     Ok(setrlimit(find(name)?, value(soft), value(hard))?)
 }
 
-/// The soft and the hard limit of the calling process.
+/// Returns the soft and hard limit of the calling process.
 ///
 /// # Errors
 ///
-/// There is no limit of this name.
+/// Fails if `name` is unknown.
 pub fn get(name: &str) -> io::Result<(Option<u64>, Option<u64>)> {
     let (soft, hard) = getrlimit(find(name)?)?;
     let value = |limit: u64| (limit != RLIM_INFINITY).then_some(limit);

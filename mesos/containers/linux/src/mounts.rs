@@ -1,4 +1,4 @@
-//! What is mounted where, in the mount namespace of the calling process.
+//! Mount operations in the calling process's mount namespace.
 
 mod table;
 mod tree;
@@ -20,28 +20,28 @@ pub use tree::Tree;
 
 const NONE: Option<&str> = None;
 
-/// The kernel gives up on a path with `..` in it, or in a link on it, if anything on the machine is renamed or mounted
-/// meanwhile. So often it is asked.
+/// Maximum attempts to resolve a path. If the path or a symlink in it contains `..`, `openat2` fails with
+/// `EAGAIN` whenever anything on the host is renamed or mounted concurrently.
 const TRIES_MAX: usize = 10_000;
 
-/// Shows a file or directory, with all that is mounted below it, in a second place.
+/// Recursively bind-mounts a file or directory at `target`.
 ///
 /// # Errors
 ///
-/// One of the two is not there, or it takes root.
+/// Fails if either path does not exist or the caller is not root.
 pub fn bind(source: &Path, target: &Path) -> Result<(), KernelError> {
     mount(Some(source), target, NONE, MsFlags::MS_BIND | MsFlags::MS_REC, NONE)
         .map_err(KernelError::at("mount on", target))
 }
 
-/// Mounts a file system that has no device, such as `proc` or `tmpfs`. No program on it gains rights or can be run.
+/// Mounts a virtual file system, such as `proc` or `tmpfs`, with `nosuid` and `noexec`.
 ///
-/// Of the options that `mount(8)` knows for all file systems it takes `ro`, which lets nobody write, and `dev`, without
-/// which devices on it cannot be used.
+/// Two generic `mount(8)` options are supported: `ro` makes the mount read-only, and `dev` permits device
+/// access, which is otherwise disabled.
 ///
 /// # Errors
 ///
-/// There is no such file system, directory or option, or it takes root.
+/// Fails if the file system type, directory or an option does not exist, or the caller is not root.
 pub fn virtual_file_system(kind: &str, target: &Path, options: &str) -> Result<(), KernelError> {
     let mut flags = MsFlags::MS_NOSUID | MsFlags::MS_NOEXEC | MsFlags::MS_NODEV;
     let mut own = Vec::new();
@@ -56,37 +56,38 @@ pub fn virtual_file_system(kind: &str, target: &Path, options: &str) -> Result<(
         .map_err(KernelError::at("mount on", target))
 }
 
-/// Sees to it that what this namespace mounts is seen by no other. What others mount outside still arrives here.
+/// Stops mounts in this namespace from propagating to others. Mounts made outside still propagate in.
 ///
 /// # Errors
 ///
-/// It takes root.
+/// Fails if the caller is not root.
 pub fn keep_to_ourselves() -> Result<(), KernelError> {
     let root = Path::new("/");
     mount(NONE, root, NONE, MsFlags::MS_SLAVE | MsFlags::MS_REC, NONE)
-        .map_err(KernelError::at("keep to this container what is mounted below", root))
+        .map_err(KernelError::at("disable outward mount propagation under", root))
 }
 
-/// Sees to it that mounts below a directory show in its copies, and theirs here. Where that is not so already, the directory
-/// becomes a mount, and stays one.
+/// Ensures that mounts under `directory` propagate to and from its copies. If they do not already, the
+/// directory permanently becomes a shared mount point.
 ///
 /// # Errors
 ///
-/// It is not there, or it takes root.
+/// Fails if the directory does not exist or the caller is not root.
 pub fn share(directory: &Path) -> Result<(), KernelError> {
     if table::is_shared(directory).map_err(KernelError::at("find the mount of", directory))? {
         return Ok(());
     }
     bind(directory, directory)?;
     mount(NONE, directory, NONE, MsFlags::MS_SHARED, NONE)
-        .map_err(KernelError::at("share what is mounted below", directory))
+        .map_err(KernelError::at("enable shared mount propagation on", directory))
 }
 
-/// Takes away what is mounted at a place, be it in use or not. Nothing there is as good, and so is a link.
+/// Detaches the mount at `target`, even if it is in use. Succeeds if `target` is missing, not a mount point,
+/// or a symlink.
 ///
 /// # Errors
 ///
-/// It takes root.
+/// Fails if the caller is not root.
 pub fn unmount(target: &Path) -> Result<(), KernelError> {
     match umount2(target, MntFlags::MNT_DETACH | MntFlags::UMOUNT_NOFOLLOW) {
         Ok(()) | Err(Errno::EINVAL | Errno::ENOENT) => Ok(()),
@@ -94,53 +95,54 @@ pub fn unmount(target: &Path) -> Result<(), KernelError> {
     }
 }
 
-/// Makes a directory the root of this mount namespace. Nothing outside of it can be seen any more.
+/// Makes a directory the root of this mount namespace and detaches everything outside it.
 ///
 /// # Errors
 ///
-/// It is no directory, or it takes root.
+/// Fails if `root` is not a directory or the caller is not root.
 pub fn change_root(root: &Path) -> Result<(), KernelError> {
     let failed = |doing| KernelError::at::<Errno>(doing, root);
-    // Only a mount can become the root.
+    // `pivot_root` requires a mount point.
     bind(root, root)?;
-    std::env::set_current_dir(root).map_err(KernelError::at("change into", root))?;
-    // The old root comes to lie on the new one, where it is taken away.
-    pivot_root(".", ".").map_err(failed("make a root of"))?;
-    umount2(".", MntFlags::MNT_DETACH).map_err(failed("leave the machine's root for"))?;
-    std::env::set_current_dir("/").map_err(KernelError::at("change into", root))
+    std::env::set_current_dir(root).map_err(KernelError::at("change directory to", root))?;
+    // This stacks the old root on top of the new one, from where it is then detached.
+    pivot_root(".", ".").map_err(failed("pivot root to"))?;
+    umount2(".", MntFlags::MNT_DETACH).map_err(failed("detach the host root from"))?;
+    std::env::set_current_dir("/").map_err(KernelError::at("change directory to", root))
 }
 
-/// What is made when a path is not there.
+/// The action to take if a path does not exist.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Missing {
-    /// Nothing: that is an error.
+    /// Return an error.
     Refuse,
-    /// Directories all the way, which belong to whom the one above them belongs.
+    /// Create all missing directories, each owned by the owner of its parent.
     MakeDirectory,
-    /// The same, but for a file at the end. A link there that leads nowhere is as good: a file can be mounted on it.
+    /// Like `MakeDirectory`, but the last component is a file. A dangling symlink there is accepted, since a
+    /// file can be mounted on it.
     MakeFile,
 }
 
-/// Something that lies within a root, whatever links lead there.
+/// A handle to a file or directory, which can be resolved without letting symlinks escape a root.
 #[derive(Debug)]
 pub struct Place(OwnedFd);
 
 impl Place {
-    /// What is at a path now, be it a file or a directory.
+    /// Opens the file or directory that is currently at `path`.
     ///
     /// # Errors
     ///
-    /// There is nothing.
+    /// Fails if the path does not exist.
     pub fn at(path: &Path) -> Result<Self, KernelError> {
         let found = nix::fcntl::open(path, OFlag::O_PATH | OFlag::O_CLOEXEC, Mode::empty());
         found.map(Self).map_err(KernelError::at("open", path))
     }
 
-    /// Finds `path` as a process would whose root is the directory `root`: no link leads out of it.
+    /// Resolves `path` as if `root` were the root directory, so that no symlink can escape it.
     ///
     /// # Errors
     ///
-    /// It is not there, or cannot be made.
+    /// Fails if the path does not exist or cannot be created.
     pub fn within(root: impl AsFd, path: &Path, missing: Missing) -> io::Result<Self> {
         let open = |path: &Path| {
             let how = OpenHow::new()
@@ -153,7 +155,7 @@ impl Place {
         let names: Vec<Component<'_>> = names.collect();
         let first =
             |count: usize| [Component::CurDir].iter().chain(names.iter().take(count)).collect::<PathBuf>();
-        // Mostly all of it is there, or all but its end.
+        // Search backward, since usually at most the last component is missing.
         let mut there = names.len();
         let mut place = loop {
             match open(&first(there)) {
@@ -170,9 +172,10 @@ impl Place {
                     let link = OFlag::O_PATH | OFlag::O_NOFOLLOW | OFlag::O_CLOEXEC;
                     match make(&place, name, is_file) {
                         Err(Errno::EEXIST) if is_file => openat(&place, *name, link, Mode::empty())?,
-                        // Somebody may have been quicker: a task and its first check prepare the same root.
+                        // Another process may have created it first: a task and its first check prepare the
+                        // same root.
                         Err(Errno::EEXIST) => open(&so_far)
-                            .map_err(|_| io::Error::other("a link is there that leads nowhere"))?,
+                            .map_err(|_| io::Error::other("the path contains a dangling symbolic link"))?,
                         made => made?,
                     }
                 }
@@ -182,43 +185,43 @@ impl Place {
         Ok(Self(place))
     }
 
-    /// A path by which it can be used while this lives.
+    /// Returns a path that refers to this file for as long as the handle is open.
     #[must_use]
     pub fn path(&self) -> PathBuf {
         PathBuf::from(format!("/proc/self/fd/{}", self.0.as_raw_fd()))
     }
 
-    /// Whether both are the same file, by whichever mounts they were found.
+    /// Returns whether both handles refer to the same file, even through different mounts.
     ///
     /// # Errors
     ///
-    /// The kernel does not tell.
+    /// Fails if `fstat` fails.
     pub fn is_same(&self, other: &Self) -> io::Result<bool> {
         let (own, other) = (fstat(&self.0)?, fstat(&other.0)?);
         Ok((own.st_dev, own.st_ino) == (other.st_dev, other.st_ino))
     }
 
-    /// Makes it the working directory, so that `.` names it where there is no `/proc` to be trusted.
+    /// Makes this the working directory, so that `.` refers to it when no trusted `/proc` is available.
     ///
     /// # Errors
     ///
-    /// It is no directory.
+    /// Fails if this is not a directory.
     pub fn enter(&self) -> io::Result<()> {
         Ok(nix::unistd::fchdir(&self.0)?)
     }
 
-    /// Whether it is a directory.
+    /// Returns whether this is a directory.
     ///
     /// # Errors
     ///
-    /// The kernel does not tell.
+    /// Fails if `fstat` fails.
     pub fn is_directory(&self) -> io::Result<bool> {
         Ok(fstat(&self.0)?.st_mode & libc::S_IFMT == libc::S_IFDIR)
     }
 }
 
-/// Makes a file or directory that belongs to whom the one above it belongs. He may put something else in its place at
-/// once, which is not given to him.
+/// Creates a file or directory owned by the owner of its parent. That user could replace it immediately, so
+/// ownership is changed through the descriptor and not by path.
 fn make(above: &OwnedFd, name: &OsStr, is_file: bool) -> nix::Result<OwnedFd> {
     let made = if is_file {
         let flags = OFlag::O_CREAT | OFlag::O_EXCL | OFlag::O_WRONLY | OFlag::O_CLOEXEC;
@@ -241,7 +244,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn several_may_make_the_same_place_at_once() {
+    fn concurrent_callers_can_create_the_same_path() {
         let directory = tempfile::tempdir().unwrap();
         let root = fs::File::open(directory.path()).unwrap();
         let (path, start) = (PathBuf::from("d/".repeat(200)), std::sync::Barrier::new(4));
@@ -256,7 +259,7 @@ mod tests {
     }
 
     #[test]
-    fn link_that_goes_up_is_followed_while_others_rename_files() {
+    fn symlink_to_a_parent_resolves_during_concurrent_renames() {
         let directory = tempfile::tempdir().unwrap();
         let [run, var, one, other] = ["run", "var", "one", "other"].map(|name| directory.path().join(name));
         [&run, &var, &one].into_iter().try_for_each(fs::create_dir).unwrap();
@@ -272,7 +275,7 @@ mod tests {
     }
 
     #[test]
-    fn links_lead_nowhere_but_within_the_root() {
+    fn symlinks_cannot_escape_the_root() {
         let directory = tempfile::tempdir().unwrap();
         let root = directory.path().join("root");
         fs::create_dir_all(root.join("run")).unwrap();
@@ -290,7 +293,7 @@ mod tests {
         assert_eq!(find("absent", Missing::Refuse).unwrap_err().kind(), io::ErrorKind::NotFound);
         symlink("/nowhere", root.join("dangling")).unwrap();
         let error = find("dangling", Missing::MakeDirectory).unwrap_err().to_string();
-        assert_eq!(error, "a link is there that leads nowhere");
+        assert_eq!(error, "the path contains a dangling symbolic link");
         assert_eq!(fs::read_dir(directory.path()).unwrap().count(), 1);
     }
 }

@@ -1,4 +1,4 @@
-//! Namespaces: what of the machine a process sees.
+//! Linux namespaces.
 
 use std::fs::File;
 use std::io;
@@ -10,19 +10,19 @@ use serde::{Deserialize, Serialize};
 
 use crate::KernelError;
 
-/// A part of the machine that a process can see differently from others.
+/// A type of Linux namespace.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Namespace {
-    /// What is mounted where.
+    /// Mount points.
     Mount,
-    /// Processes, by their ids.
+    /// Process IDs.
     Pid,
     /// Shared memory, semaphores and message queues.
     Ipc,
     /// Network devices, addresses and ports.
     Network,
-    /// The names of the machine.
+    /// The hostname and domain name.
     Uts,
 }
 
@@ -47,51 +47,55 @@ impl Namespace {
         }
     }
 
-    /// The file that stands for the one of a process.
+    /// Returns the `/proc` path of a process's namespace of this type.
     #[must_use]
     pub fn of(self, pid: u32) -> PathBuf {
         PathBuf::from(format!("/proc/{pid}/ns/{}", self.name()))
     }
 
-    /// Gives the calling thread a new one. For [`Namespace::Pid`] it is for the processes that the thread starts.
+    /// Moves the calling thread into a new namespace. For [`Namespace::Pid`], only processes that the thread
+    /// starts are affected.
     ///
     /// # Errors
     ///
-    /// It takes root.
+    /// Fails if the caller is not root.
     pub fn create(self) -> Result<(), KernelError> {
         let path = Path::new("/proc/thread-self/ns").join(self.name());
-        unshare(self.flag()).map_err(KernelError::at("leave the namespace", &path))
+        unshare(self.flag()).map_err(KernelError::at("unshare the namespace", &path))
     }
 
-    /// Moves the calling thread into the one that a file stands for. For [`Namespace::Pid`] that is where the
-    /// processes are that the thread starts; [`Namespace::Mount`] takes a process with one thread.
+    /// Moves the calling thread into the namespace that `path` refers to. For [`Namespace::Pid`], only
+    /// processes that the thread starts are affected. [`Namespace::Mount`] requires a single-threaded
+    /// process.
     ///
     /// # Errors
     ///
-    /// The file is not there, or it takes root.
+    /// Fails if the file does not exist or the caller is not root.
     pub fn enter(self, path: &Path) -> Result<(), KernelError> {
         let file = File::open(path).map_err(KernelError::at("open", path))?;
         setns(file, self.flag()).map_err(KernelError::at("enter the namespace", path))
     }
 }
 
-/// Where the processes are that a thread starts.
+/// The pid namespace of the processes that a thread starts.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub enum Children {
-    /// Where the thread itself is.
+    /// The thread's own pid namespace.
     #[default]
     Here,
-    /// In a new pid namespace: the first of them is its process 1, and all others end with it.
+    /// A new pid namespace. The first child is its pid 1, and all other processes in it are killed when that
+    /// child exits.
     New,
-    /// In the pid namespace that a file stands for.
+    /// The pid namespace that this file refers to.
     In(PathBuf),
 }
 
-/// Runs `start`, which starts a process, so that the process is in another pid namespace.
+/// Calls `start`, which spawns a process, so that the process runs in the pid namespace selected by
+/// `children`.
 ///
 /// # Errors
 ///
-/// It takes root; or what `start` fails with.
+/// Fails if the caller is not root or `start` fails.
 pub fn start_in<T>(children: &Children, start: impl FnOnce() -> io::Result<T>) -> io::Result<T> {
     match children {
         Children::Here => return start(),
@@ -100,20 +104,21 @@ pub fn start_in<T>(children: &Children, start: impl FnOnce() -> io::Result<T>) -
     }
     .map_err(io::Error::other)?;
     let started = start();
-    // Else this process could start no more threads.
+    // Restore the pid namespace, or this process could no longer spawn threads.
     Namespace::Pid.enter(Path::new("/proc/thread-self/ns/pid")).map_err(io::Error::other)?;
     started
 }
 
-/// Makes a network namespace that stays until `path`, where it is mounted, is unmounted. Its loopback device is up.
+/// Creates a network namespace with its loopback device up and mounts it at `path`. It persists until `path`
+/// is unmounted.
 ///
 /// # Errors
 ///
-/// It takes root.
+/// Fails if the caller is not root.
 pub fn keep_network(path: &Path) -> Result<(), KernelError> {
     File::create(path).map_err(KernelError::at("create", path))?;
     let path = path.to_owned();
-    // A thread of its own, which takes the namespace with it when it ends.
+    // Use a dedicated thread, so that no other thread changes its namespace.
     let made = std::thread::spawn(move || {
         Namespace::Network.create()?;
         crate::process::bring_loopback_up()
@@ -121,17 +126,17 @@ pub fn keep_network(path: &Path) -> Result<(), KernelError> {
         crate::mounts::bind(Path::new("/proc/thread-self/ns/net"), &path)
     });
     made.join().unwrap_or_else(|_| {
-        let cause = io::Error::other("the thread that makes it has ended");
+        let cause = io::Error::other("the helper thread panicked");
         Err(KernelError::at("create a network namespace at", Path::new("/proc"))(cause))
     })
 }
 
-/// Runs `work` on a thread that sees the mounts, and has the root, of the mount namespace that a file stands for. The
-/// thread has a working directory of its own.
+/// Runs `work` on a thread that has the mounts and root of the mount namespace `namespace`. The thread has
+/// its own working directory.
 ///
 /// # Errors
 ///
-/// It takes root; or what `work` fails with.
+/// Fails if the caller is not root or `work` fails.
 pub fn with_mounts_of(namespace: &File, work: impl FnOnce() -> io::Result<()> + Send) -> io::Result<()> {
     let inside = || {
         unshare(CloneFlags::CLONE_FS)?;
@@ -140,11 +145,12 @@ pub fn with_mounts_of(namespace: &File, work: impl FnOnce() -> io::Result<()> + 
     };
     std::thread::scope(|scope| {
         let thread = std::thread::Builder::new().spawn_scoped(scope, inside)?;
-        thread.join().unwrap_or_else(|_| Err(io::Error::other("the thread in the namespace has ended")))
+        thread.join().unwrap_or_else(|_| Err(io::Error::other("the thread in the mount namespace panicked")))
     })
 }
 
-/// Whether a file stands for a namespace, as one of [`keep_network`] does until it is unmounted.
+/// Returns whether `path` refers to a namespace, as a path passed to [`keep_network`] does until it is
+/// unmounted.
 #[must_use]
 pub fn is_namespace(path: &Path) -> bool {
     statfs(path).is_ok_and(|found| found.filesystem_type() == NSFS_MAGIC)

@@ -1,4 +1,4 @@
-//! What the processor and the kernel count for a cgroup.
+//! Hardware and software performance counters for a cgroup.
 
 use std::collections::BTreeMap;
 use std::fs::File;
@@ -14,12 +14,12 @@ const HARDWARE: u32 = 0;
 const SOFTWARE: u32 = 1;
 const CACHE: u32 = 3;
 
-/// A cache, what is done to it, and whether misses are counted instead of accesses.
+/// Encodes a cache event from the cache, the operation, and whether to count misses instead of accesses.
 const fn cache(cache: u64, operation: u64, miss: u64) -> u64 {
     cache | operation << 8 | miss << 16
 }
 
-/// Events by the names of `perf list`, with the kernel's type and number of each.
+/// The supported events by their `perf list` names, each with the kernel's type and number.
 const EVENTS: [(&str, u32, u64); 34] = [
     ("cycles", HARDWARE, 0),
     ("instructions", HARDWARE, 1),
@@ -57,7 +57,7 @@ const EVENTS: [(&str, u32, u64); 34] = [
     ("iTLB-loads", CACHE, cache(4, 0, 0)),
 ];
 
-/// The kernel's `struct perf_event_attr`, in its first version.
+/// The first version of the kernel's `struct perf_event_attr`.
 #[repr(C)]
 #[derive(Default)]
 struct Attributes {
@@ -76,42 +76,41 @@ struct Attributes {
 const OF_CGROUP: libc::c_ulong = 1 << 2;
 const CLOSE_ON_EXEC: libc::c_ulong = 1 << 3;
 
-/// With the count come the times for which it was wanted and made.
+/// The read format that adds the enabled and running times to the count.
 const WITH_TIMES: u64 = 1 | 2;
 
-/// Counters that count for as long as this lives.
+/// A set of performance counters, which count until dropped.
 #[derive(Debug)]
 pub struct Counters {
     counters: Vec<(String, File)>,
 }
 
-/// The events that can be counted, if the machine can.
+/// Returns the names of the supported events. A given host may not be able to count all of them.
 pub fn events() -> impl Iterator<Item = &'static str> {
     EVENTS.iter().map(|(name, _, _)| *name)
 }
 
 impl Counters {
-    /// Counts events for the processes of a cgroup, given by its directory in the hierarchy of the controller
-    /// `perf_event` or of version 2.
+    /// Starts counting `events` for the processes in a cgroup. `cgroup` is its directory in the `perf_event`
+    /// hierarchy or the v2 hierarchy.
     ///
     /// # Errors
     ///
-    /// There is no such event, the machine does not count it, or it takes root.
+    /// Fails if an event is unknown or unsupported on this host, or the caller is not root.
     pub fn of_cgroup<'a>(
         cgroup: &Path,
         events: impl IntoIterator<Item = &'a str>,
     ) -> Result<Self, KernelError> {
         let directory = File::open(cgroup).map_err(KernelError::at("open", cgroup))?;
-        let processors = processors().map_err(KernelError::at("count events of", cgroup))?;
+        let processors = processors().map_err(KernelError::at("open perf counters for", cgroup))?;
         let mut counters = Vec::new();
         for name in events {
             let failed = |cause: io::Error| {
                 let cause = io::Error::new(cause.kind(), format!("event '{name}': {cause}"));
-                KernelError::new("count events of", cgroup, cause)
+                KernelError::new("open perf counters for", cgroup, cause)
             };
             let found = EVENTS.iter().find(|(known, _, _)| *known == name);
-            let (_, kind, config) =
-                found.ok_or_else(|| failed(io::Error::other("there is none of this name")))?;
+            let (_, kind, config) = found.ok_or_else(|| failed(io::Error::other("unknown event")))?;
             for processor in &processors {
                 let counter = open(*kind, *config, &directory, *processor).map_err(failed)?;
                 counters.push((name.to_owned(), counter));
@@ -120,12 +119,12 @@ impl Counters {
         Ok(Self { counters })
     }
 
-    /// What was counted up to now, by event. Where there are more events than counters, it is worked out from the part
-    /// of the time in which an event was counted.
+    /// Returns the current count of each event. If there are more events than hardware counters, each count
+    /// is extrapolated from the time during which it was running.
     ///
     /// # Errors
     ///
-    /// The kernel does not tell.
+    /// Fails if a counter cannot be read.
     pub fn read(&mut self) -> io::Result<BTreeMap<String, u64>> {
         let mut sums = BTreeMap::new();
         for (name, counter) in &mut self.counters {
@@ -144,7 +143,7 @@ impl Counters {
     }
 }
 
-/// The processors that are there, from text such as `0-3,5`.
+/// Returns the online CPUs, parsed from a list such as `0-3,5`.
 fn processors() -> io::Result<Vec<i32>> {
     let text = std::fs::read_to_string("/sys/devices/system/cpu/online")?;
     let range = |part: &str| {
@@ -157,7 +156,8 @@ fn processors() -> io::Result<Vec<i32>> {
 fn open(kind: u32, config: u64, cgroup: &File, processor: i32) -> io::Result<File> {
     let size = size_of::<Attributes>() as u32;
     let attributes = Attributes { kind, size, config, read_format: WITH_TIMES, ..Attributes::default() };
-    // SAFETY: the structure is the one of this call, tells its size, and lives until the call returns.
+    // SAFETY: `attributes` is the structure that this call expects, states its own size, and outlives the
+    // call.
     let result = unsafe {
         libc::syscall(
             libc::SYS_perf_event_open,
@@ -169,6 +169,6 @@ fn open(kind: u32, config: u64, cgroup: &File, processor: i32) -> io::Result<Fil
         )
     };
     let descriptor = Errno::result(result)? as i32;
-    // SAFETY: the call has just made this descriptor, and nobody else knows it.
+    // SAFETY: the call has just created this descriptor, and nothing else owns it.
     Ok(File::from(unsafe { OwnedFd::from_raw_fd(descriptor) }))
 }

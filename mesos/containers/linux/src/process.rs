@@ -1,4 +1,4 @@
-//! What a process does to itself.
+//! Operations on the calling process.
 
 use std::ffi::{CString, OsStr};
 use std::io;
@@ -8,34 +8,35 @@ use std::os::unix::fs::MetadataExt;
 use nix::sys::socket::{AddressFamily, SockFlag, SockType, socket};
 use nix::unistd::{ForkResult, Gid, Pid, Uid, User};
 
-/// Which of the two processes after a [`fork`] this is.
+/// The side of a [`fork`] that the caller is on.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Forked {
-    /// The one that was there before, and the id of the other.
+    /// The parent process, with the child's pid.
     Parent(Pid),
-    /// The new one.
+    /// The child process.
     Child,
 }
 
-/// Makes a second process like this one.
+/// Forks the calling process.
 ///
 /// # Errors
 ///
-/// The process has more than one thread: the others would be missing in the copy, with whatever they held.
+/// Fails if the process has more than one thread, because the child would lack the other threads and their
+/// locks would never be released.
 pub fn fork() -> io::Result<Forked> {
     require_one_thread()?;
-    // SAFETY: there is no other thread that could hold a lock or be in the middle of something, and none can have
-    // been started since, as only this one could do that.
+    // SAFETY: no other thread exists that could hold a lock or be in the middle of an operation. None can
+    // have started since the check, because only this thread could start one.
     match unsafe { nix::unistd::fork() }? {
         ForkResult::Parent { child } => Ok(Forked::Parent(child)),
         ForkResult::Child => Ok(Forked::Child),
     }
 }
 
-/// Ends a [copy](fork) of a process, without what libraries do at the end of a program: that is the original's to do, and
-/// would write to pages that both share. What a buffer holds is lost.
+/// Exits a [forked](fork) child without running exit handlers, which belong to the parent and would write to
+/// shared pages. Buffered output is lost.
 pub fn exit(code: i32) -> ! {
-    // SAFETY: it takes a number, and does not return.
+    // SAFETY: `_exit` takes only an integer and does not return.
     unsafe { libc::_exit(code) }
 }
 
@@ -45,7 +46,7 @@ pub fn exit(code: i32) -> ! {
 ///
 /// # Errors
 ///
-/// The process has more than one thread.
+/// Fails if the process has more than one thread.
 pub fn reset_signal_actions() -> io::Result<()> {
     require_one_thread()?;
     // The kernel's `struct sigaction` with `SIG_DFL`, no flags and an empty mask, in any architecture's layout.
@@ -63,16 +64,17 @@ pub fn reset_signal_actions() -> io::Result<()> {
 }
 
 fn require_one_thread() -> io::Result<()> {
-    // As to any directory there are two links, and one more for each directory in it.
+    // A directory's link count is two plus the number of its subdirectories.
     match std::fs::metadata("/proc/self/task")?.nlink().saturating_sub(2) {
         1 => Ok(()),
         threads => {
-            Err(io::Error::other(format!("this takes a process with one thread, and it has {threads}")))
+            Err(io::Error::other(format!("the process must be single-threaded, but has {threads} threads")))
         }
     }
 }
 
-/// The last arguments of this process, and of its copies, where `ps` and `/proc/<pid>/cmdline` find them.
+/// The memory that holds the last arguments of this process and its forks, as shown by `ps` and
+/// `/proc/<pid>/cmdline`.
 #[derive(Debug, Clone, Copy)]
 pub struct Title {
     address: usize,
@@ -80,13 +82,14 @@ pub struct Title {
 }
 
 impl Title {
-    /// The place of so many of them. It must be looked for before one was replaced.
+    /// Locates the last `count` arguments. Must be called before any argument is replaced.
     ///
     /// # Errors
     ///
-    /// `/proc` does not tell.
+    /// Fails if `/proc` does not report their location.
     pub fn of_last(count: usize) -> io::Result<Self> {
-        /// `arg_start` in proc_pid_stat(5), counted from behind the name; `arg_end` follows.
+        /// Index of `arg_start` in proc_pid_stat(5), counted from after the command name. `arg_end` follows
+        /// it.
         const START: usize = 48 - 3;
         let length: usize = std::env::args_os().rev().take(count).map(|argument| argument.len() + 1).sum();
         let stat = std::fs::read("/proc/self/stat")?;
@@ -95,17 +98,17 @@ impl Title {
         let bounds = bounds.next().zip(bounds.next());
         let address =
             bounds.and_then(|(start, end)| end.checked_sub(length).filter(|address| *address >= start));
-        let address =
-            address.ok_or_else(|| io::Error::other("/proc does not tell where the arguments are"))?;
+        let address = address
+            .ok_or_else(|| io::Error::other("failed to find the argument addresses in /proc/self/stat"))?;
         Ok(Self { address, length })
     }
 
-    /// Puts others in their place, with empty ones behind them. [`std::env::args`] has as many as before, of which those
-    /// that were replaced mean nothing.
+    /// Replaces the arguments, padding with empty ones. [`std::env::args`] still yields the original number
+    /// of arguments, but the replaced ones are meaningless.
     ///
     /// # Errors
     ///
-    /// They are longer than the first ones were, or the process has more than one thread.
+    /// Fails if the new arguments are longer than the original ones, or the process has more than one thread.
     pub fn set(self, arguments: &[&OsStr]) -> io::Result<()> {
         let mut bytes = arguments.join(OsStr::new("\0")).into_encoded_bytes();
         if bytes.len() >= self.length {
@@ -114,30 +117,31 @@ impl Title {
         bytes.resize(self.length, 0);
         require_one_thread()?;
         let place = std::ptr::with_exposed_provenance_mut(self.address);
-        // SAFETY: the kernel has put the arguments there, above the stack, for as long as the program runs. Nobody holds a
-        // reference to them: std copies them when asked, up to a zero byte, and no other thread can be doing that.
+        // SAFETY: the kernel placed the arguments at this address, above the stack, for the lifetime of the
+        // program. There are no references to them: std copies them on demand, up to a NUL byte, and no other
+        // thread can be doing so.
         unsafe { std::ptr::copy_nonoverlapping(bytes.as_ptr(), place, self.length) };
         Ok(())
     }
 }
 
-/// A user with all groups, looked up while the machine's own files can still be seen.
+/// A user and its groups, resolved while the host's user database is still visible.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Identity {
-    /// The user.
+    /// The user ID.
     pub user: Uid,
-    /// The first group.
+    /// The primary group.
     pub group: Gid,
-    /// All groups.
+    /// The full group list.
     pub groups: Vec<Gid>,
 }
 
 impl Identity {
-    /// Looks a user up by name; `None` if there is none.
+    /// Looks up a user by name. Returns `None` if the user does not exist.
     ///
     /// # Errors
     ///
-    /// The tables of users cannot be read.
+    /// Fails if the user database cannot be read.
     pub fn of(name: &str) -> io::Result<Option<Self>> {
         let Some(user) = User::from_name(name)? else { return Ok(None) };
         let name = CString::new(name).map_err(io::Error::other)?;
@@ -145,11 +149,11 @@ impl Identity {
         Ok(Some(Self { user: user.uid, group: user.gid, groups }))
     }
 
-    /// Becomes this user for good.
+    /// Permanently switches the process to this user and its groups.
     ///
     /// # Errors
     ///
-    /// It takes root.
+    /// Fails if the caller is not root.
     pub fn assume(&self) -> io::Result<()> {
         nix::unistd::setgroups(&self.groups)?;
         nix::unistd::setgid(self.group)?;
@@ -160,13 +164,14 @@ impl Identity {
 /// Brings up the loopback device of the calling thread's network namespace.
 pub(crate) fn bring_loopback_up() -> io::Result<()> {
     let socket = socket(AddressFamily::Inet, SockType::Datagram, SockFlag::SOCK_CLOEXEC, None)?;
-    // SAFETY: all zero is a valid `ifreq`: numbers and an array of characters.
+    // SAFETY: all zeros is a valid `ifreq`, which consists of integers and a character array.
     let mut request: libc::ifreq = unsafe { std::mem::zeroed() };
     for (to, from) in request.ifr_name.iter_mut().zip(b"lo\0") {
         *to = *from as libc::c_char;
     }
     request.ifr_ifru.ifru_flags = (libc::IFF_UP | libc::IFF_RUNNING) as libc::c_short;
-    // SAFETY: the socket is open, and the request is what this call takes, and lives until it returns.
+    // SAFETY: the socket is open, and `request` is the structure that this ioctl expects and outlives the
+    // call.
     let result = unsafe { libc::ioctl(socket.as_raw_fd(), libc::SIOCSIFFLAGS as _, &request) };
     nix::errno::Errno::result(result)?;
     Ok(())

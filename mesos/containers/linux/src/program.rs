@@ -1,4 +1,4 @@
-//! A program, in a form that can be shown to those who would change it.
+//! Protection of an executable against modification by containers.
 
 use std::fs::File;
 use std::io;
@@ -13,41 +13,42 @@ use crate::mounts::{Place, Tree};
 
 const OWN: &str = "/proc/self/exe";
 
-/// A way to execute a program by which nobody can write to its file.
+/// A handle for executing a program without exposing its file to writes.
 ///
-/// `/proc/<pid>/exe` leads to the file of a program whatever the root of the process is. Root in a container can hold on
-/// to it, and write to it once it runs no more (CVE-2019-5736).
+/// `/proc/<pid>/exe` refers to a program's file regardless of the process's root. Root in a container can
+/// keep that file open and overwrite it once the program exits (CVE-2019-5736).
 #[derive(Debug)]
 pub struct Sealed(File);
 
 impl Sealed {
-    /// The program on a read-only mount, or else a copy of it in memory.
+    /// Opens the program through a read-only mount, falling back to a sealed in-memory copy.
     ///
     /// # Errors
     ///
-    /// The program cannot be read, or there is no memory.
+    /// Fails if the program cannot be read or there is not enough memory.
     pub fn of(program: &Path) -> io::Result<Self> {
         Self::mounted(program).or_else(|_| Self::copied(program))
     }
 
-    /// Whether the running program was executed in such a way.
+    /// Returns whether the running program was executed from a sealed or read-only file.
     ///
     /// # Errors
     ///
-    /// It cannot be read.
+    /// Fails if the executable cannot be read.
     pub fn is_running() -> io::Result<bool> {
         let own = File::open(OWN)?;
         let seals = SealFlag::from_bits_truncate(fcntl(&own, FcntlArg::F_GET_SEALS).unwrap_or(0));
         Ok(seals.contains(SealFlag::F_SEAL_WRITE) || fstatvfs(&own)?.flags().contains(FsFlags::ST_RDONLY))
     }
 
-    /// A path by which this process and its children can execute it while this lives.
+    /// Returns a path that this process and its children can execute while the handle is open.
     #[must_use]
     pub fn path(&self) -> PathBuf {
         PathBuf::from(format!("/proc/self/fd/{}", self.0.as_raw_fd()))
     }
 
-    /// Once the tree is dropped its mount is in no namespace, so that not even root can make it writable again.
+    /// Opens the program through a detached read-only mount. Once the tree is dropped, the mount is in no
+    /// namespace, so not even root can make it writable.
     fn mounted(program: &Path) -> io::Result<Self> {
         let tree = Tree::of(&Place::at(program).map_err(io::Error::other)?)?;
         tree.make_read_only()?;

@@ -1,25 +1,26 @@
-//! Being the parent of a command: passing signals on to it, and waiting for it and for the orphans that it leaves.
+//! Supervision of a child command: forwards signals to it, and reaps it and its orphans.
 
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use rustix::process::{WaitOptions, wait};
 
-/// What a round of waiting has found.
+/// The result of one call to [`reap`].
 #[derive(Debug, Default)]
 pub struct Reaped {
-    /// The wait status of the command, if it is among those that have ended.
+    /// The command's wait status, if it was among the reaped children.
     pub status: Option<i32>,
-    /// No child is left, whether it runs or not.
+    /// Whether no children remain, either running or exited.
     pub none_left: bool,
 }
 
-/// Waits for all children that have ended.
+/// Reaps all children that have exited, without blocking.
 pub fn reap(command: Option<Pid>) -> Reaped {
     let mut reaped = Reaped::default();
     loop {
-        // Not by nix, which has no names for real-time signals, and loses the end of a child that one has killed.
+        // Use rustix, because nix cannot represent real-time signals and loses the status of a child killed
+        // by one.
         let (pid, status) = match wait(WaitOptions::NOHANG) {
-            // A child that has made this process its tracer is also told of when it stops.
+            // `wait` also reports stops of a child that made this process its tracer.
             Ok(Some((_, status))) if status.stopped() => continue,
             Ok(Some((pid, status))) => (Pid::from_raw(pid.as_raw_nonzero().get()), status.as_raw()),
             Ok(None) => return reaped,
@@ -32,7 +33,8 @@ pub fn reap(command: Option<Pid>) -> Reaped {
     }
 }
 
-/// Passes a signal on, or reaps children; returns the wait status of the command if that is among them.
+/// Reaps children on `SIGCHLD` and forwards any other signal to `command`. Returns the command's wait status
+/// if it was reaped.
 pub fn take_signal(command: Pid, signal: Signal) -> Option<i32> {
     if signal == Signal::SIGCHLD {
         return reap(Some(command)).status;

@@ -1,6 +1,7 @@
-//! Which system calls a process may make.
+//! System call filtering with seccomp.
 //!
-//! Profiles are those of Docker and other engines: a default action, and rules for the calls that are named.
+//! Profiles use the format of Docker and other container engines: a default action, plus rules for named
+//! system calls.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -15,7 +16,7 @@ use crate::capabilities::Capabilities;
 
 pub(crate) mod names;
 
-/// A profile as it is written down.
+/// A seccomp profile in its JSON form.
 #[derive(Debug, Clone, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Profile {
@@ -54,7 +55,7 @@ struct Argument {
     op: String,
 }
 
-/// When a rule counts.
+/// A condition under which a rule is included or excluded.
 #[derive(Debug, Clone, Default, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 struct Condition {
@@ -62,7 +63,7 @@ struct Condition {
     caps: Vec<String>,
 }
 
-/// What the kernel runs at each system call.
+/// The compiled BPF filters that the kernel runs on each system call.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct Filters(Vec<Vec<(u16, u8, u8, u32)>>);
@@ -70,7 +71,7 @@ pub struct Filters(Vec<Vec<(u16, u8, u8, u32)>>);
 const ARCHITECTURE: &str = if cfg!(target_arch = "x86_64") { "amd64" } else { "arm64" };
 
 impl Condition {
-    /// Whether all that it names is so.
+    /// Returns whether both the architecture and the capability criteria match. An empty list matches.
     fn holds(&self, capabilities: Capabilities) -> bool {
         let has = |name: &String| {
             capabilities.to_string().split(", ").any(|known| name.strip_prefix("CAP_") == Some(known))
@@ -79,7 +80,8 @@ impl Condition {
             && self.caps.iter().all(has)
     }
 
-    /// Whether something that it names is so.
+    /// Returns whether either the architecture or the capability criterion matches. An empty list does not
+    /// match.
     fn hits(&self, capabilities: Capabilities) -> bool {
         let only = |arches: &[String], caps: &[String]| Self { arches: arches.into(), caps: caps.into() };
         (!self.arches.is_empty() && only(&self.arches, &[]).holds(capabilities))
@@ -88,16 +90,17 @@ impl Condition {
 }
 
 impl Profile {
-    /// Makes the filters for a process that can have these capabilities. Calls that this kernel interface does not
-    /// know are left out, as they cannot be made.
+    /// Compiles the filters for a process that can have these capabilities. System calls that do not exist on
+    /// this architecture are skipped, since they cannot be made.
     ///
     /// # Errors
     ///
-    /// What in the profile makes no sense.
+    /// Returns a description of the invalid part of the profile.
     pub fn compile(&self, capabilities: Capabilities) -> Result<Filters, String> {
         let default = action(&self.default_action, self.default_errno_ret)?;
-        // A filter knows one action beside "all others". The kernel asks all filters and does the strictest thing, so
-        // each action gets one, and the first lets through what the others are there for.
+        // A filter has only one action besides its default. The kernel runs all filters and applies the
+        // strictest result, so each action gets its own filter, and the first filter allows the calls that
+        // the others handle.
         let mut by_action: BTreeMap<u32, (SeccompAction, BTreeMap<i64, Vec<SeccompRule>>)> = BTreeMap::new();
         let mut named: BTreeMap<i64, Vec<SeccompRule>> = BTreeMap::new();
         for rule in &self.syscalls {
@@ -136,7 +139,7 @@ impl Profile {
     }
 }
 
-/// No conditions mean every call, whatever other rules say.
+/// Adds a rule for a system call. A rule without conditions matches every call and overrides the other rules.
 fn add(
     rules: &mut BTreeMap<i64, Vec<SeccompRule>>,
     number: i64,
@@ -160,7 +163,7 @@ fn action(name: &str, errno: Option<u32>) -> Result<SeccompAction, String> {
         "SCMP_ACT_KILL_PROCESS" => SeccompAction::KillProcess,
         "SCMP_ACT_LOG" => SeccompAction::Log,
         "SCMP_ACT_TRAP" => SeccompAction::Trap,
-        _ => return Err(format!("there is no action '{name}'")),
+        _ => return Err(format!("unknown action '{name}'")),
     })
 }
 
@@ -173,18 +176,19 @@ fn condition(argument: &Argument) -> Result<SeccompCondition, String> {
         "SCMP_CMP_GT" => (SeccompCmpOp::Gt, argument.value),
         "SCMP_CMP_GE" => (SeccompCmpOp::Ge, argument.value),
         "SCMP_CMP_MASKED_EQ" => (SeccompCmpOp::MaskedEq(argument.value), argument.value_two),
-        operator => return Err(format!("there is no comparison '{operator}'")),
+        operator => return Err(format!("unknown comparison operator '{operator}'")),
     };
     SeccompCondition::new(argument.index, SeccompCmpArgLen::Qword, operator, value)
         .map_err(|error| error.to_string())
 }
 
 impl Filters {
-    /// Binds the calling thread and all that come after it. It gains no rights by executing programs any more.
+    /// Applies the filters to the calling thread and its descendants, which can then no longer gain
+    /// privileges through `exec`.
     ///
     /// # Errors
     ///
-    /// The kernel does not take a filter.
+    /// Fails if the kernel rejects a filter.
     pub fn apply(&self) -> io::Result<()> {
         for program in &self.0 {
             let steps = program.iter().map(|&(code, jt, jf, k)| sock_filter { code, jt, jf, k });
@@ -193,7 +197,7 @@ impl Filters {
         Ok(())
     }
 
-    /// Whether there is nothing to apply.
+    /// Returns whether there are no filters.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()

@@ -1,4 +1,4 @@
-//! Following the system calls of a process, so that a test can cut it off before any one of them.
+//! System call tracing, which lets a test kill a process just before any given call.
 
 use std::io;
 
@@ -11,38 +11,38 @@ const OPTIONS: libc::c_int = libc::PTRACE_O_TRACESYSGOOD
     | libc::PTRACE_O_TRACEFORK
     | libc::PTRACE_O_TRACEVFORK
     | libc::PTRACE_O_TRACEEXEC;
-/// The signal of a thread that stands before or after a system call.
+/// The stop signal reported at system call entry and exit.
 const AT_CALL: libc::c_int = libc::SIGTRAP | 0x80;
 
 /// A system call that a thread is about to make.
 #[derive(Debug, Clone, Copy)]
 pub struct Call {
-    /// The id of the thread.
+    /// The thread ID.
     pub thread: u32,
-    /// Such as `openat`.
+    /// The name of the system call, such as `openat`.
     pub name: &'static str,
-    /// As they are in the registers.
+    /// The raw argument registers.
     pub arguments: [u64; 6],
 }
 
-/// A process that the calling thread follows, with the threads and processes that it starts. They stand still unless
-/// [`next_call`](Self::next_call) is being called, and go on by themselves when the calling thread ends, which must have no
-/// children of its own.
+/// A process traced by the calling thread, including the threads and processes that it starts. They run only
+/// during [`next_call`](Self::next_call), and resume when the calling thread exits. The calling thread must
+/// have no children of its own.
 #[derive(Debug)]
 pub struct Trace {
     process: libc::pid_t,
-    /// The thread of the last call.
+    /// The thread that is stopped at the most recent call.
     held: Option<libc::pid_t>,
     follows: fn(u32) -> bool,
 }
 
 impl Trace {
-    /// Begins to follow a process that has one thread. `follows` says of each process that has just executed a program
-    /// whether it is of interest any more.
+    /// Starts tracing a single-threaded process. After each `exec`, `follows` is called with the pid to
+    /// decide whether to keep tracing it.
     ///
     /// # Errors
     ///
-    /// There is no such process, or it may not be traced.
+    /// Fails if the process does not exist or cannot be traced.
     pub fn of(process: u32, follows: fn(u32) -> bool) -> io::Result<Self> {
         let process = process as libc::pid_t;
         ask(libc::PTRACE_SEIZE.into(), process, OPTIONS)?;
@@ -50,13 +50,13 @@ impl Trace {
         Ok(Self { process, held: None, follows })
     }
 
-    /// Lets the last call be made, and waits for the next; `None` when the process has ended.
+    /// Lets the previous call proceed and waits for the next. Returns `None` once the process has exited.
     ///
     /// # Errors
     ///
-    /// Somebody else has waited for the process.
+    /// Fails if another caller has already reaped the process.
     pub fn next_call(&mut self) -> io::Result<Option<Call>> {
-        // A thread that cannot be asked was killed meanwhile, which `wait` tells.
+        // If resuming fails, the thread was killed, which `wait` reports.
         let resume = |thread, signal| drop(ask(libc::PTRACE_SYSCALL.into(), thread, signal));
         if let Some(thread) = self.held.take() {
             resume(thread, 0);
@@ -83,9 +83,9 @@ impl Trace {
     }
 }
 
-/// For requests whose data is a number.
+/// Makes a `ptrace` request whose data argument is an integer.
 fn ask(request: i64, thread: libc::pid_t, data: libc::c_int) -> io::Result<()> {
-    // SAFETY: none of the requests that come here reads or writes memory of this process.
+    // SAFETY: none of the requests passed to this function reads or writes this process's memory.
     Errno::result(unsafe { libc::ptrace(request as _, thread, 0usize, data as usize) })?;
     Ok(())
 }
@@ -93,7 +93,7 @@ fn ask(request: i64, thread: libc::pid_t, data: libc::c_int) -> io::Result<()> {
 fn wait() -> io::Result<(libc::pid_t, libc::c_int)> {
     let mut status = 0;
     loop {
-        // SAFETY: the status lives until the call returns.
+        // SAFETY: `status` outlives the call.
         match Errno::result(unsafe { libc::waitpid(-1, &mut status, libc::__WALL | libc::__WNOTHREAD) }) {
             Err(Errno::EINTR) => {}
             thread => return Ok((thread?, status)),
@@ -101,9 +101,9 @@ fn wait() -> io::Result<(libc::pid_t, libc::c_int)> {
     }
 }
 
-/// The call before which a thread stands; `None` if it stands after one.
+/// Returns the call that `thread` is about to make, or `None` if it is stopped at a call's exit.
 fn call(thread: libc::pid_t) -> Option<Call> {
-    /// The beginning of `struct ptrace_syscall_info`.
+    /// The prefix of `struct ptrace_syscall_info`.
     #[repr(C)]
     #[derive(Default)]
     struct Info {
@@ -116,7 +116,7 @@ fn call(thread: libc::pid_t) -> Option<Call> {
     const GET_SYSCALL_INFO: u16 = 0x420e;
     const ENTRY: u8 = 1;
     let mut info = Info::default();
-    // SAFETY: the kernel writes no more than the size that it is told, and any bytes are a valid structure.
+    // SAFETY: the kernel writes at most the size passed, and any bit pattern is a valid `Info`.
     unsafe { libc::ptrace(GET_SYSCALL_INFO.into(), thread, size_of::<Info>(), &raw mut info) };
     let name = (info.stop == ENTRY).then_some(info.number).and_then(names::name)?;
     Some(Call { thread: thread as u32, name, arguments: info.arguments })

@@ -1,4 +1,4 @@
-//! Project quotas of XFS: the file system counts, and bounds, what all files of a project take.
+//! XFS project quotas, with which the file system tracks and limits the disk usage of a project's files.
 
 use std::fs::File;
 use std::io;
@@ -16,12 +16,12 @@ const Q_XGETQSTAT: libc::c_int = 0x5805;
 const FS_QUOTA_PDQ_ACCT: u16 = 1 << 4;
 const FS_QUOTA_PDQ_ENFD: u16 = 1 << 5;
 const FS_XFLAG_PROJINHERIT: u32 = 0x200;
-/// Limits are told in blocks of so many bytes.
+/// The block size, in bytes, in which limits are specified.
 const BLOCK: u64 = 1024;
-/// Files that lie deeper stay in the project that they have.
+/// Maximum recursion depth. Deeper files keep their current project.
 const DEPTH_MAX: usize = 128;
 
-/// As the kernel has it: `struct fsxattr`.
+/// The kernel's `struct fsxattr`.
 #[repr(C)]
 #[derive(Default)]
 struct Attributes {
@@ -31,27 +31,27 @@ struct Attributes {
     rest: [u32; 3],
 }
 
-/// What a file system does about projects.
+/// The project quota mode of a file system.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Quotas {
-    /// Nothing.
+    /// Quotas are disabled.
     Off,
-    /// It counts what they take: the mount option `pqnoenforce`.
+    /// Usage is tracked but not limited (mount option `pqnoenforce`).
     Counted,
-    /// It also refuses what is beyond their limits: `prjquota`.
+    /// Usage is tracked and limits are enforced (mount option `prjquota`).
     Enforced,
 }
 
-/// What a project takes.
+/// The disk usage of a project.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Used {
-    /// Bytes on the disk.
+    /// Bytes used on disk.
     pub bytes: u64,
-    /// Files and directories.
+    /// Number of files and directories.
     pub files: u64,
 }
 
-/// A directory on XFS, and by it the projects of its file system.
+/// A directory on XFS, which also gives access to the project quotas of its file system.
 #[derive(Debug)]
 pub struct Directory(File);
 
@@ -60,21 +60,22 @@ impl Directory {
     ///
     /// # Errors
     ///
-    /// It is not there, or not on XFS.
+    /// Fails if the directory does not exist or is not on XFS.
     pub fn open(path: &Path) -> io::Result<Self> {
         let file = File::open(path)?;
         match fstatfs(&file)?.filesystem_type() {
             XFS_SUPER_MAGIC => Ok(Self(file)),
-            _ => Err(io::Error::new(io::ErrorKind::Unsupported, "it is not on XFS")),
+            _ => Err(io::Error::new(io::ErrorKind::Unsupported, "not on an XFS file system")),
         }
     }
 
-    /// What its file system does about projects. Before Linux 5.14 they cannot be reached this way, and count as off.
+    /// Returns the file system's quota mode. Reports `Off` before Linux 5.14, where this interface is
+    /// unavailable.
     #[must_use]
     pub fn quotas(&self) -> Quotas {
-        // `struct fs_quota_stat` has 80 bytes, of which the third and the fourth are flags.
+        // `struct fs_quota_stat` is 80 bytes long, and its third and fourth bytes are the flags.
         let mut state = [0u16; 64];
-        // SAFETY: there is room for what this command writes.
+        // SAFETY: `state` is large enough for the output of this command.
         match unsafe { self.control(Q_XGETQSTAT, 0, &mut state) } {
             Ok(()) if state[1] & FS_QUOTA_PDQ_ENFD != 0 => Quotas::Enforced,
             Ok(()) if state[1] & FS_QUOTA_PDQ_ACCT != 0 => Quotas::Counted,
@@ -82,32 +83,33 @@ impl Directory {
         }
     }
 
-    /// The project that it is in; 0 is none.
+    /// Returns the directory's project ID, or 0 if it has none.
     ///
     /// # Errors
     ///
-    /// The kernel does not tell.
+    /// Fails if the attributes cannot be read.
     pub fn project(&self) -> io::Result<u32> {
         Ok(attributes(&self.0)?.project)
     }
 
-    /// Puts it into a project, with what is in it and what will be. No link is followed, and no other file system entered.
+    /// Assigns the directory and its current and future contents to a project. Does not follow symlinks or
+    /// cross into other file systems.
     ///
     /// # Errors
     ///
-    /// It takes root.
+    /// Fails if the caller is not root.
     pub fn assign(&self, project: u32) -> io::Result<()> {
         assign(&self.0, project, fstat(&self.0)?.st_dev, 0)
     }
 
-    /// What a project of its file system takes.
+    /// Returns the usage of a project on this file system.
     ///
     /// # Errors
     ///
-    /// Quotas are off, or it takes root.
+    /// Fails if quotas are disabled or the caller is not root.
     pub fn used(&self, project: u32) -> io::Result<Used> {
         let mut quota = no_quota();
-        // SAFETY: the structure is the one of this command.
+        // SAFETY: `quota` is the structure that this command expects.
         match unsafe { self.control(libc::Q_GETQUOTA, project, &mut quota) } {
             Ok(()) => Ok(Used { bytes: quota.dqb_curspace, files: quota.dqb_curinodes }),
             Err(Errno::ENOENT) => Ok(Used::default()),
@@ -115,25 +117,26 @@ impl Directory {
         }
     }
 
-    /// Says how many bytes a project of its file system may take; `None` for any number.
+    /// Sets the limit of a project on this file system, in bytes. `None` means unlimited.
     ///
     /// # Errors
     ///
-    /// Quotas are off, or it takes root.
+    /// Fails if quotas are disabled or the caller is not root.
     pub fn limit(&self, project: u32, bytes: Option<u64>) -> io::Result<()> {
-        // To the kernel, 0 is no limit.
+        // The kernel treats 0 as unlimited.
         let blocks = bytes.map_or(0, |bytes| bytes.div_ceil(BLOCK).max(1));
         let mut quota = libc::dqblk { dqb_bhardlimit: blocks, dqb_valid: libc::QIF_BLIMITS, ..no_quota() };
-        // SAFETY: the structure is the one of this command.
+        // SAFETY: `quota` is the structure that this command expects.
         Ok(unsafe { self.control(libc::Q_SETQUOTA, project, &mut quota) }?)
     }
 
     /// # Safety
     ///
-    /// `data` must be plain numbers, and at least as large as what the command reads or writes.
+    /// `data` must consist of plain integers and be at least as large as the data that the command reads or
+    /// writes.
     unsafe fn control<T>(&self, command: libc::c_int, project: u32, data: &mut T) -> nix::Result<()> {
         let (command, data) = (libc::QCMD(command, PRJQUOTA), std::ptr::from_mut(data));
-        // SAFETY: the descriptor is open, and the caller answers for the data.
+        // SAFETY: the descriptor is open, and the caller guarantees that `data` is valid.
         let result =
             unsafe { libc::syscall(libc::SYS_quotactl_fd, self.0.as_raw_fd(), command, project, data) };
         Errno::result(result).map(drop)
@@ -141,14 +144,14 @@ impl Directory {
 }
 
 fn no_quota() -> libc::dqblk {
-    // SAFETY: all zero is a valid `dqblk`, which is numbers.
+    // SAFETY: all zeros is a valid `dqblk`, which consists of integers.
     unsafe { std::mem::zeroed() }
 }
 
 fn attributes(file: &File) -> nix::Result<Attributes> {
     let mut found = Attributes::default();
     let get = nix::request_code_read!(b'X', 31, size_of::<Attributes>());
-    // SAFETY: the file is open, and the structure is the one of `FS_IOC_FSGETXATTR`.
+    // SAFETY: the file is open, and `found` is the structure that `FS_IOC_FSGETXATTR` expects.
     Errno::result(unsafe { libc::ioctl(file.as_raw_fd(), get, &raw mut found) })?;
     Ok(found)
 }
@@ -157,7 +160,7 @@ fn set_project(file: &File, project: u32, flags: u32) -> nix::Result<()> {
     let before = attributes(file)?;
     let wanted = Attributes { project, flags: before.flags | flags, ..before };
     let set = nix::request_code_write!(b'X', 32, size_of::<Attributes>());
-    // SAFETY: the file is open, and the structure is the one of `FS_IOC_FSSETXATTR`.
+    // SAFETY: the file is open, and `wanted` is the structure that `FS_IOC_FSSETXATTR` expects.
     Errno::result(unsafe { libc::ioctl(file.as_raw_fd(), set, &raw const wanted) }).map(drop)
 }
 
@@ -177,7 +180,7 @@ fn assign(file: &File, project: u32, device: libc::dev_t, depth: usize) -> io::R
             continue;
         }
         match openat(file, entry.file_name(), flags, Mode::empty()) {
-            // It has gone, or has become something else.
+            // The entry was removed or replaced by another type of file.
             Err(Errno::ENOENT | Errno::ELOOP | Errno::ENXIO) => {}
             below => assign(&below?.into(), project, device, depth + 1)?,
         }

@@ -1,4 +1,4 @@
-//! What a file is beside its content.
+//! File metadata.
 
 use std::fs::{self, Metadata, Permissions};
 use std::io;
@@ -9,31 +9,32 @@ use nix::fcntl::AT_FDCWD;
 use nix::sys::stat::{UtimensatFlags, utimensat};
 use nix::sys::time::{TimeSpec, TimeValLike};
 
-/// All that can be set: what a program may do beyond its user's rights, and what users write themselves.
-/// Above all not `trusted.overlay.*`, by which a layer could reach into others.
+/// The extended attributes that an image may set: file capabilities and the `user` namespace. In particular
+/// this excludes `trusted.overlay.*`, with which a layer could reach into other layers.
 const EXTENDED: [&str; 2] = ["security.capability", "user."];
 
-/// Mode, owner, time and extended attributes of a file.
+/// The mode, owner, modification time and extended attributes of a file.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub(crate) struct Attributes {
-    /// With set-user-id, set-group-id and sticky bits.
+    /// Includes the setuid, setgid and sticky bits.
     pub(crate) mode: u32,
     pub(crate) uid: u32,
     pub(crate) gid: u32,
-    /// Seconds since 1970.
+    /// Seconds since the Unix epoch.
     pub(crate) modified: i64,
     pub(crate) extended: Vec<(String, Vec<u8>)>,
 }
 
-/// Whether an image may set an extended attribute. Those of [`crate::stack`] are no user's, whoever may write them: a
-/// directory that is made anew in a higher layer would hide what it had.
+/// Returns whether an image may set an extended attribute. The overlay attributes of [`crate::stack`] are
+/// excluded even in the `user` namespace, because a directory recreated with them in a higher layer would
+/// hide its previous contents.
 pub(crate) fn may_be_set(name: &str) -> bool {
     !name.starts_with("user.overlay.")
         && EXTENDED.iter().any(|known| name == *known || known.ends_with('.') && name.starts_with(known))
 }
 
 impl Attributes {
-    /// Those of a file that is there.
+    /// Reads the attributes of an existing file.
     pub(crate) fn of(path: &Path, metadata: &Metadata) -> io::Result<Self> {
         let mut extended = Vec::new();
         if !metadata.is_symlink() {
@@ -53,7 +54,7 @@ impl Attributes {
         })
     }
 
-    /// Gives all but the time to a file. Only root can give files away; for others they stay theirs.
+    /// Applies all attributes except the modification time. Ownership is changed only when running as root.
     pub(crate) fn apply(&self, path: &Path, is_link: bool) -> io::Result<()> {
         if nix::unistd::geteuid().is_root() {
             lchown(path, Some(self.uid), Some(self.gid))?;
@@ -61,11 +62,11 @@ impl Attributes {
         if is_link {
             return Ok(());
         }
-        // After the owner: a change of that takes the set-user-id bit and the capabilities away.
+        // This must follow the `chown`, which clears the setuid bit and file capabilities.
         fs::set_permissions(path, Permissions::from_mode(self.mode))?;
         for (name, value) in &self.extended {
             match xattr::set(path, name, value) {
-                // Not every file system has them, and not everybody may set them.
+                // Not all file systems support extended attributes, and not all users may set them.
                 Err(error)
                     if matches!(
                         error.kind(),
@@ -77,7 +78,7 @@ impl Attributes {
         Ok(())
     }
 
-    /// Gives the time to a file; for a directory once nothing more is made in it.
+    /// Applies the modification time. For a directory, call this after all its entries have been created.
     pub(crate) fn apply_time(&self, path: &Path) -> io::Result<()> {
         let time = TimeSpec::seconds(self.modified);
         Ok(utimensat(AT_FDCWD, path, &time, &time, UtimensatFlags::NoFollowSymlink)?)
@@ -89,7 +90,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn attributes_of_the_overlay_file_system_are_not_for_images() {
+    fn images_cannot_set_overlay_attributes() {
         for (name, expected) in [
             ("user.color", true),
             ("security.capability", true),

@@ -1,4 +1,4 @@
-//! How a root file system is made of layers.
+//! Backends that assemble a root file system from layers.
 
 mod copy;
 
@@ -14,20 +14,20 @@ use stout::flags::FlagValue;
 use crate::attributes::Attributes;
 use crate::mounts;
 
-/// The flag `--image_provisioner_backend`.
+/// The value of `--image_provisioner_backend`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Backend {
-    /// The kernel puts the layers on top of each other. Takes no time and no room.
+    /// Stacks the layers with overlayfs, which needs no copying and no extra disk space.
     Overlay,
-    /// Each container has a copy of all files. Works everywhere.
+    /// Gives each container a copy of all files. Works on any host.
     Copy,
-    /// The only layer of an image is shown as it is, and nobody can write to it.
+    /// Bind-mounts the layer of a single-layer image read-only.
     Bind,
 }
 
 impl Backend {
-    /// All, with their names.
+    /// All backends and their names.
     const NAMES: [(&str, Backend); 3] =
         [("overlay", Backend::Overlay), ("copy", Backend::Copy), ("bind", Backend::Bind)];
 }
@@ -38,8 +38,8 @@ impl FromStr for Backend {
     fn from_str(text: &str) -> Result<Self, String> {
         let found = Self::NAMES.iter().find(|(name, _)| *name == text);
         found.map(|(_, backend)| *backend).ok_or_else(|| match text {
-            "aufs" => "aufs is in no kernel of today: use overlay".to_owned(),
-            _ => format!("there is no backend '{text}': use overlay, copy or bind"),
+            "aufs" => "aufs is not available in current kernels; use overlay".to_owned(),
+            _ => format!("unknown backend '{text}': expected overlay, copy or bind"),
         })
     }
 }
@@ -65,28 +65,28 @@ impl FlagValue for Backend {
 /// The directories of one root file system.
 #[derive(Debug, Clone)]
 pub(crate) struct Rootfs {
-    /// Where it is to be seen.
+    /// The path of the root directory.
     pub(crate) path: PathBuf,
 }
 
 impl Rootfs {
     const EXTENSION: &str = "rootfs";
 
-    /// The one whose directories have this path, each with an extension of its own.
+    /// Returns the root file system whose directories share the path `stem` and differ by extension.
     pub(crate) fn named(stem: &Path) -> Self {
         Self { path: stem.with_extension(Self::EXTENSION) }
     }
 
-    /// Whether one is to be seen at a path.
+    /// Returns whether `path` is named like the root directory of a root file system.
     pub(crate) fn is_one(path: &Path) -> bool {
         path.extension().is_some_and(|extension| extension == Self::EXTENSION)
     }
 }
 
 impl Backend {
-    /// The best that works for root file systems below a directory.
+    /// Returns the best backend that works under `directory`.
     pub(crate) fn best(directory: &Path) -> io::Result<Self> {
-        // Always the same place, so that the next agent removes what one leaves that is killed here.
+        // Use a fixed path, so that if the agent is killed here, the next one cleans up.
         let trial = directory.join("trial");
         let remove = || mounts::unmount_all(&trial).and_then(|()| stout::fs::remove_dir(&trial));
         remove()?;
@@ -98,7 +98,7 @@ impl Backend {
         Ok(if works { Backend::Overlay } else { Backend::Copy })
     }
 
-    /// Makes a root file system of layers, the highest first.
+    /// Assembles a root file system from `layers`, topmost first.
     pub(crate) fn provision(self, layers: &[PathBuf], rootfs: &Rootfs) -> io::Result<()> {
         fs::create_dir_all(&rootfs.path)?;
         match self {
@@ -107,7 +107,7 @@ impl Backend {
                 fs::create_dir_all(&upper)?;
                 fs::create_dir_all(&work)?;
                 if let Some(top) = layers.first() {
-                    // The root looks as the highest directory does, and that is this one.
+                    // The root takes its attributes from the upper directory, so copy those of the top layer.
                     Attributes::of(top, &top.symlink_metadata()?)?.apply(&upper, false)?;
                 }
                 mounts::overlay(layers, &upper, &work, &rootfs.path)
@@ -117,7 +117,7 @@ impl Backend {
                 [layer] => mounts::bind_read_only(layer, &rootfs.path),
                 _ => {
                     let text = format!(
-                        "the image has {} layers, and the backend bind shows one: use overlay",
+                        "the image has {} layers, but the bind backend supports only one; use overlay",
                         layers.len()
                     );
                     Err(io::Error::new(io::ErrorKind::Unsupported, text))

@@ -1,14 +1,14 @@
-//! The directories of containers' root file systems.
+//! The on-disk layout of containers' root file systems.
 //!
-//! | path below `<work_dir>/provisioner` | holds |
+//! | Path under `<work_dir>/provisioner` | Contents |
 //! |---|---|
-//! | `containers/<id>/` | a container; `containers/<child>/` in it those nested in it |
-//! | `.../<id>.json` | of which image a root file system of it is, and of which layers |
-//! | `.../<id>.rootfs` | that root file system |
-//! | `.../<id>.upper`, `.../<id>.work` | what an overlay needs for it |
+//! | `containers/<id>/` | A container, with its nested containers in `containers/<child>/` |
+//! | `.../<id>.json` | The image and layers of one of its root file systems |
+//! | `.../<id>.rootfs` | That root file system |
+//! | `.../<id>.upper`, `.../<id>.work` | The overlay's upper and work directories |
 //!
-//! Mesos has these three below `backends/<backend>/`, in five more directories; to make and remove those would be a
-//! good part of what a short container costs.
+//! Mesos keeps the last three under `backends/<backend>/`, which takes five more directories. Creating and
+//! removing those would be a significant part of the cost of a short-lived container.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -29,12 +29,12 @@ use crate::store::private_directory;
 const RECORD_SIZE_MAX: u64 = 16 << 20;
 const DEPTH_MAX: usize = 32;
 
-/// A container by its names, the root container's first.
+/// A container's ID as a list of components, starting with the root container.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct Container(Vec<String>);
 
 impl Container {
-    /// `None` for an id that cannot be a path.
+    /// Returns `None` if the ID cannot be used as a path.
     pub(crate) fn new(id: &ContainerId) -> Option<Self> {
         let (mut names, mut next) = (Vec::new(), Some(id));
         while let Some(id) = next {
@@ -68,27 +68,28 @@ impl std::fmt::Display for Container {
 pub(crate) struct Provision {
     pub(crate) id: String,
     pub(crate) image: ImageName,
-    /// The lowest first.
+    /// Ordered from the base layer up.
     pub(crate) layers: Vec<LayerId>,
     pub(crate) backend: Backend,
 }
 
-/// A container that was found.
+/// A container found on disk.
 #[derive(Debug)]
 pub(crate) struct Found {
     pub(crate) container: Container,
     pub(crate) holds: Holds,
 }
 
-/// What a container of before needs.
+/// The layers that a recovered container needs.
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) enum Holds {
     These(Vec<Provision>),
-    /// It is from an agent that wrote nothing down: it may need any layer that was there before it.
+    /// The agent that created the container left no records, so it may need any layer that existed at this
+    /// time.
     AllBefore(SystemTime),
 }
 
-/// The directory of all containers.
+/// The directory that holds all containers' root file systems.
 #[derive(Debug, Clone)]
 pub(crate) struct Containers {
     path: PathBuf,
@@ -112,36 +113,37 @@ impl Containers {
         Rootfs::named(&self.directory(container).join(&provision.id))
     }
 
-    /// Writes down a root file system of a container before it is made. Each has a file of its own, since several may be
-    /// made at the same time.
+    /// Records a root file system before it is created. Each has its own file, since several can be created
+    /// concurrently.
     pub(crate) fn record(&self, container: &Container, provision: &Provision) -> io::Result<()> {
         let directory = self.directory(container);
         fs::create_dir_all(&directory)?;
         let text = serde_json::to_vec(provision).map_err(io::Error::other)?;
-        // It need not reach the disk: no container outlives its machine.
+        // No sync is needed, because containers do not survive a reboot.
         let begun = directory.join(&provision.id);
         fs::write(&begun, text)?;
         fs::rename(&begun, begun.with_extension("json"))
     }
 
-    /// Removes all root file systems of a container, and of those nested in it.
+    /// Removes all root file systems of a container and its nested containers.
     pub(crate) fn remove(&self, container: &Container) -> io::Result<()> {
         let directory = self.directory(container);
-        // The table of mounts grows with the containers of the machine, and mostly has nothing else of this one.
+        // Unmount directly first. The mount table grows with the number of containers on the host, and
+        // usually lists no other mounts of this one.
         for entry in fs::read_dir(&directory).into_iter().flatten().flatten() {
             let path = entry.path();
             if Rootfs::is_one(&path) {
                 let _ = unmount(&path);
             }
         }
-        // It touches nothing that is mounted, by which images would lose files.
+        // `remove_dir` does not descend into mounts, where it would delete files of images.
         stout::fs::remove_dir(&directory).or_else(|_| {
             unmount_all(&directory)?;
             stout::fs::remove_dir(&directory)
         })
     }
 
-    /// All containers that have root file systems, parents first.
+    /// Returns all containers that have root file systems, parents first.
     pub(crate) fn list(&self) -> io::Result<Vec<Found>> {
         let mut all = Vec::new();
         let mut waiting = vec![Container(Vec::new())];
@@ -175,14 +177,15 @@ impl Containers {
         let read = |path| serde_json::from_str(&stout::fs::read_text(path, RECORD_SIZE_MAX).ok()?).ok();
         let provisions: Option<Vec<Provision>> = records.map(read).collect();
         match provisions {
-            // Without any, it is a directory that only leads to that of a nested container.
+            // With no records and no root file system, this is only the parent directory of a nested
+            // container.
             Some(provisions) if !provisions.is_empty() || !has_rootfs => Ok(Holds::These(provisions)),
             _ => Ok(Holds::AllBefore(directory.metadata()?.modified()?)),
         }
     }
 }
 
-/// The layers of some root file systems.
+/// Returns the layers that these root file systems use.
 pub(crate) fn layers(provisions: &[Provision]) -> BTreeSet<LayerId> {
     provisions.iter().flat_map(|provision| provision.layers.iter().cloned()).collect()
 }
@@ -199,7 +202,7 @@ mod tests {
     }
 
     #[test]
-    fn containers_are_found_with_what_they_need() {
+    fn containers_are_listed_with_their_required_layers() {
         let directory = tempfile::tempdir().unwrap();
         let containers = Containers::open(directory.path()).unwrap();
         let provision = Provision {
@@ -212,7 +215,7 @@ mod tests {
         let later = Provision { id: "2".into(), ..provision.clone() };
         containers.record(&nested, &later).unwrap();
         containers.record(&nested, &provision).unwrap();
-        // From an agent that wrote nothing down.
+        // A container from an agent that left no records.
         fs::create_dir_all(directory.path().join("containers/old/backends/copy/rootfses/x")).unwrap();
         let found = containers.list().unwrap();
         let shown: Vec<String> = found.iter().map(|found| found.container.to_string()).collect();
@@ -228,7 +231,7 @@ mod tests {
     }
 
     #[test]
-    fn ids_that_lead_elsewhere_are_none() {
+    fn ids_that_are_unsafe_as_paths_are_rejected() {
         for name in ["", "..", "a/b", "a.b"] {
             assert_eq!(Container::new(&id(&["a", name])), None, "{name}");
         }

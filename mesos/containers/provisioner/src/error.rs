@@ -1,4 +1,4 @@
-//! What can go wrong with an image.
+//! Provisioner errors.
 
 use std::io;
 use std::path::PathBuf;
@@ -6,35 +6,36 @@ use std::path::PathBuf;
 use libprocess::FutureError;
 use mesos_images::InvalidName;
 
-/// Why there is no root file system, or why images cannot be removed.
+/// An error provisioning a root file system or removing images.
 ///
-/// The futures of [`Provisioner`](crate::Provisioner) fail with it: see [`ProvisionError::of`].
+/// The futures of [`Provisioner`](crate::Provisioner) fail with this type. Use [`ProvisionError::of`] to
+/// extract it.
 #[derive(Debug, Clone, thiserror::Error)]
 #[non_exhaustive]
 pub enum ProvisionError {
-    /// The image has no valid name.
+    /// The image name is invalid.
     #[error(transparent)]
     Name(#[from] InvalidName),
-    /// The image is of another kind, or its pull secret cannot be used.
-    #[error("this image cannot be used: {0}")]
+    /// The image type is unsupported, or its pull secret is invalid.
+    #[error("cannot use the image: {0}")]
     Unsupported(String),
-    /// The image could not be got.
+    /// The image could not be pulled.
     #[error("failed to pull image '{image}': {problem}")]
     Pull {
         /// The image.
         image: String,
-        /// Why.
+        /// The cause.
         problem: String,
     },
-    /// The root file system could not be made.
-    #[error("failed to make a root file system of image '{image}': {problem}")]
+    /// The root file system could not be created.
+    #[error("failed to create a root file system from image '{image}': {problem}")]
     Rootfs {
         /// The image.
         image: String,
-        /// Why.
+        /// The cause.
         problem: String,
     },
-    /// The container was destroyed meanwhile.
+    /// The container was destroyed during provisioning.
     #[error("container {0} was destroyed while its image was being prepared")]
     Destroyed(String),
     /// The root file systems of a container could not be removed.
@@ -42,16 +43,16 @@ pub enum ProvisionError {
     Destroy {
         /// The container.
         container: String,
-        /// Why.
+        /// The cause.
         problem: String,
     },
-    /// Images cannot be removed.
+    /// Images could not be removed.
     #[error("failed to remove images: {0}")]
     Prune(String),
 }
 
 impl ProvisionError {
-    /// The error that a future of this crate failed with.
+    /// Returns the `ProvisionError` that a future of this crate failed with, if any.
     pub fn of(error: &FutureError) -> Option<&Self> {
         match error {
             FutureError::Failed(failure) => failure.error().downcast_ref(),
@@ -60,12 +61,12 @@ impl ProvisionError {
     }
 }
 
-/// Why a provisioner could not be started.
+/// An error starting the provisioner.
 #[derive(Debug, thiserror::Error)]
-#[error("images cannot be kept in {}: {cause}", directory.display())]
+#[error("failed to use {} for container images: {cause}", directory.display())]
 pub struct StartError {
     /// The directory.
     pub directory: PathBuf,
-    /// What was found.
+    /// The underlying error.
     pub cause: io::Error,
 }

@@ -1,13 +1,13 @@
-//! Root file systems from container images: pulling, storing, mounting, removing.
+//! Provisions root file systems from container images: pulls, stores, mounts and removes them.
 //!
-//! A [`Provisioner`] gives a container the files of an image. It gets the image from a registry, or from a directory of
-//! archives, keeps its layers once for all images that have them, and puts them on top of each other by the means of a
-//! [`Backend`]. When a container is gone, so are its files; images stay until [`Provisioner::prune`], or a full disk,
-//! removes those that nobody needs.
+//! A [`Provisioner`] gives a container the files of an image. It pulls the image from a registry or a
+//! directory of archives, stores each layer once for all images that share it, and stacks the layers with a
+//! [`Backend`]. A container's files are removed with the container. Unused images are kept until
+//! [`Provisioner::prune`] is called or the disk fills up.
 //!
-//! What comes from a registry never touches the agent: a process of its own downloads and unpacks it, with bounds for
-//! memory, bytes and files. That process is the agent's own program, started anew; its `main` must begin with
-//! [`pull_main`].
+//! The agent never handles registry data itself. A separate process downloads and unpacks it, with limits on
+//! memory, bytes and file count. That process is a new instance of the agent's own program, whose `main` must
+//! first dispatch to [`pull_main`].
 //!
 //! ```no_run
 //! use libprocess::Node;

@@ -7,19 +7,21 @@ use mesos_linux::mounts::{Place, Tree, below, unmount};
 use nix::errno::Errno;
 use nix::mount::{MsFlags, mount};
 
-/// The kernel takes a page of options.
+/// The kernel limits mount options to one page.
 const OPTIONS_LENGTH_MAX: usize = 4095;
 
-/// No root file system outlives a reboot. Without this, to unmount one waits until all of the disk beneath it is written.
+/// Skips syncing, since root file systems do not survive a reboot. Without this option, unmounting waits for
+/// the whole underlying file system to be flushed.
 const VOLATILE: &str = ",volatile";
 
-/// So many mounts on top of each other are unmounted.
+/// Maximum number of stacked mounts to unmount at one path.
 const ROUNDS_MAX: usize = 100;
 
-/// Mounts directories on top of each other at `target`, the highest first; what is written goes to `upper`.
+/// Mounts an overlay of `lower`, topmost first, at `target`. Writes go to `upper`.
 pub(crate) fn overlay(lower: &[PathBuf], upper: &Path, work: &Path, target: &Path) -> io::Result<()> {
-    // The names of many layers do not fit into the options, and some letters mean something there. So they are
-    // named by descriptors, which unlike links are gone with a process that is killed.
+    // Refer to the layers by descriptor, because many full paths would not fit in the options and some
+    // characters are special there. Unlike symlinks, descriptors leave nothing behind if the process is
+    // killed.
     let places = lower.iter().map(|path| place(path)).collect::<io::Result<Vec<_>>>()?;
     let (upper, work) = (place(upper)?, place(work)?);
     let name = |place: &Place| place.path().display().to_string();
@@ -28,13 +30,13 @@ pub(crate) fn overlay(lower: &[PathBuf], upper: &Path, work: &Path, target: &Pat
     if options.len() + VOLATILE.len() > OPTIONS_LENGTH_MAX {
         return Err(io::Error::new(
             io::ErrorKind::InvalidInput,
-            format!("{} layers are too many", lower.len()),
+            format!("too many layers for an overlay mount: {}", lower.len()),
         ));
     }
     let with =
         |options: &str| mount(Some("overlay"), target, Some("overlay"), MsFlags::empty(), Some(options));
     match with(&format!("{options}{VOLATILE}")) {
-        // Before Linux 5.10.
+        // `volatile` is not supported before Linux 5.10.
         Err(Errno::EINVAL) => Ok(with(&options)?),
         mounted => Ok(mounted?),
     }
@@ -44,14 +46,14 @@ fn place(path: &Path) -> io::Result<Place> {
     Place::at(path).map_err(io::Error::other)
 }
 
-/// Shows a directory at `target`, where nobody can change it.
+/// Bind-mounts a directory read-only at `target`.
 pub(crate) fn bind_read_only(source: &Path, target: &Path) -> io::Result<()> {
     Tree::of(&place(source)?)?.attach(&place(target)?, true)
 }
 
-/// Unmounts all that is mounted at a directory or below it. Whoever still uses one of the mounts keeps it.
+/// Detaches all mounts at or under `directory`. Processes that still use a mount keep their access to it.
 pub(crate) fn unmount_all(directory: &Path) -> io::Result<()> {
-    // Of mounts on top of each other only the last one goes.
+    // Each round removes only the topmost of any stacked mounts.
     for _ in 0..ROUNDS_MAX {
         let mut mounts = below(directory)?;
         if mounts.is_empty() {
@@ -60,5 +62,5 @@ pub(crate) fn unmount_all(directory: &Path) -> io::Result<()> {
         mounts.sort_by_key(|path| std::cmp::Reverse(path.components().count()));
         mounts.iter().try_for_each(|path| unmount(path)).map_err(io::Error::other)?;
     }
-    Err(io::Error::other(format!("{} has mounts that do not go away", directory.display())))
+    Err(io::Error::other(format!("failed to unmount all mounts under {}", directory.display())))
 }

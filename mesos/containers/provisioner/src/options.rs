@@ -1,4 +1,4 @@
-//! What holds for all images of an agent.
+//! Configuration of the provisioner.
 
 use std::path::PathBuf;
 use std::time::Duration;
@@ -8,12 +8,12 @@ use mesos_images::{Credentials, Registries, Source};
 
 use crate::Backend;
 
-/// The program that pulls images, and must end up in [`pull_main`](crate::pull_main).
+/// The program that pulls images. It must call [`pull_main`](crate::pull_main).
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Puller {
-    /// The program; the running one by default, even if its file was replaced meanwhile.
+    /// The program's path. Defaults to the running executable, even if its file has since been replaced.
     pub program: PathBuf,
-    /// What stands before the arguments of [`pull_main`](crate::pull_main).
+    /// Arguments that precede those of [`pull_main`](crate::pull_main).
     pub arguments: Vec<String>,
 }
 
@@ -23,53 +23,53 @@ impl Default for Puller {
     }
 }
 
-/// How much one image may cost.
+/// Resource limits for pulling one image.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Limits {
-    /// Files, directories and links of all layers together.
+    /// Maximum number of files, directories and links across all layers.
     pub entries_max: u64,
-    /// Bytes of all files together, and of each download.
+    /// Maximum total size of all files, and of each download, in bytes.
     pub bytes_max: u64,
-    /// Bytes of memory that a pull may use.
+    /// Maximum memory of the puller process, in bytes.
     pub memory_max: u64,
-    /// Downloads of one image at the same time.
+    /// Maximum number of concurrent downloads per image.
     pub downloads_max: usize,
 }
 
 impl Default for Limits {
-    /// Ten million files, 256 GB, 1 GB of memory, 3 downloads.
+    /// Returns limits of ten million files, 256 GB of data, 1 GB of memory and 3 concurrent downloads.
     fn default() -> Self {
         Self { entries_max: 10_000_000, bytes_max: 256 << 30, memory_max: 1 << 30, downloads_max: 3 }
     }
 }
 
-/// What holds for all images of an agent.
+/// Settings that apply to all images on an agent.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Options {
-    /// `--docker_store_dir`: where images and layers are kept.
+    /// `--docker_store_dir`: the directory that stores images and layers.
     pub store_dir: PathBuf,
-    /// Where root file systems of containers are: `provisioner` in the agent's work directory.
+    /// The directory for containers' root file systems: `provisioner` in the agent's work directory.
     pub provisioner_dir: PathBuf,
-    /// `--docker_registry`: where images come from whose names do not say it.
+    /// `--docker_registry`: the source of images whose names include no registry.
     pub source: Source,
     /// `--docker_registries`: mirrors, certificates and plain HTTP.
     pub registries: Registries,
-    /// `--docker_config`: who the agent is to registries.
+    /// `--docker_config`: the agent's registry credentials.
     pub credentials: Credentials,
-    /// `--image_provisioner_backend`; the best that works if unset.
+    /// `--image_provisioner_backend`. If unset, the best available backend is used.
     pub backend: Option<Backend>,
-    /// `--image_gc_config`; nothing is removed without being asked for if unset.
+    /// `--image_gc_config`. If unset, images are removed only on request.
     pub gc: Option<GcConfig>,
-    /// `--fetcher_stall_timeout`: how long a registry may be silent.
+    /// `--fetcher_stall_timeout`: timeout for an unresponsive registry.
     pub stall_timeout: Duration,
-    /// How much one image may cost.
+    /// Resource limits for pulling one image.
     pub limits: Limits,
     /// The program that pulls images.
     pub puller: Puller,
 }
 
 impl Options {
-    /// The defaults, with the two directories.
+    /// Returns the default options with these two directories.
     pub fn new(store_dir: impl Into<PathBuf>, provisioner_dir: impl Into<PathBuf>) -> Self {
         Self {
             store_dir: store_dir.into(),

@@ -1,4 +1,4 @@
-//! The actor that knows which images there are, and who needs them.
+//! The actor that tracks stored images and the containers that use them.
 
 mod metrics;
 mod prune;
@@ -22,41 +22,42 @@ use crate::{Backend, Options, ProvisionError, StartError};
 use metrics::Metrics;
 use pulls::{Pull, PullKey};
 
-/// Keeps images and makes root file systems.
+/// The actor that manages images and creates root file systems.
 pub(crate) struct ProvisionerProcess {
     options: Arc<Options>,
     backend: Backend,
     store: Store,
-    /// Lets go of the store when this process ends.
+    /// Releases the store's lock when this actor terminates.
     _lock: Lock,
     contents: Contents,
     directories: Containers,
     containers: BTreeMap<Container, State>,
     pulls: BTreeMap<PullKey, Pull>,
     pull_count: u64,
-    /// While layers are taken out of sight, whoever begins to need some waits.
+    /// Set while layers are being moved to the `gc` directory. Operations that acquire layers are deferred
+    /// until then.
     retiring: bool,
     waiting: Vec<Deferred>,
-    /// Whether it is known which containers there are.
+    /// Whether recovery has completed, so that all containers are known.
     recovered: bool,
     metrics: Option<Metrics>,
 }
 
 type Deferred = Box<dyn FnOnce(&mut ProvisionerProcess, &mut Context<ProvisionerProcess>) + Send>;
 
-/// What is known about a container.
+/// The provisioner's state for one container.
 #[derive(Default)]
 struct State {
     provisions: Vec<Provision>,
-    /// Layers that it may need beside those.
+    /// Additional layers that the container may need.
     others: BTreeSet<LayerId>,
-    /// Root file systems that are being made.
+    /// Number of root file systems being provisioned.
     busy: usize,
-    /// Who waits for its end.
+    /// The callers waiting for the container to be destroyed, once that has begun.
     destroying: Option<Vec<Promise<()>>>,
 }
 
-/// Somebody who wants a root file system.
+/// A pending request for a root file system.
 struct Wish {
     container: Container,
     promise: Promise<Provisioned>,
@@ -73,7 +74,7 @@ impl Process for ProvisionerProcess {
 }
 
 impl ProvisionerProcess {
-    /// Takes the directories, and finds out what is in them. Blocks.
+    /// Locks the store and loads its contents. Blocks.
     pub(crate) fn open(options: Options) -> Result<Self, StartError> {
         let failed = |directory: &std::path::Path| {
             let directory = directory.to_owned();
@@ -87,7 +88,7 @@ impl ProvisionerProcess {
             Some(backend) => backend,
             None => Backend::best(directories.path()).map_err(failed(&options.provisioner_dir))?,
         };
-        info!(store = %store.path().display(), %backend, images = contents.images.len(), "images are kept");
+        info!(store = %store.path().display(), %backend, images = contents.images.len(), "opened the image store");
         Ok(Self {
             options: Arc::new(options),
             backend,
@@ -118,7 +119,7 @@ impl ProvisionerProcess {
         };
         let Some(container) = Container::new(id) else {
             return Future::failed(ProvisionError::Unsupported(format!(
-                "'{}' is no valid container id",
+                "invalid container ID '{}'",
                 id.value
             )));
         };
@@ -139,24 +140,25 @@ impl ProvisionerProcess {
         provisioned
     }
 
-    /// The name of an image, and who one is to its registry.
+    /// Returns the image's name and the credentials from its pull secret, if any.
     fn wanted(&self, image: &Image) -> Result<(ImageName, Option<Credentials>), ProvisionError> {
         let unsupported = |text: &str| ProvisionError::Unsupported(text.to_owned());
         let docker = match image.r#type() {
-            Type::Docker => image.docker.as_ref().ok_or_else(|| unsupported("'docker' is missing"))?,
-            Type::Appc => return Err(unsupported("there are no images of type APPC any more: use DOCKER")),
+            Type::Docker => image.docker.as_ref().ok_or_else(|| unsupported("'docker' is required"))?,
+            Type::Appc => return Err(unsupported("APPC images are no longer supported; use DOCKER")),
         };
         let name = ImageName::parse(&docker.name, &self.options.source)?;
         let Some(config) = &docker.config else { return Ok((name, None)) };
         let value = config.value.as_ref().filter(|_| config.r#type() == secret::Type::Value);
-        let value = value.ok_or_else(|| unsupported("its 'config' is no secret of type VALUE"))?;
-        let text = std::str::from_utf8(&value.data).map_err(|_| unsupported("its 'config' is no text"))?;
+        let value = value.ok_or_else(|| unsupported("'config' must be a secret of type VALUE"))?;
+        let text =
+            std::str::from_utf8(&value.data).map_err(|_| unsupported("'config' is not valid UTF-8"))?;
         let credentials = Credentials::parse(text)
-            .map_err(|error| ProvisionError::Unsupported(format!("its 'config' cannot be used: {error}")))?;
+            .map_err(|error| ProvisionError::Unsupported(format!("invalid 'config': {error}")))?;
         Ok((name, Some(credentials)))
     }
 
-    /// Makes a root file system of an image that is here.
+    /// Creates a root file system from a stored image.
     fn serve(&mut self, cx: &mut Context<Self>, key: PullKey, wish: Wish) {
         if self.retiring {
             return self.waiting.push(Box::new(move |p, cx| p.serve(cx, key, wish)));
@@ -168,7 +170,7 @@ impl ProvisionerProcess {
         }
         let now = cx.now().as_secs_f64();
         let Some(record) = self.contents.images.get_mut(&key.name) else {
-            // It was removed while this waited.
+            // The image was pruned while this request was deferred.
             return self.pull(cx, key, wish);
         };
         record.last_used = now;
@@ -179,7 +181,7 @@ impl ProvisionerProcess {
             layers: record.layers.clone(),
             backend: self.backend,
         };
-        // From now on its layers stay.
+        // This protects the layers from pruning.
         state.provisions.push(provision.clone());
         let (store, directories, container) =
             (self.store.clone(), self.directories.clone(), wish.container.clone());
@@ -197,7 +199,7 @@ impl ProvisionerProcess {
         self.idle(cx, &wish.container);
     }
 
-    /// One thing less is being done for a container.
+    /// Marks one provisioning operation as finished, and resumes a pending destroy if it was the last.
     fn idle(&mut self, cx: &mut Context<Self>, container: &Container) {
         let Some(state) = self.containers.get_mut(container) else { return };
         state.busy = state.busy.saturating_sub(1);
@@ -227,7 +229,7 @@ impl ProvisionerProcess {
             return destroyed;
         }
         state.destroying = Some(vec![promise]);
-        // Its pulls are of no use to it any more.
+        // Cancel the container's pending pulls.
         for wish in self.withdraw(&container) {
             wish.promise.fail(ProvisionError::Destroyed(container.to_string()));
             if let Some(state) = self.containers.get_mut(&container) {
@@ -248,9 +250,9 @@ impl ProvisionerProcess {
                 let problem = removed.err().map(|error| error.to_string());
                 let waiting = match &problem {
                     None => p.containers.remove(&container).and_then(|state| state.destroying),
-                    // It is still there, and its layers stay. It can be tried again.
+                    // Keep the container and its layers, so that the destroy can be retried.
                     Some(problem) => {
-                        warn!(%container, %problem, "root file systems stay");
+                        warn!(%container, %problem, "failed to remove the container's root file systems");
                         if let Some(metrics) = &p.metrics {
                             metrics.remove_errors.inc();
                             metrics.bind_errors.add(u64::from(matches!(p.backend, Backend::Bind)));
@@ -296,7 +298,7 @@ impl ProvisionerProcess {
     }
 }
 
-/// Makes a root file system for a container. Blocks.
+/// Creates a root file system for a container. Blocks.
 fn make(
     store: &Store,
     directories: &Containers,
@@ -310,8 +312,8 @@ fn make(
     };
     directories.record(container, provision).map_err(failed)?;
     if let Err(error) = store.note_use(record) {
-        // It only looks older than it is.
-        warn!(image = %record.name, %error, "the last use of an image is not written down");
+        // Not fatal: the image only appears less recently used than it is.
+        warn!(image = %record.name, %error, "failed to record the image's last use");
     }
     let layers: Vec<_> = provision.layers.iter().rev().map(|layer| store.rootfs(layer)).collect();
     let rootfs = directories.rootfs(container, provision);

@@ -1,4 +1,4 @@
-//! The handle through which an agent speaks to its provisioner.
+//! The agent's handle to the provisioner.
 
 use std::collections::BTreeSet;
 use std::path::PathBuf;
@@ -12,7 +12,7 @@ use stout::Time;
 use crate::process::ProvisionerProcess;
 use crate::{Options, StartError};
 
-/// Makes root file systems for containers, and keeps the images that they are made of. Clones speak to the same
+/// Creates root file systems for containers and manages the images behind them. Clones refer to the same
 /// provisioner.
 ///
 /// Futures fail with a [`ProvisionError`](crate::ProvisionError).
@@ -21,65 +21,64 @@ pub struct Provisioner {
     pid: Pid<ProvisionerProcess>,
 }
 
-/// A root file system.
+/// A provisioned root file system.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Provisioned {
-    /// Its directory.
+    /// The root directory.
     pub rootfs: PathBuf,
-    /// What the image says about its containers.
+    /// The image's runtime configuration.
     pub runtime: RuntimeConfig,
 }
 
-/// An image that is here.
+/// A summary of a stored image.
 #[derive(Debug, Clone, PartialEq)]
 pub struct ImageSummary {
-    /// Its name.
+    /// The image's name.
     pub name: ImageName,
-    /// The digest of its manifest, where it has one.
+    /// The digest of the image's manifest, if it has one.
     pub digest: Option<Digest>,
-    /// The bytes of its layers, those that it shares with others included.
+    /// Total size of the layers in bytes, including those shared with other images.
     pub bytes: u64,
-    /// How many layers it has.
+    /// Number of layers.
     pub layers: usize,
-    /// When it came.
+    /// When the image was pulled.
     pub pulled: Time,
-    /// When a container was last made of it, or else when it came.
+    /// When a container was last created from the image, or else when it was pulled.
     pub last_used: Time,
-    /// The containers that are made of it.
+    /// The containers that use the image.
     pub containers: BTreeSet<String>,
 }
 
-/// What to remove.
+/// Options for [`Provisioner::prune`].
 #[derive(Debug, Clone, Default)]
 pub struct Prune {
-    /// Images that stay, beside those of `--image_gc_config`.
+    /// Images to keep, in addition to those excluded by `--image_gc_config`.
     pub excluded: BTreeSet<ImageName>,
-    /// How many bytes are to become free; all that nobody needs if unset.
+    /// Number of bytes to free. If unset, all unused images are removed.
     pub wanted: Option<u64>,
-    /// Only say what would be removed.
+    /// Whether to only report what would be removed.
     pub dry_run: bool,
 }
 
-/// What was removed, and why the rest stays.
+/// The result of a prune: the removed images, and the reasons for keeping the rest.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct PruneReport {
-    /// Images that are gone, each with its bytes, those that it shared with others included.
+    /// The removed images and their sizes in bytes, including shared layers.
     pub removed: Vec<(ImageName, u64)>,
-    /// How many bytes are free, or will be soon.
+    /// Number of bytes freed, including files still being deleted.
     pub freed_bytes: u64,
-    /// Images that stay, each with its bytes and the reasons.
+    /// The retained images, with their sizes and the reasons for keeping them.
     pub kept: Vec<(ImageName, u64, BTreeSet<Keeper>)>,
-    /// Bytes of layers that stay although no image has them, with the reasons.
+    /// The sizes of retained layers that belong to no image, with the reasons for keeping them.
     pub held: Vec<(u64, BTreeSet<Keeper>)>,
 }
 
 impl Provisioner {
-    /// Starts a provisioner on `node`. Nothing is removed before it was told which containers there are: see
-    /// [`Provisioner::recover`].
+    /// Starts a provisioner on `node`. Nothing is removed until [`Provisioner::recover`] has been called.
     ///
     /// # Errors
     ///
-    /// A directory cannot be used, or another agent uses it.
+    /// Fails if a directory is unusable or another agent is using it.
     pub async fn start(node: &Node, options: Options) -> Result<Self, StartError> {
         let directory = options.store_dir.clone();
         let opened = node.run_blocking(move || ProvisionerProcess::open(options)).await;
@@ -89,32 +88,33 @@ impl Provisioner {
         }
     }
 
-    /// Removes the root file systems of all containers but these, and from then on unused images.
+    /// Removes the root file systems of all containers not in `living`, and enables the removal of unused
+    /// images.
     pub fn recover(&self, living: Vec<ContainerId>) -> Future<()> {
         self.pid.ask_future(move |p, cx| p.recover(cx, &living))
     }
 
-    /// Makes a root file system of an image for a container, which may have several. An image that is not here, or of
-    /// which the caller wants the newest, is pulled; those who want the same at the same time share that.
+    /// Creates a root file system from `image` for a container, which can have several. The image is pulled
+    /// if it is not stored or if `cached` is false. Concurrent requests for the same image share one pull.
     pub fn provision(&self, container: &ContainerId, image: Image) -> Future<Provisioned> {
         let container = container.clone();
         self.pid.ask_future(move |p, cx| p.provision(cx, &container, &image))
     }
 
-    /// Removes all root file systems of a container, and of those nested in it; ready for an unknown one, too. What is
-    /// being provisioned for it fails.
+    /// Removes all root file systems of a container and its nested containers, and fails any provisioning in
+    /// flight for them. Succeeds for an unknown container.
     pub fn destroy(&self, container: &ContainerId) -> Future<()> {
         let container = container.clone();
         self.pid.ask_future(move |p, cx| p.destroy(cx, &container))
     }
 
-    /// The images that are here, by name.
+    /// Returns the stored images, sorted by name.
     pub fn images(&self) -> Future<Vec<ImageSummary>> {
         self.pid.ask(|p, _cx| p.images())
     }
 
-    /// Removes images that no container needs, and layers that no image needs. Ready when they are out of sight; their
-    /// files go in the background.
+    /// Removes images that no container uses and layers that no image uses. Resolves once they are out of the
+    /// store. Their files are deleted in the background.
     pub fn prune(&self, prune: Prune) -> Future<PruneReport> {
         self.pid.ask_future(move |p, cx| p.prune(cx, prune))
     }

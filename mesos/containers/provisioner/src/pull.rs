@@ -1,15 +1,15 @@
-//! Getting an image: a program of its own.
+//! The puller process, which downloads and unpacks an image.
 //!
-//! What registries send is made by strangers, and may be made to harm. So the agent neither speaks to a registry nor
-//! unpacks anything: a process does, which may use only so much memory, and which ends with the pull. It speaks to
-//! the agent in lines of JSON:
+//! Registry data is untrusted and may be malicious, so the agent neither contacts registries nor unpacks
+//! layers. A separate process does both, with a memory limit, and exits when the pull is done. It
+//! communicates with the agent in lines of JSON:
 //!
-//! 1. the agent sends a [`Request`];
-//! 2. the process finds out what the image consists of, and tells the layers, [`Told::Layers`];
-//! 3. the agent sees to it that none of them is removed, and says `go`;
-//! 4. the process gets those that are missing, and tells the image, [`Told::Image`], or [`Told::Failed`].
+//! 1. The agent sends a [`Request`].
+//! 2. The puller resolves the image and reports its layers with [`PullerMessage::Layers`].
+//! 3. The agent protects those layers from removal and responds with `go`.
+//! 4. The puller fetches the missing layers and sends [`PullerMessage::Image`] or [`PullerMessage::Failed`].
 //!
-//! When the agent closes its end, or ends itself, the process does, too.
+//! The puller exits when the agent closes the pipe or exits.
 
 mod download;
 mod files;
@@ -33,10 +33,10 @@ use crate::store::{Staging, Store};
 use crate::unpack::{Budget, unpack};
 use files::Section;
 
-/// What the agent says once the layers are safe.
+/// The line that the agent sends once the layers are protected from removal.
 pub(crate) const GO: &str = "go";
 
-/// What is to be pulled.
+/// The agent's request to pull an image.
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) struct Request {
     pub(crate) image: ImageName,
@@ -50,20 +50,20 @@ pub(crate) struct Request {
     pub(crate) memory_max: u64,
 }
 
-/// Where an image comes from.
+/// The source of an image.
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) enum Origin {
-    /// The first of these servers that has it.
+    /// Registry endpoints to try in order.
     Registry(Vec<(Endpoint, Option<Login>)>),
     Directory(PathBuf),
 }
 
-/// What the process tells the agent.
+/// A message from the puller to the agent.
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) enum Told {
-    /// The image consists of these.
+    /// The image's layers.
     Layers(Vec<LayerId>),
-    /// All of it is in the store.
+    /// The whole image is in the store.
     Image(Pulled),
     Failed(String),
 }
@@ -74,56 +74,56 @@ pub(crate) struct Pulled {
     pub(crate) digest: Option<Digest>,
     pub(crate) layers: Vec<LayerId>,
     pub(crate) runtime: RuntimeConfig,
-    /// The layers that were not here before, with their bytes.
+    /// The newly stored layers and their sizes in bytes.
     pub(crate) new: Vec<(LayerId, u64)>,
 }
 
-/// What an image consists of.
+/// The resolved digest, layers and configuration of an image.
 struct Image {
     digest: Option<Digest>,
     layers: Vec<Layer>,
     runtime: RuntimeConfig,
 }
 
-/// Where the archives of layers are.
+/// The location of an image's layer archives.
 enum Archives {
-    /// Still at a registry.
+    /// In a registry.
     Remote(Box<registry::Server>),
-    /// In files of this machine, one for each layer.
+    /// In local files, one section per layer.
     Local(Vec<Section>),
 }
 
-/// The `main` of the process that pulls an image, for the program that
-/// [`Options::puller`](crate::Options::puller) names. There are no arguments.
+/// Entry point of the puller program named by [`Options::puller`](crate::Options::puller). Takes no
+/// arguments.
 pub fn pull_main(_arguments: Vec<OsString>) -> ExitCode {
     let (told, result) = match begin() {
         Ok((request, agent)) => match pull(&request, &agent) {
             Ok(image) => (Told::Image(image), ExitCode::SUCCESS),
             Err(problem) => (Told::Failed(problem), ExitCode::FAILURE),
         },
-        Err(error) => (Told::Failed(format!("the puller cannot start: {error}")), ExitCode::FAILURE),
+        Err(error) => (Told::Failed(format!("failed to start the image puller: {error}")), ExitCode::FAILURE),
     };
-    // Whoever is not there to be told finds the layers, but no image, and pulls again.
+    // If the agent is gone, it later finds the layers without an image record and pulls again.
     let _ = tell(&told);
     result
 }
 
-/// Reads the request. What the agent says after it comes through the channel.
+/// Reads the request and applies its limits. Later lines from the agent arrive on the returned channel.
 fn begin() -> io::Result<(Request, mpsc::Receiver<String>)> {
     let mut line = String::new();
     io::stdin().lock().read_line(&mut line)?;
     let request: Request = serde_json::from_str(&line)?;
-    // Whatever a registry makes us remember.
+    // Limit the memory that a registry can make this process allocate.
     setrlimit(Resource::RLIMIT_DATA, request.memory_max, request.memory_max)?;
     setrlimit(Resource::RLIMIT_CORE, 0, 0)?;
-    // Images say themselves who may do what with their files.
+    // Images specify the modes of their files.
     umask(Mode::empty());
     let (said, agent) = mpsc::channel();
     thread::Builder::new().stack_size(256 * 1024).spawn(move || {
         for line in io::stdin().lock().lines().map_while(Result::ok) {
             let _ = said.send(line);
         }
-        // Nobody wants the image any more.
+        // The agent closed stdin, so the pull is canceled.
         std::process::exit(1);
     })?;
     Ok((request, agent))
@@ -142,7 +142,7 @@ fn pull(request: &Request, agent: &mpsc::Receiver<String>) -> Result<Pulled, Str
         .worker_threads(request.downloads_max.clamp(1, 8))
         .enable_all()
         .build()
-        .map_err(|error| format!("the puller cannot start: {error}"))?;
+        .map_err(|error| format!("failed to start the image puller: {error}"))?;
     let (image, archives) = match &request.origin {
         Origin::Registry(servers) => {
             let found = runtime.block_on(registry::find(request, servers))?;
@@ -156,7 +156,7 @@ fn pull(request: &Request, agent: &mpsc::Receiver<String>) -> Result<Pulled, Str
     let ids: Vec<LayerId> = image.layers.iter().map(|layer| layer.id.clone()).collect();
     tell(&Told::Layers(ids.clone())).map_err(|error| error.to_string())?;
     if !agent.recv().is_ok_and(|line| line == GO) {
-        return Err("the agent does not want the image any more".to_owned());
+        return Err("the agent canceled the pull".to_owned());
     }
     let store = Store::at(&request.store);
     let staging = Staging::of(&store, request.staging.clone());
@@ -169,15 +169,15 @@ fn pull(request: &Request, agent: &mpsc::Receiver<String>) -> Result<Pulled, Str
             })
         }
         Archives::Local(sections) => unpack_all(request, &image.layers, &store, &staging, |index, _| {
-            sections.get(index).cloned().ok_or_else(|| "the image lacks a layer".to_owned())
+            sections.get(index).cloned().ok_or_else(|| "a layer of the image is missing".to_owned())
         }),
     }?;
-    staging.publish(&unpacked).map_err(|error| format!("the layers cannot be stored: {error}"))?;
+    staging.publish(&unpacked).map_err(|error| format!("failed to store the layers: {error}"))?;
     Ok(Pulled { digest: image.digest, layers: ids, runtime: image.runtime, new: unpacked })
 }
 
-/// Unpacks the layers that are not here, the lowest first, each onto those below it. `archive` gets the
-/// archive of a layer, in the same order.
+/// Unpacks the missing layers from the base up, each on top of those below it. `archive` is called in the
+/// same order to obtain each layer's archive.
 fn unpack_all(
     request: &Request,
     layers: &[Layer],
@@ -192,13 +192,13 @@ fn unpack_all(
         let present = store.has(&layer.id);
         let rootfs = match present {
             true => store.rootfs(&layer.id),
-            false => {
-                staging.layer(&layer.id).map_err(|error| format!("there is no place for a layer: {error}"))?
-            }
+            false => staging
+                .layer(&layer.id)
+                .map_err(|error| format!("failed to create a layer directory: {error}"))?,
         };
         if !present {
             let archive = archive(index, layer)?;
-            let reader = archive.open().map_err(|error| format!("a layer cannot be read: {error}"))?;
+            let reader = archive.open().map_err(|error| format!("failed to read a layer: {error}"))?;
             let bytes = unpack(reader, &rootfs, &below, layer.content.as_ref(), &mut budget);
             unpacked.push((layer.id.clone(), bytes.map_err(|error| error.to_string())?));
             let later = layers.iter().skip(index + 1);
@@ -211,7 +211,7 @@ fn unpack_all(
     Ok(unpacked)
 }
 
-/// A text that was made by strangers, short enough to be shown.
+/// Truncates untrusted text and strips its control characters for use in a message.
 fn shown(text: &str) -> String {
     const SHOWN_MAX: usize = 500;
     let text = text.trim();
@@ -219,12 +219,12 @@ fn shown(text: &str) -> String {
     if cut.len() < text.len() { format!("{cut}...") } else { cut }
 }
 
-/// A path that a document names, if it is one below the document.
+/// Joins a path from an image document to `directory`, rejecting paths that would escape it.
 fn below(directory: &Path, name: &str) -> Result<PathBuf, String> {
     use std::path::Component;
     let relative = Path::new(name);
     match relative.components().all(|part| matches!(part, Component::Normal(_) | Component::CurDir)) {
         true => Ok(directory.join(relative)),
-        false => Err(format!("'{}' leads out of the image", shown(name))),
+        false => Err(format!("path '{}' points outside the image", shown(name))),
     }
 }

@@ -1,4 +1,4 @@
-//! The process that pulls an image, as the agent sees it.
+//! The agent's side of the puller process.
 
 use std::process::Stdio;
 
@@ -9,14 +9,14 @@ use tokio::process::{Child, Command};
 use crate::Puller;
 use crate::pull::{GO, Pulled, Request, Told};
 
-/// No line of the process is longer: the configuration of an image is the longest part.
+/// Maximum length of a line from the puller. The image configuration is the largest part.
 const LINE_LENGTH_MAX: u64 = 16 << 20;
 
-/// So much of what it complains about is read.
+/// Maximum number of bytes read from the puller's stderr.
 const COMPLAINT_LENGTH_MAX: u64 = 4096;
 
-/// Pulls an image; `admit` makes sure that its layers stay, however long that takes. Dropping the future ends the
-/// process.
+/// Pulls an image in a child process. `admit` protects the layers from removal, and is awaited without a
+/// timeout. Dropping the future kills the process.
 pub(crate) async fn pull<F>(
     puller: &Puller,
     request: &Request,
@@ -25,7 +25,7 @@ pub(crate) async fn pull<F>(
 where
     F: Future<Output = bool>,
 {
-    let failed = |error: std::io::Error| format!("{} cannot be started: {error}", puller.program.display());
+    let failed = |error: std::io::Error| format!("failed to start {}: {error}", puller.program.display());
     let mut command = Command::new(&puller.program);
     if let Some(name) = std::env::args_os().next() {
         command.arg0(name);
@@ -49,13 +49,15 @@ where
     let complaint = String::from_utf8_lossy(&complaint).trim().to_owned();
     if complaint.contains("memory allocation") {
         let memory = request.memory_max;
-        return Err(format!("it takes more than {memory} bytes of memory, which no honest image does"));
+        return Err(format!(
+            "the puller exceeded its limit of {memory} bytes of memory, which no well-formed image needs"
+        ));
     }
     let status = child.wait().await.map_or_else(|error| error.to_string(), |status| status.to_string());
-    Err(format!("the process that pulls it has ended ({status}): {complaint}"))
+    Err(format!("the puller process exited unexpectedly ({status}): {complaint}"))
 }
 
-/// What the process has got; `None` if it ended without a word.
+/// Runs the protocol with the puller. Returns `None` if the puller exited without reporting a result.
 async fn converse<F>(
     child: &mut Child,
     request: &Request,
@@ -67,7 +69,7 @@ where
     let (Some(mut stdin), Some(stdout)) = (child.stdin.take(), child.stdout.take()) else { return Ok(None) };
     let mut line = serde_json::to_vec(request).map_err(|error| error.to_string())?;
     line.push(b'\n');
-    // One that is gone shows in what it says.
+    // If the puller has exited, the read below detects it.
     let _ = stdin.write_all(&line).await;
     let (mut stdout, mut admit) = (BufReader::new(stdout), Some(admit));
     loop {
@@ -77,14 +79,14 @@ where
             return Ok(None);
         }
         let told = serde_json::from_slice(&line);
-        match told.map_err(|error| format!("the process that pulls it says something else: {error}"))? {
+        match told.map_err(|error| format!("invalid message from the puller process: {error}"))? {
             Told::Image(pulled) => return Ok(Some(pulled)),
             Told::Failed(problem) => return Err(problem),
             Told::Layers(layers) => {
                 if let Some(admit) = admit.take()
                     && !admit(layers).await
                 {
-                    return Err("nobody wants it any more".to_owned());
+                    return Err("the pull was canceled".to_owned());
                 }
                 let _ = stdin.write_all(format!("{GO}\n").as_bytes()).await;
             }

@@ -1,7 +1,7 @@
-//! Layers on top of each other, as the overlay file system of Linux sees them.
+//! Lookups in a stack of layers, with the semantics of Linux overlayfs.
 //!
-//! Layers are kept in its form: a character device 0:0 says that a file of the layers below is gone, an
-//! attribute of a directory that what they have in it is.
+//! Layers are stored in the overlayfs format. A character device 0:0 (a whiteout) hides a file in the lower
+//! layers, and an opaque attribute on a directory hides that directory's contents in the lower layers.
 
 use std::fs::{self, Metadata};
 use std::io;
@@ -10,7 +10,8 @@ use std::path::{Component, Path, PathBuf};
 
 use nix::sys::stat::{Mode, SFlag, mknod};
 
-/// Root marks directories so; nobody else can, but for file systems of their own namespace.
+/// The attributes that mark a directory as opaque. Root uses the first. Other users can set it only on file
+/// systems of their own namespace, so they use the second.
 const OPAQUE: [&str; 2] = ["trusted.overlay.opaque", "user.overlay.opaque"];
 
 pub(crate) fn is_whiteout(metadata: &Metadata) -> bool {
@@ -30,7 +31,7 @@ pub(crate) fn make_opaque(path: &Path) -> io::Result<()> {
     xattr::set(path, if nix::unistd::geteuid().is_root() { root } else { others }, b"y")
 }
 
-/// What is at a path, without following a link; `None` if there is nothing.
+/// Returns the metadata of `path` without following symlinks, or `None` if it does not exist.
 pub(crate) fn found(path: &Path) -> io::Result<Option<Metadata>> {
     match fs::symlink_metadata(path) {
         Ok(metadata) => Ok(Some(metadata)),
@@ -41,8 +42,8 @@ pub(crate) fn found(path: &Path) -> io::Result<Option<Metadata>> {
     }
 }
 
-/// Finds what some layers, the highest first, have at a path, and in which of them it is. The path is one
-/// within the layers, and no link on it is followed.
+/// Looks up `path` in `layers`, topmost first, and returns its location and metadata. The path is relative to
+/// the layers, and symlinks are not followed.
 pub(crate) fn find(layers: &[PathBuf], path: &Path) -> io::Result<Option<(PathBuf, Metadata)>> {
     for layer in layers {
         let mut at = layer.clone();

@@ -1,17 +1,18 @@
-//! The images and layers of a machine, on disk.
+//! The on-disk store of images and layers.
 //!
-//! | path below `--docker_store_dir` | holds |
+//! | Path under `--docker_store_dir` | Contents |
 //! |---|---|
-//! | `lock` | is locked by the agent that uses the directory |
-//! | `images/<digest of the name>` | an image: its name, its layers, what runs in it; the time of the file is its last use |
-//! | `layers/<id>/rootfs` | the files of a layer |
-//! | `layers/<id>/bytes` | how many bytes they have |
-//! | `staging/<id>/` | what a pull is at |
-//! | `downloads/<digest>` | what pulls that were cut off have downloaded |
-//! | `gc/<id>/` | layers that are being removed |
+//! | `lock` | The lock file, held by the agent that uses the store |
+//! | `images/<digest of the name>` | An image's name, layers and runtime configuration; the mtime is its last use |
+//! | `layers/<id>/rootfs` | A layer's files |
+//! | `layers/<id>/bytes` | Their total size in bytes |
+//! | `staging/<id>/` | The working directory of a pull |
+//! | `downloads/<digest>` | Partial downloads of interrupted pulls |
+//! | `gc/<id>/` | Layers that are being deleted |
 //!
-//! Whatever has its place in `images` or `layers` is whole: it is made elsewhere, written to the disk, and
-//! then renamed. What a crash leaves in `staging` and `gc` is of no use to anybody, but for downloads.
+//! Entries in `images` and `layers` are always complete, because they are created elsewhere, synced and then
+//! renamed into place. Anything that a crash leaves in `staging` or `gc` is garbage, except for partial
+//! downloads.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, DirBuilder, File, OpenOptions};
@@ -28,27 +29,27 @@ use stout::Time;
 use tracing::warn;
 use uuid::Uuid;
 
-/// No record of an image is longer.
+/// Maximum size of an image record.
 const RECORD_SIZE_MAX: u64 = 16 << 20;
 
 const ROOTFS: &str = "rootfs";
 const BYTES: &str = "bytes";
 
-/// An image that is here.
+/// The record of a stored image.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Record {
     pub(crate) name: ImageName,
-    /// Of its manifest, where it has one.
+    /// The digest of the image's manifest, if it has one.
     pub(crate) digest: Option<Digest>,
-    /// The lowest first.
+    /// Ordered from the base layer up.
     pub(crate) layers: Vec<LayerId>,
     pub(crate) runtime: RuntimeConfig,
-    /// Seconds since 1970.
+    /// Seconds since the Unix epoch.
     pub(crate) pulled: f64,
     #[serde(skip)]
     pub(crate) last_used: f64,
-    /// The number of the pull that brought it; 0 for one of an earlier agent. A pull that began later knows better what
-    /// the name stands for, whichever ends first.
+    /// The sequence number of the pull that stored the image, or 0 for a previous agent's pull. The pull that
+    /// started later has the more recent image for the name, regardless of which finishes first.
     #[serde(skip)]
     pub(crate) pull: u64,
 }
@@ -59,11 +60,11 @@ impl Record {
     }
 }
 
-/// What was found in a store.
+/// The images and layers in a store.
 #[derive(Debug, Default)]
 pub(crate) struct Contents {
     pub(crate) images: BTreeMap<ImageName, Record>,
-    /// With the bytes that each takes up.
+    /// The size of each layer in bytes.
     pub(crate) layers: BTreeMap<LayerId, u64>,
 }
 
@@ -71,11 +72,11 @@ pub(crate) struct Contents {
 #[derive(Debug, Clone)]
 pub(crate) struct Store {
     path: PathBuf,
-    /// Of which pull the record is that was last written for a name. Held while one is written.
+    /// The number of the pull whose record was last written for each name. The lock is held during a write.
     written: Arc<Mutex<BTreeMap<ImageName, u64>>>,
 }
 
-/// A store is held for one agent as long as this lives.
+/// An agent's exclusive lock on a store, released on drop.
 #[derive(Debug)]
 pub(crate) struct Lock {
     _file: Flock<File>,
@@ -86,7 +87,7 @@ impl Store {
         Self { path: path.to_owned(), written: Arc::default() }
     }
 
-    /// Makes the directories, and takes the store for this process.
+    /// Creates the directories and locks the store for this process.
     pub(crate) fn open(path: &Path) -> io::Result<(Self, Lock)> {
         private_directory(path)?;
         let store = Self::at(&path.canonicalize()?);
@@ -98,7 +99,7 @@ impl Store {
         match Flock::lock(file, FlockArg::LockExclusiveNonblock) {
             Ok(file) => Ok((store, Lock { _file: file })),
             Err((_, _)) => {
-                let text = format!("another agent uses {}", store.path.display());
+                let text = format!("another agent is using {}", store.path.display());
                 Err(io::Error::new(io::ErrorKind::ResourceBusy, text))
             }
         }
@@ -108,7 +109,7 @@ impl Store {
         &self.path
     }
 
-    /// The files of a layer.
+    /// Returns the directory that contains a layer's files.
     pub(crate) fn rootfs(&self, layer: &LayerId) -> PathBuf {
         self.path.join("layers").join(layer.as_str()).join(ROOTFS)
     }
@@ -117,7 +118,7 @@ impl Store {
         self.rootfs(layer).is_dir()
     }
 
-    /// The layers that were there at a time.
+    /// Returns the layers that already existed at `time`.
     pub(crate) fn layers_of(&self, time: SystemTime) -> io::Result<BTreeSet<LayerId>> {
         let mut layers = BTreeSet::new();
         for entry in fs::read_dir(self.path.join("layers"))? {
@@ -139,7 +140,7 @@ impl Store {
         self.written.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Writes an image down, unless a later pull has done so.
+    /// Writes an image record, unless a later pull has already written one.
     pub(crate) fn put_image(&self, record: &Record) -> io::Result<()> {
         let mut written = self.written();
         if written.get(&record.name).is_some_and(|pull| *pull > record.pull) {
@@ -151,13 +152,13 @@ impl Store {
         self.note_use(record)
     }
 
-    /// Writes down when an image was last used and nothing else: its name may stand for a newer one by now, or for none.
+    /// Updates only the image's last-use time, because its name may by now refer to a newer image or to none.
     pub(crate) fn note_use(&self, record: &Record) -> io::Result<()> {
         let since = Duration::try_from_secs_f64(record.last_used).unwrap_or_default();
         File::open(self.image(&record.name))?.set_modified(UNIX_EPOCH + since)
     }
 
-    /// A directory for a pull, to be [cleaned](Staging::clean) when that is over.
+    /// Creates a staging directory for a pull. Call [`Staging::clean`] when the pull is finished.
     pub(crate) fn stage(&self) -> io::Result<Staging> {
         let path = self.path.join("staging").join(Uuid::new_v4().to_string());
         private_directory(&path)?;
@@ -166,7 +167,7 @@ impl Store {
         Ok(Staging::of(self, path))
     }
 
-    /// Removes what a crash has left, and finds out what is here. An image that lacks a layer is forgotten.
+    /// Cleans up after a crash and loads the store's contents. Images with a missing layer are discarded.
     pub(crate) fn recover(&self) -> io::Result<Contents> {
         for entry in fs::read_dir(self.path.join("staging"))? {
             Staging::of(self, entry?.path()).clean();
@@ -175,7 +176,7 @@ impl Store {
         let mut contents = Contents::default();
         for entry in fs::read_dir(self.path.join("layers"))? {
             let entry = entry?;
-            // Mesos keeps its layers in the same place, with other things in them.
+            // Mesos stores its layers in the same directory, in a different format.
             let Some(Ok(id)) = entry.file_name().to_str().map(str::parse::<LayerId>) else { continue };
             let bytes = stout::fs::read_text(entry.path().join(BYTES), 32);
             let bytes = bytes.ok().and_then(|text| text.trim().parse().ok());
@@ -185,7 +186,7 @@ impl Store {
             let path = entry?.path();
             let text = stout::fs::read_text(&path, RECORD_SIZE_MAX).ok();
             match text.and_then(|text| serde_json::from_str::<Record>(&text).ok()) {
-                // One of another name is what a crash has left of a write.
+                // A record under a different file name is left over from an interrupted write.
                 Some(record)
                     if path == self.image(&record.name)
                         && record.layers.iter().all(|layer| self.has(layer)) =>
@@ -195,7 +196,7 @@ impl Store {
                     contents.images.insert(record.name.clone(), Record { last_used, ..record });
                 }
                 unusable => {
-                    warn!(path = %path.display(), damaged = unusable.is_none(), "forgetting an image that is not whole");
+                    warn!(path = %path.display(), damaged = unusable.is_none(), "discarding an incomplete or corrupt image record");
                     stout::fs::remove_file(&path)?;
                 }
             }
@@ -203,7 +204,8 @@ impl Store {
         Ok(contents)
     }
 
-    /// Forgets images, then takes layers out of sight: the first half of their removal, which is quick.
+    /// Deletes image records, then moves layers to the `gc` directory. This is the first, fast phase of
+    /// removal.
     pub(crate) fn retire(&self, images: &[ImageName], layers: &[LayerId]) -> io::Result<()> {
         for name in images {
             stout::fs::remove_file(self.image(name))?;
@@ -222,25 +224,25 @@ impl Store {
         Ok(())
     }
 
-    /// Deletes what was taken out of sight, and downloads that nobody has continued: the second half.
+    /// Deletes the layers in the `gc` directory. This is the second phase of removal.
     pub(crate) fn sweep(&self) {
         for entry in fs::read_dir(self.path.join("gc")).into_iter().flatten().flatten() {
             if let Err(error) = stout::fs::remove_dir(entry.path()) {
-                warn!(%error, "a layer that nobody needs stays on the disk");
+                warn!(%error, "failed to delete an unused layer");
             }
         }
     }
 
-    /// Deletes what pulls that were cut off have downloaded.
+    /// Deletes the partial downloads of interrupted pulls.
     pub(crate) fn drop_downloads(&self) {
         for entry in fs::read_dir(self.path.join("downloads")).into_iter().flatten().flatten() {
             if let Err(error) = stout::fs::remove_file(entry.path()) {
-                warn!(%error, "a download that nobody needs stays on the disk");
+                warn!(%error, "failed to delete a partial download");
             }
         }
     }
 
-    /// How full the disk is, between 0 and 1, and how many bytes it has.
+    /// Returns the disk's usage, from 0 to 1, and its total size in bytes.
     pub(crate) fn disk(&self) -> io::Result<(f64, u64)> {
         let stat = nix::sys::statvfs::statvfs(&self.path)?;
         let (all, free) = (stat.blocks() as f64, stat.blocks_free() as f64);
@@ -249,7 +251,7 @@ impl Store {
     }
 }
 
-/// Where one pull works.
+/// The working directory of one pull.
 #[derive(Debug, Clone)]
 pub(crate) struct Staging {
     store: Store,
@@ -257,7 +259,7 @@ pub(crate) struct Staging {
 }
 
 impl Staging {
-    /// One that was made before.
+    /// Wraps an existing staging directory.
     pub(crate) fn of(store: &Store, path: PathBuf) -> Self {
         Self { store: store.clone(), path }
     }
@@ -266,14 +268,14 @@ impl Staging {
         &self.path
     }
 
-    /// The directory for the files of a layer; empty.
+    /// Creates an empty directory for a layer's files.
     pub(crate) fn layer(&self, id: &LayerId) -> io::Result<PathBuf> {
         let path = self.path.join("layers").join(id.as_str()).join(ROOTFS);
         fs::create_dir_all(&path)?;
         Ok(path)
     }
 
-    /// Where something is downloaded to: the file holds what a pull before this one has got of it.
+    /// Returns the download path of a blob. The file contains any data that an earlier pull downloaded.
     pub(crate) fn blob(&self, digest: &Digest) -> io::Result<PathBuf> {
         let path = self.path.join("blobs").join(digest.hex());
         let begun = self.store.path.join("downloads").join(digest.hex());
@@ -283,7 +285,7 @@ impl Staging {
         }
     }
 
-    /// Puts finished layers where everybody looks for them, the lowest first.
+    /// Moves finished layers into the store, from the base layer up.
     pub(crate) fn publish(&self, layers: &[(LayerId, u64)]) -> io::Result<()> {
         if layers.is_empty() {
             return Ok(());
@@ -292,12 +294,12 @@ impl Staging {
         for (id, bytes) in layers {
             fs::write(staged.join(id.as_str()).join(BYTES), bytes.to_string())?;
         }
-        // One call for all files, which may be a hundred thousand.
+        // Sync once for all files, since there can be a hundred thousand.
         nix::unistd::syncfs(File::open(&self.path)?)?;
         let published = self.store.path.join("layers");
         for (id, _) in layers {
             match fs::rename(staged.join(id.as_str()), published.join(id.as_str())) {
-                // Another pull has had the same layer.
+                // Another pull has already published this layer.
                 Err(error)
                     if matches!(
                         error.kind(),
@@ -309,7 +311,7 @@ impl Staging {
         stout::fs::sync_dir(published)
     }
 
-    /// Removes the directory, and keeps what was downloaded for the next pull that needs it.
+    /// Removes the directory, keeping its downloads for a later pull to resume.
     pub(crate) fn clean(&self) {
         let downloads = self.store.path.join("downloads");
         for entry in fs::read_dir(self.path.join("blobs")).into_iter().flatten().flatten() {
@@ -318,12 +320,12 @@ impl Staging {
             }
         }
         if let Err(error) = stout::fs::remove_dir(&self.path) {
-            warn!(%error, "what a pull was at stays on the disk");
+            warn!(%error, "failed to remove a staging directory");
         }
     }
 }
 
-/// Makes a directory that nobody else can look into: images hold programs that run as root.
+/// Creates a directory that only this user can access, because images contain setuid root programs.
 pub(crate) fn private_directory(path: &Path) -> io::Result<()> {
     let told = |error: io::Error| io::Error::new(error.kind(), format!("{}: {error}", path.display()));
     if !path.is_dir() {
@@ -337,7 +339,7 @@ pub(crate) fn private_directory(path: &Path) -> io::Result<()> {
     }
     let metadata = path.symlink_metadata().map_err(told)?;
     if metadata.uid() != nix::unistd::geteuid().as_raw() {
-        let text = format!("{} belongs to another user", path.display());
+        let text = format!("{} is owned by another user", path.display());
         return Err(io::Error::new(io::ErrorKind::PermissionDenied, text));
     }
     if metadata.mode() & 0o077 != 0 && metadata.is_dir() {
@@ -346,7 +348,7 @@ pub(crate) fn private_directory(path: &Path) -> io::Result<()> {
     Ok(())
 }
 
-/// The bytes of some layers together, each counted once.
+/// Returns the total size of the `wanted` layers, counting each once.
 pub(crate) fn bytes_of<'a>(
     layers: &BTreeMap<LayerId, u64>,
     wanted: impl IntoIterator<Item = &'a LayerId>,
@@ -383,16 +385,16 @@ mod tests {
     }
 
     #[test]
-    fn what_was_published_is_found_again() {
+    fn published_images_and_layers_are_recovered() {
         let directory = tempfile::tempdir().unwrap();
         let (store, lock) = Store::open(&directory.path().join("a/store")).unwrap();
-        assert!(Store::open(store.path()).unwrap_err().to_string().contains("another agent uses"));
+        assert!(Store::open(store.path()).unwrap_err().to_string().contains("another agent is using"));
         let (one, two) = (layer(1), layer(2));
         publish(&store, &one);
         publish(&store, &one);
         publish(&store, &two);
         store.put_image(&record("a", std::slice::from_ref(&one))).unwrap();
-        // An image whose layer is gone, one that is damaged, and one that was being written.
+        // An image with a missing layer, a corrupt record and a partially written record.
         store.put_image(&record("b", &[layer(3)])).unwrap();
         fs::write(store.path().join("images/x"), [0xff]).unwrap();
         let unfinished = serde_json::to_vec(&Record { last_used: 9.0, ..record("a", &[]) }).unwrap();
@@ -409,7 +411,7 @@ mod tests {
     }
 
     #[test]
-    fn older_image_replaces_no_newer_one_and_its_use_brings_none_back() {
+    fn older_pull_neither_replaces_a_newer_image_nor_restores_a_removed_one() {
         let directory = tempfile::tempdir().unwrap();
         let (store, _lock) = Store::open(directory.path()).unwrap();
         let [older, newer] = [1, 2].map(|number| {
@@ -428,7 +430,7 @@ mod tests {
     }
 
     #[test]
-    fn removal_that_was_cut_off_is_finished() {
+    fn interrupted_removal_is_finished_by_recovery() {
         let directory = tempfile::tempdir().unwrap();
         let (store, _lock) = Store::open(directory.path()).unwrap();
         publish(&store, &layer(1));
@@ -437,7 +439,7 @@ mod tests {
         store.retire(std::slice::from_ref(&image.name), &[layer(1), layer(2)]).unwrap();
         assert!(!store.has(&layer(1)));
         assert_eq!(fs::read_dir(store.path().join("gc")).unwrap().count(), 1);
-        // The agent is killed here.
+        // Simulate the agent being killed here.
         let contents = store.recover().unwrap();
         assert!(contents.images.is_empty() && contents.layers.is_empty());
         assert_eq!(fs::read_dir(store.path().join("gc")).unwrap().count(), 0);
@@ -450,7 +452,7 @@ mod tests {
         let digest = Digest::of(b"whole");
         let staging = store.stage().unwrap();
         fs::write(staging.blob(&digest).unwrap(), "who").unwrap();
-        // The agent is killed.
+        // Simulate the agent being killed here.
         store.recover().unwrap();
         let staging = store.stage().unwrap();
         assert_eq!(fs::read_to_string(staging.blob(&digest).unwrap()).unwrap(), "who");
@@ -460,7 +462,7 @@ mod tests {
     }
 
     #[test]
-    fn nobody_else_can_look_into_a_store() {
+    fn store_is_private_to_its_owner() {
         let directory = tempfile::tempdir().unwrap();
         fs::set_permissions(directory.path(), fs::Permissions::from_mode(0o755)).unwrap();
         Store::open(directory.path()).unwrap();

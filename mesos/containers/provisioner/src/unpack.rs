@@ -1,8 +1,8 @@
 //! Unpacking layers.
 //!
-//! A layer is an archive that somebody on the internet has made, and is unpacked by root. So no name of it is
-//! taken as a path: each part is looked up in the layer and in those below it, links are followed by us and
-//! end at the root of the image, and what is then written lies in directories that were found to be ones.
+//! A layer is an untrusted archive that is unpacked as root, so entry names are never used directly as paths.
+//! Each component is looked up in the layer and the layers below it, symlinks are resolved by this module and
+//! cannot escape the image's root, and files are written only into verified directories.
 
 mod layer;
 mod place;
@@ -26,28 +26,28 @@ const BUFFER_SIZE: usize = 64 * 1024;
 const GZIP: &[u8] = &[0x1f, 0x8b];
 const ZSTD: &[u8] = &[0x28, 0xb5, 0x2f, 0xfd];
 
-/// Why a layer was not unpacked.
+/// An error unpacking a layer.
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
 pub(crate) enum UnpackError {
-    /// An entry would land outside of the image, or makes no sense.
-    #[error("refused entry '{entry}' of a layer: {problem}")]
+    /// An entry would be written outside the image, or is invalid.
+    #[error("rejected layer entry '{entry}': {problem}")]
     Refused { entry: String, problem: &'static str },
-    /// The layer is no archive, or is cut short.
-    #[error("a layer is neither tar, gzip nor zstd, or damaged: {0}")]
+    /// The layer is not an archive, or is truncated.
+    #[error("a layer is corrupt or not in tar, gzip or zstd format: {0}")]
     Damaged(io::Error),
     /// A file could not be written.
-    #[error("cannot write {}: {cause}", path.display())]
+    #[error("failed to write {}: {cause}", path.display())]
     Write { path: PathBuf, cause: io::Error },
-    /// There is more in the image than may be.
-    #[error("the image unpacks to more than {0}")]
+    /// The image exceeds the unpacking limits.
+    #[error("the unpacked image exceeds the limit of {0}")]
     TooLarge(String),
-    /// What was unpacked is not what the image's configuration names.
-    #[error("a layer holds {found}, and the image says {expected}")]
+    /// The unpacked content does not match the digest in the image configuration.
+    #[error("layer content digest mismatch: expected {expected}, got {found}")]
     Digest { expected: Digest, found: Digest },
 }
 
-/// How much one image may unpack to.
+/// The limits on an image's unpacked size, and the usage so far.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Budget {
     pub(crate) entries_max: u64,
@@ -80,11 +80,11 @@ impl Budget {
     }
 }
 
-/// Unpacks a layer into `directory`, which must be empty, and returns the bytes of its files. `below` are the
-/// layers that it lies on, the highest first.
+/// Unpacks a layer into the empty `directory` and returns the total size of its files. `below` lists the
+/// lower layers, topmost first.
 ///
-/// What the archive is packed with is found out from its first bytes. Devices are left out: a container gets
-/// those that it may use from elsewhere.
+/// The compression format is detected from the first bytes. Device nodes are skipped, since a container gets
+/// its permitted devices from elsewhere.
 pub(crate) fn unpack(
     packed: impl Read,
     directory: &Path,
@@ -93,7 +93,8 @@ pub(crate) fn unpack(
     budget: &mut Budget,
 ) -> Result<u64, UnpackError> {
     let hasher = expected.map(Digest::hasher).unwrap_or_default();
-    // An image looks at its root as its topmost layer says, be it by saying nothing.
+    // The topmost layer determines the attributes of the image's root, so inherit them in case this layer
+    // does not set any.
     let root = match below.first() {
         Some(below) => below.symlink_metadata().and_then(|metadata| Attributes::of(below, &metadata)),
         None => Ok(Attributes { mode: 0o755, ..Attributes::default() }),
@@ -106,7 +107,7 @@ pub(crate) fn unpack(
         layer.add(entry.map_err(UnpackError::Damaged)?)?;
     }
     let bytes = layer.finish()?;
-    // What follows the last entry belongs to the digest, too, and must not go on forever.
+    // Data after the last entry is part of the digest, and counts toward the size limit.
     loop {
         let mut rest = (&mut content).take(BUFFER_SIZE as u64);
         let count = io::copy(&mut rest, &mut io::sink()).map_err(UnpackError::Damaged)?;
@@ -135,7 +136,7 @@ fn decompress<'a>(packed: impl Read + 'a) -> Result<Box<dyn Read + 'a>, UnpackEr
     })
 }
 
-/// Works out the digest of what is read through it.
+/// A reader that computes the digest of the data that it reads.
 struct Hashed<'a> {
     inner: Box<dyn Read + 'a>,
     hasher: Hasher,

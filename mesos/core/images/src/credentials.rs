@@ -1,4 +1,4 @@
-//! Who one is to a registry.
+//! Registry credentials.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -10,17 +10,17 @@ use stout::flags::{FilePolicy, FlagValue};
 
 use crate::name::canonical_host;
 
-/// What one says to a registry.
+/// The credentials for one registry.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Login {
-    /// A name and a password.
+    /// A username and password.
     Password {
-        /// The name.
+        /// The username.
         user: String,
         /// The password.
         password: String,
     },
-    /// A token that the registry takes as it is.
+    /// A bearer token that is sent to the registry unchanged.
     Token(String),
 }
 
@@ -33,31 +33,32 @@ impl fmt::Debug for Login {
     }
 }
 
-/// Logins by registry, as Docker's `config.json` has them: the flag `--docker_config`, and the pull secret
-/// of an image.
+/// Credentials by registry, in the format of Docker's `config.json`. Used for `--docker_config` and for an
+/// image's pull secret.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Default)]
 pub struct Credentials(BTreeMap<String, Login>);
 
-/// A text holds no credentials. It says where, and never what stands there.
+/// An error parsing credentials. It reports the location of the problem but never the content, which may be
+/// secret.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum InvalidCredentials {
-    /// It is no JSON, or not of the right form.
-    #[error("it is not what 'docker login' writes: see line {line}, column {column}")]
+    /// The text is not JSON or has the wrong structure.
+    #[error("expected a Docker config file as written by 'docker login'; see line {line}, column {column}")]
     Json {
-        /// The line, from 1.
+        /// The one-based line number.
         line: usize,
-        /// The column, from 1.
+        /// The one-based column number.
         column: usize,
     },
-    /// The field `auth` of a registry is not `user:password` in base64.
-    #[error("'auth' of registry '{0}' is not user:password in base64")]
+    /// A registry's `auth` field is not base64-encoded `user:password`.
+    #[error("invalid 'auth' for registry '{0}': expected base64-encoded user:password")]
     Auth(String),
 }
 
 #[derive(Deserialize)]
 struct Config {
     auths: Option<BTreeMap<String, Entry>>,
-    /// Older files have the registries here.
+    /// The older format lists the registries at the top level.
     #[serde(flatten)]
     rest: BTreeMap<String, serde_json::Value>,
 }
@@ -72,11 +73,11 @@ struct Entry {
 }
 
 impl Credentials {
-    /// Reads a `config.json` of Docker, or the older `.dockercfg`.
+    /// Parses Docker's `config.json` or the older `.dockercfg`.
     ///
     /// # Errors
     ///
-    /// It is neither.
+    /// Fails if the text is in neither format.
     pub fn parse(text: &str) -> Result<Self, InvalidCredentials> {
         let invalid = |error: serde_json::Error| InvalidCredentials::Json {
             line: error.line(),
@@ -100,7 +101,7 @@ impl Credentials {
         Ok(Self(logins))
     }
 
-    /// What to say to a registry, by its host.
+    /// Returns the credentials for the registry at `host`.
     pub fn login(&self, host: &str) -> Option<&Login> {
         self.0.get(&canonical_host(host))
     }
@@ -114,7 +115,7 @@ impl FlagValue for Credentials {
         Self::parse(text).map_err(|error| error.to_string())
     }
 
-    /// Flags are shown to many; these are not.
+    /// Redacts the value, because flags are widely visible.
     fn to_text(&self) -> Option<String> {
         (!self.0.is_empty()).then(|| "(hidden)".to_owned())
     }
@@ -129,7 +130,7 @@ impl Entry {
         if let Some(auth) = full(self.auth) {
             let decoded = STANDARD.decode(auth.trim()).ok().and_then(|bytes| String::from_utf8(bytes).ok());
             let decoded = decoded.ok_or(())?;
-            // Some tools fill the end up with zeros.
+            // Some tools pad the value with NUL bytes.
             let (user, password) = decoded.trim_end_matches('\0').split_once(':').ok_or(())?;
             return Ok(Some(Login::Password { user: user.to_owned(), password: password.to_owned() }));
         }
@@ -138,7 +139,7 @@ impl Entry {
     }
 }
 
-/// Registries are written as hosts or as URLs, that of Docker Hub with a path.
+/// Returns the host of a registry key, which is a host or a URL. Docker Hub's URL also has a path.
 fn host(url: &str) -> String {
     let rest = url.split_once("://").map_or(url, |(_, rest)| rest);
     canonical_host(rest.split('/').next().unwrap_or(rest))
@@ -155,7 +156,7 @@ mod tests {
     }
 
     #[test]
-    fn logins_are_found_however_the_registry_is_written() {
+    fn credentials_are_found_for_any_form_of_registry_key() {
         let auth = STANDARD.encode("me:a:b");
         let new = json!({
             "auths": {

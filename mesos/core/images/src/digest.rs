@@ -1,4 +1,4 @@
-//! Digests: what content is, whoever brings it.
+//! Content digests.
 
 use std::fmt::{self, Write as _};
 use std::str::FromStr;
@@ -6,33 +6,33 @@ use std::str::FromStr;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256, Sha512};
 
-/// A digest as registries write it: `sha256:` or `sha512:`, and lower-case hexadecimal digits.
+/// A digest in the registry format: `sha256:` or `sha512:` followed by lowercase hexadecimal digits.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub struct Digest(String);
 
-/// A text is not a digest.
+/// An error parsing a digest.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error("'{0}' is no sha256 or sha512 digest")]
+#[error("'{0}' is not a valid sha256 or sha512 digest")]
 pub struct InvalidDigest(String);
 
 impl Digest {
-    /// The digest of some bytes.
+    /// Returns the SHA-256 digest of `bytes`.
     pub fn of(bytes: &[u8]) -> Self {
         Self(format!("sha256:{}", hex(&Sha256::digest(bytes))))
     }
 
-    /// The digest as it is written.
+    /// Returns the digest, including its algorithm prefix.
     pub fn as_str(&self) -> &str {
         &self.0
     }
 
-    /// The digits alone.
+    /// Returns the hexadecimal digits without the prefix.
     pub fn hex(&self) -> &str {
         self.0.split_once(':').map_or("", |(_, hex)| hex)
     }
 
-    /// Whether content that was looked at whole is what this digest names.
+    /// Returns a hasher for this digest's algorithm, to verify content against it.
     pub fn hasher(&self) -> Hasher {
         match self.0.starts_with("sha512:") {
             true => Hasher::Sha512(Sha512::new()),
@@ -77,7 +77,7 @@ impl fmt::Display for Digest {
     }
 }
 
-/// Works out the digest of content that comes in pieces.
+/// Computes a digest incrementally.
 #[derive(Debug, Clone)]
 pub enum Hasher {
     /// For `sha256:`.
@@ -93,7 +93,7 @@ impl Default for Hasher {
 }
 
 impl Hasher {
-    /// The next piece.
+    /// Adds `bytes` to the input.
     pub fn update(&mut self, bytes: &[u8]) {
         match self {
             Hasher::Sha256(hasher) => hasher.update(bytes),
@@ -101,7 +101,7 @@ impl Hasher {
         }
     }
 
-    /// The digest of all pieces.
+    /// Returns the digest of the input.
     pub fn finish(self) -> Digest {
         Digest(match self {
             Hasher::Sha256(hasher) => format!("sha256:{}", hex(&hasher.finalize())),
@@ -124,7 +124,7 @@ mod tests {
     const EMPTY: &str = "sha256:e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855";
 
     #[test]
-    fn digests_are_those_of_the_content() {
+    fn digest_matches_the_hashed_content() {
         assert_eq!(Digest::of(b"").as_str(), EMPTY);
         let long: Digest = format!("sha512:{}", "0".repeat(128)).parse().unwrap();
         for digest in [Digest::of(b"ab"), long] {
@@ -136,7 +136,7 @@ mod tests {
     }
 
     #[test]
-    fn what_could_be_a_path_is_no_digest() {
+    fn malformed_or_path_like_digests_are_rejected() {
         let upper = EMPTY.to_uppercase().replace("SHA", "sha");
         for wrong in ["", "sha256:", "sha256:../../etc", "md5:00", &EMPTY[7..], &EMPTY[..70], &upper] {
             assert!(wrong.parse::<Digest>().is_err(), "{wrong}");

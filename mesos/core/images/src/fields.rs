@@ -1,21 +1,21 @@
-//! JSON that people write by hand: wrong names of fields are told, with the right one.
+//! Validation of field names in hand-written JSON, with suggestions for misspelled names.
 
 use serde_json::Value;
 use stout::flags::nearest;
 
-/// What an object may hold.
+/// The expected structure of a JSON value.
 pub(crate) enum Shape {
-    /// Anything.
+    /// Any value.
     Any,
-    /// These fields, each of a shape.
+    /// An object with these fields.
     Object(&'static [(&'static str, Shape)]),
-    /// A list of things of one shape.
+    /// A list whose items have this shape.
     List(&'static Shape),
-    /// Any names, each with a thing of one shape.
+    /// An object with arbitrary keys whose values have this shape.
     Map(&'static Shape),
 }
 
-/// Checks the names of all fields; what values they have is for others to check.
+/// Validates the field names recursively. Values are left for the caller to validate.
 pub(crate) fn check(value: &Value, shape: &Shape) -> Result<(), String> {
     check_at("", value, shape)
 }
@@ -46,14 +46,14 @@ fn below(path: &str, name: &str) -> String {
 }
 
 fn named(path: &str) -> String {
-    if path.is_empty() { "it".to_owned() } else { format!("'{path}'") }
+    if path.is_empty() { "the value".to_owned() } else { format!("'{path}'") }
 }
 
 fn unknown(path: &str, name: &str, known: &[(&'static str, Shape)]) -> String {
     let names = || known.iter().map(|(name, _)| *name);
     let hint = match nearest(name, names()) {
         Some(nearest) => format!("did you mean '{nearest}'?"),
-        None => format!("there are {}", names().collect::<Vec<_>>().join(", ")),
+        None => format!("expected one of {}", names().collect::<Vec<_>>().join(", ")),
     };
     format!("field '{}' is unknown: {hint}", below(path, name))
 }

@@ -1,4 +1,4 @@
-//! Which images may go, and why the others stay.
+//! Garbage collection policy: decides which images to remove and why the others are kept.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -28,35 +28,36 @@ const CONFIG: Shape = Shape::Object(&[
     ("excluded_images", Shape::List(&IMAGE)),
 ]);
 
-/// When images are removed without being asked for: the flag `--image_gc_config`.
+/// Settings for automatic image removal, from `--image_gc_config`.
 #[derive(Debug, Clone, PartialEq)]
 pub struct GcConfig {
-    /// How much of the disk shall stay free, between 0 and 1.
+    /// The fraction of the disk to keep free, from 0 to 1.
     pub headroom: f64,
-    /// How often that is looked at.
+    /// The interval between disk usage checks.
     pub watch_interval: Duration,
-    /// Images that always stay.
+    /// Images that are never removed.
     pub excluded: BTreeSet<ImageName>,
 }
 
 impl GcConfig {
-    /// Reads what somebody wrote. `source` is the registry of images that name none.
+    /// Parses the flag's JSON value. `source` is the default for images whose names include no registry.
     ///
     /// # Errors
     ///
-    /// What is wrong with it, by the name of the field.
+    /// Returns a message that names the invalid field.
     pub fn from_json(value: &Value, source: &Source) -> Result<Self, String> {
         fields::check(value, &CONFIG)?;
         let config: ImageGcConfig = mesos_api::json::from_value(value).map_err(|error| error.to_string())?;
         let headroom = config.image_disk_headroom;
         if !(0.0..=1.0).contains(&headroom) {
-            return Err(format!("'image_disk_headroom' is {headroom}, and must be between 0 and 1"));
+            return Err(format!("invalid 'image_disk_headroom' {headroom}: must be between 0 and 1"));
         }
         let nanoseconds = config.image_disk_watch_interval.nanoseconds;
         let watch_interval = u64::try_from(nanoseconds).unwrap_or(0);
         if watch_interval < 1_000_000 {
             return Err(format!(
-                "'image_disk_watch_interval' is {nanoseconds} nanoseconds, and must be a millisecond at least"
+                "invalid 'image_disk_watch_interval' of {nanoseconds} nanoseconds: must be at least one \
+                 millisecond"
             ));
         }
         Ok(Self {
@@ -67,82 +68,83 @@ impl GcConfig {
     }
 }
 
-/// The names of images that somebody wants to keep.
+/// Parses the names of the images to exclude from removal.
 ///
 /// # Errors
 ///
-/// One is none, by its place in `excluded_images`.
+/// Returns a message with the index of the invalid entry in `excluded_images`.
 pub fn names(images: &[Image], source: &Source) -> Result<BTreeSet<ImageName>, String> {
     let name = |(index, image): (usize, &Image)| {
         let docker = image.docker.as_ref().filter(|_| image.r#type() == Type::Docker);
-        let docker = docker
-            .ok_or_else(|| format!("'excluded_images[{index}]' must have type DOCKER, and 'docker'"))?;
+        let docker = docker.ok_or_else(|| {
+            format!("'excluded_images[{index}]' must have type DOCKER and a 'docker' field")
+        })?;
         ImageName::parse(&docker.name, source).map_err(|error| format!("'excluded_images[{index}]': {error}"))
     };
     images.iter().enumerate().map(name).collect()
 }
 
-/// An image that is here.
+/// An image in the store.
 #[derive(Debug, Clone, PartialEq)]
 pub struct StoredImage {
-    /// Its layers, the lowest first.
+    /// The layers, from the base up.
     pub layers: Vec<LayerId>,
-    /// When a container was last made of it, or else when it came.
+    /// When a container was last created from the image, or else when it was pulled.
     pub last_used: Time,
 }
 
-/// All that is here.
+/// The contents of the store and their current uses.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Inventory {
     /// The images.
     pub images: BTreeMap<ImageName, StoredImage>,
-    /// The bytes that each layer takes up.
+    /// The size of each layer in bytes.
     pub layers: BTreeMap<LayerId, u64>,
-    /// What holds layers, and sometimes the image that they are of.
+    /// The current uses of layers and, where known, of their images.
     pub uses: Vec<Use>,
 }
 
-/// What needs some layers.
+/// A use of a set of layers by a container or pull.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Use {
-    /// Who needs them, for the report.
+    /// The user of the layers, for the report.
     pub by: Keeper,
-    /// The image, by the name that it was asked for.
+    /// The image, under the name by which it was requested.
     pub image: Option<ImageName>,
     /// The layers.
     pub layers: BTreeSet<LayerId>,
 }
 
-/// Why an image stays.
+/// A reason for keeping an image.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Keeper {
-    /// Somebody said that it shall.
+    /// The image is excluded from removal.
     Excluded,
-    /// A container with this id is made of it.
+    /// The container with this ID uses the image.
     Container(String),
-    /// It is being downloaded.
+    /// The image is being pulled.
     Pull(String),
-    /// What was removed before it is enough.
+    /// Enough space has already been freed.
     Headroom,
 }
 
-/// What is to be removed.
+/// The images and layers to remove and to keep.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Plan {
-    /// Images that will not be here any more, in the order in which they go.
+    /// The images to remove and their sizes, in removal order.
     pub images: Vec<(ImageName, u64)>,
-    /// Layers that no image and no container has then.
+    /// The layers that no image or container will use afterward.
     pub layers: Vec<LayerId>,
-    /// The bytes that these take up.
+    /// The total size of those layers in bytes.
     pub freed_bytes: u64,
-    /// Images that stay, each with its bytes and all reasons.
+    /// The retained images, with their sizes and all reasons for keeping them.
     pub kept: Vec<(ImageName, u64, BTreeSet<Keeper>)>,
-    /// Layers that stay without an image, because of these.
+    /// The retained layers that belong to no image, with their sizes and the reasons for keeping them.
     pub held: Vec<(LayerId, u64, BTreeSet<Keeper>)>,
 }
 
-/// Decides what to remove: everything that is not needed, or, if `wanted` says how many bytes are to become free,
-/// what was not used for longest until there are that many.
+/// Plans the removal of all unused images and layers. If `wanted` is set, images are removed in least
+/// recently used order only until that many bytes are freed.
 pub fn plan(inventory: &Inventory, excluded: &BTreeSet<ImageName>, wanted: Option<u64>) -> Plan {
     let bytes = |layer: &LayerId| inventory.layers.get(layer).copied().unwrap_or(0);
     let mut keepers: BTreeMap<&LayerId, BTreeSet<Keeper>> = BTreeMap::new();
@@ -151,7 +153,7 @@ pub fn plan(inventory: &Inventory, excluded: &BTreeSet<ImageName>, wanted: Optio
             keepers.entry(layer).or_default().insert(used.by.clone());
         }
     }
-    // How many images have a layer.
+    // The number of images that contain each layer.
     let mut owners: BTreeMap<&LayerId, usize> = BTreeMap::new();
     for layer in inventory.images.values().flat_map(|image| image.layers.iter().collect::<BTreeSet<_>>()) {
         *owners.entry(layer).or_default() += 1;

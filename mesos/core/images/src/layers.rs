@@ -1,4 +1,4 @@
-//! What layers are called here.
+//! Layer identifiers.
 
 use std::fmt;
 use std::str::FromStr;
@@ -9,11 +9,11 @@ use sha2::{Digest as _, Sha256};
 use crate::digest::{Digest, hex};
 use crate::manifest::Blob;
 
-/// A layer together with all layers below it.
+/// The ID of a layer together with all layers below it, known in OCI as a chain ID.
 ///
-/// What a layer is depends on those below it: a file may go through a link of theirs, and a directory
-/// that it only passes through looks as they left it. So a layer is kept once for each stack that it lies
-/// on. These are the "chain ids" of OCI.
+/// A layer's unpacked content depends on the lower layers: a file's path can pass through one of their
+/// symlinks, and a directory without its own entry inherits their attributes. A layer is therefore stored
+/// once per distinct stack below it.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub struct LayerId(String);
@@ -30,7 +30,7 @@ impl LayerId {
         Self(hex(&Sha256::digest(format!("sha256:{} {content}", self.0))))
     }
 
-    /// 64 hexadecimal digits, which are a good name for a directory.
+    /// Returns the ID as 64 hexadecimal digits, which is safe to use as a directory name.
     pub fn as_str(&self) -> &str {
         &self.0
     }
@@ -42,7 +42,7 @@ impl FromStr for LayerId {
     fn from_str(text: &str) -> Result<Self, String> {
         match format!("sha256:{text}").parse::<Digest>() {
             Ok(_) => Ok(Self(text.to_owned())),
-            Err(_) => Err("a layer is named by 64 hexadecimal digits".to_owned()),
+            Err(_) => Err("invalid layer ID: expected 64 hexadecimal digits".to_owned()),
         }
     }
 }
@@ -70,28 +70,28 @@ impl fmt::Display for LayerId {
 /// One layer of an image.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Layer {
-    /// What it is called here.
+    /// The layer's ID in the store.
     pub id: LayerId,
-    /// The digest of the archive in it, without compression; not known for images of old.
+    /// The digest of the uncompressed archive. Unknown for legacy images.
     pub content: Option<Digest>,
-    /// What is to be downloaded.
+    /// The blob to download.
     pub blob: Blob,
 }
 
-/// The layers of an image, the lowest first.
+/// Returns an image's layers with their IDs, from the base up.
 ///
-/// `contents` are the digests that the image's configuration has for them; images of old have none, and
-/// what is downloaded stands in for them.
+/// `contents` holds the uncompressed digests from the image configuration. Legacy images have none, so their
+/// blob digests are used instead.
 ///
 /// # Errors
 ///
-/// There are more of the one than of the other.
+/// Fails if `blobs` and `contents` differ in length.
 pub fn stack(blobs: Vec<Blob>, contents: Option<&[Digest]>) -> Result<Vec<Layer>, String> {
     if let Some(contents) = contents
         && contents.len() != blobs.len()
     {
         return Err(format!(
-            "its manifest has {} layers and its configuration {}",
+            "the manifest has {} layers, but the image configuration has {}",
             blobs.len(),
             contents.len()
         ));
@@ -118,7 +118,7 @@ mod tests {
     }
 
     #[test]
-    fn equal_stacks_have_equal_names_however_they_are_packed() {
+    fn layer_ids_do_not_depend_on_compression() {
         let contents = [Digest::of(b"1"), Digest::of(b"2")];
         let gzip = stack(vec![blob("1.gz"), blob("2.gz")], Some(&contents)).unwrap();
         let zstd = stack(vec![blob("1.zst"), blob("2.zst")], Some(&contents)).unwrap();
@@ -132,7 +132,7 @@ mod tests {
     }
 
     #[test]
-    fn images_of_old_are_named_by_what_is_downloaded() {
+    fn legacy_layer_ids_use_the_blob_digest() {
         let layers = stack(vec![blob("1.gz"), blob("2.gz")], None).unwrap();
         assert_eq!(layers[0].id.as_str(), Digest::of(b"1.gz").hex());
         assert!(layers.iter().all(|layer| layer.content.is_none()));
@@ -141,7 +141,7 @@ mod tests {
     #[test]
     fn configuration_and_manifest_must_agree() {
         let error = stack(vec![blob("1")], Some(&[])).unwrap_err();
-        assert_eq!(error, "its manifest has 1 layers and its configuration 0");
+        assert_eq!(error, "the manifest has 1 layers, but the image configuration has 0");
         assert!("../etc".parse::<LayerId>().is_err());
     }
 }

@@ -1,18 +1,18 @@
-//! Container images: names, manifests, layers, and which of them are still needed.
+//! Container image names, manifests, layers and garbage collection policy.
 //!
-//! Everything here is decided from texts and tables that others have read; nothing is downloaded,
-//! unpacked or removed. In the order in which an image meets it:
+//! This crate does no I/O: it works on data that the caller has read, and never downloads, unpacks or removes
+//! anything. The modules, in the order in which a pull uses them:
 //!
-//! | module | decides |
+//! | Module | Purpose |
 //! |---|---|
-//! | [`name`] | what an image is called, and which registry is meant |
-//! | [`registries`] | where a registry is: its mirrors, its certificates, whether it speaks plain HTTP |
-//! | [`credentials`] | who one is to a registry |
-//! | [`manifest`] | what a registry or an archive says of an image, in all its formats |
-//! | [`platform`] | which image of several is for this machine |
-//! | [`layers`] | what the layers of an image are called here, so that equal ones are kept once |
-//! | [`runtime`] | what runs in a container when the image says it |
-//! | [`gc`] | which images may go, and why the others stay |
+//! | [`name`] | Parses image names and determines their registry |
+//! | [`registries`] | Resolves a registry's mirrors, certificates and use of plain HTTP |
+//! | [`credentials`] | Looks up registry credentials |
+//! | [`manifest`] | Parses the manifest formats of registries and archives |
+//! | [`platform`] | Selects the image for the host's platform |
+//! | [`layers`] | Computes layer IDs, so that identical layers are stored once |
+//! | [`runtime`] | Applies an image's default command and environment |
+//! | [`gc`] | Decides which images to remove and why the others are kept |
 //!
 //! ```
 //! use mesos_images::{ImageName, Source};

@@ -1,8 +1,8 @@
-//! What a registry or an archive says of an image.
+//! Image manifests and configurations.
 //!
-//! [`Document`] is one text of a registry: an index of images, an image, or an image in the format of
-//! old (Docker's schema 1), which holds its own configuration. [`Configuration`] is the text that an image
-//! points to. What archives of `docker save` have instead is in [`archive`].
+//! A [`Document`] is a registry's manifest response: an image index, an image manifest, or a legacy manifest
+//! (Docker's schema 1), which embeds its configuration. A [`Configuration`] is the document that an image
+//! manifest refers to. The equivalents in `docker save` archives are in [`archive`].
 
 pub mod archive;
 mod legacy;
@@ -18,13 +18,13 @@ use crate::runtime::RuntimeConfig;
 
 pub use legacy::LegacyImage;
 
-/// No text of a registry is longer; registries themselves refuse longer ones.
+/// Maximum size of a registry document. Registries themselves reject larger ones.
 pub const DOCUMENT_BYTES_MAX: u64 = 4 << 20;
 
-/// More layers than this cannot be put on top of each other by any file system, and come from no build.
+/// Maximum number of layers. No file system can stack more, and no build produces more.
 pub const LAYERS_MAX: usize = 256;
 
-/// The formats that a registry is asked for, the best first.
+/// The manifest formats requested from a registry, in order of preference.
 pub const MEDIA_TYPES: [&str; 4] = [
     "application/vnd.oci.image.index.v1+json",
     "application/vnd.oci.image.manifest.v1+json",
@@ -32,87 +32,87 @@ pub const MEDIA_TYPES: [&str; 4] = [
     "application/vnd.docker.distribution.manifest.v2+json",
 ];
 
-/// Something that a registry has under its digest.
+/// A reference to content that a registry stores by digest.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Blob {
-    /// What it is.
+    /// The digest of the content.
     pub digest: Digest,
-    /// Its length in bytes, where that was told.
+    /// The size in bytes, if known.
     pub size: Option<u64>,
 }
 
-/// What a registry tells under the name of an image.
+/// The document that a registry returns for an image name.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Document {
-    /// Several images: for different machines, or, in a directory, with different tags.
+    /// An index of images for different platforms or, in an OCI layout, with different tags.
     Index(Vec<IndexEntry>),
-    /// An image.
+    /// An image manifest.
     Image(Manifest),
-    /// An image in the format of before 2016.
+    /// A manifest in the pre-2016 format (schema 1).
     Legacy(LegacyImage),
 }
 
-/// One image of several.
+/// An entry of an image index.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct IndexEntry {
-    /// Its document.
+    /// The entry's manifest.
     pub blob: Blob,
-    /// The machines that it is for.
+    /// The platform that the image is for.
     pub platform: Option<Platform>,
-    /// What it is called, where an index is that of a directory.
+    /// The image's reference name, in the index of an OCI layout.
     pub reference: Option<String>,
 }
 
-/// An image: its configuration and its layers.
+/// An image manifest, which refers to the configuration and the layers.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Manifest {
     /// See [`Configuration`].
     pub config: Blob,
-    /// The layers, the lowest first.
+    /// The layers, from the base up.
     pub layers: Vec<Blob>,
 }
 
-/// What an image is, beside its files.
+/// An image configuration.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Configuration {
-    /// What runs in its containers.
+    /// The runtime defaults for the image's containers.
     pub runtime: RuntimeConfig,
-    /// The digests of its layers without compression.
+    /// The digests of the uncompressed layers.
     pub contents: Vec<Digest>,
 }
 
-/// Why a document of an image cannot be used.
+/// An error parsing or selecting an image document.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum ManifestError {
-    /// It is not what it should be.
-    #[error("{what} cannot be read: {problem}")]
+    /// The document is malformed.
+    #[error("failed to parse {what}: {problem}")]
     Invalid {
-        /// Which document.
+        /// The kind of document.
         what: &'static str,
-        /// What is wrong with it.
+        /// The cause.
         problem: String,
     },
-    /// None of several images is for this machine.
-    #[error("there is no image for {machine}, only for {others}")]
+    /// No image matches the host's platform.
+    #[error("no image for platform {machine}; available: {others}")]
     Platform {
-        /// This machine.
+        /// The host's platform.
         machine: String,
-        /// The machines that there are images for.
+        /// The available platforms.
         others: String,
     },
-    /// It says two things at once.
-    #[error("the manifest is an image and a list of images at once")]
+    /// The document has the fields of both an image and an index.
+    #[error("ambiguous manifest: it describes both an image and an image index")]
     Ambiguous,
-    /// It has more layers than anything can use.
-    #[error("the image has {0} layers; {LAYERS_MAX} is the most")]
+    /// The image has too many layers.
+    #[error("the image has {0} layers, but the limit is {LAYERS_MAX}")]
     Layers(usize),
-    /// There is no image with this name.
-    #[error("there is no '{name}', only {others}")]
+    /// No image has this name.
+    #[error("image '{name}' not found; available: {others}")]
     Name {
-        /// The name.
+        /// The requested name.
         name: String,
-        /// What there is.
+        /// The available names.
         others: String,
     },
 }
@@ -122,23 +122,23 @@ fn invalid(what: &'static str) -> impl Fn(String) -> ManifestError {
 }
 
 impl Document {
-    /// Reads a document, whichever format it has.
+    /// Parses a document in any supported format.
     ///
     /// # Errors
     ///
-    /// It has none of them, or two at once.
+    /// Fails if the document matches no format or is ambiguous.
     pub fn parse(bytes: &[u8]) -> Result<Self, ManifestError> {
         let invalid = invalid("the manifest");
         let value: Value = serde_json::from_slice(bytes).map_err(|error| invalid(error.to_string()))?;
         let has = |name: &str| value.get(name).is_some_and(|value| !value.is_null());
-        // Whoever looks at one of the two only would see another image than we do.
+        // Reject this, because a tool that reads only one of the two parts would see a different image.
         if has("manifests") && (has("layers") || has("config") || has("fsLayers")) {
             return Err(ManifestError::Ambiguous);
         }
         match value.get("schemaVersion").and_then(Value::as_u64) {
             Some(1) => return LegacyImage::from_value(value).map(Document::Legacy),
             Some(2) => {}
-            _ => return Err(invalid("its 'schemaVersion' is neither 1 nor 2".to_owned())),
+            _ => return Err(invalid("'schemaVersion' must be 1 or 2".to_owned())),
         }
         if has("manifests") {
             let index: ImageIndex =
@@ -155,7 +155,7 @@ impl Document {
     }
 }
 
-/// Refuses an image that nothing could run.
+/// Rejects an image with more than [`LAYERS_MAX`] layers.
 pub(crate) fn check_layers(count: usize) -> Result<(), ManifestError> {
     if count > LAYERS_MAX { Err(ManifestError::Layers(count)) } else { Ok(()) }
 }
@@ -177,16 +177,16 @@ fn entry(descriptor: &Descriptor) -> Result<IndexEntry, ManifestError> {
     Ok(IndexEntry { blob: blob(descriptor)?, platform, reference })
 }
 
-/// The one of several images that suits a machine best.
+/// Returns the index entry that best matches the platform `machine`.
 ///
 /// # Errors
 ///
-/// None does.
+/// Fails if no entry is compatible.
 pub fn for_machine<'a>(
     entries: &'a [IndexEntry],
     machine: &Platform,
 ) -> Result<&'a IndexEntry, ManifestError> {
-    // One that does not say what it is for is taken if nothing else is there.
+    // Accept an entry without a platform if it is the only one.
     if let [only] = entries
         && only.platform.is_none()
     {
@@ -206,12 +206,12 @@ pub fn for_machine<'a>(
     })
 }
 
-/// Some names for a person to read.
+/// Formats a truncated list of names for an error message.
 fn listed(names: impl Iterator<Item = String>) -> String {
     const SHOWN_MAX: usize = 20;
     let mut names: Vec<String> = names.take(SHOWN_MAX + 1).collect();
     if names.is_empty() {
-        return "nothing".to_owned();
+        return "none".to_owned();
     }
     if names.len() > SHOWN_MAX {
         names.truncate(SHOWN_MAX);
@@ -221,17 +221,17 @@ fn listed(names: impl Iterator<Item = String>) -> String {
 }
 
 impl Configuration {
-    /// Reads the configuration of an image.
+    /// Parses an image configuration.
     ///
     /// # Errors
     ///
-    /// It is not one, or one for another operating system.
+    /// Fails if the configuration is malformed or is for another operating system.
     pub fn parse(bytes: &[u8], machine: &Platform) -> Result<Self, ManifestError> {
-        let invalid = invalid("the configuration of the image");
+        let invalid = invalid("the image configuration");
         let config: ImageConfiguration =
             serde_json::from_slice(bytes).map_err(|error| invalid(error.to_string()))?;
         let os = config.os;
-        // Another architecture may be emulated; another system is not.
+        // Another architecture can be emulated, but another operating system cannot.
         if !os.is_empty() && os != machine.os {
             let others = format!("{os}/{}", config.architecture);
             return Err(ManifestError::Platform { machine: machine.os.clone(), others });

@@ -1,4 +1,4 @@
-//! What images are called.
+//! Image names.
 
 mod grammar;
 
@@ -9,30 +9,30 @@ use std::str::FromStr;
 use serde::{Deserialize, Serialize};
 use stout::flags::{FilePolicy, FlagValue};
 
-/// The registry that is meant where none is named.
+/// The default registry.
 pub const DOCKER_HUB: &str = "docker.io";
 
-/// All that is the same registry.
+/// The host names that all refer to Docker Hub.
 const DOCKER_HUB_HOSTS: [&str; 4] =
     [DOCKER_HUB, "index.docker.io", "registry-1.docker.io", "registry.docker.io"];
 
-/// The same registry under one name.
+/// Returns the canonical name of a registry host.
 pub(crate) fn canonical_host(host: &str) -> String {
     let host = host.to_ascii_lowercase();
     if DOCKER_HUB_HOSTS.contains(&host.as_str()) { DOCKER_HUB.to_owned() } else { host }
 }
 
-/// Where images come from whose names tell no registry: the flag `--docker_registry`.
+/// The source of images whose names include no registry, from `--docker_registry`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Source {
     /// A registry.
     Registry {
-        /// Its host, with a port if it has one.
+        /// The host, with an optional port.
         host: String,
-        /// Whether it speaks plain HTTP.
+        /// Whether to use plain HTTP.
         plain_http: bool,
     },
-    /// A directory with archives of images, and directories in the layout of OCI.
+    /// A directory of image archives and OCI layouts.
     Directory(PathBuf),
 }
 
@@ -53,19 +53,27 @@ impl FromStr for Source {
             Some(("https", rest)) => (false, rest),
             Some(("http", rest)) => (true, rest),
             Some(("hdfs", _)) => {
-                return Err("images in HDFS are not supported: copy them to a directory and name that".into());
+                return Err(
+                    "images in HDFS are not supported; copy them to a local directory and specify its path"
+                        .into(),
+                );
             }
-            Some((scheme, _)) => return Err(format!("'{scheme}' is neither http nor https")),
+            Some((scheme, _)) => {
+                return Err(format!("unsupported scheme '{scheme}': expected http or https"));
+            }
             None => (false, text),
         };
         let host = rest.trim_end_matches('/');
         if host.contains('/') {
-            return Err(format!("'{host}' has a path: put it in front of the names of images instead"));
+            return Err(format!(
+                "registry '{host}' must not have a path; add the path to the image names instead"
+            ));
         }
         let valid = host.chars().all(|c| c.is_ascii_alphanumeric() || "-.:[]".contains(c));
         if host.is_empty() || !valid {
             return Err(format!(
-                "'{host}' is neither a host, a URL such as https://host:port, nor an absolute path"
+                "invalid registry '{host}': expected a host, a URL such as https://host:port, or an \
+                 absolute path"
             ));
         }
         Ok(Source::Registry { host: canonical_host(host), plain_http })
@@ -98,7 +106,7 @@ impl FlagValue for Source {
     }
 }
 
-/// An image: `[REGISTRY/]REPOSITORY[:TAG][@DIGEST]`, with all that was left out filled in.
+/// An image name, `[REGISTRY/]REPOSITORY[:TAG][@DIGEST]`, with defaults filled in.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct ImageName {
     /// Empty for an image in a directory.
@@ -108,22 +116,22 @@ pub struct ImageName {
     digest: Option<String>,
 }
 
-/// Why a text is not the name of an image.
+/// An error parsing an image name.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error("'{name}' is not the name of an image: {problem}")]
+#[error("'{name}' is not a valid image name: {problem}")]
 pub struct InvalidName {
-    /// The text.
+    /// The invalid name.
     pub name: String,
-    /// What is wrong with it.
+    /// The rule that the name violates.
     pub problem: String,
 }
 
 impl ImageName {
-    /// Reads a name. What it leaves out is the registry of `source`, and the tag `latest`.
+    /// Parses a name. The registry defaults to that of `source`, and the tag to `latest`.
     ///
     /// # Errors
     ///
-    /// The text breaks the rules for names.
+    /// Fails if the text is not a valid image name.
     pub fn parse(text: &str, source: &Source) -> Result<Self, InvalidName> {
         let invalid = |problem: &str| InvalidName {
             name: text.chars().take(300).collect(),
@@ -136,7 +144,7 @@ impl ImageName {
             (None, Source::Directory(_)) => (String::new(), name),
         };
         if repository.contains(|c: char| c.is_ascii_uppercase()) {
-            return Err(invalid("a repository has no upper-case letters"));
+            return Err(invalid("the repository must not contain uppercase letters"));
         }
         let is_official = registry == DOCKER_HUB && !repository.contains('/');
         let repository = if is_official { format!("library/{repository}") } else { repository.to_owned() };
@@ -145,22 +153,22 @@ impl ImageName {
         Ok(Self { registry, repository, tag, digest })
     }
 
-    /// The registry; empty for an image in a directory.
+    /// Returns the registry, which is empty for an image in a directory.
     pub fn registry(&self) -> &str {
         &self.registry
     }
 
-    /// The image's name in the registry.
+    /// Returns the repository within the registry.
     pub fn repository(&self) -> &str {
         &self.repository
     }
 
-    /// The tag; `None` only when there is a digest.
+    /// Returns the tag, which is `None` only if there is a digest.
     pub fn tag(&self) -> Option<&str> {
         self.tag.as_deref()
     }
 
-    /// The digest of the manifest, which nobody can put another image behind.
+    /// Returns the manifest digest, which identifies the image immutably.
     pub fn digest(&self) -> Option<&str> {
         self.digest.as_deref()
     }
@@ -179,7 +187,8 @@ impl fmt::Display for ImageName {
     }
 }
 
-/// Whether the first part of a name is a registry: it has a dot or a port, or is `localhost`.
+/// Returns whether a name's first component is a registry, which means that it has a dot or a port or is
+/// `localhost`.
 fn names_registry(text: &str) -> bool {
     text.split_once('/').is_some_and(|(first, _)| first.contains(['.', ':']) || first == "localhost")
 }
@@ -189,7 +198,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_a_name_leaves_out_is_filled_in() {
+    fn omitted_name_components_get_defaults() {
         let digest = format!("sha256:{}", "a".repeat(64));
         let by_digest = format!("busybox@{digest}");
         let hub = "https://registry-1.docker.io";
@@ -213,7 +222,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_name_is_refused() {
+    fn invalid_names_are_rejected() {
         for name in
             ["", "../etc/passwd", "/a", "a//b", "A", "a:b:c", "a@sha256:12", "a b", "a/../b", "a:../b"]
         {

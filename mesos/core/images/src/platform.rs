@@ -1,20 +1,20 @@
-//! Which of several images is for a machine.
+//! Platform matching for multi-platform images.
 
 use serde::{Deserialize, Serialize};
 
-/// What an image runs on, in the words of Go, which all registries use.
+/// The platform that an image runs on, using Go's names as all registries do.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Platform {
-    /// `linux`, for all that we run.
+    /// The operating system. Only `linux` images can run.
     pub os: String,
-    /// Such as `amd64` or `arm64`.
+    /// The CPU architecture, such as `amd64` or `arm64`.
     pub architecture: String,
-    /// Such as `v7`: what the machine can do beyond the least of its architecture.
+    /// The architecture variant, such as `v7`.
     pub variant: Option<String>,
 }
 
 impl Platform {
-    /// The platform that this program was built for.
+    /// Returns the platform that this program was built for.
     pub fn of_this_program() -> Self {
         let (architecture, variant) = match std::env::consts::ARCH {
             "x86_64" => ("amd64", None),
@@ -23,13 +23,14 @@ impl Platform {
             "arm" => ("arm", Some("v7")),
             "powerpc64" if cfg!(target_endian = "little") => ("ppc64le", None),
             "loongarch64" => ("loong64", None),
-            // Those that are called the same, such as riscv64 and s390x.
+            // Go and Rust use the same name for the rest, such as riscv64 and s390x.
             other => (other, None),
         };
         Self { os: "linux".into(), architecture: architecture.into(), variant: variant.map(str::to_owned) }
     }
 
-    /// How good `other` is for this machine: the smaller, the better, and `None` where it cannot run.
+    /// Returns how closely `other` matches this platform, where lower is better, or `None` if it cannot run
+    /// here.
     pub fn distance(&self, other: &Platform) -> Option<u32> {
         if self.os != other.os || self.architecture != other.architecture {
             return None;
@@ -40,7 +41,7 @@ impl Platform {
         };
         match (level(self), level(other)) {
             _ if self.variant == other.variant => Some(0),
-            // Whatever the machine is, the least of its architecture runs; amd64 calls it v1.
+            // The baseline variant runs on any host of the architecture. On amd64 it is called v1.
             (_, Some(0)) => Some(1),
             (Some(0), Some(1)) => Some(1),
             (Some(ours), Some(theirs)) if theirs <= ours => Some(1 + ours - theirs),
@@ -62,7 +63,7 @@ mod tests {
     }
 
     #[test]
-    fn a_machine_runs_its_variant_and_lesser_ones() {
+    fn host_runs_its_own_and_lower_variants() {
         let arm = platform("arm", Some("v7"));
         assert_eq!(arm.distance(&platform("arm", Some("v7"))), Some(0));
         assert!(arm.distance(&platform("arm", Some("v6"))) < arm.distance(&platform("arm", Some("v5"))));

@@ -1,4 +1,4 @@
-//! Where registries are.
+//! Registry endpoints and their settings.
 
 use std::collections::BTreeMap;
 use std::net::{IpAddr, SocketAddr};
@@ -16,7 +16,7 @@ const REGISTRY: Shape = Shape::Object(&[
     ("ca_file", Shape::Any),
 ]);
 
-/// What is known about registries: the flag `--docker_registries`.
+/// Per-registry settings, from `--docker_registries`.
 ///
 /// ```
 /// use mesos_images::Registries;
@@ -41,23 +41,23 @@ struct Registry {
     ca_file: Option<PathBuf>,
 }
 
-/// One server that may have an image.
+/// A registry or mirror from which an image can be pulled.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Endpoint {
-    /// Its host, with a port if it has one.
+    /// The host, with an optional port.
     pub host: String,
-    /// Whether it speaks plain HTTP.
+    /// Whether to use plain HTTP.
     pub plain_http: bool,
-    /// Certificates, in PEM, that it may have beside those that the system trusts.
+    /// A PEM file of certificates to trust in addition to the system's.
     pub ca_file: Option<PathBuf>,
 }
 
 impl Registries {
-    /// Reads what somebody wrote.
+    /// Parses the flag's JSON value.
     ///
     /// # Errors
     ///
-    /// What is wrong with it, by the name of the field.
+    /// Returns a message that names the invalid field.
     pub fn from_json(value: &Value) -> Result<Self, String> {
         fields::check(value, &Shape::Map(&REGISTRY))?;
         let read: BTreeMap<String, Registry> =
@@ -67,7 +67,9 @@ impl Registries {
             for name in registry.mirrors.iter().chain([&host]) {
                 match name.parse::<Source>() {
                     Ok(Source::Registry { .. }) if !name.contains("://") => {}
-                    _ => return Err(format!("'{name}' is not the host of a registry, such as host:5000")),
+                    _ => {
+                        return Err(format!("invalid registry '{name}': expected a host, such as host:5000"));
+                    }
                 }
             }
             registries.insert(canonical_host(&host), registry);
@@ -75,8 +77,7 @@ impl Registries {
         Ok(Self(registries))
     }
 
-    /// The servers that may have the images of a registry, in the order in which they are asked: its mirrors,
-    /// then the registry itself.
+    /// Returns the endpoints to try for a registry, in order: its mirrors, then the registry itself.
     pub fn endpoints(&self, registry: &str, source: &Source) -> Vec<Endpoint> {
         let mirrors = self.0.get(registry).into_iter().flat_map(|registry| &registry.mirrors);
         let hosts = mirrors.map(|mirror| canonical_host(mirror)).chain([registry.to_owned()]);
@@ -89,7 +90,7 @@ impl Registries {
             Source::Registry { host: named, plain_http } if *named == host => Some(*plain_http),
             _ => None,
         };
-        // A server of the same machine has no need for certificates, and rarely has one.
+        // A loopback registry needs no TLS and rarely has a certificate.
         let usual = || known.ca_file.is_none() && is_loopback(&host);
         let plain_http = known.plain_http.or(by_source.filter(|plain| *plain)).unwrap_or_else(usual);
         Endpoint { plain_http, ca_file: known.ca_file, host }
@@ -109,7 +110,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn plain_http_is_for_this_machine_and_where_it_is_asked_for() {
+    fn plain_http_is_used_for_loopback_and_where_configured() {
         let known = json!({
             "127.0.0.1:1": {"ca_file": "/ca"},
             "127.0.0.1:2": {"plain_http": false},
@@ -133,14 +134,14 @@ mod tests {
     }
 
     #[test]
-    fn what_makes_no_sense_is_refused_by_name() {
+    fn invalid_settings_are_named_in_the_error() {
         for (wrong, error) in [
             (json!({"a": {"mirror": []}}), "field 'a.mirror' is unknown: did you mean 'mirrors'?"),
-            (json!({"a": {"x": 1}}), "field 'a.x' is unknown: there are mirrors, plain_http, ca_file"),
+            (json!({"a": {"x": 1}}), "field 'a.x' is unknown: expected one of mirrors, plain_http, ca_file"),
             (json!({"a": []}), "'a' must be an object"),
-            (json!([]), "it must be an object"),
-            (json!({"https://a": {}}), "'https://a' is not the host of a registry, such as host:5000"),
-            (json!({"a": {"mirrors": ["/b"]}}), "'/b' is not the host of a registry, such as host:5000"),
+            (json!([]), "the value must be an object"),
+            (json!({"https://a": {}}), "invalid registry 'https://a': expected a host, such as host:5000"),
+            (json!({"a": {"mirrors": ["/b"]}}), "invalid registry '/b': expected a host, such as host:5000"),
         ] {
             assert_eq!(Registries::from_json(&wrong), Err(error.to_owned()));
         }

@@ -1,22 +1,22 @@
-//! What runs in a container when its image says it.
+//! The runtime defaults that an image provides for its containers.
 
 use std::collections::BTreeMap;
 
 use mesos_api::v1::CommandInfo;
 use serde::{Deserialize, Serialize};
 
-/// What an image says about the containers that are made of it.
+/// An image's defaults for the containers created from it.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub struct RuntimeConfig {
-    /// The program, and its first arguments.
+    /// The program and its leading arguments.
     pub entrypoint: Vec<String>,
-    /// What follows the entry point, unless the container has arguments of its own. Without an entry point,
-    /// the program and its arguments.
+    /// The default arguments for the entrypoint, used unless the container has its own. Without an
+    /// entrypoint, the program and its arguments.
     pub cmd: Vec<String>,
-    /// `NAME=value` each.
+    /// Environment variables, as `NAME=value`.
     pub env: Vec<String>,
-    /// Where the program starts.
+    /// The working directory.
     pub working_dir: Option<String>,
     /// `user[:group]`, by name or number.
     pub user: Option<String>,
@@ -50,23 +50,23 @@ impl From<&Config> for RuntimeConfig {
 /// Neither the container nor its image has a command.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum NoCommand {
-    /// The command is for a shell, and is empty: the image's is not taken then.
-    #[error("the command is for a shell, and empty: set 'shell' to false to run what the image says")]
+    /// A shell command is empty. The image's command is not used for shell commands.
+    #[error("the shell command is empty; set 'shell' to false to run the image's command")]
     Shell,
-    /// The image has neither an entry point nor a command.
-    #[error("there is no command, and the image has none either")]
+    /// The image has neither an entrypoint nor a command.
+    #[error("no command was specified, and the image has no entrypoint or command")]
     Image,
 }
 
 impl RuntimeConfig {
-    /// The command of a container of this image.
+    /// Returns the command to run in a container of this image.
     ///
-    /// A command that has a value stays as it is. One without runs the image's entry point; its arguments,
-    /// without a name of the program before them, take the place of the image's `cmd`.
+    /// A command with a value is returned unchanged. Otherwise the image's entrypoint runs, and the command's
+    /// arguments, which then exclude the program name, replace the image's `cmd`.
     ///
     /// # Errors
     ///
-    /// There is nothing to run.
+    /// Fails if neither the command nor the image specifies a program.
     pub fn command(&self, command: &CommandInfo) -> Result<CommandInfo, NoCommand> {
         let has_value = command.value.as_ref().is_some_and(|value| !value.is_empty());
         match (command.shell.unwrap_or(true), has_value) {
@@ -88,7 +88,7 @@ impl RuntimeConfig {
         })
     }
 
-    /// The environment of the image, which all else overrides.
+    /// Returns the image's environment variables, which have the lowest precedence.
     pub fn environment(&self) -> BTreeMap<String, String> {
         let variables = self.env.iter().filter_map(|variable| variable.split_once('='));
         variables
@@ -106,7 +106,8 @@ mod tests {
         words.split_whitespace().map(str::to_owned).collect()
     }
 
-    /// Entry point and command of the image; value and arguments of the container; what runs.
+    /// Takes the image's entrypoint and command, the container's value and arguments, and the expected
+    /// result.
     fn check(image: (&str, &str), container: (Option<&str>, &str), expected: Result<&str, NoCommand>) {
         let config =
             RuntimeConfig { entrypoint: strings(image.0), cmd: strings(image.1), ..Default::default() };
@@ -122,7 +123,7 @@ mod tests {
     }
 
     #[test]
-    fn image_says_what_the_container_leaves_out() {
+    fn image_supplies_the_parts_that_the_command_omits() {
         for (image, container, expected) in [
             (("", ""), (None, ""), Err(NoCommand::Image)),
             (("", ""), (None, "x"), Err(NoCommand::Image)),
@@ -140,7 +141,7 @@ mod tests {
     }
 
     #[test]
-    fn shell_runs_its_own_command_only() {
+    fn shell_command_never_uses_the_image_command() {
         let config = RuntimeConfig { cmd: strings("c"), ..Default::default() };
         let command = CommandInfo { value: Some("echo".into()), ..Default::default() };
         assert_eq!(config.command(&command), Ok(command));
@@ -148,7 +149,7 @@ mod tests {
     }
 
     #[test]
-    fn environment_holds_what_can_be_set() {
+    fn environment_skips_invalid_variables() {
         let env = ["A=b=c", "none", "=x", "E="].map(str::to_owned).to_vec();
         let environment = RuntimeConfig { env, ..Default::default() }.environment();
         assert_eq!(environment, [("A".to_owned(), "b=c".to_owned()), ("E".to_owned(), String::new())].into());

@@ -1,7 +1,7 @@
-//! What becomes of containers that the engine has and that no executor lives in.
+//! Cleanup policy for Docker containers that no longer host an executor.
 //!
-//! They are looked for again and again: an engine that has not answered in time may create or start a container long
-//! after everybody has given it up.
+//! The agent looks for them periodically, because an engine that timed out may still create or start a
+//! container long after the launch was abandoned.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -11,14 +11,14 @@ use libprocess::Time;
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Fate {
     Stop,
-    /// Stop, and then remove.
+    /// Stop the container, then remove it.
     Remove,
 }
 
 pub(super) struct Leftovers {
     remove_delay: Duration,
     kill_orphans: bool,
-    /// When containers have ended for this agent. All others are orphans.
+    /// Termination times of this agent's containers. All other containers are orphans.
     ended: BTreeMap<String, Time>,
 }
 
@@ -31,7 +31,8 @@ impl Leftovers {
         self.ended.entry(id).or_insert(now);
     }
 
-    /// What to do about those that were found, each with whether it runs.
+    /// Returns the cleanup actions for `found`, a list of container IDs with a flag for whether each is
+    /// running.
     pub(super) fn decide(&mut self, found: Vec<(String, bool)>, now: Time) -> Vec<(String, Fate)> {
         let ids: BTreeSet<_> = found.iter().map(|(id, _)| id).collect();
         self.ended.retain(|id, ended| ids.contains(id) || now - *ended < self.remove_delay);
@@ -58,7 +59,7 @@ mod tests {
     }
 
     #[test]
-    fn ended_ones_stay_for_the_delay_and_orphans_go_unless_they_may_run() {
+    fn terminated_containers_are_kept_for_the_delay_and_orphans_are_removed_unless_allowed_to_run() {
         for (id, runs, at, kill_orphans, fate) in [
             ("ended", false, 9.0, true, None),
             ("ended", true, 9.0, false, Some(Fate::Stop)),
@@ -74,7 +75,7 @@ mod tests {
     }
 
     #[test]
-    fn what_the_engine_does_not_have_is_forgotten_after_the_delay() {
+    fn container_unknown_to_the_engine_is_forgotten_after_the_delay() {
         let mut leftovers = one_ended(true);
         for (at, left) in [(9.0, 1), (10.0, 0)] {
             leftovers.decide(Vec::new(), Time::from_secs_f64(at));

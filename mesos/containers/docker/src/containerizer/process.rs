@@ -1,4 +1,4 @@
-//! The actor that knows which containers are the engine's.
+//! The actor that tracks which containers run on the Docker engine.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -19,18 +19,18 @@ use crate::Options;
 use crate::engine::Engine;
 use crate::translate::{self, Limits, OWNER_LABEL, answers, name};
 
-/// Leftovers are looked for as often as the delay of their removal asks for, within these bounds.
+/// The sweep for leftover containers runs once per removal delay, clamped to this range.
 const SWEEP_INTERVAL_MIN: Duration = Duration::from_secs(1);
 const SWEEP_INTERVAL_MAX: Duration = Duration::from_secs(60);
 
-/// So many of them are stopped or removed at a time.
+/// Maximum number of containers that a sweep stops or removes concurrently.
 const SWEEP_CALLS_MAX: usize = 4;
 
 pub(super) struct DockerProcess {
     options: Options,
-    /// Runs the stand-ins, and containers of other types.
+    /// Runs the proxy processes and all non-Docker containers.
     pub(super) mesos: Arc<dyn Containerizer>,
-    /// Docker containers by id, until somebody was told of their end.
+    /// Docker containers by ID. An entry is removed once the container's termination has been reported.
     living: BTreeMap<String, Resizer>,
     leftovers: Leftovers,
 }
@@ -54,7 +54,7 @@ impl DockerProcess {
         self.living.entry(id.value.clone()).or_insert_with(|| Resizer::new(limits));
     }
 
-    /// Needs no word of the engine.
+    /// Recovers the checkpointed containers without waiting for the engine.
     pub(super) fn recover(&self, cx: &Context<Self>, checkpointed: Vec<Recovered>) -> Future<()> {
         let (promise, recovered) = Promise::pair();
         let mesos = Arc::clone(&self.mesos);
@@ -67,7 +67,8 @@ impl DockerProcess {
 
     fn take_back(&mut self, cx: &mut Context<Self>, checkpointed: &[Recovered], found: &[ContainerSummary]) {
         for Recovered { container_id, resources, .. } in checkpointed {
-            // One that is gone may have been a stand-in whose container still runs.
+            // A container that was not found may have been a proxy process whose Docker container is still
+            // running.
             if found
                 .iter()
                 .find(|found| found.container_id == *container_id)
@@ -85,7 +86,8 @@ impl DockerProcess {
         let config = match is_docker {
             true => self.stand_in(id, config).inspect(|config| self.insert(id, &config.resources)),
             false if self.options.docker_only => {
-                Err("this agent runs only Docker containers: it needs --containerizers=docker,mesos"
+                Err("this agent runs only Docker containers; start it with --containerizers=docker,mesos \
+                     to run other types"
                     .to_owned())
             }
             false => Ok(config),
@@ -96,7 +98,7 @@ impl DockerProcess {
         }
     }
 
-    /// What is launched in the place of a Docker container.
+    /// Returns the configuration of the proxy process for a Docker container.
     fn stand_in(&self, id: &ContainerId, config: ContainerConfig) -> Result<ContainerConfig, String> {
         if id.parent.is_some() || config.standalone {
             return Err("nested and standalone containers must be of type MESOS".to_owned());
@@ -109,14 +111,16 @@ impl DockerProcess {
             value: Some(executor.program.to_string_lossy().into_owned()),
             arguments: [&["mesos-docker-executor".to_owned()], executor.arguments.as_slice()].concat(),
             uris: config.command.uris,
-            // For the logger alone: a stand-in has the agent's rights, and is given none of them.
+            // Only the container logger reads these. The proxy process has the agent's privileges, so it
+            // never receives them.
             environment: config.command.environment,
             ..CommandInfo::default()
         };
         Ok(ContainerConfig { command, stand_in, container: None, image_is_for_task: false, ..config })
     }
 
-    /// Holds back the end of a stand-in until its container is stopped, or the engine has had its time.
+    /// Delays reporting the termination of a proxy process until its container has stopped or the engine call
+    /// has timed out.
     pub(super) fn stop_after(
         &self,
         cx: &Context<Self>,
@@ -130,7 +134,7 @@ impl DockerProcess {
         let stop = dispose(self.options.engine(), name(&id.value), Fate::Stop, self.options.stop_timeout);
         let work = async move {
             let ended = ended.await;
-            // Then it is the agent that ends, and the container is for the next one.
+            // The agent is shutting down, so leave the container for the next agent to recover.
             if matches!(ended, Err(FutureError::Abandoned)) {
                 return None;
             }
@@ -161,12 +165,12 @@ impl DockerProcess {
         self.mesos.update(id, resources, volumes).and_then(move |()| {
             let resized = node.run(async move {
                 let error = resize.await.err()?;
-                warn!(container = text, %error, "its limits stay as they are");
+                warn!(container = text, %error, "failed to update container limits; keeping the current limits");
                 Some(ContainerError::Update { id: text, problem: error.to_string() })
             });
             match grows {
                 true => resized.and_then(|error| error.map_or(Future::ready(()), Future::failed)),
-                // The end of a task is told after this, and must not depend on the engine.
+                // A task's terminal status update is sent after this call, and must not depend on the engine.
                 false => Future::ready(()),
             }
         })
@@ -190,7 +194,7 @@ impl DockerProcess {
         cx.run(async move { engine.list(label).await }, |p, cx, listed| match listed {
             Ok(listed) => p.clear_away(cx, listed.iter().filter_map(answers::listed).collect()),
             Err(error) => {
-                warn!(%error, "leftovers stay for now");
+                warn!(%error, "failed to list Docker containers for cleanup; will retry");
                 p.sweep_later(cx);
             }
         });
@@ -201,7 +205,7 @@ impl DockerProcess {
         let (engine, grace) = (self.options.engine(), self.options.stop_timeout);
         let fates = stream::iter(self.leftovers.decide(found, cx.now()));
         let work = fates.for_each_concurrent(SWEEP_CALLS_MAX, move |(id, fate)| {
-            info!(container = id, ?fate, "clearing away a Docker container");
+            info!(container = id, ?fate, "cleaning up leftover Docker container");
             dispose(engine.clone(), name(&id), fate, grace)
         });
         cx.run(work, |p, cx, ()| p.sweep_later(cx));
@@ -218,6 +222,6 @@ async fn dispose(engine: Engine, name: String, fate: Fate, grace: Duration) {
         stopped => stopped,
     };
     if let Err(error) = done {
-        warn!(container = name, %error, "it will be tried again");
+        warn!(container = name, %error, "failed to clean up Docker container; will retry");
     }
 }

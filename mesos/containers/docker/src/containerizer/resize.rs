@@ -1,4 +1,4 @@
-//! Changing the limits of a container that runs.
+//! Updates to the resource limits of a running container.
 
 use std::sync::Arc;
 
@@ -7,7 +7,8 @@ use tokio::sync::{Mutex, watch};
 use crate::engine::{Engine, EngineError, found};
 use crate::translate::Limits;
 
-/// The limits that a container is to have. Changes take turns, and each makes what was asked for last.
+/// The desired limits of a container. Updates are serialized, and each applies the most recently requested
+/// limits.
 pub(super) struct Resizer {
     wanted: watch::Sender<Limits>,
     turn: Arc<Mutex<watch::Receiver<Limits>>>,
@@ -19,12 +20,12 @@ impl Resizer {
         Self { wanted, turn: Arc::new(Mutex::new(latest)) }
     }
 
-    /// Asks for other limits; true if they are higher than those of before.
+    /// Sets the desired limits. Returns `true` if they exceed the previous ones.
     pub(super) fn want(&self, limits: Limits) -> bool {
         limits.exceeds(self.wanted.send_replace(limits))
     }
 
-    /// Gives the container the limits that are wanted, if it runs.
+    /// Applies the desired limits to the container if it is running.
     pub(super) fn apply(
         &self,
         engine: Engine,

@@ -1,4 +1,5 @@
-//! Engines that hang, talk nonsense, or say what Docker 20.10 has said (`recorded/`).
+//! Tests against mock engines that hang, send malformed data, or replay responses of Docker 20.10
+//! (`recorded/`).
 
 use futures::{FutureExt, TryFutureExt};
 use mesos_api::json::to_value;
@@ -12,7 +13,7 @@ use crate::translate::answers;
 
 const INSPECTED: &str = include_str!("recorded/inspect.json");
 
-/// An engine that says the same to each request, and then hands the connection to `then`.
+/// Starts a mock engine that sends the same response to every request, then passes the connection to `then`.
 fn serve<F>(answer: &str, then: impl Fn(UnixStream) -> F + Send + 'static) -> (Engine, TempDir)
 where
     F: Future<Output = ()> + Send + 'static,
@@ -34,7 +35,7 @@ fn saying(code: u16, body: &str) -> (Engine, TempDir) {
     serve(&format!("HTTP/1.1 {code} X\r\nContent-Length: {}\r\n\r\n{body}", body.len()), |_| async {})
 }
 
-/// Makes every call; each must fail.
+/// Makes every engine call, asserts that each fails, and returns the causes.
 async fn causes(engine: &Engine) -> Vec<Cause> {
     let calls = [
         engine.check_version().boxed(),
@@ -58,7 +59,7 @@ async fn causes(engine: &Engine) -> Vec<Cause> {
 }
 
 #[tokio::test]
-async fn every_call_gives_up_on_an_engine_that_hangs_and_closes_its_connection() {
+async fn every_call_times_out_on_a_hung_engine_and_closes_its_connection() {
     for beginning in ["", "HTTP/1.1 200", "HTTP/1.1 500 X\r\nContent-Length: 9\r\n\r\n{"] {
         let (tell, mut closed) = mpsc::unbounded_channel();
         let (mut engine, _directory) = serve(beginning, move |mut stream| {
@@ -77,7 +78,7 @@ async fn every_call_gives_up_on_an_engine_that_hangs_and_closes_its_connection()
 }
 
 #[tokio::test]
-async fn nonsense_is_an_error() {
+async fn malformed_response_is_an_error() {
     for answer in ["", "\0\u{1}\u{2}\r\n\r\n", "HTTP/1.1 500 X\r\nTransfer-Encoding: chunked\r\n\r\nzz"] {
         for cause in causes(&serve(answer, |_| async {}).0).await {
             assert!(matches!(cause, Cause::Broken(_)), "{answer:?}: {cause}");
@@ -91,7 +92,7 @@ async fn nonsense_is_an_error() {
 }
 
 #[tokio::test]
-async fn answers_without_an_end_and_long_complaints_are_cut() {
+async fn endless_response_fails_and_long_error_message_is_truncated() {
     let (engine, _directory) =
         serve("HTTP/1.1 200 OK\r\nContent-Length: 999999999999\r\n\r\n", |mut stream| async move {
             let nonsense = vec![b'x'; 1 << 20];
@@ -112,28 +113,31 @@ async fn versions_are_compared_as_numbers() {
 }
 
 #[tokio::test]
-async fn no_odd_exit_code_counts_as_success() {
+async fn out_of_range_exit_code_is_not_success() {
     for (said, code) in [(0, 0), (3, 3), (256, 255), (-1, 255)] {
         assert_eq!(saying(200, &json!({ "StatusCode": said }).to_string()).0.wait("c").await.unwrap(), code);
     }
 }
 
 #[tokio::test]
-async fn zeros_are_no_statistics() {
+async fn all_zero_statistics_are_an_error() {
     let (engine, _directory) =
         saying(200, r#"{"cpu_stats":{"cpu_usage":{"total_usage":0}},"memory_stats":{}}"#);
-    assert_eq!(engine.stats("c").await.unwrap_err().cause, Cause::Broken("it has no figures".into()));
+    assert_eq!(
+        engine.stats("c").await.unwrap_err().cause,
+        Cause::Broken("no statistics are available".into())
+    );
 }
 
 #[tokio::test]
-async fn pull_can_fail_after_it_has_begun() {
+async fn pull_can_fail_after_it_has_started() {
     let (engine, _directory) =
         saying(200, "{\"status\":\"Pulling\"}\r\n{\"errorDetail\":{\"message\":\"no space\"}}\r\n");
     assert!(engine.pull("i", None, engine.timeout).await.unwrap_err().to_string().ends_with("no space"));
 }
 
 #[tokio::test]
-async fn recorded_container_has_an_address_and_keeps_its_secrets() {
+async fn recorded_container_reports_its_address_and_omits_secrets() {
     let inspected = saying(200, INSPECTED).0.inspect("c").await.unwrap();
     let network =
         json!({ "name": "bridge", "ip_addresses": [{ "protocol": "IPv4", "ip_address": "172.17.0.2" }] });
@@ -148,7 +152,7 @@ async fn recorded_container_has_an_address_and_keeps_its_secrets() {
 }
 
 #[tokio::test]
-async fn recorded_statistics_are_in_the_units_of_mesos() {
+async fn recorded_statistics_are_converted_to_mesos_units() {
     let stats = saying(200, include_str!("recorded/stats.json")).0.stats("c").await.unwrap();
     let usage = answers::statistics(&stats, Default::default());
     assert_eq!((usage.cpus_user_time_secs(), usage.cpus_nr_periods(), usage.threads()), (0.01, 5, 1));

@@ -1,4 +1,5 @@
-//! HTTP requests to the engine. Each has a connection of its own, so that dropping it cancels the call.
+//! HTTP transport for the engine. Each request has its own connection, so dropping the future cancels the
+//! call.
 
 use std::path::Path;
 
@@ -17,7 +18,7 @@ use super::Cause;
 /// Responses are read into memory. This is enough for a list of tens of thousands of containers.
 const RESPONSE_BYTES_MAX: u64 = 64 << 20;
 
-/// The path has no API version, so the engine responds in its newest.
+/// An engine request. The path has no API version, so the engine uses its latest.
 pub(super) struct Request {
     method: Method,
     path: String,
@@ -61,16 +62,17 @@ impl Request {
     }
 }
 
-/// Returns the response unless its status is a failure. 304 means that the container already is in the requested state.
+/// Sends a request and returns the response, or an error for a failure status. 304 is a success: the
+/// container is already in the requested state.
 pub(super) async fn send(socket: &Path, request: Request) -> Result<Response<Incoming>, Cause> {
     let request = request.build()?;
-    // The output of a container has no end, and is passed on piece by piece.
+    // Container output is streamed, so it has no size limit.
     let bytes_max = if request.headers().contains_key(UPGRADE) { u64::MAX } else { RESPONSE_BYTES_MAX };
     let (reader, writer) = UnixStream::connect(socket).await.map_err(Cause::broken)?.into_split();
     let stream = TokioIo::new(tokio::io::join(reader.take(bytes_max), writer));
     let (mut sender, connection) =
         hyper::client::conn::http1::handshake(stream).await.map_err(Cause::broken)?;
-    // It ends when the response is dropped.
+    // This task exits when the response is dropped.
     tokio::spawn(connection.with_upgrades());
     let response = sender.send_request(request).await.map_err(Cause::broken)?;
     let status = response.status();

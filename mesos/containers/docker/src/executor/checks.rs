@@ -1,4 +1,4 @@
-//! Checks of a task, from within its container.
+//! Runs a task's checks inside its container.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -17,7 +17,7 @@ use super::member::Member;
 use crate::engine::{Cause, EngineError};
 use crate::translate::command;
 
-/// The engine has no call that waits for a command: it is asked, less and less often.
+/// The engine has no call that waits for an exec, so it is polled with a backoff in this range.
 const POLL_WAIT_MIN: Duration = Duration::from_millis(20);
 const POLL_WAIT_MAX: Duration = Duration::from_millis(500);
 
@@ -32,7 +32,7 @@ impl CommandRunner for Inside {
             };
             self.unless_gone(outcome.unwrap_or_else(|error| match error.cause {
                 Cause::Refused { .. } => Outcome::Failed(error.to_string()),
-                // Else an engine that hangs would make all tasks of the machine unhealthy.
+                // Not a failure, or a hung engine would make every task on the host unhealthy.
                 Cause::TimedOut(_) | Cause::Broken(_) => Outcome::Interrupted,
             }))
         })
@@ -43,14 +43,15 @@ impl CommandRunner for Inside {
         Box::pin(async move {
             let outcome = if network == Some("host") { Ok(look.await) } else { self.look_inside(look).await };
             self.unless_gone(outcome.unwrap_or_else(|problem| {
-                Outcome::Failed(format!("cannot enter the network of the container: {problem}"))
+                Outcome::Failed(format!("failed to enter the container's network namespace: {problem}"))
             }))
         })
     }
 }
 
 impl Inside {
-    /// The engine tells of an end some time after it. A task that has finished meanwhile is not unhealthy.
+    /// Discards the outcome if the container has exited. The engine reports exits late, and a task that has
+    /// finished in the meantime must not be marked unhealthy.
     fn unless_gone(&self, outcome: Outcome) -> Outcome {
         if self.0.is_gone() { Outcome::Interrupted } else { outcome }
     }
@@ -66,7 +67,7 @@ impl Inside {
                 return Ok(Outcome::Exited(i32::try_from(code).unwrap_or(i32::MAX)));
             }
             if timeout.is_some_and(|timeout| started.elapsed() >= timeout) {
-                // Nor has the engine a call that ends one.
+                // The engine has no call to kill an exec either.
                 if let Some(process) =
                     exec["Pid"].as_i64().and_then(|pid| Member::find(pid, inspected["Id"].as_str()?))
                 {
@@ -77,14 +78,16 @@ impl Inside {
         }
     }
 
-    /// On a thread of its own, which never leaves the namespace.
+    /// Runs `probe` in the container's network namespace, on a dedicated thread that never leaves that
+    /// namespace.
     async fn look_inside(&self, look: BoxFuture<'static, Outcome>) -> Result<Outcome, Problem> {
-        let process = self.0.process.ok_or("its process cannot be seen from the agent's pid namespace")?;
+        let process =
+            self.0.process.ok_or("the container's process is not visible in the agent's pid namespace")?;
         let work = move || -> Result<Outcome, Problem> {
             Namespace::Network.enter(&Namespace::Network.of(process.pid))?;
             let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
             let outcome = runtime.block_on(look);
-            // A name may still be looked up.
+            // A DNS lookup may still be in flight.
             runtime.shutdown_background();
             Ok(outcome)
         };

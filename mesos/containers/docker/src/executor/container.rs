@@ -1,4 +1,4 @@
-//! One container, from its creation to its end.
+//! The lifecycle of one Docker container, from creation to exit.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -15,22 +15,22 @@ use super::output::{self, Output};
 use crate::engine::{Cause, Engine, EngineError};
 use crate::translate::{Plan, answers};
 
-/// The wait before an engine that is away is called again.
+/// Delay before retrying a call to an unavailable engine.
 const RETRY_WAIT: Duration = Duration::from_millis(500);
 
-/// A container that was started.
+/// A started container.
 pub(super) struct Container {
     pub(super) engine: Engine,
     pub(super) name: String,
-    /// What it was like right after its start.
+    /// The engine's inspect response from just after the start.
     pub(super) inspected: Value,
-    /// Its first process, if that could be seen.
+    /// The container's main process, if it is visible from this pid namespace.
     pub(super) process: Option<Member>,
     stand_in: StandIn,
 }
 
 impl Container {
-    /// What a failure leaves in the engine is the agent's to remove.
+    /// Creates and starts the container. On failure, the agent removes anything left in the engine.
     pub(super) async fn start(
         plan: &Plan,
         mut body: Value,
@@ -39,7 +39,7 @@ impl Container {
         let (engine, name) = (plan.engine.clone(), plan.name.clone());
         prepare_host_paths(plan, &mut body, &stand_in)?;
         engine.create(&name, body).await?;
-        // Before the start, so that nothing is missed, whatever log driver the engine has.
+        // Attach before starting so that no output is lost, regardless of the engine's log driver.
         let output = output::copy(engine.attach(&name).await?);
         let _held = stand_in.hold_updates()?;
         engine.start(&name).await?;
@@ -50,25 +50,25 @@ impl Container {
         Ok((Arc::new(Self { engine, name, inspected, process, stand_in }), output))
     }
 
-    /// The exit code, once the container has ended and its output is written.
+    /// Returns the exit code once the container has exited and its output has been written.
     pub(super) async fn wait(self: Arc<Self>, mut output: Output) -> Result<u8, String> {
         let ended = tokio::select! {
             ended = self.exit_code(&mut output) => ended.map_err(|error| error.to_string()),
-            () = self.long_gone() => Err("the Docker engine does not tell how it ended".to_owned()),
+            () = self.long_gone() => Err("the Docker engine did not report its exit status".to_owned()),
         };
-        let code = ended.map_err(|problem| format!("Container is gone, and {problem}"))?;
+        let code = ended.map_err(|problem| format!("Container no longer exists: {problem}"))?;
         let _ = tokio::time::timeout(self.engine.timeout, output).await;
         if code != 0
             && let Ok(inspected) = self.engine.inspect(&self.name).await
             && let Some(limitation) = answers::limitation(&inspected)
             && let Err(error) = self.stand_in.tell_limitation(&limitation)
         {
-            eprintln!("The container ran out of memory, and the agent cannot be told: {error}");
+            eprintln!("Failed to notify the agent that the container ran out of memory: {error}");
         }
         Ok(code)
     }
 
-    /// Asks until the engine knows. Containers can outlive a restart of it.
+    /// Retries until the engine reports the exit code, since containers can outlive an engine restart.
     async fn exit_code(&self, output: &mut Output) -> Result<u8, EngineError> {
         loop {
             match self.engine.wait(&self.name).await {
@@ -85,7 +85,7 @@ impl Container {
         }
     }
 
-    /// Ready when the first process has been gone for as long as the engine may take to say so.
+    /// Completes one engine timeout after the container's main process has exited.
     async fn long_gone(&self) {
         while !self.is_gone() {
             tokio::time::sleep(RETRY_WAIT).await;
@@ -98,7 +98,8 @@ impl Container {
         had_ended || self.process.is_some_and(Member::is_gone)
     }
 
-    /// Asks the container to end by the signal of its image, or kills it.
+    /// Kills the container for `SIGKILL`. Otherwise sends the image's stop signal, or `signal` if it has
+    /// none.
     pub(super) async fn signal(self: Arc<Self>, signal: Signal) -> Result<(), String> {
         if signal == Signal::SIGKILL {
             self.kill().await;
@@ -109,7 +110,8 @@ impl Container {
         self.engine.signal(&self.name, name).await.map_err(|error| error.to_string())
     }
 
-    /// By our own hand, as the engine may hang; and by the engine, as we may lack the rights.
+    /// Kills the container both directly, because the engine may hang, and through the engine, because this
+    /// process may lack the privileges.
     async fn kill(&self) {
         if let Some(process) = self.process {
             process.kill().await;
@@ -122,21 +124,23 @@ impl Container {
     }
 }
 
-/// Makes directories where something is to be mounted from that is not there, as `docker run --volume` does.
+/// Creates missing source directories of bind mounts, as `docker run --volume` does.
 fn prepare_host_paths(plan: &Plan, body: &mut Value, stand_in: &StandIn) -> Result<(), String> {
     let mounts = body.pointer_mut("/HostConfig/Mounts").and_then(Value::as_array_mut).into_iter().flatten();
     for mount in mounts.filter(|mount| mount["Type"] == "bind") {
         let Some(Value::String(path)) = mount.get_mut("Source") else { continue };
-        // Containers write there, and the engine would follow a link of theirs to anywhere on the machine.
+        // Containers can write to these directories, and the engine would follow their symlinks to anywhere
+        // on the host.
         if plan.volumes.iter().chain([&plan.sandbox]).any(|root| has_link_below(root, Path::new(path))) {
-            return Err(format!("the volume {path} leads through a link"));
+            return Err(format!("the volume path {path} contains a symbolic link"));
         }
         let part = plan
             .volumes
             .iter()
             .find_map(|root| Some((root, Path::new(path.as_str()).strip_prefix(root).ok()?)));
         if let Some((root, part)) = part.filter(|(_, part)| *part != Path::new("") && geteuid().is_root()) {
-            // Another container that shares the volume can make a link before the engine looks.
+            // Another container that shares the volume could create a symlink before the engine resolves the
+            // path.
             let pinned =
                 stand_in.pin(root, part).map_err(|error| format!("failed to mount {path}: {error}"))?;
             *path = pinned.display().to_string();
@@ -157,7 +161,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn links_count_only_below_where_containers_write() {
+    fn only_symlinks_below_the_writable_root_are_detected() {
         let volume = tempfile::tempdir().unwrap();
         let (root, link) = (volume.path(), volume.path().join("link"));
         std::os::unix::fs::symlink("/", &link).unwrap();

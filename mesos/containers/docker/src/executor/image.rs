@@ -1,15 +1,15 @@
-//! Seeing to it that the engine has an image.
+//! Pulls an image unless the engine already has it.
 
 use mesos_images::{Credentials, Login};
 
 use super::Problem;
 use crate::translate::Plan;
 
-/// Where a task brings logins of its own, by having them fetched to its sandbox.
+/// Sandbox files in which a task can supply its own registry credentials through the fetcher.
 const CONFIGS: [&str; 2] = [".docker/config.json", ".dockercfg"];
 const CONFIG_SIZE_MAX: u64 = 1 << 20;
 
-/// Dropping the future makes the engine give up the pull.
+/// Pulls the image if it is missing or a pull is forced. Dropping the future cancels the pull.
 pub(super) async fn provide(plan: &Plan) -> Result<(), Problem> {
     let image = plan.image.to_string();
     if !plan.force_pull && plan.engine.has_image(&image).await? {
@@ -23,6 +23,7 @@ pub(super) async fn provide(plan: &Plan) -> Result<(), Problem> {
 fn fetched_login(plan: &Plan) -> Result<Option<Login>, Problem> {
     let Some(name) = CONFIGS.iter().find(|name| plan.sandbox.join(name).is_file()) else { return Ok(None) };
     let text = stout::fs::read_text(plan.sandbox.join(name), CONFIG_SIZE_MAX)?;
-    let credentials = Credentials::parse(&text).map_err(|error| format!("{name} in the sandbox: {error}"))?;
+    let credentials =
+        Credentials::parse(&text).map_err(|error| format!("invalid {name} in the sandbox: {error}"))?;
     Ok(credentials.login(plan.image.registry()).cloned())
 }

@@ -1,23 +1,23 @@
-//! Processes of a container, for what has to work without the engine.
+//! Direct access to a container's processes, for operations that must work without the engine.
 
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use stout::proc;
 
-/// How many digits the engine's id of a container has.
+/// Number of digits in a Docker container ID.
 const ID_LENGTH: usize = 64;
 
-/// A process that is known to be in a container.
+/// A process verified to belong to a container.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Member {
     pub(super) pid: u32,
-    /// Tells it from a later process with the same id.
+    /// Distinguishes the process from a later one that reuses its pid.
     start_ticks: u64,
 }
 
 impl Member {
-    /// The process that the engine names, if its cgroup is that of the container with this id. The engine may be in
-    /// another pid namespace, where the number means somebody else.
+    /// Returns the process with the pid that the engine reported, if it is in the cgroup of `container`. The
+    /// engine may run in another pid namespace, in which case the pid refers to a different process here.
     pub(super) fn find(pid: i64, container: &str) -> Option<Self> {
         let pid = u32::try_from(pid).ok()?;
         let start_ticks = proc::stat(pid).ok()??.start_ticks;
@@ -29,12 +29,12 @@ impl Member {
         proc::stat(self.pid).is_ok_and(|stat| stat.is_none_or(|stat| stat.start_ticks != self.start_ticks))
     }
 
-    /// Kills it with all below it, as far as the rights of this process go.
+    /// Kills the process and its descendants, as far as this process's privileges allow.
     pub(super) async fn kill(self) {
         let work = move || {
             if !self.is_gone() {
                 let pid = Pid::from_raw(self.pid as i32);
-                // Stopped, it does not go on when its children die.
+                // Stop it first, so that it cannot continue when its children die.
                 let _ = kill(pid, Signal::SIGSTOP);
                 let _ = proc::signal_family(self.pid, &[], Signal::SIGKILL);
                 let _ = kill(pid, Signal::SIGKILL);
@@ -49,7 +49,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn process_outside_of_the_container_is_not_taken_for_one_of_it() {
+    fn process_outside_the_container_is_not_found() {
         for pid in [-1, 0, 1, std::process::id().into()] {
             for container in ["", "/", &"a".repeat(ID_LENGTH)] {
                 assert!(Member::find(pid, container).is_none(), "{pid} in '{container}'");

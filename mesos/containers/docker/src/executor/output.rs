@@ -1,4 +1,4 @@
-//! Making the output of a container that of this process, which goes to the sandbox.
+//! Copies a container's output to this process's stdout and stderr, which are redirected to the sandbox.
 
 use std::io;
 
@@ -7,10 +7,10 @@ use tokio::task::JoinHandle;
 
 use crate::engine::Attached;
 
-/// The number of the standard error in the header of a frame.
+/// The stream number of stderr in a frame header.
 const STDERR: u8 = 2;
 
-/// Ready when the container or the engine has ended, and all is written.
+/// Completes once the container or the engine has exited and all output has been written.
 pub(super) type Output = JoinHandle<()>;
 
 pub(super) fn copy(attached: Attached) -> Output {
@@ -29,7 +29,7 @@ async fn copy_frame(attached: &mut BufReader<Attached>) -> io::Result<()> {
         if piece.is_empty() {
             return Err(io::ErrorKind::UnexpectedEof.into());
         }
-        // What cannot be written is lost; to stop reading would hold the container up.
+        // Drop output that cannot be written, because no longer reading would block the container.
         let _ = if stream == STDERR { write(stderr(), piece).await } else { write(stdout(), piece).await };
         let length = piece.len();
         attached.consume(length);

@@ -1,4 +1,4 @@
-//! What the engine says about containers, in Mesos' messages.
+//! Conversion of engine responses to Mesos messages.
 
 use mesos_api::v1::network_info::{IpAddress, Protocol};
 use mesos_api::v1::task_status::Reason;
@@ -9,7 +9,8 @@ use serde_json::Value;
 use super::NAME_PREFIX;
 use super::limits::MEGABYTE;
 
-/// The id of a container in a list, and whether it has processes; `None` if it is not named as ours are.
+/// Returns the ID of a listed container and whether it has processes, or `None` if its name lacks the Mesos
+/// prefix.
 pub(crate) fn listed(summary: &Value) -> Option<(String, bool)> {
     let names = summary["Names"].as_array()?;
     let mut ids = names.iter().filter_map(|name| name.as_str()?.strip_prefix('/')?.strip_prefix(NAME_PREFIX));
@@ -17,7 +18,7 @@ pub(crate) fn listed(summary: &Value) -> Option<(String, bool)> {
     Some((id.to_owned(), !matches!(summary["State"].as_str(), Some("created" | "dead" | "exited"))))
 }
 
-/// The networks in which a container has an address of its own.
+/// Returns a status that lists the networks in which the container has its own IP address.
 pub(crate) fn status(inspected: &Value) -> ContainerStatus {
     let networks = inspected["NetworkSettings"]["Networks"].as_object().into_iter().flatten();
     let network_infos = networks.filter_map(|(name, endpoint)| network(name, endpoint)).collect();
@@ -40,8 +41,8 @@ fn network(name: &str, endpoint: &Value) -> Option<NetworkInfo> {
     })
 }
 
-/// What `docker inspect` prints, which frameworks expect as the `data` of `TASK_RUNNING`. Variables are left out, as
-/// secrets may be among them.
+/// Returns the `docker inspect` output that frameworks expect as the `data` of `TASK_RUNNING`. Environment
+/// variables are omitted because they may contain secrets.
 pub(crate) fn data(mut inspected: Value) -> Option<Vec<u8>> {
     if let Some(config) = inspected.get_mut("Config").and_then(Value::as_object_mut) {
         config.remove("Env");
@@ -49,7 +50,7 @@ pub(crate) fn data(mut inspected: Value) -> Option<Vec<u8>> {
     serde_json::to_vec(&[inspected]).ok()
 }
 
-/// The end of a container in which the kernel has killed for lack of memory.
+/// Returns the termination to report if the kernel's OOM killer ran in the container.
 pub(crate) fn limitation(inspected: &Value) -> Option<Termination> {
     let value = inspected["HostConfig"]["Memory"].as_f64()? / MEGABYTE;
     inspected["State"]["OOMKilled"].as_bool()?.then(|| Termination {
@@ -66,13 +67,13 @@ pub(crate) fn limitation(inspected: &Value) -> Option<Termination> {
     })
 }
 
-/// What the engine has measured, with the time and the limits of `rest`.
+/// Converts the engine's statistics, taking the timestamp and limits from `base`.
 pub(crate) fn statistics(stats: &Value, rest: ResourceStatistics) -> ResourceStatistics {
     let secs = |nanos: &Value| nanos.as_f64().map(|nanos| nanos / 1e9);
     let count = |count: &Value| count.as_u64().map(|count| u32::try_from(count).unwrap_or(u32::MAX));
     let (used, throttled) = (&stats["cpu_stats"]["cpu_usage"], &stats["cpu_stats"]["throttling_data"]);
     let memory = &stats["memory_stats"];
-    // The names are those of the two versions of cgroups.
+    // The keys differ between cgroups v1 and v2.
     let detail = |v1: &str, v2: &str| memory["stats"][v1].as_u64().or(memory["stats"][v2].as_u64());
     let net = |name: &str| {
         let devices = stats["networks"].as_object()?.values();

@@ -1,4 +1,4 @@
-//! What runs in a container, and with which variables.
+//! The command and environment variables of a container.
 
 use std::collections::BTreeMap;
 
@@ -11,11 +11,15 @@ use crate::Options;
 
 const SHELL: &str = "/bin/sh";
 
-/// Without a shell, `value` takes the place of the image's entrypoint, and `arguments` that of its command.
+/// Sets the container's command. Without a shell, `value` overrides the image's entrypoint and `arguments`
+/// its command.
 pub(crate) fn set(body: &mut Value, command: &CommandInfo) -> Result<(), String> {
     match (command.shell(), command.value()) {
         (true, "") => {
-            return Err("a shell command needs a 'value'; set 'shell' to false for that of the image".into());
+            return Err(
+                "'value' is required for a shell command; set 'shell' to false to run the image's command"
+                    .into(),
+            );
         }
         (true, script) => {
             body["Entrypoint"] = json!([SHELL]);
@@ -33,7 +37,8 @@ pub(crate) fn set(body: &mut Value, command: &CommandInfo) -> Result<(), String>
     Ok(())
 }
 
-/// The command of a check. As in all checks, the first of its arguments is the name of the program.
+/// Returns the exec configuration of a check command. As in all checks, the first argument is the program
+/// name.
 pub(crate) fn of_check(command: &CommandInfo) -> Result<Value, String> {
     let words = match command.shell() {
         true => [SHELL, "-c", command.value()].map(str::to_owned).to_vec(),
@@ -42,7 +47,7 @@ pub(crate) fn of_check(command: &CommandInfo) -> Result<Value, String> {
     Ok(json!({ "Cmd": words, "Env": with_own(BTreeMap::new(), command)? }))
 }
 
-/// The variables of a container, as `NAME=value`. They win over those of its image.
+/// Returns the container's environment variables as `NAME=value`. They override those of the image.
 pub(super) fn environment(
     name: &str,
     config: &ContainerConfig,
@@ -54,7 +59,7 @@ pub(super) fn environment(
         let is_base = base.get(name) == Some(value);
         let leads_to_agent = name.starts_with("MESOS_") || name.starts_with("LIBPROCESS_");
         match config.image_is_for_task {
-            // What is left is from hooks.
+            // The remaining variables were set by hooks.
             true => !is_base && !leads_to_agent,
             false => !is_base || leads_to_agent || options.executor_environment.is_some(),
         }
@@ -76,15 +81,17 @@ fn with_own(mut variables: BTreeMap<String, String>, command: &CommandInfo) -> R
 fn value(variable: &Variable) -> Result<&str, &'static str> {
     let value = match (variable.r#type(), variable.secret.as_ref().and_then(|secret| secret.value.as_ref())) {
         (variable::Type::Secret, Some(secret)) => {
-            str::from_utf8(&secret.data).map_err(|_| "its secret is no text")?
+            str::from_utf8(&secret.data).map_err(|_| "the secret is not valid UTF-8")?
         }
         (variable::Type::Secret, None) => {
-            return Err("its secret has no value, and the agent no --secret_resolver");
+            return Err("the secret has no value and the agent has no --secret_resolver");
         }
         _ => variable.value(),
     };
     if variable.name.is_empty() || variable.name.contains(['=', '\0']) || value.contains('\0') {
-        return Err("it cannot be set");
+        return Err(
+            "the name must be non-empty and contain no '=' or NUL, and the value must contain no NUL",
+        );
     }
     Ok(value)
 }

@@ -1,21 +1,21 @@
-//! What a container may use.
+//! CPU and memory limits of a container.
 
 use mesos_api::v1::Resource;
 use serde_json::{Value, json};
 
-/// Shares of a whole processor, and the range that the kernel takes.
+/// CPU shares per CPU, and the range that the kernel accepts.
 const SHARES: f64 = 1024.0;
 const SHARES_MIN: i64 = 2;
 const SHARES_MAX: i64 = 262_144;
 
-/// In microseconds: how often the kernel gives time out unless it is told otherwise, and the least of it.
+/// The kernel's default CFS period and its minimum quota, in microseconds.
 const PERIOD: f64 = 100_000.0;
 const QUOTA_MIN: i64 = 1_000;
 
 pub(super) const MEGABYTE: f64 = 1024.0 * 1024.0;
 const MEMORY_MIN: i64 = 32 << 20;
 
-/// Resources in the units of the engine.
+/// Resource limits in the engine's units.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Limits {
     shares: Option<i64>,
@@ -38,7 +38,7 @@ impl Limits {
         }
     }
 
-    /// Whether there is more of something than in `other`.
+    /// Returns whether the CPU shares or the memory limit are higher than in `other`.
     pub(crate) fn exceeds(self, other: Self) -> bool {
         self.shares > other.shares || self.memory > other.memory
     }
@@ -52,12 +52,12 @@ impl Limits {
         host["MemorySwap"] = json!(self.memory.filter(|_| limit_swap));
     }
 
-    /// What brings a container from the limits that it has to these; `None` if it has them.
+    /// Returns the update request that changes `host_config` to these limits, or `None` if nothing changes.
     pub(crate) fn change(self, host_config: &Value) -> Option<Value> {
         let has = |name: &str| host_config[name].as_i64();
-        // Only the soft limit goes down: the kernel would kill to get below a hard one.
+        // Only the soft limit is ever lowered: lowering the hard limit could trigger the OOM killer.
         let memory = self.memory.filter(|_| self.memory > has("Memory"));
-        // The limit of memory and swap together moves along; -1 is none.
+        // The combined memory and swap limit grows by the same amount. -1 means unlimited.
         let memory_swap = memory.map(|memory| match (has("MemorySwap"), has("Memory")) {
             (Some(both), Some(before)) if both > 0 => memory.saturating_add(both.saturating_sub(before)),
             _ => -1,

@@ -1,4 +1,4 @@
-//! The network of a container, and its ports.
+//! The network mode and port mappings of a container.
 
 use std::net::IpAddr;
 
@@ -17,7 +17,7 @@ pub(super) fn add(
 ) -> Result<(), String> {
     let mode = match (docker.network(), info.network_infos.as_slice()) {
         (Network::Host | Network::None, _) if !docker.port_mappings.is_empty() => {
-            return Err("'port_mappings' need the network BRIDGE or USER".into());
+            return Err("'port_mappings' requires network mode BRIDGE or USER".into());
         }
         (Network::Host, _) => "host",
         (Network::None, _) => "none",
@@ -27,7 +27,7 @@ pub(super) fn add(
             network.name()
         }
         (Network::User, _) => {
-            return Err("the network USER needs exactly one of 'network_infos', with a name".into());
+            return Err("network mode USER requires exactly one entry in 'network_infos', with a name".into());
         }
     };
     body["HostConfig"]["NetworkMode"] = json!(mode);
@@ -39,7 +39,7 @@ fn ask_for_addresses(body: &mut Value, network: &NetworkInfo) -> Result<(), Stri
         let field = match address.parse() {
             Ok(IpAddr::V4(_)) => "IPv4Address",
             Ok(IpAddr::V6(_)) => "IPv6Address",
-            Err(_) => return Err(format!("'{address}' in 'network_infos' is no IP address")),
+            Err(_) => return Err(format!("invalid IP address '{address}' in 'network_infos'")),
         };
         body["NetworkingConfig"]["EndpointsConfig"][network.name()]["IPAMConfig"][field] = json!(address);
     }
@@ -51,12 +51,16 @@ fn publish(body: &mut Value, mapping: &PortMapping, resources: &[Resource]) -> R
     let ports = resources.iter().filter(|resource| resource.name == "ports");
     let mut ranges = ports.filter_map(|resource| resource.ranges.as_ref()).flat_map(|ranges| &ranges.range);
     if !ranges.any(|range| (range.begin..=range.end).contains(&host_port.into())) {
-        return Err(format!("port {host_port} of 'port_mappings' is not among the resources"));
+        return Err(format!(
+            "host port {host_port} in 'port_mappings' is not in the container's 'ports' resources"
+        ));
     }
     let protocol = mapping.protocol.as_deref().unwrap_or("tcp").to_lowercase();
     let port = format!("{container_port}/{protocol}");
     if !matches!((container_port, protocol.as_str()), (1..=65535, "tcp" | "udp" | "sctp")) {
-        return Err(format!("'{port}' in 'port_mappings' is no port of tcp, udp or sctp"));
+        return Err(format!(
+            "invalid port '{port}' in 'port_mappings': expected 1 to 65535 with tcp, udp or sctp"
+        ));
     }
     body["ExposedPorts"][&port] = json!({});
     push(&mut body["HostConfig"]["PortBindings"][&port], json!({ "HostPort": host_port.to_string() }));

@@ -1,4 +1,4 @@
-//! `parameters`: options of `docker run`, which the engine's API knows by other names.
+//! Maps `parameters`, which are `docker run` options, to the corresponding fields of the Docker Engine API.
 
 use mesos_api::v1::Parameter;
 use serde_json::{Value, json};
@@ -6,23 +6,24 @@ use serde_json::{Value, json};
 use super::push;
 use Form::{Device, Entry, Flag, Item, Number, Size, Text, Ulimit};
 
-/// How a value is written, and what becomes of it.
+/// How a parameter's value is parsed and stored.
 #[derive(Clone, Copy)]
 enum Form {
     Text,
     Flag,
     Number,
     Size,
-    /// One more text in a list.
+    /// A string appended to a list.
     Item,
-    /// One more entry in a map; the character comes between its name and its value.
+    /// An entry added to a map. The character separates the key from the value.
     Entry(char),
     Ulimit,
     Device,
 }
 
-/// Each with its place in the body; `*` is the network of the container. Left out on purpose is what would take the
-/// container out of the agent's hands (`name`, `restart`, `rm`) or past its resources (`memory`, `cpus`, `publish`).
+/// The supported parameters, each with its path in the request body. `*` stands for the container's network.
+/// Options that would take the container out of the agent's control (`name`, `restart`, `rm`) or let it
+/// exceed its resources (`memory`, `cpus`, `publish`) are deliberately omitted.
 const KNOWN: &[(&str, &str, Form)] = &[
     ("add-host", "HostConfig.ExtraHosts", Item),
     ("cap-add", "HostConfig.CapAdd", Item),
@@ -72,17 +73,18 @@ pub(super) fn add(body: &mut Value, parameters: &[Parameter]) -> Result<(), Stri
     for Parameter { key, value } in parameters {
         let Some((_, path, form)) = KNOWN.iter().find(|(name, ..)| name == key) else {
             let known: Vec<_> = KNOWN.iter().map(|(name, ..)| *name).collect();
-            return Err(format!("the parameter '{key}' is not supported; there are {}", known.join(", ")));
+            return Err(format!("parameter '{key}' is not supported; expected one of {}", known.join(", ")));
         };
         let names = path.split('.').map(|name| if name == "*" { &network } else { name });
         let place = names.fold(&mut *body, |place, name| &mut place[name]);
-        put(place, *form, value)
-            .map_err(|expected| format!("the parameter '{key}' is '{value}', not {expected}"))?;
+        put(place, *form, value).map_err(|expected| {
+            format!("invalid value '{value}' for parameter '{key}': expected {expected}")
+        })?;
     }
     Ok(())
 }
 
-/// Fails with what was expected.
+/// Parses `text` and stores it in `place`. The error describes the expected format.
 fn put(place: &mut Value, form: Form, text: &str) -> Result<(), &'static str> {
     match form {
         Text => *place = json!(text),
@@ -132,7 +134,7 @@ mod tests {
 
     /// The engine ignores unknown fields, so each is checked against the model of its API.
     #[test]
-    fn each_has_a_place_in_the_api_and_is_documented() {
+    fn every_parameter_maps_to_an_api_field_and_is_documented() {
         for (key, _, form) in KNOWN {
             let value = match form {
                 Flag => "true",

@@ -16,7 +16,7 @@ fn parse(text: &str) -> Value {
     serde_json::from_str(text).unwrap()
 }
 
-/// An executor with port 31000, and these fields in its `ContainerInfo`.
+/// Returns the configuration of an executor with port 31000 and these fields in its `ContainerInfo`.
 fn config(fields: &str) -> ContainerConfig {
     let mut info = parse(&format!("{{{fields}}}"));
     info["type"] = json!("DOCKER");
@@ -49,7 +49,7 @@ fn mapping(network: &str, host: u32, container: u32, protocol: &str) -> String {
 }
 
 #[test]
-fn plain_container_has_its_sandbox_its_limits_and_the_network_of_the_machine() {
+fn default_container_has_its_sandbox_limits_and_host_network() {
     let expected = json!({
         "Image": "busybox",
         "Env": ["MESOS_CONTAINER_NAME=mesos-c", "MESOS_SANDBOX=/in"],
@@ -70,7 +70,7 @@ fn plain_container_has_its_sandbox_its_limits_and_the_network_of_the_machine() {
 }
 
 #[test]
-fn fields_and_parameters_find_their_places() {
+fn fields_and_parameters_map_to_api_fields() {
     let user =
         r#""docker":{"network":"USER"},"network_infos":[{"name":"n","ip_addresses":[{"ip_address":"::2"}]}]"#;
     for (fields, pointer, expected) in [
@@ -129,7 +129,7 @@ fn volumes_become_mounts() {
 }
 
 #[test]
-fn persistent_volume_is_found_by_its_place_in_the_sandbox_and_stays_read_only() {
+fn persistent_volume_is_resolved_by_its_sandbox_path_and_stays_read_only() {
     let mut config = config(&volume(r#""host_path":"data/part""#));
     config.volumes.insert(Volume { path: "data".into(), directory: "/kept".into() });
     let disk = from_value(&json!({ "volume": { "container_path": "data", "mode": "RO" } })).ok();
@@ -146,25 +146,25 @@ fn persistent_volume_is_found_by_its_place_in_the_sandbox_and_stays_read_only() 
 }
 
 #[test]
-fn what_cannot_be_done_is_refused_by_name() {
+fn invalid_or_unsupported_fields_are_named_in_the_error() {
     for (fields, words) in [
-        (r#""docker":{"image":"../containers/x"}"#, "is not the name of an image"),
-        (r#""docker":{"network":"USER"}"#, "exactly one of 'network_infos'"),
+        (r#""docker":{"image":"../containers/x"}"#, " is not a valid image name"),
+        (r#""docker":{"network":"USER"}"#, "exactly one entry in 'network_infos'"),
         (r#""tty_info":{}"#, "'tty_info'"),
         (r#""linux_info":{"bounding_capabilities":{}}"#, "'linux_info'"),
         (r#""rlimit_info":{"rlimits":[{"type":"RLMT_CORE"}]}"#, "'rlimit_info'"),
         (&mapping("HOST", 31000, 80, "tcp"), "BRIDGE or USER"),
-        (&mapping("BRIDGE", 22, 80, "tcp"), "port 22 of"),
+        (&mapping("BRIDGE", 22, 80, "tcp"), "port 22 in"),
         (&mapping("BRIDGE", 31000, 65536, "tcp"), "'65536/tcp'"),
         (&mapping("BRIDGE", 31000, 80, "http"), "'80/http'"),
-        (&parameter("restart", "always"), "'restart' is not supported; there are add-host, "),
-        (&parameter("init", "yes"), "'init' is 'yes', not true or false"),
-        (&parameter("shm-size", "99999999999t"), "not a size"),
-        (&parameter("shm-size", "1ü"), "not a size"),
-        (&parameter("ulimit", "core"), "not NAME=SOFT"),
+        (&parameter("restart", "always"), "'restart' is not supported; expected one of add-host,\x20"),
+        (&parameter("init", "yes"), "'yes' for parameter 'init': expected true or false"),
+        (&parameter("shm-size", "99999999999t"), "expected a size"),
+        (&parameter("shm-size", "1ü"), "expected a size"),
+        (&parameter("ulimit", "core"), "expected NAME=SOFT"),
         (&volume(r#""host_path":"a/../..""#), "volume '/v': 'a/../..' is not within the sandbox"),
         (&volume(r#""source":{"type":"SECRET"}"#), "volume '/v': its source must be"),
-        (&volume(r#""image":{"type":"DOCKER"}"#), "no images as volumes"),
+        (&volume(r#""image":{"type":"DOCKER"}"#), "image volumes are not supported"),
     ] {
         let error = plan("c", &config(fields), &options()).unwrap_err();
         assert!(error.contains(words), "{fields}: {error}");
@@ -172,7 +172,7 @@ fn what_cannot_be_done_is_refused_by_name() {
 }
 
 #[test]
-fn command_takes_the_place_of_what_the_image_says() {
+fn command_overrides_the_image_entrypoint_and_command() {
     for (command, expected) in [
         (r#"{"value":"a b"}"#, Some(r#"{"Entrypoint":["/bin/sh"],"Cmd":["-c","a b"]}"#)),
         (r#"{"shell":false}"#, Some("{}")),
@@ -187,7 +187,7 @@ fn command_takes_the_place_of_what_the_image_says() {
 }
 
 #[test]
-fn variables_of_the_machine_stay_out_and_those_of_executors_are_not_for_tasks() {
+fn host_variables_are_omitted_and_tasks_get_no_executor_variables() {
     let variables = |names: &[&str]| names.iter().map(|name| ((*name).to_owned(), "x".to_owned())).collect();
     let mut config = config("");
     config.environment = variables(&["PATH", "HOOK", "MESOS_TOKEN"]);
@@ -212,7 +212,7 @@ fn variables_of_the_machine_stay_out_and_those_of_executors_are_not_for_tasks() 
 }
 
 #[test]
-fn hard_limit_of_memory_only_grows_and_takes_swap_along() {
+fn hard_memory_limit_only_grows_and_swap_limit_follows() {
     let has = json!({ "CpuShares": 1024, "Memory": 64 << 20, "MemoryReservation": 64 << 20, "MemorySwap": 65 << 20 });
     let has = serde_json::from_value(has).unwrap();
     for (cpus, mem, expected) in [

@@ -1,4 +1,4 @@
-//! What is mounted in a container: its sandbox, its persistent volumes, and the volumes that it asks for.
+//! The mounts of a container: its sandbox, persistent volumes and requested volumes.
 
 use std::collections::BTreeMap;
 use std::path::{Component, Path, PathBuf};
@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 
 use super::push;
 
-/// `sandbox` is where the container sees its own.
+/// Adds the mounts to `body`. `sandbox` is the path of the sandbox inside the container.
 pub(super) fn add(
     body: &mut Value,
     info: &ContainerInfo,
@@ -45,7 +45,7 @@ fn default_driver(info: &ContainerInfo) -> Option<&str> {
 
 fn mount(volume: &Volume, driver: Option<&str>, config: &ContainerConfig) -> Result<Value, String> {
     match (&volume.source, &volume.host_path) {
-        _ if volume.image.is_some() => Err("a Docker container has no images as volumes".into()),
+        _ if volume.image.is_some() => Err("image volumes are not supported for Docker containers".into()),
         (Some(source), _) => of_source(source, driver, config),
         (None, Some(name)) if driver.is_some() && Path::new(name).is_relative() => {
             Ok(of_driver(name, driver, &[]))
@@ -84,13 +84,14 @@ fn on_machine(path: &Path, config: &ContainerConfig) -> Result<Value, String> {
     if path.is_absolute() { Ok(bind(path)) } else { in_sandbox(path, config) }
 }
 
-/// A path in the sandbox as the container sees it: persistent volumes are elsewhere on the machine.
+/// Returns a bind mount of a sandbox path. A path inside a persistent volume resolves to the volume's host
+/// directory.
 fn in_sandbox(path: &Path, config: &ContainerConfig) -> Result<Value, String> {
     if !path.components().all(|part| matches!(part, Component::Normal(_) | Component::CurDir)) {
         return Err(format!("'{}' is not within the sandbox", path.display()));
     }
     let path = config.directory.join(path);
-    // From the end, since one may lie in another.
+    // Search in reverse, because volumes can be nested.
     for volume in config.volumes.iter().rev() {
         let Ok(rest) = path.strip_prefix(config.directory.join(&volume.path)) else { continue };
         let mut mount = bind(&volume.directory.join(rest));

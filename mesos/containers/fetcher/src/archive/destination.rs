@@ -1,4 +1,4 @@
-//! The directory that an archive is unpacked into, and what keeps its entries inside.
+//! The destination directory of an extraction, and the checks that confine entries to it.
 
 use std::ffi::OsStr;
 use std::fs::{self, DirBuilder, File, OpenOptions, Permissions};
@@ -12,19 +12,19 @@ use super::{ArchiveError, ArchiveLimits};
 
 const COPY_BUFFER_SIZE: usize = 64 * 1024;
 
-/// Creates entries below a directory, and nowhere else.
+/// Creates archive entries, confined to one directory.
 pub(super) struct Destination {
     root: PathBuf,
     limits: ArchiveLimits,
     entries: u64,
     bytes: u64,
-    /// Modes of directories: set last, since a read-only directory takes no entries.
+    /// Directory modes. They are applied last, because entries cannot be created in a read-only directory.
     modes: Vec<(PathBuf, u32)>,
 }
 
 impl Destination {
-    /// The directory is used by the path that it is given by: a working directory goes on to be one, whatever takes its
-    /// place meanwhile.
+    /// Uses `directory` as given, without resolving it, so that a path relative to the working directory
+    /// still refers to the same directory if its absolute path is replaced.
     pub(super) fn new(directory: &Path, limits: ArchiveLimits) -> Self {
         Self { root: directory.to_owned(), limits, entries: 0, bytes: 0, modes: Vec::new() }
     }
@@ -68,31 +68,32 @@ impl Destination {
     pub(super) fn symlink(&mut self, name: &[u8], target: &[u8]) -> Result<(), ArchiveError> {
         self.count()?;
         if target.is_empty() || target.contains(&0) {
-            return Err(refused(name, "it is a link to nothing"));
+            return Err(refused(name, "the link target is empty or invalid"));
         }
         let path = self.vacate(name)?;
         symlink(OsStr::from_bytes(target), &path).map_err(write_error(&path))
     }
 
-    /// A second name for an entry that was unpacked before.
+    /// Creates a hard link to a previously extracted entry.
     pub(super) fn hard_link(&mut self, name: &[u8], target: &[u8]) -> Result<(), ArchiveError> {
         self.count()?;
-        let path = self.place(name)?.ok_or_else(|| refused(name, "it names no file"))?;
-        let target = self.place(target)?.ok_or_else(|| refused(name, "it is a link to nothing"))?;
+        let path = self.place(name)?.ok_or_else(|| refused(name, "the path has no file name"))?;
+        let target =
+            self.place(target)?.ok_or_else(|| refused(name, "the link target is empty or invalid"))?;
         if path == target {
             return Ok(());
         }
         if !target.symlink_metadata().is_ok_and(|found| !found.is_dir()) {
-            return Err(refused(name, "it is a hard link to what the archive does not hold"));
+            return Err(refused(name, "the hard link target is not a file in the archive"));
         }
         remove_file(&path)?;
         fs::hard_link(&target, &path).map_err(write_error(&path))
     }
 
-    /// Sets the modes of directories, the deepest first.
+    /// Applies the directory modes, deepest first.
     pub(super) fn finish(mut self) -> Result<(), ArchiveError> {
         while let Some((path, mode)) = self.modes.pop() {
-            // A later entry may have put something else in its place.
+            // A later entry may have replaced the directory.
             if path.symlink_metadata().is_ok_and(|found| found.is_dir()) {
                 fs::set_permissions(&path, Permissions::from_mode(mode)).map_err(write_error(&path))?;
             }
@@ -100,17 +101,18 @@ impl Destination {
         Ok(())
     }
 
-    /// Where a file goes, with what lay there removed.
+    /// Returns the path for a file entry, after removing any existing file there.
     pub(super) fn vacate(&self, name: &[u8]) -> Result<PathBuf, ArchiveError> {
-        let path = self.place(name)?.ok_or_else(|| refused(name, "it names no file"))?;
+        let path = self.place(name)?.ok_or_else(|| refused(name, "the path has no file name"))?;
         remove_file(&path)?;
         Ok(path)
     }
 
-    /// Where an entry goes, its parent directories made; `None` for the directory itself.
+    /// Returns the path for an entry, after creating its parent directories. Returns `None` for the root
+    /// itself.
     fn place(&self, name: &[u8]) -> Result<Option<PathBuf>, ArchiveError> {
         if name.contains(&0) {
-            return Err(refused(name, "its name holds a zero byte"));
+            return Err(refused(name, "the path contains a NUL byte"));
         }
         let mut path = self.root.clone();
         let mut components = Path::new(OsStr::from_bytes(name)).components().peekable();
@@ -119,9 +121,9 @@ impl Destination {
             match component {
                 Component::CurDir => continue,
                 Component::Normal(part) => path.push(part),
-                Component::ParentDir => return Err(refused(name, "its path climbs out with '..'")),
+                Component::ParentDir => return Err(refused(name, "the path contains '..'")),
                 Component::RootDir | Component::Prefix(_) => {
-                    return Err(refused(name, "its path is absolute"));
+                    return Err(refused(name, "the path is absolute"));
                 }
             }
             named = true;
@@ -132,15 +134,19 @@ impl Destination {
         Ok(named.then_some(path))
     }
 
-    /// Makes sure that `path` is a directory inside the root.
+    /// Ensures that `path` is a directory inside the root, creating it if necessary.
     fn enter(&self, name: &[u8], path: &Path) -> Result<(), ArchiveError> {
         match path.symlink_metadata() {
             Ok(found) if found.is_dir() => Ok(()),
             Ok(found) if found.is_symlink() => match (path.canonicalize(), self.root.canonicalize()) {
                 (Ok(real), Ok(root)) if real.starts_with(&root) && real.is_dir() => Ok(()),
-                _ => Err(refused(name, "its path leads through a symbolic link to elsewhere")),
+                _ => Err(refused(
+                    name,
+                    "the path passes through a symbolic link that does not point to a directory inside \
+                     the destination",
+                )),
             },
-            Ok(_) => Err(refused(name, "its path leads through a file")),
+            Ok(_) => Err(refused(name, "a parent in the path is not a directory")),
             Err(error) if error.kind() == io::ErrorKind::NotFound => {
                 DirBuilder::new().mode(0o755).create(path).map_err(write_error(path))
             }
@@ -179,7 +185,7 @@ pub(super) fn refused(name: &[u8], problem: &'static str) -> ArchiveError {
     ArchiveError::Refused { entry: String::from_utf8_lossy(name).into_owned(), problem }
 }
 
-/// Removes what is in the way of a new entry, without following a link.
+/// Removes any existing file at `path`, without following symbolic links.
 fn remove_file(path: &Path) -> Result<(), ArchiveError> {
     match fs::remove_file(path) {
         Err(error) if error.kind() != io::ErrorKind::NotFound => Err(write_error(path)(error)),

@@ -37,9 +37,9 @@ fn unpack_entry<R: Read>(mut entry: Entry<'_, R>, destination: &mut Destination)
         }
         EntryType::XGlobalHeader => Ok(()),
         EntryType::Char | EntryType::Block | EntryType::Fifo => {
-            Err(refused(&name, "it is a device node or a pipe"))
+            Err(refused(&name, "device nodes and FIFOs are not supported"))
         }
-        _ => Err(refused(&name, "its type is not known")),
+        _ => Err(refused(&name, "unknown entry type")),
     }
 }
 

@@ -8,7 +8,7 @@ use zip::write::SimpleFileOptions;
 
 use super::*;
 
-/// A directory to unpack into, inside of one that must stay as it is.
+/// A destination directory inside an outer directory that must not be modified.
 struct Place {
     outer: TempDir,
     directory: PathBuf,
@@ -35,7 +35,7 @@ impl Place {
         fs::read_to_string(self.directory.join(name)).unwrap()
     }
 
-    /// What lies beside the directory.
+    /// Returns the entries of the outer directory other than the destination.
     fn strays(&self) -> Vec<PathBuf> {
         let entries = fs::read_dir(self.outer.path()).unwrap();
         entries.map(|entry| entry.unwrap().path()).filter(|path| *path != self.directory).collect()
@@ -51,7 +51,7 @@ enum Entry {
     Device(Vec<u8>),
 }
 
-/// A tar archive with names exactly as given, however bad.
+/// Builds a tar archive with exactly these entry names, even invalid ones.
 fn tarball(entries: &[Entry]) -> Vec<u8> {
     let mut builder = tar::Builder::new(Vec::new());
     for entry in entries {
@@ -99,7 +99,7 @@ fn check_sample(place: &Place) {
 }
 
 #[test]
-fn kinds_go_by_the_ending() {
+fn format_is_detected_from_the_suffix() {
     for (name, expected) in [
         ("a.tar", Some(Kind::Tar(Compression::None))),
         ("a.tar.gz", Some(Kind::Tar(Compression::Gzip))),
@@ -116,7 +116,7 @@ fn kinds_go_by_the_ending() {
     }
 }
 
-/// With each compression, and its ending.
+/// Returns `plain` compressed in each format, with that format's suffix.
 fn packed(plain: &[u8]) -> [(&'static str, Vec<u8>); 4] {
     let mut gzip = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::fast());
     gzip.write_all(plain).unwrap();
@@ -131,7 +131,7 @@ fn packed(plain: &[u8]) -> [(&'static str, Vec<u8>); 4] {
 }
 
 #[test]
-fn tarballs_of_every_compression_are_unpacked() {
+fn tarballs_are_extracted_in_every_compression_format() {
     let check = |name: &str, content: &[u8]| {
         let place = Place::new();
         place.extract(name, content).unwrap();
@@ -145,7 +145,7 @@ fn tarballs_of_every_compression_are_unpacked() {
 }
 
 #[test]
-fn compression_alone_gives_one_file_unless_it_is_cut_off() {
+fn compressed_file_yields_one_file_and_fails_if_truncated() {
     for (ending, content) in packed(b"text") {
         let (place, name) = (Place::new(), format!("notes.txt.{ending}"));
         place.extract(&name, &content).unwrap();
@@ -155,7 +155,7 @@ fn compression_alone_gives_one_file_unless_it_is_cut_off() {
 }
 
 #[test]
-fn names_in_a_zip_are_utf_8_whether_it_says_so_or_not_and_else_those_of_dos() {
+fn zip_names_are_decoded_as_utf_8_with_a_dos_code_page_fallback() {
     let mut content = zip_of(&[("語", "said"), ("AAAA", "unsaid"), ("BBBB", "old")]);
     for (from, to) in [(b"AAAA", "öß".as_bytes()), (b"BBBB", b"caf\x82")] {
         while let Some(at) = content.windows(4).position(|bytes| bytes == from) {
@@ -177,7 +177,7 @@ fn zip_of(entries: &[(&str, &str)]) -> Vec<u8> {
 }
 
 #[test]
-fn zip_is_unpacked() {
+fn zip_is_extracted() {
     let place = Place::new();
     place.extract("a.zip", &zip_of(&[("run", "#!"), ("d/e/f", "deep")])).unwrap();
     assert_eq!((place.read("run").as_str(), place.read("d/e/f").as_str()), ("#!", "deep"));
@@ -186,7 +186,7 @@ fn zip_is_unpacked() {
 }
 
 #[test]
-fn unpacking_again_replaces_files() {
+fn extracting_again_replaces_files() {
     let place = Place::new();
     place.extract("a.tar", &sample()).unwrap();
     place.extract("a.tar", &sample()).unwrap();
@@ -194,29 +194,29 @@ fn unpacking_again_replaces_files() {
 }
 
 #[test]
-fn what_leads_outside_is_refused_by_name() {
+fn unsafe_entries_are_rejected_by_name() {
     for (entries, problem) in [
-        (vec![Entry::File(b"../x".into(), "x")], "climbs out"),
-        (vec![Entry::File(b"a/../../x".into(), "x")], "climbs out"),
+        (vec![Entry::File(b"../x".into(), "x")], "contains '..'"),
+        (vec![Entry::File(b"a/../../x".into(), "x")], "contains '..'"),
         (vec![Entry::File(b"/tmp/x".into(), "x")], "absolute"),
         (vec![Entry::Symlink(b"d".into(), b"..".into()), Entry::File(b"d/x".into(), "x")], "symbolic link"),
         (vec![Entry::Symlink(b"d".into(), b"/tmp".into()), Entry::Directory(b"d/x".into())], "symbolic link"),
-        (vec![Entry::HardLink(b"x".into(), b"../secret".into())], "climbs out"),
-        (vec![Entry::HardLink(b"x".into(), b"missing".into())], "does not hold"),
+        (vec![Entry::HardLink(b"x".into(), b"../secret".into())], "contains '..'"),
+        (vec![Entry::HardLink(b"x".into(), b"missing".into())], "not a file in the archive"),
         (vec![Entry::Device(b"null".into())], "device node"),
     ] {
         let place = Place::new();
         let error = place.extract("a.tar", &tarball(&entries)).unwrap_err().to_string();
-        assert!(error.starts_with("refused entry '") && error.contains(problem), "{entries:?}: {error}");
+        assert!(error.starts_with("rejected entry '") && error.contains(problem), "{entries:?}: {error}");
         assert!(place.strays().is_empty());
     }
     let place = Place::new();
     let error = place.extract("a.zip", &zip_of(&[("../x", "x")])).unwrap_err().to_string();
-    assert!(error.contains("climbs out"), "{error}");
+    assert!(error.contains("contains '..'"), "{error}");
 }
 
 #[test]
-fn link_that_was_unpacked_is_replaced_not_followed() {
+fn extracted_symlink_is_replaced_not_followed() {
     let place = Place::new();
     let victim = place.outer.path().join("victim");
     fs::write(&victim, "precious").unwrap();
@@ -228,7 +228,7 @@ fn link_that_was_unpacked_is_replaced_not_followed() {
 }
 
 #[test]
-fn link_inside_may_be_walked_through() {
+fn symlink_within_the_destination_is_followed() {
     let place = Place::new();
     fs::create_dir(place.directory.join("lib64")).unwrap();
     symlink("lib64", place.directory.join("lib")).unwrap();
@@ -237,7 +237,7 @@ fn link_inside_may_be_walked_through() {
 }
 
 #[test]
-fn damaged_archives_are_errors() {
+fn corrupt_archives_are_errors() {
     for name in ["a.tar", "a.tgz", "a.tbz2", "a.txz", "a.gz", "a.zip"] {
         let place = Place::new();
         let error = place.extract(name, &[b'x'; 2000]).unwrap_err();
@@ -246,7 +246,7 @@ fn damaged_archives_are_errors() {
 }
 
 #[test]
-fn archive_beyond_the_limits_is_an_error() {
+fn archive_over_the_limits_is_an_error() {
     let place = Place::new();
     let archive = place.outer.path().join("a.tar");
     File::create(&archive).unwrap().write_all(&sample()).unwrap();
@@ -255,7 +255,7 @@ fn archive_beyond_the_limits_is_an_error() {
         let error = extract(Kind::Tar(Compression::None), &archive, &place.directory, limits)
             .unwrap_err()
             .to_string();
-        assert_eq!(error, format!("the archive holds more than {text}"));
+        assert_eq!(error, format!("the archive exceeds the limit of {text}"));
     };
     check(3, 1000, "3 entries");
     check(100, 12, "12 bytes");
@@ -278,14 +278,14 @@ fn entry() -> impl Strategy<Value = Entry> {
 proptest! {
     #![proptest_config(ProptestConfig { cases: 300, ..ProptestConfig::default() })]
 
-    /// Whatever the archive, nothing appears or changes beside the directory.
+    /// No archive creates or modifies anything outside the destination.
     #[test]
-    fn no_archive_reaches_outside(entries in prop::collection::vec(entry(), 1..8)) {
+    fn no_archive_escapes_the_destination(entries in prop::collection::vec(entry(), 1..8)) {
         let place = Place::new();
         let neighbour = place.outer.path().join("a");
         fs::create_dir(&neighbour).unwrap();
         fs::write(neighbour.join("b"), "precious").unwrap();
-        // Refused or not, the check is the same.
+        // The assertions hold whether or not the archive is rejected.
         let _ = place.extract("x.tar", &tarball(&entries));
         prop_assert_eq!(place.strays(), vec![neighbour.clone()]);
         let inside: Vec<_> = fs::read_dir(&neighbour).unwrap().map(|e| e.unwrap().file_name()).collect();

@@ -9,7 +9,7 @@ use zip::read::ZipFile;
 use super::ArchiveError;
 use super::destination::{Destination, refused};
 
-/// As on the systems that set such a limit themselves.
+/// Maximum length of a symbolic link target, matching the limit of operating systems that have one.
 const LINK_SIZE_MAX: u64 = 4096;
 
 pub(super) fn unpack(file: File, destination: &mut Destination) -> Result<(), ArchiveError> {
@@ -24,7 +24,8 @@ fn unpack_entry<R: Read>(
     mut entry: ZipFile<'_, R>,
     destination: &mut Destination,
 ) -> Result<(), ArchiveError> {
-    // Many programs write UTF-8 without saying so, and by the format that would be the code page of DOS.
+    // Many programs write UTF-8 names without setting the UTF-8 flag, in which case the format specifies the
+    // DOS code page.
     let name = match str::from_utf8(entry.name_raw()) {
         Ok(name) => name.as_bytes().to_vec(),
         Err(_) => entry.name().map_err(damaged)?.into_owned().into_bytes(),
@@ -37,7 +38,7 @@ fn unpack_entry<R: Read>(
             .read_to_end(&mut target)
             .map_err(|error| ArchiveError::Damaged(error.to_string()))?;
         if target.len() as u64 > LINK_SIZE_MAX {
-            return Err(refused(&name, "it is a link with an overlong target"));
+            return Err(refused(&name, "the link target is too long"));
         }
         destination.symlink(&name, &target)
     } else if entry.is_dir() {

@@ -1,4 +1,4 @@
-//! The files of the cache, and the locks on them.
+//! The cache directory and its file locks.
 
 use std::fs::{self, DirBuilder, File, TryLockError};
 use std::io;
@@ -14,20 +14,21 @@ use super::eviction::Entry;
 
 const PARTIAL: &str = "partial";
 
-/// A directory that is ours alone. It is looked up once, since it may lie where others can rename it, such as in `/tmp`.
+/// A directory private to this user. It is opened once, because it may be somewhere that others can rename
+/// it, such as `/tmp`.
 pub(super) struct Directory(File);
 
 impl Directory {
     pub(super) fn open(parent: &Path) -> io::Result<Self> {
         let path = parent.join("cached");
-        // Those above it may have other uses, and get the usual mode.
+        // Parent directories may have other uses, so they get the default mode.
         fs::create_dir_all(parent)?;
         DirBuilder::new().recursive(true).mode(0o700).create(&path)?;
         let flags = OFlag::O_DIRECTORY | OFlag::O_NOFOLLOW;
         let file = File::options().read(true).custom_flags(flags.bits()).open(&path)?;
         let metadata = file.metadata()?;
         if metadata.uid() != geteuid().as_raw() || metadata.mode() & 0o077 != 0 {
-            return Err(io::Error::other(format!("{} is open to another user", path.display())));
+            return Err(io::Error::other(format!("{} is accessible to another user", path.display())));
         }
         Ok(Self(file))
     }
@@ -44,7 +45,8 @@ impl Directory {
         self.complete(key).with_extension(PARTIAL)
     }
 
-    /// To be held while names or sizes change, or a file is taken into use; never while content is copied.
+    /// Locks the directory. Hold the lock while changing names or sizes or acquiring a file, but never while
+    /// copying content.
     pub(super) fn lock(&self) -> io::Result<Locked> {
         let file = self.0.try_clone()?;
         file.lock()?;
@@ -55,7 +57,7 @@ impl Directory {
         let mut entries = Vec::new();
         for entry in fs::read_dir(self.path())? {
             let entry = entry?;
-            // Who only counts has no lock, and may find it gone.
+            // Callers that only compute the size hold no lock, so the file may have been removed.
             let Ok(metadata) = entry.metadata() else { continue };
             let path = entry.path();
             let is_partial = path.extension().is_some_and(|suffix| suffix == PARTIAL);
@@ -66,22 +68,22 @@ impl Directory {
     }
 }
 
-/// Whether nobody reads or writes a file.
+/// Returns whether no process is reading or writing the file.
 pub(super) fn is_idle(path: &Path) -> bool {
     matches!(File::open(path).and_then(|file| Locked::unless_taken(&file)), Ok(Some(_)))
 }
 
-/// A file with a lock, which ends with this, whoever else has the descriptor.
+/// A locked file. Dropping it releases the lock, even if the descriptor has been duplicated.
 pub(super) struct Locked(File);
 
 impl Locked {
-    /// Waits until nobody writes the file.
+    /// Acquires a shared lock, waiting for any writer to finish.
     pub(super) fn shared(file: File) -> io::Result<Self> {
         file.lock_shared()?;
         Ok(Self(file))
     }
 
-    /// The only lock, if there is no other.
+    /// Acquires an exclusive lock, or returns `None` if the file is already locked.
     pub(super) fn unless_taken(file: &File) -> io::Result<Option<Self>> {
         let file = file.try_clone()?;
         match file.try_lock() {

@@ -1,20 +1,20 @@
-//! Which files make way for a new one.
+//! Least-recently-used cache eviction.
 
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
-/// Empty files take room, too, and all are looked at for each new one.
+/// Maximum number of entries. Even empty files use space, and every insertion scans all entries.
 const ENTRIES_MAX: usize = 10_000;
 
 pub(super) struct Entry {
     pub(super) path: PathBuf,
     pub(super) size: u64,
-    /// When it was last used; never, if it is not complete.
+    /// Time of last use, or `None` if the file is incomplete.
     pub(super) used: Option<SystemTime>,
 }
 
-/// The idle files that were not used for the longest time, as many as must go for the rest to fit into `room`. `None` if
-/// all of them would not be enough.
+/// Returns the least recently used idle files that must be evicted for the rest to fit in `capacity`, or
+/// `None` if evicting all idle files would not be enough.
 pub(super) fn victims(
     mut entries: Vec<Entry>,
     room: u64,
@@ -38,7 +38,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn empty_files_are_bounded_by_their_number() {
+    fn empty_files_are_evicted_by_the_entry_limit() {
         let entries = (0..ENTRIES_MAX + 2).map(|_| Entry { path: PathBuf::new(), size: 0, used: None });
         assert_eq!(victims(entries.collect(), 1, |_| true).unwrap().len(), 2);
     }

@@ -1,8 +1,10 @@
-//! How a process with a user's rights uses the cache, which it cannot open.
+//! The protocol by which a process running as the task's user accesses the cache, which it cannot open
+//! directly.
 //!
-//! It asks with the digest of a URI. The cache sends the file, or says whether it wants it. If so, the process fetches it and
-//! tells its size and mode, and the cache says whether it still wants it. So no size has to be known in advance, no server
-//! can lie about one, and what has the agent's rights never opens a path of a user, or speaks to a server.
+//! The client sends the digest of a URI. The cache either sends the file or responds with whether it wants
+//! it. If it does, the client fetches the file and sends its size and mode, and the cache responds with
+//! whether it still wants it. As a result, the size need not be known in advance, a server cannot misreport
+//! it, and the process with the agent's privileges never opens a user's path or contacts a server.
 
 use std::fs::{File, Permissions};
 use std::io::{self, Read, Write};
@@ -16,7 +18,7 @@ use sha2::{Digest, Sha256};
 use super::{Cache, Claim, Found, copy_exactly};
 use crate::checksum::hexadecimal;
 
-/// What the cache says about a file.
+/// The cache's response about a file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Answer {
     Present,
@@ -36,7 +38,7 @@ impl Answer {
     }
 }
 
-/// What comes before the content of a file.
+/// The header that precedes a file's content.
 struct Head {
     size: u64,
     mode: u32,
@@ -45,7 +47,7 @@ struct Head {
 impl Head {
     fn of(file: &File) -> io::Result<Self> {
         let metadata = file.metadata()?;
-        // Hadoop's client copies directories, too, for which no cache has room.
+        // The Hadoop client can also copy directories. The maximum size keeps them out of the cache.
         let size = if metadata.is_file() { metadata.len() } else { u64::MAX };
         Ok(Self { size, mode: metadata.permissions().mode() })
     }
@@ -67,12 +69,12 @@ fn receive<const N: usize>(mut stream: &UnixStream) -> io::Result<[u8; N]> {
 }
 
 impl Cache {
-    /// Answers the [`CacheLink`] at the other end of `stream` until that is dropped. Whatever it says, it reads and adds
-    /// only files of `user`. No thread is started.
+    /// Serves the [`CacheLink`] at the other end of `stream` until it is dropped. Regardless of what the
+    /// client sends, it can only read and add files of `user`. Starts no threads.
     ///
     /// # Errors
     ///
-    /// When the cache cannot be read or written. The other end goes on without it.
+    /// Fails if the cache cannot be read or written. The client then continues without the cache.
     pub fn serve(&self, stream: UnixStream, user: &str) -> io::Result<()> {
         while let Ok(uri) = receive::<32>(&stream) {
             let key = hexadecimal(&Sha256::new().chain_update(uri).chain_update(user).finalize());
@@ -95,7 +97,7 @@ fn hand_out(file: &File, stream: &UnixStream) -> io::Result<()> {
 
 fn take_in(claim: Claim, stream: &UnixStream) -> io::Result<()> {
     Answer::Wanted.send(stream)?;
-    // Who fails to fetch goes away.
+    // A client whose fetch fails disconnects.
     let Ok(head) = Head::receive(stream) else { return Ok(()) };
     if !claim.reserve(head.size)? {
         return Answer::Unwanted.send(stream);
@@ -104,17 +106,18 @@ fn take_in(claim: Claim, stream: &UnixStream) -> io::Result<()> {
     claim.fill(stream, head.mode)
 }
 
-/// The way to a cache, for one [`fetch`](crate::fetch()).
+/// A connection to the cache for one [`fetch`](crate::fetch()).
 #[derive(Debug)]
 pub struct CacheLink(UnixStream);
 
 impl CacheLink {
-    /// Over a stream whose other end is [served](Cache::serve).
+    /// Wraps a stream whose other end is passed to [`Cache::serve`].
     pub fn new(stream: UnixStream) -> Self {
         Self(stream)
     }
 
-    /// A file that is present is written to `path`; one that is wanted must be offered next.
+    /// Looks up `uri` and writes the file to `path` if it is cached. If the cache wants the file, the next
+    /// call must be `offer`.
     pub(crate) fn ask(&self, uri: &str, path: &Path) -> io::Result<Answer> {
         (&self.0).write_all(&Sha256::digest(uri))?;
         let answer = Answer::receive(&self.0)?;
@@ -127,7 +130,7 @@ impl CacheLink {
         Ok(answer)
     }
 
-    /// False if there is no room for it.
+    /// Offers the file to the cache. Returns `false` if the cache has no space for it.
     pub(crate) fn offer(&self, path: &Path) -> io::Result<bool> {
         let file = File::open(path)?;
         let head = Head::of(&file)?;
@@ -142,7 +145,7 @@ impl CacheLink {
 
 impl Drop for CacheLink {
     fn drop(&mut self) {
-        // There may be another descriptor of it, such as the standard input.
+        // The socket may have another descriptor, such as stdin.
         let _ = self.0.shutdown(Shutdown::Both);
     }
 }

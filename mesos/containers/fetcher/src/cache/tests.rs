@@ -27,7 +27,8 @@ fn names(cache: &Cache) -> Vec<String> {
     names
 }
 
-/// Two who look for what is claimed, once the kernel says that both wait.
+/// Spawns two threads that look up the claimed key, and returns once `/proc/locks` shows that both are
+/// blocked.
 fn waiting(cache: &Cache, claim: &Claim) -> [JoinHandle<Found>; 2] {
     let threads = [(); 2].map(|()| {
         let (cache, key) = (cache.clone(), claim.key.clone());
@@ -36,14 +37,14 @@ fn waiting(cache: &Cache, claim: &Claim) -> [JoinHandle<Found>; 2] {
     let inode = format!(":{} ", claim.file.metadata().unwrap().ino());
     let waits = |line: &&str| line.contains("->") && line.contains(&inode);
     while fs::read_to_string("/proc/locks").unwrap().lines().filter(waits).count() < 2 {
-        assert!(!threads.iter().any(JoinHandle::is_finished), "one has not waited");
+        assert!(!threads.iter().any(JoinHandle::is_finished), "a lookup finished without waiting");
         thread::yield_now();
     }
     threads
 }
 
 #[test]
-fn least_recently_used_go_first_and_no_more_than_must() {
+fn least_recently_used_files_are_evicted_first_and_only_as_needed() {
     let (cache, _directory) = cache(12);
     for key in ["a", "b", "c", "d"] {
         fill(claim(&cache, key), 3);
@@ -55,7 +56,7 @@ fn least_recently_used_go_first_and_no_more_than_must() {
 }
 
 #[test]
-fn what_is_read_or_written_stays_and_nothing_goes_in_vain() {
+fn files_in_use_are_kept_and_failed_reservations_evict_nothing() {
     let (cache, _directory) = cache(9);
     fill(claim(&cache, "read"), 3);
     let _read = cache.find("read").unwrap();
@@ -71,20 +72,22 @@ fn what_is_read_or_written_stays_and_nothing_goes_in_vain() {
 }
 
 #[test]
-fn file_that_is_under_way_is_waited_for_and_holds_up_no_other() {
+fn lookup_waits_for_a_fetch_in_flight_without_blocking_other_keys() {
     let (cache, _directory) = cache(9);
     let first = claim(&cache, "a");
     let others = waiting(&cache, &first);
     fill(claim(&cache, "b"), 1);
     fill(first, 3);
     for other in others {
-        let Found::Present(file) = other.join().unwrap() else { panic!("it is fetched again") };
+        let Found::Present(file) = other.join().unwrap() else {
+            panic!("the file was not served from the cache")
+        };
         assert_eq!(io::read_to_string(&*file).unwrap(), "xxx");
     }
 }
 
 #[test]
-fn those_who_waited_in_vain_do_not_wait_for_each_other() {
+fn waiters_do_not_wait_for_each_other_after_a_failed_fetch() {
     let (cache, _directory) = cache(9);
     let first = claim(&cache, "a");
     let others = waiting(&cache, &first);
@@ -95,7 +98,7 @@ fn those_who_waited_in_vain_do_not_wait_for_each_other() {
 }
 
 #[test]
-fn what_a_killed_process_left_is_never_served_and_goes_first() {
+fn partial_file_of_a_killed_process_is_never_served_and_is_evicted_first() {
     let (cache, directory) = cache(9);
     fill(claim(&cache, "old"), 1);
     for name in ["cached/a.partial", "cached/b.partial"] {
@@ -106,7 +109,7 @@ fn what_a_killed_process_left_is_never_served_and_goes_first() {
 }
 
 #[test]
-fn clearing_leaves_what_is_under_way_and_what_is_not_of_the_cache() {
+fn clear_keeps_fetches_in_flight_and_unrelated_files() {
     let (cache, directory) = cache(9);
     fs::write(directory.path().join("other"), "").unwrap();
     fill(claim(&cache, "a"), 1);
@@ -118,7 +121,7 @@ fn clearing_leaves_what_is_under_way_and_what_is_not_of_the_cache() {
 }
 
 #[test]
-fn directory_that_another_user_may_have_prepared_is_refused() {
+fn directory_that_another_user_may_have_prepared_is_rejected() {
     let (cache, directory) = cache(9);
     let (cached, other) = (directory.path().join("cached"), directory.path().join("other"));
     cache.clear().unwrap();
@@ -128,5 +131,5 @@ fn directory_that_another_user_may_have_prepared_is_refused() {
     fs::remove_file(&cached).unwrap();
     fs::rename(&other, &cached).unwrap();
     fs::set_permissions(&cached, Permissions::from_mode(0o777)).unwrap();
-    assert!(cache.clear().unwrap_err().to_string().ends_with("is open to another user"));
+    assert!(cache.clear().unwrap_err().to_string().ends_with("is accessible to another user"));
 }

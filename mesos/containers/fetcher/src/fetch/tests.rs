@@ -15,12 +15,12 @@ const SHA256_OF_ABC: &str = "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb41
 const SHA512_OF_ABC: &str = "ddaf35a193617abacc417349ae20413112e6fa4e89a97ea20a9eeee64b55d39a\
                              2192992a274fc1a836ba3c23a3feebbd454d4423643ce80e2a9ac94fa54ca49f";
 
-/// A web server with a script: what it answers to each path.
+/// Starts a mock HTTP server that calls the handler with the path of each request.
 fn serve(answer: impl Fn(&str, &mut TcpStream) + Send + Sync + 'static) -> SocketAddr {
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
     let address = listener.local_addr().unwrap();
     let answer = std::sync::Arc::new(answer);
-    // Ends with the test's process; each test has its own server.
+    // Each test has its own server, which runs until the test process exits.
     thread::spawn(move || {
         for mut stream in listener.incoming().flatten() {
             let answer = answer.clone();
@@ -42,7 +42,7 @@ fn serve(answer: impl Fn(&str, &mut TcpStream) + Send + Sync + 'static) -> Socke
 fn answer_with(stream: &mut TcpStream, status: &str, headers: &str, body: &[u8]) {
     let head =
         format!("HTTP/1.1 {status}\r\nContent-Length: {}\r\nConnection: close\r\n{headers}\r\n", body.len());
-    // The client may be gone already, which is what some tests are about.
+    // In some tests the client has already disconnected.
     let _ = stream.write_all(head.as_bytes()).and_then(|()| stream.write_all(body));
 }
 
@@ -86,7 +86,7 @@ fn tarball(name: &str, content: &str) -> Vec<u8> {
 }
 
 #[tokio::test]
-async fn local_file_is_copied_and_made_executable_when_asked() {
+async fn local_file_is_copied_and_made_executable_on_request() {
     let source = TempDir::new().unwrap();
     let file = source.path().join("run");
     fs::write(&file, "#!/bin/sh").unwrap();
@@ -111,7 +111,7 @@ async fn relative_path_is_looked_up_in_frameworks_home() {
 }
 
 #[tokio::test]
-async fn archive_is_extracted_beside_itself_unless_told_not_to() {
+async fn archive_is_extracted_and_kept_unless_extraction_is_disabled() {
     let source = TempDir::new().unwrap();
     let archive = source.path().join("a.tar");
     fs::write(&archive, tarball("inside", "text")).unwrap();
@@ -124,12 +124,12 @@ async fn archive_is_extracted_beside_itself_unless_told_not_to() {
 }
 
 #[tokio::test]
-async fn missing_file_is_named_with_the_cause() {
+async fn missing_file_error_has_the_path_and_cause() {
     let error = Sandbox::new().fetch(vec![uri("/no/such/file")]).await.unwrap_err();
     assert!(error.starts_with("failed to fetch '/no/such/file': cannot copy /no/such/file to "), "{error}");
     assert!(error.ends_with("No such file or directory (os error 2)"), "{error}");
     let error = Sandbox::new().fetch(vec![uri("/dev/zero")]).await.unwrap_err();
-    assert!(error.ends_with("it is not a regular file"), "{error}");
+    assert!(error.ends_with("not a regular file"), "{error}");
 }
 
 #[tokio::test]
@@ -147,7 +147,7 @@ async fn output_does_not_follow_a_link_out_of_the_sandbox() {
 }
 
 #[tokio::test]
-async fn download_follows_redirects_and_unpacks() {
+async fn download_follows_redirects_and_extracts() {
     let archive = tarball("inside", "from afar");
     let address = serve(move |path, stream| match path {
         "/a.tar?x=1" => answer_with(stream, "302 Found", "Location: b/c\r\n", b""),
@@ -162,7 +162,7 @@ async fn download_follows_redirects_and_unpacks() {
 }
 
 #[tokio::test]
-async fn other_answers_than_200_fail_with_the_code() {
+async fn bad_status_or_redirect_is_reported() {
     let address = serve(|path, stream| match path {
         "/loop" => answer_with(stream, "302 Found", "Location: /loop\r\n", b""),
         "/ftp" => answer_with(stream, "302 Found", "Location: ftp://h/x\r\n", b""),
@@ -170,10 +170,10 @@ async fn other_answers_than_200_fail_with_the_code() {
         _ => answer_with(stream, "404 Not Found", "", b"no"),
     });
     for (path, text) in [
-        ("missing", "the server answered 404, not 200"),
-        ("204", "the server answered 204, not 200"),
-        ("loop", "the server redirects more than 10 times"),
-        ("ftp", "the server redirects to 'ftp://h/x', which is not http"),
+        ("missing", "the server responded with status 404, expected 200"),
+        ("204", "the server responded with status 204, expected 200"),
+        ("loop", "the server redirected more than 10 times"),
+        ("ftp", "the server redirected to 'ftp://h/x', which is not an HTTP URL"),
     ] {
         let uri = uri(format!("http://{address}/{path}"));
         let expected = format!("failed to fetch '{}': {text}", uri.value);
@@ -182,7 +182,7 @@ async fn other_answers_than_200_fail_with_the_code() {
 }
 
 #[tokio::test]
-async fn broken_transfer_is_an_error() {
+async fn truncated_transfer_is_an_error() {
     let address = serve(|_, stream| {
         let _ = stream.write_all(b"HTTP/1.1 200 OK\r\nContent-Length: 10\r\n\r\nhalf");
     });
@@ -192,7 +192,7 @@ async fn broken_transfer_is_an_error() {
 
 #[tokio::test]
 async fn unreachable_server_is_an_error_with_the_cause() {
-    // Bound and not listening: nobody else gets the port, and nobody answers.
+    // A bound socket that is not listening reserves the port and refuses connections.
     let closed = tokio::net::TcpSocket::new_v4().unwrap();
     closed.bind("127.0.0.1:0".parse().unwrap()).unwrap();
     let address = closed.local_addr().unwrap();
@@ -201,7 +201,7 @@ async fn unreachable_server_is_an_error_with_the_cause() {
 }
 
 #[tokio::test]
-async fn silent_server_is_given_up() {
+async fn stalled_download_times_out() {
     let address = serve(|path, stream| {
         if path == "/half" {
             let _ = stream.write_all(b"HTTP/1.1 200 OK\r\nContent-Length: 10\r\n\r\nhalf");
@@ -218,7 +218,7 @@ async fn silent_server_is_given_up() {
 }
 
 #[tokio::test]
-async fn nothing_is_fetched_when_one_uri_is_bad() {
+async fn nothing_is_fetched_when_one_uri_is_invalid() {
     let sandbox = Sandbox::new();
     let error = sandbox.fetch(vec![uri("/etc/hosts"), uri("ftp://h/x")]).await.unwrap_err();
     assert!(error.contains("'ftp'"), "{error}");
@@ -241,7 +241,7 @@ async fn names_need_not_be_ascii() {
 }
 
 #[tokio::test]
-async fn output_file_says_whether_it_is_an_archive() {
+async fn output_file_determines_the_archive_format() {
     let address = serve(|_, stream| answer_with(stream, "200 OK", "", &tarball("inside", "text")));
     let sandbox = Sandbox::new();
     let named = Uri { output_file: Some("in/a.tar".into()), ..uri(format!("http://{address}/get?id=1")) };
@@ -250,13 +250,13 @@ async fn output_file_says_whether_it_is_an_archive() {
 }
 
 #[tokio::test]
-async fn file_stays_only_if_it_has_its_checksum() {
+async fn file_is_kept_only_if_its_checksum_matches() {
     let address = serve(|path, stream| answer_with(stream, "200 OK", "", &path.as_bytes()[1..]));
     for checksum in [format!("sha256={SHA256_OF_ABC}"), format!("sha512={SHA512_OF_ABC}").to_uppercase()] {
         let sandbox = Sandbox::new();
         let uris = ["abc", "abd"].map(|name| uri(format!("http://{address}/{name}#{checksum}")));
         let error = sandbox.fetch(uris.into()).await.unwrap_err();
-        assert!(error.contains("/abd#") && error.contains("has another checksum"), "{error}");
+        assert!(error.contains("/abd#") && error.contains("checksum mismatch: expected"), "{error}");
         assert_eq!(sandbox.read("abc"), "abc");
         assert!(!sandbox.0.path().join("abd").exists());
     }

@@ -1,4 +1,4 @@
-//! Giving a cgroup of version 2 the program that decides on devices.
+//! Attaches the eBPF program that controls device access to a v2 cgroup.
 
 use std::fs::File;
 use std::io;
@@ -14,9 +14,9 @@ const PROG_QUERY: libc::c_int = 16;
 
 const PROG_TYPE_CGROUP_DEVICE: u32 = 15;
 const CGROUP_DEVICE: u32 = 6;
-/// Cgroups below may have programs, too, and all must agree.
+/// Lets descendant cgroups have programs too. All of the programs must allow an access.
 const ALLOW_MULTI: u32 = 2;
-/// The kernel lets no cgroup have more.
+/// The kernel's limit on programs per cgroup.
 const PROGRAMS_MAX: u32 = 64;
 
 /// The kernel's `struct bpf_insn`.
@@ -36,7 +36,7 @@ impl Instruction {
     }
 }
 
-/// The beginning of `union bpf_attr` for `PROG_LOAD`.
+/// The prefix of `union bpf_attr` for `PROG_LOAD`.
 #[repr(C)]
 struct Load {
     kind: u32,
@@ -45,7 +45,7 @@ struct Load {
     license: u64,
 }
 
-/// The same for `PROG_QUERY`.
+/// The prefix of `union bpf_attr` for `PROG_QUERY`.
 #[repr(C)]
 #[derive(Default)]
 struct Query {
@@ -54,11 +54,12 @@ struct Query {
     flags: [u32; 2],
     ids: u64,
     count: u32,
-    /// Some kernels write later fields, whatever size they are told.
+    /// Padding, because some kernels write later fields regardless of the size passed.
     rest: [u32; 25],
 }
 
-/// Makes this the only program of a cgroup. In between, what both the old and the new one allow is allowed.
+/// Makes `program` the cgroup's only program. During the switch, an access is allowed if both the old and the
+/// new program allow it.
 pub(super) fn replace(cgroup: &File, program: &[Instruction]) -> io::Result<()> {
     let old = attached(cgroup)?;
     change(PROG_ATTACH, cgroup, &load(program)?, ALLOW_MULTI)?;
@@ -73,9 +74,10 @@ fn load(program: &[Instruction]) -> io::Result<OwnedFd> {
         license: c"Apache-2.0".as_ptr() as u64,
     };
     loop {
-        // SAFETY: both addresses are valid for the call, which makes a descriptor that nobody else has.
+        // SAFETY: both pointers are valid for the call, which returns a new descriptor that nothing else
+        // owns.
         match unsafe { bpf(PROG_LOAD, &mut load).map(|loaded| OwnedFd::from_raw_fd(loaded)) } {
-            // A signal has interrupted the verifier.
+            // A signal interrupted the verifier, so retry.
             Err(Errno::EAGAIN) => {}
             loaded => return Ok(loaded?),
         }
@@ -91,10 +93,10 @@ fn attached(cgroup: &File) -> io::Result<Vec<OwnedFd>> {
         count: PROGRAMS_MAX,
         ..Query::default()
     };
-    // SAFETY: there is room for as many ids as the query says.
+    // SAFETY: `ids` has capacity for the `count` entries that the query specifies.
     unsafe { bpf(PROG_QUERY, &mut query) }?;
     let open = |mut id: u32| {
-        // SAFETY: the call takes an id, and makes a descriptor that nobody else has.
+        // SAFETY: the call takes only an ID, and returns a new descriptor that nothing else owns.
         Ok(unsafe { OwnedFd::from_raw_fd(bpf(PROG_GET_FD_BY_ID, &mut id)?) })
     };
     ids.into_iter().take(query.count as usize).map(open).collect()
@@ -102,16 +104,16 @@ fn attached(cgroup: &File) -> io::Result<Vec<OwnedFd>> {
 
 fn change(command: libc::c_int, cgroup: &File, program: &OwnedFd, flags: u32) -> io::Result<()> {
     let mut attributes = [cgroup.as_raw_fd() as u32, program.as_raw_fd() as u32, CGROUP_DEVICE, flags];
-    // SAFETY: attaching and detaching take these four numbers, and no address.
+    // SAFETY: the attach and detach commands take these four integers and no pointers.
     unsafe { bpf(command, &mut attributes) }?;
     Ok(())
 }
 
 /// # Safety
 ///
-/// `attributes` must be those of the command, and all addresses in them valid.
+/// `attributes` must be the structure that `command` expects, and all pointers in it must be valid.
 unsafe fn bpf<T>(command: libc::c_int, attributes: &mut T) -> nix::Result<RawFd> {
-    // SAFETY: the caller has seen to it.
+    // SAFETY: guaranteed by the caller.
     let result =
         unsafe { libc::syscall(libc::SYS_bpf, command, std::ptr::from_mut(attributes), size_of::<T>()) };
     Errno::result(result).map(|result| result as RawFd)

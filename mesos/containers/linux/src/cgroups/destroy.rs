@@ -1,4 +1,4 @@
-//! Ending all processes of a cgroup, and the cgroup.
+//! Killing the processes in a cgroup and removing it.
 
 use std::path::PathBuf;
 use std::thread::sleep;
@@ -11,21 +11,21 @@ use stout::Backoff;
 use super::{Cgroup, Version};
 use crate::KernelError;
 
-/// How long a cgroup may take to freeze before its processes are killed as they are.
+/// How long to wait for a cgroup to freeze before killing its processes anyway.
 const FREEZE_WAIT_MAX: Duration = Duration::from_millis(100);
 
-/// How often is looked whether something has happened.
+/// Polling interval.
 const INTERVAL: Duration = Duration::from_millis(2);
 
-/// A cgroup that cannot be removed.
+/// The error for a cgroup that could not be removed.
 #[derive(Debug, thiserror::Error)]
 #[error("cgroup {} cannot be removed{}: {cause}", path.display(), described(processes))]
 pub struct Stuck {
-    /// Its directory.
+    /// The cgroup's directory.
     pub path: PathBuf,
-    /// The processes that are still in it.
+    /// The processes that remain in the cgroup.
     pub processes: Vec<u32>,
-    /// What the kernel says.
+    /// The underlying error.
     pub cause: KernelError,
 }
 
@@ -43,14 +43,14 @@ fn described(processes: &[u32]) -> String {
 }
 
 impl Cgroup {
-    /// Kills all processes in it and below it. None of them can escape by forking where the cgroup can be frozen:
-    /// in the hierarchy of the freezer, and in version 2.
+    /// Kills all processes in this cgroup and its descendants. If the cgroup can be frozen (in the freezer
+    /// hierarchy or in v2), no process can escape by forking.
     ///
-    /// They may take a moment to be gone.
+    /// The processes may not have exited yet when this returns.
     ///
     /// # Errors
     ///
-    /// It is not there.
+    /// Fails if the cgroup does not exist.
     pub fn kill(&self) -> Result<(), KernelError> {
         if self.version() == Version::V2 && self.has("cgroup.kill") {
             return self.write("cgroup.kill", 1);
@@ -67,17 +67,17 @@ impl Cgroup {
         }
         let killed = self.signal(Signal::SIGKILL);
         if frozen.is_ok() {
-            // A process that is frozen dies when it thaws.
+            // A frozen process dies only once it is thawed.
             self.thaw()?;
         }
         killed
     }
 
-    /// Whether no process is in it or below it.
+    /// Returns whether this cgroup and its descendants contain no processes.
     ///
     /// # Errors
     ///
-    /// It is not there.
+    /// Fails if the cgroup does not exist.
     pub fn is_empty(&self) -> Result<bool, KernelError> {
         if !self.processes()?.is_empty() {
             return Ok(false);
@@ -85,25 +85,26 @@ impl Cgroup {
         self.children()?.iter().try_fold(true, |empty, child| Ok(empty && child.is_empty()?))
     }
 
-    /// Sends a signal to all processes in it and below it.
+    /// Sends a signal to all processes in this cgroup and its descendants.
     ///
     /// # Errors
     ///
-    /// It is not there.
+    /// Fails if the cgroup does not exist.
     pub fn signal(&self, signal: Signal) -> Result<(), KernelError> {
-        // A process that this one cannot see, in another pid namespace, has the id 0. To `kill` that is its own group.
+        // A process that is not visible in this pid namespace is listed as 0, which `kill` treats as the
+        // caller's process group.
         for pid in self.processes()?.into_iter().filter(|pid| *pid != 0) {
-            // One that cannot be signalled has ended.
+            // An error means that the process has already exited.
             let _ = kill(Pid::from_raw(pid as i32), signal);
         }
         self.children()?.iter().try_for_each(|child| child.signal(signal))
     }
 
-    /// Stops all processes in it and below it, or lets them go on.
+    /// Freezes or thaws all processes in this cgroup and its descendants.
     ///
     /// # Errors
     ///
-    /// Its hierarchy has no freezer.
+    /// Fails if the hierarchy has no freezer.
     pub fn freeze(&self, frozen: bool) -> Result<(), KernelError> {
         match self.version() {
             Version::V1 => self.write("freezer.state", if frozen { "FROZEN" } else { "THAWED" }),
@@ -111,7 +112,7 @@ impl Cgroup {
         }
     }
 
-    /// Lets all go on, also those in cgroups below that were stopped by themselves.
+    /// Thaws this cgroup and its descendants, including those that were frozen separately.
     fn thaw(&self) -> Result<(), KernelError> {
         self.freeze(false)?;
         self.children()?.iter().try_for_each(Self::thaw)
@@ -126,13 +127,13 @@ impl Cgroup {
         }
     }
 
-    /// Ends all that is in it and below it, and removes it. Ready when it is gone, or after `wait_max`.
+    /// Kills all processes in this cgroup and its descendants, then removes it. Blocks for up to `wait_max`.
     ///
     /// # Errors
     ///
-    /// The cgroup that is left, and who is in it.
+    /// Returns the cgroup that could not be removed and the processes that remain in it.
     pub fn destroy(&self, wait_max: Duration) -> Result<(), Stuck> {
-        // Mostly nothing is in it any more.
+        // Fast path: the cgroup is usually empty already.
         if std::fs::remove_dir(self.path()).is_ok() {
             return Ok(());
         }
@@ -151,7 +152,7 @@ impl Cgroup {
         }
     }
 
-    /// Removes it and those below it, if no process is left in them.
+    /// Removes this cgroup and its descendants, which must contain no processes.
     fn remove(&self) -> Result<(), KernelError> {
         for child in self.children()? {
             child.remove()?;
@@ -173,13 +174,13 @@ mod tests {
     use super::*;
     use crate::cgroups::Hierarchies;
 
-    /// Needs root and mounted cgroups; says so when they are not there. Both versions are tried where both are.
+    /// Skipped unless run as root with cgroups mounted. Tests both versions if both are available.
     #[test]
-    fn cgroup_goes_with_all_that_is_in_it_as_root() {
+    fn destroy_removes_a_cgroup_with_its_processes_and_children_as_root() {
         let hierarchies = Hierarchies::mounted().unwrap();
         let found: Vec<_> = hierarchies.find("freezer").into_iter().chain(hierarchies.unified()).collect();
         if !nix::unistd::geteuid().is_root() || found.is_empty() {
-            println!("skipped: it takes root and cgroups");
+            println!("skipped: requires root and cgroups");
             return;
         }
         for hierarchy in found {
@@ -191,19 +192,19 @@ mod tests {
                 cgroup.add(child.id()).unwrap();
                 child
             });
-            // As one is left whose end was cut short.
+            // Simulate an interrupted destroy, which leaves a cgroup frozen.
             below.freeze(true).unwrap();
             assert!(!cgroup.is_empty().unwrap());
             cgroup.destroy(Duration::from_secs(10)).unwrap();
             assert!(!cgroup.exists(), "{cgroup:?}");
             assert!(children.iter_mut().all(|child| child.wait().unwrap().signal() == Some(9)));
-            // Done already is as good.
+            // `destroy` is idempotent.
             cgroup.destroy(Duration::ZERO).unwrap();
         }
     }
 
     #[test]
-    fn what_is_left_is_named() {
+    fn error_lists_the_remaining_processes() {
         let cause =
             KernelError::new("remove cgroup", std::path::Path::new("/c/a"), std::io::Error::other("busy"));
         let stuck = Stuck { path: "/c/a".into(), processes: vec![std::process::id()], cause };

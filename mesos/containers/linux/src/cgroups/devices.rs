@@ -1,4 +1,4 @@
-//! Which devices the processes of a cgroup may use: a list in version 1, a program in version 2.
+//! Device access control: an allowlist in cgroups v1, and an eBPF program in v2.
 
 use std::fmt;
 use std::fs::File;
@@ -10,50 +10,50 @@ use super::bpf::{self, Instruction};
 use super::{Cgroup, Version};
 use crate::KernelError;
 
-/// The two kinds of devices, each with numbers of its own.
+/// The type of a device. Each type has its own device numbers.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum DeviceKind {
-    /// Disks.
+    /// A block device, such as a disk.
     Block = 1,
-    /// All others.
+    /// A character device.
     Character = 2,
 }
 
-/// What may be done with some devices. It is shown as version 1 writes it: `c 1:3 rwm`.
+/// The permitted access to a set of devices. It is displayed in the v1 format, such as `c 1:3 rwm`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct DeviceRule {
-    /// Their kind.
+    /// The device type.
     pub kind: DeviceKind,
-    /// The number of their driver; `None` for all.
+    /// The major number, or `None` to match any.
     pub major: Option<u32>,
-    /// Their number there; `None` for all.
+    /// The minor number, or `None` to match any.
     pub minor: Option<u32>,
-    /// Whether they may be opened to be read.
+    /// Whether the devices can be opened for reading.
     pub read: bool,
-    /// Whether they may be opened to be written.
+    /// Whether the devices can be opened for writing.
     pub write: bool,
-    /// Whether files for them may be made.
+    /// Whether device nodes can be created.
     pub mknod: bool,
 }
 
 impl DeviceRule {
-    /// Allows everything with these devices.
+    /// Returns a rule that allows full access to these devices.
     #[must_use]
     pub const fn new(kind: DeviceKind, major: Option<u32>, minor: Option<u32>) -> Self {
         Self { kind, major, minor, read: true, write: true, mknod: true }
     }
 
-    /// Allows everything with the device at a path.
+    /// Returns a rule that allows full access to the device at `path`.
     ///
     /// # Errors
     ///
-    /// There is nothing, or something else.
+    /// Fails if `path` does not exist or is not a device.
     pub fn of(path: &Path) -> io::Result<Self> {
         let metadata = path.metadata()?;
         let kind = match metadata.file_type() {
             kind if kind.is_block_device() => DeviceKind::Block,
             kind if kind.is_char_device() => DeviceKind::Character,
-            _ => return Err(io::Error::other("it is no device")),
+            _ => return Err(io::Error::other("not a device")),
         };
         Ok(Self::new(kind, Some(libc::major(metadata.rdev())), Some(libc::minor(metadata.rdev()))))
     }
@@ -70,16 +70,16 @@ impl fmt::Display for DeviceRule {
 }
 
 impl Cgroup {
-    /// Lets its processes, and those below it, use no devices but these. What was allowed and stays so is never refused
-    /// meanwhile.
+    /// Restricts the processes in this cgroup and its descendants to these devices. Access that both the old
+    /// and the new rules allow is never denied during the update.
     ///
     /// # Errors
     ///
-    /// It takes root; in version 2, a kernel with `CONFIG_CGROUP_BPF`.
+    /// Requires root and, for v2, a kernel with `CONFIG_CGROUP_BPF`.
     pub fn allow_only(&self, rules: &[DeviceRule]) -> Result<(), KernelError> {
         if self.version == Version::V2 {
             let replaced = File::open(&self.path).and_then(|cgroup| bpf::replace(&cgroup, &program(rules)));
-            return replaced.map_err(KernelError::at("attach a program for devices to", &self.path));
+            return replaced.map_err(KernelError::at("attach the device filter to", &self.path));
         }
         let wanted: Vec<String> = rules.iter().map(ToString::to_string).collect();
         for line in self.read("devices.list")?.lines().filter(|line| !wanted.iter().any(|rule| rule == line))
@@ -90,29 +90,30 @@ impl Cgroup {
     }
 }
 
-// Operations of eBPF.
+// eBPF opcodes.
 const LOAD_WORD: u8 = 0x61;
 const AND: u8 = 0x57;
 const SET: u8 = 0xb7;
 const SKIP_UNLESS_EQUAL: u8 = 0x55;
 const EXIT: u8 = 0x95;
 
-// Its registers.
+// eBPF registers.
 const VERDICT: u8 = 0;
 const REQUEST: u8 = 1;
 const SCRATCH: u8 = 2;
 
-/// Allows what one of the rules allows.
+/// Builds a program that allows an access if any rule allows it.
 fn program(rules: &[DeviceRule]) -> Vec<Instruction> {
     rules.iter().flat_map(allow_if).chain(verdict(false)).collect()
 }
 
-/// A request is three words: what is wanted in the upper half of the first and the kind in the lower, then both numbers.
+/// Compiles one rule. A request has three words: the first holds the access type in its upper half and the
+/// device type in its lower half, and the others are the major and minor numbers.
 fn allow_if(rule: &DeviceRule) -> Vec<Instruction> {
     let forbidden = u32::from(!rule.mknod) | u32::from(!rule.read) << 1 | u32::from(!rule.write) << 2;
     let words =
         [(0, forbidden << 16 | 0xffff, Some(rule.kind as u32)), (4, !0, rule.major), (8, !0, rule.minor)];
-    // From the end, so that each comparison knows how much there is to skip.
+    // Build the code backward, so that each comparison knows how far to jump.
     let mut code = Vec::from(verdict(true));
     for (offset, mask, expected) in words {
         let Some(expected) = expected else { continue };

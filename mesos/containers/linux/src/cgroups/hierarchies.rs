@@ -1,4 +1,4 @@
-//! Which controllers this machine has, and where.
+//! Discovery of the host's cgroup controllers and their mount points.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -10,10 +10,10 @@ use serde::{Deserialize, Serialize};
 use super::Cgroup;
 use crate::KernelError;
 
-/// The version of the kernel's interface.
+/// The version of the cgroup interface.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Version {
-    /// A hierarchy for each controller.
+    /// One hierarchy per controller.
     V1,
     /// One hierarchy for all controllers.
     V2,
@@ -22,26 +22,26 @@ pub enum Version {
 /// A tree of cgroups.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Hierarchy {
-    /// Its version.
+    /// The cgroup version.
     pub version: Version,
-    /// Where it is mounted.
+    /// The mount point.
     pub path: PathBuf,
 }
 
-/// The hierarchies that are mounted.
+/// The mounted cgroup hierarchies.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Hierarchies {
-    /// Those of version 1, by each of their mount options, which name the controllers.
+    /// The v1 mount points, keyed by each of their mount options, which include the controller names.
     v1: BTreeMap<String, PathBuf>,
     v2: Option<PathBuf>,
 }
 
 impl Hierarchies {
-    /// Those of this machine.
+    /// Returns the hierarchies mounted on this host.
     ///
     /// # Errors
     ///
-    /// `/proc` cannot be read.
+    /// Fails if `/proc` cannot be read.
     pub fn mounted() -> Result<Self, KernelError> {
         let path = Path::new("/proc/self/mounts");
         let text = fs::read_to_string(path).map_err(KernelError::at("read", path))?;
@@ -56,7 +56,7 @@ impl Hierarchies {
             else {
                 continue;
             };
-            // The kernel writes what would end a field as octal numbers.
+            // The kernel escapes field separators in octal.
             let path = PathBuf::from(path.replace("\\040", " "));
             match kind {
                 "cgroup" => {
@@ -71,7 +71,7 @@ impl Hierarchies {
         found
     }
 
-    /// Each of them, once.
+    /// Returns all hierarchies, without duplicates.
     #[must_use]
     pub fn all(&self) -> Vec<Hierarchy> {
         let paths: std::collections::BTreeSet<&PathBuf> = self.v1.values().collect();
@@ -79,7 +79,7 @@ impl Hierarchies {
         v1.chain(self.unified()).collect()
     }
 
-    /// The hierarchy in which a controller is: its own, or that of version 2 if it is offered there.
+    /// Returns a controller's v1 hierarchy, or else the v2 hierarchy if the controller is available there.
     #[must_use]
     pub fn find(&self, controller: &str) -> Option<Hierarchy> {
         if let Some(path) = self.v1.get(controller) {
@@ -90,17 +90,18 @@ impl Hierarchies {
         offered.split_ascii_whitespace().any(|offer| offer == controller).then_some(unified)
     }
 
-    /// The hierarchy of version 2.
+    /// Returns the v2 hierarchy, if it is mounted.
     #[must_use]
     pub fn unified(&self) -> Option<Hierarchy> {
         self.v2.clone().map(|path| Hierarchy { version: Version::V2, path })
     }
 
-    /// Finds a controller, and mounts it below `base` if the kernel has it and nobody uses it yet.
+    /// Returns a controller's hierarchy, mounting it under `base` if it is not mounted yet. Returns `None` if
+    /// the kernel does not have the controller.
     ///
     /// # Errors
     ///
-    /// The kernel refuses the mount. `None` if it does not have the controller at all.
+    /// Fails if the kernel rejects the mount.
     pub fn find_or_mount(&mut self, controller: &str, base: &Path) -> Result<Option<Hierarchy>, KernelError> {
         if let Some(found) = self.find(controller) {
             return Ok(Some(found));
@@ -117,7 +118,7 @@ impl Hierarchies {
     }
 }
 
-/// Whether the kernel has a controller, and it is not switched off.
+/// Returns whether the kernel has the controller and it is enabled.
 fn offered(controller: &str) -> bool {
     let table = fs::read_to_string("/proc/cgroups").unwrap_or_default();
     table.lines().any(|line| {
@@ -127,11 +128,12 @@ fn offered(controller: &str) -> bool {
 }
 
 impl Hierarchy {
-    /// Makes a cgroup whose children can use a controller. Version 2 wants that to be said all the way down.
+    /// Creates a cgroup whose children can use `controller`. In v2, this enables the controller in every
+    /// ancestor too.
     ///
     /// # Errors
     ///
-    /// The kernel refuses, such as when processes of others are in the way.
+    /// Fails if the kernel rejects the change, for example because an ancestor contains other processes.
     pub fn prepare(&self, root: &Path, controller: &str) -> Result<(), KernelError> {
         let cgroup = Cgroup::new(self, root);
         cgroup.create()?;
@@ -170,7 +172,7 @@ mod tests {
     }
 
     #[test]
-    fn controllers_of_version_2_are_switched_on_from_the_top() {
+    fn v2_controller_is_enabled_in_every_ancestor() {
         let directory = tempfile::tempdir().unwrap();
         let path = directory.path().to_owned();
         fs::write(path.join("cgroup.controllers"), "cpu memory\n").unwrap();

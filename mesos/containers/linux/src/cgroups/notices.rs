@@ -1,4 +1,4 @@
-//! Being told that something has happened in a cgroup.
+//! Event notifications from cgroups.
 
 use std::fs::{File, OpenOptions};
 use std::io;
@@ -11,22 +11,22 @@ use tokio::io::unix::AsyncFd;
 use super::{Cgroup, Version};
 use crate::KernelError;
 
-/// What a file of a cgroup has to tell.
+/// A source of notifications for a cgroup control file.
 #[derive(Debug)]
 pub enum Notices {
-    /// A counter of events.
+    /// An eventfd that counts events (v1).
     Counter(EventFd),
-    /// The file itself.
+    /// The control file itself (v2).
     File(File),
 }
 
 impl Cgroup {
-    /// Wants to be told about `file`: such as `memory.oom_control` and `memory.pressure_level`, where `argument` is
-    /// the level, in version 1, and `memory.events` in version 2.
+    /// Subscribes to notifications for `file`. Examples are `memory.oom_control` and `memory.pressure_level`
+    /// (with the level as `argument`) in v1, and `memory.events` in v2.
     ///
     /// # Errors
     ///
-    /// The file is not there, or has nothing to tell.
+    /// Fails if the file does not exist or does not support notifications.
     pub fn watch(&self, file: &str, argument: &str) -> Result<Notices, KernelError> {
         let path = self.path().join(file);
         let opened = OpenOptions::new().read(true).open(&path).map_err(KernelError::at("open", &path))?;
@@ -42,31 +42,31 @@ impl Cgroup {
 }
 
 impl Notices {
-    /// Makes it possible to wait for news.
+    /// Returns a listener that waits for notifications asynchronously.
     ///
     /// # Errors
     ///
-    /// The system has no room for it.
+    /// Fails if the system lacks the resources to register the descriptor.
     ///
     /// # Panics
     ///
-    /// Panics outside of a runtime of tokio.
+    /// Panics if called outside a tokio runtime.
     pub fn listen(self) -> io::Result<Listener> {
         let interest = match &self {
             Notices::Counter(_) => Interest::READABLE,
             Notices::File(_) => Interest::PRIORITY,
         };
-        // SAFETY: the descriptor belongs to the counter or the file, which keeps it open and never changes it, and lives
+        // SAFETY: the descriptor is owned by the eventfd or file, which keeps it open and unchanged and lives
         // as long as the listener.
         let listener = unsafe { AsyncFd::register_with_interest(self, interest) };
         Ok(Listener(listener?))
     }
 
-    /// How many events there were since this was last asked, for a counter; 0 for a file.
+    /// Returns the number of events since the last call. Always 0 for a file.
     #[must_use]
     pub fn take(&self) -> u64 {
         match self {
-            // Without an event there is nothing to read.
+            // The nonblocking read fails if there were no events.
             Notices::Counter(counter) => counter.read().unwrap_or(0),
             Notices::File(_) => 0,
         }
@@ -88,20 +88,20 @@ impl AsRawFd for Notices {
     }
 }
 
-/// Waits for what a file of a cgroup has to tell.
+/// An asynchronous listener for cgroup notifications.
 #[derive(Debug)]
 pub struct Listener(AsyncFd<Notices>);
 
 impl Listener {
-    /// Ready when there is news; also when the cgroup is removed.
+    /// Waits for the next notification or for the cgroup to be removed.
     ///
     /// # Errors
     ///
-    /// The runtime is shutting down.
+    /// Fails if the runtime is shutting down.
     ///
     /// # Cancel safety
     ///
-    /// No news is lost when this is dropped.
+    /// This method is cancel safe: dropping the future loses no notification.
     pub async fn news(&self) -> io::Result<()> {
         let interest = match self.0.get_ref() {
             Notices::Counter(_) => Interest::READABLE,
@@ -109,7 +109,7 @@ impl Listener {
         };
         let mut ready = self.0.ready(interest).await?;
         ready.clear_ready();
-        // What comes from here on makes it ready anew.
+        // Any later event makes the descriptor ready again.
         let _ = self.0.get_ref().take();
         Ok(())
     }

@@ -1,4 +1,4 @@
-//! The kernel's table of mounts.
+//! The kernel's mount table.
 
 use std::ffi::OsString;
 use std::io;
@@ -7,16 +7,16 @@ use std::path::{Path, PathBuf};
 
 use rustix::fs::{AtFlags, CWD, FileType, StatxAttributes, StatxFlags, statx};
 
-/// To look at so many files takes as long as to read a short table.
+/// Checking this many files takes about as long as reading a short mount table.
 const FEW: usize = 16;
 
-/// The mounts at a directory and below it.
+/// Returns the mount points at or under `directory`.
 ///
 /// # Errors
 ///
-/// `/proc` or the way to the directory cannot be read.
+/// Fails if `/proc` cannot be read or the path cannot be resolved.
 pub fn below(directory: &Path) -> io::Result<Vec<PathBuf>> {
-    // The table grows with the containers of the machine.
+    // Avoid reading the table if possible, since it grows with the number of containers on the host.
     if is_small_and_plain(directory, &mut { FEW }) {
         return Ok(Vec::new());
     }
@@ -30,12 +30,13 @@ pub fn below(directory: &Path) -> io::Result<Vec<PathBuf>> {
     Ok(points.map(unescaped).filter(|point| point.starts_with(&directory)).collect())
 }
 
-/// Whether there are at most `left` files at a path and below it, and each is known to be no mount and no link.
+/// Returns whether the tree at `path` has at most `left` files, each known to be neither a mount point nor a
+/// symlink.
 fn is_small_and_plain(path: &Path, left: &mut usize) -> bool {
     let Some(fewer) = left.checked_sub(1) else { return false };
     *left = fewer;
     let Ok(file) = statx(CWD, path, AtFlags::SYMLINK_NOFOLLOW, StatxFlags::TYPE) else { return false };
-    // Linux tells since 5.8.
+    // This attribute is available since Linux 5.8.
     if !(file.stx_attributes_mask - file.stx_attributes).contains(StatxAttributes::MOUNT_ROOT) {
         return false;
     }
@@ -47,7 +48,7 @@ fn is_small_and_plain(path: &Path, left: &mut usize) -> bool {
     }
 }
 
-/// Whether the mount that a directory lies in passes on what is mounted in it.
+/// Returns whether the mount that contains `directory` has shared propagation.
 pub(super) fn is_shared(directory: &Path) -> io::Result<bool> {
     let (directory, table) = (directory.canonicalize()?, std::fs::read("/proc/self/mountinfo")?);
     let around = table.split(|byte| *byte == b'\n').filter_map(|line| {
@@ -55,11 +56,11 @@ pub(super) fn is_shared(directory: &Path) -> io::Result<bool> {
         let point = fields.nth(4).map(unescaped).filter(|point| directory.starts_with(point))?;
         Some((point.as_os_str().len(), fields.any(|field| field.starts_with(b"shared:"))))
     });
-    // Of several at one place, the last lies on top.
+    // If several mounts have the same mount point, the last one is on top.
     Ok(around.max_by_key(|(length, _)| *length).is_some_and(|(_, is_shared)| is_shared))
 }
 
-/// The table writes blanks, tabs, line ends and backslashes as three octal digits.
+/// Decodes the three-digit octal escapes that the table uses for spaces, tabs, newlines and backslashes.
 fn unescaped(text: &[u8]) -> PathBuf {
     let mut path = Vec::with_capacity(text.len());
     let mut rest = text;
@@ -85,13 +86,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn escaped_names_are_read() {
+    fn octal_escapes_are_decoded() {
         assert_eq!(unescaped(b"/a\\040b\\134\\"), Path::new("/a b\\\\"));
         assert_eq!(unescaped(b"/plain"), Path::new("/plain"));
     }
 
     #[test]
-    fn table_is_spared_only_for_a_few_files_that_are_no_mounts() {
+    fn table_is_skipped_only_for_small_trees_without_mounts() {
         let directory = tempfile::tempdir().unwrap();
         let inner = directory.path().join("inner");
         std::fs::create_dir(&inner).unwrap();

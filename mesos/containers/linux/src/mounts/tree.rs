@@ -1,4 +1,4 @@
-//! Mounts that are made ready before anybody can see them.
+//! Detached mounts, which are configured before they become visible.
 
 use std::io;
 use std::os::fd::{AsRawFd, FromRawFd, OwnedFd, RawFd};
@@ -9,13 +9,13 @@ use nix::mount::{MsFlags, mount};
 use super::{NONE, Place};
 
 const OPEN_TREE_CLONE: libc::c_int = 1;
-/// What a descriptor stands for, and all that is mounted below it.
+/// Flags that select the descriptor itself and all mounts under it.
 const WHOLE: libc::c_int = libc::AT_EMPTY_PATH | libc::AT_RECURSIVE;
 /// `MOVE_MOUNT_F_EMPTY_PATH | MOVE_MOUNT_T_EMPTY_PATH`.
 const BETWEEN_DESCRIPTORS: libc::c_uint = 0x44;
 const MOUNT_ATTR_RDONLY: u64 = 1;
 
-/// As the kernel has it: `struct mount_attr`.
+/// The kernel's `struct mount_attr`.
 #[repr(C)]
 #[derive(Default)]
 struct Attributes {
@@ -25,50 +25,51 @@ struct Attributes {
     user_namespace: u64,
 }
 
-/// A file or directory, with all that is mounted below it, as a mount that is nowhere yet. It can be attached in
-/// another mount namespace than that in which it was made.
+/// A detached, recursive bind mount of a file or directory. It can be attached in a different mount namespace
+/// from the one in which it was created.
 #[derive(Debug)]
 pub struct Tree(Place);
 
 impl Tree {
-    /// One that shows what is at a place.
+    /// Creates a detached bind mount of `source`.
     ///
     /// # Errors
     ///
-    /// It takes root, and a place in the mount namespace of the caller.
+    /// Fails if the caller is not root or `source` is not in the caller's mount namespace.
     pub fn of(source: &Place) -> io::Result<Self> {
         let flags = OPEN_TREE_CLONE | libc::O_CLOEXEC | WHOLE;
-        // SAFETY: the descriptor is open, and the path ends with a zero byte.
+        // SAFETY: the descriptor is open, and the path is NUL-terminated.
         let result = unsafe { libc::syscall(libc::SYS_open_tree, source.0.as_raw_fd(), c"".as_ptr(), flags) };
         let opened = Errno::result(result)? as RawFd;
-        // SAFETY: the kernel has just made this descriptor, and nobody else has it.
+        // SAFETY: the kernel has just created this descriptor, and nothing else owns it.
         Ok(Self(Place(unsafe { OwnedFd::from_raw_fd(opened) })))
     }
 
-    /// Its top.
+    /// Returns the root of the tree.
     #[must_use]
     pub fn place(&self) -> &Place {
         &self.0
     }
 
-    /// Sees to it that what is mounted or unmounted in it does not show at its source.
+    /// Stops mounts and unmounts in this tree from propagating to its source.
     ///
     /// # Errors
     ///
-    /// It takes Linux 5.12.
+    /// Fails on kernels older than Linux 5.12.
     pub fn keep_to_itself(&self) -> io::Result<()> {
         Ok(self.set(&Attributes { propagation: MsFlags::MS_SLAVE.bits(), ..Attributes::default() })?)
     }
 
-    /// Mounts it at a place. One that is `read_only` is so from the first moment, and wherever it propagates to.
+    /// Attaches the tree at `target`. With `read_only`, the mount is read-only from the start, including
+    /// wherever it propagates.
     ///
     /// # Errors
     ///
-    /// One is a directory and the other is not, or it takes root.
+    /// Fails if only one of the tree and `target` is a directory, or the caller is not root.
     pub fn attach(self, target: &Place, read_only: bool) -> io::Result<()> {
         match if read_only { self.make_read_only() } else { Ok(()) } {
             Ok(()) => self.move_to(target),
-            // Before Linux 5.12 only the top can be changed, and only once it is attached.
+            // Before Linux 5.12, only the top mount can be made read-only, and only after it is attached.
             Err(Errno::ENOSYS) => {
                 self.move_to(target)?;
                 let flags = MsFlags::MS_BIND | MsFlags::MS_REMOUNT | MsFlags::MS_RDONLY;
@@ -84,7 +85,8 @@ impl Tree {
 
     fn set(&self, attributes: &Attributes) -> nix::Result<()> {
         let (tree, size) = (self.0.0.as_raw_fd(), size_of::<Attributes>());
-        // SAFETY: the descriptor is open, the path ends with a zero byte, and the structure is the one of this call.
+        // SAFETY: the descriptor is open, the path is NUL-terminated, and `attributes` is the structure that
+        // this call expects.
         let result =
             unsafe { libc::syscall(libc::SYS_mount_setattr, tree, c"".as_ptr(), WHOLE, attributes, size) };
         Errno::result(result).map(drop)
@@ -92,7 +94,7 @@ impl Tree {
 
     fn move_to(&self, target: &Place) -> io::Result<()> {
         let (from, to, empty) = (self.0.0.as_raw_fd(), target.0.as_raw_fd(), c"".as_ptr());
-        // SAFETY: both descriptors are open, and the path ends with a zero byte.
+        // SAFETY: both descriptors are open, and the path is NUL-terminated.
         let result =
             unsafe { libc::syscall(libc::SYS_move_mount, from, empty, to, empty, BETWEEN_DESCRIPTORS) };
         Errno::result(result)?;
@@ -108,11 +110,11 @@ mod tests {
     use crate::mounts::{bind, keep_to_ourselves};
     use crate::namespaces::Namespace;
 
-    /// A peer gets a mount as it is in its first moment, and no later change of it.
+    /// A peer receives a mount with its initial flags. Later flag changes do not propagate.
     #[test]
-    fn read_only_mount_is_never_writable_wherever_its_place_has_moved_as_root() {
+    fn read_only_mount_is_read_only_in_peers_after_its_target_is_renamed_as_root() {
         if !nix::unistd::geteuid().is_root() {
-            return println!("skipped: it takes root");
+            return println!("skipped: requires root");
         }
         let directory = tempfile::tempdir().unwrap();
         let [source, shared, peer] = ["source", "shared", "peer"].map(|name| directory.path().join(name));

@@ -1,12 +1,12 @@
 //! The names of system calls.
 
-/// The number of a system call on this architecture; `None` if there is none of this name.
+/// Returns the number of a system call, or `None` if this architecture has none with this name.
 pub(super) fn number(name: &str) -> Option<i64> {
     let named = |known: &str| known.strip_prefix("SYS_") == Some(name);
     COMMON.iter().chain(OWN).find(|(known, _)| named(known)).map(|(_, number)| *number)
 }
 
-/// The name of a system call of this architecture.
+/// Returns the name of a system call on this architecture.
 pub(crate) fn name(number: i64) -> Option<&'static str> {
     COMMON.iter().chain(OWN).find(|(_, known)| *known == number)?.0.strip_prefix("SYS_")
 }
@@ -15,7 +15,7 @@ macro_rules! table {
     ($($name:ident)*) => { &[$((stringify!($name), libc::$name)),*] };
 }
 
-/// Those of every architecture.
+/// System calls common to all architectures.
 const COMMON: &[(&str, i64)] = table![
     SYS_accept SYS_accept4 SYS_acct SYS_add_key SYS_adjtimex SYS_bind SYS_bpf SYS_brk SYS_capget SYS_capset
     SYS_chdir SYS_chroot SYS_clock_adjtime SYS_clock_getres SYS_clock_gettime SYS_clock_nanosleep
@@ -62,7 +62,7 @@ const COMMON: &[(&str, i64)] = table![
     SYS_utimensat SYS_vhangup SYS_vmsplice SYS_wait4 SYS_waitid SYS_write SYS_writev
 ];
 
-/// Those that x86-64 has beside them.
+/// Additional system calls on x86-64.
 #[cfg(target_arch = "x86_64")]
 const OWN: &[(&str, i64)] = table![
     SYS__sysctl SYS_access SYS_afs_syscall SYS_alarm SYS_arch_prctl SYS_chmod SYS_chown SYS_creat SYS_dup2
@@ -82,7 +82,7 @@ mod tests {
     use super::number;
 
     #[test]
-    fn names_have_the_numbers_of_the_kernel() {
+    fn names_map_to_the_kernel_numbers() {
         assert_eq!((number("getpid"), number("no_such_call")), (Some(libc::SYS_getpid), None));
     }
 }

@@ -1,4 +1,4 @@
-//! Copies layers.
+//! The copy backend.
 
 use std::collections::HashMap;
 use std::fs;
@@ -12,11 +12,11 @@ use nix::unistd::mkfifo;
 use crate::attributes::Attributes;
 use crate::stack::{found, is_opaque, is_whiteout};
 
-/// Copies a layer over what the layers below it have left in `target`.
+/// Copies a layer on top of the lower layers that are already in `target`.
 pub(super) fn copy(layer: &Path, target: &Path) -> io::Result<()> {
     let mut directories = Vec::new();
     let mut waiting = vec![PathBuf::new()];
-    // Files with several names keep them.
+    // Preserves hard links.
     let mut linked: HashMap<(u64, u64), PathBuf> = HashMap::new();
     while let Some(relative) = waiting.pop() {
         let (from, to) = (layer.join(&relative), target.join(&relative));
@@ -39,7 +39,7 @@ pub(super) fn copy(layer: &Path, target: &Path) -> io::Result<()> {
     directories.iter().rev().try_for_each(|(path, attributes)| attributes.apply_time(path))
 }
 
-/// Copies one thing; true for a directory, whose content is still to be copied.
+/// Copies one entry. Returns `true` for a directory, whose contents remain to be copied.
 fn copy_entry(from: &Path, to: &Path, linked: &mut HashMap<(u64, u64), PathBuf>) -> io::Result<bool> {
     let metadata = from.symlink_metadata()?;
     let there = found(to)?;

@@ -3,7 +3,8 @@ use std::os::unix::fs::{MetadataExt, PermissionsExt, symlink};
 use super::*;
 use crate::stack::{make_opaque, make_whiteout};
 
-/// Two layers: the upper one removes a file, replaces a directory's content, and adds a file with two names.
+/// Creates two layers. The upper one removes a file, replaces a directory's contents and adds a hard-linked
+/// file.
 fn layers(directory: &Path) -> Vec<PathBuf> {
     let (lower, upper) = (directory.join("layer:1"), directory.join("layer,2"));
     for path in [lower.join("gone"), lower.join("d/old"), lower.join("keep/f"), upper.join("d/new")] {
@@ -19,7 +20,7 @@ fn layers(directory: &Path) -> Vec<PathBuf> {
     vec![upper, lower]
 }
 
-/// Leaves nothing mounted, whatever becomes of the test.
+/// Unmounts everything on drop, even if the test fails.
 struct Mounts(tempfile::TempDir);
 
 impl Drop for Mounts {
@@ -44,9 +45,9 @@ fn files(directory: &Path) -> Vec<String> {
     names
 }
 
-/// Needs root; says so when it is not.
+/// Skipped unless run as root.
 #[test]
-fn backends_show_the_same_image_as_root() {
+fn overlay_and_copy_produce_the_same_files_as_root() {
     if !nix::unistd::geteuid().is_root() {
         eprintln!("skipped: needs root");
         return;
@@ -62,7 +63,7 @@ fn backends_show_the_same_image_as_root() {
         let new = rootfs.path.join("d/new").metadata().unwrap();
         assert_eq!((new.mode() & 0o7777, new.nlink()), (0o4750, 2), "{backend}");
         assert_eq!(rootfs.path.metadata().unwrap().mode() & 0o7777, 0o711, "{backend}");
-        // Containers may write, and the layers stay.
+        // Writes by a container do not modify the layers.
         fs::write(rootfs.path.join("keep/f"), "changed").unwrap();
         assert_eq!(fs::read_to_string(layers[1].join("keep/f")).unwrap(), "x");
         mounts::unmount_all(&own).unwrap();
@@ -70,9 +71,9 @@ fn backends_show_the_same_image_as_root() {
     }
 }
 
-/// Needs root; says so when it is not.
+/// Skipped unless run as root.
 #[test]
-fn bind_shows_one_layer_that_nobody_can_change_as_root() {
+fn bind_mounts_a_single_layer_read_only_as_root() {
     if !nix::unistd::geteuid().is_root() {
         eprintln!("skipped: needs root");
         return;
@@ -82,7 +83,7 @@ fn bind_shows_one_layer_that_nobody_can_change_as_root() {
     let layers = layers(directory);
     let rootfs = Rootfs::named(&directory.join("own"));
     let error = Backend::Bind.provision(&layers, &rootfs).unwrap_err().to_string();
-    assert_eq!(error, "the image has 2 layers, and the backend bind shows one: use overlay");
+    assert_eq!(error, "the image has 2 layers, but the bind backend supports only one; use overlay");
     Backend::Bind.provision(&layers[1..], &rootfs).unwrap();
     assert!(rootfs.path.join("keep/f").exists());
     assert!(fs::write(rootfs.path.join("keep/f"), "changed").is_err());
@@ -90,7 +91,7 @@ fn bind_shows_one_layer_that_nobody_can_change_as_root() {
 }
 
 #[test]
-fn backends_have_names() {
+fn backend_names_round_trip() {
     for (name, backend) in Backend::NAMES {
         assert_eq!((name.parse(), backend.to_string().as_str()), (Ok(backend), name));
     }
@@ -99,7 +100,7 @@ fn backends_have_names() {
 }
 
 #[test]
-fn what_works_is_found_out() {
+fn backend_detection_picks_a_usable_backend_and_cleans_up() {
     let directory = tempfile::tempdir().unwrap();
     let best = Backend::best(directory.path()).unwrap();
     assert!(best == Backend::Copy || nix::unistd::geteuid().is_root());

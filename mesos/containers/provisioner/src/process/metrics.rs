@@ -1,4 +1,4 @@
-//! What is counted.
+//! Provisioner metrics.
 
 use libprocess::Pid;
 use libprocess::metrics::{self, Counter, Gauge, PullGauge, Timer};
@@ -8,15 +8,15 @@ use crate::store::Contents;
 
 /// The provisioner's metrics.
 pub(super) struct Metrics {
-    /// How long pulls take.
+    /// Duration of image pulls.
     pub(super) pull: Timer,
-    /// Bytes that images were removed for.
+    /// Bytes freed by removing images.
     pub(super) freed_bytes: Counter,
-    /// Removals that have failed.
+    /// Number of failed image removals.
     pub(super) prune_errors: Counter,
-    /// Containers whose root file systems could not be removed.
+    /// Number of containers whose root file systems could not be removed.
     pub(super) remove_errors: Counter,
-    /// Those of them that the backend `bind` has made.
+    /// The subset of `remove_errors` that occurred with the `bind` backend.
     pub(super) bind_errors: Counter,
     images: Gauge,
     layers: Gauge,
@@ -25,7 +25,7 @@ pub(super) struct Metrics {
 }
 
 impl Metrics {
-    /// `None` if another provisioner of this node has them.
+    /// Registers the metrics. Returns `None` if another provisioner on this node has already done so.
     pub(super) fn register(metrics: &metrics::Metrics, provisioner: Pid<ProvisionerProcess>) -> Option<Self> {
         let rooted = move || {
             let count = provisioner.ask(|p, _cx| {

@@ -1,7 +1,8 @@
-//! Removing images.
+//! Image garbage collection.
 //!
-//! First all that goes is taken out of sight, by renaming it: that is quick, and whoever begins to need a layer
-//! meanwhile waits for it. Then the files are deleted, which may take minutes, and which a restarted agent finishes.
+//! Removal has two phases. First, unused layers are moved out of the store by renaming them. This is fast,
+//! and operations that need a layer wait until it is done. Then the files are deleted, which can take minutes
+//! and is resumed if the agent restarts.
 
 use std::collections::BTreeSet;
 
@@ -17,12 +18,10 @@ use crate::provisioner::{Prune, PruneReport};
 impl ProvisionerProcess {
     pub(crate) fn prune(&mut self, cx: &mut Context<Self>, prune: Prune) -> Future<PruneReport> {
         if !self.recovered {
-            return Future::failed(ProvisionError::Prune(
-                "it is not known yet which containers there are".into(),
-            ));
+            return Future::failed(ProvisionError::Prune("container recovery has not finished yet".into()));
         }
         if self.retiring {
-            // After the removal that is under way.
+            // Run after the removal in progress.
             let (promise, report) = Promise::pair();
             self.waiting.push(Box::new(move |p, cx| promise.associate(p.prune(cx, prune))));
             return report;
@@ -45,7 +44,7 @@ impl ProvisionerProcess {
             p.retiring = false;
             let (images, store) = (&mut p.contents.images, &p.store);
             images.retain(|name, _| !plan.images.iter().any(|(removed, _)| removed == name));
-            // When something has failed, some are gone and others are not: the disk knows which.
+            // After a failure only some layers have been moved, so check the disk.
             let stays = |layer| retired.is_err() && store.has(layer);
             let removed: BTreeSet<_> = plan.layers.iter().filter(|layer| !stays(layer)).collect();
             p.contents.layers.retain(|layer, _| !removed.contains(layer));
@@ -85,7 +84,7 @@ impl ProvisionerProcess {
         for (container, state) in &self.containers {
             let by = Keeper::Container(container.to_string());
             for made in &state.provisions {
-                // The image may have been renewed since, and that one the container does not need.
+                // If the name has since been pulled again, the container does not need the newer image.
                 let current =
                     self.contents.images.get(&made.image).filter(|image| image.layers == made.layers);
                 uses.push(Use {
@@ -105,7 +104,7 @@ impl ProvisionerProcess {
         Inventory { images: images.collect(), layers: self.contents.layers.clone(), uses }
     }
 
-    /// Looks at the disk again and again, and removes images when it gets full.
+    /// Periodically checks disk usage and removes images when the disk is too full.
     pub(super) fn watch_disk(&mut self, cx: &mut Context<Self>) {
         let Some(gc) = &self.options.gc else { return };
         let interval = gc.watch_interval;
@@ -120,14 +119,14 @@ impl ProvisionerProcess {
         let missing = match disk {
             Ok((usage, bytes)) => (usage + headroom - 1.0).max(0.0) * bytes as f64,
             Err(error) => {
-                warn!(%error, "cannot tell how full the disk of the images is");
+                warn!(%error, "failed to get the disk usage of the image store");
                 0.0
             }
         };
         if missing > 0.0 && self.recovered {
             let prune =
                 Prune { excluded: BTreeSet::new(), wanted: Some(missing.ceil() as u64), dry_run: false };
-            // How it went is logged.
+            // `prune` logs the outcome.
             drop(self.prune(cx, prune));
         }
         self.watch_disk(cx);

@@ -1,4 +1,4 @@
-//! Pulls that are under way.
+//! Image pulls in flight.
 
 use std::collections::BTreeSet;
 
@@ -14,7 +14,8 @@ use crate::puller;
 use crate::store::{Record, Staging, Store};
 use crate::unpack::Budget;
 
-/// What makes two pulls the same: who may not see an image must not get it because somebody else may.
+/// The key by which pulls are deduplicated. It includes the credentials, so that a caller cannot obtain an
+/// image through another caller's access.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct PullKey {
     pub(super) name: ImageName,
@@ -23,23 +24,23 @@ pub(super) struct PullKey {
 
 /// An image that is being pulled.
 pub(super) struct Pull {
-    /// Tells it from a later pull of the same image, once nobody waits for this one.
+    /// Distinguishes this pull from a later pull of the same image after this one is canceled.
     number: u64,
     wishes: Vec<Wish>,
-    /// Once they are known.
+    /// Empty until the puller has reported them.
     pub(super) layers: BTreeSet<LayerId>,
-    /// Ends the pull when it is dropped.
+    /// Cancels the pull when dropped.
     _wanted: oneshot::Sender<()>,
 }
 
 impl ProvisionerProcess {
-    /// Pulls an image, or waits for one who does, and makes a root file system of it.
+    /// Pulls an image, or joins a pull in flight, and then creates a root file system from it.
     pub(super) fn pull(&mut self, cx: &mut Context<Self>, key: PullKey, wish: Wish) {
         if let Some(pull) = self.pulls.get_mut(&key) {
             pull.wishes.push(wish);
             return;
         }
-        info!(image = %key.name, "pulling");
+        info!(image = %key.name, "pulling image");
         self.pull_count += 1;
         let (number, (wanted, unwanted)) = (self.pull_count, oneshot::channel());
         let pull = Pull { number, wishes: vec![wish], layers: BTreeSet::new(), _wanted: wanted };
@@ -68,7 +69,7 @@ impl ProvisionerProcess {
             };
             let pulled = tokio::select! {
                 pulled = puller::pull(&options.puller, &request, admit) => pulled,
-                _ = unwanted => Err("nobody wants it any more".to_owned()),
+                _ = unwanted => Err("the pull was canceled".to_owned()),
             };
             let _ = node.run_blocking(move || staging.clean()).await;
             pulled
@@ -93,7 +94,7 @@ impl ProvisionerProcess {
         Origin::Registry(servers.into_iter().map(|server| (server.clone(), login(&server.host))).collect())
     }
 
-    /// Keeps layers for a pull; ready when none of them can be gone a moment later.
+    /// Protects a pull's layers from pruning. Resolves once no concurrent prune can remove them.
     fn admit(&mut self, key: PullKey, number: u64, layers: Vec<LayerId>) -> Future<bool> {
         if self.retiring {
             let (promise, admitted) = Promise::pair();
@@ -106,7 +107,7 @@ impl ProvisionerProcess {
         Future::ready(true)
     }
 
-    /// Takes a pull that is over, unless another one is in its place.
+    /// Removes and returns a finished pull, unless a later pull has replaced it.
     fn take_pull(&mut self, key: &PullKey, number: u64) -> Option<Pull> {
         self.pulls.get(key).filter(|pull| pull.number == number)?;
         self.pulls.remove(key)
@@ -117,7 +118,7 @@ impl ProvisionerProcess {
             Ok(pulled) => pulled,
             Err(problem) => {
                 let Some(pull) = self.take_pull(&key, number) else { return };
-                warn!(image = %key.name, %problem, "pull failed");
+                warn!(image = %key.name, %problem, "failed to pull image");
                 for wish in pull.wishes {
                     let (image, problem) = (key.name.to_string(), problem.clone());
                     wish.promise.fail(ProvisionError::Pull { image, problem });
@@ -136,20 +137,20 @@ impl ProvisionerProcess {
             last_used: now,
             pull: number,
         };
-        info!(image = %key.name, new_layers = pulled.new.len(), "pulled");
+        info!(image = %key.name, new_layers = pulled.new.len(), "pulled image");
         self.contents.layers.extend(pulled.new);
         if self.pulls.get(&key).is_none_or(|pull| pull.number != number) {
-            return; // Nobody has kept its layers meanwhile.
+            return; // The pull was canceled, so its layers may have been pruned.
         }
         let (store, written) = (self.store.clone(), record.clone());
         cx.run_blocking(
             move || store.put_image(&written),
             move |p, cx, written| {
                 if let Err(error) = written {
-                    // It is here until the agent restarts.
-                    warn!(image = %record.name, %error, "an image is not written down");
+                    // The image remains usable until the agent restarts.
+                    warn!(image = %record.name, %error, "failed to write the image record");
                 }
-                // Until here the pull has kept its layers; from here on the image and its containers do.
+                // The pull has protected the layers so far. From here on, the image and its containers do.
                 let Some(pull) = p.take_pull(&key, number) else { return };
                 if p.contents.images.get(&key.name).is_none_or(|current| current.pull < number) {
                     p.contents.images.insert(key.name.clone(), record);
@@ -162,7 +163,7 @@ impl ProvisionerProcess {
         );
     }
 
-    /// Takes back what a container wished for and has not got. A pull that nobody waits for ends.
+    /// Removes and returns a container's pending requests, canceling any pull that has no requests left.
     pub(super) fn withdraw(&mut self, container: &Container) -> Vec<Wish> {
         let mut withdrawn = Vec::new();
         self.pulls.retain(|_, pull| {
@@ -181,7 +182,7 @@ async fn stage(node: &libprocess::Node, store: &Store) -> Result<Staging, String
     let store = store.clone();
     match node.run_blocking(move || store.stage()).await {
         Ok(Ok(staging)) => Ok(staging),
-        Ok(Err(error)) => Err(format!("there is no place for it: {error}")),
+        Ok(Err(error)) => Err(format!("failed to create a staging directory: {error}")),
         Err(error) => Err(error.to_string()),
     }
 }

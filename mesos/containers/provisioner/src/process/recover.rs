@@ -1,4 +1,4 @@
-//! Finding the root file systems of an agent that was here before.
+//! Recovery of root file systems after an agent restart.
 
 use std::collections::BTreeSet;
 use std::io;
@@ -29,7 +29,7 @@ impl ProvisionerProcess {
                     promise.set(());
                 }
                 Err(error) => {
-                    let container = "of an earlier agent".to_owned();
+                    let container = "state left by a previous agent".to_owned();
                     promise.fail(ProvisionError::Destroy { container, problem: error.to_string() });
                 }
             },
@@ -49,8 +49,8 @@ impl ProvisionerProcess {
     }
 }
 
-/// Removes what containers have left that are gone, before anybody can use their ids again. Returns all others, and those
-/// that cannot be removed, each with the layers that it may need although nothing says so.
+/// Removes the root file systems of terminated containers, before their IDs can be reused. Returns the live
+/// containers and those that could not be removed, each with the unrecorded layers that it may need.
 fn scan(
     directories: &Containers,
     store: &Store,
@@ -62,7 +62,7 @@ fn scan(
         }
         let removed = directories.remove(container);
         removed
-            .inspect_err(|error| warn!(%container, %error, "a container that is gone has left something"))
+            .inspect_err(|error| warn!(%container, %error, "failed to clean up a terminated container"))
             .is_err()
     });
     let with_others = found.map(|found| match found.holds {

@@ -1,4 +1,4 @@
-//! Downloading layers: several at once, and each from where it was left.
+//! Concurrent, resumable layer downloads.
 
 use std::collections::HashMap;
 use std::fs::{File, OpenOptions};
@@ -21,16 +21,16 @@ use super::registry::{Server, chain};
 use super::{Request, shown};
 use crate::store::Staging;
 
-/// How often a download is taken up again that gets nowhere.
+/// Maximum number of consecutive attempts that make no progress.
 const ATTEMPTS_MAX: u32 = 5;
 
-/// What counts as getting somewhere.
+/// Number of bytes that counts as progress.
 const PROGRESS: u64 = 1 << 20;
 
-/// The wait before the second attempt; later ones double.
+/// Initial retry delay, which doubles on each attempt.
 const RETRY_WAIT: Duration = Duration::from_millis(100);
 
-/// Slower than this, in bytes a second, a download stands still.
+/// A download slower than this many bytes per second counts as stalled.
 const SPEED_MIN: u64 = 100;
 
 /// The downloads of an image.
@@ -39,7 +39,7 @@ pub(super) struct Downloads {
     done: HashMap<Digest, PathBuf>,
 }
 
-/// Starts to download what some layers are made of.
+/// Starts downloading the blobs of `layers`.
 pub(super) fn start(
     runtime: &tokio::runtime::Runtime,
     request: &Request,
@@ -51,10 +51,10 @@ pub(super) fn start(
     let mut tasks = HashMap::new();
     for Layer { blob, .. } in layers {
         if tasks.contains_key(&blob.digest) {
-            continue; // An image may have the same archive twice.
+            continue; // An image can contain the same blob twice.
         }
         let path =
-            staging.blob(&blob.digest).map_err(|error| format!("nothing can be downloaded: {error}"))?;
+            staging.blob(&blob.digest).map_err(|error| format!("failed to prepare the download: {error}"))?;
         let download = Download {
             server: server.clone(),
             blob: blob.clone(),
@@ -73,10 +73,10 @@ pub(super) fn start(
 }
 
 impl Downloads {
-    /// The file with what a layer is made of, once it is whole.
+    /// Waits for a blob to finish downloading and returns its path.
     pub(super) async fn wait(&mut self, digest: &Digest) -> Result<PathBuf, String> {
         if let Some(task) = self.tasks.get_mut(digest).and_then(Option::take) {
-            let path = task.await.map_err(|error| format!("the download has ended: {error}"))?;
+            let path = task.await.map_err(|error| format!("the download task failed: {error}"))?;
             self.done.insert(digest.clone(), path.map_err(|problem| format!("layer {digest}: {problem}"))?);
         }
         self.done.get(digest).cloned().ok_or_else(|| format!("layer {digest} was not downloaded"))
@@ -91,7 +91,7 @@ struct Download {
     size_max: u64,
 }
 
-/// How far a download is.
+/// The state of a partial download.
 struct Progress {
     file: File,
     hasher: Hasher,
@@ -99,7 +99,7 @@ struct Progress {
 }
 
 impl Progress {
-    /// Takes up what the file holds.
+    /// Opens the file and resumes from its existing content.
     fn begin(path: &Path, digest: &Digest) -> std::io::Result<Self> {
         let mut file = OpenOptions::new().create(true).truncate(false).read(true).write(true).open(path)?;
         let mut progress = Self { hasher: digest.hasher(), length: 0, file: file.try_clone()? };
@@ -129,9 +129,9 @@ impl Progress {
     }
 }
 
-/// Why an attempt has ended before the end.
+/// The reason that a download attempt failed.
 enum Problem {
-    /// Another attempt may go better.
+    /// A retry may succeed.
     Passing(String),
     Final(String),
 }
@@ -139,9 +139,9 @@ enum Problem {
 impl Download {
     async fn run(self) -> Result<PathBuf, String> {
         let digest = self.blob.digest.clone();
-        let unwritten = |error: std::io::Error| format!("it cannot be written: {error}");
+        let unwritten = |error: std::io::Error| format!("failed to write the download: {error}");
         let mut progress = Progress::begin(&self.path, &digest).map_err(unwritten)?;
-        // Another registry may have sent more than there is, and nothing follows that.
+        // Another registry may have sent more than the blob's size, and such a file cannot be resumed.
         if self.blob.size.is_none_or(|size| progress.length > size) {
             progress.forget(&digest).map_err(unwritten)?;
         }
@@ -152,13 +152,16 @@ impl Download {
             let outcome = if whole { Ok(()) } else { self.receive(&mut progress).await };
             match outcome {
                 Ok(()) if progress.hasher.clone().finish() == digest => return Ok(self.path),
-                // What was there may have been damaged, or from a registry that lied.
+                // The resumed content may have been corrupt or from a malicious registry, so start over.
                 Ok(()) if resumed => {
                     progress.forget(&digest).map_err(unwritten)?;
                     (resumed, reached) = (false, 0);
                     continue;
                 }
-                Ok(()) => return Err("what the registry sends has another digest".to_owned()),
+                Ok(()) => {
+                    let found = progress.hasher.finish();
+                    return Err(format!("digest mismatch: expected {digest}, got {found}"));
+                }
                 Err(Problem::Final(problem)) => return Err(problem),
                 Err(Problem::Passing(problem)) => {
                     if progress.length >= reached + PROGRESS {
@@ -174,13 +177,14 @@ impl Download {
         }
     }
 
-    /// Receives what is missing. `Ok` when the registry has sent all that it has.
+    /// Downloads the remaining bytes. Returns `Ok` once the registry has sent its whole response.
     async fn receive(&self, progress: &mut Progress) -> Result<(), Problem> {
         let stalled = || {
             let wait = stout::duration::format(self.stall_timeout);
-            Problem::Final(format!("the download stands still for {wait}"))
+            Problem::Final(format!("the download stalled for {wait}"))
         };
-        let unwritten = |error: std::io::Error| Problem::Final(format!("it cannot be written: {error}"));
+        let unwritten =
+            |error: std::io::Error| Problem::Final(format!("failed to write the download: {error}"));
         let path = format!("blobs/{}", self.blob.digest);
         let range = (progress.length > 0).then(|| (RANGE, format!("bytes={}-", progress.length)));
         let response = timeout(self.stall_timeout, self.server.client.get(&path, range)).await;
@@ -194,10 +198,12 @@ impl Download {
             && progress.length.saturating_add(rest) != size
         {
             let sent = progress.length.saturating_add(rest);
-            return Err(Problem::Final(format!("the registry has {sent} bytes, and the image says {size}")));
+            return Err(Problem::Final(format!(
+                "size mismatch: the manifest specifies {size} bytes, but the registry reports {sent}"
+            )));
         }
         if size.is_some_and(|size| size > self.size_max) {
-            return Err(Problem::Final(format!("it is longer than {} bytes", self.size_max)));
+            return Err(Problem::Final(format!("the layer exceeds the limit of {} bytes", self.size_max)));
         }
         let (mut since, mut received) = (Instant::now(), 0);
         loop {
@@ -206,14 +212,18 @@ impl Download {
             let complete = size.is_some_and(|size| progress.length == size);
             let chunk = match chunk {
                 None if complete || size.is_none() => return Ok(()),
-                None => return Err(Problem::Passing("the connection ended before the layer did".to_owned())),
+                None => {
+                    return Err(Problem::Passing(
+                        "the connection closed before the layer was complete".to_owned(),
+                    ));
+                }
                 Some(Err(_)) if complete => return Ok(()),
                 Some(Err(error)) => return Err(Problem::Passing(chain(&error))),
                 Some(Ok(chunk)) => chunk,
             };
             let length = progress.length.saturating_add(chunk.len() as u64);
             if length > size.unwrap_or(self.size_max) {
-                return Err(Problem::Final(shown("the registry sends more than the image says")));
+                return Err(Problem::Final(shown("the registry sent more data than expected for the layer")));
             }
             progress.add(&chunk).map_err(unwritten)?;
             received += chunk.len() as u64;

@@ -1,4 +1,4 @@
-//! Files of an image that is on this machine: in an archive, or in a directory.
+//! Access to the files of a local image, stored in an archive or a directory.
 
 use std::collections::HashMap;
 use std::fs::File;
@@ -8,10 +8,10 @@ use std::path::{Path, PathBuf};
 use mesos_images::manifest::DOCUMENT_BYTES_MAX;
 use tar::{Archive, EntryType};
 
-/// No archive of an image has more entries: a few for each layer.
+/// Maximum number of entries in an image archive, which needs only a few per layer.
 const ENTRIES_MAX: usize = 10_000;
 
-/// A part of a file.
+/// A byte range of a file.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Section {
     path: PathBuf,
@@ -31,35 +31,35 @@ impl Section {
         Ok(file.take(self.length))
     }
 
-    /// Makes room once a layer is unpacked.
+    /// Deletes a downloaded archive to free space once its layer is unpacked.
     pub(super) fn discard_if_downloaded(&self, staging: &Path) {
         if self.path.starts_with(staging) {
-            // What is left goes with the directory.
+            // If this fails, the file is removed with the staging directory.
             let _ = std::fs::remove_file(&self.path);
         }
     }
 }
 
-/// The files of an image, by their names.
+/// The files of an image, accessed by name.
 pub(super) enum Files {
     Archive { path: PathBuf, entries: HashMap<String, Place> },
     Directory(PathBuf),
 }
 
-/// Where an entry of an archive is.
+/// The location of an entry's content in an archive.
 pub(super) enum Place {
     At {
         offset: u64,
         length: u64,
     },
-    /// It has another one's content.
+    /// A link to another entry.
     As(String),
 }
 
 impl Files {
-    /// Reads the table of an archive.
+    /// Indexes the entries of an archive.
     pub(super) fn archive(path: &Path) -> Result<Self, String> {
-        let failed = |error: io::Error| format!("{} is no tar archive: {error}", path.display());
+        let failed = |error: io::Error| format!("failed to read tar archive {}: {error}", path.display());
         let mut archive = Archive::new(File::open(path).map_err(failed)?);
         let mut entries = HashMap::new();
         for entry in archive.entries_with_seek().map_err(failed)? {
@@ -73,7 +73,7 @@ impl Files {
                     let target =
                         entry.link_name_bytes().map(|target| String::from_utf8_lossy(&target).into_owned());
                     let target = target.unwrap_or_default();
-                    // `docker save` of old puts "../<id>/layer.tar" where a layer is there already.
+                    // Older versions of `docker save` link duplicate layers to "../<id>/layer.tar".
                     let directory = name.rsplit_once('/').map_or("", |(directory, _)| directory);
                     let hard = entry.header().entry_type() == EntryType::Link;
                     Place::As(normal(&if hard { target } else { format!("{directory}/{target}") }))
@@ -81,7 +81,10 @@ impl Files {
                 _ => continue,
             };
             if entries.len() == ENTRIES_MAX {
-                return Err(format!("{} is no image: it has more than {ENTRIES_MAX} files", path.display()));
+                return Err(format!(
+                    "{} is not an image archive: it has more than {ENTRIES_MAX} files",
+                    path.display()
+                ));
             }
             entries.insert(name, place);
         }
@@ -92,13 +95,13 @@ impl Files {
         self.section(name).is_ok()
     }
 
-    /// Where a file is.
+    /// Returns the location of a file's content.
     pub(super) fn section(&self, name: &str) -> Result<Section, String> {
         match self {
             Files::Directory(directory) => Section::whole(super::below(directory, name)?),
             Files::Archive { path, entries } => {
                 let mut name = normal(name);
-                // A link to a link is one too many.
+                // Follow at most one link.
                 for _ in 0..2 {
                     match entries.get(&name) {
                         Some(Place::At { offset, length }) => {
@@ -108,25 +111,25 @@ impl Files {
                         None => break,
                     }
                 }
-                Err(format!("{} has no '{}'", path.display(), super::shown(&name)))
+                Err(format!("{} does not contain '{}'", path.display(), super::shown(&name)))
             }
         }
     }
 
-    /// The text of a document.
+    /// Reads a metadata document, up to the size limit.
     pub(super) fn read(&self, name: &str) -> Result<Vec<u8>, String> {
         let section = self.section(name)?;
         if section.length > DOCUMENT_BYTES_MAX {
-            return Err(format!("'{}' is longer than {DOCUMENT_BYTES_MAX} bytes", super::shown(name)));
+            return Err(format!("'{}' exceeds the limit of {DOCUMENT_BYTES_MAX} bytes", super::shown(name)));
         }
         let mut bytes = Vec::new();
         let read = section.open().and_then(|mut file| file.read_to_end(&mut bytes));
-        read.map_err(|error| format!("'{}' cannot be read: {error}", super::shown(name)))?;
+        read.map_err(|error| format!("failed to read '{}': {error}", super::shown(name)))?;
         Ok(bytes)
     }
 }
 
-/// A name without `.` and `..`.
+/// Normalizes a name by resolving `.` and `..`.
 fn normal(name: &str) -> String {
     let mut parts: Vec<&str> = Vec::new();
     for part in name.split('/') {

@@ -1,4 +1,4 @@
-//! Images of a directory: archives of `docker save`, archives and directories in the layout of OCI.
+//! Images in a local directory: `docker save` archives, and OCI layouts as archives or directories.
 
 use std::io;
 use std::path::Path;
@@ -11,7 +11,7 @@ use mesos_images::{Digest, ImageName, Platform, RuntimeConfig};
 use super::Image;
 use super::files::{Files, Section};
 
-/// Indexes within indexes.
+/// Maximum nesting depth of indexes.
 const DEPTH_MAX: usize = 4;
 
 /// Finds an image in a directory: `<name>:<tag>.tar`, or the directory `<name>`.
@@ -30,7 +30,11 @@ pub(super) fn find(
     } else if layout.join("index.json").is_file() {
         Files::Directory(layout)
     } else {
-        return Err(format!("there is neither {} nor {}/index.json", archive.display(), layout.display()));
+        return Err(format!(
+            "image not found: neither {} nor {}/index.json exists",
+            archive.display(),
+            layout.display()
+        ));
     };
     if files.has("manifest.json") {
         saved(&files, name, machine)
@@ -48,10 +52,10 @@ fn text(error: impl std::fmt::Display) -> String {
 fn saved(files: &Files, name: &ImageName, machine: &Platform) -> Result<(Image, Vec<Section>), String> {
     let image = archive::image(&files.read("manifest.json")?, name).map_err(text)?;
     let config = Configuration::parse(&files.read(&image.config)?, machine).map_err(text)?;
-    // The digests of the archives as they are saved are told nowhere; those of their content are.
+    // The archive lists only the digests of the layers' uncompressed content, not of the saved files.
     let blobs = config.contents.iter().map(|digest| Blob { digest: digest.clone(), size: None }).collect();
     if image.layers.len() != config.contents.len() {
-        return Err("the archive has not one layer for each that the image has".to_owned());
+        return Err("the archive and the image configuration have different numbers of layers".to_owned());
     }
     let sections: Result<_, _> = image.layers.iter().map(|layer| files.section(layer)).collect();
     let layers = stack(blobs, Some(&config.contents))?;
@@ -60,9 +64,9 @@ fn saved(files: &Files, name: &ImageName, machine: &Platform) -> Result<(Image, 
 
 fn oci(files: &Files, name: &ImageName, machine: &Platform) -> Result<(Image, Vec<Section>), String> {
     let Document::Index(entries) = Document::parse(&files.read("index.json")?).map_err(text)? else {
-        return Err("index.json is no index".to_owned());
+        return Err("index.json is not an image index".to_owned());
     };
-    // Several entries with the same tag are for several machines.
+    // Entries that share a tag are for different platforms.
     let named = archive::tagged(&entries, name).map_err(text)?;
     let alike: Vec<IndexEntry> = entries
         .iter()
@@ -77,7 +81,7 @@ fn oci(files: &Files, name: &ImageName, machine: &Platform) -> Result<(Image, Ve
         match Document::parse(&read(files, &entry.blob)?).map_err(text)? {
             Document::Index(entries) => entry = for_machine(&entries, machine).map_err(text)?.clone(),
             Document::Legacy(_) => {
-                return Err("an image of before 2016 has no place in a directory".to_owned());
+                return Err("schema 1 manifests are not supported in an OCI layout".to_owned());
             }
             Document::Image(image) => {
                 let config = Configuration::parse(&read(files, &image.config)?, machine).map_err(text)?;
@@ -89,7 +93,7 @@ fn oci(files: &Files, name: &ImageName, machine: &Platform) -> Result<(Image, Ve
             }
         }
     }
-    Err("the image is an index within an index, without end".to_owned())
+    Err("the image's indexes are nested too deeply".to_owned())
 }
 
 fn path(digest: &Digest) -> String {
@@ -102,23 +106,23 @@ fn read(files: &Files, blob: &Blob) -> Result<Vec<u8>, String> {
     hasher.update(&bytes);
     match hasher.finish() == blob.digest {
         true => Ok(bytes),
-        false => Err(format!("the file {} is damaged: it has another digest", path(&blob.digest))),
+        false => Err(format!("the file {} is corrupt: expected digest {}", path(&blob.digest), blob.digest)),
     }
 }
 
-/// Archives of before 2016, which Mesos reads as well.
+/// Loads an archive in the pre-2016 format, which Mesos also supports.
 fn saved_of_old(files: &Files, name: &ImageName) -> Result<(Image, Vec<Section>), String> {
     let mut next = Some(archive::highest_layer(&files.read("repositories")?, name).map_err(text)?);
     let (mut blobs, mut sections, mut runtime) = (Vec::new(), Vec::new(), None::<RuntimeConfig>);
     while let Some(id) = next {
         if blobs.len() > mesos_images::manifest::LAYERS_MAX {
-            return Err("the image has layers without end".to_owned());
+            return Err("the image has too many layers".to_owned());
         }
         let (parent, config) = archive::layer(&files.read(&format!("{id}/json"))?).map_err(text)?;
-        // The configuration of the highest layer is that of the image.
+        // The top layer's configuration is the image's.
         runtime.get_or_insert(config);
         let section = files.section(&format!("{id}/layer.tar"))?;
-        let digest = digest(&section).map_err(|error| format!("a layer cannot be read: {error}"))?;
+        let digest = digest(&section).map_err(|error| format!("failed to read a layer: {error}"))?;
         blobs.insert(0, Blob { digest, size: None });
         sections.insert(0, section);
         next = parent;
@@ -127,7 +131,7 @@ fn saved_of_old(files: &Files, name: &ImageName) -> Result<(Image, Vec<Section>)
     Ok((Image { digest: None, layers, runtime: runtime.unwrap_or_default() }, sections))
 }
 
-/// The digest of a layer that nobody has told.
+/// Computes the digest of a layer whose archive does not list one.
 fn digest(section: &Section) -> io::Result<Digest> {
     struct Sink(Hasher);
     impl io::Write for Sink {

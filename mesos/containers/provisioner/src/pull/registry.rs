@@ -1,4 +1,4 @@
-//! Finding an image at registries.
+//! Resolution of an image against registries.
 
 mod client;
 
@@ -21,7 +21,7 @@ pub(super) struct Server {
     pub(super) client: Arc<Client>,
 }
 
-/// The first of some servers that has the image, with what the image consists of.
+/// Tries `servers` in order, and returns the resolved image and the first server that has it.
 pub(super) async fn find(
     request: &Request,
     servers: &[(Endpoint, Option<Login>)],
@@ -63,7 +63,7 @@ impl Server {
             document = found?.0;
         }
         match document {
-            Document::Index(_) => Err("the image is an index within an index".to_owned()),
+            Document::Index(_) => Err("nested image indexes are not supported".to_owned()),
             Document::Legacy(image) => {
                 Ok(Image { digest: Some(digest), layers: stack(image.layers, None)?, runtime: image.runtime })
             }
@@ -78,7 +78,7 @@ impl Server {
         }
     }
 
-    /// The manifest with this digest, or else with this tag, and its digest.
+    /// Fetches the manifest by digest if one is given, or else by tag. Returns it with its digest.
     async fn document(
         &self,
         tag: Option<&str>,
@@ -91,7 +91,7 @@ impl Server {
         let announced = announced.and_then(|digest| digest.to_str().ok()?.parse::<Digest>().ok());
         let bytes = read(response, "the manifest").await?;
         let document = Document::parse(&bytes).map_err(|error| error.to_string())?;
-        // The digest of a signed manifest of schema 1 leaves out the signatures.
+        // The digest of a signed schema 1 manifest excludes the signatures.
         let signed =
             matches!(document, Document::Legacy(_)).then(|| LegacyImage::signed_part(&bytes).ok()).flatten();
         let fits = |digest: &Digest| {
@@ -99,24 +99,24 @@ impl Server {
         };
         match (wanted, announced) {
             (Some(wanted), _) if !fits(&wanted) => {
-                Err(format!("the manifest is not the one with digest {wanted}"))
+                Err(format!("manifest digest mismatch: expected {wanted}"))
             }
             (None, Some(announced)) if !fits(&announced) => {
-                Err(format!("the manifest is not what the registry says: its digest is not {announced}"))
+                Err(format!("manifest digest mismatch: expected {announced}, as reported by the registry"))
             }
             (wanted, announced) => Ok((document, wanted.or(announced).unwrap_or_else(|| Digest::of(&bytes)))),
         }
     }
 
-    /// The configuration of an image.
+    /// Fetches and verifies an image's configuration.
     async fn configuration(&self, blob: &Blob) -> Result<Vec<u8>, String> {
-        const WHAT: &str = "the image's configuration";
+        const WHAT: &str = "the image configuration";
         if blob.size.is_some_and(|size| size > DOCUMENT_BYTES_MAX) {
-            return Err(format!("{WHAT} is longer than {DOCUMENT_BYTES_MAX} bytes"));
+            return Err(format!("{WHAT} exceeds the limit of {DOCUMENT_BYTES_MAX} bytes"));
         }
         let bytes = read(self.client.get(&format!("blobs/{}", blob.digest), None).await?, WHAT).await?;
         if !has_digest(&bytes, &blob.digest) {
-            return Err(format!("{WHAT} does not have the digest {}", blob.digest));
+            return Err(format!("digest mismatch for {WHAT}: expected {}", blob.digest));
         }
         Ok(bytes)
     }
@@ -129,10 +129,10 @@ fn has_digest(bytes: &[u8], digest: &Digest) -> bool {
 }
 
 fn silent(request: &Request) -> String {
-    format!("the registry does not answer within {}", stout::duration::format(request.stall_timeout))
+    format!("the registry did not respond within {}", stout::duration::format(request.stall_timeout))
 }
 
-/// The whole chain in one line: the last cause is the one that helps.
+/// Joins the whole error chain into one line, since the root cause is usually the useful part.
 pub(super) fn chain(error: &dyn std::error::Error) -> String {
     let mut text = error.to_string();
     let mut source = error.source();

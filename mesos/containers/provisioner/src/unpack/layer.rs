@@ -1,4 +1,4 @@
-//! One layer, entry by entry.
+//! Unpacks the entries of one layer.
 
 use std::ffi::OsStr;
 use std::fs::{self, File, OpenOptions};
@@ -16,13 +16,13 @@ use super::{BUFFER_SIZE, Budget, UnpackError};
 use crate::attributes::{Attributes, may_be_set};
 use crate::stack::{found, is_whiteout, make_opaque, make_whiteout};
 
-/// Stands before the name of a file that the layers below have, and that is gone.
+/// Name prefix that marks a file in the lower layers as deleted.
 const WHITEOUT: &[u8] = b".wh.";
 
-/// Says that all that the layers below have in its directory is gone.
+/// Entry name that hides all contents of its directory in the lower layers.
 const OPAQUE: &[u8] = b".wh..wh..opq";
 
-/// Notes that file systems of old have left in layers.
+/// Name prefix of metadata that older union file systems left in layers.
 const NOTES: &[u8] = b".wh..wh.";
 
 const EXTENDED_ATTRIBUTE: &str = "SCHILY.xattr.";
@@ -31,7 +31,7 @@ pub(super) struct Layer<'a> {
     place: Place<'a>,
     budget: &'a mut Budget,
     bytes: u64,
-    /// Directories get their times last, since each entry in them changes these.
+    /// Directory times are applied last, since creating an entry changes them.
     directories: Vec<(PathBuf, Attributes)>,
 }
 
@@ -52,7 +52,7 @@ impl<'a> Layer<'a> {
         let Some((directory, own)) = self.place.of(&name)? else {
             return match kind {
                 EntryType::Directory => self.finish_directory(self.place.root.clone(), attributes),
-                _ => Err(refused(&name, "it stands for the image itself")),
+                _ => Err(refused(&name, "the root entry must be a directory")),
             };
         };
         if let Some(hidden) = own.as_bytes().strip_prefix(WHITEOUT) {
@@ -69,13 +69,13 @@ impl<'a> Layer<'a> {
                 vacate(&path)?;
                 symlink(OsStr::from_bytes(&target(&entry, &name)?), &path).map_err(write_error(&path))?;
             }
-            // It is the other name's file, with that one's attributes.
+            // A hard link shares its target's attributes.
             EntryType::Link => return self.hard_link(&name, &path, &target(&entry, &name)?),
             EntryType::Fifo => {
                 vacate(&path)?;
                 mkfifo(&path, Mode::S_IRUSR).map_err(|error| write_error(&path)(error.into()))?;
             }
-            _ => return Err(refused(&name, "its type is not known")),
+            _ => return Err(refused(&name, "unknown entry type")),
         }
         let applied = attributes.apply(&path, kind == EntryType::Symlink);
         applied.and_then(|()| attributes.apply_time(&path)).map_err(write_error(&path))
@@ -93,11 +93,11 @@ impl<'a> Layer<'a> {
             return Ok(());
         }
         if matches!(hidden, b"" | b"." | b"..") {
-            return Err(refused(entry, "it hides nothing that there could be"));
+            return Err(refused(entry, "invalid whiteout name"));
         }
         let path = directory.join(OsStr::from_bytes(hidden));
         let made = match found(&path).map_err(write_error(&path))? {
-            // The layer has a directory in its place.
+            // This layer has a directory at the same path.
             Some(here) if here.is_dir() => make_opaque(&path),
             Some(_) => Ok(()),
             None => {
@@ -149,10 +149,12 @@ impl<'a> Layer<'a> {
         }
     }
 
-    /// A second name for a file of this layer, or for one of those below, which then becomes one of this.
+    /// Creates a hard link. A target in a lower layer is first copied up into this layer.
     fn hard_link(&mut self, entry: &[u8], path: &Path, target: &[u8]) -> Result<(), UnpackError> {
-        let (directory, own) =
-            self.place.of(target)?.ok_or_else(|| refused(entry, "it is a link to the image itself"))?;
+        let (directory, own) = self
+            .place
+            .of(target)?
+            .ok_or_else(|| refused(entry, "the hard link target is the image's root"))?;
         let relative = directory.join(own);
         let target = self.place.root.join(&relative);
         if target == path {
@@ -160,12 +162,12 @@ impl<'a> Layer<'a> {
         }
         match found(&target).map_err(write_error(&target))? {
             Some(here) if here.is_dir() || is_whiteout(&here) => {
-                return Err(refused(entry, "it is a link to what is no file"));
+                return Err(refused(entry, "the hard link target is not a file"));
             }
             Some(_) => {}
             None => match self.place.lower(&relative, false).map_err(write_error(&target))? {
                 Some((lower, metadata)) if metadata.is_file() => self.copy_up(&lower, &metadata, &target)?,
-                _ => return Err(refused(entry, "it is a link to a file that is not there")),
+                _ => return Err(refused(entry, "the hard link target does not exist")),
             },
         }
         vacate(path)?;
@@ -179,10 +181,10 @@ impl<'a> Layer<'a> {
         attributes.apply(to, false).and_then(|()| attributes.apply_time(to)).map_err(write_error(to))
     }
 
-    /// The bytes of all files.
+    /// Applies the directory times and returns the total size of the files.
     pub(super) fn finish(self) -> Result<u64, UnpackError> {
         for (path, attributes) in self.directories.iter().rev() {
-            // A later entry may have taken its place.
+            // A later entry may have replaced the directory.
             if found(path).map_err(write_error(path))?.is_some_and(|here| here.is_dir()) {
                 attributes.apply_time(path).map_err(write_error(path))?;
             }
@@ -195,7 +197,7 @@ fn create(path: &Path) -> io::Result<File> {
     OpenOptions::new().write(true).create_new(true).mode(0o600).open(path)
 }
 
-/// Removes what an earlier entry has left where a new one goes.
+/// Removes anything that an earlier entry created at `path`.
 fn vacate(path: &Path) -> Result<(), UnpackError> {
     let removed = match found(path).map_err(write_error(path))? {
         None => Ok(()),
@@ -208,7 +210,7 @@ fn vacate(path: &Path) -> Result<(), UnpackError> {
 fn target<R: Read>(entry: &Entry<'_, R>, name: &[u8]) -> Result<Vec<u8>, UnpackError> {
     let target = entry.link_name_bytes().map(|target| target.into_owned()).unwrap_or_default();
     match target.is_empty() || target.contains(&0) {
-        true => Err(refused(name, "it is a link to nothing")),
+        true => Err(refused(name, "the link target is empty or invalid")),
         false => Ok(target),
     }
 }
@@ -223,7 +225,7 @@ fn attributes<R: Read>(entry: &mut Entry<'_, R>) -> Result<Attributes, UnpackErr
         }
     }
     let header = entry.header();
-    // Owners beyond 32 bits are nobody's.
+    // IDs that do not fit in 32 bits map to the user `nobody`.
     let id =
         |id: io::Result<u64>| id.map(|id| u32::try_from(id).unwrap_or(65534)).map_err(UnpackError::Damaged);
     Ok(Attributes {

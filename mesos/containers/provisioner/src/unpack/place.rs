@@ -1,4 +1,4 @@
-//! Where the entries of a layer go.
+//! Path resolution for the entries of a layer.
 
 use std::collections::VecDeque;
 use std::ffi::{OsStr, OsString};
@@ -11,13 +11,13 @@ use super::UnpackError;
 use crate::attributes::Attributes;
 use crate::stack::{find, found, is_opaque, is_whiteout, make_opaque};
 
-/// As many as the kernel follows.
+/// Maximum number of symlinks to follow, as in the kernel.
 const LINKS_MAX: usize = 40;
 
-/// The directory of a layer that is being unpacked, and the layers below it.
+/// Resolves paths against the layer being unpacked and the layers below it.
 pub(super) struct Place<'a> {
     pub(super) root: PathBuf,
-    /// The highest first.
+    /// The lower layers, topmost first.
     pub(super) below: &'a [PathBuf],
 }
 
@@ -32,20 +32,20 @@ pub(super) fn write_error(path: &Path) -> impl FnOnce(io::Error) -> UnpackError 
 }
 
 impl Place<'_> {
-    /// The directory of an entry, from the root and free of links, and the entry's own name; `None` for the
-    /// root itself. All directories on the way are in the layer then.
+    /// Returns an entry's parent directory, relative to the root and free of symlinks, and its file name.
+    /// Returns `None` for the root itself. Creates any missing parent directories in this layer.
     pub(super) fn of<'n>(&self, entry: &'n [u8]) -> Result<Option<(PathBuf, &'n OsStr)>, UnpackError> {
         if entry.contains(&0) {
-            return Err(refused(entry, "its name holds a zero byte"));
+            return Err(refused(entry, "the path contains a NUL byte"));
         }
         let mut parts = VecDeque::new();
         for component in Path::new(OsStr::from_bytes(entry)).components() {
             match component {
-                // Absolute names mean the image.
+                // Absolute paths are relative to the image's root.
                 Component::RootDir | Component::CurDir => {}
                 Component::Normal(part) => parts.push_back(part),
                 Component::ParentDir | Component::Prefix(_) => {
-                    return Err(refused(entry, "its path climbs with '..'"));
+                    return Err(refused(entry, "the path contains '..'"));
                 }
             }
         }
@@ -58,7 +58,7 @@ impl Place<'_> {
         let (mut at, mut links) = (PathBuf::new(), 0);
         while let Some(part) = parts.pop_front() {
             if part == ".." {
-                at.pop(); // Beyond the root there is the root.
+                at.pop(); // `..` at the root stays at the root.
                 continue;
             }
             let next = at.join(&part);
@@ -78,7 +78,7 @@ impl Place<'_> {
             };
             if metadata.is_dir() {
                 if place != path {
-                    // It shall look as it did, although the layer says nothing of it.
+                    // This layer has no entry for the directory, so keep its attributes from the lower layer.
                     let attributes = Attributes::of(&place, &metadata).map_err(write_error(&place))?;
                     self.make_directory(&path, false, Some(attributes)).map_err(write_error(&path))?;
                 }
@@ -86,7 +86,7 @@ impl Place<'_> {
             } else if metadata.is_symlink() {
                 links += 1;
                 if links > LINKS_MAX {
-                    return Err(refused(entry, "its path leads through too many links"));
+                    return Err(refused(entry, "the path contains too many symbolic links"));
                 }
                 let target = fs::read_link(&place).map_err(write_error(&place))?;
                 for component in target.components().rev() {
@@ -100,13 +100,14 @@ impl Place<'_> {
                     at = PathBuf::new();
                 }
             } else {
-                return Err(refused(entry, "its path leads through a file"));
+                return Err(refused(entry, "a parent in the path is not a directory"));
             }
         }
         Ok(at)
     }
 
-    /// What the layers below have at a path whose directory is in the layer, unless the layer hides it.
+    /// Looks up `path`, whose parent exists in this layer, in the lower layers. Returns `None` if this layer
+    /// hides it.
     pub(super) fn lower(&self, path: &Path, hidden: bool) -> io::Result<Option<(PathBuf, fs::Metadata)>> {
         let mut above = path.ancestors().skip(1).map(|above| self.root.join(above));
         if hidden || above.any(|above| is_opaque(&above)) {
@@ -115,8 +116,8 @@ impl Place<'_> {
         find(self.below, path)
     }
 
-    /// Makes a directory, over the sign that there is none if need be: of what the layers below have in it,
-    /// nothing is to be seen then.
+    /// Creates a directory. If it replaces a whiteout, it is made opaque so that the lower layers' contents
+    /// stay hidden.
     pub(super) fn make_directory(
         &self,
         path: &Path,

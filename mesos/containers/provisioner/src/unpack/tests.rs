@@ -8,7 +8,7 @@ use tempfile::TempDir;
 use super::*;
 use crate::stack::{find, is_opaque, is_whiteout};
 
-/// An entry with a name that a decent program would not write.
+/// Appends an entry without validating its name.
 pub(crate) fn entry(archive: &mut Builder<Vec<u8>>, kind: EntryKind, name: &str, content: &str) {
     let mut header = Header::new_ustar();
     header.as_old_mut().name[..name.len()].copy_from_slice(name.as_bytes());
@@ -54,7 +54,7 @@ fn tarball(entries: &[(EntryKind, &str, &str)]) -> Vec<u8> {
     archive.into_inner().unwrap()
 }
 
-/// Layers on top of each other, in a directory with something beside them that is not theirs.
+/// A stack of layers, in a directory that also contains an unrelated file.
 struct Layers {
     outer: TempDir,
     paths: Vec<PathBuf>,
@@ -83,13 +83,13 @@ impl Layers {
         self.paths[0].join(path)
     }
 
-    /// What a container would see.
+    /// Returns the content that a container would see at `path`.
     fn seen(&self, path: &str) -> Option<String> {
         let (path, metadata) = find(&self.paths, Path::new(path)).unwrap()?;
         Some(if metadata.is_file() { fs::read_to_string(path).unwrap() } else { String::new() })
     }
 
-    /// Nothing beside the layers may ever change.
+    /// Asserts that nothing outside the layers has changed.
     fn check(&self) {
         let names = fs::read_dir(self.outer.path()).unwrap().map(|entry| entry.unwrap().file_name());
         let strays: Vec<_> = names.filter(|name| !name.to_string_lossy().starts_with("layer")).collect();
@@ -110,7 +110,7 @@ fn is_root() -> bool {
 }
 
 #[test]
-fn files_keep_what_they_are() {
+fn modes_times_and_links_are_preserved() {
     let mut layers = Layers::new();
     let entries =
         [(Directory, "tmp/", ""), (File, "tmp/f", "text"), (Link, "l", "/tmp/f"), (HardLink, "h", "tmp/f")];
@@ -123,7 +123,7 @@ fn files_keep_what_they_are() {
 }
 
 #[test]
-fn compressed_layers_are_recognised() {
+fn compressed_layers_are_detected() {
     let plain = tarball(&[(File, "f", "text")]);
     let mut gzip = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::fast());
     std::io::Write::write_all(&mut gzip, &plain).unwrap();
@@ -136,7 +136,7 @@ fn compressed_layers_are_recognised() {
 }
 
 #[test]
-fn names_that_climb_are_refused_and_absolute_ones_mean_the_image() {
+fn parent_components_are_rejected_and_absolute_paths_stay_in_the_image() {
     for name in ["../precious", "a/../../precious", ".."] {
         let mut layers = Layers::new();
         assert!(matches!(layers.add(&[(File, name, "evil")]), Err(UnpackError::Refused { .. })), "{name}");
@@ -151,7 +151,7 @@ fn names_that_climb_are_refused_and_absolute_ones_mean_the_image() {
 }
 
 #[test]
-fn links_end_at_the_root_of_the_image() {
+fn symlinks_cannot_escape_the_image_root() {
     let mut layers = Layers::new();
     let outside = layers.outer.path().to_str().unwrap().to_owned();
     layers.add(&[(Link, "up", "../../.."), (Link, "out", &outside), (Directory, "real", "")]).unwrap();
@@ -160,15 +160,15 @@ fn links_end_at_the_root_of_the_image() {
         layers.add(&[(File, name, "evil")]).unwrap();
         layers.check();
     }
-    // The same within one layer.
+    // The same attack within a single layer.
     layers.add(&[(Link, "x", &outside), (File, "x/precious", "evil")]).unwrap();
     layers.check();
     let error = layers.add(&[(Link, "loop", "loop"), (File, "loop/f", "")]).unwrap_err().to_string();
-    assert!(error.contains("too many links"), "{error}");
+    assert!(error.contains("too many symbolic links"), "{error}");
 }
 
 #[test]
-fn hard_links_reach_no_file_of_the_machine() {
+fn hard_links_cannot_reach_host_files() {
     let mut layers = Layers::new();
     let precious = layers.outer.path().join("precious");
     let outside = layers.outer.path().to_str().unwrap();
@@ -182,21 +182,21 @@ fn hard_links_reach_no_file_of_the_machine() {
 }
 
 #[test]
-fn devices_are_left_out() {
+fn devices_are_skipped() {
     let mut layers = Layers::new();
     layers.add(&[(Device, "dev/null", ""), (File, "f", "")]).unwrap();
     assert!(layers.seen("f").is_some() && layers.seen("dev/null").is_none());
 }
 
 #[test]
-fn bombs_end_at_their_bounds() {
+fn decompression_bombs_hit_the_limits() {
     let zeros = "0".repeat(5000);
     let big = tarball(&[(File, "a", &zeros), (File, "b", &zeros)]);
     let error = Layers::new().add_packed(&big, Budget::new(10, 9_000)).unwrap_err().to_string();
-    assert_eq!(error, "the image unpacks to more than 9000 bytes");
+    assert_eq!(error, "the unpacked image exceeds the limit of 9000 bytes");
     let error = Layers::new().add_packed(&big, Budget::new(1, 100_000)).unwrap_err().to_string();
-    assert_eq!(error, "the image unpacks to more than 1 files");
-    // What is behind the end of the archive costs as well.
+    assert_eq!(error, "the unpacked image exceeds the limit of 1 files");
+    // Data after the end of the archive also counts.
     let rest = [tarball(&[(File, "a", "")]), vec![0; 1_000_000]].concat();
     let packed = zstd::encode_all(rest.as_slice(), 1).unwrap();
     assert!(matches!(
@@ -206,7 +206,7 @@ fn bombs_end_at_their_bounds() {
 }
 
 #[test]
-fn layer_that_is_not_what_the_image_names_is_refused() {
+fn layer_with_a_digest_mismatch_is_rejected() {
     let directory = tempfile::tempdir().unwrap();
     let packed = tarball(&[(File, "a", "")]);
     let unpack = |digest: &Digest| {
@@ -217,7 +217,7 @@ fn layer_that_is_not_what_the_image_names_is_refused() {
 }
 
 #[test]
-fn removed_files_are_gone_as_root() {
+fn whiteouts_hide_lower_files_as_root() {
     if !is_root() {
         return;
     }
@@ -227,10 +227,10 @@ fn removed_files_are_gone_as_root() {
         (File, "d/.wh.a", ""),
         (File, "e/.wh..wh..opq", ""),
         (File, "e/new", "2"),
-        // Removed, and made anew.
+        // Removed, then recreated.
         (File, ".wh.f", ""),
         (File, "f/b", "2"),
-        // Nothing was there, and nothing is to be remembered.
+        // These hide nothing, so no whiteout is stored.
         (File, ".wh.none", ""),
         (File, ".wh..wh.plnk", ""),
     ];
@@ -245,12 +245,12 @@ fn removed_files_are_gone_as_root() {
 }
 
 #[test]
-fn layer_is_unpacked_onto_those_below() {
+fn layer_is_unpacked_on_top_of_lower_layers() {
     let mut layers = Layers::new();
     let first =
         [(Directory, "usr/lib/", ""), (Link, "lib", "usr/lib"), (File, "usr/f", "1"), (Directory, "tmp", "")];
     layers.add(&first).unwrap();
-    // Through a link below; into a directory that is not named; a second name for a file below.
+    // Write through a lower symlink, write into a directory without an entry, and hard-link a lower file.
     layers.add(&[(File, "lib/x", "2"), (File, "tmp/y", "2"), (HardLink, "g", "usr/f")]).unwrap();
     assert_eq!(layers.seen("usr/lib/x").as_deref(), Some("2"));
     assert!(layers.top("lib").symlink_metadata().is_err());
@@ -271,14 +271,14 @@ fn any_entry() -> impl Strategy<Value = (EntryKind, String, String)> {
 proptest! {
     #![proptest_config(ProptestConfig { cases: 300, ..ProptestConfig::default() })]
 
-    /// Whatever the layers, nothing appears or changes beside them.
+    /// No layer creates or modifies anything outside the layer directories.
     #[test]
-    fn no_layer_reaches_outside(entries in prop::collection::vec(prop::collection::vec(any_entry(), 1..8), 1..4)) {
+    fn no_layer_escapes_its_directory(entries in prop::collection::vec(prop::collection::vec(any_entry(), 1..8), 1..4)) {
         let mut layers = Layers::new();
         for entries in &entries {
             let entries: Vec<_> =
                 entries.iter().map(|(kind, name, content)| (*kind, name.as_str(), content.as_str())).collect();
-            // Refused or not, the check is the same.
+            // The assertions hold whether or not the layer is rejected.
             let _ = layers.add(&entries);
             layers.check();
         }

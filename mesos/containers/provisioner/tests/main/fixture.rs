@@ -1,4 +1,4 @@
-//! A provisioner in a directory that is gone after the test.
+//! A provisioner in a temporary directory.
 
 use std::fs;
 use std::future::Future;
@@ -13,7 +13,7 @@ pub(crate) use mesos_testing::tests;
 use mesos_testing::{Access, LAUNCH, Leftovers, Registry, TestImage, processes_with};
 use tempfile::TempDir;
 
-/// Longer than any test takes.
+/// An upper limit on the duration of any test.
 const PATIENCE: Duration = Duration::from_secs(120);
 
 pub(crate) struct Fixture {
@@ -23,7 +23,7 @@ pub(crate) struct Fixture {
     pub(crate) options: Options,
 }
 
-/// Runs a test against a provisioner of its own, and sees to it that nothing is left behind.
+/// Runs a test against its own provisioner, and asserts that no processes are left behind.
 pub(crate) fn run<T: Future<Output = Fixture>>(
     change: impl FnOnce(&mut Options),
     test: impl FnOnce(Fixture) -> T,
@@ -32,25 +32,25 @@ pub(crate) fn run<T: Future<Output = Fixture>>(
     let guard = Leftovers(directory.path().display().to_string());
     let mut options = Options::new(directory.path().join("store"), directory.path().join("work/provisioner"));
     options.puller = Puller { arguments: vec![LAUNCH.to_owned()], ..Puller::default() };
-    // Works for everybody, and leaves no mounts behind when a test fails.
+    // The copy backend needs no privileges and leaves no mounts behind if a test fails.
     options.backend = Some(Backend::Copy);
     change(&mut options);
     let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(2).enable_all().build().unwrap();
     runtime.block_on(async {
         let fixture = Fixture::start(directory, options).await;
         fixture.provisioner.recover(Vec::new()).await.unwrap();
-        let fixture = tokio::time::timeout(PATIENCE, test(fixture)).await.expect("the test takes too long");
+        let fixture = tokio::time::timeout(PATIENCE, test(fixture)).await.expect("the test timed out");
         fixture.node.shutdown().await;
         drop(fixture.directory);
     });
     drop(runtime);
-    assert_eq!(processes_with(&guard.0), Vec::<u32>::new(), "processes are left");
+    assert_eq!(processes_with(&guard.0), Vec::<u32>::new(), "processes are still running");
 }
 
 impl Fixture {
     async fn start(directory: TempDir, options: Options) -> Self {
         let node = Node::builder().start().await.unwrap();
-        // The one before lets go of the store when its process has ended.
+        // Retry until the previous provisioner's actor has terminated and released the store.
         let provisioner = loop {
             match Provisioner::start(&node, options.clone()).await {
                 Ok(provisioner) => break provisioner,
@@ -63,7 +63,7 @@ impl Fixture {
         Self { directory, node, provisioner, options }
     }
 
-    /// The provisioner of an agent that was started again, before it knows of any container.
+    /// Simulates an agent restart. Returns the new provisioner before recovery.
     pub(crate) async fn restarted(self) -> Self {
         let Self { directory, node, provisioner, options } = self;
         node.shutdown().await;
@@ -76,7 +76,7 @@ impl Fixture {
         provisioned.map_err(|error| error.to_string())
     }
 
-    /// The names of the images that are here.
+    /// Returns the names of the stored images.
     pub(crate) async fn images(&self) -> Vec<String> {
         self.provisioner.images().await.unwrap().iter().map(|image| image.name.to_string()).collect()
     }
@@ -94,7 +94,7 @@ pub(crate) fn docker(name: &str) -> Image {
     }
 }
 
-/// Whether a root file system is that of the [`TestImage`].
+/// Asserts that a root file system matches the [`TestImage`].
 pub(crate) fn check(provisioned: &Provisioned) {
     let root = &provisioned.rootfs;
     assert_eq!(fs::read_to_string(root.join("etc/os-release")).unwrap(), "ID=mesos-test\n");
@@ -111,7 +111,7 @@ pub(crate) fn check(provisioned: &Provisioned) {
     );
 }
 
-/// What several tests use at a time: an image, and a registry that has it as `test/image:1`.
+/// State shared by concurrent tests: an image, and a registry that serves it as `test/image:1`.
 pub(crate) struct Shared {
     pub(crate) image: TestImage,
     pub(crate) registry: Registry,
@@ -130,7 +130,7 @@ pub(crate) fn shared() -> Option<Arc<Shared>> {
     Some(started)
 }
 
-/// Whether nothing is in a directory.
+/// Returns whether a directory is empty.
 pub(crate) fn is_empty(path: &Path) -> bool {
     fs::read_dir(path).unwrap().next().is_none()
 }

@@ -1,4 +1,4 @@
-//! Registries that mean harm, or are broken in the same ways.
+//! Tests against mock registries that are malicious or broken.
 
 use std::io::{Read, Write};
 use std::net::{SocketAddr, TcpListener, TcpStream};
@@ -37,16 +37,16 @@ fixture::tests![
     index_within_an_index_is_refused,
 ];
 
-/// A request, as far as it matters.
+/// The relevant parts of an HTTP request.
 struct Asked {
     path: String,
-    /// Where the answer is to begin.
+    /// The start offset from the `Range` header.
     offset: usize,
-    /// In small letters.
+    /// The request head, in lowercase.
     head: String,
 }
 
-/// Answers each request by a function, until the test's process ends.
+/// Starts a mock server that passes each request to the handler until the test process exits.
 fn serve(answer: impl Fn(&Asked, &mut TcpStream) + Send + Sync + 'static) -> SocketAddr {
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
     let address = listener.local_addr().unwrap();
@@ -71,7 +71,7 @@ fn serve(answer: impl Fn(&Asked, &mut TcpStream) + Send + Sync + 'static) -> Soc
     address
 }
 
-/// Whoever is not there any more needs no answer.
+/// Sends a response, ignoring errors because the client may have disconnected.
 fn send(stream: &mut TcpStream, status: &str, headers: &str, body: &[u8]) {
     let length = body.len();
     let head = format!("HTTP/1.1 {status}\r\nContent-Length: {length}\r\nConnection: close\r\n{headers}\r\n");
@@ -99,7 +99,8 @@ struct Fake {
 }
 
 impl Fake {
-    /// `packed` is what the registry has of the layer; `claimed` is how long the image says that it is.
+    /// `compressed` is the layer blob that the registry serves, and `claimed` is its size according to the
+    /// manifest.
     fn new(content: &[u8], packed: Vec<u8>, claimed: usize) -> Self {
         let config = json!({
             "architecture": "amd64", "os": "linux", "config": {},
@@ -119,7 +120,7 @@ impl Fake {
         Self::new(content, content.to_vec(), content.len())
     }
 
-    /// Answers as a decent registry does, but for the layer.
+    /// Responds like a well-behaved registry, but delegates layer requests to `layer`.
     fn answer(&self, asked: &Asked, stream: &mut TcpStream, layer: impl FnOnce(&mut TcpStream)) {
         if asked.path == "/v2/" {
             ok(stream, b"{}");
@@ -147,7 +148,7 @@ fn file(name: &str, size: usize) -> Vec<u8> {
     archive.into_inner().unwrap()
 }
 
-/// Checks what becomes of a pull, and that nothing is left of it.
+/// Asserts the outcome of a pull, and that it leaves no temporary files.
 fn check(address: SocketAddr, change: impl FnOnce(&mut Options), expected: Result<(), &str>) {
     run(change, |f| async {
         let provisioned = f.provision("c", &format!("{address}/evil:1")).await;
@@ -201,7 +202,7 @@ fn full_disk_fails_a_pull_and_not_the_next_as_root() {
     let fake = Fake::of(&file("f", 200 << 10));
     let address = serve(move |asked, stream| fake.answer(asked, stream, |stream| ok(stream, &fake.layer)));
     let name = format!("{address}/large:1");
-    // No room at all, too little to download it, and too little to unpack it.
+    // No free space, too little to download the layer, and too little to unpack it.
     for room in [0, 100 << 10, 300 << 10] {
         let directory = tempfile::tempdir().unwrap();
         let Some(disk) = mesos_testing::SmallDisk::mount(directory.path(), 2) else { return };
@@ -227,13 +228,13 @@ fn full_disk_fails_a_pull_and_not_the_next_as_root() {
 fn silent_registry_is_given_up() {
     let silent = |_: &Asked, stream: &mut TcpStream| drop(stream.read(&mut [0]));
     let begun = Instant::now();
-    check(serve(silent), impatient, Err("does not answer within 500ms"));
-    // Silent only when it comes to the layer.
+    check(serve(silent), impatient, Err("did not respond within 500ms"));
+    // The registry hangs only on the layer request.
     let fake = Fake::of(&file("f", 10));
     let address = serve(move |asked, stream| {
         fake.answer(asked, stream, |stream| drop(stream.read(&mut [0])));
     });
-    check(address, impatient, Err("stands still"));
+    check(address, impatient, Err("the download stalled"));
     assert!(begun.elapsed() < Duration::from_secs(20));
 }
 
@@ -247,7 +248,7 @@ fn slow_registry_is_given_up() {
         }
     };
     let address = serve(move |asked, stream| fake.answer(asked, stream, drip));
-    check(address, |options| options.stall_timeout = Duration::from_secs(1), Err("stands still"));
+    check(address, |options| options.stall_timeout = Duration::from_secs(1), Err("the download stalled"));
 }
 
 fn redirects_in_a_circle_end() {
@@ -266,7 +267,7 @@ fn endless_manifest_is_refused() {
         "/v2/" => ok(stream, b"{}"),
         _ => endless(stream),
     });
-    check(address, |_| (), Err("the manifest is longer than"));
+    check(address, |_| (), Err("the manifest exceeds the limit"));
 }
 
 fn endless_token_is_refused() {
@@ -278,7 +279,7 @@ fn endless_token_is_refused() {
         }
         _ => endless(stream),
     });
-    check(address, |_| (), Err("the token is longer than"));
+    check(address, |_| (), Err("the token exceeds the limit"));
 }
 
 fn manifest_that_exhausts_memory_ends_the_puller_only() {
@@ -299,7 +300,7 @@ fn expired_token_is_replaced() {
         if asked.path == "/token?scope=repository%3aevil%3apull&service=s" {
             ok(stream, json!({ "access_token": token }).to_string().as_bytes());
         } else if asked.head.contains(&format!("authorization: bearer {token}\r\n")) {
-            // Each token is good for one request.
+            // Each token is valid for one request.
             valid.fetch_add(1, Ordering::SeqCst);
             fake.answer(asked, stream, |stream| ok(stream, &fake.layer));
         } else {
@@ -318,7 +319,7 @@ fn target_of_a_redirect_cannot_ask_for_a_token() {
         "/v2/" => ok(stream, b"{}"),
         path => send(stream, "307 Temporary Redirect", &format!("Location: http://{other}{path}\r\n"), b""),
     });
-    check(address, |_| (), Err("the registry refuses access"));
+    check(address, |_| (), Err("the registry denied access"));
 }
 
 fn configuration_with_another_digest_is_refused() {
@@ -327,7 +328,7 @@ fn configuration_with_another_digest_is_refused() {
         true => ok(stream, &[&fake.config[..], b" "].concat()),
         false => fake.answer(asked, stream, |_| ()),
     });
-    check(address, |_| (), Err("configuration does not have the digest"));
+    check(address, |_| (), Err("digest mismatch for the image configuration"));
 }
 
 fn other_manifest_than_was_asked_for_is_refused() {
@@ -339,13 +340,13 @@ fn other_manifest_than_was_asked_for_is_refused() {
         }
         fake.answer(asked, stream, |stream| ok(stream, &fake.layer));
     });
-    check(address, |_| (), Err("the manifest is not what the registry says"));
+    check(address, |_| (), Err("as reported by the registry"));
     run(
         |_| (),
         |f| async {
             let by_digest = format!("{address}/evil@{}", Digest::of(b"wanted"));
             let error = f.provision("c", &by_digest).await.unwrap_err();
-            assert!(error.contains("digest") || error.contains("not what the registry says"), "{error}");
+            assert!(error.contains("digest") || error.contains("as reported by the registry"), "{error}");
             f
         },
     );
@@ -357,22 +358,22 @@ fn other_layer_than_the_image_has_is_refused() {
     let mut other = content.clone();
     other[600] = b'y';
     let address = serve(move |asked, stream| fake.answer(asked, stream, |stream| ok(stream, &other)));
-    check(address, |_| (), Err("another digest"));
-    // The layer is the one of the manifest, and not the one of the configuration.
+    check(address, |_| (), Err(": digest mismatch: expected sha256:"));
+    // The layer matches the manifest but not the configuration.
     let fake = Fake::new(b"other", content.clone(), content.len());
     let address = serve(move |asked, stream| fake.answer(asked, stream, |stream| ok(stream, &fake.layer)));
-    check(address, |_| (), Err("and the image says"));
+    check(address, |_| (), Err("layer content digest mismatch"));
 }
 
 fn lies_about_lengths_are_found_out() {
     let content = file("f", 10);
     let fake = Fake::new(&content, content.clone(), content.len() - 1);
     let address = serve(move |asked, stream| fake.answer(asked, stream, |stream| ok(stream, &fake.layer)));
-    check(address, |_| (), Err("the registry has 2048 bytes, and the image says 2047"));
-    // More than it says, without a length.
+    check(address, |_| (), Err("the manifest specifies 2047 bytes, but the registry reports 2048"));
+    // The registry sends more than the manifest specifies, without a `Content-Length`.
     let fake = Fake::of(&content);
     let address = serve(move |asked, stream| fake.answer(asked, stream, endless));
-    check(address, |_| (), Err("the registry sends more than the image says"));
+    check(address, |_| (), Err("the registry sent more data than expected"));
 }
 
 fn download_goes_on_where_it_was_cut_off() {
@@ -387,7 +388,7 @@ fn download_goes_on_where_it_was_cut_off() {
             let range = format!("Content-Range: bytes {}-{}/{length}\r\n", asked.offset, length - 1);
             let head =
                 format!("HTTP/1.1 206 Partial Content\r\nContent-Length: {}\r\n{range}\r\n", rest.len());
-            // A million bytes at a time, then the connection breaks.
+            // Send a million bytes, then drop the connection.
             let _ = stream.write_all(head.as_bytes());
             let _ = stream.write_all(&rest[..rest.len().min(1_000_000)]);
         });
@@ -397,7 +398,8 @@ fn download_goes_on_where_it_was_cut_off() {
     assert!(offsets.len() >= 4 && offsets.windows(2).all(|pair| pair[0] < pair[1]), "{offsets:?}");
 }
 
-/// A registry that lied about a digest has left more than the layer has.
+/// A registry that served the wrong content for a digest has left a partial download that is larger than the
+/// layer.
 fn what_another_registry_has_sent_is_in_nobodys_way() {
     let fake = Fake::of(&file("f", 10));
     let name = Digest::of(&fake.layer).hex().to_owned();
@@ -426,14 +428,14 @@ fn bombs_end_at_their_bounds() {
     check(
         address,
         |options| options.limits.bytes_max = 1_000_000,
-        Err("the image unpacks to more than 1000000 bytes"),
+        Err("the unpacked image exceeds the limit of 1000000 bytes"),
     );
 }
 
 fn layer_that_climbs_is_refused() {
     let fake = Fake::of(&file("../../../../../evil", 10));
     let address = serve(move |asked, stream| fake.answer(asked, stream, |stream| ok(stream, &fake.layer)));
-    check(address, |_| (), Err("refused entry '../../../../../evil' of a layer: its path climbs with '..'"));
+    check(address, |_| (), Err("rejected layer entry '../../../../../evil': the path contains '..'"));
 }
 
 fn index_within_an_index_is_refused() {
@@ -456,6 +458,6 @@ fn index_within_an_index_is_refused() {
             _ => ok(stream, &inner),
         }
     });
-    check(address, |_| (), Err("the image is an index within an index"));
+    check(address, |_| (), Err("nested image indexes are not supported"));
     assert!(asked_often.load(Ordering::Relaxed) < 10);
 }

@@ -1,6 +1,7 @@
-//! Images of real and of hostile registries.
+//! Provisioner tests against real and malicious registries.
 //!
-//! This program is also the one that pulls images, which a test harness could not be. So it brings its own `main`.
+//! This binary also serves as the image puller, which the default test harness cannot do, so it has its own
+//! `main`.
 
 mod fixture;
 mod hostile;

@@ -1,4 +1,4 @@
-//! Images of a real registry, and of directories.
+//! Pulling images from a real registry and from directories.
 
 use std::fs;
 
@@ -35,7 +35,7 @@ fn image_is_pulled_once_for_all_who_want_it() {
             assert_eq!((pulled.len(), pulled[0].layers, pulled[0].containers.len()), (1, 2, 2));
             assert!(pulled[0].bytes > 100_000 && pulled[0].digest.is_some());
             assert!(is_empty(&f.options.store_dir.join("staging")));
-            // Later ones, and those of another agent, ask no registry.
+            // Later requests use the stored image, even after an agent restart.
             let f = f.restarted().await;
             f.provisioner.recover(vec!["a".into()]).await.unwrap();
             while b.rootfs.exists() {
@@ -69,7 +69,7 @@ fn images_of_all_formats_are_the_same() {
                 check(&f.provision("c", &format!("{host}/formats/{format}:1")).await.unwrap());
             }
             let images = f.provisioner.images().await.unwrap();
-            // Where they come from makes no difference to layers, but in the format of old.
+            // Layers are shared across manifest formats, except for schema 1.
             check(&f.provision("c", &format!("{host}/test/image:1")).await.unwrap());
             assert_eq!(f.layers(), 4);
             for image in images {
@@ -78,7 +78,7 @@ fn images_of_all_formats_are_the_same() {
             }
             assert_eq!((f.layers(), f.images().await.len()), (4, 5));
             let error = f.provision("c", &format!("{host}/test/none:1")).await.unwrap_err();
-            assert!(error.contains("the registry says: manifest unknown"), "{error}");
+            assert!(error.contains("the registry returned an error: manifest unknown"), "{error}");
             f
         },
     );
@@ -95,7 +95,7 @@ fn backends_make_root_file_systems_as_root() {
             fs::write(made.rootfs.join("second"), "changed").unwrap();
             let other = f.provision("a", &name).await.unwrap();
             check(&other);
-            // Mounts outlive the agent, and go with the container.
+            // Mounts survive an agent restart and are removed with the container.
             let f = f.restarted().await;
             assert_eq!(fs::read_to_string(made.rootfs.join("second")).unwrap(), "changed");
             f.provisioner.recover(vec!["a".into()]).await.unwrap();
@@ -109,7 +109,10 @@ fn backends_make_root_file_systems_as_root() {
         |options| options.backend = Some(Backend::Bind),
         |f| async {
             let error = f.provision("a", &name).await.unwrap_err();
-            assert!(error.contains("the image has 2 layers, and the backend bind shows one"), "{error}");
+            assert!(
+                error.contains("the image has 2 layers, but the bind backend supports only one"),
+                "{error}"
+            );
             f
         },
     );
@@ -155,7 +158,7 @@ fn registry_with_certificate_and_password_lets_in_whom_it_knows() {
             f
         },
     );
-    // Nobody vouches for the certificate.
+    // The certificate is not trusted.
     run(
         |options| {
             options.registries =
@@ -173,7 +176,7 @@ fn registry_with_certificate_and_password_lets_in_whom_it_knows() {
 fn mirrors_are_asked_first() {
     let Some(shared) = shared() else { return };
     let host = shared.registry.host();
-    // The first has nobody behind it, and the registry itself does not exist.
+    // The first mirror is unreachable, and the registry itself does not exist.
     let mirrors = json!({"registry.invalid:5000": {"mirrors": ["127.0.0.1:1", host]}});
     run(
         |options| {
@@ -200,9 +203,10 @@ fn images_come_from_a_directory() {
             check(&f.provision("c", "a/saved:1").await.unwrap());
             check(&f.provision("c", "layout:test").await.unwrap());
             assert_eq!(f.layers(), 2);
-            for (name, text) in
-                [("none", "there is neither"), ("layout:other", "there is no 'layout:other', only test")]
-            {
+            for (name, text) in [
+                ("none", "image not found: neither"),
+                ("layout:other", "image 'layout:other' not found; available: test"),
+            ] {
                 let error = f.provision("c", name).await.unwrap_err();
                 assert!(error.contains(name) && error.contains(text), "{error}");
             }
@@ -222,7 +226,7 @@ fn destroyed_container_gets_nothing() {
             f.provisioner.destroy(&id).await.unwrap();
             let error = provisioned.await.unwrap_err().to_string();
             assert_eq!(error, "container a was destroyed while its image was being prepared");
-            // The id can be used again.
+            // The ID can be reused.
             check(&f.provision("a", &name).await.unwrap());
             f
         },

@@ -1,4 +1,4 @@
-//! Removing images that nobody needs.
+//! Pruning of unused images.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -28,7 +28,7 @@ fn unused_images_go_and_others_stay() {
     let host = shared.registry.host();
     let names = ["used", "excluded", "free"].map(|name| format!("{host}/prune/{name}:1"));
     shared.registry.push(&shared.image, "prune/used:1", "v2s2");
-    // Layers that the others do not share.
+    // Schema 1 gives these images layers that the used image does not share.
     for name in ["excluded", "free"] {
         shared.registry.push(&shared.image, &format!("prune/{name}:1"), "v2s1");
     }
@@ -52,7 +52,7 @@ fn unused_images_go_and_others_stay() {
                 report.removed.iter().map(|(name, _)| name.to_string()).collect::<Vec<_>>(),
                 [names[2].clone()]
             );
-            // Its layers are those of the excluded one as well.
+            // The removed image shares all its layers with the excluded one.
             assert_eq!(report.freed_bytes, 0);
             let kept: BTreeSet<_> =
                 report.kept.iter().map(|(name, _, reasons)| (name.to_string(), reasons.clone())).collect();
@@ -83,7 +83,7 @@ fn full_disk_removes_images() {
     let [image, other] =
         ["test/image:1", "full/other:1"].map(|name| format!("{}/{name}", shared.registry.host()));
     shared.registry.push(&shared.image, "full/other:1", "v2s1");
-    // No disk is that empty.
+    // A headroom of 1.0 can never be met, so every check prunes.
     let gc = GcConfig { headroom: 1.0, watch_interval: Duration::from_millis(20), excluded: BTreeSet::new() };
     run(
         |options| options.gc = Some(gc),
@@ -94,7 +94,7 @@ fn full_disk_removes_images() {
             while f.images().await.len() > 1 {
                 tokio::time::sleep(Duration::from_millis(5)).await;
             }
-            // What removed the one has left the other.
+            // The prune that removed the unused image kept the one in use.
             check(&made);
             assert_eq!(f.images().await, std::slice::from_ref(&image));
             f.provisioner.destroy(&"a".into()).await.unwrap();
@@ -139,7 +139,7 @@ fn nothing_is_removed_before_containers_are_known() {
         |f| async {
             let f = f.restarted().await;
             let error = f.provisioner.prune(Prune::default()).await.unwrap_err().to_string();
-            assert!(error.contains("not known yet which containers there are"), "{error}");
+            assert!(error.contains("container recovery has not finished yet"), "{error}");
             f
         },
     );

@@ -15,7 +15,7 @@ fn layers(numbers: &[u8]) -> Vec<LayerId> {
     numbers.iter().map(|number| layer(*number)).collect()
 }
 
-/// Images by name, layers and last use. Layer 1 has 1 byte, layer 2 has 2, 3 has 4 and so on.
+/// Builds an inventory from each image's name, layers and last use. Layer `n` has a size of 2^(n-1) bytes.
 fn inventory(images: &[(&str, &[u8], u64)], uses: Vec<Use>) -> Inventory {
     let image = |(text, numbers, secs): &(&str, &[u8], u64)| {
         let last_used = Time::EPOCH + Duration::from_secs(*secs);
@@ -36,7 +36,7 @@ fn used(by: &str, image: Option<&str>, numbers: &[u8]) -> Use {
 const ALL: &[(&str, &[u8], u64)] = &[("a", &[1, 2], 30), ("b", &[1, 3], 10), ("c", &[4, 5, 6, 7, 8], 20)];
 
 #[test]
-fn what_nobody_needs_goes() {
+fn unused_images_and_layers_are_removed() {
     let plan = plan(&inventory(ALL, Vec::new()), &BTreeSet::new(), None);
     assert_eq!(
         plan.images.iter().map(|(name, _)| name.clone()).collect::<Vec<_>>(),
@@ -58,8 +58,8 @@ fn containers_keep_their_image_and_its_layers() {
 }
 
 #[test]
-fn layers_of_an_image_that_was_renewed_stay_for_its_old_containers() {
-    // The container was made of another "a" than that of now.
+fn layers_of_a_replaced_image_are_kept_for_its_containers() {
+    // The container was created from an earlier version of "a".
     let mut all = inventory(ALL, vec![used("c1", None, &[8])]);
     all.images.remove(&name("c"));
     let plan = plan(&all, &BTreeSet::new(), None);
@@ -68,7 +68,7 @@ fn layers_of_an_image_that_was_renewed_stay_for_its_old_containers() {
 }
 
 #[test]
-fn least_recently_used_goes_first_and_only_as_much_as_is_wanted() {
+fn least_recently_used_images_are_removed_until_enough_is_freed() {
     let removed = |wanted| {
         let plan = plan(&inventory(ALL, Vec::new()), &BTreeSet::new(), Some(wanted));
         (plan.images.len(), plan.freed_bytes, plan.kept.len())
@@ -80,7 +80,7 @@ fn least_recently_used_goes_first_and_only_as_much_as_is_wanted() {
 }
 
 #[test]
-fn config_is_read_and_wrong_names_get_the_right_one() {
+fn config_is_parsed_and_misspelled_fields_get_a_suggestion() {
     let source = Source::default();
     let config = json!({
         "image_disk_headroom": 0.1,
@@ -101,7 +101,7 @@ fn config_is_read_and_wrong_names_get_the_right_one() {
         ("excluded_images", json!([{"docker": {"nam": "x"}}]), "'excluded_images[0].docker.nam' is unknown"),
         ("excluded_images", json!([{"type": "APPC"}]), "must have type DOCKER"),
         ("image_disk_headroom", json!(1.5), "must be between 0 and 1"),
-        ("image_disk_watch_interval", json!({"nanoseconds": -1}), "must be a millisecond at least"),
+        ("image_disk_watch_interval", json!({"nanoseconds": -1}), "must be at least one millisecond"),
     ] {
         let error = changed(field, value);
         assert!(error.contains(text), "{error}");
@@ -110,9 +110,9 @@ fn config_is_read_and_wrong_names_get_the_right_one() {
 }
 
 proptest! {
-    /// Whatever is here: nothing that is needed goes, and all that is not needed does.
+    /// For any inventory, a layer is removed if and only if nothing needs it.
     #[test]
-    fn exactly_what_is_not_needed_goes(
+    fn exactly_the_unneeded_layers_are_removed(
         images in prop::collection::vec((prop::collection::vec(1u8..9, 1..4), 0u64..9), 0..6),
         uses in prop::collection::vec((prop::option::of(0usize..6), prop::collection::vec(1u8..9, 0..4)), 0..4),
         excluded in prop::collection::btree_set(0usize..6, 0..3),

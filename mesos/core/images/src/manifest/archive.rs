@@ -1,7 +1,7 @@
-//! Archives of `docker save`.
+//! Archives created by `docker save`.
 //!
-//! They have a `manifest.json`, or, if they are older than 2016, `repositories` and a description of each
-//! layer in its directory.
+//! An archive has a `manifest.json` or, if it predates 2016, a `repositories` file and a metadata file in
+//! each layer's directory.
 
 use std::collections::BTreeMap;
 
@@ -12,24 +12,24 @@ use super::{IndexEntry, ManifestError, check_layers, invalid, listed};
 use crate::name::{DOCKER_HUB, ImageName};
 use crate::runtime::RuntimeConfig;
 
-/// One image of an archive, by the names of the files that it is made of.
+/// An image in an archive, described by the names of its files.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "PascalCase")]
 pub struct ArchivedImage {
-    /// The file with its configuration.
+    /// The configuration file.
     pub config: String,
-    /// The archives with its layers, the lowest first.
+    /// The layer archives, from the base up.
     pub layers: Vec<String>,
     #[serde(default)]
     repo_tags: Option<Vec<String>>,
 }
 
-/// The image of this name in a `manifest.json`. An archive with a single image has that one, whatever it
-/// is called there.
+/// Returns the image with this name from a `manifest.json`. If the archive has only one image, returns it
+/// regardless of its name.
 ///
 /// # Errors
 ///
-/// There are several, and none has this name.
+/// Fails if the archive has several images and none has this name.
 pub fn image(manifest: &[u8], name: &ImageName) -> Result<ArchivedImage, ManifestError> {
     let mut images: Vec<ArchivedImage> =
         serde_json::from_slice(manifest).map_err(|error| invalid("manifest.json")(error.to_string()))?;
@@ -45,11 +45,11 @@ pub fn image(manifest: &[u8], name: &ImageName) -> Result<ArchivedImage, Manifes
     Ok(image)
 }
 
-/// The id of the highest layer of an image, by a file `repositories`.
+/// Returns the ID of an image's top layer from a `repositories` file.
 ///
 /// # Errors
 ///
-/// There is no image with this name.
+/// Fails if no image has this name.
 pub fn highest_layer(repositories: &[u8], name: &ImageName) -> Result<String, ManifestError> {
     let repositories: BTreeMap<String, BTreeMap<String, String>> =
         serde_json::from_slice(repositories).map_err(|error| invalid("repositories")(error.to_string()))?;
@@ -62,32 +62,34 @@ pub fn highest_layer(repositories: &[u8], name: &ImageName) -> Result<String, Ma
         _ => None,
     });
     match found {
-        // It becomes part of a path.
+        // The ID is validated because it becomes part of a path.
         Some(id) if is_id(id) => Ok((*id).clone()),
-        Some(_) => Err(invalid("repositories")("a layer has no valid id".to_owned())),
+        Some(_) => Err(invalid("repositories")("invalid layer ID".to_owned())),
         None => Err(ManifestError::Name { name: name.to_string(), others: listed(tags.into_keys()) }),
     }
 }
 
-/// The layer below one, and what runs in containers of the image that ends with it.
+/// Parses a layer's metadata. Returns its parent's ID and the runtime configuration of the image that ends at
+/// this layer.
 ///
 /// # Errors
 ///
-/// The description of the layer is none.
+/// Fails if the metadata is malformed.
 pub fn layer(description: &[u8]) -> Result<(Option<String>, RuntimeConfig), ManifestError> {
     let layer = V1Layer::parse(description)?;
     let parent = layer.parent.clone().filter(|parent| !parent.is_empty());
     if parent.as_ref().is_some_and(|parent| !is_id(parent)) {
-        return Err(invalid("the description of a layer")("its parent has no valid id".to_owned()));
+        return Err(invalid("the layer metadata")("invalid parent ID".to_owned()));
     }
     Ok((parent, layer.runtime()))
 }
 
-/// The image of this tag in the index of a directory, or the only one that is there.
+/// Returns the entry of an OCI layout's index that matches the name's digest or tag, or else a sole untagged
+/// entry.
 ///
 /// # Errors
 ///
-/// There are several, and none has this tag.
+/// Fails if no entry matches.
 pub fn tagged<'a>(entries: &'a [IndexEntry], name: &ImageName) -> Result<&'a IndexEntry, ManifestError> {
     if let Some(digest) = name.digest() {
         let found = entries.iter().find(|entry| entry.blob.digest.as_str() == digest);
@@ -112,7 +114,7 @@ fn is_id(text: &str) -> bool {
     !text.is_empty() && text.len() <= 128 && text.bytes().all(|byte| byte.is_ascii_alphanumeric())
 }
 
-/// The ways in which an archive may call an image: Docker leaves out what is the default.
+/// Returns the names that an archive can use for an image, since Docker omits default components.
 fn names(name: &ImageName) -> Vec<String> {
     let tag = name.tag().unwrap_or("latest");
     let mut names = vec![format!("{}:{tag}", name.repository())];

@@ -1,4 +1,4 @@
-//! Docker's schema 1, the only one that Mesos 1.5 knows.
+//! Docker's manifest schema 1, the only format that Mesos 1.5 supports.
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
@@ -9,15 +9,15 @@ use super::{Blob, ManifestError, check_layers, invalid};
 use crate::digest::Digest;
 use crate::runtime::{Config, RuntimeConfig};
 
-/// An archive without entries, which stands for a step of a build that changed no file.
+/// The digest of an empty archive, which represents a build step that changed no files.
 const EMPTY_LAYER: &str = "sha256:a3ed95caeb02ffe68cdd9fd84406680ae93d633cb16422d00e8a7c22955b46d4";
 
-/// An image in the format of before 2016.
+/// An image in the pre-2016 format (schema 1).
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LegacyImage {
-    /// The layers, the lowest first.
+    /// The layers, from the base up.
     pub layers: Vec<Blob>,
-    /// What runs in its containers.
+    /// The runtime defaults for the image's containers.
     pub runtime: RuntimeConfig,
 }
 
@@ -40,7 +40,7 @@ struct History {
     v1_compatibility: String,
 }
 
-/// What the oldest format has for each layer.
+/// A layer's metadata in the v1 image format.
 #[derive(Debug, Deserialize)]
 pub(super) struct V1Layer {
     pub(super) parent: Option<String>,
@@ -51,7 +51,7 @@ pub(super) struct V1Layer {
 
 impl V1Layer {
     pub(super) fn parse(text: &[u8]) -> Result<Self, ManifestError> {
-        serde_json::from_slice(text).map_err(|error| invalid("the description of a layer")(error.to_string()))
+        serde_json::from_slice(text).map_err(|error| invalid("the layer metadata")(error.to_string()))
     }
 
     pub(super) fn runtime(&self) -> RuntimeConfig {
@@ -64,7 +64,9 @@ impl LegacyImage {
         let invalid = invalid("the manifest");
         let manifest: Schema1 = serde_json::from_value(value).map_err(|error| invalid(error.to_string()))?;
         if manifest.history.len() != manifest.fs_layers.len() || manifest.history.is_empty() {
-            return Err(invalid("it has not one entry of 'history' for each of 'fsLayers'".to_owned()));
+            return Err(invalid(
+                "'history' and 'fsLayers' must be non-empty and have the same length".to_owned(),
+            ));
         }
         check_layers(manifest.fs_layers.len())?;
         let described: Result<Vec<V1Layer>, _> =
@@ -78,11 +80,12 @@ impl LegacyImage {
         Ok(Self { layers: layers.collect(), runtime })
     }
 
-    /// The part of a document that its digest is of: all but the signatures, which follow it.
+    /// Returns the part of a document that its digest covers, which is everything except the trailing
+    /// signatures.
     ///
     /// # Errors
     ///
-    /// The signatures do not say where they begin.
+    /// Fails if the signatures do not specify where the signed part ends.
     pub fn signed_part(document: &[u8]) -> Result<Vec<u8>, ManifestError> {
         #[derive(Deserialize)]
         struct Signed {
@@ -100,7 +103,7 @@ impl LegacyImage {
             format_tail: String,
         }
         let invalid =
-            |problem: &dyn std::fmt::Display| invalid("the signature of the manifest")(problem.to_string());
+            |problem: &dyn std::fmt::Display| invalid("the manifest signature")(problem.to_string());
         let signed: Signed = serde_json::from_slice(document).map_err(|error| invalid(&error))?;
         let Some(signature) = signed.signatures.first() else { return Ok(document.to_vec()) };
         let decode =
@@ -108,7 +111,7 @@ impl LegacyImage {
         let protected: Protected =
             serde_json::from_slice(&decode(&signature.protected)?).map_err(|error| invalid(&error))?;
         let payload = document.get(..protected.format_length);
-        let payload = payload.ok_or_else(|| invalid(&"it is for a longer manifest"))?;
+        let payload = payload.ok_or_else(|| invalid(&"'formatLength' exceeds the length of the manifest"))?;
         Ok([payload, &decode(&protected.format_tail)?].concat())
     }
 }

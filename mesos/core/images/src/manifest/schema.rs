@@ -1,4 +1,4 @@
-//! The fields that are read from the JSON documents of the OCI image specification, and of Docker's schema 2.
+//! The fields that this crate reads from OCI and Docker schema 2 documents.
 
 use std::collections::BTreeMap;
 

@@ -27,7 +27,7 @@ fn blob_of(content: &str) -> Blob {
 }
 
 #[test]
-fn image_is_its_configuration_and_layers() {
+fn manifest_yields_its_configuration_and_layers() {
     let layers = json!([descriptor("1", json!({})), descriptor("22", json!({}))]);
     let image = json!({"schemaVersion": 2, "config": descriptor("config", json!({})), "layers": layers});
     let expected = Manifest { config: blob_of("config"), layers: vec![blob_of("1"), blob_of("22")] };
@@ -35,14 +35,14 @@ fn image_is_its_configuration_and_layers() {
 }
 
 #[test]
-fn image_of_the_machine_is_chosen() {
+fn index_entry_for_the_host_platform_is_chosen() {
     let on = |content: &str, os: &str, architecture: &str| {
         descriptor(content, json!({"platform": {"os": os, "architecture": architecture}}))
     };
     let manifests =
         json!([on("a", "unknown", "unknown"), on("b", "linux", "arm64"), on("c", "linux", "amd64")]);
     let Ok(Document::Index(entries)) = parse(&json!({"schemaVersion": 2, "manifests": manifests})) else {
-        panic!("it is an index")
+        panic!("expected an index")
     };
     let machine = |architecture: &str| Platform {
         os: "linux".into(),
@@ -51,26 +51,26 @@ fn image_of_the_machine_is_chosen() {
     };
     assert_eq!(for_machine(&entries, &machine("amd64")).unwrap().blob, blob_of("c"));
     let error = for_machine(&entries, &machine("s390x")).unwrap_err().to_string();
-    let expected = "there is no image for linux/s390x, only for unknown/unknown, linux/arm64, linux/amd64";
+    let expected = "no image for platform linux/s390x; available: unknown/unknown, linux/arm64, linux/amd64";
     assert_eq!(error, expected);
 }
 
 #[test]
-fn document_that_can_be_read_in_two_ways_is_refused() {
+fn ambiguous_document_is_rejected() {
     let both =
         json!({"schemaVersion": 2, "manifests": [], "layers": [], "config": descriptor("c", json!({}))});
     assert_eq!(parse(&both), Err(ManifestError::Ambiguous));
 }
 
 #[test]
-fn no_image_has_more_layers_than_can_be_used() {
+fn image_with_too_many_layers_is_rejected() {
     let layers = vec![descriptor("1", json!({})); LAYERS_MAX + 1];
     let image = json!({"schemaVersion": 2, "config": descriptor("c", json!({})), "layers": layers});
     assert_eq!(parse(&image), Err(ManifestError::Layers(LAYERS_MAX + 1)));
 }
 
 #[test]
-fn configuration_tells_what_runs_and_what_layers_hold() {
+fn configuration_yields_runtime_defaults_and_layer_digests() {
     let config = json!({
         "architecture": "amd64",
         "os": "linux",
@@ -105,15 +105,15 @@ fn schema_1() -> Value {
 }
 
 #[test]
-fn image_of_old_is_turned_round() {
-    let Ok(Document::Legacy(image)) = parse(&schema_1()) else { panic!("it is schema 1") };
+fn schema_1_layers_are_reversed_to_base_first() {
+    let Ok(Document::Legacy(image)) = parse(&schema_1()) else { panic!("expected schema 1") };
     let blob = |content: &str| Blob { digest: digest(content), size: None };
     assert_eq!(image.layers, [blob("1"), blob("2")]);
     assert_eq!(image.runtime.cmd, ["run"]);
 }
 
 #[test]
-fn digest_of_a_signed_document_is_that_of_what_was_signed() {
+fn signed_part_excludes_the_signatures() {
     use base64::Engine as _;
     let encode = |text: &str| base64::engine::general_purpose::URL_SAFE_NO_PAD.encode(text);
     let payload = serde_json::to_string_pretty(&schema_1()).unwrap();
@@ -129,14 +129,14 @@ fn digest_of_a_signed_document_is_that_of_what_was_signed() {
 }
 
 #[test]
-fn archive_has_images_by_name() {
+fn archive_images_are_found_by_name() {
     let name = |text: &str| ImageName::parse(text, &"/images".parse().unwrap()).unwrap();
     let one = json!({"Config": "c.json", "RepoTags": ["a:1"], "Layers": ["l/layer.tar"]});
     let two = json!({"Config": "d.json", "RepoTags": null, "Layers": []});
     let both = json!([two, one]).to_string();
     assert_eq!(archive::image(both.as_bytes(), &name("a:1")).unwrap().config, "c.json");
     let error = archive::image(both.as_bytes(), &name("b")).unwrap_err().to_string();
-    assert_eq!(error, "there is no 'b:latest', only a:1");
+    assert_eq!(error, "image 'b:latest' not found; available: a:1");
     let single = json!([two]).to_string();
     assert_eq!(archive::image(single.as_bytes(), &name("b")).unwrap().config, "d.json");
 
@@ -148,9 +148,9 @@ fn archive_has_images_by_name() {
 }
 
 proptest! {
-    /// Whatever a registry sends, there is an answer and no panic.
+    /// Parsing never panics, whatever a registry sends.
     #[test]
-    fn no_document_breaks_the_reader(text in "[\\[\\]{}\":,a-zA-Z0-9]{0,200}", at in 0usize..400, byte: u8) {
+    fn parsing_never_panics(text in "[\\[\\]{}\":,a-zA-Z0-9]{0,200}", at in 0usize..400, byte: u8) {
         let _ = Document::parse(text.as_bytes());
         let _ = LegacyImage::signed_part(text.as_bytes());
         let mut near = schema_1().to_string().into_bytes();

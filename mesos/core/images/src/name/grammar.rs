@@ -3,7 +3,7 @@
 const REPOSITORY_BYTES_MAX: usize = 255;
 const TAG_BYTES_MAX: usize = 128;
 
-/// The parts of a valid reference, as they were written.
+/// The components of a valid reference, as written.
 pub(super) struct Reference<'a> {
     /// The repository, with the registry if one is named.
     pub(super) name: &'a str,
@@ -21,7 +21,8 @@ pub(super) fn parse(text: &str) -> Result<Reference<'_>, &'static str> {
     let path = name.split_once('/').filter(|(host, _)| is_host(host)).map_or(name, |(_, path)| path);
     if !path.split('/').all(is_path_component) {
         return Err(
-            "a repository has lower-case letters and digits, separated by '/', '.', '_', '__' or dashes",
+            "the repository must consist of lowercase letters and digits, separated by '/', '.', '_', \
+             '__' or dashes",
         );
     }
     if path.len() > REPOSITORY_BYTES_MAX {
@@ -29,11 +30,14 @@ pub(super) fn parse(text: &str) -> Result<Reference<'_>, &'static str> {
     }
     if !tag.is_none_or(is_tag) {
         return Err(
-            "a tag has up to 128 letters, digits, '_', '.' and '-', and does not start with '.' or '-'",
+            "the tag must have 1 to 128 letters, digits, '_', '.' or '-', and must not start with '.' or \
+             '-'",
         );
     }
     if !digest.is_none_or(is_digest) {
-        return Err("a digest is sha256:, sha384: or sha512: followed by 64, 96 or 128 hexadecimal digits");
+        return Err(
+            "the digest must be sha256:, sha384: or sha512: followed by 64, 96 or 128 hexadecimal digits",
+        );
     }
     Ok(Reference { name, tag, digest })
 }

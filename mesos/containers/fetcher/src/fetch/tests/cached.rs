@@ -5,7 +5,7 @@ use std::os::unix::net::UnixStream;
 use super::*;
 use crate::Cache;
 
-/// A cache, and files to fetch.
+/// A cache and a directory of files to fetch.
 struct Site {
     cache: Cache,
     directory: TempDir,
@@ -36,7 +36,7 @@ impl Site {
 }
 
 #[tokio::test]
-async fn file_is_fetched_once_for_each_user_who_asks_for_the_cache() {
+async fn cached_uri_is_fetched_once_per_user() {
     let site = Site::new(100);
     let file = site.publish("f", "old");
     site.fetch("ann", &[&Uri { executable: Some(true), ..file.clone() }]).await.unwrap();
@@ -60,7 +60,7 @@ async fn cached_archive_leaves_only_its_content() {
 }
 
 #[tokio::test]
-async fn cache_that_is_too_small_or_broken_fails_no_fetch() {
+async fn fetch_succeeds_if_the_cache_is_too_small_or_broken() {
     let (small, broken) = (Site::new(2), Site::new(100));
     broken.publish("cache", "no directory");
     for site in [&small, &broken] {
@@ -72,7 +72,7 @@ async fn cache_that_is_too_small_or_broken_fails_no_fetch() {
 }
 
 #[tokio::test]
-async fn file_with_another_checksum_is_neither_put_into_the_cache_nor_taken_from_it() {
+async fn file_with_a_checksum_mismatch_is_neither_cached_nor_served_from_the_cache() {
     let site = Site::new(100);
     let mut file = site.publish("f", "bad");
     file.value += &format!("#sha256={SHA256_OF_ABC}");

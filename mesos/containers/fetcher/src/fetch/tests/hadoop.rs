@@ -1,13 +1,14 @@
-//! Fetching by a script in the place of Hadoop's client.
+//! Tests that use a script as a mock Hadoop client.
 
 use tokio::io::AsyncReadExt;
 use tokio::net::unix::pipe;
 
 use super::*;
 
-/// Makes the sandbox Hadoop's home as well.
+/// Installs `script` as the Hadoop client, using the sandbox as the Hadoop home.
 fn plan(sandbox: &Sandbox, script: &str) -> FetchPlan {
-    // What this process has written cannot be executed while a child of another test has it open.
+    // Write the script from a subprocess. If this process wrote it, another test's child could inherit the
+    // open descriptor and prevent its execution.
     let install = r#"mkdir -p bin && printf '#!/bin/sh\n%s\n' "$0" > bin/hadoop && chmod +x bin/hadoop"#;
     let status =
         std::process::Command::new("sh").args(["-c", install, script]).current_dir(&sandbox.0).status();
@@ -22,26 +23,26 @@ async fn problem(plan: &FetchPlan) -> String {
 }
 
 #[tokio::test]
-async fn client_is_told_what_to_copy_where() {
+async fn client_receives_the_source_and_destination() {
     let sandbox = Sandbox::new();
     fetch(&plan(&sandbox, r#"echo "$1,$2,$3" > "$4""#), None, |_| {}).await.unwrap();
     assert_eq!(sandbox.read("$b c"), "fs,-copyToLocal,hdfs://name:8020/a/$b c\n");
 }
 
 #[tokio::test]
-async fn client_that_fails_hangs_or_is_missing_is_named() {
+async fn failing_hung_or_missing_client_is_reported() {
     let sandbox = Sandbox::new();
-    assert!(problem(&plan(&sandbox, "exit 3")).await.contains("bin/hadoop' ended with exit status: 3"));
-    assert!(problem(&plan(&sandbox, "true")).await.ends_with("has copied nothing"));
+    assert!(problem(&plan(&sandbox, "exit 3")).await.contains("bin/hadoop' failed with exit status: 3"));
+    assert!(problem(&plan(&sandbox, "true")).await.ends_with("did not copy anything"));
     let mut plan = plan(&sandbox, "sleep 600");
     plan.options.hadoop_timeout = Duration::from_millis(50);
-    assert!(problem(&plan).await.ends_with("took longer than 50ms"));
+    assert!(problem(&plan).await.ends_with("timed out after 50ms"));
     plan.options.hadoop_home = Some("/no/such/home".into());
     assert!(problem(&plan).await.contains("see --hadoop_home"));
 }
 
 #[tokio::test]
-async fn client_that_is_given_up_ends_with_its_children() {
+async fn canceling_the_fetch_kills_the_client_and_its_children() {
     let sandbox = Sandbox::new();
     let path = sandbox.0.path().join("pipe");
     nix::unistd::mkfifo(&path, nix::sys::stat::Mode::S_IRWXU).unwrap();

@@ -1,4 +1,4 @@
-//! Authenticated GET requests to one repository of a registry, by the OCI distribution specification.
+//! Authenticated GET requests to one repository of a registry, following the OCI distribution specification.
 
 use std::sync::{Mutex, PoisonError};
 
@@ -15,19 +15,19 @@ use crate::pull::shown;
 
 const USER_AGENT: &str = concat!("mesos/", env!("CARGO_PKG_VERSION"));
 
-/// It has no timeouts: the callers have their own, and report what stalled.
+/// A registry client. It has no timeouts, because callers apply their own and report which step stalled.
 pub(in crate::pull) struct Client {
     http: reqwest::Client,
     /// Ends in `/v2/`.
     base: Url,
     repository: String,
     login: Option<Login>,
-    /// Sent with each request: the result of the last challenge.
+    /// The result of the last challenge, which is sent with each request.
     authorization: Mutex<Option<Login>>,
 }
 
 impl Client {
-    /// Asks the registry how to authenticate, and does so.
+    /// Queries the registry's authentication scheme and authenticates.
     pub(super) async fn connect(
         endpoint: &Endpoint,
         repository: &str,
@@ -48,7 +48,7 @@ impl Client {
         Ok(client)
     }
 
-    /// Requests a path below the repository. Any status but 200 and 206 is an error.
+    /// Requests a path under the repository. Any status other than 200 or 206 is an error.
     pub(in crate::pull) async fn get(
         &self,
         path: &str,
@@ -63,7 +63,8 @@ impl Client {
             send(request, authorization.as_ref()).await
         };
         let mut response = attempt().await?;
-        // A token may have expired. The target of a redirect, such as a CDN, cannot ask for the credentials.
+        // The token may have expired. A redirect target, such as a CDN, must not be able to request the
+        // credentials.
         if response.status() == StatusCode::UNAUTHORIZED
             && response.url().origin() == self.base.origin()
             && self.answer_challenge(&response).await?
@@ -76,7 +77,8 @@ impl Client {
         }
     }
 
-    /// Obtains the authorization that a response asks for. Returns whether there is a new one to try.
+    /// Obtains the authorization that a response's challenge requires. Returns whether there is a new one to
+    /// try.
     async fn answer_challenge(&self, response: &Response) -> Result<bool, String> {
         let headers = response.headers().get_all(WWW_AUTHENTICATE);
         let bearer = headers.iter().find_map(|header| TokenService::parse(header.to_str().ok()?));
@@ -92,7 +94,7 @@ impl Client {
 
     async fn fetch_token(&self, TokenService { realm, service }: TokenService) -> Result<String, String> {
         let mut url = Url::parse(&realm)
-            .map_err(|error| format!("the token service '{}' is no URL: {error}", shown(&realm)))?;
+            .map_err(|error| format!("invalid token service URL '{}': {error}", shown(&realm)))?;
         url.query_pairs_mut()
             .append_pair("scope", &format!("repository:{}:pull", self.repository))
             .extend_pairs(service.map(|service| ("service", service)));
@@ -100,7 +102,8 @@ impl Client {
         let (status, body) = (response.status(), read(response, "the token").await?);
         if status != StatusCode::OK {
             return Err(format!(
-                "the registry does not accept the credentials: {}",
+                "failed to obtain a registry token (check the image name, and the credentials if the \
+                 registry requires any): {}",
                 shown(&String::from_utf8_lossy(&body))
             ));
         }
@@ -108,7 +111,7 @@ impl Client {
         let token = ["token", "access_token"]
             .into_iter()
             .find_map(|key| body[key].as_str().filter(|token| !token.is_empty()));
-        token.map(str::to_owned).ok_or_else(|| "the response of the token service has no token".to_owned())
+        token.map(str::to_owned).ok_or_else(|| "the token service's response contains no token".to_owned())
     }
 }
 
@@ -140,13 +143,13 @@ async fn send(request: RequestBuilder, login: Option<&Login>) -> Result<Response
     request.send().await.map_err(|error| chain(&error))
 }
 
-/// Reads a body of at most [`DOCUMENT_BYTES_MAX`]; `what` names it in the error.
+/// Reads a body of at most [`DOCUMENT_BYTES_MAX`] bytes. `what` names the body in the error.
 pub(super) async fn read(mut response: Response, what: &str) -> Result<Vec<u8>, String> {
     let mut bytes = Vec::new();
     while let Some(chunk) = response.chunk().await.map_err(|error| chain(&error))? {
         bytes.extend_from_slice(&chunk);
         if bytes.len() as u64 > DOCUMENT_BYTES_MAX {
-            return Err(format!("{what} is longer than {DOCUMENT_BYTES_MAX} bytes"));
+            return Err(format!("{what} exceeds the limit of {DOCUMENT_BYTES_MAX} bytes"));
         }
     }
     Ok(bytes)
@@ -154,7 +157,7 @@ pub(super) async fn read(mut response: Response, what: &str) -> Result<Vec<u8>, 
 
 fn describe_failure(status: StatusCode, body: &[u8]) -> String {
     if status == StatusCode::UNAUTHORIZED {
-        return "the registry refuses access: check the name of the image and the credentials for this registry".into();
+        return "the registry denied access: check the name of the image and the credentials for this registry".into();
     }
     let envelope: Value = serde_json::from_slice(body).unwrap_or_default();
     let errors = envelope["errors"].as_array().into_iter().flatten();
@@ -164,9 +167,13 @@ fn describe_failure(status: StatusCode, body: &[u8]) -> String {
         })
         .collect();
     if status.is_client_error() && !messages.is_empty() {
-        return format!("the registry says: {}", shown(&messages.join(", ")));
+        return format!("the registry returned an error: {}", shown(&messages.join(", ")));
     }
-    format!("the registry answers with status {}: {}", status.as_u16(), shown(&String::from_utf8_lossy(body)))
+    format!(
+        "the registry responded with status {}: {}",
+        status.as_u16(),
+        shown(&String::from_utf8_lossy(body))
+    )
 }
 
 fn certificates(endpoint: &Endpoint) -> Result<Vec<Certificate>, String> {
@@ -175,7 +182,7 @@ fn certificates(endpoint: &Endpoint) -> Result<Vec<Certificate>, String> {
     let certificates = Certificate::from_pem_bundle(text.as_bytes())
         .map_err(|error| format!("{}: {}", path.display(), chain(&error)))?;
     if certificates.is_empty() {
-        return Err(format!("{} holds no certificate in PEM", path.display()));
+        return Err(format!("{} contains no PEM certificate", path.display()));
     }
     Ok(certificates)
 }
@@ -185,7 +192,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn bearer_challenges_are_found_in_any_spelling() {
+    fn bearer_challenge_is_parsed_in_any_case_and_order() {
         for (header, expected) in [
             (r#"Bearer realm="https://a/token",service="r",scope="repository:x:pull,push""#, Some(Some("r"))),
             (r#"bearer Service=r, Realm="https://a/token""#, Some(Some("r"))),
@@ -205,9 +212,9 @@ mod tests {
     fn failures_quote_the_registry() {
         let envelope = r#"{"errors":[{"code":"NAME_UNKNOWN"},{"code":"DENIED","message":"no access"}]}"#;
         for (status, body, expected) in [
-            (StatusCode::NOT_FOUND, envelope, "the registry says: NAME_UNKNOWN, no access"),
-            (StatusCode::NOT_FOUND, "<html>", "the registry answers with status 404: <html>"),
-            (StatusCode::BAD_GATEWAY, "down", "the registry answers with status 502: down"),
+            (StatusCode::NOT_FOUND, envelope, "the registry returned an error: NAME_UNKNOWN, no access"),
+            (StatusCode::NOT_FOUND, "<html>", "the registry responded with status 404: <html>"),
+            (StatusCode::BAD_GATEWAY, "down", "the registry responded with status 502: down"),
         ] {
             assert_eq!(describe_failure(status, body.as_bytes()), expected);
         }
