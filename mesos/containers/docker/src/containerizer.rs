@@ -43,7 +43,7 @@ pub async fn start(
 struct Composing(Pid<DockerProcess>);
 
 impl Composing {
-    fn about<T: Send + 'static>(
+    fn call_for<T: Send + 'static>(
         &self,
         id: &ContainerId,
         call: impl FnOnce(&mut DockerProcess, &mut Context<DockerProcess>, &ContainerId) -> Future<T>
@@ -61,31 +61,31 @@ impl Containerizer for Composing {
     }
 
     fn launch(&self, id: &ContainerId, config: ContainerConfig) -> Future<Launched> {
-        self.about(id, |p, _, id| p.launch(id, config))
+        self.call_for(id, |p, _, id| p.launch(id, config))
     }
 
     fn wait(&self, id: &ContainerId) -> Future<Option<Termination>> {
-        self.about(id, |p, cx, id| p.stop_after(cx, id, p.mesos.wait(id)))
+        self.call_for(id, |p, cx, id| p.stop_after(cx, id, p.mesos.wait(id)))
     }
 
     fn destroy(&self, id: &ContainerId) -> Future<Option<Termination>> {
-        self.about(id, |p, cx, id| p.stop_after(cx, id, p.mesos.destroy(id)))
+        self.call_for(id, |p, cx, id| p.stop_after(cx, id, p.mesos.destroy(id)))
     }
 
     fn destroy_because(&self, id: &ContainerId, cause: Termination) -> Future<Option<Termination>> {
-        self.about(id, |p, cx, id| p.stop_after(cx, id, p.mesos.destroy_because(id, cause)))
+        self.call_for(id, |p, cx, id| p.stop_after(cx, id, p.mesos.destroy_because(id, cause)))
     }
 
     fn update(&self, id: &ContainerId, resources: Vec<Resource>, volumes: BTreeSet<Volume>) -> Future<()> {
-        self.about(id, |p, cx, id| p.update(cx, id, resources, volumes))
+        self.call_for(id, |p, cx, id| p.update(cx, id, resources, volumes))
     }
 
     fn usage(&self, id: &ContainerId) -> Future<ResourceStatistics> {
-        self.about(id, |p, cx, id| p.usage(cx, id))
+        self.call_for(id, |p, cx, id| p.usage(cx, id))
     }
 
     fn status(&self, id: &ContainerId) -> Future<ContainerStatus> {
-        self.about(id, |p, _, id| p.mesos.status(id))
+        self.call_for(id, |p, _, id| p.mesos.status(id))
     }
 
     fn containers(&self) -> Future<Vec<ContainerSummary>> {
@@ -93,18 +93,18 @@ impl Containerizer for Composing {
     }
 
     fn limitation(&self, id: &ContainerId) -> Future<Option<Termination>> {
-        self.about(id, |p, _, id| p.mesos.limitation(id))
+        self.call_for(id, |p, _, id| p.mesos.limitation(id))
     }
 
     fn kill(&self, id: &ContainerId, signal: Signal) -> Future<bool> {
-        self.about(id, move |p, _, id| p.mesos.kill(id, signal))
+        self.call_for(id, move |p, _, id| p.mesos.kill(id, signal))
     }
 
     fn remove(&self, id: &ContainerId) -> Future<()> {
-        self.about(id, |p, _, id| p.mesos.remove(id))
+        self.call_for(id, |p, _, id| p.mesos.remove(id))
     }
 
     fn attach(&self, id: &ContainerId) -> Future<Attachment> {
-        self.about(id, |p, _, id| p.mesos.attach(id))
+        self.call_for(id, |p, _, id| p.mesos.attach(id))
     }
 }

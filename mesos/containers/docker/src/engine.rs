@@ -23,16 +23,16 @@ use self::transport::{Request, read, send};
 const API_VERSION_MIN: (u32, u32) = (1, 41);
 
 /// Upper limit on the timeout of nonessential calls.
-const GLANCE_MAX: Duration = Duration::from_secs(5);
+const NONESSENTIAL_TIMEOUT_MAX: Duration = Duration::from_secs(5);
 
 /// Engine error messages end up in status updates, so they are truncated to this length.
 const MESSAGE_CHARS_MAX: usize = 1000;
 
 /// A failed call to the Docker engine.
 #[derive(Debug, thiserror::Error)]
-#[error("the Docker engine failed to {doing}: {cause}")]
+#[error("the Docker engine failed to {operation}: {cause}")]
 pub struct EngineError {
-    doing: &'static str,
+    operation: &'static str,
     pub(crate) cause: Cause,
 }
 
@@ -41,19 +41,19 @@ pub(crate) enum Cause {
     #[error("no response within {}", stout::duration::format(*.0))]
     TimedOut(Duration),
     #[error("{message} ({code})")]
-    Refused { code: u16, message: String },
+    Rejected { code: u16, message: String },
     /// The engine is unreachable or its response is invalid.
     #[error("{0}")]
-    Broken(String),
+    Transport(String),
 }
 
 impl Cause {
-    fn refused(code: u16, message: &str) -> Self {
-        Self::Refused { code, message: truncated(message) }
+    fn rejected(code: u16, message: &str) -> Self {
+        Self::Rejected { code, message: truncated(message) }
     }
 
-    fn broken(error: impl ToString) -> Self {
-        Self::Broken(truncated(&error.to_string()))
+    fn transport(error: impl ToString) -> Self {
+        Self::Transport(truncated(&error.to_string()))
     }
 }
 
@@ -63,7 +63,7 @@ fn truncated(text: &str) -> String {
 
 impl EngineError {
     pub(crate) fn is_not_found(&self) -> bool {
-        matches!(self.cause, Cause::Refused { code: 404, .. })
+        matches!(self.cause, Cause::Rejected { code: 404, .. })
     }
 
     pub(crate) fn is_timeout(&self) -> bool {
@@ -71,7 +71,7 @@ impl EngineError {
     }
 }
 
-type Answer<T> = Result<T, EngineError>;
+type EngineResult<T> = Result<T, EngineError>;
 
 /// The socket and request timeout of a Docker engine.
 #[derive(Debug, Clone, Serialize, Deserialize)]
@@ -88,36 +88,37 @@ impl Engine {
     /// Sends a request and passes the complete response body to `parse`.
     async fn call<T>(
         &self,
-        doing: &'static str,
+        operation: &'static str,
         timeout: Duration,
         request: Request,
         parse: fn(&[u8]) -> Result<T, Cause>,
-    ) -> Answer<T> {
-        parse(&self.fetch(doing, timeout, request).await?).map_err(|cause| EngineError { doing, cause })
+    ) -> EngineResult<T> {
+        parse(&self.fetch(operation, timeout, request).await?)
+            .map_err(|cause| EngineError { operation, cause })
     }
 
     fn fetch(
         &self,
-        doing: &'static str,
+        operation: &'static str,
         timeout: Duration,
         request: Request,
-    ) -> BoxFuture<'_, Answer<Bytes>> {
-        Box::pin(within(timeout, doing, async { read(send(&self.socket, request).await?).await }))
+    ) -> BoxFuture<'_, EngineResult<Bytes>> {
+        Box::pin(within(timeout, operation, async { read(send(&self.socket, request).await?).await }))
     }
 
     /// Sends a request and discards the response body.
-    async fn perform(&self, doing: &'static str, request: Request) -> Answer<()> {
-        self.fetch(doing, self.timeout, request).await.map(drop)
+    async fn perform(&self, operation: &'static str, request: Request) -> EngineResult<()> {
+        self.fetch(operation, self.timeout, request).await.map(drop)
     }
 
     /// Checks that the engine is reachable and supports the minimum API version.
-    pub(crate) async fn check_version(&self) -> Answer<()> {
+    pub(crate) async fn check_version(&self) -> EngineResult<()> {
         let check = |body: &[u8]| {
             let response = object(body)?;
             let version = response["ApiVersion"].as_str().unwrap_or_default();
             let numbers = version.split_once('.').and_then(|(a, b)| a.parse().ok().zip(b.parse().ok()));
             if numbers < Some(API_VERSION_MIN) {
-                return Err(Cause::broken(format!(
+                return Err(Cause::transport(format!(
                     "found API version '{version}', but Docker 20.10 or later is required"
                 )));
             }
@@ -125,19 +126,24 @@ impl Engine {
         };
         self.call(
             "report a supported version",
-            self.timeout.min(GLANCE_MAX),
+            self.timeout.min(NONESSENTIAL_TIMEOUT_MAX),
             Request::new(Method::GET, "/version"),
             check,
         )
         .await
     }
 
-    pub(crate) async fn has_image(&self, image: &str) -> Answer<bool> {
+    pub(crate) async fn has_image(&self, image: &str) -> EngineResult<bool> {
         let request = Request::new(Method::GET, format!("/images/{image}/json"));
         Ok(found(self.call("look up the image", self.timeout, request, object).await)?.is_some())
     }
 
-    pub(crate) async fn pull(&self, image: &str, login: Option<Login>, timeout: Duration) -> Answer<()> {
+    pub(crate) async fn pull(
+        &self,
+        image: &str,
+        login: Option<Login>,
+        timeout: Duration,
+    ) -> EngineResult<()> {
         let credentials = match login {
             None => json!({}),
             Some(Login::Password { user, password }) => json!({ "username": user, "password": password }),
@@ -150,10 +156,10 @@ impl Engine {
         // messages.
         let check = |body: &[u8]| {
             for message in serde_json::Deserializer::from_slice(body).into_iter::<Value>() {
-                let message = message.map_err(Cause::broken)?;
+                let message = message.map_err(Cause::transport)?;
                 if let Some(error) = message["errorDetail"]["message"].as_str().or(message["error"].as_str())
                 {
-                    return Err(Cause::broken(error));
+                    return Err(Cause::transport(error));
                 }
             }
             Ok(())
@@ -161,37 +167,37 @@ impl Engine {
         self.call("pull the image", timeout, request, check).await
     }
 
-    pub(crate) async fn create(&self, name: &str, body: Value) -> Answer<()> {
+    pub(crate) async fn create(&self, name: &str, body: Value) -> EngineResult<()> {
         let request = Request::new(Method::POST, "/containers/create").query("name", name).json(&body);
         self.perform("create the container", request).await
     }
 
     /// Attaches to the container and returns its output from this point on.
-    pub(crate) async fn attach(&self, name: &str) -> Answer<Attached> {
+    pub(crate) async fn attach(&self, name: &str) -> EngineResult<Attached> {
         let request =
             container(Method::POST, name, "/attach").header(CONNECTION, "Upgrade").header(UPGRADE, "tcp");
         let request = request.query("stream", true).query("stdout", true).query("stderr", true);
         let call = async {
             let upgraded = hyper::upgrade::on(send(&self.socket, request).await?).await;
-            upgraded.map(TokioIo::new).map_err(Cause::broken)
+            upgraded.map(TokioIo::new).map_err(Cause::transport)
         };
         within(self.timeout, "attach to the container", Box::pin(call)).await
     }
 
-    pub(crate) async fn start(&self, name: &str) -> Answer<()> {
+    pub(crate) async fn start(&self, name: &str) -> EngineResult<()> {
         self.perform("start the container", container(Method::POST, name, "/start")).await
     }
 
-    pub(crate) async fn inspect(&self, name: &str) -> Answer<Value> {
+    pub(crate) async fn inspect(&self, name: &str) -> EngineResult<Value> {
         self.call("inspect the container", self.timeout, container(Method::GET, name, "/json"), object).await
     }
 
     /// Waits for the container to exit and returns its exit code. Also times out if the container is still
     /// running.
-    pub(crate) async fn wait(&self, name: &str) -> Answer<u8> {
+    pub(crate) async fn wait(&self, name: &str) -> EngineResult<u8> {
         let exit_code = |body: &[u8]| match object(body)?["StatusCode"].as_i64() {
             Some(code) => Ok(u8::try_from(code).unwrap_or(u8::MAX)),
-            None => Err(Cause::broken("the response has no 'StatusCode'")),
+            None => Err(Cause::transport("the response has no 'StatusCode'")),
         };
         self.call(
             "report the container's exit status",
@@ -202,68 +208,75 @@ impl Engine {
         .await
     }
 
-    pub(crate) async fn signal(&self, name: &str, signal: &str) -> Answer<()> {
+    pub(crate) async fn signal(&self, name: &str, signal: &str) -> EngineResult<()> {
         self.perform("signal the container", container(Method::POST, name, "/kill").query("signal", signal))
             .await
     }
 
     /// Stops a container, killing it after `grace`. Succeeds if it has already exited or does not exist.
-    pub(crate) async fn stop(&self, name: &str, grace: Duration) -> Answer<()> {
+    pub(crate) async fn stop(&self, name: &str, grace: Duration) -> EngineResult<()> {
         let request = container(Method::POST, name, "/stop").query("t", grace.as_secs_f64().ceil() as i32);
         found(self.fetch("stop the container", self.timeout.saturating_add(grace), request).await).map(drop)
     }
 
     /// Removes a container and its anonymous volumes. Succeeds if it does not exist.
-    pub(crate) async fn remove(&self, name: &str) -> Answer<()> {
+    pub(crate) async fn remove(&self, name: &str) -> EngineResult<()> {
         let request = container(Method::DELETE, name, "").query("v", true).query("force", true);
         found(self.perform("remove the container", request).await).map(drop)
     }
 
-    pub(crate) async fn update(&self, name: &str, body: Value) -> Answer<()> {
+    pub(crate) async fn update(&self, name: &str, body: Value) -> EngineResult<()> {
         self.perform("update the container's limits", container(Method::POST, name, "/update").json(&body))
             .await
     }
 
-    pub(crate) async fn stats(&self, name: &str) -> Answer<Value> {
+    pub(crate) async fn stats(&self, name: &str) -> EngineResult<Value> {
         let request = container(Method::GET, name, "/stats").query("stream", false).query("one-shot", true);
         let measured = |body: &[u8]| {
             let stats = object(body)?;
             // An engine that cannot collect statistics returns zeros, which would look like a counter reset.
             match stats["cpu_stats"]["cpu_usage"]["total_usage"].as_u64() {
-                None | Some(0) => Err(Cause::broken("no statistics are available")),
+                None | Some(0) => Err(Cause::transport("no statistics are available")),
                 Some(_) => Ok(stats),
             }
         };
-        self.call("report the container's statistics", self.timeout.min(GLANCE_MAX), request, measured).await
+        self.call(
+            "report the container's statistics",
+            self.timeout.min(NONESSENTIAL_TIMEOUT_MAX),
+            request,
+            measured,
+        )
+        .await
     }
 
     /// Lists all containers, running or not, that have the label `name=value`.
-    pub(crate) async fn list(&self, label: String) -> Answer<Vec<Value>> {
+    pub(crate) async fn list(&self, label: String) -> EngineResult<Vec<Value>> {
         let request = Request::new(Method::GET, "/containers/json")
             .query("all", true)
             .query("filters", json!({ "label": [label] }));
         self.call("list containers", self.timeout, request, |body| {
-            serde_json::from_slice(body).map_err(Cause::broken)
+            serde_json::from_slice(body).map_err(Cause::transport)
         })
         .await
     }
 
     /// Starts a command in a container and returns its exec ID.
-    pub(crate) async fn exec(&self, name: &str, config: Value) -> Answer<String> {
-        const DOING: &str = "start a command in the container";
+    pub(crate) async fn exec(&self, name: &str, config: Value) -> EngineResult<String> {
+        const OPERATION: &str = "start a command in the container";
         let id = |body: &[u8]| {
             object(body)?["Id"]
                 .as_str()
                 .map(str::to_owned)
-                .ok_or_else(|| Cause::broken("the response has no 'Id'"))
+                .ok_or_else(|| Cause::transport("the response has no 'Id'"))
         };
-        let id =
-            self.call(DOING, self.timeout, container(Method::POST, name, "/exec").json(&config), id).await?;
+        let id = self
+            .call(OPERATION, self.timeout, container(Method::POST, name, "/exec").json(&config), id)
+            .await?;
         let start = Request::new(Method::POST, format!("/exec/{id}/start")).json(&json!({ "Detach": true }));
-        self.perform(DOING, start).await.map(|()| id)
+        self.perform(OPERATION, start).await.map(|()| id)
     }
 
-    pub(crate) async fn inspect_exec(&self, id: &str) -> Answer<Value> {
+    pub(crate) async fn inspect_exec(&self, id: &str) -> EngineResult<Value> {
         let request = Request::new(Method::GET, format!("/exec/{id}/json"));
         self.call("inspect a command in the container", self.timeout, request, object).await
     }
@@ -274,23 +287,23 @@ fn container(method: Method, name: &str, action: &str) -> Request {
 }
 
 fn object(body: &[u8]) -> Result<Value, Cause> {
-    serde_json::from_slice(body).map(Value::Object).map_err(Cause::broken)
+    serde_json::from_slice(body).map(Value::Object).map_err(Cause::transport)
 }
 
 async fn within<T>(
     timeout: Duration,
-    doing: &'static str,
+    operation: &'static str,
     call: impl Future<Output = Result<T, Cause>>,
-) -> Answer<T> {
+) -> EngineResult<T> {
     let outcome = tokio::time::timeout(timeout, call).await.unwrap_or(Err(Cause::TimedOut(timeout)));
-    outcome.map_err(|cause| EngineError { doing, cause })
+    outcome.map_err(|cause| EngineError { operation, cause })
 }
 
 /// Maps a "not found" error to `None`.
-pub(crate) fn found<T>(answer: Answer<T>) -> Answer<Option<T>> {
-    match answer {
+pub(crate) fn found<T>(result: EngineResult<T>) -> EngineResult<Option<T>> {
+    match result {
         Err(error) if error.is_not_found() => Ok(None),
-        answer => answer.map(Some),
+        result => result.map(Some),
     }
 }
 

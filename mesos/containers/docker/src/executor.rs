@@ -3,8 +3,8 @@
 mod checks;
 mod container;
 mod image;
-mod member;
 mod output;
+mod process;
 
 use std::error::Error;
 use std::process::ExitCode;
@@ -19,12 +19,12 @@ use mesos_checks::Checks;
 use mesos_containerizer::StandIn;
 use mesos_executor::command::{Runtime, Started};
 
-use crate::translate::{Plan, answers, command};
-use checks::Inside;
+use crate::translate::{Plan, command, responses};
+use checks::ContainerCheckRunner;
 use container::Container;
 
 /// An error whose message is reported to the framework.
-type Problem = Box<dyn Error + Send + Sync>;
+type BoxError = Box<dyn Error + Send + Sync>;
 
 /// Entry point of the program named by [`Options::executor`](crate::Options::executor). Reads all of its
 /// inputs from the environment.
@@ -41,20 +41,20 @@ pub fn executor_main() -> ExitCode {
     })
 }
 
-fn run(stand_in: StandIn) -> Result<ExitCode, Problem> {
+fn run(stand_in: StandIn) -> Result<ExitCode, BoxError> {
     let plan: Arc<Plan> = Arc::new(serde_json::from_str(&stand_in.instructions()?)?);
     if plan.for_task {
         return Ok(mesos_executor::command::main_with(|options| {
             let grace_period = options.shutdown_grace_period.max(plan.stop_timeout);
-            InDocker { plan, stand_in, grace_period }
+            DockerRuntime { plan, stand_in, grace_period }
         }));
     }
     tokio::runtime::Builder::new_current_thread().enable_all().build()?.block_on(run_executor(plan, stand_in))
 }
 
 /// Runs the container of a custom executor and returns its exit code.
-async fn run_executor(plan: Arc<Plan>, stand_in: StandIn) -> Result<ExitCode, Problem> {
-    image::provide(&plan).await?;
+async fn run_executor(plan: Arc<Plan>, stand_in: StandIn) -> Result<ExitCode, BoxError> {
+    image::ensure_present(&plan).await?;
     let (container, output) = Container::start(&plan, plan.body.clone(), stand_in).await?;
     let ended = container.wait(output).await.inspect_err(|problem| eprintln!("{problem}"));
     Ok(ended.map_or(ExitCode::FAILURE, ExitCode::from))
@@ -62,28 +62,28 @@ async fn run_executor(plan: Arc<Plan>, stand_in: StandIn) -> Result<ExitCode, Pr
 
 /// The command executor's runtime for running a task as a Docker container.
 #[derive(Clone)]
-struct InDocker {
+struct DockerRuntime {
     plan: Arc<Plan>,
     stand_in: StandIn,
     grace_period: Duration,
 }
 
-impl InDocker {
-    async fn run_task(self, task: TaskInfo, killed: BoxFuture<'static, ()>) -> Result<Started, Problem> {
+impl DockerRuntime {
+    async fn run_task(self, task: TaskInfo, killed: BoxFuture<'static, ()>) -> Result<Started, BoxError> {
         let mut body = self.plan.body.clone();
         command::set(&mut body, &task.command.unwrap_or_default())?;
         tokio::select! {
-            provided = image::provide(&self.plan) => provided?,
+            pulled = image::ensure_present(&self.plan) => pulled?,
             () = killed => return Err("the task was killed while its image was being pulled".into()),
         }
         let (container, output) = Container::start(&self.plan, body, self.stand_in).await?;
         Ok(Started {
             name: format!("container {}", container.name),
-            data: answers::data(container.inspected.clone()),
+            data: responses::data(container.inspected.clone()),
             checks: Checks::new(
                 task.check.as_ref(),
                 task.health_check.as_ref(),
-                Inside(Arc::clone(&container)),
+                ContainerCheckRunner(Arc::clone(&container)),
             ),
             ended: Arc::clone(&container).wait(output).map_ok(|code| i32::from(code) << 8).boxed(),
             signal: Box::new(move |signal| Arc::clone(&container).signal(signal).boxed()),
@@ -91,7 +91,7 @@ impl InDocker {
     }
 }
 
-impl Runtime for InDocker {
+impl Runtime for DockerRuntime {
     fn start(
         &self,
         task: &TaskInfo,

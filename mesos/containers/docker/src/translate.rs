@@ -3,11 +3,11 @@
 //! A container's configuration is built as the JSON shown in the engine's documentation. Errors are messages
 //! for the framework that name the offending field.
 
-pub(crate) mod answers;
 pub(crate) mod command;
 mod limits;
 mod network;
 mod parameters;
+pub(crate) mod responses;
 mod volumes;
 
 use std::path::PathBuf;
@@ -57,7 +57,7 @@ pub(crate) struct Plan {
 pub(crate) fn plan(id: &str, config: &ContainerConfig, options: &Options) -> Result<Plan, String> {
     let info = config.container.as_ref().ok_or("a ContainerInfo is required")?;
     let docker = info.docker.as_ref().ok_or("'docker' is required for a container of type DOCKER")?;
-    refuse_unsupported(info, config)?;
+    reject_unsupported(info, config)?;
     let image = ImageName::parse(&docker.image, &Source::default()).map_err(|error| error.to_string())?;
     let name = name(id);
     let mut body = json!({
@@ -92,7 +92,7 @@ pub(crate) fn plan(id: &str, config: &ContainerConfig, options: &Options) -> Res
 
 /// Rejects unsupported fields. Ignoring them would run something other than what was requested, possibly with
 /// more privileges.
-fn refuse_unsupported(info: &ContainerInfo, config: &ContainerConfig) -> Result<(), String> {
+fn reject_unsupported(info: &ContainerInfo, config: &ContainerConfig) -> Result<(), String> {
     let linux = info.linux_info.as_ref().is_some_and(|linux| *linux != Default::default());
     let rlimits = info.rlimit_info.as_ref().is_some_and(|info| !info.rlimits.is_empty());
     let gpus = limits::sum(&config.resources, "gpus").is_some_and(|gpus| gpus > 0.0);

@@ -20,7 +20,7 @@ use destination::Destination;
 pub enum ArchiveError {
     /// An entry would be written outside the directory, or has an unsupported type.
     #[error("rejected entry '{entry}': {problem}")]
-    Refused {
+    Rejected {
         /// The entry's name.
         entry: String,
         /// The reason for the rejection.
@@ -28,7 +28,7 @@ pub enum ArchiveError {
     },
     /// The archive is corrupt, or its format does not match its name.
     #[error("failed to read the archive: {0}")]
-    Damaged(String),
+    Corrupt(String),
     /// An entry could not be written.
     #[error("failed to write {}: {cause}", path.display())]
     Write {
@@ -77,7 +77,7 @@ pub(crate) enum Compression {
 }
 
 /// File name suffixes in the order in which they are tried, so that `.tar.gz` precedes `.gz`.
-const ENDINGS: &[(&str, Kind)] = &[
+const SUFFIXES: &[(&str, Kind)] = &[
     (".tar", Kind::Tar(Compression::None)),
     (".tgz", Kind::Tar(Compression::Gzip)),
     (".tar.gz", Kind::Tar(Compression::Gzip)),
@@ -97,7 +97,7 @@ const ENDINGS: &[(&str, Kind)] = &[
 impl Kind {
     pub(crate) fn of(path: &Path) -> Option<Self> {
         let name = path.file_name()?.as_encoded_bytes();
-        ENDINGS.iter().find(|(ending, _)| name.ends_with(ending.as_bytes())).map(|(_, kind)| *kind)
+        SUFFIXES.iter().find(|(suffix, _)| name.ends_with(suffix.as_bytes())).map(|(_, kind)| *kind)
     }
 }
 
@@ -115,7 +115,7 @@ pub(crate) fn extract(
 ) -> Result<(), ArchiveError> {
     let open = || {
         File::open(archive)
-            .map_err(|error| ArchiveError::Damaged(format!("failed to open {}: {error}", archive.display())))
+            .map_err(|error| ArchiveError::Corrupt(format!("failed to open {}: {error}", archive.display())))
     };
     let mut destination = Destination::new(directory, limits);
     match kind {
@@ -133,7 +133,7 @@ pub(crate) fn extract(
 /// Returns the path of `file` under `directory`, after creating its parent directories and removing any
 /// existing file. Rejects a path that escapes `directory`.
 pub(crate) fn place(directory: &Path, file: &Path) -> Result<PathBuf, ArchiveError> {
-    Destination::new(directory, ArchiveLimits::default()).vacate(file.as_os_str().as_encoded_bytes())
+    Destination::new(directory, ArchiveLimits::default()).clear_path(file.as_os_str().as_encoded_bytes())
 }
 
 fn decompress(compression: Compression, file: File) -> Result<Box<dyn Read>, ArchiveError> {
@@ -144,7 +144,7 @@ fn decompress(compression: Compression, file: File) -> Result<Box<dyn Read>, Arc
         Compression::Bzip2 => Box::new(bzip2::read::MultiBzDecoder::new(file)),
         Compression::Xz => Box::new(liblzma::read::XzDecoder::new_multi_decoder(file)),
         Compression::Zstd => Box::new(
-            zstd::Decoder::with_buffer(file).map_err(|error| ArchiveError::Damaged(error.to_string()))?,
+            zstd::Decoder::with_buffer(file).map_err(|error| ArchiveError::Corrupt(error.to_string()))?,
         ),
     })
 }

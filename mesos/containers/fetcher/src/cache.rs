@@ -18,8 +18,8 @@ use std::time::SystemTime;
 use serde::{Deserialize, Serialize};
 
 use directory::{Directory, Locked};
-pub(crate) use link::Answer;
 pub use link::CacheLink;
+pub(crate) use link::CacheResponse;
 
 /// A cache shared by any number of processes of one user. Other users access it through a [`CacheLink`]. All
 /// methods block.
@@ -76,7 +76,7 @@ impl Cache {
             }
             let file =
                 File::options().write(true).create(true).truncate(false).open(directory.partial(key))?;
-            if let Some(file) = Locked::unless_taken(&file)? {
+            if let Some(file) = Locked::try_exclusive(&file)? {
                 // A previous writer may have been killed and left partial content.
                 file.set_len(0)?;
                 let (key, size_max) = (key.to_owned(), self.size_max);
@@ -104,8 +104,8 @@ impl Claim {
     /// Reserves `size` bytes, evicting files as needed. Returns `false` if not enough space can be freed.
     fn reserve(&self, size: u64) -> io::Result<bool> {
         let _lock = self.directory.lock()?;
-        let Some(room) = self.size_max.checked_sub(size) else { return Ok(false) };
-        let Some(victims) = eviction::victims(self.directory.entries()?, room, directory::is_idle) else {
+        let Some(capacity) = self.size_max.checked_sub(size) else { return Ok(false) };
+        let Some(victims) = eviction::victims(self.directory.entries()?, capacity, directory::is_idle) else {
             return Ok(false);
         };
         victims.into_iter().try_for_each(fs::remove_file)?;

@@ -74,21 +74,21 @@ impl Transfer<'_> {
         let mut options = std::fs::OpenOptions::new();
         options.write(true).create_new(true).mode(0o644);
         let options = tokio::fs::OpenOptions::from(options);
-        let mut file = options.open(self.path).await.map_err(|cause| self.unwritten(cause))?;
-        let mut pace = Pace::new(self.stall_timeout, Instant::now());
+        let mut file = options.open(self.path).await.map_err(|cause| self.write_error(cause))?;
+        let mut rate = RateMonitor::new(self.stall_timeout, Instant::now());
         loop {
             let chunk = timeout(self.stall_timeout, response.chunk()).await.map_err(|_| self.stalled())?;
             let Some(chunk) = chunk else { return self.finish(file).await };
             let chunk = chunk.map_err(|error| self.failed(&error))?;
-            if pace.is_too_slow(chunk.len(), Instant::now()) {
+            if rate.is_too_slow(chunk.len(), Instant::now()) {
                 return Err(self.stalled());
             }
-            file.write_all(&chunk).await.map_err(|cause| self.unwritten(cause))?;
+            file.write_all(&chunk).await.map_err(|cause| self.write_error(cause))?;
         }
     }
 
     async fn finish(&self, mut file: File) -> Result<(), FetchError> {
-        file.flush().await.map_err(|cause| self.unwritten(cause))
+        file.flush().await.map_err(|cause| self.write_error(cause))
     }
 
     fn stalled(&self) -> FetchError {
@@ -114,19 +114,19 @@ impl Transfer<'_> {
         self.problem(text)
     }
 
-    fn unwritten(&self, cause: std::io::Error) -> FetchError {
+    fn write_error(&self, cause: std::io::Error) -> FetchError {
         FetchError::Write { uri: self.item.uri.clone(), path: self.path.to_owned(), cause }
     }
 }
 
 /// Detects a server that sends just enough data to avoid the stall timeout.
-struct Pace {
+struct RateMonitor {
     window: Duration,
     since: Instant,
     bytes: u64,
 }
 
-impl Pace {
+impl RateMonitor {
     fn new(window: Duration, since: Instant) -> Self {
         Self { window, since, bytes: 0 }
     }
@@ -151,10 +151,10 @@ mod tests {
     #[test]
     fn less_than_a_byte_a_second_over_a_whole_window_is_too_slow() {
         let start = Instant::now();
-        let mut pace = Pace::new(Duration::from_secs(10), start);
+        let mut rate = RateMonitor::new(Duration::from_secs(10), start);
         let arrivals = [(1, 9), (1000, 10), (1, 15), (8, 20)];
         let slow =
-            arrivals.map(|(bytes, second)| pace.is_too_slow(bytes, start + Duration::from_secs(second)));
+            arrivals.map(|(bytes, second)| rate.is_too_slow(bytes, start + Duration::from_secs(second)));
         assert_eq!(slow, [false, false, false, true]);
     }
 }

@@ -9,8 +9,8 @@ use libprocess::http::Client;
 use mesos_api::v1::command_info::Uri;
 
 use crate::archive::{self, ArchiveError, ArchiveLimits, Kind};
-use crate::cache::Answer;
-use crate::item::{Item, Source, Treatment};
+use crate::cache::CacheResponse;
+use crate::item::{Item, PostAction, Source};
 use crate::{CacheLink, FetchError, FetchOptions, download, hadoop, local};
 
 /// The URIs to fetch and their destination.
@@ -70,7 +70,7 @@ pub async fn fetch(
         progress(&format!("Fetching '{}'", item.uri));
         let path = place(item, &plan.sandbox)?;
         let how = sources.obtain(item, &path).await?;
-        let what = treat(item, &path, plan).await?;
+        let what = post_process(item, &path, plan).await?;
         progress(&format!("Fetched '{}' to '{}'{how}{what}", item.uri, path.display()));
     }
     Ok(())
@@ -105,14 +105,14 @@ impl Sources<'_> {
             return self.transfer(item, path).await.map(|()| "");
         }
         let (uri, to) = (item.uri.clone(), path.to_owned());
-        let answer = self.with_cache(move |cache| cache.ask(&uri, &to)).await;
-        if answer == Some(Answer::Present) && verify(item, path).await.is_ok() {
+        let response = self.with_cache(move |cache| cache.lookup(&uri, &to)).await;
+        if response == Some(CacheResponse::Present) && verify(item, path).await.is_ok() {
             return Ok(" from the cache");
         }
         // The cache may have left a partial file.
         let path = place(item, &self.plan.sandbox)?;
         self.transfer(item, &path).await?;
-        let is_kept = answer == Some(Answer::Wanted)
+        let is_kept = response == Some(CacheResponse::Wanted)
             && self.with_cache(move |cache| cache.offer(&path)).await == Some(true);
         Ok(if is_kept { " and to the cache" } else { " without the cache" })
     }
@@ -165,10 +165,10 @@ fn place(item: &Item, sandbox: &Path) -> Result<PathBuf, FetchError> {
 
 /// Extracts the file or makes it executable. Returns a suffix for the progress line that describes the
 /// action.
-async fn treat(item: &Item, path: &Path, plan: &FetchPlan) -> Result<&'static str, FetchError> {
-    match (item.treatment, Kind::of(path)) {
-        (Treatment::Keep, _) => Ok(""),
-        (Treatment::MakeExecutable, _) => {
+async fn post_process(item: &Item, path: &Path, plan: &FetchPlan) -> Result<&'static str, FetchError> {
+    match (item.action, Kind::of(path)) {
+        (PostAction::Keep, _) => Ok(""),
+        (PostAction::MakeExecutable, _) => {
             fs::set_permissions(path, Permissions::from_mode(0o755)).map_err(|cause| FetchError::Write {
                 uri: item.uri.clone(),
                 path: path.to_owned(),
@@ -176,8 +176,8 @@ async fn treat(item: &Item, path: &Path, plan: &FetchPlan) -> Result<&'static st
             })?;
             Ok(" and made it executable")
         }
-        (Treatment::Extract, None) => Ok(" (kept as it is: its name is not that of an archive)"),
-        (Treatment::Extract, Some(kind)) => {
+        (PostAction::Extract, None) => Ok(" (kept as it is: its name is not that of an archive)"),
+        (PostAction::Extract, Some(kind)) => {
             let (archive, sandbox, limits) = (path.to_owned(), plan.sandbox.clone(), plan.limits);
             let inode = || path.symlink_metadata().map(|metadata| metadata.ino()).ok();
             let before = inode();

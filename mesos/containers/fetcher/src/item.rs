@@ -20,7 +20,7 @@ pub(crate) enum Source {
 
 /// The action applied to a file after it is fetched.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Treatment {
+pub(crate) enum PostAction {
     Keep,
     Extract,
     MakeExecutable,
@@ -33,7 +33,7 @@ pub(crate) struct Item {
     pub(crate) source: Source,
     /// A relative path that stays inside the sandbox.
     pub(crate) output: PathBuf,
-    pub(crate) treatment: Treatment,
+    pub(crate) action: PostAction,
     pub(crate) checksum: Option<Checksum>,
     pub(crate) wants_cache: bool,
 }
@@ -45,26 +45,25 @@ impl Item {
         if value.is_empty() {
             return Err(invalid("the URI is empty".into()));
         }
-        if let Some(refused) = value.chars().find(|c| matches!(c, '\\' | '\'') || c.is_control()) {
-            return Err(invalid(format!("the URI contains the forbidden character {refused:?}")));
+        if let Some(rejected) = value.chars().find(|c| matches!(c, '\\' | '\'') || c.is_control()) {
+            return Err(invalid(format!("the URI contains the forbidden character {rejected:?}")));
         }
         let (location, checksum) = Checksum::split(value).map_err(invalid)?;
         let source = source(location, frameworks_home).map_err(invalid)?;
         let output = match uri.output_file.as_deref() {
-            Some(file) => {
-                inside(file).map_err(|problem| invalid(format!("output_file '{file}' {problem}")))?
-            }
-            None => inside(base_name(location, &source).map_err(invalid)?)
+            Some(file) => sandbox_relative(file)
+                .map_err(|problem| invalid(format!("output_file '{file}' {problem}")))?,
+            None => sandbox_relative(base_name(location, &source).map_err(invalid)?)
                 .map_err(|problem| invalid(format!("the file name {problem}")))?,
         };
-        let treatment = if uri.executable.unwrap_or(false) {
-            Treatment::MakeExecutable
+        let action = if uri.executable.unwrap_or(false) {
+            PostAction::MakeExecutable
         } else if uri.extract.unwrap_or(true) {
-            Treatment::Extract
+            PostAction::Extract
         } else {
-            Treatment::Keep
+            PostAction::Keep
         };
-        Ok(Self { uri: value.to_owned(), source, output, treatment, checksum, wants_cache: uri.cache() })
+        Ok(Self { uri: value.to_owned(), source, output, action, checksum, wants_cache: uri.cache() })
     }
 }
 
@@ -113,7 +112,7 @@ fn base_name<'a>(uri: &'a str, source: &Source) -> Result<&'a str, String> {
 }
 
 /// Converts `file` to a relative path that cannot escape the directory that it is joined to.
-fn inside(file: &str) -> Result<PathBuf, &'static str> {
+fn sandbox_relative(file: &str) -> Result<PathBuf, &'static str> {
     if file.contains(['\\', '\'', '\0']) {
         return Err("contains a forbidden character");
     }
@@ -214,11 +213,11 @@ mod tests {
 
     #[test]
     fn executable_takes_precedence_over_extract() {
-        let treatment = |executable, extract| {
-            Item::new(&Uri { executable, extract, ..uri("/x") }, None).map(|item| item.treatment).ok()
+        let action = |executable, extract| {
+            Item::new(&Uri { executable, extract, ..uri("/x") }, None).map(|item| item.action).ok()
         };
-        assert_eq!(treatment(None, None), Some(Treatment::Extract));
-        assert_eq!(treatment(Some(true), Some(true)), Some(Treatment::MakeExecutable));
-        assert_eq!(treatment(Some(false), Some(false)), Some(Treatment::Keep));
+        assert_eq!(action(None, None), Some(PostAction::Extract));
+        assert_eq!(action(Some(true), Some(true)), Some(PostAction::MakeExecutable));
+        assert_eq!(action(Some(false), Some(false)), Some(PostAction::Keep));
     }
 }

@@ -7,7 +7,7 @@ mod bpf;
 mod destroy;
 mod devices;
 mod hierarchies;
-mod notices;
+mod notifications;
 
 use std::collections::BTreeMap;
 use std::fmt::Display;
@@ -15,10 +15,10 @@ use std::fs;
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 
-pub use destroy::Stuck;
+pub use destroy::DestroyError;
 pub use devices::{DeviceKind, DeviceRule};
 pub use hierarchies::{Hierarchies, Hierarchy, Version};
-pub use notices::{Listener, Notices};
+pub use notifications::{Listener, Notices};
 use serde::{Deserialize, Serialize};
 
 use crate::KernelError;

@@ -5,10 +5,10 @@ use std::path::{Path, PathBuf};
 
 /// A failed system call or operation on a kernel file.
 #[derive(Debug, thiserror::Error)]
-#[error("failed to {doing} {}: {cause}", path.display())]
+#[error("failed to {operation} {}: {cause}", path.display())]
 pub struct KernelError {
     /// The operation that failed, as a verb phrase.
-    pub doing: &'static str,
+    pub operation: &'static str,
     /// The path that the operation applied to.
     pub path: PathBuf,
     /// The underlying error.
@@ -18,13 +18,13 @@ pub struct KernelError {
 impl KernelError {
     /// Creates an error from the failed operation, its path and its cause.
     #[must_use]
-    pub fn new(doing: &'static str, path: &Path, cause: io::Error) -> Self {
-        Self { doing, path: path.to_owned(), cause }
+    pub fn new(operation: &'static str, path: &Path, cause: io::Error) -> Self {
+        Self { operation, path: path.to_owned(), cause }
     }
 
     /// Returns a constructor for use with `map_err`.
-    pub(crate) fn at<E: Into<io::Error>>(doing: &'static str, path: &Path) -> impl FnOnce(E) -> Self {
-        move |cause| Self::new(doing, path, cause.into())
+    pub(crate) fn at<E: Into<io::Error>>(operation: &'static str, path: &Path) -> impl FnOnce(E) -> Self {
+        move |cause| Self::new(operation, path, cause.into())
     }
 
     /// Returns whether the file or cgroup does not exist.

@@ -101,7 +101,7 @@ pub fn unmount(target: &Path) -> Result<(), KernelError> {
 ///
 /// Fails if `root` is not a directory or the caller is not root.
 pub fn change_root(root: &Path) -> Result<(), KernelError> {
-    let failed = |doing| KernelError::at::<Errno>(doing, root);
+    let failed = |operation| KernelError::at::<Errno>(operation, root);
     // `pivot_root` requires a mount point.
     bind(root, root)?;
     std::env::set_current_dir(root).map_err(KernelError::at("change directory to", root))?;
@@ -156,16 +156,16 @@ impl Place {
         let first =
             |count: usize| [Component::CurDir].iter().chain(names.iter().take(count)).collect::<PathBuf>();
         // Search backward, since usually at most the last component is missing.
-        let mut there = names.len();
+        let mut existing = names.len();
         let mut place = loop {
-            match open(&first(there)) {
-                Err(Errno::ENOENT) if missing != Missing::Refuse && there > 0 => there -= 1,
+            match open(&first(existing)) {
+                Err(Errno::ENOENT) if missing != Missing::Refuse && existing > 0 => existing -= 1,
                 found => break found?,
             }
         };
-        for (index, name) in names.iter().enumerate().skip(there) {
+        for (index, name) in names.iter().enumerate().skip(existing) {
             let so_far = first(index + 1);
-            place = match if index == there { Err(Errno::ENOENT) } else { open(&so_far) } {
+            place = match if index == existing { Err(Errno::ENOENT) } else { open(&so_far) } {
                 Err(Errno::ENOENT) => {
                     let Component::Normal(name) = name else { return Err(Errno::ENOENT.into()) };
                     let is_file = missing == Missing::MakeFile && index + 1 == names.len();

@@ -102,7 +102,7 @@ impl Counters {
         events: impl IntoIterator<Item = &'a str>,
     ) -> Result<Self, KernelError> {
         let directory = File::open(cgroup).map_err(KernelError::at("open", cgroup))?;
-        let processors = processors().map_err(KernelError::at("open perf counters for", cgroup))?;
+        let online_cpus = online_cpus().map_err(KernelError::at("open perf counters for", cgroup))?;
         let mut counters = Vec::new();
         for name in events {
             let failed = |cause: io::Error| {
@@ -111,8 +111,8 @@ impl Counters {
             };
             let found = EVENTS.iter().find(|(known, _, _)| *known == name);
             let (_, kind, config) = found.ok_or_else(|| failed(io::Error::other("unknown event")))?;
-            for processor in &processors {
-                let counter = open(*kind, *config, &directory, *processor).map_err(failed)?;
+            for cpu in &online_cpus {
+                let counter = open(*kind, *config, &directory, *cpu).map_err(failed)?;
                 counters.push((name.to_owned(), counter));
             }
         }
@@ -134,8 +134,12 @@ impl Counters {
                 let part = bytes.get(at..at + 8).and_then(|part| part.try_into().ok());
                 u64::from_ne_bytes(part.unwrap_or_default())
             };
-            let (count, wanted, made) = (number(0), number(8), number(16));
-            let whole = if made == 0 { 0 } else { u128::from(count) * u128::from(wanted) / u128::from(made) };
+            let (count, time_enabled, time_running) = (number(0), number(8), number(16));
+            let whole = if time_running == 0 {
+                0
+            } else {
+                u128::from(count) * u128::from(time_enabled) / u128::from(time_running)
+            };
             let sum = sums.entry(name.clone()).or_insert(0u64);
             *sum = sum.saturating_add(u64::try_from(whole).unwrap_or(u64::MAX));
         }
@@ -144,7 +148,7 @@ impl Counters {
 }
 
 /// Returns the online CPUs, parsed from a list such as `0-3,5`.
-fn processors() -> io::Result<Vec<i32>> {
+fn online_cpus() -> io::Result<Vec<i32>> {
     let text = std::fs::read_to_string("/sys/devices/system/cpu/online")?;
     let range = |part: &str| {
         let (first, last) = part.split_once('-').unwrap_or((part, part));
@@ -153,7 +157,7 @@ fn processors() -> io::Result<Vec<i32>> {
     Ok(text.trim().split(',').filter_map(range).flatten().collect())
 }
 
-fn open(kind: u32, config: u64, cgroup: &File, processor: i32) -> io::Result<File> {
+fn open(kind: u32, config: u64, cgroup: &File, cpu: i32) -> io::Result<File> {
     let size = size_of::<Attributes>() as u32;
     let attributes = Attributes { kind, size, config, read_format: WITH_TIMES, ..Attributes::default() };
     // SAFETY: `attributes` is the structure that this call expects, states its own size, and outlives the
@@ -163,7 +167,7 @@ fn open(kind: u32, config: u64, cgroup: &File, processor: i32) -> io::Result<Fil
             libc::SYS_perf_event_open,
             &attributes,
             cgroup.as_raw_fd(),
-            processor,
+            cpu,
             -1,
             OF_CGROUP | CLOSE_ON_EXEC,
         )

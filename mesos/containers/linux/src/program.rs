@@ -11,7 +11,7 @@ use nix::sys::statvfs::{FsFlags, fstatvfs};
 
 use crate::mounts::{Place, Tree};
 
-const OWN: &str = "/proc/self/exe";
+const SELF_EXE: &str = "/proc/self/exe";
 
 /// A handle for executing a program without exposing its file to writes.
 ///
@@ -36,7 +36,7 @@ impl Sealed {
     ///
     /// Fails if the executable cannot be read.
     pub fn is_running() -> io::Result<bool> {
-        let own = File::open(OWN)?;
+        let own = File::open(SELF_EXE)?;
         let seals = SealFlag::from_bits_truncate(fcntl(&own, FcntlArg::F_GET_SEALS).unwrap_or(0));
         Ok(seals.contains(SealFlag::F_SEAL_WRITE) || fstatvfs(&own)?.flags().contains(FsFlags::ST_RDONLY))
     }
@@ -72,7 +72,7 @@ mod tests {
 
     #[test]
     fn copy_runs_and_cannot_be_written() {
-        let copy = Sealed::copied(OWN.as_ref()).unwrap();
+        let copy = Sealed::copied(SELF_EXE.as_ref()).unwrap();
         assert_eq!(std::fs::write(copy.path(), "x").unwrap_err().kind(), io::ErrorKind::PermissionDenied);
         assert!(std::process::Command::new(copy.path()).arg("--list").output().unwrap().status.success());
     }

@@ -72,7 +72,7 @@ const ARCHITECTURE: &str = if cfg!(target_arch = "x86_64") { "amd64" } else { "a
 
 impl Condition {
     /// Returns whether both the architecture and the capability criteria match. An empty list matches.
-    fn holds(&self, capabilities: Capabilities) -> bool {
+    fn matches_all(&self, capabilities: Capabilities) -> bool {
         let has = |name: &String| {
             capabilities.to_string().split(", ").any(|known| name.strip_prefix("CAP_") == Some(known))
         };
@@ -82,10 +82,10 @@ impl Condition {
 
     /// Returns whether either the architecture or the capability criterion matches. An empty list does not
     /// match.
-    fn hits(&self, capabilities: Capabilities) -> bool {
+    fn matches_any(&self, capabilities: Capabilities) -> bool {
         let only = |arches: &[String], caps: &[String]| Self { arches: arches.into(), caps: caps.into() };
-        (!self.arches.is_empty() && only(&self.arches, &[]).holds(capabilities))
-            || (!self.caps.is_empty() && only(&[], &self.caps).holds(capabilities))
+        (!self.arches.is_empty() && only(&self.arches, &[]).matches_all(capabilities))
+            || (!self.caps.is_empty() && only(&[], &self.caps).matches_all(capabilities))
     }
 }
 
@@ -104,7 +104,7 @@ impl Profile {
         let mut by_action: BTreeMap<u32, (SeccompAction, BTreeMap<i64, Vec<SeccompRule>>)> = BTreeMap::new();
         let mut named: BTreeMap<i64, Vec<SeccompRule>> = BTreeMap::new();
         for rule in &self.syscalls {
-            if !rule.includes.holds(capabilities) || rule.excludes.hits(capabilities) {
+            if !rule.includes.matches_all(capabilities) || rule.excludes.matches_any(capabilities) {
                 continue;
             }
             let action = action(&rule.action, rule.errno_ret)?;

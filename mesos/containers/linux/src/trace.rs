@@ -45,8 +45,8 @@ impl Trace {
     /// Fails if the process does not exist or cannot be traced.
     pub fn of(process: u32, follows: fn(u32) -> bool) -> io::Result<Self> {
         let process = process as libc::pid_t;
-        ask(libc::PTRACE_SEIZE.into(), process, OPTIONS)?;
-        ask(libc::PTRACE_INTERRUPT.into(), process, 0)?;
+        ptrace_request(libc::PTRACE_SEIZE.into(), process, OPTIONS)?;
+        ptrace_request(libc::PTRACE_INTERRUPT.into(), process, 0)?;
         Ok(Self { process, held: None, follows })
     }
 
@@ -57,7 +57,7 @@ impl Trace {
     /// Fails if another caller has already reaped the process.
     pub fn next_call(&mut self) -> io::Result<Option<Call>> {
         // If resuming fails, the thread was killed, which `wait` reports.
-        let resume = |thread, signal| drop(ask(libc::PTRACE_SYSCALL.into(), thread, signal));
+        let resume = |thread, signal| drop(ptrace_request(libc::PTRACE_SYSCALL.into(), thread, signal));
         if let Some(thread) = self.held.take() {
             resume(thread, 0);
         }
@@ -74,7 +74,7 @@ impl Trace {
                     None => resume(thread, 0),
                 },
                 Some((_, libc::PTRACE_EVENT_EXEC)) if !(self.follows)(thread as u32) => {
-                    let _ = ask(libc::PTRACE_DETACH.into(), thread, 0);
+                    let _ = ptrace_request(libc::PTRACE_DETACH.into(), thread, 0);
                 }
                 Some((signal, 0)) => resume(thread, signal),
                 Some(_) => resume(thread, 0),
@@ -84,7 +84,7 @@ impl Trace {
 }
 
 /// Makes a `ptrace` request whose data argument is an integer.
-fn ask(request: i64, thread: libc::pid_t, data: libc::c_int) -> io::Result<()> {
+fn ptrace_request(request: i64, thread: libc::pid_t, data: libc::c_int) -> io::Result<()> {
     // SAFETY: none of the requests passed to this function reads or writes this process's memory.
     Errno::result(unsafe { libc::ptrace(request as _, thread, 0usize, data as usize) })?;
     Ok(())

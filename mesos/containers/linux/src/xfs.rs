@@ -175,8 +175,8 @@ fn assign(file: &File, project: u32, device: libc::dev_t, depth: usize) -> io::R
     let flags = OFlag::O_NOFOLLOW | OFlag::O_NONBLOCK | OFlag::O_NOCTTY | OFlag::O_CLOEXEC;
     for entry in Dir::openat(file, ".", flags, Mode::empty())?.iter() {
         let entry = entry?;
-        let takes_room = matches!(entry.file_type(), None | Some(Type::Directory | Type::File));
-        if !takes_room || matches!(entry.file_name().to_bytes(), b"." | b"..") {
+        let uses_space = matches!(entry.file_type(), None | Some(Type::Directory | Type::File));
+        if !uses_space || matches!(entry.file_name().to_bytes(), b"." | b"..") {
             continue;
         }
         match openat(file, entry.file_name(), flags, Mode::empty()) {

@@ -78,7 +78,7 @@ impl Rootfs {
     }
 
     /// Returns whether `path` is named like the root directory of a root file system.
-    pub(crate) fn is_one(path: &Path) -> bool {
+    pub(crate) fn is_rootfs_path(path: &Path) -> bool {
         path.extension().is_some_and(|extension| extension == Self::EXTENSION)
     }
 }

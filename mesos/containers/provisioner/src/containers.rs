@@ -77,13 +77,13 @@ pub(crate) struct Provision {
 #[derive(Debug)]
 pub(crate) struct Found {
     pub(crate) container: Container,
-    pub(crate) holds: Holds,
+    pub(crate) required_layers: RequiredLayers,
 }
 
 /// The layers that a recovered container needs.
 #[derive(Debug, Clone, PartialEq)]
-pub(crate) enum Holds {
-    These(Vec<Provision>),
+pub(crate) enum RequiredLayers {
+    Recorded(Vec<Provision>),
     /// The agent that created the container left no records, so it may need any layer that existed at this
     /// time.
     AllBefore(SystemTime),
@@ -120,9 +120,9 @@ impl Containers {
         fs::create_dir_all(&directory)?;
         let text = serde_json::to_vec(provision).map_err(io::Error::other)?;
         // No sync is needed, because containers do not survive a reboot.
-        let begun = directory.join(&provision.id);
-        fs::write(&begun, text)?;
-        fs::rename(&begun, begun.with_extension("json"))
+        let partial = directory.join(&provision.id);
+        fs::write(&partial, text)?;
+        fs::rename(&partial, partial.with_extension("json"))
     }
 
     /// Removes all root file systems of a container and its nested containers.
@@ -132,7 +132,7 @@ impl Containers {
         // usually lists no other mounts of this one.
         for entry in fs::read_dir(&directory).into_iter().flatten().flatten() {
             let path = entry.path();
-            if Rootfs::is_one(&path) {
+            if Rootfs::is_rootfs_path(&path) {
                 let _ = unmount(&path);
             }
         }
@@ -159,28 +159,30 @@ impl Containers {
                     continue;
                 }
                 let container = Container([parent.0.as_slice(), &[name]].concat());
-                let holds = self.holds(&container)?;
+                let required_layers = self.required_layers(&container)?;
                 waiting.push(container.clone());
-                all.push(Found { container, holds });
+                all.push(Found { container, required_layers });
             }
         }
         all.sort_by(|a, b| a.container.cmp(&b.container));
         Ok(all)
     }
 
-    fn holds(&self, container: &Container) -> io::Result<Holds> {
+    fn required_layers(&self, container: &Container) -> io::Result<RequiredLayers> {
         let directory = self.directory(container);
         let paths = fs::read_dir(&directory)?.map(|entry| Ok(entry?.path()));
         let paths = paths.collect::<io::Result<Vec<PathBuf>>>()?;
-        let has_rootfs = paths.iter().any(|path| Rootfs::is_one(path) || path.ends_with("backends"));
+        let has_rootfs = paths.iter().any(|path| Rootfs::is_rootfs_path(path) || path.ends_with("backends"));
         let records = paths.into_iter().filter(|path| path.extension().is_some_and(|kind| kind == "json"));
         let read = |path| serde_json::from_str(&stout::fs::read_text(path, RECORD_SIZE_MAX).ok()?).ok();
         let provisions: Option<Vec<Provision>> = records.map(read).collect();
         match provisions {
             // With no records and no root file system, this is only the parent directory of a nested
             // container.
-            Some(provisions) if !provisions.is_empty() || !has_rootfs => Ok(Holds::These(provisions)),
-            _ => Ok(Holds::AllBefore(directory.metadata()?.modified()?)),
+            Some(provisions) if !provisions.is_empty() || !has_rootfs => {
+                Ok(RequiredLayers::Recorded(provisions))
+            }
+            _ => Ok(RequiredLayers::AllBefore(directory.metadata()?.modified()?)),
         }
     }
 }
@@ -220,11 +222,13 @@ mod tests {
         let found = containers.list().unwrap();
         let shown: Vec<String> = found.iter().map(|found| found.container.to_string()).collect();
         assert_eq!(shown, ["a", "a.b", "old"]);
-        assert_eq!(found[0].holds, Holds::These(Vec::new()));
-        let Holds::These(mut held) = found[1].holds.clone() else { panic!("{found:?}") };
+        assert_eq!(found[0].required_layers, RequiredLayers::Recorded(Vec::new()));
+        let RequiredLayers::Recorded(mut held) = found[1].required_layers.clone() else {
+            panic!("{found:?}")
+        };
         held.sort_by(|a, b| a.id.cmp(&b.id));
         assert_eq!(held, [provision, later]);
-        assert!(matches!(found[2].holds, Holds::AllBefore(_)));
+        assert!(matches!(found[2].required_layers, RequiredLayers::AllBefore(_)));
         containers.remove(&found[0].container).unwrap();
         containers.remove(&found[0].container).unwrap();
         assert_eq!(containers.list().unwrap().len(), 1);

@@ -58,7 +58,7 @@ struct State {
 }
 
 /// A pending request for a root file system.
-struct Wish {
+struct RootfsRequest {
     container: Container,
     promise: Promise<Provisioned>,
 }
@@ -112,9 +112,9 @@ impl ProvisionerProcess {
         id: &ContainerId,
         image: &Image,
     ) -> Future<Provisioned> {
-        let wanted = self.wanted(image);
-        let (name, credentials) = match wanted {
-            Ok(wanted) => wanted,
+        let parsed = self.parse_image(image);
+        let (name, credentials) = match parsed {
+            Ok(parsed) => parsed,
             Err(error) => return Future::failed(error),
         };
         let Some(container) = Container::new(id) else {
@@ -129,19 +129,19 @@ impl ProvisionerProcess {
         }
         state.busy += 1;
         let (promise, provisioned) = Promise::pair();
-        let wish = Wish { container, promise };
-        let here = image.cached.unwrap_or(true) && self.contents.images.contains_key(&name);
+        let request = RootfsRequest { container, promise };
+        let is_stored = image.cached.unwrap_or(true) && self.contents.images.contains_key(&name);
         let key = PullKey { name, credentials };
-        if here {
-            self.serve(cx, key, wish);
+        if is_stored {
+            self.serve(cx, key, request);
         } else {
-            self.pull(cx, key, wish);
+            self.pull(cx, key, request);
         }
         provisioned
     }
 
     /// Returns the image's name and the credentials from its pull secret, if any.
-    fn wanted(&self, image: &Image) -> Result<(ImageName, Option<Credentials>), ProvisionError> {
+    fn parse_image(&self, image: &Image) -> Result<(ImageName, Option<Credentials>), ProvisionError> {
         let unsupported = |text: &str| ProvisionError::Unsupported(text.to_owned());
         let docker = match image.r#type() {
             Type::Docker => image.docker.as_ref().ok_or_else(|| unsupported("'docker' is required"))?,
@@ -159,19 +159,19 @@ impl ProvisionerProcess {
     }
 
     /// Creates a root file system from a stored image.
-    fn serve(&mut self, cx: &mut Context<Self>, key: PullKey, wish: Wish) {
+    fn serve(&mut self, cx: &mut Context<Self>, key: PullKey, request: RootfsRequest) {
         if self.retiring {
-            return self.waiting.push(Box::new(move |p, cx| p.serve(cx, key, wish)));
+            return self.waiting.push(Box::new(move |p, cx| p.serve(cx, key, request)));
         }
-        let Some(state) = self.containers.get_mut(&wish.container) else { return };
+        let Some(state) = self.containers.get_mut(&request.container) else { return };
         if state.destroying.is_some() {
-            wish.promise.fail(ProvisionError::Destroyed(wish.container.to_string()));
-            return self.idle(cx, &wish.container);
+            request.promise.fail(ProvisionError::Destroyed(request.container.to_string()));
+            return self.finish_operation(cx, &request.container);
         }
         let now = cx.now().as_secs_f64();
         let Some(record) = self.contents.images.get_mut(&key.name) else {
             // The image was pruned while this request was deferred.
-            return self.pull(cx, key, wish);
+            return self.pull(cx, key, request);
         };
         record.last_used = now;
         let record = record.clone();
@@ -184,23 +184,31 @@ impl ProvisionerProcess {
         // This protects the layers from pruning.
         state.provisions.push(provision.clone());
         let (store, directories, container) =
-            (self.store.clone(), self.directories.clone(), wish.container.clone());
+            (self.store.clone(), self.directories.clone(), request.container.clone());
         let work = move || make(&store, &directories, &container, &provision, &record);
-        cx.run_blocking(work, move |p, cx, made| p.made(cx, wish, made));
+        cx.run_blocking(work, move |p, cx, made| p.made(cx, request, made));
     }
 
-    fn made(&mut self, cx: &mut Context<Self>, wish: Wish, made: Result<Provisioned, ProvisionError>) {
-        let destroyed = self.containers.get(&wish.container).is_none_or(|state| state.destroying.is_some());
+    fn made(
+        &mut self,
+        cx: &mut Context<Self>,
+        request: RootfsRequest,
+        made: Result<Provisioned, ProvisionError>,
+    ) {
+        let destroyed =
+            self.containers.get(&request.container).is_none_or(|state| state.destroying.is_some());
         match made {
-            Ok(_) if destroyed => wish.promise.fail(ProvisionError::Destroyed(wish.container.to_string())),
-            Ok(provisioned) => wish.promise.set(provisioned),
-            Err(error) => wish.promise.fail(error),
+            Ok(_) if destroyed => {
+                request.promise.fail(ProvisionError::Destroyed(request.container.to_string()))
+            }
+            Ok(provisioned) => request.promise.set(provisioned),
+            Err(error) => request.promise.fail(error),
         }
-        self.idle(cx, &wish.container);
+        self.finish_operation(cx, &request.container);
     }
 
     /// Marks one provisioning operation as finished, and resumes a pending destroy if it was the last.
-    fn idle(&mut self, cx: &mut Context<Self>, container: &Container) {
+    fn finish_operation(&mut self, cx: &mut Context<Self>, container: &Container) {
         let Some(state) = self.containers.get_mut(container) else { return };
         state.busy = state.busy.saturating_sub(1);
         if state.busy == 0 && state.destroying.is_some() {
@@ -230,8 +238,8 @@ impl ProvisionerProcess {
         }
         state.destroying = Some(vec![promise]);
         // Cancel the container's pending pulls.
-        for wish in self.withdraw(&container) {
-            wish.promise.fail(ProvisionError::Destroyed(container.to_string()));
+        for request in self.withdraw(&container) {
+            request.promise.fail(ProvisionError::Destroyed(container.to_string()));
             if let Some(state) = self.containers.get_mut(&container) {
                 state.busy = state.busy.saturating_sub(1);
             }
@@ -311,7 +319,7 @@ fn make(
         problem: error.to_string(),
     };
     directories.record(container, provision).map_err(failed)?;
-    if let Err(error) = store.note_use(record) {
+    if let Err(error) = store.record_use(record) {
         // Not fatal: the image only appears less recently used than it is.
         warn!(image = %record.name, %error, "failed to record the image's last use");
     }

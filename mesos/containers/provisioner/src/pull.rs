@@ -60,7 +60,7 @@ pub(crate) enum Origin {
 
 /// A message from the puller to the agent.
 #[derive(Debug, Serialize, Deserialize)]
-pub(crate) enum Told {
+pub(crate) enum PullerMessage {
     /// The image's layers.
     Layers(Vec<LayerId>),
     /// The whole image is in the store.
@@ -96,15 +96,17 @@ enum Archives {
 /// Entry point of the puller program named by [`Options::puller`](crate::Options::puller). Takes no
 /// arguments.
 pub fn pull_main(_arguments: Vec<OsString>) -> ExitCode {
-    let (told, result) = match begin() {
+    let (message, result) = match begin() {
         Ok((request, agent)) => match pull(&request, &agent) {
-            Ok(image) => (Told::Image(image), ExitCode::SUCCESS),
-            Err(problem) => (Told::Failed(problem), ExitCode::FAILURE),
+            Ok(image) => (PullerMessage::Image(image), ExitCode::SUCCESS),
+            Err(problem) => (PullerMessage::Failed(problem), ExitCode::FAILURE),
         },
-        Err(error) => (Told::Failed(format!("failed to start the image puller: {error}")), ExitCode::FAILURE),
+        Err(error) => {
+            (PullerMessage::Failed(format!("failed to start the image puller: {error}")), ExitCode::FAILURE)
+        }
     };
     // If the agent is gone, it later finds the layers without an image record and pulls again.
-    let _ = tell(&told);
+    let _ = send_message(&message);
     result
 }
 
@@ -118,10 +120,10 @@ fn begin() -> io::Result<(Request, mpsc::Receiver<String>)> {
     setrlimit(Resource::RLIMIT_CORE, 0, 0)?;
     // Images specify the modes of their files.
     umask(Mode::empty());
-    let (said, agent) = mpsc::channel();
+    let (sender, agent) = mpsc::channel();
     thread::Builder::new().stack_size(256 * 1024).spawn(move || {
         for line in io::stdin().lock().lines().map_while(Result::ok) {
-            let _ = said.send(line);
+            let _ = sender.send(line);
         }
         // The agent closed stdin, so the pull is canceled.
         std::process::exit(1);
@@ -129,8 +131,8 @@ fn begin() -> io::Result<(Request, mpsc::Receiver<String>)> {
     Ok((request, agent))
 }
 
-fn tell(told: &Told) -> io::Result<()> {
-    let mut line = serde_json::to_vec(told)?;
+fn send_message(message: &PullerMessage) -> io::Result<()> {
+    let mut line = serde_json::to_vec(message)?;
     line.push(b'\n');
     let mut stdout = io::stdout().lock();
     stdout.write_all(&line)?;
@@ -154,7 +156,7 @@ fn pull(request: &Request, agent: &mpsc::Receiver<String>) -> Result<Pulled, Str
         }
     };
     let ids: Vec<LayerId> = image.layers.iter().map(|layer| layer.id.clone()).collect();
-    tell(&Told::Layers(ids.clone())).map_err(|error| error.to_string())?;
+    send_message(&PullerMessage::Layers(ids.clone())).map_err(|error| error.to_string())?;
     if !agent.recv().is_ok_and(|line| line == GO) {
         return Err("the agent canceled the pull".to_owned());
     }
@@ -212,10 +214,10 @@ fn unpack_all(
 }
 
 /// Truncates untrusted text and strips its control characters for use in a message.
-fn shown(text: &str) -> String {
-    const SHOWN_MAX: usize = 500;
+fn sanitize(text: &str) -> String {
+    const LENGTH_MAX: usize = 500;
     let text = text.trim();
-    let cut: String = text.chars().filter(|c| !c.is_control() || *c == '\n').take(SHOWN_MAX).collect();
+    let cut: String = text.chars().filter(|c| !c.is_control() || *c == '\n').take(LENGTH_MAX).collect();
     if cut.len() < text.len() { format!("{cut}...") } else { cut }
 }
 
@@ -225,6 +227,6 @@ fn below(directory: &Path, name: &str) -> Result<PathBuf, String> {
     let relative = Path::new(name);
     match relative.components().all(|part| matches!(part, Component::Normal(_) | Component::CurDir)) {
         true => Ok(directory.join(relative)),
-        false => Err(format!("path '{}' points outside the image", shown(name))),
+        false => Err(format!("path '{}' points outside the image", sanitize(name))),
     }
 }

@@ -7,13 +7,13 @@ use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::process::{Child, Command};
 
 use crate::Puller;
-use crate::pull::{GO, Pulled, Request, Told};
+use crate::pull::{GO, Pulled, PullerMessage, Request};
 
 /// Maximum length of a line from the puller. The image configuration is the largest part.
 const LINE_LENGTH_MAX: u64 = 16 << 20;
 
 /// Maximum number of bytes read from the puller's stderr.
-const COMPLAINT_LENGTH_MAX: u64 = 4096;
+const STDERR_LENGTH_MAX: u64 = 4096;
 
 /// Pulls an image in a child process. `admit` protects the layers from removal, and is awaited without a
 /// timeout. Dropping the future kills the process.
@@ -38,27 +38,27 @@ where
         .kill_on_drop(true)
         .spawn()
         .map_err(failed)?;
-    let outcome = converse(&mut child, request, admit).await;
+    let outcome = run_protocol(&mut child, request, admit).await;
     if let Some(pulled) = outcome? {
         return Ok(pulled);
     }
-    let mut complaint = Vec::new();
+    let mut stderr_output = Vec::new();
     if let Some(stderr) = child.stderr.take() {
-        let _ = stderr.take(COMPLAINT_LENGTH_MAX).read_to_end(&mut complaint).await;
+        let _ = stderr.take(STDERR_LENGTH_MAX).read_to_end(&mut stderr_output).await;
     }
-    let complaint = String::from_utf8_lossy(&complaint).trim().to_owned();
-    if complaint.contains("memory allocation") {
+    let stderr_output = String::from_utf8_lossy(&stderr_output).trim().to_owned();
+    if stderr_output.contains("memory allocation") {
         let memory = request.memory_max;
         return Err(format!(
             "the puller exceeded its limit of {memory} bytes of memory, which no well-formed image needs"
         ));
     }
     let status = child.wait().await.map_or_else(|error| error.to_string(), |status| status.to_string());
-    Err(format!("the puller process exited unexpectedly ({status}): {complaint}"))
+    Err(format!("the puller process exited unexpectedly ({status}): {stderr_output}"))
 }
 
 /// Runs the protocol with the puller. Returns `None` if the puller exited without reporting a result.
-async fn converse<F>(
+async fn run_protocol<F>(
     child: &mut Child,
     request: &Request,
     admit: impl FnOnce(Vec<LayerId>) -> F,
@@ -78,11 +78,11 @@ where
         if !read.is_ok_and(|count| count > 0) {
             return Ok(None);
         }
-        let told = serde_json::from_slice(&line);
-        match told.map_err(|error| format!("invalid message from the puller process: {error}"))? {
-            Told::Image(pulled) => return Ok(Some(pulled)),
-            Told::Failed(problem) => return Err(problem),
-            Told::Layers(layers) => {
+        let message = serde_json::from_slice(&line);
+        match message.map_err(|error| format!("invalid message from the puller process: {error}"))? {
+            PullerMessage::Image(pulled) => return Ok(Some(pulled)),
+            PullerMessage::Failed(problem) => return Err(problem),
+            PullerMessage::Layers(layers) => {
                 if let Some(admit) = admit.take()
                     && !admit(layers).await
                 {

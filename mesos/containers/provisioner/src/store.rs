@@ -149,11 +149,11 @@ impl Store {
         let text = serde_json::to_vec(record).map_err(io::Error::other)?;
         stout::fs::write_atomic(self.image(&record.name), &text)?;
         written.insert(record.name.clone(), record.pull);
-        self.note_use(record)
+        self.record_use(record)
     }
 
     /// Updates only the image's last-use time, because its name may by now refer to a newer image or to none.
-    pub(crate) fn note_use(&self, record: &Record) -> io::Result<()> {
+    pub(crate) fn record_use(&self, record: &Record) -> io::Result<()> {
         let since = Duration::try_from_secs_f64(record.last_used).unwrap_or_default();
         File::open(self.image(&record.name))?.set_modified(UNIX_EPOCH + since)
     }
@@ -278,8 +278,8 @@ impl Staging {
     /// Returns the download path of a blob. The file contains any data that an earlier pull downloaded.
     pub(crate) fn blob(&self, digest: &Digest) -> io::Result<PathBuf> {
         let path = self.path.join("blobs").join(digest.hex());
-        let begun = self.store.path.join("downloads").join(digest.hex());
-        match fs::rename(begun, &path) {
+        let partial = self.store.path.join("downloads").join(digest.hex());
+        match fs::rename(partial, &path) {
             Err(error) if error.kind() != io::ErrorKind::NotFound => Err(error),
             Ok(()) | Err(_) => Ok(path),
         }
@@ -327,23 +327,23 @@ impl Staging {
 
 /// Creates a directory that only this user can access, because images contain setuid root programs.
 pub(crate) fn private_directory(path: &Path) -> io::Result<()> {
-    let told = |error: io::Error| io::Error::new(error.kind(), format!("{}: {error}", path.display()));
+    let with_path = |error: io::Error| io::Error::new(error.kind(), format!("{}: {error}", path.display()));
     if !path.is_dir() {
         if let Some(parent) = path.parent() {
             stout::fs::create_dir_durable(parent)?;
         }
         match DirBuilder::new().mode(0o700).create(path) {
-            Err(error) if error.kind() != io::ErrorKind::AlreadyExists => return Err(told(error)),
+            Err(error) if error.kind() != io::ErrorKind::AlreadyExists => return Err(with_path(error)),
             Ok(()) | Err(_) => {}
         }
     }
-    let metadata = path.symlink_metadata().map_err(told)?;
+    let metadata = path.symlink_metadata().map_err(with_path)?;
     if metadata.uid() != nix::unistd::geteuid().as_raw() {
         let text = format!("{} is owned by another user", path.display());
         return Err(io::Error::new(io::ErrorKind::PermissionDenied, text));
     }
     if metadata.mode() & 0o077 != 0 && metadata.is_dir() {
-        fs::set_permissions(path, fs::Permissions::from_mode(0o700)).map_err(told)?;
+        fs::set_permissions(path, fs::Permissions::from_mode(0o700)).map_err(with_path)?;
     }
     Ok(())
 }
@@ -420,12 +420,12 @@ mod tests {
         });
         store.put_image(&newer).unwrap();
         store.put_image(&older).unwrap();
-        store.note_use(&Record { last_used: 7.0, ..older.clone() }).unwrap();
+        store.record_use(&Record { last_used: 7.0, ..older.clone() }).unwrap();
         let found = &store.recover().unwrap().images[&newer.name];
         assert_eq!((&found.layers, found.last_used), (&newer.layers, 7.0));
 
         store.retire(&[newer.name], &[]).unwrap();
-        assert!(store.note_use(&older).is_err());
+        assert!(store.record_use(&older).is_err());
         assert!(store.recover().unwrap().images.is_empty());
     }
 

@@ -5,7 +5,7 @@
 //! cannot escape the image's root, and files are written only into verified directories.
 
 mod layer;
-mod place;
+mod resolver;
 #[cfg(test)]
 mod tests;
 
@@ -32,10 +32,10 @@ const ZSTD: &[u8] = &[0x28, 0xb5, 0x2f, 0xfd];
 pub(crate) enum UnpackError {
     /// An entry would be written outside the image, or is invalid.
     #[error("rejected layer entry '{entry}': {problem}")]
-    Refused { entry: String, problem: &'static str },
+    Rejected { entry: String, problem: &'static str },
     /// The layer is not an archive, or is truncated.
     #[error("a layer is corrupt or not in tar, gzip or zstd format: {0}")]
-    Damaged(io::Error),
+    Corrupt(io::Error),
     /// A file could not be written.
     #[error("failed to write {}: {cause}", path.display())]
     Write { path: PathBuf, cause: io::Error },
@@ -86,7 +86,7 @@ impl Budget {
 /// The compression format is detected from the first bytes. Device nodes are skipped, since a container gets
 /// its permitted devices from elsewhere.
 pub(crate) fn unpack(
-    packed: impl Read,
+    compressed: impl Read,
     directory: &Path,
     below: &[PathBuf],
     expected: Option<&Digest>,
@@ -99,18 +99,18 @@ pub(crate) fn unpack(
         Some(below) => below.symlink_metadata().and_then(|metadata| Attributes::of(below, &metadata)),
         None => Ok(Attributes { mode: 0o755, ..Attributes::default() }),
     };
-    root.and_then(|root| root.apply(directory, false)).map_err(place::write_error(directory))?;
-    let mut content = Hashed { inner: decompress(packed)?, hasher };
+    root.and_then(|root| root.apply(directory, false)).map_err(resolver::write_error(directory))?;
+    let mut content = Hashed { inner: decompress(compressed)?, hasher };
     let mut layer = Layer::new(directory, below, budget);
     let mut archive = Archive::new(&mut content);
-    for entry in archive.entries().map_err(UnpackError::Damaged)? {
-        layer.add(entry.map_err(UnpackError::Damaged)?)?;
+    for entry in archive.entries().map_err(UnpackError::Corrupt)? {
+        layer.add(entry.map_err(UnpackError::Corrupt)?)?;
     }
     let bytes = layer.finish()?;
     // Data after the last entry is part of the digest, and counts toward the size limit.
     loop {
         let mut rest = (&mut content).take(BUFFER_SIZE as u64);
-        let count = io::copy(&mut rest, &mut io::sink()).map_err(UnpackError::Damaged)?;
+        let count = io::copy(&mut rest, &mut io::sink()).map_err(UnpackError::Corrupt)?;
         if count == 0 {
             break;
         }
@@ -125,14 +125,14 @@ pub(crate) fn unpack(
     }
 }
 
-fn decompress<'a>(packed: impl Read + 'a) -> Result<Box<dyn Read + 'a>, UnpackError> {
-    let mut packed = BufReader::with_capacity(BUFFER_SIZE, packed);
-    let start = packed.fill_buf().map_err(UnpackError::Damaged)?;
+fn decompress<'a>(compressed: impl Read + 'a) -> Result<Box<dyn Read + 'a>, UnpackError> {
+    let mut compressed = BufReader::with_capacity(BUFFER_SIZE, compressed);
+    let start = compressed.fill_buf().map_err(UnpackError::Corrupt)?;
     let (gzip, zstd) = (start.starts_with(GZIP), start.starts_with(ZSTD));
     Ok(match (gzip, zstd) {
-        (true, _) => Box::new(MultiGzDecoder::new(packed)),
-        (_, true) => Box::new(zstd::Decoder::with_buffer(packed).map_err(UnpackError::Damaged)?),
-        _ => Box::new(packed),
+        (true, _) => Box::new(MultiGzDecoder::new(compressed)),
+        (_, true) => Box::new(zstd::Decoder::with_buffer(compressed).map_err(UnpackError::Corrupt)?),
+        _ => Box::new(compressed),
     })
 }
 

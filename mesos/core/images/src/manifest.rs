@@ -182,7 +182,7 @@ fn entry(descriptor: &Descriptor) -> Result<IndexEntry, ManifestError> {
 /// # Errors
 ///
 /// Fails if no entry is compatible.
-pub fn for_machine<'a>(
+pub fn for_platform<'a>(
     entries: &'a [IndexEntry],
     machine: &Platform,
 ) -> Result<&'a IndexEntry, ManifestError> {
@@ -202,12 +202,12 @@ pub fn for_machine<'a>(
     };
     best.ok_or_else(|| ManifestError::Platform {
         machine: shown(machine),
-        others: listed(entries.iter().filter_map(|entry| entry.platform.as_ref()).map(shown)),
+        others: format_names(entries.iter().filter_map(|entry| entry.platform.as_ref()).map(shown)),
     })
 }
 
 /// Formats a truncated list of names for an error message.
-fn listed(names: impl Iterator<Item = String>) -> String {
+fn format_names(names: impl Iterator<Item = String>) -> String {
     const SHOWN_MAX: usize = 20;
     let mut names: Vec<String> = names.take(SHOWN_MAX + 1).collect();
     if names.is_empty() {

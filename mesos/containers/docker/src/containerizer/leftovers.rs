@@ -9,7 +9,7 @@ use std::time::Duration;
 use libprocess::Time;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Fate {
+pub(super) enum CleanupAction {
     Stop,
     /// Stop the container, then remove it.
     Remove,
@@ -33,17 +33,20 @@ impl Leftovers {
 
     /// Returns the cleanup actions for `found`, a list of container IDs with a flag for whether each is
     /// running.
-    pub(super) fn decide(&mut self, found: Vec<(String, bool)>, now: Time) -> Vec<(String, Fate)> {
+    pub(super) fn decide(&mut self, found: Vec<(String, bool)>, now: Time) -> Vec<(String, CleanupAction)> {
         let ids: BTreeSet<_> = found.iter().map(|(id, _)| id).collect();
         self.ended.retain(|id, ended| ids.contains(id) || now - *ended < self.remove_delay);
-        found.into_iter().filter_map(|(id, runs)| self.fate(&id, runs, now).map(|fate| (id, fate))).collect()
+        found
+            .into_iter()
+            .filter_map(|(id, is_running)| self.action_for(&id, is_running, now).map(|action| (id, action)))
+            .collect()
     }
 
-    fn fate(&self, id: &str, runs: bool, now: Time) -> Option<Fate> {
+    fn action_for(&self, id: &str, is_running: bool, now: Time) -> Option<CleanupAction> {
         match self.ended.get(id) {
-            Some(ended) if now - *ended < self.remove_delay => runs.then_some(Fate::Stop),
-            None if runs && !self.kill_orphans => None,
-            _ => Some(Fate::Remove),
+            Some(ended) if now - *ended < self.remove_delay => is_running.then_some(CleanupAction::Stop),
+            None if is_running && !self.kill_orphans => None,
+            _ => Some(CleanupAction::Remove),
         }
     }
 }
@@ -52,7 +55,7 @@ impl Leftovers {
 mod tests {
     use super::*;
 
-    fn one_ended(kill_orphans: bool) -> Leftovers {
+    fn with_one_terminated(kill_orphans: bool) -> Leftovers {
         let mut leftovers = Leftovers::new(Duration::from_secs(10), kill_orphans);
         leftovers.add("ended".into(), Time::from_secs_f64(0.0));
         leftovers
@@ -60,23 +63,28 @@ mod tests {
 
     #[test]
     fn terminated_containers_are_kept_for_the_delay_and_orphans_are_removed_unless_allowed_to_run() {
-        for (id, runs, at, kill_orphans, fate) in [
+        for (id, is_running, at, kill_orphans, action) in [
             ("ended", false, 9.0, true, None),
-            ("ended", true, 9.0, false, Some(Fate::Stop)),
-            ("ended", false, 10.0, true, Some(Fate::Remove)),
-            ("ended", true, 10.0, false, Some(Fate::Remove)),
-            ("orphan", true, 0.0, true, Some(Fate::Remove)),
+            ("ended", true, 9.0, false, Some(CleanupAction::Stop)),
+            ("ended", false, 10.0, true, Some(CleanupAction::Remove)),
+            ("ended", true, 10.0, false, Some(CleanupAction::Remove)),
+            ("orphan", true, 0.0, true, Some(CleanupAction::Remove)),
             ("orphan", true, 99.0, false, None),
-            ("orphan", false, 0.0, false, Some(Fate::Remove)),
+            ("orphan", false, 0.0, false, Some(CleanupAction::Remove)),
         ] {
-            let mut fates = one_ended(kill_orphans).decide(vec![(id.into(), runs)], Time::from_secs_f64(at));
-            assert_eq!(fates.pop().map(|(_, fate)| fate), fate, "{id} {runs} {at} {kill_orphans}");
+            let mut actions = with_one_terminated(kill_orphans)
+                .decide(vec![(id.into(), is_running)], Time::from_secs_f64(at));
+            assert_eq!(
+                actions.pop().map(|(_, action)| action),
+                action,
+                "{id} {is_running} {at} {kill_orphans}"
+            );
         }
     }
 
     #[test]
     fn container_unknown_to_the_engine_is_forgotten_after_the_delay() {
-        let mut leftovers = one_ended(true);
+        let mut leftovers = with_one_terminated(true);
         for (at, left) in [(9.0, 1), (10.0, 0)] {
             leftovers.decide(Vec::new(), Time::from_secs_f64(at));
             assert_eq!(leftovers.ended.len(), left);

@@ -13,11 +13,11 @@ use mesos_containerizer::{
 };
 use tracing::{info, warn};
 
-use super::leftovers::{Fate, Leftovers};
+use super::leftovers::{CleanupAction, Leftovers};
 use super::resize::Resizer;
 use crate::Options;
 use crate::engine::Engine;
-use crate::translate::{self, Limits, OWNER_LABEL, answers, name};
+use crate::translate::{self, Limits, OWNER_LABEL, name, responses};
 
 /// The sweep for leftover containers runs once per removal delay, clamped to this range.
 const SWEEP_INTERVAL_MIN: Duration = Duration::from_secs(1);
@@ -31,7 +31,7 @@ pub(super) struct DockerProcess {
     /// Runs the proxy processes and all non-Docker containers.
     pub(super) mesos: Arc<dyn Containerizer>,
     /// Docker containers by ID. An entry is removed once the container's termination has been reported.
-    living: BTreeMap<String, Resizer>,
+    live: BTreeMap<String, Resizer>,
     leftovers: Leftovers,
 }
 
@@ -42,16 +42,16 @@ impl Process for DockerProcess {
 impl DockerProcess {
     pub(super) fn new(options: Options, mesos: Arc<dyn Containerizer>) -> Self {
         let leftovers = Leftovers::new(options.remove_delay, options.kill_orphans);
-        Self { options, mesos, living: BTreeMap::new(), leftovers }
+        Self { options, mesos, live: BTreeMap::new(), leftovers }
     }
 
     fn get(&self, id: &ContainerId) -> Option<&Resizer> {
-        self.living.get(&id.value).filter(|_| id.parent.is_none())
+        self.live.get(&id.value).filter(|_| id.parent.is_none())
     }
 
     fn insert(&mut self, id: &ContainerId, resources: &[Resource]) {
         let limits = Limits::new(resources, self.options.enable_cfs);
-        self.living.entry(id.value.clone()).or_insert_with(|| Resizer::new(limits));
+        self.live.entry(id.value.clone()).or_insert_with(|| Resizer::new(limits));
     }
 
     /// Recovers the checkpointed containers without waiting for the engine.
@@ -60,12 +60,12 @@ impl DockerProcess {
         let mesos = Arc::clone(&self.mesos);
         let found = self.mesos.recover(checkpointed.clone()).and_then(move |()| mesos.containers());
         cx.run(found, move |p, cx, found| {
-            promise.complete(found.map(|found| p.take_back(cx, &checkpointed, &found)))
+            promise.complete(found.map(|found| p.restore(cx, &checkpointed, &found)))
         });
         recovered
     }
 
-    fn take_back(&mut self, cx: &mut Context<Self>, checkpointed: &[Recovered], found: &[ContainerSummary]) {
+    fn restore(&mut self, cx: &mut Context<Self>, checkpointed: &[Recovered], found: &[ContainerSummary]) {
         for Recovered { container_id, resources, .. } in checkpointed {
             // A container that was not found may have been a proxy process whose Docker container is still
             // running.
@@ -131,7 +131,8 @@ impl DockerProcess {
             return ended;
         }
         let (promise, stopped) = Promise::pair();
-        let stop = dispose(self.options.engine(), name(&id.value), Fate::Stop, self.options.stop_timeout);
+        let stop =
+            dispose(self.options.engine(), name(&id.value), CleanupAction::Stop, self.options.stop_timeout);
         let work = async move {
             let ended = ended.await;
             // The agent is shutting down, so leave the container for the next agent to recover.
@@ -144,7 +145,7 @@ impl DockerProcess {
         let id = id.value.clone();
         cx.run(work, move |p, cx, ended| {
             let Some(ended) = ended else { return };
-            p.living.remove(&id);
+            p.live.remove(&id);
             p.leftovers.add(id, cx.now());
             promise.complete(ended);
         });
@@ -159,7 +160,7 @@ impl DockerProcess {
         volumes: BTreeSet<Volume>,
     ) -> Future<()> {
         let Some(resizer) = self.get(id) else { return self.mesos.update(id, resources, volumes) };
-        let grows = resizer.want(Limits::new(&resources, self.options.enable_cfs));
+        let grows = resizer.set_desired(Limits::new(&resources, self.options.enable_cfs));
         let (resize, node, text) =
             (resizer.apply(self.options.engine(), name(&id.value)), cx.node().clone(), id.to_string());
         self.mesos.update(id, resources, volumes).and_then(move |()| {
@@ -183,7 +184,7 @@ impl DockerProcess {
         }
         let (engine, name) = (self.options.engine(), name(&id.value));
         cx.node().run(async move { engine.stats(&name).await }).and_then(|stats| match stats {
-            Ok(stats) => usage.then(move |limits| answers::statistics(&stats, limits)),
+            Ok(stats) => usage.then(move |limits| responses::statistics(&stats, limits)),
             Err(error) => Future::failed(error),
         })
     }
@@ -192,7 +193,7 @@ impl DockerProcess {
         let (engine, label) =
             (self.options.engine(), format!("{OWNER_LABEL}={}", self.options.work_dir.display()));
         cx.run(async move { engine.list(label).await }, |p, cx, listed| match listed {
-            Ok(listed) => p.clear_away(cx, listed.iter().filter_map(answers::listed).collect()),
+            Ok(listed) => p.clean_up(cx, listed.iter().filter_map(responses::listed).collect()),
             Err(error) => {
                 warn!(%error, "failed to list Docker containers for cleanup; will retry");
                 p.sweep_later(cx);
@@ -200,13 +201,13 @@ impl DockerProcess {
         });
     }
 
-    fn clear_away(&mut self, cx: &mut Context<Self>, mut found: Vec<(String, bool)>) {
-        found.retain(|(id, _)| !self.living.contains_key(id));
+    fn clean_up(&mut self, cx: &mut Context<Self>, mut found: Vec<(String, bool)>) {
+        found.retain(|(id, _)| !self.live.contains_key(id));
         let (engine, grace) = (self.options.engine(), self.options.stop_timeout);
-        let fates = stream::iter(self.leftovers.decide(found, cx.now()));
-        let work = fates.for_each_concurrent(SWEEP_CALLS_MAX, move |(id, fate)| {
-            info!(container = id, ?fate, "cleaning up leftover Docker container");
-            dispose(engine.clone(), name(&id), fate, grace)
+        let actions = stream::iter(self.leftovers.decide(found, cx.now()));
+        let work = actions.for_each_concurrent(SWEEP_CALLS_MAX, move |(id, action)| {
+            info!(container = id, fate = ?action, "cleaning up leftover Docker container");
+            dispose(engine.clone(), name(&id), action, grace)
         });
         cx.run(work, |p, cx, ()| p.sweep_later(cx));
     }
@@ -216,9 +217,9 @@ impl DockerProcess {
     }
 }
 
-async fn dispose(engine: Engine, name: String, fate: Fate, grace: Duration) {
+async fn dispose(engine: Engine, name: String, action: CleanupAction, grace: Duration) {
     let done = match engine.stop(&name, grace).await {
-        Ok(()) if fate == Fate::Remove => engine.remove(&name).await,
+        Ok(()) if action == CleanupAction::Remove => engine.remove(&name).await,
         stopped => stopped,
     };
     if let Err(error) = done {

@@ -47,7 +47,7 @@ impl Request {
     }
 
     fn build(self) -> Result<hyper::Request<Full<Bytes>>, Cause> {
-        let mut url = Url::parse("http://docker").map_err(Cause::broken)?;
+        let mut url = Url::parse("http://docker").map_err(Cause::transport)?;
         url.set_path(&self.path);
         if !self.query.is_empty() {
             url.query_pairs_mut().extend_pairs(self.query);
@@ -58,7 +58,7 @@ impl Request {
             .header(HOST, "docker");
         let request =
             self.headers.into_iter().fold(request, |request, (name, value)| request.header(name, value));
-        request.body(Full::new(self.body)).map_err(Cause::broken)
+        request.body(Full::new(self.body)).map_err(Cause::transport)
     }
 }
 
@@ -68,22 +68,25 @@ pub(super) async fn send(socket: &Path, request: Request) -> Result<Response<Inc
     let request = request.build()?;
     // Container output is streamed, so it has no size limit.
     let bytes_max = if request.headers().contains_key(UPGRADE) { u64::MAX } else { RESPONSE_BYTES_MAX };
-    let (reader, writer) = UnixStream::connect(socket).await.map_err(Cause::broken)?.into_split();
+    let (reader, writer) = UnixStream::connect(socket).await.map_err(Cause::transport)?.into_split();
     let stream = TokioIo::new(tokio::io::join(reader.take(bytes_max), writer));
     let (mut sender, connection) =
-        hyper::client::conn::http1::handshake(stream).await.map_err(Cause::broken)?;
+        hyper::client::conn::http1::handshake(stream).await.map_err(Cause::transport)?;
     // This task exits when the response is dropped.
     tokio::spawn(connection.with_upgrades());
-    let response = sender.send_request(request).await.map_err(Cause::broken)?;
+    let response = sender.send_request(request).await.map_err(Cause::transport)?;
     let status = response.status();
     if status.is_success() || matches!(status, StatusCode::SWITCHING_PROTOCOLS | StatusCode::NOT_MODIFIED) {
         return Ok(response);
     }
     let body = read(response).await?;
     let error: Value = serde_json::from_slice(&body).unwrap_or_default();
-    Err(Cause::refused(status.as_u16(), error["message"].as_str().unwrap_or(&String::from_utf8_lossy(&body))))
+    Err(Cause::rejected(
+        status.as_u16(),
+        error["message"].as_str().unwrap_or(&String::from_utf8_lossy(&body)),
+    ))
 }
 
 pub(super) async fn read(response: Response<Incoming>) -> Result<Bytes, Cause> {
-    Ok(response.into_body().collect().await.map_err(Cause::broken)?.to_bytes())
+    Ok(response.into_body().collect().await.map_err(Cause::transport)?.to_bytes())
 }

@@ -11,9 +11,9 @@ use serde_json::Value;
 use tokio::sync::oneshot;
 use tokio::time::Instant;
 
-use super::Problem;
+use super::BoxError;
 use super::container::Container;
-use super::member::Member;
+use super::process::ContainerProcess;
 use crate::engine::{Cause, EngineError};
 use crate::translate::command;
 
@@ -21,39 +21,40 @@ use crate::translate::command;
 const POLL_WAIT_MIN: Duration = Duration::from_millis(20);
 const POLL_WAIT_MAX: Duration = Duration::from_millis(500);
 
-pub(super) struct Inside(pub(super) Arc<Container>);
+pub(super) struct ContainerCheckRunner(pub(super) Arc<Container>);
 
-impl CommandRunner for Inside {
+impl CommandRunner for ContainerCheckRunner {
     fn run<'a>(&'a self, command: &'a CommandInfo, timeout: Option<Duration>) -> BoxFuture<'a, Outcome> {
         Box::pin(async move {
-            let outcome = match command::of_check(command) {
+            let outcome = match command::check_config(command) {
                 Ok(config) => self.exec(config, timeout).await,
                 Err(problem) => return Outcome::Failed(problem),
             };
-            self.unless_gone(outcome.unwrap_or_else(|error| match error.cause {
-                Cause::Refused { .. } => Outcome::Failed(error.to_string()),
+            self.discard_if_exited(outcome.unwrap_or_else(|error| match error.cause {
+                Cause::Rejected { .. } => Outcome::Failed(error.to_string()),
                 // Not a failure, or a hung engine would make every task on the host unhealthy.
-                Cause::TimedOut(_) | Cause::Broken(_) => Outcome::Interrupted,
+                Cause::TimedOut(_) | Cause::Transport(_) => Outcome::Interrupted,
             }))
         })
     }
 
-    fn in_network(&self, look: BoxFuture<'static, Outcome>) -> BoxFuture<'_, Outcome> {
+    fn in_network(&self, probe: BoxFuture<'static, Outcome>) -> BoxFuture<'_, Outcome> {
         let network = self.0.inspected["HostConfig"]["NetworkMode"].as_str();
         Box::pin(async move {
-            let outcome = if network == Some("host") { Ok(look.await) } else { self.look_inside(look).await };
-            self.unless_gone(outcome.unwrap_or_else(|problem| {
+            let outcome =
+                if network == Some("host") { Ok(probe.await) } else { self.probe_in_namespace(probe).await };
+            self.discard_if_exited(outcome.unwrap_or_else(|problem| {
                 Outcome::Failed(format!("failed to enter the container's network namespace: {problem}"))
             }))
         })
     }
 }
 
-impl Inside {
+impl ContainerCheckRunner {
     /// Discards the outcome if the container has exited. The engine reports exits late, and a task that has
     /// finished in the meantime must not be marked unhealthy.
-    fn unless_gone(&self, outcome: Outcome) -> Outcome {
-        if self.0.is_gone() { Outcome::Interrupted } else { outcome }
+    fn discard_if_exited(&self, outcome: Outcome) -> Outcome {
+        if self.0.has_exited() { Outcome::Interrupted } else { outcome }
     }
 
     async fn exec(&self, config: Value, timeout: Option<Duration>) -> Result<Outcome, EngineError> {
@@ -68,8 +69,9 @@ impl Inside {
             }
             if timeout.is_some_and(|timeout| started.elapsed() >= timeout) {
                 // The engine has no call to kill an exec either.
-                if let Some(process) =
-                    exec["Pid"].as_i64().and_then(|pid| Member::find(pid, inspected["Id"].as_str()?))
+                if let Some(process) = exec["Pid"]
+                    .as_i64()
+                    .and_then(|pid| ContainerProcess::find(pid, inspected["Id"].as_str()?))
                 {
                     process.kill().await;
                 }
@@ -80,19 +82,19 @@ impl Inside {
 
     /// Runs `probe` in the container's network namespace, on a dedicated thread that never leaves that
     /// namespace.
-    async fn look_inside(&self, look: BoxFuture<'static, Outcome>) -> Result<Outcome, Problem> {
+    async fn probe_in_namespace(&self, probe: BoxFuture<'static, Outcome>) -> Result<Outcome, BoxError> {
         let process =
             self.0.process.ok_or("the container's process is not visible in the agent's pid namespace")?;
-        let work = move || -> Result<Outcome, Problem> {
+        let work = move || -> Result<Outcome, BoxError> {
             Namespace::Network.enter(&Namespace::Network.of(process.pid))?;
             let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
-            let outcome = runtime.block_on(look);
+            let outcome = runtime.block_on(probe);
             // A DNS lookup may still be in flight.
             runtime.shutdown_background();
             Ok(outcome)
         };
-        let (tell, told) = oneshot::channel();
-        std::thread::Builder::new().spawn(move || drop(tell.send(work())))?;
-        told.await?
+        let (sender, receiver) = oneshot::channel();
+        std::thread::Builder::new().spawn(move || drop(sender.send(work())))?;
+        receiver.await?
     }
 }

@@ -9,11 +9,11 @@ use nix::sys::signal::Signal;
 use nix::unistd::geteuid;
 use serde_json::Value;
 
-use super::Problem;
-use super::member::Member;
+use super::BoxError;
 use super::output::{self, Output};
+use super::process::ContainerProcess;
 use crate::engine::{Cause, Engine, EngineError};
-use crate::translate::{Plan, answers};
+use crate::translate::{Plan, responses};
 
 /// Delay before retrying a call to an unavailable engine.
 const RETRY_WAIT: Duration = Duration::from_millis(500);
@@ -25,7 +25,7 @@ pub(super) struct Container {
     /// The engine's inspect response from just after the start.
     pub(super) inspected: Value,
     /// The container's main process, if it is visible from this pid namespace.
-    pub(super) process: Option<Member>,
+    pub(super) process: Option<ContainerProcess>,
     stand_in: StandIn,
 }
 
@@ -35,7 +35,7 @@ impl Container {
         plan: &Plan,
         mut body: Value,
         stand_in: StandIn,
-    ) -> Result<(Arc<Self>, Output), Problem> {
+    ) -> Result<(Arc<Self>, Output), BoxError> {
         let (engine, name) = (plan.engine.clone(), plan.name.clone());
         prepare_host_paths(plan, &mut body, &stand_in)?;
         engine.create(&name, body).await?;
@@ -44,9 +44,10 @@ impl Container {
         let _held = stand_in.hold_updates()?;
         engine.start(&name).await?;
         let inspected = engine.inspect(&name).await?;
-        stand_in.tell_status(&answers::status(&inspected))?;
-        let process =
-            inspected["State"]["Pid"].as_i64().and_then(|pid| Member::find(pid, inspected["Id"].as_str()?));
+        stand_in.tell_status(&responses::status(&inspected))?;
+        let process = inspected["State"]["Pid"]
+            .as_i64()
+            .and_then(|pid| ContainerProcess::find(pid, inspected["Id"].as_str()?));
         Ok((Arc::new(Self { engine, name, inspected, process, stand_in }), output))
     }
 
@@ -54,13 +55,13 @@ impl Container {
     pub(super) async fn wait(self: Arc<Self>, mut output: Output) -> Result<u8, String> {
         let ended = tokio::select! {
             ended = self.exit_code(&mut output) => ended.map_err(|error| error.to_string()),
-            () = self.long_gone() => Err("the Docker engine did not report its exit status".to_owned()),
+            () = self.exit_report_timeout() => Err("the Docker engine did not report its exit status".to_owned()),
         };
         let code = ended.map_err(|problem| format!("Container no longer exists: {problem}"))?;
         let _ = tokio::time::timeout(self.engine.timeout, output).await;
         if code != 0
             && let Ok(inspected) = self.engine.inspect(&self.name).await
-            && let Some(limitation) = answers::limitation(&inspected)
+            && let Some(limitation) = responses::limitation(&inspected)
             && let Err(error) = self.stand_in.tell_limitation(&limitation)
         {
             eprintln!("Failed to notify the agent that the container ran out of memory: {error}");
@@ -77,7 +78,7 @@ impl Container {
                 ended => return ended,
             }
             if output.is_finished()
-                && !self.is_gone()
+                && !self.has_exited()
                 && let Ok(attached) = self.engine.attach(&self.name).await
             {
                 *output = output::copy(attached);
@@ -86,16 +87,16 @@ impl Container {
     }
 
     /// Completes one engine timeout after the container's main process has exited.
-    async fn long_gone(&self) {
-        while !self.is_gone() {
+    async fn exit_report_timeout(&self) {
+        while !self.has_exited() {
             tokio::time::sleep(RETRY_WAIT).await;
         }
         tokio::time::sleep(self.engine.timeout).await;
     }
 
-    pub(super) fn is_gone(&self) -> bool {
-        let had_ended = self.inspected["State"]["Running"] == false;
-        had_ended || self.process.is_some_and(Member::is_gone)
+    pub(super) fn has_exited(&self) -> bool {
+        let had_exited = self.inspected["State"]["Running"] == false;
+        had_exited || self.process.is_some_and(ContainerProcess::has_exited)
     }
 
     /// Kills the container for `SIGKILL`. Otherwise sends the image's stop signal, or `signal` if it has
@@ -117,7 +118,7 @@ impl Container {
             process.kill().await;
         }
         while let Err(error) = self.engine.signal(&self.name, Signal::SIGKILL.as_str()).await
-            && !matches!(error.cause, Cause::Refused { code: 404 | 409, .. })
+            && !matches!(error.cause, Cause::Rejected { code: 404 | 409, .. })
         {
             tokio::time::sleep(RETRY_WAIT).await;
         }

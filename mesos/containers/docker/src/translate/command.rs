@@ -39,12 +39,12 @@ pub(crate) fn set(body: &mut Value, command: &CommandInfo) -> Result<(), String>
 
 /// Returns the exec configuration of a check command. As in all checks, the first argument is the program
 /// name.
-pub(crate) fn of_check(command: &CommandInfo) -> Result<Value, String> {
+pub(crate) fn check_config(command: &CommandInfo) -> Result<Value, String> {
     let words = match command.shell() {
         true => [SHELL, "-c", command.value()].map(str::to_owned).to_vec(),
         false => command.value.iter().chain(command.arguments.iter().skip(1)).cloned().collect(),
     };
-    Ok(json!({ "Cmd": words, "Env": with_own(BTreeMap::new(), command)? }))
+    Ok(json!({ "Cmd": words, "Env": with_command_variables(BTreeMap::new(), command)? }))
 }
 
 /// Returns the container's environment variables as `NAME=value`. They override those of the image.
@@ -57,19 +57,22 @@ pub(super) fn environment(
     let mut variables = config.environment.clone();
     variables.retain(|name, value| {
         let is_base = base.get(name) == Some(value);
-        let leads_to_agent = name.starts_with("MESOS_") || name.starts_with("LIBPROCESS_");
+        let is_agent_variable = name.starts_with("MESOS_") || name.starts_with("LIBPROCESS_");
         match config.image_is_for_task {
             // The remaining variables were set by hooks.
-            true => !is_base && !leads_to_agent,
-            false => !is_base || leads_to_agent || options.executor_environment.is_some(),
+            true => !is_base && !is_agent_variable,
+            false => !is_base || is_agent_variable || options.executor_environment.is_some(),
         }
     });
     variables.insert("MESOS_SANDBOX".to_owned(), options.sandbox_directory.display().to_string());
     variables.insert("MESOS_CONTAINER_NAME".to_owned(), name.to_owned());
-    with_own(variables, &config.command)
+    with_command_variables(variables, &config.command)
 }
 
-fn with_own(mut variables: BTreeMap<String, String>, command: &CommandInfo) -> Result<Vec<String>, String> {
+fn with_command_variables(
+    mut variables: BTreeMap<String, String>,
+    command: &CommandInfo,
+) -> Result<Vec<String>, String> {
     for variable in command.environment.iter().flat_map(|environment| &environment.variables) {
         let value = value(variable)
             .map_err(|problem| format!("variable '{}': {problem}", variable.name.escape_debug()))?;

@@ -23,7 +23,7 @@ pub(super) fn add(
         (Network::None, _) => "none",
         (Network::Bridge, _) => "bridge",
         (Network::User, [network]) if !network.name().is_empty() => {
-            ask_for_addresses(body, network)?;
+            request_addresses(body, network)?;
             network.name()
         }
         (Network::User, _) => {
@@ -34,7 +34,7 @@ pub(super) fn add(
     docker.port_mappings.iter().try_for_each(|mapping| publish(body, mapping, resources))
 }
 
-fn ask_for_addresses(body: &mut Value, network: &NetworkInfo) -> Result<(), String> {
+fn request_addresses(body: &mut Value, network: &NetworkInfo) -> Result<(), String> {
     for address in network.ip_addresses.iter().filter_map(|address| address.ip_address.as_ref()) {
         let field = match address.parse() {
             Ok(IpAddr::V4(_)) => "IPv4Address",

@@ -24,7 +24,7 @@ pub(super) fn add(
     };
     mount_at(sandbox, bind(&config.directory));
     for volume in &config.volumes {
-        mount_at(&sandbox.join(&volume.path), in_sandbox(&volume.path, config)?);
+        mount_at(&sandbox.join(&volume.path), sandbox_mount(&volume.path, config)?);
     }
     let driver = default_driver(info);
     for volume in &info.volumes {
@@ -46,23 +46,23 @@ fn default_driver(info: &ContainerInfo) -> Option<&str> {
 fn mount(volume: &Volume, driver: Option<&str>, config: &ContainerConfig) -> Result<Value, String> {
     match (&volume.source, &volume.host_path) {
         _ if volume.image.is_some() => Err("image volumes are not supported for Docker containers".into()),
-        (Some(source), _) => of_source(source, driver, config),
+        (Some(source), _) => source_mount(source, driver, config),
         (None, Some(name)) if driver.is_some() && Path::new(name).is_relative() => {
-            Ok(of_driver(name, driver, &[]))
+            Ok(driver_mount(name, driver, &[]))
         }
-        (None, Some(path)) => on_machine(Path::new(path), config),
+        (None, Some(path)) => host_mount(Path::new(path), config),
         (None, None) => Ok(json!({ "Type": "volume" })),
     }
 }
 
-fn of_source(source: &Source, driver: Option<&str>, config: &ContainerConfig) -> Result<Value, String> {
+fn source_mount(source: &Source, driver: Option<&str>, config: &ContainerConfig) -> Result<Value, String> {
     match (source.r#type(), source) {
         (Type::DockerVolume, Source { docker_volume: Some(volume), .. }) => {
             let options = volume.driver_options.as_ref().map_or(&[][..], |options| &options.parameter);
-            Ok(of_driver(&volume.name, volume.driver.as_deref().or(driver), options))
+            Ok(driver_mount(&volume.name, volume.driver.as_deref().or(driver), options))
         }
         (Type::HostPath, Source { host_path: Some(host), .. }) => {
-            let mut mount = on_machine(Path::new(&host.path), config)?;
+            let mut mount = host_mount(Path::new(&host.path), config)?;
             let propagation = match host.mount_propagation.unwrap_or_default().mode() {
                 mount_propagation::Mode::Bidirectional => "rshared",
                 mount_propagation::Mode::HostToContainer => "rslave",
@@ -74,19 +74,19 @@ fn of_source(source: &Source, driver: Option<&str>, config: &ContainerConfig) ->
         (Type::SandboxPath, Source { sandbox_path: Some(own), .. })
             if own.r#type() != sandbox_path::Type::Parent =>
         {
-            in_sandbox(Path::new(&own.path), config)
+            sandbox_mount(Path::new(&own.path), config)
         }
         _ => Err("its source must be a DOCKER_VOLUME, a HOST_PATH, or a SANDBOX_PATH of type SELF".into()),
     }
 }
 
-fn on_machine(path: &Path, config: &ContainerConfig) -> Result<Value, String> {
-    if path.is_absolute() { Ok(bind(path)) } else { in_sandbox(path, config) }
+fn host_mount(path: &Path, config: &ContainerConfig) -> Result<Value, String> {
+    if path.is_absolute() { Ok(bind(path)) } else { sandbox_mount(path, config) }
 }
 
 /// Returns a bind mount of a sandbox path. A path inside a persistent volume resolves to the volume's host
 /// directory.
-fn in_sandbox(path: &Path, config: &ContainerConfig) -> Result<Value, String> {
+fn sandbox_mount(path: &Path, config: &ContainerConfig) -> Result<Value, String> {
     if !path.components().all(|part| matches!(part, Component::Normal(_) | Component::CurDir)) {
         return Err(format!("'{}' is not within the sandbox", path.display()));
     }
@@ -110,7 +110,7 @@ fn bind(source: &Path) -> Value {
     json!({ "Type": "bind", "Source": source.to_string_lossy() })
 }
 
-fn of_driver(name: &str, driver: Option<&str>, options: &[Parameter]) -> Value {
+fn driver_mount(name: &str, driver: Option<&str>, options: &[Parameter]) -> Value {
     let options: BTreeMap<_, _> = options.iter().map(|option| (&option.key, &option.value)).collect();
     json!({ "Type": "volume", "Source": name, "VolumeOptions": { "DriverConfig": { "Name": driver, "Options": options } } })
 }

@@ -50,7 +50,7 @@ impl Destination {
         modified: Option<SystemTime>,
     ) -> Result<(), ArchiveError> {
         self.count()?;
-        let path = self.vacate(name)?;
+        let path = self.clear_path(name)?;
         let mut file = OpenOptions::new()
             .write(true)
             .create_new(true)
@@ -68,23 +68,23 @@ impl Destination {
     pub(super) fn symlink(&mut self, name: &[u8], target: &[u8]) -> Result<(), ArchiveError> {
         self.count()?;
         if target.is_empty() || target.contains(&0) {
-            return Err(refused(name, "the link target is empty or invalid"));
+            return Err(rejected(name, "the link target is empty or invalid"));
         }
-        let path = self.vacate(name)?;
+        let path = self.clear_path(name)?;
         symlink(OsStr::from_bytes(target), &path).map_err(write_error(&path))
     }
 
     /// Creates a hard link to a previously extracted entry.
     pub(super) fn hard_link(&mut self, name: &[u8], target: &[u8]) -> Result<(), ArchiveError> {
         self.count()?;
-        let path = self.place(name)?.ok_or_else(|| refused(name, "the path has no file name"))?;
+        let path = self.place(name)?.ok_or_else(|| rejected(name, "the path has no file name"))?;
         let target =
-            self.place(target)?.ok_or_else(|| refused(name, "the link target is empty or invalid"))?;
+            self.place(target)?.ok_or_else(|| rejected(name, "the link target is empty or invalid"))?;
         if path == target {
             return Ok(());
         }
         if !target.symlink_metadata().is_ok_and(|found| !found.is_dir()) {
-            return Err(refused(name, "the hard link target is not a file in the archive"));
+            return Err(rejected(name, "the hard link target is not a file in the archive"));
         }
         remove_file(&path)?;
         fs::hard_link(&target, &path).map_err(write_error(&path))
@@ -102,8 +102,8 @@ impl Destination {
     }
 
     /// Returns the path for a file entry, after removing any existing file there.
-    pub(super) fn vacate(&self, name: &[u8]) -> Result<PathBuf, ArchiveError> {
-        let path = self.place(name)?.ok_or_else(|| refused(name, "the path has no file name"))?;
+    pub(super) fn clear_path(&self, name: &[u8]) -> Result<PathBuf, ArchiveError> {
+        let path = self.place(name)?.ok_or_else(|| rejected(name, "the path has no file name"))?;
         remove_file(&path)?;
         Ok(path)
     }
@@ -112,7 +112,7 @@ impl Destination {
     /// itself.
     fn place(&self, name: &[u8]) -> Result<Option<PathBuf>, ArchiveError> {
         if name.contains(&0) {
-            return Err(refused(name, "the path contains a NUL byte"));
+            return Err(rejected(name, "the path contains a NUL byte"));
         }
         let mut path = self.root.clone();
         let mut components = Path::new(OsStr::from_bytes(name)).components().peekable();
@@ -121,9 +121,9 @@ impl Destination {
             match component {
                 Component::CurDir => continue,
                 Component::Normal(part) => path.push(part),
-                Component::ParentDir => return Err(refused(name, "the path contains '..'")),
+                Component::ParentDir => return Err(rejected(name, "the path contains '..'")),
                 Component::RootDir | Component::Prefix(_) => {
-                    return Err(refused(name, "the path is absolute"));
+                    return Err(rejected(name, "the path is absolute"));
                 }
             }
             named = true;
@@ -140,13 +140,13 @@ impl Destination {
             Ok(found) if found.is_dir() => Ok(()),
             Ok(found) if found.is_symlink() => match (path.canonicalize(), self.root.canonicalize()) {
                 (Ok(real), Ok(root)) if real.starts_with(&root) && real.is_dir() => Ok(()),
-                _ => Err(refused(
+                _ => Err(rejected(
                     name,
                     "the path passes through a symbolic link that does not point to a directory inside \
                      the destination",
                 )),
             },
-            Ok(_) => Err(refused(name, "a parent in the path is not a directory")),
+            Ok(_) => Err(rejected(name, "a parent in the path is not a directory")),
             Err(error) if error.kind() == io::ErrorKind::NotFound => {
                 DirBuilder::new().mode(0o755).create(path).map_err(write_error(path))
             }
@@ -161,7 +161,7 @@ impl Destination {
                 Ok(0) => return Ok(()),
                 Ok(count) => count,
                 Err(error) if error.kind() == io::ErrorKind::Interrupted => continue,
-                Err(error) => return Err(ArchiveError::Damaged(error.to_string())),
+                Err(error) => return Err(ArchiveError::Corrupt(error.to_string())),
             };
             self.bytes = self.bytes.saturating_add(count as u64);
             if self.bytes > self.limits.bytes_max {
@@ -181,8 +181,8 @@ impl Destination {
     }
 }
 
-pub(super) fn refused(name: &[u8], problem: &'static str) -> ArchiveError {
-    ArchiveError::Refused { entry: String::from_utf8_lossy(name).into_owned(), problem }
+pub(super) fn rejected(name: &[u8], problem: &'static str) -> ArchiveError {
+    ArchiveError::Rejected { entry: String::from_utf8_lossy(name).into_owned(), problem }
 }
 
 /// Removes any existing file at `path`, without following symbolic links.

@@ -6,19 +6,19 @@ use std::time::{Duration, SystemTime};
 use tar::{Archive, Entry, EntryType};
 
 use super::ArchiveError;
-use super::destination::{Destination, refused};
+use super::destination::{Destination, rejected};
 
 pub(super) fn unpack(stream: &mut dyn Read, destination: &mut Destination) -> Result<(), ArchiveError> {
     let mut archive = Archive::new(stream);
-    for entry in archive.entries().map_err(damaged)? {
-        unpack_entry(entry.map_err(damaged)?, destination)?;
+    for entry in archive.entries().map_err(corrupt)? {
+        unpack_entry(entry.map_err(corrupt)?, destination)?;
     }
     Ok(())
 }
 
 fn unpack_entry<R: Read>(mut entry: Entry<'_, R>, destination: &mut Destination) -> Result<(), ArchiveError> {
     let name = entry.path_bytes().into_owned();
-    let mode = entry.header().mode().map_err(damaged)?;
+    let mode = entry.header().mode().map_err(corrupt)?;
     match entry.header().entry_type() {
         EntryType::Regular | EntryType::Continuous | EntryType::GNUSparse => {
             let modified = entry.header().mtime().ok();
@@ -37,12 +37,12 @@ fn unpack_entry<R: Read>(mut entry: Entry<'_, R>, destination: &mut Destination)
         }
         EntryType::XGlobalHeader => Ok(()),
         EntryType::Char | EntryType::Block | EntryType::Fifo => {
-            Err(refused(&name, "device nodes and FIFOs are not supported"))
+            Err(rejected(&name, "device nodes and FIFOs are not supported"))
         }
-        _ => Err(refused(&name, "unknown entry type")),
+        _ => Err(rejected(&name, "unknown entry type")),
     }
 }
 
-fn damaged(error: std::io::Error) -> ArchiveError {
-    ArchiveError::Damaged(error.to_string())
+fn corrupt(error: std::io::Error) -> ArchiveError {
+    ArchiveError::Corrupt(error.to_string())
 }

@@ -9,12 +9,12 @@ use zip::write::SimpleFileOptions;
 use super::*;
 
 /// A destination directory inside an outer directory that must not be modified.
-struct Place {
+struct TestDirectory {
     outer: TempDir,
     directory: PathBuf,
 }
 
-impl Place {
+impl TestDirectory {
     fn new() -> Self {
         let outer = TempDir::new().unwrap();
         let directory = outer.path().join("sandbox");
@@ -88,7 +88,7 @@ fn sample() -> Vec<u8> {
     ])
 }
 
-fn check_sample(place: &Place) {
+fn check_sample(place: &TestDirectory) {
     assert_eq!(place.read("bin/run"), "#!/bin/sh\n");
     assert_eq!(place.read("link"), "#!/bin/sh\n");
     assert_eq!(place.read("hard"), "deep");
@@ -117,7 +117,7 @@ fn format_is_detected_from_the_suffix() {
 }
 
 /// Returns `plain` compressed in each format, with that format's suffix.
-fn packed(plain: &[u8]) -> [(&'static str, Vec<u8>); 4] {
+fn compressed(plain: &[u8]) -> [(&'static str, Vec<u8>); 4] {
     let mut gzip = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::fast());
     gzip.write_all(plain).unwrap();
     let mut bzip2 = bzip2::write::BzEncoder::new(Vec::new(), bzip2::Compression::fast());
@@ -133,21 +133,21 @@ fn packed(plain: &[u8]) -> [(&'static str, Vec<u8>); 4] {
 #[test]
 fn tarballs_are_extracted_in_every_compression_format() {
     let check = |name: &str, content: &[u8]| {
-        let place = Place::new();
+        let place = TestDirectory::new();
         place.extract(name, content).unwrap();
         check_sample(&place);
     };
     check("a.tar", &sample());
-    for (ending, content) in packed(&sample()) {
-        check(&format!("a.tar.{ending}"), &content);
-        check(&format!("a.t{ending}"), &content);
+    for (suffix, content) in compressed(&sample()) {
+        check(&format!("a.tar.{suffix}"), &content);
+        check(&format!("a.t{suffix}"), &content);
     }
 }
 
 #[test]
 fn compressed_file_yields_one_file_and_fails_if_truncated() {
-    for (ending, content) in packed(b"text") {
-        let (place, name) = (Place::new(), format!("notes.txt.{ending}"));
+    for (suffix, content) in compressed(b"text") {
+        let (place, name) = (TestDirectory::new(), format!("notes.txt.{suffix}"));
         place.extract(&name, &content).unwrap();
         assert_eq!(place.read("notes.txt"), "text");
         assert!(place.extract(&name, &content[..content.len() - 2]).is_err(), "{name}");
@@ -162,7 +162,7 @@ fn zip_names_are_decoded_as_utf_8_with_a_dos_code_page_fallback() {
             content[at..at + 4].copy_from_slice(to);
         }
     }
-    let place = Place::new();
+    let place = TestDirectory::new();
     place.extract("a.zip", &content).unwrap();
     assert_eq!(["語", "öß", "café"].map(|name| place.read(name)), ["said", "unsaid", "old"]);
 }
@@ -178,7 +178,7 @@ fn zip_of(entries: &[(&str, &str)]) -> Vec<u8> {
 
 #[test]
 fn zip_is_extracted() {
-    let place = Place::new();
+    let place = TestDirectory::new();
     place.extract("a.zip", &zip_of(&[("run", "#!"), ("d/e/f", "deep")])).unwrap();
     assert_eq!((place.read("run").as_str(), place.read("d/e/f").as_str()), ("#!", "deep"));
     let mode = place.directory.join("run").metadata().unwrap().permissions().mode();
@@ -187,7 +187,7 @@ fn zip_is_extracted() {
 
 #[test]
 fn extracting_again_replaces_files() {
-    let place = Place::new();
+    let place = TestDirectory::new();
     place.extract("a.tar", &sample()).unwrap();
     place.extract("a.tar", &sample()).unwrap();
     check_sample(&place);
@@ -205,19 +205,19 @@ fn unsafe_entries_are_rejected_by_name() {
         (vec![Entry::HardLink(b"x".into(), b"missing".into())], "not a file in the archive"),
         (vec![Entry::Device(b"null".into())], "device node"),
     ] {
-        let place = Place::new();
+        let place = TestDirectory::new();
         let error = place.extract("a.tar", &tarball(&entries)).unwrap_err().to_string();
         assert!(error.starts_with("rejected entry '") && error.contains(problem), "{entries:?}: {error}");
         assert!(place.strays().is_empty());
     }
-    let place = Place::new();
+    let place = TestDirectory::new();
     let error = place.extract("a.zip", &zip_of(&[("../x", "x")])).unwrap_err().to_string();
     assert!(error.contains("contains '..'"), "{error}");
 }
 
 #[test]
 fn extracted_symlink_is_replaced_not_followed() {
-    let place = Place::new();
+    let place = TestDirectory::new();
     let victim = place.outer.path().join("victim");
     fs::write(&victim, "precious").unwrap();
     let target = victim.as_os_str().as_encoded_bytes().to_vec();
@@ -229,7 +229,7 @@ fn extracted_symlink_is_replaced_not_followed() {
 
 #[test]
 fn symlink_within_the_destination_is_followed() {
-    let place = Place::new();
+    let place = TestDirectory::new();
     fs::create_dir(place.directory.join("lib64")).unwrap();
     symlink("lib64", place.directory.join("lib")).unwrap();
     place.extract("a.tar", &tarball(&[Entry::File(b"lib/x".into(), "x")])).unwrap();
@@ -239,15 +239,15 @@ fn symlink_within_the_destination_is_followed() {
 #[test]
 fn corrupt_archives_are_errors() {
     for name in ["a.tar", "a.tgz", "a.tbz2", "a.txz", "a.gz", "a.zip"] {
-        let place = Place::new();
+        let place = TestDirectory::new();
         let error = place.extract(name, &[b'x'; 2000]).unwrap_err();
-        assert!(matches!(error, ArchiveError::Damaged(_)), "{name}: {error}");
+        assert!(matches!(error, ArchiveError::Corrupt(_)), "{name}: {error}");
     }
 }
 
 #[test]
 fn archive_over_the_limits_is_an_error() {
-    let place = Place::new();
+    let place = TestDirectory::new();
     let archive = place.outer.path().join("a.tar");
     File::create(&archive).unwrap().write_all(&sample()).unwrap();
     let check = |entries_max, bytes_max, text: &str| {
@@ -281,16 +281,16 @@ proptest! {
     /// No archive creates or modifies anything outside the destination.
     #[test]
     fn no_archive_escapes_the_destination(entries in prop::collection::vec(entry(), 1..8)) {
-        let place = Place::new();
-        let neighbour = place.outer.path().join("a");
-        fs::create_dir(&neighbour).unwrap();
-        fs::write(neighbour.join("b"), "precious").unwrap();
+        let place = TestDirectory::new();
+        let neighbor = place.outer.path().join("a");
+        fs::create_dir(&neighbor).unwrap();
+        fs::write(neighbor.join("b"), "precious").unwrap();
         // The assertions hold whether or not the archive is rejected.
         let _ = place.extract("x.tar", &tarball(&entries));
-        prop_assert_eq!(place.strays(), vec![neighbour.clone()]);
-        let inside: Vec<_> = fs::read_dir(&neighbour).unwrap().map(|e| e.unwrap().file_name()).collect();
+        prop_assert_eq!(place.strays(), vec![neighbor.clone()]);
+        let inside: Vec<_> = fs::read_dir(&neighbor).unwrap().map(|e| e.unwrap().file_name()).collect();
         prop_assert_eq!(inside, vec![std::ffi::OsString::from("b")]);
-        prop_assert_eq!(fs::read_to_string(neighbour.join("b")).unwrap(), "precious");
-        prop_assert_eq!(fs::metadata(neighbour.join("b")).unwrap().permissions().mode() & 0o7000, 0);
+        prop_assert_eq!(fs::read_to_string(neighbor.join("b")).unwrap(), "precious");
+        prop_assert_eq!(fs::metadata(neighbor.join("b")).unwrap().permissions().mode() & 0o7000, 0);
     }
 }

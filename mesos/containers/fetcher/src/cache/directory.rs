@@ -70,7 +70,7 @@ impl Directory {
 
 /// Returns whether no process is reading or writing the file.
 pub(super) fn is_idle(path: &Path) -> bool {
-    matches!(File::open(path).and_then(|file| Locked::unless_taken(&file)), Ok(Some(_)))
+    matches!(File::open(path).and_then(|file| Locked::try_exclusive(&file)), Ok(Some(_)))
 }
 
 /// A locked file. Dropping it releases the lock, even if the descriptor has been duplicated.
@@ -84,7 +84,7 @@ impl Locked {
     }
 
     /// Acquires an exclusive lock, or returns `None` if the file is already locked.
-    pub(super) fn unless_taken(file: &File) -> io::Result<Option<Self>> {
+    pub(super) fn try_exclusive(file: &File) -> io::Result<Option<Self>> {
         let file = file.try_clone()?;
         match file.try_lock() {
             Ok(()) => Ok(Some(Self(file))),

@@ -17,7 +17,7 @@ pub(super) struct Entry {
 /// `None` if evicting all idle files would not be enough.
 pub(super) fn victims(
     mut entries: Vec<Entry>,
-    room: u64,
+    capacity: u64,
     is_idle: impl Fn(&Path) -> bool,
 ) -> Option<Vec<PathBuf>> {
     entries.sort_by_key(|entry| entry.used);
@@ -25,7 +25,7 @@ pub(super) fn victims(
     let too_many = entries.len().saturating_sub(ENTRIES_MAX);
     let mut idle = entries.into_iter().filter(|entry| is_idle(&entry.path));
     let mut victims = Vec::new();
-    while size > room || victims.len() < too_many {
+    while size > capacity || victims.len() < too_many {
         let victim = idle.next()?;
         size -= victim.size;
         victims.push(victim.path);

@@ -20,13 +20,13 @@ use crate::checksum::hexadecimal;
 
 /// The cache's response about a file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Answer {
+pub(crate) enum CacheResponse {
     Present,
     Wanted,
     Unwanted,
 }
 
-impl Answer {
+impl CacheResponse {
     fn send(self, mut stream: &UnixStream) -> io::Result<()> {
         stream.write_all(&[self as u8])
     }
@@ -39,12 +39,12 @@ impl Answer {
 }
 
 /// The header that precedes a file's content.
-struct Head {
+struct Header {
     size: u64,
     mode: u32,
 }
 
-impl Head {
+impl Header {
     fn of(file: &File) -> io::Result<Self> {
         let metadata = file.metadata()?;
         // The Hadoop client can also copy directories. The maximum size keeps them out of the cache.
@@ -79,31 +79,31 @@ impl Cache {
         while let Ok(uri) = receive::<32>(&stream) {
             let key = hexadecimal(&Sha256::new().chain_update(uri).chain_update(user).finalize());
             match self.find(&key)? {
-                Found::Present(file) => hand_out(&file, &stream)?,
-                Found::Missing(claim) => take_in(claim, &stream)?,
-                Found::Contended => Answer::Unwanted.send(&stream)?,
+                Found::Present(file) => send_file(&file, &stream)?,
+                Found::Missing(claim) => receive_file(claim, &stream)?,
+                Found::Contended => CacheResponse::Unwanted.send(&stream)?,
             }
         }
         Ok(())
     }
 }
 
-fn hand_out(file: &File, stream: &UnixStream) -> io::Result<()> {
-    let head = Head::of(file)?;
-    Answer::Present.send(stream)?;
-    head.send(stream)?;
-    copy_exactly(file, stream, head.size)
+fn send_file(file: &File, stream: &UnixStream) -> io::Result<()> {
+    let header = Header::of(file)?;
+    CacheResponse::Present.send(stream)?;
+    header.send(stream)?;
+    copy_exactly(file, stream, header.size)
 }
 
-fn take_in(claim: Claim, stream: &UnixStream) -> io::Result<()> {
-    Answer::Wanted.send(stream)?;
+fn receive_file(claim: Claim, stream: &UnixStream) -> io::Result<()> {
+    CacheResponse::Wanted.send(stream)?;
     // A client whose fetch fails disconnects.
-    let Ok(head) = Head::receive(stream) else { return Ok(()) };
-    if !claim.reserve(head.size)? {
-        return Answer::Unwanted.send(stream);
+    let Ok(header) = Header::receive(stream) else { return Ok(()) };
+    if !claim.reserve(header.size)? {
+        return CacheResponse::Unwanted.send(stream);
     }
-    Answer::Wanted.send(stream)?;
-    claim.fill(stream, head.mode)
+    CacheResponse::Wanted.send(stream)?;
+    claim.fill(stream, header.mode)
 }
 
 /// A connection to the cache for one [`fetch`](crate::fetch()).
@@ -118,26 +118,26 @@ impl CacheLink {
 
     /// Looks up `uri` and writes the file to `path` if it is cached. If the cache wants the file, the next
     /// call must be `offer`.
-    pub(crate) fn ask(&self, uri: &str, path: &Path) -> io::Result<Answer> {
+    pub(crate) fn lookup(&self, uri: &str, path: &Path) -> io::Result<CacheResponse> {
         (&self.0).write_all(&Sha256::digest(uri))?;
-        let answer = Answer::receive(&self.0)?;
-        if answer == Answer::Present {
-            let head = Head::receive(&self.0)?;
+        let response = CacheResponse::receive(&self.0)?;
+        if response == CacheResponse::Present {
+            let header = Header::receive(&self.0)?;
             let file = File::create_new(path)?;
-            file.set_permissions(Permissions::from_mode(head.mode))?;
-            copy_exactly(&self.0, file, head.size)?;
+            file.set_permissions(Permissions::from_mode(header.mode))?;
+            copy_exactly(&self.0, file, header.size)?;
         }
-        Ok(answer)
+        Ok(response)
     }
 
     /// Offers the file to the cache. Returns `false` if the cache has no space for it.
     pub(crate) fn offer(&self, path: &Path) -> io::Result<bool> {
         let file = File::open(path)?;
-        let head = Head::of(&file)?;
-        head.send(&self.0)?;
-        let is_wanted = Answer::receive(&self.0)? == Answer::Wanted;
+        let header = Header::of(&file)?;
+        header.send(&self.0)?;
+        let is_wanted = CacheResponse::receive(&self.0)? == CacheResponse::Wanted;
         if is_wanted {
-            copy_exactly(file, &self.0, head.size)?;
+            copy_exactly(file, &self.0, header.size)?;
         }
         Ok(is_wanted)
     }

@@ -113,9 +113,9 @@ fn clear_keeps_fetches_in_flight_and_unrelated_files() {
     let (cache, directory) = cache(9);
     fs::write(directory.path().join("other"), "").unwrap();
     fill(claim(&cache, "a"), 1);
-    let under_way = claim(&cache, "b");
+    let in_flight = claim(&cache, "b");
     cache.clear().unwrap();
-    fill(under_way, 1);
+    fill(in_flight, 1);
     assert_eq!(names(&cache), ["b"]);
     assert!(directory.path().join("other").exists());
 }

@@ -16,14 +16,14 @@ const SHA512_OF_ABC: &str = "ddaf35a193617abacc417349ae20413112e6fa4e89a97ea20a9
                              2192992a274fc1a836ba3c23a3feebbd454d4423643ce80e2a9ac94fa54ca49f";
 
 /// Starts a mock HTTP server that calls the handler with the path of each request.
-fn serve(answer: impl Fn(&str, &mut TcpStream) + Send + Sync + 'static) -> SocketAddr {
+fn serve(handler: impl Fn(&str, &mut TcpStream) + Send + Sync + 'static) -> SocketAddr {
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
     let address = listener.local_addr().unwrap();
-    let answer = std::sync::Arc::new(answer);
+    let handler = std::sync::Arc::new(handler);
     // Each test has its own server, which runs until the test process exits.
     thread::spawn(move || {
         for mut stream in listener.incoming().flatten() {
-            let answer = answer.clone();
+            let handler = handler.clone();
             thread::spawn(move || {
                 let mut head = Vec::new();
                 let mut byte = [0];
@@ -32,14 +32,14 @@ fn serve(answer: impl Fn(&str, &mut TcpStream) + Send + Sync + 'static) -> Socke
                 }
                 let head = String::from_utf8_lossy(&head).into_owned();
                 let path = head.split(' ').nth(1).unwrap_or_default().to_owned();
-                answer(&path, &mut stream);
+                handler(&path, &mut stream);
             });
         }
     });
     address
 }
 
-fn answer_with(stream: &mut TcpStream, status: &str, headers: &str, body: &[u8]) {
+fn respond_with(stream: &mut TcpStream, status: &str, headers: &str, body: &[u8]) {
     let head =
         format!("HTTP/1.1 {status}\r\nContent-Length: {}\r\nConnection: close\r\n{headers}\r\n", body.len());
     // In some tests the client has already disconnected.
@@ -150,10 +150,10 @@ async fn output_does_not_follow_a_link_out_of_the_sandbox() {
 async fn download_follows_redirects_and_extracts() {
     let archive = tarball("inside", "from afar");
     let address = serve(move |path, stream| match path {
-        "/a.tar?x=1" => answer_with(stream, "302 Found", "Location: b/c\r\n", b""),
-        "/b/c" => answer_with(stream, "307 Temporary Redirect", "Location: /d\r\n", b""),
-        "/d" => answer_with(stream, "200 OK", "", &archive),
-        _ => answer_with(stream, "500 Wrong", "", b""),
+        "/a.tar?x=1" => respond_with(stream, "302 Found", "Location: b/c\r\n", b""),
+        "/b/c" => respond_with(stream, "307 Temporary Redirect", "Location: /d\r\n", b""),
+        "/d" => respond_with(stream, "200 OK", "", &archive),
+        _ => respond_with(stream, "500 Wrong", "", b""),
     });
     let sandbox = Sandbox::new();
     sandbox.fetch(vec![uri(format!("http://{address}/a.tar?x=1"))]).await.unwrap();
@@ -164,10 +164,10 @@ async fn download_follows_redirects_and_extracts() {
 #[tokio::test]
 async fn bad_status_or_redirect_is_reported() {
     let address = serve(|path, stream| match path {
-        "/loop" => answer_with(stream, "302 Found", "Location: /loop\r\n", b""),
-        "/ftp" => answer_with(stream, "302 Found", "Location: ftp://h/x\r\n", b""),
-        "/204" => answer_with(stream, "204 No Content", "", b""),
-        _ => answer_with(stream, "404 Not Found", "", b"no"),
+        "/loop" => respond_with(stream, "302 Found", "Location: /loop\r\n", b""),
+        "/ftp" => respond_with(stream, "302 Found", "Location: ftp://h/x\r\n", b""),
+        "/204" => respond_with(stream, "204 No Content", "", b""),
+        _ => respond_with(stream, "404 Not Found", "", b"no"),
     });
     for (path, text) in [
         ("missing", "the server responded with status 404, expected 200"),
@@ -228,9 +228,9 @@ async fn nothing_is_fetched_when_one_uri_is_invalid() {
 #[tokio::test]
 async fn names_need_not_be_ascii() {
     let address = serve(|path, stream| match path {
-        "/%41/gr%C3%BC%C3%9F%20dich.tar" => answer_with(stream, "302 Found", "Location: /é\r\n", b""),
-        "/%C3%A9" => answer_with(stream, "200 OK", "", &tarball("日本/語", "text")),
-        _ => answer_with(stream, "404 Not Found", "", b""),
+        "/%41/gr%C3%BC%C3%9F%20dich.tar" => respond_with(stream, "302 Found", "Location: /é\r\n", b""),
+        "/%C3%A9" => respond_with(stream, "200 OK", "", &tarball("日本/語", "text")),
+        _ => respond_with(stream, "404 Not Found", "", b""),
     });
     let sandbox = Sandbox::new();
     let local = uri(sandbox.0.path().join("日本/語").display());
@@ -242,7 +242,7 @@ async fn names_need_not_be_ascii() {
 
 #[tokio::test]
 async fn output_file_determines_the_archive_format() {
-    let address = serve(|_, stream| answer_with(stream, "200 OK", "", &tarball("inside", "text")));
+    let address = serve(|_, stream| respond_with(stream, "200 OK", "", &tarball("inside", "text")));
     let sandbox = Sandbox::new();
     let named = Uri { output_file: Some("in/a.tar".into()), ..uri(format!("http://{address}/get?id=1")) };
     sandbox.fetch(vec![named]).await.unwrap();
@@ -251,7 +251,7 @@ async fn output_file_determines_the_archive_format() {
 
 #[tokio::test]
 async fn file_is_kept_only_if_its_checksum_matches() {
-    let address = serve(|path, stream| answer_with(stream, "200 OK", "", &path.as_bytes()[1..]));
+    let address = serve(|path, stream| respond_with(stream, "200 OK", "", &path.as_bytes()[1..]));
     for checksum in [format!("sha256={SHA256_OF_ABC}"), format!("sha512={SHA512_OF_ABC}").to_uppercase()] {
         let sandbox = Sandbox::new();
         let uris = ["abc", "abd"].map(|name| uri(format!("http://{address}/{name}#{checksum}")));

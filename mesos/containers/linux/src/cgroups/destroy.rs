@@ -19,8 +19,8 @@ const INTERVAL: Duration = Duration::from_millis(2);
 
 /// The error for a cgroup that could not be removed.
 #[derive(Debug, thiserror::Error)]
-#[error("cgroup {} cannot be removed{}: {cause}", path.display(), described(processes))]
-pub struct Stuck {
+#[error("cgroup {} cannot be removed{}: {cause}", path.display(), describe_processes(processes))]
+pub struct DestroyError {
     /// The cgroup's directory.
     pub path: PathBuf,
     /// The processes that remain in the cgroup.
@@ -29,7 +29,7 @@ pub struct Stuck {
     pub cause: KernelError,
 }
 
-fn described(processes: &[u32]) -> String {
+fn describe_processes(processes: &[u32]) -> String {
     let describe = |pid: &u32| {
         let name = std::fs::read_to_string(format!("/proc/{pid}/comm")).unwrap_or_default();
         format!("{pid} ({})", name.trim())
@@ -132,7 +132,7 @@ impl Cgroup {
     /// # Errors
     ///
     /// Returns the cgroup that could not be removed and the processes that remain in it.
-    pub fn destroy(&self, wait_max: Duration) -> Result<(), Stuck> {
+    pub fn destroy(&self, wait_max: Duration) -> Result<(), DestroyError> {
         // Fast path: the cgroup is usually empty already.
         if std::fs::remove_dir(self.path()).is_ok() {
             return Ok(());
@@ -146,7 +146,7 @@ impl Cgroup {
             }
             if Instant::now() >= deadline {
                 let processes = self.processes().unwrap_or_default();
-                return Err(Stuck { path: error.path.clone(), processes, cause: error });
+                return Err(DestroyError { path: error.path.clone(), processes, cause: error });
             }
             sleep(backoff.advance());
         }
@@ -207,8 +207,8 @@ mod tests {
     fn error_lists_the_remaining_processes() {
         let cause =
             KernelError::new("remove cgroup", std::path::Path::new("/c/a"), std::io::Error::other("busy"));
-        let stuck = Stuck { path: "/c/a".into(), processes: vec![std::process::id()], cause };
-        let text = stuck.to_string();
+        let error = DestroyError { path: "/c/a".into(), processes: vec![std::process::id()], cause };
+        let text = error.to_string();
         let own = format!("cgroup /c/a cannot be removed, with processes {} (", std::process::id());
         assert!(text.starts_with(&own) && text.ends_with("): failed to remove cgroup /c/a: busy"), "{text}");
     }

@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use rustix::fs::{AtFlags, CWD, FileType, StatxAttributes, StatxFlags, statx};
 
 /// Checking this many files takes about as long as reading a short mount table.
-const FEW: usize = 16;
+const SCAN_FILES_MAX: usize = 16;
 
 /// Returns the mount points at or under `directory`.
 ///
@@ -17,7 +17,7 @@ const FEW: usize = 16;
 /// Fails if `/proc` cannot be read or the path cannot be resolved.
 pub fn below(directory: &Path) -> io::Result<Vec<PathBuf>> {
     // Avoid reading the table if possible, since it grows with the number of containers on the host.
-    if is_small_and_plain(directory, &mut { FEW }) {
+    if is_small_and_plain(directory, &mut { SCAN_FILES_MAX }) {
         return Ok(Vec::new());
     }
     let directory = match directory.canonicalize() {

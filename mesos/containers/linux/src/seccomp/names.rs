@@ -3,12 +3,12 @@
 /// Returns the number of a system call, or `None` if this architecture has none with this name.
 pub(super) fn number(name: &str) -> Option<i64> {
     let named = |known: &str| known.strip_prefix("SYS_") == Some(name);
-    COMMON.iter().chain(OWN).find(|(known, _)| named(known)).map(|(_, number)| *number)
+    COMMON.iter().chain(ARCH_SPECIFIC).find(|(known, _)| named(known)).map(|(_, number)| *number)
 }
 
 /// Returns the name of a system call on this architecture.
 pub(crate) fn name(number: i64) -> Option<&'static str> {
-    COMMON.iter().chain(OWN).find(|(_, known)| *known == number)?.0.strip_prefix("SYS_")
+    COMMON.iter().chain(ARCH_SPECIFIC).find(|(_, known)| *known == number)?.0.strip_prefix("SYS_")
 }
 
 macro_rules! table {
@@ -64,7 +64,7 @@ const COMMON: &[(&str, i64)] = table![
 
 /// Additional system calls on x86-64.
 #[cfg(target_arch = "x86_64")]
-const OWN: &[(&str, i64)] = table![
+const ARCH_SPECIFIC: &[(&str, i64)] = table![
     SYS__sysctl SYS_access SYS_afs_syscall SYS_alarm SYS_arch_prctl SYS_chmod SYS_chown SYS_creat SYS_dup2
     SYS_epoll_create SYS_epoll_ctl_old SYS_epoll_wait SYS_epoll_wait_old SYS_eventfd SYS_fchmodat2 SYS_fork
     SYS_futimesat SYS_get_thread_area SYS_getdents SYS_getpgrp SYS_getpmsg SYS_getrlimit SYS_inotify_init
@@ -75,7 +75,7 @@ const OWN: &[(&str, i64)] = table![
 ];
 
 #[cfg(not(target_arch = "x86_64"))]
-const OWN: &[(&str, i64)] = &[];
+const ARCH_SPECIFIC: &[(&str, i64)] = &[];
 
 #[cfg(test)]
 mod tests {

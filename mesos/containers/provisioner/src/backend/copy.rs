@@ -42,11 +42,11 @@ pub(super) fn copy(layer: &Path, target: &Path) -> io::Result<()> {
 /// Copies one entry. Returns `true` for a directory, whose contents remain to be copied.
 fn copy_entry(from: &Path, to: &Path, linked: &mut HashMap<(u64, u64), PathBuf>) -> io::Result<bool> {
     let metadata = from.symlink_metadata()?;
-    let there = found(to)?;
-    if metadata.is_dir() && there.as_ref().is_some_and(|there| there.is_dir()) {
+    let existing = found(to)?;
+    if metadata.is_dir() && existing.as_ref().is_some_and(|existing| existing.is_dir()) {
         return Ok(true);
     }
-    if there.is_some() {
+    if existing.is_some() {
         remove(to)?;
     }
     if is_whiteout(&metadata) {

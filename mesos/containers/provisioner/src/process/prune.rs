@@ -110,11 +110,11 @@ impl ProvisionerProcess {
         let interval = gc.watch_interval;
         cx.delay(interval, move |p, cx| {
             let store = p.store.clone();
-            cx.run_blocking(move || store.disk(), |p, cx, disk| p.look_at_disk(cx, disk));
+            cx.run_blocking(move || store.disk(), |p, cx, disk| p.check_disk_usage(cx, disk));
         });
     }
 
-    fn look_at_disk(&mut self, cx: &mut Context<Self>, disk: std::io::Result<(f64, u64)>) {
+    fn check_disk_usage(&mut self, cx: &mut Context<Self>, disk: std::io::Result<(f64, u64)>) {
         let headroom = self.options.gc.as_ref().map_or(0.0, |gc| gc.headroom);
         let missing = match disk {
             Ok((usage, bytes)) => (usage + headroom - 1.0).max(0.0) * bytes as f64,

@@ -7,7 +7,7 @@ use mesos_images::{Credentials, ImageName, LayerId, Platform, Source};
 use tokio::sync::oneshot;
 use tracing::{info, warn};
 
-use super::{Container, ProvisionerProcess, Wish};
+use super::{Container, ProvisionerProcess, RootfsRequest};
 use crate::ProvisionError;
 use crate::pull::{Origin, Pulled, Request};
 use crate::puller;
@@ -26,24 +26,24 @@ pub(super) struct PullKey {
 pub(super) struct Pull {
     /// Distinguishes this pull from a later pull of the same image after this one is canceled.
     number: u64,
-    wishes: Vec<Wish>,
+    waiters: Vec<RootfsRequest>,
     /// Empty until the puller has reported them.
     pub(super) layers: BTreeSet<LayerId>,
     /// Cancels the pull when dropped.
-    _wanted: oneshot::Sender<()>,
+    _cancel_on_drop: oneshot::Sender<()>,
 }
 
 impl ProvisionerProcess {
     /// Pulls an image, or joins a pull in flight, and then creates a root file system from it.
-    pub(super) fn pull(&mut self, cx: &mut Context<Self>, key: PullKey, wish: Wish) {
+    pub(super) fn pull(&mut self, cx: &mut Context<Self>, key: PullKey, waiter: RootfsRequest) {
         if let Some(pull) = self.pulls.get_mut(&key) {
-            pull.wishes.push(wish);
+            pull.waiters.push(waiter);
             return;
         }
         info!(image = %key.name, "pulling image");
         self.pull_count += 1;
-        let (number, (wanted, unwanted)) = (self.pull_count, oneshot::channel());
-        let pull = Pull { number, wishes: vec![wish], layers: BTreeSet::new(), _wanted: wanted };
+        let (number, (wanted, canceled)) = (self.pull_count, oneshot::channel());
+        let pull = Pull { number, waiters: vec![waiter], layers: BTreeSet::new(), _cancel_on_drop: wanted };
         self.pulls.insert(key.clone(), pull);
         let timer = self.metrics.as_ref().map(|metrics| metrics.pull.start());
         let (options, store, node) = (self.options.clone(), self.store.clone(), cx.node().clone());
@@ -69,7 +69,7 @@ impl ProvisionerProcess {
             };
             let pulled = tokio::select! {
                 pulled = puller::pull(&options.puller, &request, admit) => pulled,
-                _ = unwanted => Err("the pull was canceled".to_owned()),
+                _ = canceled => Err("the pull was canceled".to_owned()),
             };
             let _ = node.run_blocking(move || staging.clean()).await;
             pulled
@@ -119,10 +119,10 @@ impl ProvisionerProcess {
             Err(problem) => {
                 let Some(pull) = self.take_pull(&key, number) else { return };
                 warn!(image = %key.name, %problem, "failed to pull image");
-                for wish in pull.wishes {
+                for waiter in pull.waiters {
                     let (image, problem) = (key.name.to_string(), problem.clone());
-                    wish.promise.fail(ProvisionError::Pull { image, problem });
-                    self.idle(cx, &wish.container);
+                    waiter.promise.fail(ProvisionError::Pull { image, problem });
+                    self.finish_operation(cx, &waiter.container);
                 }
                 return;
             }
@@ -156,21 +156,22 @@ impl ProvisionerProcess {
                     p.contents.images.insert(key.name.clone(), record);
                 }
                 p.measure();
-                for wish in pull.wishes {
-                    p.serve(cx, key.clone(), wish);
+                for waiter in pull.waiters {
+                    p.serve(cx, key.clone(), waiter);
                 }
             },
         );
     }
 
     /// Removes and returns a container's pending requests, canceling any pull that has no requests left.
-    pub(super) fn withdraw(&mut self, container: &Container) -> Vec<Wish> {
+    pub(super) fn withdraw(&mut self, container: &Container) -> Vec<RootfsRequest> {
         let mut withdrawn = Vec::new();
         self.pulls.retain(|_, pull| {
-            let (own, others) =
-                std::mem::take(&mut pull.wishes).into_iter().partition(|wish| wish.container == *container);
-            pull.wishes = others;
-            let ended = !Vec::is_empty(&own) && pull.wishes.is_empty();
+            let (own, others) = std::mem::take(&mut pull.waiters)
+                .into_iter()
+                .partition(|waiter| waiter.container == *container);
+            pull.waiters = others;
+            let ended = !Vec::is_empty(&own) && pull.waiters.is_empty();
             withdrawn.extend(own);
             !ended
         });

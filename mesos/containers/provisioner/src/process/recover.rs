@@ -10,7 +10,7 @@ use tracing::{info, warn};
 
 use super::{Container, ProvisionerProcess, State};
 use crate::ProvisionError;
-use crate::containers::{Containers, Found, Holds};
+use crate::containers::{Containers, Found, RequiredLayers};
 use crate::store::Store;
 
 impl ProvisionerProcess {
@@ -23,7 +23,7 @@ impl ProvisionerProcess {
             move |p, _cx, found| match found {
                 Ok(found) => {
                     for (found, others) in found {
-                        p.take_back(found, others);
+                        p.restore(found, others);
                     }
                     p.recovered = true;
                     promise.set(());
@@ -37,11 +37,11 @@ impl ProvisionerProcess {
         recovered
     }
 
-    fn take_back(&mut self, found: Found, others: BTreeSet<LayerId>) {
-        let Found { container, holds } = found;
-        let provisions = match holds {
-            Holds::These(provisions) => provisions,
-            Holds::AllBefore(_) => Vec::new(),
+    fn restore(&mut self, found: Found, others: BTreeSet<LayerId>) {
+        let Found { container, required_layers } = found;
+        let provisions = match required_layers {
+            RequiredLayers::Recorded(provisions) => provisions,
+            RequiredLayers::AllBefore(_) => Vec::new(),
         };
         info!(%container, rootfses = provisions.len(), "recovered root file systems");
         let state = State { provisions, others, ..State::default() };
@@ -65,9 +65,9 @@ fn scan(
             .inspect_err(|error| warn!(%container, %error, "failed to clean up a terminated container"))
             .is_err()
     });
-    let with_others = found.map(|found| match found.holds {
-        Holds::These(_) => Ok((found, BTreeSet::new())),
-        Holds::AllBefore(time) => Ok((found, store.layers_of(time)?)),
+    let with_others = found.map(|found| match found.required_layers {
+        RequiredLayers::Recorded(_) => Ok((found, BTreeSet::new())),
+        RequiredLayers::AllBefore(time) => Ok((found, store.layers_of(time)?)),
     });
     with_others.collect()
 }

@@ -18,7 +18,7 @@ use tokio::task::JoinHandle;
 use tokio::time::{Instant, sleep, timeout};
 
 use super::registry::{Server, chain};
-use super::{Request, shown};
+use super::{Request, sanitize};
 use crate::store::Staging;
 
 /// Maximum number of consecutive attempts that make no progress.
@@ -114,7 +114,7 @@ impl Progress {
         }
     }
 
-    fn forget(&mut self, digest: &Digest) -> std::io::Result<()> {
+    fn reset(&mut self, digest: &Digest) -> std::io::Result<()> {
         self.file.set_len(0)?;
         self.file.seek(SeekFrom::Start(0))?;
         (self.hasher, self.length) = (digest.hasher(), 0);
@@ -130,20 +130,20 @@ impl Progress {
 }
 
 /// The reason that a download attempt failed.
-enum Problem {
+enum AttemptError {
     /// A retry may succeed.
-    Passing(String),
-    Final(String),
+    Transient(String),
+    Permanent(String),
 }
 
 impl Download {
     async fn run(self) -> Result<PathBuf, String> {
         let digest = self.blob.digest.clone();
-        let unwritten = |error: std::io::Error| format!("failed to write the download: {error}");
-        let mut progress = Progress::begin(&self.path, &digest).map_err(unwritten)?;
+        let write_error = |error: std::io::Error| format!("failed to write the download: {error}");
+        let mut progress = Progress::begin(&self.path, &digest).map_err(write_error)?;
         // Another registry may have sent more than the blob's size, and such a file cannot be resumed.
         if self.blob.size.is_none_or(|size| progress.length > size) {
-            progress.forget(&digest).map_err(unwritten)?;
+            progress.reset(&digest).map_err(write_error)?;
         }
         let mut resumed = progress.length > 0;
         let (mut attempts, mut reached) = (0, progress.length);
@@ -154,7 +154,7 @@ impl Download {
                 Ok(()) if progress.hasher.clone().finish() == digest => return Ok(self.path),
                 // The resumed content may have been corrupt or from a malicious registry, so start over.
                 Ok(()) if resumed => {
-                    progress.forget(&digest).map_err(unwritten)?;
+                    progress.reset(&digest).map_err(write_error)?;
                     (resumed, reached) = (false, 0);
                     continue;
                 }
@@ -162,8 +162,8 @@ impl Download {
                     let found = progress.hasher.finish();
                     return Err(format!("digest mismatch: expected {digest}, got {found}"));
                 }
-                Err(Problem::Final(problem)) => return Err(problem),
-                Err(Problem::Passing(problem)) => {
+                Err(AttemptError::Permanent(problem)) => return Err(problem),
+                Err(AttemptError::Transient(problem)) => {
                     if progress.length >= reached + PROGRESS {
                         (attempts, reached) = (0, progress.length);
                     }
@@ -178,19 +178,19 @@ impl Download {
     }
 
     /// Downloads the remaining bytes. Returns `Ok` once the registry has sent its whole response.
-    async fn receive(&self, progress: &mut Progress) -> Result<(), Problem> {
+    async fn receive(&self, progress: &mut Progress) -> Result<(), AttemptError> {
         let stalled = || {
             let wait = stout::duration::format(self.stall_timeout);
-            Problem::Final(format!("the download stalled for {wait}"))
+            AttemptError::Permanent(format!("the download stalled for {wait}"))
         };
-        let unwritten =
-            |error: std::io::Error| Problem::Final(format!("failed to write the download: {error}"));
+        let write_error =
+            |error: std::io::Error| AttemptError::Permanent(format!("failed to write the download: {error}"));
         let path = format!("blobs/{}", self.blob.digest);
         let range = (progress.length > 0).then(|| (RANGE, format!("bytes={}-", progress.length)));
         let response = timeout(self.stall_timeout, self.server.client.get(&path, range)).await;
-        let mut response = response.map_err(|_| stalled())?.map_err(Problem::Passing)?;
+        let mut response = response.map_err(|_| stalled())?.map_err(AttemptError::Transient)?;
         if response.status() != StatusCode::PARTIAL_CONTENT && progress.length > 0 {
-            progress.forget(&self.blob.digest).map_err(unwritten)?;
+            progress.reset(&self.blob.digest).map_err(write_error)?;
         }
         let size =
             self.blob.size.or(response.content_length().map(|rest| progress.length.saturating_add(rest)));
@@ -198,12 +198,15 @@ impl Download {
             && progress.length.saturating_add(rest) != size
         {
             let sent = progress.length.saturating_add(rest);
-            return Err(Problem::Final(format!(
+            return Err(AttemptError::Permanent(format!(
                 "size mismatch: the manifest specifies {size} bytes, but the registry reports {sent}"
             )));
         }
         if size.is_some_and(|size| size > self.size_max) {
-            return Err(Problem::Final(format!("the layer exceeds the limit of {} bytes", self.size_max)));
+            return Err(AttemptError::Permanent(format!(
+                "the layer exceeds the limit of {} bytes",
+                self.size_max
+            )));
         }
         let (mut since, mut received) = (Instant::now(), 0);
         loop {
@@ -213,19 +216,21 @@ impl Download {
             let chunk = match chunk {
                 None if complete || size.is_none() => return Ok(()),
                 None => {
-                    return Err(Problem::Passing(
+                    return Err(AttemptError::Transient(
                         "the connection closed before the layer was complete".to_owned(),
                     ));
                 }
                 Some(Err(_)) if complete => return Ok(()),
-                Some(Err(error)) => return Err(Problem::Passing(chain(&error))),
+                Some(Err(error)) => return Err(AttemptError::Transient(chain(&error))),
                 Some(Ok(chunk)) => chunk,
             };
             let length = progress.length.saturating_add(chunk.len() as u64);
             if length > size.unwrap_or(self.size_max) {
-                return Err(Problem::Final(shown("the registry sent more data than expected for the layer")));
+                return Err(AttemptError::Permanent(sanitize(
+                    "the registry sent more data than expected for the layer",
+                )));
             }
-            progress.add(&chunk).map_err(unwritten)?;
+            progress.add(&chunk).map_err(write_error)?;
             received += chunk.len() as u64;
             if since.elapsed() >= self.stall_timeout {
                 if received < SPEED_MIN.saturating_mul(since.elapsed().as_secs()) {

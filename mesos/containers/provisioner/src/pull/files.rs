@@ -42,18 +42,18 @@ impl Section {
 
 /// The files of an image, accessed by name.
 pub(super) enum Files {
-    Archive { path: PathBuf, entries: HashMap<String, Place> },
+    Archive { path: PathBuf, entries: HashMap<String, EntryLocation> },
     Directory(PathBuf),
 }
 
 /// The location of an entry's content in an archive.
-pub(super) enum Place {
-    At {
+pub(super) enum EntryLocation {
+    Range {
         offset: u64,
         length: u64,
     },
     /// A link to another entry.
-    As(String),
+    Link(String),
 }
 
 impl Files {
@@ -64,10 +64,10 @@ impl Files {
         let mut entries = HashMap::new();
         for entry in archive.entries_with_seek().map_err(failed)? {
             let entry = entry.map_err(failed)?;
-            let name = normal(&String::from_utf8_lossy(&entry.path_bytes()));
+            let name = normalize(&String::from_utf8_lossy(&entry.path_bytes()));
             let place = match entry.header().entry_type() {
                 EntryType::Regular | EntryType::Continuous => {
-                    Place::At { offset: entry.raw_file_position(), length: entry.size() }
+                    EntryLocation::Range { offset: entry.raw_file_position(), length: entry.size() }
                 }
                 EntryType::Symlink | EntryType::Link => {
                     let target =
@@ -76,7 +76,11 @@ impl Files {
                     // Older versions of `docker save` link duplicate layers to "../<id>/layer.tar".
                     let directory = name.rsplit_once('/').map_or("", |(directory, _)| directory);
                     let hard = entry.header().entry_type() == EntryType::Link;
-                    Place::As(normal(&if hard { target } else { format!("{directory}/{target}") }))
+                    EntryLocation::Link(normalize(&if hard {
+                        target
+                    } else {
+                        format!("{directory}/{target}")
+                    }))
                 }
                 _ => continue,
             };
@@ -100,18 +104,18 @@ impl Files {
         match self {
             Files::Directory(directory) => Section::whole(super::below(directory, name)?),
             Files::Archive { path, entries } => {
-                let mut name = normal(name);
+                let mut name = normalize(name);
                 // Follow at most one link.
                 for _ in 0..2 {
                     match entries.get(&name) {
-                        Some(Place::At { offset, length }) => {
+                        Some(EntryLocation::Range { offset, length }) => {
                             return Ok(Section { path: path.clone(), offset: *offset, length: *length });
                         }
-                        Some(Place::As(other)) => name = other.clone(),
+                        Some(EntryLocation::Link(other)) => name = other.clone(),
                         None => break,
                     }
                 }
-                Err(format!("{} does not contain '{}'", path.display(), super::shown(&name)))
+                Err(format!("{} does not contain '{}'", path.display(), super::sanitize(&name)))
             }
         }
     }
@@ -120,17 +124,20 @@ impl Files {
     pub(super) fn read(&self, name: &str) -> Result<Vec<u8>, String> {
         let section = self.section(name)?;
         if section.length > DOCUMENT_BYTES_MAX {
-            return Err(format!("'{}' exceeds the limit of {DOCUMENT_BYTES_MAX} bytes", super::shown(name)));
+            return Err(format!(
+                "'{}' exceeds the limit of {DOCUMENT_BYTES_MAX} bytes",
+                super::sanitize(name)
+            ));
         }
         let mut bytes = Vec::new();
         let read = section.open().and_then(|mut file| file.read_to_end(&mut bytes));
-        read.map_err(|error| format!("failed to read '{}': {error}", super::shown(name)))?;
+        read.map_err(|error| format!("failed to read '{}': {error}", super::sanitize(name)))?;
         Ok(bytes)
     }
 }
 
 /// Normalizes a name by resolving `.` and `..`.
-fn normal(name: &str) -> String {
+fn normalize(name: &str) -> String {
     let mut parts: Vec<&str> = Vec::new();
     for part in name.split('/') {
         match part {

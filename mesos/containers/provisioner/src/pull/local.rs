@@ -5,7 +5,7 @@ use std::path::Path;
 
 use mesos_images::digest::Hasher;
 use mesos_images::layers::stack;
-use mesos_images::manifest::{Blob, Configuration, Document, IndexEntry, archive, for_machine};
+use mesos_images::manifest::{Blob, Configuration, Document, IndexEntry, archive, for_platform};
 use mesos_images::{Digest, ImageName, Platform, RuntimeConfig};
 
 use super::Image;
@@ -37,11 +37,11 @@ pub(super) fn find(
         ));
     };
     if files.has("manifest.json") {
-        saved(&files, name, machine)
+        load_docker_archive(&files, name, machine)
     } else if files.has("index.json") {
         oci(&files, name, machine)
     } else {
-        saved_of_old(&files, name)
+        load_legacy_archive(&files, name)
     }
 }
 
@@ -49,7 +49,11 @@ fn text(error: impl std::fmt::Display) -> String {
     error.to_string()
 }
 
-fn saved(files: &Files, name: &ImageName, machine: &Platform) -> Result<(Image, Vec<Section>), String> {
+fn load_docker_archive(
+    files: &Files,
+    name: &ImageName,
+    machine: &Platform,
+) -> Result<(Image, Vec<Section>), String> {
     let image = archive::image(&files.read("manifest.json")?, name).map_err(text)?;
     let config = Configuration::parse(&files.read(&image.config)?, machine).map_err(text)?;
     // The archive lists only the digests of the layers' uncompressed content, not of the saved files.
@@ -74,12 +78,12 @@ fn oci(files: &Files, name: &ImageName, machine: &Platform) -> Result<(Image, Ve
         .cloned()
         .collect();
     let mut entry = match alike.len() > 1 && named.reference.is_some() {
-        true => for_machine(&alike, machine).map_err(text)?.clone(),
+        true => for_platform(&alike, machine).map_err(text)?.clone(),
         false => named.clone(),
     };
     for _ in 0..DEPTH_MAX {
         match Document::parse(&read(files, &entry.blob)?).map_err(text)? {
-            Document::Index(entries) => entry = for_machine(&entries, machine).map_err(text)?.clone(),
+            Document::Index(entries) => entry = for_platform(&entries, machine).map_err(text)?.clone(),
             Document::Legacy(_) => {
                 return Err("schema 1 manifests are not supported in an OCI layout".to_owned());
             }
@@ -111,8 +115,8 @@ fn read(files: &Files, blob: &Blob) -> Result<Vec<u8>, String> {
 }
 
 /// Loads an archive in the pre-2016 format, which Mesos also supports.
-fn saved_of_old(files: &Files, name: &ImageName) -> Result<(Image, Vec<Section>), String> {
-    let mut next = Some(archive::highest_layer(&files.read("repositories")?, name).map_err(text)?);
+fn load_legacy_archive(files: &Files, name: &ImageName) -> Result<(Image, Vec<Section>), String> {
+    let mut next = Some(archive::top_layer(&files.read("repositories")?, name).map_err(text)?);
     let (mut blobs, mut sections, mut runtime) = (Vec::new(), Vec::new(), None::<RuntimeConfig>);
     while let Some(id) = next {
         if blobs.len() > mesos_images::manifest::LAYERS_MAX {

@@ -6,14 +6,14 @@ use std::sync::Arc;
 
 use mesos_images::layers::stack;
 use mesos_images::manifest::{
-    Blob, Configuration, DOCUMENT_BYTES_MAX, Document, LegacyImage, MEDIA_TYPES, for_machine,
+    Blob, Configuration, DOCUMENT_BYTES_MAX, Document, LegacyImage, MEDIA_TYPES, for_platform,
 };
 use mesos_images::{Digest, Endpoint, Login};
 use reqwest::header::ACCEPT;
 use tokio::time::timeout;
 
 use self::client::{Client, read};
-use super::{Image, Request, shown};
+use super::{Image, Request, sanitize};
 
 /// A registry that has the image.
 #[derive(Clone)]
@@ -30,7 +30,8 @@ pub(super) async fn find(
     for (endpoint, login) in servers {
         let found = async {
             let client = Client::connect(endpoint, request.image.repository(), login.clone());
-            let client = timeout(request.stall_timeout, client).await.map_err(|_| silent(request))??;
+            let client =
+                timeout(request.stall_timeout, client).await.map_err(|_| timeout_error(request))??;
             let server = Server { client: Arc::new(client) };
             Ok::<_, String>((server.find(request).await?, server))
         };
@@ -51,15 +52,16 @@ impl Server {
             .map(str::parse::<Digest>)
             .transpose()
             .map_err(|error| error.to_string())?;
-        let found =
-            timeout(wait, self.document(request.image.tag(), wanted)).await.map_err(|_| silent(request))?;
+        let found = timeout(wait, self.document(request.image.tag(), wanted))
+            .await
+            .map_err(|_| timeout_error(request))?;
         let (mut document, mut digest) = found?;
         if let Document::Index(entries) = document {
-            let entry = for_machine(&entries, &request.platform).map_err(|error| error.to_string())?;
+            let entry = for_platform(&entries, &request.platform).map_err(|error| error.to_string())?;
             digest = entry.blob.digest.clone();
             let found = timeout(wait, self.document(None, Some(digest.clone())))
                 .await
-                .map_err(|_| silent(request))?;
+                .map_err(|_| timeout_error(request))?;
             document = found?.0;
         }
         match document {
@@ -68,8 +70,9 @@ impl Server {
                 Ok(Image { digest: Some(digest), layers: stack(image.layers, None)?, runtime: image.runtime })
             }
             Document::Image(image) => {
-                let config =
-                    timeout(wait, self.configuration(&image.config)).await.map_err(|_| silent(request))??;
+                let config = timeout(wait, self.configuration(&image.config))
+                    .await
+                    .map_err(|_| timeout_error(request))??;
                 let config =
                     Configuration::parse(&config, &request.platform).map_err(|error| error.to_string())?;
                 let layers = stack(image.layers, Some(&config.contents))?;
@@ -128,7 +131,7 @@ fn has_digest(bytes: &[u8], digest: &Digest) -> bool {
     hasher.finish() == *digest
 }
 
-fn silent(request: &Request) -> String {
+fn timeout_error(request: &Request) -> String {
     format!("the registry did not respond within {}", stout::duration::format(request.stall_timeout))
 }
 
@@ -144,5 +147,5 @@ pub(super) fn chain(error: &dyn std::error::Error) -> String {
         }
         source = cause.source();
     }
-    shown(&text)
+    sanitize(&text)
 }

@@ -11,7 +11,7 @@ use nix::sys::stat::Mode;
 use nix::unistd::mkfifo;
 use tar::{Entry, EntryType};
 
-use super::place::{Place, refused, write_error};
+use super::resolver::{Resolver, rejected, write_error};
 use super::{BUFFER_SIZE, Budget, UnpackError};
 use crate::attributes::{Attributes, may_be_set};
 use crate::stack::{found, is_whiteout, make_opaque, make_whiteout};
@@ -23,12 +23,12 @@ const WHITEOUT: &[u8] = b".wh.";
 const OPAQUE: &[u8] = b".wh..wh..opq";
 
 /// Name prefix of metadata that older union file systems left in layers.
-const NOTES: &[u8] = b".wh..wh.";
+const METADATA_PREFIX: &[u8] = b".wh..wh.";
 
 const EXTENDED_ATTRIBUTE: &str = "SCHILY.xattr.";
 
 pub(super) struct Layer<'a> {
-    place: Place<'a>,
+    resolver: Resolver<'a>,
     budget: &'a mut Budget,
     bytes: u64,
     /// Directory times are applied last, since creating an entry changes them.
@@ -37,8 +37,8 @@ pub(super) struct Layer<'a> {
 
 impl<'a> Layer<'a> {
     pub(super) fn new(directory: &Path, below: &'a [PathBuf], budget: &'a mut Budget) -> Self {
-        let place = Place { root: directory.to_owned(), below };
-        Self { place, budget, bytes: 0, directories: Vec::new() }
+        let resolver = Resolver { root: directory.to_owned(), below };
+        Self { resolver, budget, bytes: 0, directories: Vec::new() }
     }
 
     pub(super) fn add<R: Read>(&mut self, mut entry: Entry<'_, R>) -> Result<(), UnpackError> {
@@ -49,51 +49,51 @@ impl<'a> Layer<'a> {
         }
         let name = entry.path_bytes().into_owned();
         let attributes = attributes(&mut entry)?;
-        let Some((directory, own)) = self.place.of(&name)? else {
+        let Some((directory, own)) = self.resolver.resolve(&name)? else {
             return match kind {
-                EntryType::Directory => self.finish_directory(self.place.root.clone(), attributes),
-                _ => Err(refused(&name, "the root entry must be a directory")),
+                EntryType::Directory => self.finish_directory(self.resolver.root.clone(), attributes),
+                _ => Err(rejected(&name, "the root entry must be a directory")),
             };
         };
         if let Some(hidden) = own.as_bytes().strip_prefix(WHITEOUT) {
             return self.hide(&name, &directory, own.as_bytes(), hidden);
         }
-        let path = self.place.root.join(directory.join(own));
+        let path = self.resolver.root.join(directory.join(own));
         match kind {
             EntryType::Directory => return self.directory(path, attributes),
             EntryType::Regular | EntryType::Continuous | EntryType::GNUSparse => {
-                vacate(&path)?;
+                clear_path(&path)?;
                 self.file(&path, &mut entry)?;
             }
             EntryType::Symlink => {
-                vacate(&path)?;
+                clear_path(&path)?;
                 symlink(OsStr::from_bytes(&target(&entry, &name)?), &path).map_err(write_error(&path))?;
             }
             // A hard link shares its target's attributes.
             EntryType::Link => return self.hard_link(&name, &path, &target(&entry, &name)?),
             EntryType::Fifo => {
-                vacate(&path)?;
+                clear_path(&path)?;
                 mkfifo(&path, Mode::S_IRUSR).map_err(|error| write_error(&path)(error.into()))?;
             }
-            _ => return Err(refused(&name, "unknown entry type")),
+            _ => return Err(rejected(&name, "unknown entry type")),
         }
         let applied = attributes.apply(&path, kind == EntryType::Symlink);
         applied.and_then(|()| attributes.apply_time(&path)).map_err(write_error(&path))
     }
 
     fn hide(&self, entry: &[u8], directory: &Path, own: &[u8], hidden: &[u8]) -> Result<(), UnpackError> {
-        let directory = self.place.root.join(directory);
-        if self.place.below.is_empty() {
+        let directory = self.resolver.root.join(directory);
+        if self.resolver.below.is_empty() {
             return Ok(()); // There is nothing to hide.
         }
         if own == OPAQUE {
             return make_opaque(&directory).map_err(write_error(&directory));
         }
-        if own.starts_with(NOTES) {
+        if own.starts_with(METADATA_PREFIX) {
             return Ok(());
         }
         if matches!(hidden, b"" | b"." | b"..") {
-            return Err(refused(entry, "invalid whiteout name"));
+            return Err(rejected(entry, "invalid whiteout name"));
         }
         let path = directory.join(OsStr::from_bytes(hidden));
         let made = match found(&path).map_err(write_error(&path))? {
@@ -101,8 +101,8 @@ impl<'a> Layer<'a> {
             Some(here) if here.is_dir() => make_opaque(&path),
             Some(_) => Ok(()),
             None => {
-                let relative = path.strip_prefix(&self.place.root).unwrap_or(&path);
-                match self.place.lower(relative, false).map_err(write_error(&path))? {
+                let relative = path.strip_prefix(&self.resolver.root).unwrap_or(&path);
+                match self.resolver.lower(relative, false).map_err(write_error(&path))? {
                     Some(_) => make_whiteout(&path),
                     None => Ok(()),
                 }
@@ -115,11 +115,11 @@ impl<'a> Layer<'a> {
         match found(&path).map_err(write_error(&path))? {
             Some(here) if here.is_dir() => {}
             Some(here) if is_whiteout(&here) => {
-                self.place.make_directory(&path, true, None).map_err(write_error(&path))?;
+                self.resolver.make_directory(&path, true, None).map_err(write_error(&path))?;
             }
             here => {
                 if here.is_some() {
-                    vacate(&path)?;
+                    clear_path(&path)?;
                 }
                 fs::create_dir(&path).map_err(write_error(&path))?;
             }
@@ -141,7 +141,7 @@ impl<'a> Layer<'a> {
                 Ok(0) => return Ok(()),
                 Ok(count) => count,
                 Err(error) if error.kind() == io::ErrorKind::Interrupted => continue,
-                Err(error) => return Err(UnpackError::Damaged(error)),
+                Err(error) => return Err(UnpackError::Corrupt(error)),
             };
             self.budget.take_bytes(count)?;
             self.bytes += count as u64;
@@ -152,25 +152,25 @@ impl<'a> Layer<'a> {
     /// Creates a hard link. A target in a lower layer is first copied up into this layer.
     fn hard_link(&mut self, entry: &[u8], path: &Path, target: &[u8]) -> Result<(), UnpackError> {
         let (directory, own) = self
-            .place
-            .of(target)?
-            .ok_or_else(|| refused(entry, "the hard link target is the image's root"))?;
+            .resolver
+            .resolve(target)?
+            .ok_or_else(|| rejected(entry, "the hard link target is the image's root"))?;
         let relative = directory.join(own);
-        let target = self.place.root.join(&relative);
+        let target = self.resolver.root.join(&relative);
         if target == path {
             return Ok(());
         }
         match found(&target).map_err(write_error(&target))? {
             Some(here) if here.is_dir() || is_whiteout(&here) => {
-                return Err(refused(entry, "the hard link target is not a file"));
+                return Err(rejected(entry, "the hard link target is not a file"));
             }
             Some(_) => {}
-            None => match self.place.lower(&relative, false).map_err(write_error(&target))? {
+            None => match self.resolver.lower(&relative, false).map_err(write_error(&target))? {
                 Some((lower, metadata)) if metadata.is_file() => self.copy_up(&lower, &metadata, &target)?,
-                _ => return Err(refused(entry, "the hard link target does not exist")),
+                _ => return Err(rejected(entry, "the hard link target does not exist")),
             },
         }
-        vacate(path)?;
+        clear_path(path)?;
         fs::hard_link(&target, path).map_err(write_error(path))
     }
 
@@ -198,7 +198,7 @@ fn create(path: &Path) -> io::Result<File> {
 }
 
 /// Removes anything that an earlier entry created at `path`.
-fn vacate(path: &Path) -> Result<(), UnpackError> {
+fn clear_path(path: &Path) -> Result<(), UnpackError> {
     let removed = match found(path).map_err(write_error(path))? {
         None => Ok(()),
         Some(here) if here.is_dir() => stout::fs::remove_dir(path),
@@ -210,15 +210,15 @@ fn vacate(path: &Path) -> Result<(), UnpackError> {
 fn target<R: Read>(entry: &Entry<'_, R>, name: &[u8]) -> Result<Vec<u8>, UnpackError> {
     let target = entry.link_name_bytes().map(|target| target.into_owned()).unwrap_or_default();
     match target.is_empty() || target.contains(&0) {
-        true => Err(refused(name, "the link target is empty or invalid")),
+        true => Err(rejected(name, "the link target is empty or invalid")),
         false => Ok(target),
     }
 }
 
 fn attributes<R: Read>(entry: &mut Entry<'_, R>) -> Result<Attributes, UnpackError> {
     let mut extended = Vec::new();
-    for extension in entry.pax_extensions().map_err(UnpackError::Damaged)?.into_iter().flatten() {
-        let extension = extension.map_err(UnpackError::Damaged)?;
+    for extension in entry.pax_extensions().map_err(UnpackError::Corrupt)?.into_iter().flatten() {
+        let extension = extension.map_err(UnpackError::Corrupt)?;
         let name = extension.key().ok().and_then(|key| key.strip_prefix(EXTENDED_ATTRIBUTE));
         if let Some(name) = name.filter(|name| may_be_set(name)) {
             extended.push((name.to_owned(), extension.value_bytes().to_vec()));
@@ -227,9 +227,9 @@ fn attributes<R: Read>(entry: &mut Entry<'_, R>) -> Result<Attributes, UnpackErr
     let header = entry.header();
     // IDs that do not fit in 32 bits map to the user `nobody`.
     let id =
-        |id: io::Result<u64>| id.map(|id| u32::try_from(id).unwrap_or(65534)).map_err(UnpackError::Damaged);
+        |id: io::Result<u64>| id.map(|id| u32::try_from(id).unwrap_or(65534)).map_err(UnpackError::Corrupt);
     Ok(Attributes {
-        mode: header.mode().map_err(UnpackError::Damaged)? & 0o7777,
+        mode: header.mode().map_err(UnpackError::Corrupt)? & 0o7777,
         uid: id(header.uid())?,
         gid: id(header.gid())?,
         modified: header.mtime().map(|time| i64::try_from(time).unwrap_or(0)).unwrap_or(0),

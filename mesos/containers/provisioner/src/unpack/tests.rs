@@ -67,16 +67,16 @@ impl Layers {
         Self { outer, paths: Vec::new() }
     }
 
-    fn add_packed(&mut self, packed: &[u8], budget: Budget) -> Result<u64, UnpackError> {
+    fn add_archive(&mut self, compressed: &[u8], budget: Budget) -> Result<u64, UnpackError> {
         let path = self.outer.path().join(format!("layer{}", self.paths.len()));
         fs::create_dir(&path).unwrap();
-        let unpacked = unpack(packed, &path, &self.paths, None, &mut { budget });
+        let unpacked = unpack(compressed, &path, &self.paths, None, &mut { budget });
         self.paths.insert(0, path);
         unpacked
     }
 
     fn add(&mut self, entries: &[(EntryKind, &str, &str)]) -> Result<u64, UnpackError> {
-        self.add_packed(&tarball(entries), Budget::new(100, 10_000))
+        self.add_archive(&tarball(entries), Budget::new(100, 10_000))
     }
 
     fn top(&self, path: &str) -> PathBuf {
@@ -128,9 +128,9 @@ fn compressed_layers_are_detected() {
     let mut gzip = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::fast());
     std::io::Write::write_all(&mut gzip, &plain).unwrap();
     let zstd = zstd::encode_all(plain.as_slice(), 1).unwrap();
-    for packed in [gzip.finish().unwrap(), zstd, plain] {
+    for compressed in [gzip.finish().unwrap(), zstd, plain] {
         let mut layers = Layers::new();
-        layers.add_packed(&packed, Budget::new(10, 100_000)).unwrap();
+        layers.add_archive(&compressed, Budget::new(10, 100_000)).unwrap();
         assert_eq!(layers.seen("f").as_deref(), Some("text"));
     }
 }
@@ -139,7 +139,7 @@ fn compressed_layers_are_detected() {
 fn parent_components_are_rejected_and_absolute_paths_stay_in_the_image() {
     for name in ["../precious", "a/../../precious", ".."] {
         let mut layers = Layers::new();
-        assert!(matches!(layers.add(&[(File, name, "evil")]), Err(UnpackError::Refused { .. })), "{name}");
+        assert!(matches!(layers.add(&[(File, name, "evil")]), Err(UnpackError::Rejected { .. })), "{name}");
         layers.check();
     }
     let mut layers = Layers::new();
@@ -175,9 +175,9 @@ fn hard_links_cannot_reach_host_files() {
     let entries = [(Link, "out", outside), (HardLink, "h", "out/precious")];
     for entries in [&[(HardLink, "h", precious.to_str().unwrap())][..], &entries] {
         let mut layers = Layers::new();
-        assert!(matches!(layers.add(entries), Err(UnpackError::Refused { .. })));
+        assert!(matches!(layers.add(entries), Err(UnpackError::Rejected { .. })));
     }
-    assert!(matches!(layers.add(&[(HardLink, "h", "../precious")]), Err(UnpackError::Refused { .. })));
+    assert!(matches!(layers.add(&[(HardLink, "h", "../precious")]), Err(UnpackError::Rejected { .. })));
     layers.check();
 }
 
@@ -192,15 +192,15 @@ fn devices_are_skipped() {
 fn decompression_bombs_hit_the_limits() {
     let zeros = "0".repeat(5000);
     let big = tarball(&[(File, "a", &zeros), (File, "b", &zeros)]);
-    let error = Layers::new().add_packed(&big, Budget::new(10, 9_000)).unwrap_err().to_string();
+    let error = Layers::new().add_archive(&big, Budget::new(10, 9_000)).unwrap_err().to_string();
     assert_eq!(error, "the unpacked image exceeds the limit of 9000 bytes");
-    let error = Layers::new().add_packed(&big, Budget::new(1, 100_000)).unwrap_err().to_string();
+    let error = Layers::new().add_archive(&big, Budget::new(1, 100_000)).unwrap_err().to_string();
     assert_eq!(error, "the unpacked image exceeds the limit of 1 files");
     // Data after the end of the archive also counts.
     let rest = [tarball(&[(File, "a", "")]), vec![0; 1_000_000]].concat();
-    let packed = zstd::encode_all(rest.as_slice(), 1).unwrap();
+    let compressed = zstd::encode_all(rest.as_slice(), 1).unwrap();
     assert!(matches!(
-        Layers::new().add_packed(&packed, Budget::new(10, 100_000)),
+        Layers::new().add_archive(&compressed, Budget::new(10, 100_000)),
         Err(UnpackError::TooLarge(_))
     ));
 }
@@ -208,12 +208,12 @@ fn decompression_bombs_hit_the_limits() {
 #[test]
 fn layer_with_a_digest_mismatch_is_rejected() {
     let directory = tempfile::tempdir().unwrap();
-    let packed = tarball(&[(File, "a", "")]);
+    let compressed = tarball(&[(File, "a", "")]);
     let unpack = |digest: &Digest| {
-        unpack(packed.as_slice(), directory.path(), &[], Some(digest), &mut Budget::new(10, 100_000))
+        unpack(compressed.as_slice(), directory.path(), &[], Some(digest), &mut Budget::new(10, 100_000))
     };
     assert!(matches!(unpack(&Digest::of(b"other")), Err(UnpackError::Digest { .. })));
-    assert_eq!(unpack(&Digest::of(&packed)).unwrap(), 0);
+    assert_eq!(unpack(&Digest::of(&compressed)).unwrap(), 0);
 }
 
 #[test]

@@ -14,7 +14,7 @@ use mesos_testing::{Access, LAUNCH, Leftovers, Registry, TestImage, processes_wi
 use tempfile::TempDir;
 
 /// An upper limit on the duration of any test.
-const PATIENCE: Duration = Duration::from_secs(120);
+const TEST_TIMEOUT: Duration = Duration::from_secs(120);
 
 pub(crate) struct Fixture {
     pub(crate) directory: TempDir,
@@ -39,7 +39,7 @@ pub(crate) fn run<T: Future<Output = Fixture>>(
     runtime.block_on(async {
         let fixture = Fixture::start(directory, options).await;
         fixture.provisioner.recover(Vec::new()).await.unwrap();
-        let fixture = tokio::time::timeout(PATIENCE, test(fixture)).await.expect("the test timed out");
+        let fixture = tokio::time::timeout(TEST_TIMEOUT, test(fixture)).await.expect("the test timed out");
         fixture.node.shutdown().await;
         drop(fixture.directory);
     });

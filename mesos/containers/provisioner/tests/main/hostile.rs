@@ -15,30 +15,30 @@ use tar::{Builder, EntryType, Header};
 use crate::fixture::{self, is_empty, run};
 
 fixture::tests![
-    decent_fake_is_believed,
-    token_is_fetched_and_shown,
+    pull_from_a_well_behaved_mock_succeeds,
+    token_is_fetched_and_sent,
     full_disk_fails_a_pull_and_not_the_next_as_root,
-    silent_registry_is_given_up,
-    slow_registry_is_given_up,
-    redirects_in_a_circle_end,
-    endless_manifest_is_refused,
-    endless_token_is_refused,
-    manifest_that_exhausts_memory_ends_the_puller_only,
+    unresponsive_registry_times_out,
+    slow_download_times_out,
+    redirect_loop_fails,
+    endless_manifest_is_rejected,
+    endless_token_is_rejected,
+    manifest_that_exhausts_memory_kills_only_the_puller,
     expired_token_is_replaced,
-    target_of_a_redirect_cannot_ask_for_a_token,
-    configuration_with_another_digest_is_refused,
-    other_manifest_than_was_asked_for_is_refused,
-    other_layer_than_the_image_has_is_refused,
-    lies_about_lengths_are_found_out,
-    download_goes_on_where_it_was_cut_off,
-    what_another_registry_has_sent_is_in_nobodys_way,
-    bombs_end_at_their_bounds,
-    layer_that_climbs_is_refused,
-    index_within_an_index_is_refused,
+    redirect_target_cannot_request_a_token,
+    configuration_with_a_digest_mismatch_is_rejected,
+    manifest_with_a_digest_mismatch_is_rejected,
+    layer_with_a_digest_mismatch_is_rejected,
+    size_mismatch_is_detected,
+    interrupted_download_is_resumed,
+    oversized_partial_download_is_discarded,
+    decompression_bomb_hits_the_limit,
+    layer_with_path_traversal_is_rejected,
+    nested_index_is_rejected,
 ];
 
 /// The relevant parts of an HTTP request.
-struct Asked {
+struct Request {
     path: String,
     /// The start offset from the `Range` header.
     offset: usize,
@@ -47,13 +47,13 @@ struct Asked {
 }
 
 /// Starts a mock server that passes each request to the handler until the test process exits.
-fn serve(answer: impl Fn(&Asked, &mut TcpStream) + Send + Sync + 'static) -> SocketAddr {
+fn serve(respond: impl Fn(&Request, &mut TcpStream) + Send + Sync + 'static) -> SocketAddr {
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
     let address = listener.local_addr().unwrap();
-    let answer = Arc::new(answer);
+    let respond = Arc::new(respond);
     thread::spawn(move || {
         for mut stream in listener.incoming().flatten() {
-            let answer = Arc::clone(&answer);
+            let respond = Arc::clone(&respond);
             thread::spawn(move || {
                 let mut head = Vec::new();
                 let mut byte = [0];
@@ -64,7 +64,7 @@ fn serve(answer: impl Fn(&Asked, &mut TcpStream) + Send + Sync + 'static) -> Soc
                 let path = head.split(' ').nth(1).unwrap_or_default().to_owned();
                 let range = head.split("range: bytes=").nth(1).and_then(|range| range.split('-').next());
                 let offset = range.and_then(|offset| offset.parse().ok()).unwrap_or(0);
-                answer(&Asked { path, offset, head }, &mut stream);
+                respond(&Request { path, offset, head }, &mut stream);
             });
         }
     });
@@ -101,7 +101,7 @@ struct Fake {
 impl Fake {
     /// `compressed` is the layer blob that the registry serves, and `claimed` is its size according to the
     /// manifest.
-    fn new(content: &[u8], packed: Vec<u8>, claimed: usize) -> Self {
+    fn new(content: &[u8], compressed: Vec<u8>, claimed: usize) -> Self {
         let config = json!({
             "architecture": "amd64", "os": "linux", "config": {},
             "rootfs": {"type": "layers", "diff_ids": [Digest::of(content)]},
@@ -111,9 +111,9 @@ impl Fake {
         let manifest = json!({
             "schemaVersion": 2,
             "config": blob("config.v1+json", &config, config.len()),
-            "layers": [blob("layer.v1.tar+zstd", &packed, claimed)],
+            "layers": [blob("layer.v1.tar+zstd", &compressed, claimed)],
         });
-        Self { manifest: manifest.to_string().into_bytes(), config, layer: packed }
+        Self { manifest: manifest.to_string().into_bytes(), config, layer: compressed }
     }
 
     fn of(content: &[u8]) -> Self {
@@ -121,12 +121,12 @@ impl Fake {
     }
 
     /// Responds like a well-behaved registry, but delegates layer requests to `layer`.
-    fn answer(&self, asked: &Asked, stream: &mut TcpStream, layer: impl FnOnce(&mut TcpStream)) {
-        if asked.path == "/v2/" {
+    fn respond(&self, request: &Request, stream: &mut TcpStream, layer: impl FnOnce(&mut TcpStream)) {
+        if request.path == "/v2/" {
             ok(stream, b"{}");
-        } else if asked.path.contains("/manifests/") {
+        } else if request.path.contains("/manifests/") {
             ok(stream, &self.manifest);
-        } else if asked.path.ends_with(Digest::of(&self.config).hex()) {
+        } else if request.path.ends_with(Digest::of(&self.config).hex()) {
             ok(stream, &self.config);
         } else {
             layer(stream);
@@ -167,28 +167,30 @@ fn check(address: SocketAddr, change: impl FnOnce(&mut Options), expected: Resul
     });
 }
 
-fn impatient(options: &mut Options) {
+fn short_timeout(options: &mut Options) {
     options.stall_timeout = Duration::from_millis(500);
 }
 
-fn decent_fake_is_believed() {
+fn pull_from_a_well_behaved_mock_succeeds() {
     let content = file("f", 10);
     let fake = Fake::of(&content);
-    let address = serve(move |asked, stream| fake.answer(asked, stream, |stream| ok(stream, &fake.layer)));
+    let address =
+        serve(move |request, stream| fake.respond(request, stream, |stream| ok(stream, &fake.layer)));
     check(address, |_| (), Ok(()));
-    let packed = zstd::encode_all(content.as_slice(), 1).unwrap();
-    let fake = Fake::new(&content, packed.clone(), packed.len());
-    let address = serve(move |asked, stream| fake.answer(asked, stream, |stream| ok(stream, &fake.layer)));
+    let compressed = zstd::encode_all(content.as_slice(), 1).unwrap();
+    let fake = Fake::new(&content, compressed.clone(), compressed.len());
+    let address =
+        serve(move |request, stream| fake.respond(request, stream, |stream| ok(stream, &fake.layer)));
     check(address, |_| (), Ok(()));
 }
 
-fn token_is_fetched_and_shown() {
+fn token_is_fetched_and_sent() {
     let fake = Fake::of(&file("f", 10));
-    let address = serve(move |asked, stream| {
-        if asked.path.starts_with("/token") {
+    let address = serve(move |request, stream| {
+        if request.path.starts_with("/token") {
             ok(stream, br#"{"token":"sesame"}"#);
-        } else if asked.head.contains("authorization: bearer sesame") {
-            fake.answer(asked, stream, |stream| ok(stream, &fake.layer));
+        } else if request.head.contains("authorization: bearer sesame") {
+            fake.respond(request, stream, |stream| ok(stream, &fake.layer));
         } else {
             let host = stream.local_addr().unwrap();
             let challenge = format!("WWW-Authenticate: Bearer realm=\"http://{host}/token\"\r\n");
@@ -200,20 +202,21 @@ fn token_is_fetched_and_shown() {
 
 fn full_disk_fails_a_pull_and_not_the_next_as_root() {
     let fake = Fake::of(&file("f", 200 << 10));
-    let address = serve(move |asked, stream| fake.answer(asked, stream, |stream| ok(stream, &fake.layer)));
+    let address =
+        serve(move |request, stream| fake.respond(request, stream, |stream| ok(stream, &fake.layer)));
     let name = format!("{address}/large:1");
     // No free space, too little to download the layer, and too little to unpack it.
-    for room in [0, 100 << 10, 300 << 10] {
+    for free_bytes in [0, 100 << 10, 300 << 10] {
         let directory = tempfile::tempdir().unwrap();
         let Some(disk) = mesos_testing::SmallDisk::mount(directory.path(), 2) else { return };
         run(
             |options| options.store_dir = directory.path().join("store"),
             |f| async {
-                std::fs::write(directory.path().join("room"), vec![1; room]).unwrap();
+                std::fs::write(directory.path().join("room"), vec![1; free_bytes]).unwrap();
                 disk.fill();
                 std::fs::remove_file(directory.path().join("room")).unwrap();
                 let error = f.provision("c", &name).await.unwrap_err();
-                assert!(error.contains("No space left on device"), "{room}: {error}");
+                assert!(error.contains("No space left on device"), "{free_bytes}: {error}");
                 assert_eq!((f.layers(), f.images().await.len()), (0, 0));
                 assert!(is_empty(&f.options.store_dir.join("staging")));
                 disk.free();
@@ -225,20 +228,20 @@ fn full_disk_fails_a_pull_and_not_the_next_as_root() {
     }
 }
 
-fn silent_registry_is_given_up() {
-    let silent = |_: &Asked, stream: &mut TcpStream| drop(stream.read(&mut [0]));
-    let begun = Instant::now();
-    check(serve(silent), impatient, Err("did not respond within 500ms"));
+fn unresponsive_registry_times_out() {
+    let silent = |_: &Request, stream: &mut TcpStream| drop(stream.read(&mut [0]));
+    let started = Instant::now();
+    check(serve(silent), short_timeout, Err("did not respond within 500ms"));
     // The registry hangs only on the layer request.
     let fake = Fake::of(&file("f", 10));
-    let address = serve(move |asked, stream| {
-        fake.answer(asked, stream, |stream| drop(stream.read(&mut [0])));
+    let address = serve(move |request, stream| {
+        fake.respond(request, stream, |stream| drop(stream.read(&mut [0])));
     });
-    check(address, impatient, Err("the download stalled"));
-    assert!(begun.elapsed() < Duration::from_secs(20));
+    check(address, short_timeout, Err("the download stalled"));
+    assert!(started.elapsed() < Duration::from_secs(20));
 }
 
-fn slow_registry_is_given_up() {
+fn slow_download_times_out() {
     let fake = Fake::of(&file("f", 10_000));
     let drip = |stream: &mut TcpStream| {
         let mut sent = stream.write_all(b"HTTP/1.1 200 OK\r\nConnection: close\r\n\r\n");
@@ -247,13 +250,13 @@ fn slow_registry_is_given_up() {
             sent = stream.write_all(b"x");
         }
     };
-    let address = serve(move |asked, stream| fake.answer(asked, stream, drip));
+    let address = serve(move |request, stream| fake.respond(request, stream, drip));
     check(address, |options| options.stall_timeout = Duration::from_secs(1), Err("the download stalled"));
 }
 
-fn redirects_in_a_circle_end() {
-    let turn = |asked: &Asked, stream: &mut TcpStream| {
-        send(stream, "307 Temporary Redirect", &format!("Location: {}\r\n", asked.path), b"");
+fn redirect_loop_fails() {
+    let turn = |request: &Request, stream: &mut TcpStream| {
+        send(stream, "307 Temporary Redirect", &format!("Location: {}\r\n", request.path), b"");
     };
     check(serve(turn), |_| (), Err("redirect"));
 }
@@ -262,16 +265,16 @@ fn little_memory(options: &mut Options) {
     options.limits.memory_max = 100 << 20;
 }
 
-fn endless_manifest_is_refused() {
-    let address = serve(|asked, stream| match asked.path.as_str() {
+fn endless_manifest_is_rejected() {
+    let address = serve(|request, stream| match request.path.as_str() {
         "/v2/" => ok(stream, b"{}"),
         _ => endless(stream),
     });
     check(address, |_| (), Err("the manifest exceeds the limit"));
 }
 
-fn endless_token_is_refused() {
-    let address = serve(|asked, stream| match asked.path.as_str() {
+fn endless_token_is_rejected() {
+    let address = serve(|request, stream| match request.path.as_str() {
         "/v2/" => {
             let host = stream.local_addr().unwrap();
             let challenge = format!("WWW-Authenticate: Bearer realm=\"http://{host}/token\"\r\n");
@@ -282,7 +285,7 @@ fn endless_token_is_refused() {
     check(address, |_| (), Err("the token exceeds the limit"));
 }
 
-fn manifest_that_exhausts_memory_ends_the_puller_only() {
+fn manifest_that_exhausts_memory_kills_only_the_puller() {
     let manifest = format!("[{}0]", "[0],".repeat(1_000_000));
     check(serve(move |_, stream| ok(stream, manifest.as_bytes())), little_memory, Err("bytes of memory"));
 }
@@ -295,14 +298,14 @@ fn challenge(stream: &mut TcpStream) {
 
 fn expired_token_is_replaced() {
     let (fake, valid) = (Fake::of(&file("f", 10)), AtomicUsize::new(0));
-    let address = serve(move |asked, stream| {
+    let address = serve(move |request, stream| {
         let token = format!("t{}", valid.load(Ordering::SeqCst));
-        if asked.path == "/token?scope=repository%3aevil%3apull&service=s" {
+        if request.path == "/token?scope=repository%3aevil%3apull&service=s" {
             ok(stream, json!({ "access_token": token }).to_string().as_bytes());
-        } else if asked.head.contains(&format!("authorization: bearer {token}\r\n")) {
+        } else if request.head.contains(&format!("authorization: bearer {token}\r\n")) {
             // Each token is valid for one request.
             valid.fetch_add(1, Ordering::SeqCst);
-            fake.answer(asked, stream, |stream| ok(stream, &fake.layer));
+            fake.respond(request, stream, |stream| ok(stream, &fake.layer));
         } else {
             challenge(stream);
         }
@@ -310,35 +313,35 @@ fn expired_token_is_replaced() {
     check(address, |_| (), Ok(()));
 }
 
-fn target_of_a_redirect_cannot_ask_for_a_token() {
-    let other = serve(|asked, stream| match asked.path.starts_with("/token") {
+fn redirect_target_cannot_request_a_token() {
+    let other = serve(|request, stream| match request.path.starts_with("/token") {
         true => send(stream, "403 Forbidden", "", b"the token service was called"),
         false => challenge(stream),
     });
-    let address = serve(move |asked, stream| match asked.path.as_str() {
+    let address = serve(move |request, stream| match request.path.as_str() {
         "/v2/" => ok(stream, b"{}"),
         path => send(stream, "307 Temporary Redirect", &format!("Location: http://{other}{path}\r\n"), b""),
     });
     check(address, |_| (), Err("the registry denied access"));
 }
 
-fn configuration_with_another_digest_is_refused() {
+fn configuration_with_a_digest_mismatch_is_rejected() {
     let fake = Fake::of(&file("f", 10));
-    let address = serve(move |asked, stream| match asked.path.contains("/blobs/") {
+    let address = serve(move |request, stream| match request.path.contains("/blobs/") {
         true => ok(stream, &[&fake.config[..], b" "].concat()),
-        false => fake.answer(asked, stream, |_| ()),
+        false => fake.respond(request, stream, |_| ()),
     });
     check(address, |_| (), Err("digest mismatch for the image configuration"));
 }
 
-fn other_manifest_than_was_asked_for_is_refused() {
+fn manifest_with_a_digest_mismatch_is_rejected() {
     let fake = Fake::of(&file("f", 10));
-    let address = serve(move |asked, stream| {
-        if asked.path.contains("/manifests/") {
+    let address = serve(move |request, stream| {
+        if request.path.contains("/manifests/") {
             let other = format!("Docker-Content-Digest: {}\r\n", Digest::of(b"other"));
             return send(stream, "200 OK", &other, &fake.manifest);
         }
-        fake.answer(asked, stream, |stream| ok(stream, &fake.layer));
+        fake.respond(request, stream, |stream| ok(stream, &fake.layer));
     });
     check(address, |_| (), Err("as reported by the registry"));
     run(
@@ -352,40 +355,42 @@ fn other_manifest_than_was_asked_for_is_refused() {
     );
 }
 
-fn other_layer_than_the_image_has_is_refused() {
+fn layer_with_a_digest_mismatch_is_rejected() {
     let content = file("f", 10);
     let fake = Fake::of(&content);
     let mut other = content.clone();
     other[600] = b'y';
-    let address = serve(move |asked, stream| fake.answer(asked, stream, |stream| ok(stream, &other)));
+    let address = serve(move |request, stream| fake.respond(request, stream, |stream| ok(stream, &other)));
     check(address, |_| (), Err(": digest mismatch: expected sha256:"));
     // The layer matches the manifest but not the configuration.
     let fake = Fake::new(b"other", content.clone(), content.len());
-    let address = serve(move |asked, stream| fake.answer(asked, stream, |stream| ok(stream, &fake.layer)));
+    let address =
+        serve(move |request, stream| fake.respond(request, stream, |stream| ok(stream, &fake.layer)));
     check(address, |_| (), Err("layer content digest mismatch"));
 }
 
-fn lies_about_lengths_are_found_out() {
+fn size_mismatch_is_detected() {
     let content = file("f", 10);
     let fake = Fake::new(&content, content.clone(), content.len() - 1);
-    let address = serve(move |asked, stream| fake.answer(asked, stream, |stream| ok(stream, &fake.layer)));
+    let address =
+        serve(move |request, stream| fake.respond(request, stream, |stream| ok(stream, &fake.layer)));
     check(address, |_| (), Err("the manifest specifies 2047 bytes, but the registry reports 2048"));
     // The registry sends more than the manifest specifies, without a `Content-Length`.
     let fake = Fake::of(&content);
-    let address = serve(move |asked, stream| fake.answer(asked, stream, endless));
+    let address = serve(move |request, stream| fake.respond(request, stream, endless));
     check(address, |_| (), Err("the registry sent more data than expected"));
 }
 
-fn download_goes_on_where_it_was_cut_off() {
+fn interrupted_download_is_resumed() {
     let content = file("f", 3_000_000);
     let fake = Fake::of(&content);
     let offsets = Arc::new(Mutex::new(Vec::new()));
     let (seen, length) = (Arc::clone(&offsets), content.len());
-    let address = serve(move |asked, stream| {
-        fake.answer(asked, stream, |stream| {
-            seen.lock().unwrap().push(asked.offset);
-            let rest = &fake.layer[asked.offset..];
-            let range = format!("Content-Range: bytes {}-{}/{length}\r\n", asked.offset, length - 1);
+    let address = serve(move |request, stream| {
+        fake.respond(request, stream, |stream| {
+            seen.lock().unwrap().push(request.offset);
+            let rest = &fake.layer[request.offset..];
+            let range = format!("Content-Range: bytes {}-{}/{length}\r\n", request.offset, length - 1);
             let head =
                 format!("HTTP/1.1 206 Partial Content\r\nContent-Length: {}\r\n{range}\r\n", rest.len());
             // Send a million bytes, then drop the connection.
@@ -400,11 +405,11 @@ fn download_goes_on_where_it_was_cut_off() {
 
 /// A registry that served the wrong content for a digest has left a partial download that is larger than the
 /// layer.
-fn what_another_registry_has_sent_is_in_nobodys_way() {
+fn oversized_partial_download_is_discarded() {
     let fake = Fake::of(&file("f", 10));
     let name = Digest::of(&fake.layer).hex().to_owned();
-    let address = serve(move |asked, stream| {
-        fake.answer(asked, stream, |stream| match asked.offset {
+    let address = serve(move |request, stream| {
+        fake.respond(request, stream, |stream| match request.offset {
             0 => ok(stream, &fake.layer),
             _ => send(stream, "416 Range Not Satisfiable", "", b""),
         });
@@ -419,12 +424,13 @@ fn what_another_registry_has_sent_is_in_nobodys_way() {
     );
 }
 
-fn bombs_end_at_their_bounds() {
+fn decompression_bomb_hits_the_limit() {
     let content = file("f", 20_000_000);
-    let packed = zstd::encode_all(content.as_slice(), 1).unwrap();
-    assert!(packed.len() < 10_000);
-    let fake = Fake::new(&content, packed.clone(), packed.len());
-    let address = serve(move |asked, stream| fake.answer(asked, stream, |stream| ok(stream, &fake.layer)));
+    let compressed = zstd::encode_all(content.as_slice(), 1).unwrap();
+    assert!(compressed.len() < 10_000);
+    let fake = Fake::new(&content, compressed.clone(), compressed.len());
+    let address =
+        serve(move |request, stream| fake.respond(request, stream, |stream| ok(stream, &fake.layer)));
     check(
         address,
         |options| options.limits.bytes_max = 1_000_000,
@@ -432,15 +438,16 @@ fn bombs_end_at_their_bounds() {
     );
 }
 
-fn layer_that_climbs_is_refused() {
+fn layer_with_path_traversal_is_rejected() {
     let fake = Fake::of(&file("../../../../../evil", 10));
-    let address = serve(move |asked, stream| fake.answer(asked, stream, |stream| ok(stream, &fake.layer)));
+    let address =
+        serve(move |request, stream| fake.respond(request, stream, |stream| ok(stream, &fake.layer)));
     check(address, |_| (), Err("rejected layer entry '../../../../../evil': the path contains '..'"));
 }
 
-fn index_within_an_index_is_refused() {
-    let asked_often = Arc::new(AtomicUsize::new(0));
-    let count = Arc::clone(&asked_often);
+fn nested_index_is_rejected() {
+    let request_count = Arc::new(AtomicUsize::new(0));
+    let count = Arc::clone(&request_count);
     let index = |digest: Digest, size: usize| {
         let platform =
             json!({"os": "linux", "architecture": mesos_images::Platform::of_this_program().architecture});
@@ -450,14 +457,14 @@ fn index_within_an_index_is_refused() {
     };
     let inner = index(Digest::of(b"x"), 1);
     let outer = index(Digest::of(&inner), inner.len());
-    let address = serve(move |asked, stream| {
+    let address = serve(move |request, stream| {
         count.fetch_add(1, Ordering::Relaxed);
-        match asked.path.as_str() {
+        match request.path.as_str() {
             "/v2/" => ok(stream, b"{}"),
             path if path.ends_with("/manifests/1") => ok(stream, &outer),
             _ => ok(stream, &inner),
         }
     });
     check(address, |_| (), Err("nested image indexes are not supported"));
-    assert!(asked_often.load(Ordering::Relaxed) < 10);
+    assert!(request_count.load(Ordering::Relaxed) < 10);
 }

@@ -5,13 +5,13 @@
 
 mod fixture;
 mod hostile;
-mod pulling;
-mod removing;
+mod prune;
+mod pull;
 
 use std::process::ExitCode;
 
 fn main() -> ExitCode {
     mesos_testing::main(mesos_provisioner::pull_main, || {
-        [pulling::tests(), hostile::tests(), removing::tests()].concat()
+        [pull::tests(), hostile::tests(), prune::tests()].concat()
     })
 }

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use serde::Deserialize;
 
 use super::legacy::V1Layer;
-use super::{IndexEntry, ManifestError, check_layers, invalid, listed};
+use super::{IndexEntry, ManifestError, check_layers, format_names, invalid};
 use crate::name::{DOCKER_HUB, ImageName};
 use crate::runtime::RuntimeConfig;
 
@@ -38,7 +38,7 @@ pub fn image(manifest: &[u8], name: &ImageName) -> Result<ArchivedImage, Manifes
     let at = images.iter().position(called).or((images.len() == 1).then_some(0));
     let Some(at) = at else {
         let others = images.iter().flat_map(|image| image.repo_tags.iter().flatten().cloned());
-        return Err(ManifestError::Name { name: name.to_string(), others: listed(others) });
+        return Err(ManifestError::Name { name: name.to_string(), others: format_names(others) });
     };
     let image = images.swap_remove(at);
     check_layers(image.layers.len())?;
@@ -50,7 +50,7 @@ pub fn image(manifest: &[u8], name: &ImageName) -> Result<ArchivedImage, Manifes
 /// # Errors
 ///
 /// Fails if no image has this name.
-pub fn highest_layer(repositories: &[u8], name: &ImageName) -> Result<String, ManifestError> {
+pub fn top_layer(repositories: &[u8], name: &ImageName) -> Result<String, ManifestError> {
     let repositories: BTreeMap<String, BTreeMap<String, String>> =
         serde_json::from_slice(repositories).map_err(|error| invalid("repositories")(error.to_string()))?;
     let tags = repositories
@@ -65,7 +65,7 @@ pub fn highest_layer(repositories: &[u8], name: &ImageName) -> Result<String, Ma
         // The ID is validated because it becomes part of a path.
         Some(id) if is_id(id) => Ok((*id).clone()),
         Some(_) => Err(invalid("repositories")("invalid layer ID".to_owned())),
-        None => Err(ManifestError::Name { name: name.to_string(), others: listed(tags.into_keys()) }),
+        None => Err(ManifestError::Name { name: name.to_string(), others: format_names(tags.into_keys()) }),
     }
 }
 
@@ -93,7 +93,7 @@ pub fn layer(description: &[u8]) -> Result<(Option<String>, RuntimeConfig), Mani
 pub fn tagged<'a>(entries: &'a [IndexEntry], name: &ImageName) -> Result<&'a IndexEntry, ManifestError> {
     if let Some(digest) = name.digest() {
         let found = entries.iter().find(|entry| entry.blob.digest.as_str() == digest);
-        let others = || listed(entries.iter().map(|entry| entry.blob.digest.to_string()));
+        let others = || format_names(entries.iter().map(|entry| entry.blob.digest.to_string()));
         return found.ok_or_else(|| ManifestError::Name { name: digest.to_owned(), others: others() });
     }
     let names = names(name);
@@ -106,7 +106,7 @@ pub fn tagged<'a>(entries: &'a [IndexEntry], name: &ImageName) -> Result<&'a Ind
         [only] if only.reference.is_none() => Some(only),
         _ => None,
     });
-    let others = || listed(entries.iter().filter_map(|entry| entry.reference.clone()));
+    let others = || format_names(entries.iter().filter_map(|entry| entry.reference.clone()));
     found.ok_or_else(|| ManifestError::Name { name: name.to_string(), others: others() })
 }
 

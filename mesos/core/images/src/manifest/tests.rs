@@ -49,8 +49,8 @@ fn index_entry_for_the_host_platform_is_chosen() {
         architecture: architecture.into(),
         variant: None,
     };
-    assert_eq!(for_machine(&entries, &machine("amd64")).unwrap().blob, blob_of("c"));
-    let error = for_machine(&entries, &machine("s390x")).unwrap_err().to_string();
+    assert_eq!(for_platform(&entries, &machine("amd64")).unwrap().blob, blob_of("c"));
+    let error = for_platform(&entries, &machine("s390x")).unwrap_err().to_string();
     let expected = "no image for platform linux/s390x; available: unknown/unknown, linux/arm64, linux/amd64";
     assert_eq!(error, expected);
 }
@@ -141,8 +141,8 @@ fn archive_images_are_found_by_name() {
     assert_eq!(archive::image(single.as_bytes(), &name("b")).unwrap().config, "d.json");
 
     let repositories = json!({"a": {"1": "id1", "2": "../2"}}).to_string();
-    assert_eq!(archive::highest_layer(repositories.as_bytes(), &name("a:1")).unwrap(), "id1");
-    assert!(archive::highest_layer(repositories.as_bytes(), &name("a:2")).is_err());
+    assert_eq!(archive::top_layer(repositories.as_bytes(), &name("a:1")).unwrap(), "id1");
+    assert!(archive::top_layer(repositories.as_bytes(), &name("a:2")).is_err());
     assert!(archive::layer(b"{\"parent\": \"../x\"}").is_err());
     assert_eq!(archive::layer(b"{\"parent\": \"x\"}").unwrap().0.as_deref(), Some("x"));
 }

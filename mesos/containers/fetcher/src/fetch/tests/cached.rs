@@ -6,12 +6,12 @@ use super::*;
 use crate::Cache;
 
 /// A cache and a directory of files to fetch.
-struct Site {
+struct Fixture {
     cache: Cache,
     directory: TempDir,
 }
 
-impl Site {
+impl Fixture {
     fn new(size_max: u64) -> Self {
         let directory = TempDir::new().unwrap();
         Self { cache: Cache { directory: directory.path().join("cache"), size_max }, directory }
@@ -37,23 +37,23 @@ impl Site {
 
 #[tokio::test]
 async fn cached_uri_is_fetched_once_per_user() {
-    let site = Site::new(100);
-    let file = site.publish("f", "old");
-    site.fetch("ann", &[&Uri { executable: Some(true), ..file.clone() }]).await.unwrap();
-    site.publish("f", "new");
+    let fixture = Fixture::new(100);
+    let file = fixture.publish("f", "old");
+    fixture.fetch("ann", &[&Uri { executable: Some(true), ..file.clone() }]).await.unwrap();
+    fixture.publish("f", "new");
     let fresh = Uri { cache: None, output_file: Some("fresh".into()), ..file.clone() };
-    let again = site.fetch("ann", &[&fresh, &file]).await.unwrap();
+    let again = fixture.fetch("ann", &[&fresh, &file]).await.unwrap();
     assert_eq!((again.read("f"), again.mode("f"), again.read("fresh")), ("old".into(), 0o750, "new".into()));
-    assert_eq!(site.fetch("bob", &[&file]).await.unwrap().read("f"), "new");
+    assert_eq!(fixture.fetch("bob", &[&file]).await.unwrap().read("f"), "new");
 }
 
 #[tokio::test]
 async fn cached_archive_leaves_only_its_content() {
-    let site = Site::new(10_000);
-    let archive = site.publish("a.tar", tarball("inside", "text"));
-    let namesake = site.publish("b.tar", tarball("b.tar", "inner"));
+    let fixture = Fixture::new(10_000);
+    let archive = fixture.publish("a.tar", tarball("inside", "text"));
+    let namesake = fixture.publish("b.tar", tarball("b.tar", "inner"));
     for _ in 0..2 {
-        let sandbox = site.fetch("ann", &[&archive, &namesake]).await.unwrap();
+        let sandbox = fixture.fetch("ann", &[&archive, &namesake]).await.unwrap();
         assert_eq!([sandbox.read("inside"), sandbox.read("b.tar")], ["text", "inner"]);
         assert!(!sandbox.0.path().join("a.tar").exists());
     }
@@ -61,11 +61,13 @@ async fn cached_archive_leaves_only_its_content() {
 
 #[tokio::test]
 async fn fetch_succeeds_if_the_cache_is_too_small_or_broken() {
-    let (small, broken) = (Site::new(2), Site::new(100));
+    let (small, broken) = (Fixture::new(2), Fixture::new(100));
     broken.publish("cache", "no directory");
-    for site in [&small, &broken] {
-        let sandbox =
-            site.fetch("ann", &[&site.publish("f", "large"), &site.publish("g", "s")]).await.unwrap();
+    for fixture in [&small, &broken] {
+        let sandbox = fixture
+            .fetch("ann", &[&fixture.publish("f", "large"), &fixture.publish("g", "s")])
+            .await
+            .unwrap();
         assert_eq!([sandbox.read("f"), sandbox.read("g")], ["large", "s"]);
     }
     assert_eq!(small.cache.size().unwrap(), 1);
@@ -73,14 +75,14 @@ async fn fetch_succeeds_if_the_cache_is_too_small_or_broken() {
 
 #[tokio::test]
 async fn file_with_a_checksum_mismatch_is_neither_cached_nor_served_from_the_cache() {
-    let site = Site::new(100);
-    let mut file = site.publish("f", "bad");
+    let fixture = Fixture::new(100);
+    let mut file = fixture.publish("f", "bad");
     file.value += &format!("#sha256={SHA256_OF_ABC}");
-    assert!(matches!(site.fetch("ann", &[&file]).await, Err(FetchError::Checksum { .. })));
-    assert_eq!(site.cache.size().unwrap(), 0);
-    site.publish("f", "abc");
-    site.fetch("ann", &[&file]).await.unwrap();
-    let entry = fs::read_dir(site.cache.directory.join("cached")).unwrap().next().unwrap();
+    assert!(matches!(fixture.fetch("ann", &[&file]).await, Err(FetchError::Checksum { .. })));
+    assert_eq!(fixture.cache.size().unwrap(), 0);
+    fixture.publish("f", "abc");
+    fixture.fetch("ann", &[&file]).await.unwrap();
+    let entry = fs::read_dir(fixture.cache.directory.join("cached")).unwrap().next().unwrap();
     fs::write(entry.unwrap().path(), "rot").unwrap();
-    assert_eq!(site.fetch("ann", &[&file]).await.unwrap().read("f"), "abc");
+    assert_eq!(fixture.fetch("ann", &[&file]).await.unwrap().read("f"), "abc");
 }

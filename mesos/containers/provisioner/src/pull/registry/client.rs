@@ -11,7 +11,7 @@ use reqwest::{Certificate, RequestBuilder, Response, StatusCode, Url};
 use serde_json::Value;
 
 use super::chain;
-use crate::pull::shown;
+use crate::pull::sanitize;
 
 const USER_AGENT: &str = concat!("mesos/", env!("CARGO_PKG_VERSION"));
 
@@ -43,7 +43,7 @@ impl Client {
         let client =
             Self { http, base, repository: repository.to_owned(), login, authorization: Mutex::new(token) };
         if !has_token {
-            client.answer_challenge(&send(client.http.get(client.base.clone()), None).await?).await?;
+            client.handle_challenge(&send(client.http.get(client.base.clone()), None).await?).await?;
         }
         Ok(client)
     }
@@ -67,7 +67,7 @@ impl Client {
         // credentials.
         if response.status() == StatusCode::UNAUTHORIZED
             && response.url().origin() == self.base.origin()
-            && self.answer_challenge(&response).await?
+            && self.handle_challenge(&response).await?
         {
             response = attempt().await?;
         }
@@ -79,7 +79,7 @@ impl Client {
 
     /// Obtains the authorization that a response's challenge requires. Returns whether there is a new one to
     /// try.
-    async fn answer_challenge(&self, response: &Response) -> Result<bool, String> {
+    async fn handle_challenge(&self, response: &Response) -> Result<bool, String> {
         let headers = response.headers().get_all(WWW_AUTHENTICATE);
         let bearer = headers.iter().find_map(|header| TokenService::parse(header.to_str().ok()?));
         let authorization = match (bearer, &self.login) {
@@ -94,7 +94,7 @@ impl Client {
 
     async fn fetch_token(&self, TokenService { realm, service }: TokenService) -> Result<String, String> {
         let mut url = Url::parse(&realm)
-            .map_err(|error| format!("invalid token service URL '{}': {error}", shown(&realm)))?;
+            .map_err(|error| format!("invalid token service URL '{}': {error}", sanitize(&realm)))?;
         url.query_pairs_mut()
             .append_pair("scope", &format!("repository:{}:pull", self.repository))
             .extend_pairs(service.map(|service| ("service", service)));
@@ -104,7 +104,7 @@ impl Client {
             return Err(format!(
                 "failed to obtain a registry token (check the image name, and the credentials if the \
                  registry requires any): {}",
-                shown(&String::from_utf8_lossy(&body))
+                sanitize(&String::from_utf8_lossy(&body))
             ));
         }
         let body: Value = serde_json::from_slice(&body).unwrap_or_default();
@@ -167,12 +167,12 @@ fn describe_failure(status: StatusCode, body: &[u8]) -> String {
         })
         .collect();
     if status.is_client_error() && !messages.is_empty() {
-        return format!("the registry returned an error: {}", shown(&messages.join(", ")));
+        return format!("the registry returned an error: {}", sanitize(&messages.join(", ")));
     }
     format!(
         "the registry responded with status {}: {}",
         status.as_u16(),
-        shown(&String::from_utf8_lossy(body))
+        sanitize(&String::from_utf8_lossy(body))
     )
 }
 

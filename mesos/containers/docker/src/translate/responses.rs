@@ -68,7 +68,7 @@ pub(crate) fn limitation(inspected: &Value) -> Option<Termination> {
 }
 
 /// Converts the engine's statistics, taking the timestamp and limits from `base`.
-pub(crate) fn statistics(stats: &Value, rest: ResourceStatistics) -> ResourceStatistics {
+pub(crate) fn statistics(stats: &Value, base: ResourceStatistics) -> ResourceStatistics {
     let secs = |nanos: &Value| nanos.as_f64().map(|nanos| nanos / 1e9);
     let count = |count: &Value| count.as_u64().map(|count| u32::try_from(count).unwrap_or(u32::MAX));
     let (used, throttled) = (&stats["cpu_stats"]["cpu_usage"], &stats["cpu_stats"]["throttling_data"]);
@@ -97,6 +97,6 @@ pub(crate) fn statistics(stats: &Value, rest: ResourceStatistics) -> ResourceSta
         net_tx_packets: net("tx_packets"),
         net_tx_errors: net("tx_errors"),
         net_tx_dropped: net("tx_dropped"),
-        ..rest
+        ..base
     }
 }

@@ -15,15 +15,15 @@ use crate::stack::{find, found, is_opaque, is_whiteout, make_opaque};
 const LINKS_MAX: usize = 40;
 
 /// Resolves paths against the layer being unpacked and the layers below it.
-pub(super) struct Place<'a> {
+pub(super) struct Resolver<'a> {
     pub(super) root: PathBuf,
     /// The lower layers, topmost first.
     pub(super) below: &'a [PathBuf],
 }
 
-pub(super) fn refused(entry: &[u8], problem: &'static str) -> UnpackError {
+pub(super) fn rejected(entry: &[u8], problem: &'static str) -> UnpackError {
     let entry = String::from_utf8_lossy(entry).chars().take(200).collect();
-    UnpackError::Refused { entry, problem }
+    UnpackError::Rejected { entry, problem }
 }
 
 pub(super) fn write_error(path: &Path) -> impl FnOnce(io::Error) -> UnpackError {
@@ -31,12 +31,12 @@ pub(super) fn write_error(path: &Path) -> impl FnOnce(io::Error) -> UnpackError 
     move |cause| UnpackError::Write { path, cause }
 }
 
-impl Place<'_> {
+impl Resolver<'_> {
     /// Returns an entry's parent directory, relative to the root and free of symlinks, and its file name.
     /// Returns `None` for the root itself. Creates any missing parent directories in this layer.
-    pub(super) fn of<'n>(&self, entry: &'n [u8]) -> Result<Option<(PathBuf, &'n OsStr)>, UnpackError> {
+    pub(super) fn resolve<'n>(&self, entry: &'n [u8]) -> Result<Option<(PathBuf, &'n OsStr)>, UnpackError> {
         if entry.contains(&0) {
-            return Err(refused(entry, "the path contains a NUL byte"));
+            return Err(rejected(entry, "the path contains a NUL byte"));
         }
         let mut parts = VecDeque::new();
         for component in Path::new(OsStr::from_bytes(entry)).components() {
@@ -45,7 +45,7 @@ impl Place<'_> {
                 Component::RootDir | Component::CurDir => {}
                 Component::Normal(part) => parts.push_back(part),
                 Component::ParentDir | Component::Prefix(_) => {
-                    return Err(refused(entry, "the path contains '..'"));
+                    return Err(rejected(entry, "the path contains '..'"));
                 }
             }
         }
@@ -86,7 +86,7 @@ impl Place<'_> {
             } else if metadata.is_symlink() {
                 links += 1;
                 if links > LINKS_MAX {
-                    return Err(refused(entry, "the path contains too many symbolic links"));
+                    return Err(rejected(entry, "the path contains too many symbolic links"));
                 }
                 let target = fs::read_link(&place).map_err(write_error(&place))?;
                 for component in target.components().rev() {
@@ -100,7 +100,7 @@ impl Place<'_> {
                     at = PathBuf::new();
                 }
             } else {
-                return Err(refused(entry, "a parent in the path is not a directory"));
+                return Err(rejected(entry, "a parent in the path is not a directory"));
             }
         }
         Ok(at)

@@ -11,16 +11,16 @@ use serde_json::json;
 use crate::fixture::{self, check, docker, is_empty, run, shared};
 
 fixture::tests![
-    image_is_pulled_once_for_all_who_want_it,
-    images_of_all_formats_are_the_same,
-    backends_make_root_file_systems_as_root,
-    registry_with_certificate_and_password_lets_in_whom_it_knows,
-    mirrors_are_asked_first,
-    images_come_from_a_directory,
-    destroyed_container_gets_nothing,
+    image_is_pulled_once_for_all_containers,
+    all_manifest_formats_yield_the_same_image,
+    backends_create_root_file_systems_as_root,
+    private_registry_requires_credentials_and_a_trusted_certificate,
+    mirrors_are_tried_first,
+    images_are_loaded_from_a_directory,
+    destroying_a_container_fails_its_provisioning,
 ];
 
-fn image_is_pulled_once_for_all_who_want_it() {
+fn image_is_pulled_once_for_all_containers() {
     let Some(shared) = shared() else { return };
     let name = format!("{}/test/image:1", shared.registry.host());
     run(
@@ -56,7 +56,7 @@ fn image_is_pulled_once_for_all_who_want_it() {
     );
 }
 
-fn images_of_all_formats_are_the_same() {
+fn all_manifest_formats_yield_the_same_image() {
     let Some(shared) = shared() else { return };
     let host = shared.registry.host();
     for format in ["oci", "v2s1"] {
@@ -84,7 +84,7 @@ fn images_of_all_formats_are_the_same() {
     );
 }
 
-fn backends_make_root_file_systems_as_root() {
+fn backends_create_root_file_systems_as_root() {
     let Some(shared) = shared() else { return };
     let name = format!("{}/test/image:1", shared.registry.host());
     run(
@@ -118,7 +118,7 @@ fn backends_make_root_file_systems_as_root() {
     );
 }
 
-fn registry_with_certificate_and_password_lets_in_whom_it_knows() {
+fn private_registry_requires_credentials_and_a_trusted_certificate() {
     let Some(shared) = shared() else { return };
     let Some(registry) = Registry::start(Access { tls: true, password: true }) else { return };
     registry.push(&shared.image, "private:1", "v2s2");
@@ -173,7 +173,7 @@ fn registry_with_certificate_and_password_lets_in_whom_it_knows() {
     );
 }
 
-fn mirrors_are_asked_first() {
+fn mirrors_are_tried_first() {
     let Some(shared) = shared() else { return };
     let host = shared.registry.host();
     // The first mirror is unreachable, and the registry itself does not exist.
@@ -191,7 +191,7 @@ fn mirrors_are_asked_first() {
     );
 }
 
-fn images_come_from_a_directory() {
+fn images_are_loaded_from_a_directory() {
     let Some(shared) = shared() else { return };
     let images = tempfile::tempdir().unwrap();
     fs::create_dir(images.path().join("a")).unwrap();
@@ -215,7 +215,7 @@ fn images_come_from_a_directory() {
     );
 }
 
-fn destroyed_container_gets_nothing() {
+fn destroying_a_container_fails_its_provisioning() {
     let Some(shared) = shared() else { return };
     let name = format!("{}/test/image:1", shared.registry.host());
     run(

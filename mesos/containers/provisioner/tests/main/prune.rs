@@ -12,18 +12,18 @@ use mesos_provisioner::Prune;
 use crate::fixture::{self, check, is_empty, run, shared};
 
 fixture::tests![
-    unused_images_go_and_others_stay,
+    prune_removes_only_unused_images,
     full_disk_removes_images,
-    containers_of_an_agent_that_wrote_nothing_down_keep_their_layers,
-    nothing_is_removed_before_containers_are_known,
-    id_of_a_container_that_is_gone_is_free_after_recovery,
+    containers_without_records_keep_their_layers,
+    prune_fails_before_recovery,
+    id_of_a_terminated_container_is_reusable_after_recovery,
 ];
 
 fn name(text: &str) -> ImageName {
     ImageName::parse(text, &Source::default()).unwrap()
 }
 
-fn unused_images_go_and_others_stay() {
+fn prune_removes_only_unused_images() {
     let Some(shared) = shared() else { return };
     let host = shared.registry.host();
     let names = ["used", "excluded", "free"].map(|name| format!("{host}/prune/{name}:1"));
@@ -106,7 +106,7 @@ fn full_disk_removes_images() {
     );
 }
 
-fn containers_of_an_agent_that_wrote_nothing_down_keep_their_layers() {
+fn containers_without_records_keep_their_layers() {
     let Some(shared) = shared() else { return };
     let image = format!("{}/test/image:1", shared.registry.host());
     run(
@@ -133,7 +133,7 @@ fn containers_of_an_agent_that_wrote_nothing_down_keep_their_layers() {
     );
 }
 
-fn nothing_is_removed_before_containers_are_known() {
+fn prune_fails_before_recovery() {
     run(
         |_| (),
         |f| async {
@@ -145,7 +145,7 @@ fn nothing_is_removed_before_containers_are_known() {
     );
 }
 
-fn id_of_a_container_that_is_gone_is_free_after_recovery() {
+fn id_of_a_terminated_container_is_reusable_after_recovery() {
     let Some(shared) = shared() else { return };
     let image = format!("{}/test/image:1", shared.registry.host());
     run(

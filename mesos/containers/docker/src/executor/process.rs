@@ -9,13 +9,13 @@ const ID_LENGTH: usize = 64;
 
 /// A process verified to belong to a container.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Member {
+pub(super) struct ContainerProcess {
     pub(super) pid: u32,
     /// Distinguishes the process from a later one that reuses its pid.
     start_ticks: u64,
 }
 
-impl Member {
+impl ContainerProcess {
     /// Returns the process with the pid that the engine reported, if it is in the cgroup of `container`. The
     /// engine may run in another pid namespace, in which case the pid refers to a different process here.
     pub(super) fn find(pid: i64, container: &str) -> Option<Self> {
@@ -25,14 +25,14 @@ impl Member {
         (container.len() == ID_LENGTH && cgroups.contains(container)).then_some(Self { pid, start_ticks })
     }
 
-    pub(super) fn is_gone(self) -> bool {
+    pub(super) fn has_exited(self) -> bool {
         proc::stat(self.pid).is_ok_and(|stat| stat.is_none_or(|stat| stat.start_ticks != self.start_ticks))
     }
 
     /// Kills the process and its descendants, as far as this process's privileges allow.
     pub(super) async fn kill(self) {
         let work = move || {
-            if !self.is_gone() {
+            if !self.has_exited() {
                 let pid = Pid::from_raw(self.pid as i32);
                 // Stop it first, so that it cannot continue when its children die.
                 let _ = kill(pid, Signal::SIGSTOP);
@@ -52,7 +52,7 @@ mod tests {
     fn process_outside_the_container_is_not_found() {
         for pid in [-1, 0, 1, std::process::id().into()] {
             for container in ["", "/", &"a".repeat(ID_LENGTH)] {
-                assert!(Member::find(pid, container).is_none(), "{pid} in '{container}'");
+                assert!(ContainerProcess::find(pid, container).is_none(), "{pid} in '{container}'");
             }
         }
     }
