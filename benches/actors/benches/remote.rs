@@ -113,7 +113,7 @@ fn ours(count: u64) -> Sample {
                 node.send_raw(&from, &to, NAME, body(number));
                 // Apply backpressure, as any sender that outpaces the network must.
                 if number % 1000 == 0 {
-                    node.room(&to).await;
+                    node.wait_for_capacity(&to).await;
                 }
             }
         });

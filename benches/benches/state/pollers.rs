@@ -103,7 +103,7 @@ pub(crate) fn child(arguments: &[String]) -> ExitCode {
     let address = arguments.iter().skip_while(|argument| *argument != FLAG).nth(1);
     let address = address.expect("the master's address is required").clone();
     // The threads spawned below inherit this thread's priority and affinity.
-    stout::give_way();
+    stout::lower_priority();
     let mut core = CpuSet::new();
     core.set(thread::available_parallelism().map_or(0, |cores| cores.get() - 1)).expect("invalid core index");
     sched_setaffinity(Pid::from_raw(0), &core).expect("failed to set the CPU affinity");

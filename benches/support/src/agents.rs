@@ -55,7 +55,7 @@ impl Agents {
             }
             // Real agents have one connection each. These share one, which is dropped with its messages if
             // the send queue overflows.
-            self.node.room(&self.master).await;
+            self.node.wait_for_capacity(&self.master).await;
         }
         let count = u32::try_from(self.pids.len()).expect("too many agents");
         let all = tokio::time::timeout(TIMEOUT, self.reregistered.acquire_many(count)).await;

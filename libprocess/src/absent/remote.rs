@@ -45,12 +45,12 @@ impl Remote {
 }
 
 impl Node {
-    pub(crate) fn watch_far(&self, _pid: &Upid, _number: u64, hook: Hook) -> bool {
+    pub(crate) fn watch_remote(&self, _pid: &Upid, _number: u64, hook: Hook) -> bool {
         hook(Exit::ConnectionLost);
         false
     }
 
-    pub(crate) fn unwatch_far(&self, _address: SocketAddr, _number: u64) {}
+    pub(crate) fn unwatch_remote(&self, _address: SocketAddr, _number: u64) {}
 }
 
 #[cfg(feature = "http")]

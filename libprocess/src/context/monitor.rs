@@ -131,7 +131,7 @@ impl Node {
     /// `number` must come from [`Node::next_number`].
     fn watch(&self, pid: &Upid, number: u64, hook: Hook) -> Option<Watch> {
         let target = if pid.address() != self.address() {
-            self.watch_far(pid, number, hook).then(|| Target::Remote(pid.address()))
+            self.watch_remote(pid, number, hook).then(|| Target::Remote(pid.address()))
         } else if let Some(process) = self.process(pid.id()) {
             process.shared().watch(number, hook).then(|| Target::Local(std::sync::Arc::downgrade(&process)))
         } else {
@@ -148,7 +148,7 @@ impl Node {
                     process.shared().unwatch(number);
                 }
             }
-            Some(Watch { number, target: Target::Remote(address) }) => self.unwatch_far(address, number),
+            Some(Watch { number, target: Target::Remote(address) }) => self.unwatch_remote(address, number),
             None => {}
         }
     }

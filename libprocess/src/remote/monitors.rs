@@ -168,7 +168,7 @@ fn decode_exit(exit: &str) -> Option<Exit> {
 impl Node {
     /// Registers a hook to be called when a remote process exits or the connection to its node closes, or
     /// calls it immediately if no connection is possible. Returns whether it was registered.
-    pub(crate) fn watch_far(&self, pid: &Upid, number: u64, hook: Hook) -> bool {
+    pub(crate) fn watch_remote(&self, pid: &Upid, number: u64, hook: Hook) -> bool {
         let waits = self.remote().watch(pid.address(), number, Owner::Local, hook);
         if waits {
             self.send_to_monitors(pid.address(), SET, format!("{} {}", self.token(number), pid.id()));
@@ -176,7 +176,7 @@ impl Node {
         waits
     }
 
-    pub(crate) fn unwatch_far(&self, address: SocketAddr, number: u64) {
+    pub(crate) fn unwatch_remote(&self, address: SocketAddr, number: u64) {
         let hook = self.remote().unwatch(address, number);
         if hook.is_some() {
             self.send_to_monitors(address, CANCEL, self.token(number).to_string());

@@ -38,7 +38,7 @@ impl Endpoint {
     }
 
     /// Returns the body policy for a request.
-    pub(crate) fn intake(&self, request: &Request) -> BodyPolicy {
+    pub(crate) fn body_policy(&self, request: &Request) -> BodyPolicy {
         let streamed = |media: &str| request.header("content-type") == Some(media);
         BodyPolicy {
             bytes_max: self.route.body_bytes_max,
@@ -62,7 +62,7 @@ impl Endpoint {
 
     /// Responds to a request: authenticates and authorizes it if required, waits for earlier requests, and
     /// calls the handler.
-    pub(crate) fn answer(self: Arc<Self>, guard: Guard, clock: &Clock, request: Box<Request>) -> Reply {
+    pub(crate) fn respond(self: Arc<Self>, guard: Guard, clock: &Clock, request: Box<Request>) -> Reply {
         let direct = guard.is_none() && (!self.in_process || self.queue.is_empty());
         let reply = if direct {
             self.handle(request)

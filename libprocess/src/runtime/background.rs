@@ -14,7 +14,7 @@ use super::worker;
 /// ```
 pub fn lower_priority() {
     if !worker::is_worker_thread() {
-        stout::give_way();
+        stout::lower_priority();
     }
 }
 

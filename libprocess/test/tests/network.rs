@@ -114,7 +114,7 @@ impl Process for Relinker {
             for number in 50..100 {
                 cx.send_raw(&relinker.0, "Say", vec![number]);
             }
-            cx.link_anew(&relinker.0);
+            cx.relink(&relinker.0);
             for number in 100..150 {
                 cx.send_raw(&relinker.0, "Say", vec![number]);
             }

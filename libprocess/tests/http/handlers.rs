@@ -46,7 +46,7 @@ async fn routes_run_on_a_worker_even_if_marked_quick() {
 #[tokio::test(flavor = "multi_thread")]
 async fn panic_terminates_the_process_but_not_the_connection() {
     let (node, teller) = start().await;
-    assert_eq!(text(&node, "panic").await, (500, "the process ended before it answered".to_owned()));
+    assert_eq!(text(&node, "panic").await, (500, "the process terminated before it responded".to_owned()));
     teller.wait().await.unwrap();
     assert_eq!(text(&node, "where").await.0, 404);
     node.shutdown().await;

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use libprocess::{Node, NodeBuilder};
 use mesos_api::v1::{ContainerId, ExecutorInfo};
 use mesos_auth::{Credential, Credentials, JwtAuthenticator};
-use mesos_daemon::access::{self, AccessError, Guards, Wanted, credentials, tokens};
+use mesos_daemon::access::{self, AccessError, HttpAuthenticators, RealmConfig, credentials, tokens};
 use mesos_modules::AccessModules;
 
 use crate::flags::AgentFlags;
@@ -35,14 +35,14 @@ pub(crate) fn prepare(node: NodeBuilder) -> NodeBuilder {
 }
 
 /// Returns the realms in which the flags require authentication against `--http_credentials`.
-fn wanted(flags: &AgentFlags) -> impl Iterator<Item = Wanted<'_>> {
+fn wanted(flags: &AgentFlags) -> impl Iterator<Item = RealmConfig<'_>> {
     let all = [
         (flags.access.authenticate_http_readonly, READONLY, "authenticate_http_readonly"),
         (flags.access.authenticate_http_readwrite, READWRITE, "authenticate_http_readwrite"),
     ];
-    let (ways, needs) = (flags.access.http_authenticators.as_str(), "http_credentials");
+    let (authenticators, needs) = (flags.access.http_authenticators.as_str(), "http_credentials");
     let all = all.into_iter().filter(|(wanted, ..)| *wanted);
-    all.map(move |(_, realm, flag)| Wanted { realm, flag, ways, needs })
+    all.map(move |(_, realm, flag)| RealmConfig { realm, flag, authenticators, needs })
 }
 
 /// Rejects all requests in the realms that require authentication, until [`guard`] installs their
@@ -63,15 +63,15 @@ pub(crate) fn guard(
     let key = flags.jwt_secret_key.as_deref().map(std::fs::read).transpose();
     let key = key.map_err(|error| AccessError::Key(error.to_string()))?;
     let credentials = credentials("http_credentials", flags.http_credentials.as_deref())?;
-    let guards = Guards { credentials, key, modules: modules.authenticators.clone() };
+    let guards = HttpAuthenticators { credentials, key, modules: modules.authenticators.clone() };
     for wanted in wanted(flags) {
         guards.guard(node, wanted)?;
     }
     let made = guards.key.as_ref().map(|key| tokens(EXECUTOR, key)).transpose()?;
     if flags.authenticate_http_executors {
-        let of_executors = Guards { key: guards.key, ..Guards::default() };
+        let of_executors = HttpAuthenticators { key: guards.key, ..HttpAuthenticators::default() };
         let (flag, needs) = ("authenticate_http_executors", "jwt_secret_key");
-        of_executors.guard(node, Wanted { realm: EXECUTOR, flag, ways: "", needs })?;
+        of_executors.guard(node, RealmConfig { realm: EXECUTOR, flag, authenticators: "", needs })?;
     }
     Ok(Identity { credential, tokens: made })
 }

@@ -38,7 +38,7 @@ pub(crate) fn install(cx: &mut Context<AgentProcess>) {
     let operators =
         Route::new("/api/v1").help("Operator HTTP API (v1).").realm(READWRITE).stream_body_of(RECORDIO);
     // An interactive client may be idle for a long time. Disconnects are detected by other means.
-    route_with(cx, operators.body_silence_max(INPUT_IDLE_TIMEOUT), api::call);
+    route_with(cx, operators.body_idle_timeout(INPUT_IDLE_TIMEOUT), api::call);
     route(
         cx,
         READWRITE,
@@ -89,7 +89,7 @@ pub(crate) fn install(cx: &mut Context<AgentProcess>) {
 async fn log_levels(agent: Pid<AgentProcess>, request: Request) -> Result<Response, ErrorResponse> {
     let (node, authorizer) =
         common::ask(&agent, |agent, cx| (cx.node().clone(), Arc::clone(&agent.setup.authorizer))).await?;
-    levels::answer(&node, &*authorizer, &request).await
+    levels::handle(&node, &*authorizer, &request).await
 }
 
 /// Passes a call to the resource provider manager if the client is authorized to modify resource providers.
@@ -102,7 +102,7 @@ async fn provider_call(agent: Pid<AgentProcess>, request: Request) -> Result<Res
     }
     let manager = common::ask(&agent, |agent, _cx| agent.providers.clone()).await?;
     match manager {
-        Some(manager) => Ok(manager.answer(request).await),
+        Some(manager) => Ok(manager.handle_request(request).await),
         None => Err(Response::service_unavailable("The agent is starting")),
     }
 }

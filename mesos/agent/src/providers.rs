@@ -10,7 +10,7 @@ use mesos_modules::{Catalogue, Extensions};
 use mesos_resource_provider::{
     Containers, DiskProfiles, LocalOptions, LocalProviders, Manager, ProfileSource, Report,
 };
-use mesos_workload::{Input, Layout, Provided, ToProvider};
+use mesos_workload::{Input, Layout, ProviderState, ToProvider};
 use tracing::warn;
 
 use crate::error::{StartError, invalid};
@@ -142,7 +142,7 @@ impl AgentProcess {
         let input = match report {
             Report::State(state) => {
                 let operations = state.operations.into_iter();
-                Input::Provider(Box::new(Provided {
+                Input::Provider(Box::new(ProviderState {
                     info: state.info,
                     version: state.version,
                     total: state.resources,
@@ -152,7 +152,7 @@ impl AgentProcess {
                 }))
             }
             Report::Status(id, update) => Input::ProviderStatus(id, update),
-            Report::Disconnected(id) => Input::ProviderGone(id),
+            Report::Disconnected(id) => Input::ProviderDisconnected(id),
             Report::Removed(ids) => Input::ProvidersRemoved(ids),
         };
         self.step(cx, input);

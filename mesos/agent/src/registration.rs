@@ -87,8 +87,8 @@ impl AgentProcess {
         cx.link(&leader.pid);
         self.registration.status = RegistrationStatus::Awaited;
         match self.workload.registration(&self.setup.version) {
-            mesos_workload::Registration::First(message) => cx.send(&leader.pid, &*message),
-            mesos_workload::Registration::Again(message) => cx.send(&leader.pid, &*message),
+            mesos_workload::Registration::Register(message) => cx.send(&leader.pid, &*message),
+            mesos_workload::Registration::Reregister(message) => cx.send(&leader.pid, &*message),
         }
         let wait = self.registration.backoff.advance().mul_f64(self.rng.random());
         self.registration.timer = Some(cx.delay(wait, |agent, cx| agent.register(cx)));

@@ -11,7 +11,7 @@ use mesos_access::{Action, Object};
 use mesos_api::v1::Resource;
 use mesos_auth::Authorizer;
 use mesos_containerizer::{Containerizer, Helper, Logs};
-use mesos_coordination::{MasterDetector, Tell};
+use mesos_coordination::{LeaderCallback, MasterDetector};
 use mesos_daemon::files::{Access, Files};
 use mesos_daemon::logging::{self, Verbosity};
 use mesos_daemon::{access, endpoint};
@@ -206,7 +206,7 @@ async fn start_containerizer(
     options.fetcher = fetch_options;
     options.fetcher_cache = Some(cache);
     options.standalone_sandboxes = Some(crate::gc::standalone_sandboxes(flags));
-    options.tidy_interval = flags.disk_watch_interval;
+    options.cleanup_interval = flags.disk_watch_interval;
     Ok((mesos_containerizer::start(node, options), provisioner))
 }
 
@@ -243,14 +243,14 @@ fn attach_files(files: &Files, flags: &AgentFlags, work_dir: &Path) {
 struct NoMaster;
 
 impl MasterDetector for NoMaster {
-    fn watch(&self, mut notify: Tell) {
+    fn watch(&self, mut notify: LeaderCallback) {
         notify(Ok(None));
     }
 }
 
 /// Attaches the agent's log file at `/slave/log`.
 fn attach_log(files: &Files, flags: &AgentFlags) {
-    if let Some(path) = mesos_daemon::logging::file_of(&flags.logging, "mesos-agent") {
+    if let Some(path) = mesos_daemon::logging::log_file_path(&flags.logging, "mesos-agent") {
         let access = Access { action: Action::AccessMesosLog, object: Object::any() };
         files.attach("/slave/log", path, Some(access));
     }

@@ -68,7 +68,7 @@ impl Api {
         response_timeout: Duration,
     ) -> Self {
         Self {
-            client: Client::builder().tls_of_environment().build(),
+            client: Client::builder().tls_from_environment().build(),
             authorization: None,
             address,
             role,

@@ -134,7 +134,7 @@ fn agent_shrunk_below_a_reservation_refuses_to_start_and_keeps_it() {
     assert_eq!(cluster.agent_daemon(0).wait().code(), Some(1));
     let log = cluster.agent_daemon(0).log();
     assert!(
-        log.lines().any(|line| line.contains("web") && line.contains("the `--resources` that it had")),
+        log.lines().any(|line| line.contains("web") && line.contains("its previous `--resources`")),
         "{log}"
     );
     cluster.configure_agent(0, &["--resources=cpus:1.5;mem:1024;disk:512;ports:[]"]);

@@ -94,7 +94,7 @@ fn health_check_timeout_counts_as_a_failure() {
     let mut framework = launch_both(&cluster, "exec sleep 600", &json!({ "health_check": health }));
     for id in [ALONE, GROUPED] {
         let mut statuses = framework.updates_to(id, "TASK_KILLED");
-        statuses.retain(|status| status["message"] == "The health check took too long");
+        statuses.retain(|status| status["message"] == "The health check timed out");
         statuses.dedup_by_key(|status| status["uuid"].clone());
         assert_eq!(statuses.len(), 3, "{statuses:?}");
     }

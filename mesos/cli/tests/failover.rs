@@ -308,7 +308,7 @@ fn leader_suspended_past_its_session_exits_on_resume() {
     masters.daemons[first].signal(Signal::SIGCONT);
     assert_eq!(masters.daemons[first].wait().code(), Some(1), "the master at {asleep}");
     let log = masters.daemons[first].log();
-    assert!(log.contains("the master cannot go on: it leads no more"), "{log}");
+    assert!(log.contains("the master stopped with a fatal error: lost leadership"), "{log}");
 }
 
 #[test]
@@ -442,5 +442,5 @@ fn master_with_the_log_of_another_cluster_exits_before_joining() {
     masters.restart_exited();
     assert_eq!(masters.daemons[other].wait().code(), Some(1));
     let log = masters.daemons[other].log();
-    assert!(log.contains(&format!("cluster elsewhere, and --zk leads to the cluster {}", ids[0])), "{log}");
+    assert!(log.contains(&format!("cluster elsewhere, but --zk points to cluster {}", ids[0])), "{log}");
 }

@@ -162,7 +162,7 @@ fn flags_set_the_hadoop_client_and_the_stall_timeout() {
     let mut fixture =
         Fixture::new(&[&format!("--hadoop_home={}", home.join("")), "--fetcher_stall_timeout=50ms"]);
     let silent = TcpListener::bind("127.0.0.1:0").unwrap();
-    for (scheme, text) in [("hdfs", "bin/hadoop' ended with"), ("http", "nothing arrived for 50ms")] {
+    for (scheme, text) in [("hdfs", "bin/hadoop' failed with"), ("http", "the download stalled for 50ms")] {
         fixture.launch(scheme, &format!("{scheme}://{}/file", silent.local_addr().unwrap()), None);
         let last = fixture.expect_terminal(scheme, "TASK_FAILED");
         assert_eq!(last["reason"], "REASON_CONTAINER_LAUNCH_FAILED");

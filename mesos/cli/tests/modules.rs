@@ -55,7 +55,7 @@ fn python_module_resolves_secrets_and_labels_tasks() {
 
     let last = run("does_not", "mail", "true");
     assert_eq!(last["state"], "TASK_FAILED", "{last}");
-    assert!(last["message"].to_string().contains("did not resolve the secret 'mail'"), "{last}");
+    assert!(last["message"].to_string().contains("failed to resolve secret 'mail'"), "{last}");
 }
 
 #[test]
@@ -168,7 +168,7 @@ fn python_module_authenticates_agents_and_withholds_offers() {
         cluster.add_agent(&[&format!("--credential={file}"), "--attributes=only_for:second"]);
     }
     until("the wrong secret to be rejected", || {
-        cluster.daemon().log().contains("or wrong ones").then_some(())
+        cluster.daemon().log().contains("missing or invalid credentials").then_some(())
     });
     cluster.until_agents(1);
     // This framework never responds, so it would hold on to any offer that it got.
@@ -218,7 +218,7 @@ fn master_applies_the_failure_policy_when_the_allocator_module_is_killed() {
             framework.offer();
         } else {
             until("the master to give up", || {
-                cluster.daemon().log().contains("offers are not made").then_some(())
+                cluster.daemon().log().contains("offer review failed").then_some(())
             });
             assert_eq!(get_json(cluster.master(), "/metrics/snapshot")["master/outstanding_offers"], 0.0);
         }

@@ -112,14 +112,16 @@ fn every_page_renders_at_every_viewport_size() {
     for (number, (path, text)) in fixture.pages().into_iter().enumerate() {
         show(&fixture.browser, &path, text);
         for &((name, width, height), theme) in &variants {
-            fixture.browser.look(width, height, theme);
+            fixture.browser.set_viewport(width, height, theme);
             let faults = fixture.browser.run(FIND_PROBLEMS);
             assert_eq!(faults, json!([]), "{path} on {name}");
             let part = path.trim_matches('/').split(['/', '?']).next().unwrap_or_default();
-            fixture.browser.picture(&screenshot_dir().join(format!("{number:02}-{part}-{name}-{theme}.png")));
+            fixture
+                .browser
+                .save_screenshot(&screenshot_dir().join(format!("{number:02}-{part}-{name}-{theme}.png")));
         }
     }
-    assert_eq!(fixture.browser.complaints(), Vec::<String>::new());
+    assert_eq!(fixture.browser.console_errors(), Vec::<String>::new());
 }
 
 #[test]

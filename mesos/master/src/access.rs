@@ -2,7 +2,7 @@
 
 use libprocess::{Node, NodeBuilder};
 use mesos_auth::cram_md5::CramMd5Authenticator;
-use mesos_daemon::access::{self, AccessError, Guards, Wanted, credentials};
+use mesos_daemon::access::{self, AccessError, HttpAuthenticators, RealmConfig, credentials};
 use mesos_modules::{Catalogue, MasterExtensions, MasterFlags, ModuleError};
 
 use crate::flags::Flags;
@@ -27,11 +27,11 @@ pub(crate) fn prepare(node: NodeBuilder) -> NodeBuilder {
 }
 
 /// Returns the realms for which the flags require authentication.
-fn wanted(flags: &Flags) -> impl Iterator<Item = Wanted<'_>> {
-    let ways = flags.access.http_authenticators.as_str();
+fn wanted(flags: &Flags) -> impl Iterator<Item = RealmConfig<'_>> {
+    let authenticators = flags.access.http_authenticators.as_str();
     let all = [
-        (flags.access.authenticate_http_readonly, READONLY, "authenticate_http_readonly", ways),
-        (flags.access.authenticate_http_readwrite, READWRITE, "authenticate_http_readwrite", ways),
+        (flags.access.authenticate_http_readonly, READONLY, "authenticate_http_readonly", authenticators),
+        (flags.access.authenticate_http_readwrite, READWRITE, "authenticate_http_readwrite", authenticators),
         (
             flags.authenticate_http_frameworks,
             SCHEDULER,
@@ -40,7 +40,12 @@ fn wanted(flags: &Flags) -> impl Iterator<Item = Wanted<'_>> {
         ),
     ];
     let all = all.into_iter().filter(|(wanted, ..)| *wanted);
-    all.map(|(_, realm, flag, ways)| Wanted { realm, flag, ways, needs: CREDENTIALS })
+    all.map(|(_, realm, flag, authenticators)| RealmConfig {
+        realm,
+        flag,
+        authenticators,
+        needs: CREDENTIALS,
+    })
 }
 
 /// Loads the modules named by the flags. Realms that require authentication reject all requests until then.
@@ -65,7 +70,7 @@ pub(crate) fn guard(
 ) -> Result<Option<CramMd5Authenticator>, AccessError> {
     let needs = CREDENTIALS;
     let credentials = credentials(needs, flags.credentials.as_deref())?;
-    let guards = Guards {
+    let guards = HttpAuthenticators {
         credentials: credentials.clone(),
         key: None,
         modules: modules.access.authenticators.clone(),
@@ -90,7 +95,7 @@ pub(crate) fn guard(
         (flags.authenticate_agents, "authenticate_agents"),
     ] {
         if wanted && authenticator.is_none() {
-            return Err(AccessError::Nobody { flag, needs });
+            return Err(AccessError::MissingCredentials { flag, needs });
         }
     }
     Ok(authenticator)

@@ -56,7 +56,7 @@ impl Visibility {
     /// Returns whether `other` is known to see the same entities. Returns `false` if that cannot be
     /// determined.
     pub(crate) fn is_known_equal(&self, other: &Self) -> bool {
-        self.0.are_surely(&other.0)
+        self.0.is_equivalent_to(&other.0)
     }
 
     /// Returns whether the framework is visible.

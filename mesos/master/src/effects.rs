@@ -48,7 +48,9 @@ impl MasterProcess {
                     Err(error) => master.exit(cx, error.to_string()),
                 });
             }
-            Effect::Authorize { token, subject, questions } => self.authorize(cx, token, subject, questions),
+            Effect::Authorize { token, subject, auth_requests } => {
+                self.authorize(cx, token, subject, auth_requests)
+            }
             Effect::After(wait, timer) => {
                 let due = move |master: &mut Self, cx: &mut Context<Self>| master.step(cx, Input::Due(timer));
                 if wait.is_zero() {
@@ -82,9 +84,9 @@ impl MasterProcess {
         cx: &mut Context<Self>,
         token: Token,
         subject: Subject,
-        questions: Vec<(Action, Object)>,
+        auth_requests: Vec<(Action, Object)>,
     ) {
-        let mut decisions = authorization::authorize_all(&*self.authorizer, &subject, questions).boxed();
+        let mut decisions = authorization::authorize_all(&*self.authorizer, &subject, auth_requests).boxed();
         match (&mut decisions).now_or_never() {
             Some(allowed) => self.step(cx, Input::Authorized { token, allowed }),
             None => cx.run(decisions, move |master, cx, allowed| {

@@ -168,7 +168,7 @@ pub(crate) async fn flags(master: Pid<MasterProcess>, request: Request) -> Resul
 pub(crate) async fn log_levels(master: Pid<MasterProcess>, request: Request) -> Result<Response, Rejection> {
     let (node, authorizer) =
         gate::ask(&master, |master, cx| (cx.node().clone(), Arc::clone(&master.authorizer))).await?;
-    mesos_daemon::logging::levels::answer(&node, &*authorizer, &request).await
+    mesos_daemon::logging::levels::handle(&node, &*authorizer, &request).await
 }
 
 /// Returns `200 OK`: a master that responds is healthy.

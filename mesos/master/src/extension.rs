@@ -81,7 +81,7 @@ pub(crate) async fn call(master: Pid<MasterProcess>, request: Request) -> Result
             let list = move || {
                 let list_tasks = Some(tasks::list(&view.snapshot, &visibility, &params));
                 let r#type = Some(ResponseType::ListTasks as i32);
-                media::answer(content_type, &ext::Response { r#type, list_tasks, ..Default::default() })
+                media::respond(content_type, &ext::Response { r#type, list_tasks, ..Default::default() })
             };
             return gate::work(&renderer, list).await;
         }
@@ -92,10 +92,10 @@ pub(crate) async fn call(master: Pid<MasterProcess>, request: Request) -> Result
             let list = move || {
                 let list_offers = Some(offers::list(&view.snapshot, &visibility, &params));
                 let r#type = Some(ResponseType::ListOffers as i32);
-                media::answer(content_type, &ext::Response { r#type, list_offers, ..Default::default() })
+                media::respond(content_type, &ext::Response { r#type, list_offers, ..Default::default() })
             };
             return gate::work(&renderer, list).await;
         }
     };
-    Ok(media::answer(content_type, &response))
+    Ok(media::respond(content_type, &response))
 }

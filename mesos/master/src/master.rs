@@ -13,7 +13,7 @@ use mesos_cluster::{Cluster, Snapshot};
 use mesos_coordination::MasterContender;
 use mesos_daemon::access::AccessError;
 use mesos_daemon::files::Access;
-use mesos_daemon::logging::{Verbosity, file_of};
+use mesos_daemon::logging::{Verbosity, log_file_path};
 use mesos_daemon::version::MESOS_VERSION;
 use mesos_modules::ModuleError;
 
@@ -101,7 +101,7 @@ impl Master {
             render_cache_bytes_max,
         } = components;
         let contender = Arc::clone(&election.contender);
-        if let Some(log) = file_of(&flags.logging, "mesos-master") {
+        if let Some(log) = log_file_path(&flags.logging, "mesos-master") {
             let access = Access { action: Action::AccessMesosLog, object: Object::any() };
             files.attach("/master/log", log, Some(access));
         }

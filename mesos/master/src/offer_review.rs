@@ -167,8 +167,9 @@ impl OfferReviewer {
         self.last_review += 1;
         let (number, module) = (self.last_review, self.module.clone());
         self.reviews.insert(number, (framework.clone(), held));
-        let response =
-            async move { module.settle(module.service.review_offers(Request::new(request)).await) };
+        let response = async move {
+            module.apply_failure_policy(module.service.review_offers(Request::new(request)).await)
+        };
         cx.run(response, move |review, _cx, response| review.handle_review(number, response));
     }
 

@@ -75,7 +75,7 @@ async fn join(
         }
     }
     if let Some(group) = &group {
-        group.meet(log.upid(), move |replicas| network.set(replicas));
+        group.discover_peers(log.upid(), move |replicas| network.set(replicas));
     }
     // Wait until the replica is voting. By then, peers that have an ID have restored it to a ZooKeeper
     // ensemble that lost it.

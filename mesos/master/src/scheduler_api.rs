@@ -161,7 +161,7 @@ impl MasterProcess {
                 let response =
                     operation_statuses(self.cluster.state().operation_statuses(&framework.id, asked));
                 self.step(cx, Input::Call { from: connection, call: Box::new(call) });
-                Ok(mesos_daemon::media::answer(content_type, &response))
+                Ok(mesos_daemon::media::respond(content_type, &response))
             }
             _ => {
                 self.step(cx, Input::Call { from: connection, call: Box::new(call) });

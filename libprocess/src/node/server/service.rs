@@ -82,9 +82,9 @@ impl Service for NodeService {
         let Some(node) = self.node.upgrade() else { return Admission::Refused(Response::not_found()) };
         match self.find(&node, request) {
             Ok(admitted) => {
-                let intake = admitted.endpoint.intake(request);
+                let body_policy = admitted.endpoint.body_policy(request);
                 request.admitted = Some(admitted);
-                Admission::Granted(intake)
+                Admission::Granted(body_policy)
             }
             Err(not_now) => not_now,
         }
@@ -93,6 +93,6 @@ impl Service for NodeService {
     fn route(&self, mut request: Box<Request>) -> Reply {
         // A request that was not admitted has no route.
         let Some(admitted) = request.admitted.take() else { return Response::not_found().into() };
-        admitted.endpoint.answer(admitted.guard, &self.clock, request)
+        admitted.endpoint.respond(admitted.guard, &self.clock, request)
     }
 }

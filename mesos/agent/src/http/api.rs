@@ -11,7 +11,7 @@ use libprocess::http::{Request, Response};
 use mesos_api::ext::v1 as ext;
 use mesos_api::v1::agent::Call;
 use mesos_api::v1::agent::call::{PruneImages, Type};
-use mesos_daemon::media::answer;
+use mesos_daemon::media::respond;
 use mesos_daemon::requests::Audit;
 use mesos_daemon::streaming::Media;
 
@@ -31,7 +31,7 @@ struct Incoming {
 
 impl Incoming {
     fn respond(&self, response: &mesos_api::v1::agent::Response) -> Response {
-        answer(self.media.answer.message(), response)
+        respond(self.media.response.message(), response)
     }
 }
 
@@ -117,7 +117,7 @@ fn modified_object(call: &Call) -> Option<String> {
 
 async fn dispatch(incoming: Incoming, call: Call) -> Result<Response, ErrorResponse> {
     match call.r#type() {
-        Type::Unknown => Err(Response::not_implemented("Call type UNKNOWN is not supported")),
+        Type::Unknown => Err(Response::not_implemented("Unsupported call type UNKNOWN")),
         Type::GetHealth => Ok(agent_calls::health(&incoming)),
         Type::GetFlags => agent_calls::flags(incoming).await,
         Type::GetVersion => Ok(agent_calls::version(&incoming)),

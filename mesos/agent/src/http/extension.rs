@@ -10,7 +10,7 @@ use mesos_api::ext::v1::agent_response::{self, ListImages, Type as ResponseType}
 use mesos_api::ext::v1::{AgentCall, AgentResponse, HeldLayer, StoredImage};
 use mesos_daemon::media;
 use mesos_daemon::requests::Audit;
-use mesos_images::gc::{Keeper, names};
+use mesos_images::gc::{KeepReason, names};
 use mesos_images::{ImageName, Source};
 use mesos_provisioner::{ImageSummary, Provisioner, Prune, PruneReport};
 
@@ -31,7 +31,7 @@ pub(super) async fn call(agent: Pid<AgentProcess>, request: Request) -> Result<R
                 "Failed to validate ext::AgentCall: Expecting 'type' to be present",
             ));
         }
-        Type::Unknown => return Err(Response::not_implemented("Call type UNKNOWN is not supported")),
+        Type::Unknown => return Err(Response::not_implemented("Unsupported call type UNKNOWN")),
         Type::ListImages => list(&view, &request).await?,
         Type::PruneImages => {
             let wanted = call.prune_images.unwrap_or_default();
@@ -47,7 +47,7 @@ pub(super) async fn call(agent: Pid<AgentProcess>, request: Request) -> Result<R
             }
         }
     };
-    Ok(media::answer(content_type, &response))
+    Ok(media::respond(content_type, &response))
 }
 
 /// Returns the provisioner, or `None` if image support is disabled and there is nothing to list or prune.
@@ -94,13 +94,13 @@ fn stored(image: ImageSummary) -> StoredImage {
 }
 
 fn prune_response(report: PruneReport) -> agent_response::PruneImages {
-    let image = |name: ImageName, bytes: u64, reasons: BTreeSet<Keeper>| StoredImage {
+    let image = |name: ImageName, bytes: u64, reasons: BTreeSet<KeepReason>| StoredImage {
         name: name.to_string(),
         bytes: Some(bytes),
         reasons: reasons.iter().map(reason).collect(),
         ..Default::default()
     };
-    let held = |(bytes, reasons): (u64, BTreeSet<Keeper>)| HeldLayer {
+    let held = |(bytes, reasons): (u64, BTreeSet<KeepReason>)| HeldLayer {
         bytes: Some(bytes),
         reasons: reasons.iter().map(reason).collect(),
     };
@@ -116,11 +116,11 @@ fn prune_response(report: PruneReport) -> agent_response::PruneImages {
     }
 }
 
-fn reason(keeper: &Keeper) -> String {
+fn reason(keeper: &KeepReason) -> String {
     match keeper {
-        Keeper::Excluded => "it is excluded".to_owned(),
-        Keeper::Container(id) => format!("container {id} uses it"),
-        Keeper::Pull(image) => format!("image {image} is being pulled"),
-        Keeper::Headroom => "there is enough free disk space".to_owned(),
+        KeepReason::Excluded => "it is excluded".to_owned(),
+        KeepReason::Container(id) => format!("container {id} uses it"),
+        KeepReason::Pull(image) => format!("image {image} is being pulled"),
+        KeepReason::Headroom => "there is enough free disk space".to_owned(),
     }
 }

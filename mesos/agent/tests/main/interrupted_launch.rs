@@ -82,7 +82,10 @@ fn launch_failure_message_starts_with_the_cause() {
             unknown.executor.as_mut().unwrap().command.as_mut().unwrap().user = Some("nemo".into());
             fixture.master.send(&agent_pid(&agent), run_task(framework(true), unknown));
             let message = failed(&mut fixture).await;
-            assert!(message.starts_with("Failed to launch container: there is no user 'nemo'"), "{message}");
+            assert!(
+                message.starts_with("Failed to launch container: user 'nemo' does not exist"),
+                "{message}"
+            );
         }
         agent.stop().await;
     });

@@ -54,7 +54,7 @@ fn enter_container(cgroups: &[Cgroup], bundle: &Path) -> Result<Infallible> {
     cgroups.iter().try_for_each(|cgroup| cgroups::join(cgroup.path()))?;
     Namespace::Mount.create()?;
     Namespace::Ipc.create()?;
-    mounts::keep_to_ourselves()?;
+    mounts::isolate_mount_propagation()?;
     let root = bundle.join("rootfs");
     for (kind, place, options) in VIRTUAL {
         fs::create_dir_all(root.join(place))?;

@@ -25,7 +25,7 @@ pub(crate) async fn measure(agent: &Agent, image: &str) -> Result<String> {
     let is_helper =
         |pid: &u32| std::fs::read(format!("/proc/{pid}/comm")).is_ok_and(|name| name != b"sleep\n");
     let helpers: Vec<u32> =
-        proc::family(&proc::snapshot()?, agent.pid(), &[]).into_iter().filter(is_helper).collect();
+        proc::process_tree(&proc::snapshot()?, agent.pid(), &[]).into_iter().filter(is_helper).collect();
     let all = [helpers.as_slice(), &[agent.pid()]].concat();
     let used = cpu_time(&all)?;
     tokio::time::sleep(MEASUREMENT_PERIOD).await;

@@ -7,7 +7,7 @@ use mesos_api::ext::v1::call::{ExplainRole, Type};
 use mesos_api::ext::v1::role_explanation::framework::State;
 use mesos_api::ext::v1::role_explanation::{Framework, TreeShare};
 use mesos_api::ext::v1::{Call, RoleExplanation};
-use stout::duration::rough;
+use stout::duration::format_approximate;
 
 use crate::api::Api;
 use crate::args::ExplainArgs;
@@ -142,7 +142,7 @@ fn row(framework: &Framework) -> [String; 8] {
 }
 
 fn duration(secs: f64) -> String {
-    rough(Duration::try_from_secs_f64(secs.max(0.0)).unwrap_or_default())
+    format_approximate(Duration::try_from_secs_f64(secs.max(0.0)).unwrap_or_default())
 }
 
 #[cfg(test)]

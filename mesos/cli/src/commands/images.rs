@@ -8,7 +8,7 @@ use mesos_api::ext::v1::agent_call::{PruneImages, Type};
 use mesos_api::ext::v1::{AgentCall, AgentResponse, StoredImage};
 use mesos_api::v1::image::{self, Docker};
 use mesos_api::v1::{Image, master};
-use stout::duration::rough;
+use stout::duration::format_approximate;
 
 use crate::api::Api;
 use crate::args::{self, ListImages};
@@ -121,5 +121,8 @@ async fn agents(args: &ListImages) -> anyhow::Result<Vec<(String, Api)>> {
 /// Formats the time elapsed since a Unix timestamp in seconds.
 fn ago(secs: f64) -> String {
     let now = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
-    format!("{} ago", rough(now.saturating_sub(Duration::try_from_secs_f64(secs).unwrap_or_default())))
+    format!(
+        "{} ago",
+        format_approximate(now.saturating_sub(Duration::try_from_secs_f64(secs).unwrap_or_default()))
+    )
 }

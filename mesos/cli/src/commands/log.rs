@@ -185,7 +185,7 @@ async fn start(group: &Group) -> anyhow::Result<(Node, Log)> {
     let log = Log::start(&node, &group.path, network.clone(), options);
     if let Some(url) = zookeeper {
         let others = mesos_coordination::Group::start(&node, url, SESSION_TIMEOUT);
-        others.meet(log.upid(), move |replicas| network.set(replicas));
+        others.discover_peers(log.upid(), move |replicas| network.set(replicas));
     }
     note(&format!("replica {}", log.upid()));
     Ok((node, log))

@@ -12,7 +12,7 @@ use mesos_api::v1::maintenance::Schedule;
 use mesos_api::v1::master::call::{StartMaintenance, StopMaintenance, Type};
 use mesos_api::v1::master::{Call, Response};
 use mesos_api::v1::{DurationInfo, MachineId, TimeInfo, Unavailability};
-use stout::duration::rough;
+use stout::duration::format_approximate;
 
 use super::list::list;
 use super::show;
@@ -80,8 +80,8 @@ async fn schedule(args: &List) -> anyhow::Result<Vec<u8>> {
             let begins = when(window.unavailability.start.nanoseconds, now());
             let length = window.unavailability.duration.as_ref().map(|length| length.nanoseconds);
             let length = length.and_then(|length| u64::try_from(length).ok());
-            let length =
-                length.map_or_else(|| "ever".to_owned(), |length| rough(Duration::from_nanos(length)));
+            let length = length
+                .map_or_else(|| "ever".to_owned(), |length| format_approximate(Duration::from_nanos(length)));
             window.machine_ids.iter().map(move |machine| {
                 [plain(machine.hostname()), plain(machine.ip()), begins.clone(), length.clone()]
             })
@@ -151,7 +151,7 @@ fn nanoseconds(duration: Duration) -> i64 {
 
 /// Formats a time relative to `now`.
 fn when(time: i64, now: i64) -> String {
-    let difference = rough(Duration::from_nanos(time.abs_diff(now)));
+    let difference = format_approximate(Duration::from_nanos(time.abs_diff(now)));
     if time > now { format!("in {difference}") } else { format!("{difference} ago") }
 }
 

@@ -53,18 +53,18 @@ fn server_that_is_not_a_master_is_diagnosed() {
     for (address, found) in [
         ("127.0.0.1:1".to_owned(), "cannot reach"),
         (stalling(""), "--timeout"),
-        (stalling("HTTP/1.1 200 OK\r\nContent-Length: 1000\r\n\r\nabc"), "in the middle of its answer"),
-        (responding("HTTP/1.1 200 OK\r\nContent-Length: 1000\r\n\r\nabc"), "cut its answer short"),
-        (responding("HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\nhello"), "as a Mesos master does"),
-        (responding("SSH-2.0-OpenSSH_9.9\r\n"), "does not answer"),
+        (stalling("HTTP/1.1 200 OK\r\nContent-Length: 1000\r\n\r\nabc"), "stalled in mid-response"),
+        (responding("HTTP/1.1 200 OK\r\nContent-Length: 1000\r\n\r\nabc"), "truncated response"),
+        (responding("HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\nhello"), "valid Mesos master response"),
+        (responding("SSH-2.0-OpenSSH_9.9\r\n"), "did not respond"),
         (responding("HTTP/1.1 404 Not Found\r\nContent-Length: 0\r\n\r\n"), "404"),
         (responding("HTTP/1.1 503 Service Unavailable\r\nContent-Length: 7\r\n\r\na\x1b[31mb"), "503"),
-        (responding("HTTP/1.1 307 Temporary Redirect\r\nContent-Length: 0\r\n\r\n"), "knows no leader"),
+        (responding("HTTP/1.1 307 Temporary Redirect\r\nContent-Length: 0\r\n\r\n"), "is not the leader"),
         (
             responding(
                 "HTTP/1.1 307 Temporary Redirect\r\nLocation: //OWN/api/v1\r\nContent-Length: 0\r\n\r\n",
             ),
-            "redirect to each other",
+            "too many redirects",
         ),
     ] {
         let done = call(&scratch, &["tasks", "--timeout", "300ms", "--master", &address]);
@@ -77,7 +77,7 @@ fn run_times_out_when_it_cannot_subscribe() {
     let scratch = Scratch::new();
     for (address, found) in [
         ("127.0.0.1:1".to_owned(), "Connection refused"),
-        (stalling(""), "no answer"),
+        (stalling(""), "no response"),
         (responding("HTTP/1.1 503 Service Unavailable\r\nContent-Length: 0\r\n\r\n"), "503"),
         ("nohost.invalid:5050".to_owned(), "failed to lookup address"),
     ] {

@@ -28,7 +28,7 @@ fn execute_prints_each_update() {
 fn execute_distinguishes_a_usage_error_from_a_failed_task() {
     let cluster = Cluster::local(1);
     let master = format!("--master={}", cluster.master());
-    for (wrong, reason) in [("--name=x", "--command is missing"), ("--task={\"x", "--task")] {
+    for (wrong, reason) in [("--name=x", "--command is required"), ("--task={\"x", "--task")] {
         let done = call(&cluster.scratch, &["execute", &master, wrong]);
         assert_eq!(done.code, Some(2), "{}\n{}", done.stdout, done.stderr);
         assert!(done.stderr.contains(reason), "{}", done.stderr);
@@ -121,7 +121,7 @@ fn execute_applies_rlimits_and_uploads_the_package() {
     };
     let first = execute("first", &[]);
     assert_eq!(first.code, Some(0), "{first:?}");
-    assert!(execute("second", &[]).stderr.contains("--overwrite replaces it"));
+    assert!(execute("second", &[]).stderr.contains("use --overwrite to replace it"));
     let second = execute("second", &["--overwrite"]);
     assert_eq!(second.code, Some(0), "{second:?}");
 }

@@ -43,7 +43,7 @@ fn errors_name_the_invalid_flag() {
     let scratch = Scratch::new();
     for (arguments, name) in [
         (&["master", "--no_such_flag=1"][..], "no_such_flag"),
-        (&["master"], "--work_dir is missing"),
+        (&["master"], "--work_dir is required"),
         (&["master", "--port=many"], "port"),
         (&["master", "--agent_ping_timeout=fast"], "agent_ping_timeout"),
         (&["master", "--agent_ping_timeout=1ms"], "agent_ping_timeout"),
@@ -52,7 +52,10 @@ fn errors_name_the_invalid_flag() {
         (&["master", "--root_submissions=perhaps"], "root_submissions"),
         (&["agent", "--work_dir=/tmp/x"], "master"),
         (&["agent", "--master=127.0.0.1:5050"], "work_dir"),
-        (&["agent", "--master=127.0.0.1:5050", "--standalone", "--work_dir=/tmp/x"], "exclude each other"),
+        (
+            &["agent", "--master=127.0.0.1:5050", "--standalone", "--work_dir=/tmp/x"],
+            "are mutually exclusive",
+        ),
         (&["containers", "wait", "a..b"], "CONTAINER"),
         (&["containers", "kill", "a", "--signal", "NOTHING"], "--signal"),
         (&["containers", "exec", "a"], "PROGRAM"),
@@ -80,7 +83,7 @@ fn errors_name_the_invalid_flag() {
         (&["run", "--grace-period", "soon", "true"], "grace-period"),
         (&["run"], "COMMAND"),
         (&["run", "echo", "a"], "mesos run -- echo a"),
-        (&["run", "echo", "--", "a"], "give one of them"),
+        (&["run", "echo", "--", "a"], "specify only one"),
         (&["run", "true", "--no-such-flag"], "no-such-flag"),
         (&["run", "--name", "", "true"], "--name"),
         (&["ls", ""], "TASK"),

@@ -71,12 +71,12 @@ fn tasks_run_in_images_that_can_be_listed_and_pruned() {
     let response: Value = serde_json::from_str(&mesos(&["images", "list", "--json"]).stdout).expect("JSON");
     assert_eq!(response["list_images"]["images"][0]["layers"], 2);
     let kept = mesos(&["images", "prune", "--exclude", "test:1"]);
-    assert!(kept.stdout.contains("stays: it is excluded"), "{}{}", kept.stdout, kept.stderr);
+    assert!(kept.stdout.contains("kept: it is excluded"), "{}{}", kept.stdout, kept.stderr);
     assert!(mesos(&["images", "prune", "--dry-run"]).stdout.contains("would be removed"));
     let pruned = mesos(&["images", "prune"]);
-    assert!(pruned.stdout.contains("MB are free, or will be soon"), "{}{}", pruned.stdout, pruned.stderr);
+    assert!(pruned.stdout.contains("MB freed or pending deletion"), "{}{}", pruned.stdout, pruned.stderr);
     assert_eq!(mesos(&["images", "list"]).stdout.lines().count(), 1);
     let unknown = mesos(&["images", "list", "nobody"]);
     assert_eq!(unknown.code, Some(1));
-    assert!(unknown.stderr.contains("there is no agent 'nobody'"), "{}", unknown.stderr);
+    assert!(unknown.stderr.contains("unknown agent 'nobody'"), "{}", unknown.stderr);
 }

@@ -42,7 +42,7 @@ fn log_can_be_written_read_and_verified() {
     std::fs::write(&segment, bytes).unwrap();
     let corrupt = call(&scratch, &["log", "verify", &path]);
     assert_eq!(corrupt.code, Some(1));
-    assert!(corrupt.stderr.contains("is damaged at byte"), "{}", corrupt.stderr);
+    assert!(corrupt.stderr.contains("is corrupt at byte"), "{}", corrupt.stderr);
 }
 
 #[test]
@@ -63,11 +63,11 @@ fn missing_or_empty_directory_is_not_a_log() {
     for command in ["read", "status", "verify"] {
         let result = call(&scratch, &["log", command, &path]);
         assert_eq!((result.code, result.stdout.as_str()), (Some(1), ""), "{command}");
-        assert!(result.stderr.contains("there is no directory"), "{}", result.stderr);
+        assert!(result.stderr.contains("does not exist"), "{}", result.stderr);
     }
     assert!(!std::path::Path::new(&scratch.join("typo")).exists());
     let result = call(&scratch, &["log", "verify", "--path", &scratch.join("")]);
-    assert!(result.code == Some(1) && result.stderr.contains("there is no log"), "{}", result.stderr);
+    assert!(result.code == Some(1) && result.stderr.contains("no log found"), "{}", result.stderr);
 }
 
 #[test]
@@ -118,7 +118,7 @@ fn replica_times_out_waiting_for_a_quorum() {
     let path = format!("--path={}", scratch.join("log"));
     let late = call(&scratch, &["log", "replica", &path, "--quorum=2", "--timeout=50ms"]);
     assert_eq!((late.code, late.stdout.as_str()), (Some(1), ""));
-    assert!(late.stderr.contains("the replica does not take part after 50ms"), "{}", late.stderr);
+    assert!(late.stderr.contains("the replica did not recover within 50ms"), "{}", late.stderr);
 }
 
 #[test]
@@ -159,7 +159,7 @@ fn standby_master_exits_when_its_replica_fails() {
     assert_eq!(master.wait().code(), Some(1));
     let result = master.log();
     assert!(
-        result.contains("cannot keep the registry") && result.contains("not to '/mesos/log_replicas'"),
+        result.contains("registry storage failed") && result.contains("not to '/mesos/log_replicas'"),
         "{result}"
     );
 }

@@ -27,7 +27,7 @@ fn reservations_and_volumes_are_created_and_released() {
     assert_eq!(reserved.matches("db").count(), 2, "{reserved}");
     assert!(operate("create-volume", &["data", "--size", "64"]).contains("data"));
     let in_use = ["operations", "unreserve", &agent, "db", "disk:64", "--master", cluster.master()];
-    assert!(call(&cluster.scratch, &in_use).stderr.contains("no reservation there with so much 'disk'"));
+    assert!(call(&cluster.scratch, &in_use).stderr.contains("no reservation with enough 'disk'"));
     assert!(!operate("destroy-volume", &["data"]).contains("data"));
     assert!(!operate("unreserve", &["cpus:1;disk:64"]).contains("db"));
     assert!(done(&cluster, &["operations"]).starts_with("UUID "));

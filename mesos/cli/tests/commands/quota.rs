@@ -14,7 +14,11 @@ fn quotas_are_set_listed_explained_and_removed() {
     assert_eq!(set.code, Some(0), "{}", set.stderr);
     assert_eq!(set.stdout, "ROLE  GUARANTEE      LIMIT   SET BY\nweb   cpus:1;mem:64  cpus:2\n");
     for (arguments, code, part) in [
-        (&["quota", "set", "web/shop", "--limit", "cpus:3"][..], 1, "more than the 2 of role 'web'"),
+        (
+            &["quota", "set", "web/shop", "--limit", "cpus:3"][..],
+            1,
+            "would exceed the limit of its ancestor 'web' (2)",
+        ),
         (&["quota", "set", "other", "--guarantee", "cpus:1000"], 1, "'force'"),
         (&["quota", "set", "other"], 2, "--guarantee"),
         (&["quota", "set", "other", "--limit", "cpus"], 2, "cpus:10"),
@@ -30,7 +34,7 @@ fn quotas_are_set_listed_explained_and_removed() {
 
     let explained = quota(&["explain", "role", "web"]);
     assert_eq!(explained.code, Some(0), "{}", explained.stderr);
-    for part in ["cpus:1;mem:64", "cpus:2", "no framework is in the role"] {
+    for part in ["cpus:1;mem:64", "cpus:2", "the role has no frameworks"] {
         assert!(explained.stdout.contains(part), "{part}: {}", explained.stdout);
     }
     assert_eq!(quota(&["quota", "remove", "a", "b", "web"]).code, Some(0));

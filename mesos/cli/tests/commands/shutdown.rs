@@ -112,12 +112,12 @@ fn task_left_running_without_a_master_is_reported() {
     let mut run = stubborn(&cluster.scratch, &["-q", "--master", &master]);
     cluster.daemon().kill();
     run.signal(Signal::SIGINT);
-    until_logged(&run, "the task goes on until it can be told");
-    assert!(run.log().contains(&format!("the master at {master} is away")), "{}", run.log());
+    until_logged(&run, "the task will be killed once it is back");
+    assert!(run.log().contains(&format!("the master at {master} is unavailable")), "{}", run.log());
     run.signal(Signal::SIGINT);
     assert_eq!(run.wait().code(), Some(130), "{}", run.log());
     let log = run.log();
-    assert!(log.contains("the task is left running") && log.contains("never does by itself"), "{log}");
+    assert!(log.contains("the task is left running") && log.contains("it never does"), "{log}");
     let curl = log.split_once("curl -d ").expect("instructions for killing the task").1.trim();
     assert!(curl.ends_with(&format!(" http://{master}/master/teardown")), "{log}");
     let body = curl.split(' ').next().expect("a body");
@@ -144,7 +144,7 @@ fn task_is_killed_after_the_master_restarts() {
     cluster.daemon().kill();
     until_logged(&run, "waiting for a master");
     run.signal(Signal::SIGINT);
-    until_logged(&run, "the task goes on until it can be told");
+    until_logged(&run, "the task will be killed once it is back");
     // The master does not know the task until its agent reregisters.
     cluster.agent_daemon(0).signal(Signal::SIGSTOP);
     cluster.restart_master();

@@ -52,7 +52,7 @@ fn tasks_survive_an_agent_crash_and_orphans_are_removed() {
     let nested = json!({ "container_id": id, "command": { "value": "true" } });
     let call = json!({ "type": "LAUNCH_NESTED_CONTAINER", "launch_nested_container": nested });
     let response = post_json(cluster.agent(0), "/api/v1", &call);
-    assert!(response.text().contains("nothing can be nested"), "{response:?}");
+    assert!(response.text().contains("do not support nested containers"), "{response:?}");
 
     fs::write(file(&cluster, &framework, &stays, "go"), "").unwrap();
     expect_terminal(&mut framework, "stays", "TASK_FAILED", "status 6");
@@ -95,7 +95,7 @@ fn unresponsive_engine_blocks_only_docker_containers() {
 
     expect_terminal(&mut framework, "plain", "TASK_FINISHED", "Command exited");
     for (id, words) in
-        [("command", "no answer within 200ms"), ("custom", "no answer within 200ms"), ("odd", "'rm'")]
+        [("command", "no response within 200ms"), ("custom", "no response within 200ms"), ("odd", "'rm'")]
     {
         assert_eq!(
             expect_terminal(&mut framework, id, "TASK_FAILED", words)["reason"],

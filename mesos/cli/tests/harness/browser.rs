@@ -110,7 +110,7 @@ impl Browser {
 
     /// Sets the viewport size and the light or dark color scheme.
     #[track_caller]
-    pub(crate) fn look(&self, width: u32, height: u32, colours: &str) {
+    pub(crate) fn set_viewport(&self, width: u32, height: u32, colours: &str) {
         let chrome = |cmd: &str, params: Value| {
             self.command("POST", "/goog/cdp/execute", &json!({ "cmd": cmd, "params": params }));
         };
@@ -124,17 +124,17 @@ impl Browser {
 
     /// Saves a screenshot.
     #[track_caller]
-    pub(crate) fn picture(&self, path: &Path) {
+    pub(crate) fn save_screenshot(&self, path: &Path) {
         use base64::Engine as _;
-        let picture = self.command("GET", "/screenshot", &Value::Null);
-        let picture = base64::engine::general_purpose::STANDARD.decode(picture.as_str().unwrap_or_default());
-        std::fs::write(path, picture.expect("the screenshot is not base64"))
+        let image = self.command("GET", "/screenshot", &Value::Null);
+        let image = base64::engine::general_purpose::STANDARD.decode(image.as_str().unwrap_or_default());
+        std::fs::write(path, image.expect("the screenshot is not base64"))
             .expect("failed to write the screenshot");
     }
 
     /// Returns the browser errors logged since the last call, such as script errors and blocked loads.
     #[track_caller]
-    pub(crate) fn complaints(&self) -> Vec<String> {
+    pub(crate) fn console_errors(&self) -> Vec<String> {
         let log = self.command("POST", "/se/log", &json!({ "type": "browser" }));
         let entries = log.as_array().into_iter().flatten().filter(|entry| entry["level"] == "SEVERE");
         entries.map(|entry| entry["message"].as_str().unwrap_or_default().to_owned()).collect()

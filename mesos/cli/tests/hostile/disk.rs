@@ -88,7 +88,10 @@ fn master_on_a_full_disk_reports_it_and_keeps_acknowledged_writes_as_root() {
     let refused =
         (1..1000).find(|number| !set_weight(cluster.master(), &role(*number))).expect("a full disk");
     let assert_reported = |log: &str| {
-        let reason = log.lines().rfind(|line| line.contains("the master cannot go on")).expect("a reason");
+        let reason = log
+            .lines()
+            .rfind(|line| line.contains("the master stopped with a fatal error"))
+            .expect("a reason");
         assert!(reason.contains("registry") && reason.contains("No space left on device"), "{reason}");
     };
     assert_eq!(cluster.daemon().wait().code(), Some(1));

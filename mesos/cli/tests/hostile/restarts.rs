@@ -29,7 +29,7 @@ fn assert_rejected(cluster: &mut Cluster, agent: usize, text: &str) {
 fn task_survives_a_second_agent_an_address_change_and_an_empty_checkpoint() {
     let (mut cluster, mut framework) = running();
     let second = cluster.add_agent(&[&format!("--work_dir={}", cluster.scratch.join("agent-0"))]);
-    assert_rejected(&mut cluster, second, "another agent runs in");
+    assert_rejected(&mut cluster, second, "another agent is running in");
 
     cluster.agent_daemon(0).kill();
     cluster.until_agents(0);
@@ -43,7 +43,7 @@ fn task_survives_a_second_agent_an_address_change_and_an_empty_checkpoint() {
     fs::create_dir(meta.join("frameworks/other")).unwrap();
     fs::write(&empty, "").unwrap();
     cluster.restart_agent(0);
-    assert_rejected(&mut cluster, 0, "framework.info': it is empty");
+    assert_rejected(&mut cluster, 0, "framework.info': the file is empty");
 
     // Mimic the state that an Apache Mesos agent leaves behind.
     fs::remove_file(meta.join("slave.ip")).unwrap();

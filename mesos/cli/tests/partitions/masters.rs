@@ -20,7 +20,8 @@ fn three_masters(testbed: &Testbed, flags: &[&str]) -> [Daemon; 3] {
 fn assert_exits(master: &mut Daemon, words: &[&str]) {
     assert_eq!(master.wait().code(), Some(1));
     let log = master.log();
-    let reason = log.lines().rfind(|line| line.contains("the master cannot go on")).expect("a reason");
+    let reason =
+        log.lines().rfind(|line| line.contains("the master stopped with a fatal error")).expect("a reason");
     assert!(words.iter().all(|word| reason.contains(word)), "{reason}");
 }
 
@@ -37,7 +38,7 @@ fn isolated_leader_exits_and_its_successor_has_its_writes_and_tasks_as_root() {
     assert!(set_weight(&first, "early"));
 
     testbed.lan.isolate(0);
-    assert_exits(&mut masters[0], &["it leads no more", "ZooKeeper"]);
+    assert_exits(&mut masters[0], &["lost leadership", "ZooKeeper"]);
     let second = until_leader(1);
     assert!(set_weight(&second, "late"));
     assert_eq!(weighted_roles(&second), ["early", "late"]);
@@ -59,7 +60,7 @@ fn leader_that_reaches_zookeeper_but_no_replica_acknowledges_no_write_as_root() 
     testbed.lan.cut(0, 1);
     testbed.lan.cut(0, 2);
     assert!(!set_weight(&first, "void"));
-    assert_exits(&mut masters[0], &["failed to write the registry", "fewer than a quorum"]);
+    assert_exits(&mut masters[0], &["failed to write the registry", "a quorum of masters is unreachable"]);
     let second = until_leader(1);
     assert!(set_weight(&second, "late"));
     assert_eq!(weighted_roles(&second), ["early", "late"]);

@@ -45,8 +45,9 @@ impl Testbed {
         let zk = format!("--zk={}", self.zookeeper.url("/mesos"));
         let work = format!("--work_dir={}", self.directory(machine));
         let log = self.scratch.join(&format!("machine-{machine}.log"));
-        let candidacies =
-            || std::fs::read_to_string(&log).unwrap_or_default().matches("is a candidate").count();
+        let candidacies = || {
+            std::fs::read_to_string(&log).unwrap_or_default().matches("joined the leader election").count()
+        };
         let before = candidacies();
         let master = self.start(machine, &["master", &zk, &work, SESSION, "--no-hostname_lookup"], flags);
         until("the master to be a candidate", || (candidacies() > before).then_some(()));

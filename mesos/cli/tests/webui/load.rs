@@ -79,7 +79,7 @@ fn task_list_scrolls_and_filters_100_000_tasks_with_few_dom_rows() {
         let running = get_json(cluster.master(), "/metrics/snapshot")["master/tasks_running"].as_f64();
         (running == Some((AGENTS * TASKS_PER_AGENT) as f64)).then_some(())
     });
-    browser.look(1366, 768, "light");
+    browser.set_viewport(1366, 768, "light");
     browser.open(&format!("http://{}/#/tasks", cluster.master()));
     // Returns the time from page load until a task is first displayed.
     let shown = |task: &str, more: &str| {
@@ -95,7 +95,7 @@ fn task_list_scrolls_and_filters_100_000_tasks_with_few_dom_rows() {
         |script: &str| browser.run(&format!("{script}; return performance.now()")).as_f64().expect("a time");
     let usable = shown("task-099999", "");
     let scrolled = -begin("scrollTo(0, document.documentElement.scrollHeight)") + shown("task-000000", "");
-    browser.picture(&screenshot_dir().join("large-tasks.png"));
+    browser.save_screenshot(&screenshot_dir().join("large-tasks.png"));
     let typed = begin(
         "scrollTo(0, 0); const field = document.querySelector('.filter'); field.value = '054321'; \
          field.dispatchEvent(new Event('input'))",
@@ -109,7 +109,7 @@ fn task_list_scrolls_and_filters_100_000_tasks_with_few_dom_rows() {
         "100,000 tasks: usable after {usable:.0} ms, scrolled to the end in {scrolled:.0} ms, filtered in \
          {filtered:.0} ms; longest pause over 50 ms: {frozen} ms"
     );
-    assert_eq!(browser.complaints(), Vec::<String>::new());
+    assert_eq!(browser.console_errors(), Vec::<String>::new());
 }
 
 #[test]
@@ -134,14 +134,14 @@ fn pages_and_metrics_are_valid_under_pymesos_load() {
     ] {
         super::show(&browser, path, text);
         assert_eq!(browser.run(FIND_PROBLEMS), json!([]), "{path}");
-        browser.picture(&screenshot_dir().join(format!("busy-{}.png", path.trim_matches('/'))));
+        browser.save_screenshot(&screenshot_dir().join(format!("busy-{}.png", path.trim_matches('/'))));
     }
     let pages = [master, cluster.agent(0)].map(|address| get(address, "/metrics").text());
     scratch.file("enough", "");
     assert!(load.wait().success(), "{}", load.log());
     let summary: Value = serde_json::from_str(&load.output()).expect("JSON");
     assert_eq!(summary["odd"], json!({}));
-    assert_eq!(browser.complaints(), Vec::<String>::new());
+    assert_eq!(browser.console_errors(), Vec::<String>::new());
     if Command::new("promtool").arg("--version").output().is_err() {
         return mesos_testing::skip("promtool is not installed (Debian package: prometheus)");
     }

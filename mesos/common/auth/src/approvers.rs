@@ -50,7 +50,7 @@ impl Approvers {
     /// Returns whether both sets are known to allow the same things: for each action, both approve everything
     /// or share the same approver. Returns `false` when in doubt.
     #[must_use]
-    pub fn are_surely(&self, others: &Self) -> bool {
+    pub fn is_equivalent_to(&self, others: &Self) -> bool {
         let mut both = self.approvers.iter().zip(&others.approvers);
         self.approvers.len() == others.approvers.len()
             && both.all(|((action, one), (other_action, other))| {
@@ -123,11 +123,11 @@ mod tests {
         let other = Approvers::ask(&LocalAuthorizer::default(), &subject, &[Action::ViewTask]).await.unwrap();
         let some = Approvers::ask(&OnlyDev, &subject, &[Action::ViewRole]).await.unwrap();
         let others = Approvers::ask(&OnlyDev, &subject, &[Action::ViewRole]).await.unwrap();
-        assert!(everything.are_surely(&again) && some.are_surely(&some.clone()));
+        assert!(everything.is_equivalent_to(&again) && some.is_equivalent_to(&some.clone()));
         for different in [&other, &some, &Approvers::default()] {
-            assert!(!everything.are_surely(different) && !different.are_surely(&everything));
+            assert!(!everything.is_equivalent_to(different) && !different.is_equivalent_to(&everything));
         }
-        assert!(!some.are_surely(&others), "they may belong to different subjects");
+        assert!(!some.is_equivalent_to(&others), "they may belong to different subjects");
     }
 
     #[tokio::test]

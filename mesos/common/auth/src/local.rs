@@ -83,7 +83,7 @@ mod tests {
         let ask = async |name: &str| {
             Approvers::ask(&authorizer, &Subject::named(name), &[Action::ViewTask]).await.unwrap()
         };
-        assert!(ask("ann").await.are_surely(&ask("ann").await));
-        assert!(!ask("ann").await.are_surely(&ask("bob").await));
+        assert!(ask("ann").await.is_equivalent_to(&ask("ann").await));
+        assert!(!ask("ann").await.is_equivalent_to(&ask("bob").await));
     }
 }

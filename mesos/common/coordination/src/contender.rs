@@ -21,12 +21,12 @@ pub enum Candidacy {
 }
 
 /// A callback that receives each change of a master's candidacy.
-pub type TellCandidacy = Box<dyn FnMut(Candidacy) + Send>;
+pub type CandidacyCallback = Box<dyn FnMut(Candidacy) + Send>;
 
 /// A participant in the leader election.
 pub trait MasterContender: Send + Sync + 'static {
     /// Enters the election as `master` and stays in it until withdrawn.
-    fn contend(&self, master: MasterInfo, notify: TellCandidacy);
+    fn contend(&self, master: MasterInfo, notify: CandidacyCallback);
 
     /// Leaves the election so that the next candidate takes over immediately. Completes when the withdrawal
     /// is visible to the others.
@@ -47,7 +47,7 @@ impl StandaloneContender {
 }
 
 impl MasterContender for StandaloneContender {
-    fn contend(&self, master: MasterInfo, mut notify: TellCandidacy) {
+    fn contend(&self, master: MasterInfo, mut notify: CandidacyCallback) {
         notify(Candidacy::Entered);
         self.detector.appoint(Some(master));
     }

@@ -43,12 +43,12 @@ impl Leader {
 pub type Detected = Result<Option<Leader>, DetectorError>;
 
 /// A callback that is invoked whenever the leader changes or is lost.
-pub type Tell = Box<dyn FnMut(Detected) + Send>;
+pub type LeaderCallback = Box<dyn FnMut(Detected) + Send>;
 
 /// A source of leader change notifications.
 pub trait MasterDetector: Send + Sync + 'static {
     /// Invokes the callback with the leader as soon as it is known, and again on every change.
-    fn watch(&self, notify: Tell);
+    fn watch(&self, notify: LeaderCallback);
 }
 
 /// An error from detecting the leading master.

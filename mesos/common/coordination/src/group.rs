@@ -100,7 +100,7 @@ impl Group {
     /// Joins with the PID `own`, and invokes the callback with the PIDs of all members, now and on every
     /// change. While ZooKeeper is unavailable, the last list stays in effect. Log replicas, including those
     /// of Apache Mesos, discover each other this way.
-    pub fn meet(&self, own: &Upid, mut notify: impl FnMut(Vec<Upid>) + Send + 'static) {
+    pub fn discover_peers(&self, own: &Upid, mut notify: impl FnMut(Vec<Upid>) + Send + 'static) {
         // The membership state can be ignored because the group rejoins automatically.
         self.join(None, own.to_string().into_bytes(), drop);
         self.watch(move |state| {

@@ -35,9 +35,9 @@ mod url;
 mod zookeeper;
 
 pub use address::{AddressError, MasterAddress};
-pub use contender::{Candidacy, MasterContender, StandaloneContender, TellCandidacy};
+pub use contender::{Candidacy, CandidacyCallback, MasterContender, StandaloneContender};
 pub use detector::{
-    Detected, DetectorError, Leader, MasterDetector, StandaloneDetector, Tell, detector, find,
+    Detected, DetectorError, Leader, LeaderCallback, MasterDetector, StandaloneDetector, detector, find,
 };
 pub use group::{Group, GroupError, GroupState, Member, MembershipState};
 pub use url::{UrlError, ZooKeeperUrl};

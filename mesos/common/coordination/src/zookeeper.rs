@@ -5,8 +5,8 @@ use mesos_api::v1::MasterInfo;
 use mesos_api::{json, protobuf};
 use tracing::warn;
 
-use crate::contender::{Candidacy, MasterContender, TellCandidacy};
-use crate::detector::{Detected, DetectorError, Leader, MasterDetector, Tell};
+use crate::contender::{Candidacy, CandidacyCallback, MasterContender};
+use crate::detector::{Detected, DetectorError, Leader, LeaderCallback, MasterDetector};
 use crate::group::{Group, GroupState, Member, MembershipState};
 use crate::url::ZooKeeperUrl;
 
@@ -30,7 +30,7 @@ impl ZooKeeperContender {
 }
 
 impl MasterContender for ZooKeeperContender {
-    fn contend(&self, master: MasterInfo, mut notify: TellCandidacy) {
+    fn contend(&self, master: MasterInfo, mut notify: CandidacyCallback) {
         self.group.join(Some(JSON_LABEL), json::v0::to_vec(&master), move |state| {
             notify(match state {
                 MembershipState::Member(_) => Candidacy::Entered,
@@ -61,7 +61,7 @@ impl ZooKeeperDetector {
 }
 
 impl MasterDetector for ZooKeeperDetector {
-    fn watch(&self, mut notify: Tell) {
+    fn watch(&self, mut notify: LeaderCallback) {
         let master = self.master.clone();
         let mut last_reported = None;
         self.group.watch(move |state| {

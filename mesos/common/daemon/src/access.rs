@@ -32,7 +32,7 @@ pub enum AccessError {
     },
     /// Authentication is required, but no client could authenticate.
     #[error("--{flag} requires --{needs} to be set")]
-    Nobody {
+    MissingCredentials {
         /// The flag that requires authentication.
         flag: &'static str,
         /// The missing flag.
@@ -58,7 +58,7 @@ pub enum AccessError {
 
 /// The available HTTP authentication methods.
 #[derive(Default)]
-pub struct Guards {
+pub struct HttpAuthenticators {
     /// Credentials for Basic authentication.
     pub credentials: Option<Arc<Credentials>>,
     /// The key for verifying JWT bearer tokens.
@@ -69,37 +69,37 @@ pub struct Guards {
 
 /// The authentication settings of one realm.
 #[derive(Debug, Clone, Copy)]
-pub struct Wanted<'a> {
+pub struct RealmConfig<'a> {
     /// The name of the realm.
     pub realm: &'a str,
     /// The flag that requires authentication for it.
     pub flag: &'static str,
     /// The authenticators to use: the value of `--http_authenticators`.
-    pub ways: &'a str,
+    pub authenticators: &'a str,
     /// The flag that provides the credentials.
     pub needs: &'static str,
 }
 
-/// Rejects all requests to a realm until its authenticators are [installed](Guards::guard).
+/// Rejects all requests to a realm until its authenticators are [installed](HttpAuthenticators::guard).
 pub fn close(node: &Node, realm: &str) {
     node.set_authenticator(realm, Arc::new(CombinedAuthenticator::new([])));
 }
 
-impl Guards {
+impl HttpAuthenticators {
     /// Requires authentication for a realm on `node`.
     ///
     /// # Errors
     ///
     /// Fails if no authenticator is available, an authenticator name is unknown, or the key is invalid.
-    pub fn guard(&self, node: &Node, wanted: Wanted<'_>) -> Result<(), AccessError> {
-        let Wanted { realm, flag, needs, .. } = wanted;
-        let mut ways: Vec<Arc<dyn Authenticator>> = Vec::new();
-        for name in wanted.ways.split(',').map(str::trim).filter(|name| !name.is_empty()) {
+    pub fn guard(&self, node: &Node, wanted: RealmConfig<'_>) -> Result<(), AccessError> {
+        let RealmConfig { realm, flag, needs, .. } = wanted;
+        let mut authenticators: Vec<Arc<dyn Authenticator>> = Vec::new();
+        for name in wanted.authenticators.split(',').map(str::trim).filter(|name| !name.is_empty()) {
             match (self.modules.get(name), &self.credentials) {
-                (Some(module), _) => ways.push(Arc::clone(module)),
+                (Some(module), _) => authenticators.push(Arc::clone(module)),
                 (None, Some(credentials)) if name == BASIC => {
                     let pairs = credentials.iter().map(|one| (one.principal.as_str(), one.secret.as_str()));
-                    ways.push(Arc::new(BasicAuthenticator::new(realm, pairs)));
+                    authenticators.push(Arc::new(BasicAuthenticator::new(realm, pairs)));
                 }
                 (None, None) if name == BASIC => {}
                 _ => {
@@ -109,12 +109,12 @@ impl Guards {
             }
         }
         if let Some(key) = &self.key {
-            ways.push(Arc::new(tokens(realm, key)?));
+            authenticators.push(Arc::new(tokens(realm, key)?));
         }
-        if ways.is_empty() {
-            return Err(AccessError::Nobody { flag, needs });
+        if authenticators.is_empty() {
+            return Err(AccessError::MissingCredentials { flag, needs });
         }
-        node.set_authenticator(realm, Arc::new(Logged(CombinedAuthenticator::new(ways))));
+        node.set_authenticator(realm, Arc::new(Logged(CombinedAuthenticator::new(authenticators))));
         Ok(())
     }
 }

@@ -4,7 +4,7 @@ use std::num::NonZero;
 use std::panic::resume_unwind;
 use std::thread;
 
-use libprocess::runtime::give_way;
+use libprocess::runtime::lower_priority;
 
 /// Maximum number of threads used by one call to [`each`].
 const SHARES_MAX: usize = 4;
@@ -21,7 +21,7 @@ const SHARE_MIN: usize = 8;
 pub fn run<T: Send>(work: impl FnOnce() -> T + Send) -> Option<T> {
     thread::scope(|scope| {
         let working = thread::Builder::new().name("background".to_owned()).spawn_scoped(scope, || {
-            give_way();
+            lower_priority();
             work()
         });
         working.ok()?.join().ok()
@@ -51,7 +51,7 @@ fn each_on<T: Sync, R: Send>(cores: usize, items: &[T], work: impl Fn(&T) -> R +
         let share = &share;
         let start = |first| {
             thread::Builder::new().spawn_scoped(scope, move || {
-                give_way();
+                lower_priority();
                 share(first)
             })
         };

@@ -152,7 +152,7 @@ pub fn listening(program: &str, address: std::net::SocketAddr) {
 
 /// Returns the path of the log file that [`files`](crate::files) should serve.
 #[must_use]
-pub fn file_of(flags: &LoggingFlags, program: &str) -> Option<PathBuf> {
+pub fn log_file_path(flags: &LoggingFlags, program: &str) -> Option<PathBuf> {
     let own = || Some(flags.log_dir.as_ref()?.join(format!("{program}.INFO")));
     flags.external_log_file.clone().or_else(own)
 }
@@ -216,7 +216,7 @@ mod tests {
             tracing::debug!("detail at {level}");
         };
         [0, 1, 0].into_iter().for_each(emit);
-        let log = std::fs::read_to_string(file_of(&flags, "test").unwrap()).unwrap();
+        let log = std::fs::read_to_string(log_file_path(&flags, "test").unwrap()).unwrap();
         let count = |text: &str| log.matches(text).count();
         assert_eq!((count("important at 0"), count("detail at 0"), count("detail at 1")), (2, 0, 1), "{log}");
         init(&LoggingFlags::default(), "again").unwrap();
@@ -225,10 +225,10 @@ mod tests {
     #[test]
     fn external_log_file_overrides_own_log_file() {
         let mut flags = LoggingFlags::default();
-        assert_eq!(file_of(&flags, "mesos-master"), None);
+        assert_eq!(log_file_path(&flags, "mesos-master"), None);
         flags.log_dir = Some(PathBuf::from("/logs"));
-        assert_eq!(file_of(&flags, "mesos-master"), Some(PathBuf::from("/logs/mesos-master.INFO")));
+        assert_eq!(log_file_path(&flags, "mesos-master"), Some(PathBuf::from("/logs/mesos-master.INFO")));
         flags.external_log_file = Some(PathBuf::from("/var/log/syslog"));
-        assert_eq!(file_of(&flags, "mesos-master"), Some(PathBuf::from("/var/log/syslog")));
+        assert_eq!(log_file_path(&flags, "mesos-master"), Some(PathBuf::from("/var/log/syslog")));
     }
 }

@@ -44,7 +44,7 @@ pub fn acceptable(request: &Request) -> Result<ContentType, Response> {
 }
 
 /// Builds a 200 response that contains a message.
-pub fn answer<M: Message>(content_type: ContentType, message: &M) -> Response {
+pub fn respond<M: Message>(content_type: ContentType, message: &M) -> Response {
     Response::ok().with_body(content_type.name(), content_type.encode(message))
 }
 

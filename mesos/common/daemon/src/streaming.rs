@@ -30,7 +30,7 @@ pub struct Media {
     pub request: Form,
     /// The format of the response. A streaming response always consists of records; this selects only its
     /// headers.
-    pub answer: Form,
+    pub response: Form,
 }
 
 impl Media {
@@ -41,7 +41,7 @@ impl Media {
     /// Returns a 400 or 415 response for an invalid request format, or 406 if no response format is
     /// acceptable.
     pub fn negotiate(request: &Request) -> Result<Media, Response> {
-        Ok(Media { request: request_form(request)?, answer: response_form(request)? })
+        Ok(Media { request: request_form(request)?, response: response_form(request)? })
     }
 
     /// Decodes the call from the body or, for a streaming request, from its first record. In that case, also
@@ -252,7 +252,7 @@ mod tests {
         let check = |headers: &[(&'static str, &str)], expected: Result<Form, u16>| {
             let headers = [headers, &[("content-type", JSON)]].concat();
             let media = Media::negotiate(&request(&headers));
-            let form = media.map(|media| media.answer).map_err(|refused| refused.status.as_u16());
+            let form = media.map(|media| media.response).map_err(|refused| refused.status.as_u16());
             assert_eq!(form, expected, "{headers:?}");
         };
         check(&[], Ok(Message(Json)));
@@ -268,7 +268,7 @@ mod tests {
     #[tokio::test]
     async fn call_is_the_body_or_its_first_record() {
         let text = br#"{"type":"GET_HEALTH"}"#;
-        let media = |request| Media { request, answer: Message(Json) };
+        let media = |request| Media { request, response: Message(Json) };
         let read = async |form, body: &[u8]| {
             media(form).read_call::<Call>(&Request::post("/api/v1", body.to_vec())).await
         };
@@ -287,7 +287,7 @@ mod tests {
 
     #[test]
     fn request_must_stream_exactly_when_the_call_requires_it() {
-        let media = |request| Media { request, answer: Message(Json) };
+        let media = |request| Media { request, response: Message(Json) };
         assert!(media(Message(Json)).check_call("GET_HEALTH", false).is_ok());
         assert!(media(Records(Json)).check_call("ATTACH_CONTAINER_INPUT", true).is_ok());
         assert_eq!(media(Records(Json)).check_call("GET_HEALTH", false).unwrap_err().status, 415);

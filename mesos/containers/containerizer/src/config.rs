@@ -86,7 +86,7 @@ pub struct ContainerConfig {
     /// Otherwise only a container with a terminal can be [attached](crate::Containerizer::attach) to.
     pub session: bool,
     /// Makes the command a proxy process for a container in an external runtime. The value holds its
-    /// instructions, which it reads through [`StandIn`](crate::StandIn). The proxy keeps the agent's
+    /// instructions, which it reads through [`ProxyProcess`](crate::ProxyProcess). The proxy keeps the agent's
     /// privileges and no isolator applies to it: `user` only owns the sandbox and volumes and fetches URIs,
     /// and the variables of `command` are only used for the logger. It cannot have nested containers.
     pub stand_in: Option<String>,
@@ -156,7 +156,7 @@ pub struct Options {
     /// If unset, a standalone container's sandbox is kept until the container is explicitly removed.
     pub standalone_sandboxes: Option<StandaloneSandboxes>,
     /// The interval between scans for expired sandboxes and between retries of failed container cleanups.
-    pub tidy_interval: Duration,
+    pub cleanup_interval: Duration,
 }
 
 impl Options {
@@ -174,7 +174,7 @@ impl Options {
             isolation: Isolation::posix(),
             provisioner: None,
             standalone_sandboxes: None,
-            tidy_interval: Duration::from_secs(60),
+            cleanup_interval: Duration::from_secs(60),
         }
     }
 }

@@ -70,7 +70,7 @@ pub use containerizer::{ContainerSummary, Containerizer, start};
 pub use error::ContainerError;
 pub use helper::{PULL, launch_main};
 pub use isolation::{Isolation, IsolationError, IsolationOptions, PortRange};
-pub use proxy_process::StandIn;
+pub use proxy_process::ProxyProcess;
 pub use rotation::{Logs, Rotation};
 pub use sandbox::remove_sandbox;
 pub use switchboard::{AttachError, Attachment, ContainerInput, ContainerOutput, Output};

@@ -28,7 +28,8 @@ pub(crate) fn copies(
         command: Some(config.command.clone()),
         info: config.container.clone(),
     };
-    let response = logger.settle(wait(logger.service.prepare_logger(Request::new(request)))?)?;
+    let response =
+        logger.apply_failure_policy(wait(logger.service.prepare_logger(Request::new(request)))?)?;
     let socket = |path: String| {
         let path = Some(PathBuf::from(path)).filter(|path| !path.as_os_str().is_empty());
         match path {

@@ -476,7 +476,7 @@ fn kill_command(directory: &ContainerDir, helper: Identity, signal: Signal) -> b
     let Ok(Some(command)) = directory.read_number::<u32>(ContainerDir::COMMAND_PID) else { return false };
     // The pid may have been reused, so check that the process is the helper's child.
     match proc::stat(command) {
-        Ok(Some(stat)) if stat.ppid == helper.pid && !stat.has_ended() => {
+        Ok(Some(stat)) if stat.ppid == helper.pid && !stat.has_exited() => {
             kill(Pid::from_raw(command as i32), signal).is_ok()
         }
         Ok(_) | Err(_) => false,

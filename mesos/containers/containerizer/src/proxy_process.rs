@@ -5,7 +5,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use mesos_api::v1::ContainerStatus;
-use mesos_linux::mounts::{Missing, Place, Tree, unmount};
+use mesos_linux::mounts::{Missing, PathHandle, Tree, unmount};
 
 use crate::Termination;
 use crate::isolator::{BoxError, Isolator, Launch, Subject};
@@ -23,9 +23,9 @@ const LIMITATION: &str = "stand_in_limitation";
 /// A [proxy process](crate::ContainerConfig::stand_in)'s channel to the containerizer. It uses files, so that
 /// it works while the agent is down and status updates never wait for the external runtime.
 #[derive(Debug, Clone)]
-pub struct StandIn(ContainerDir);
+pub struct ProxyProcess(ContainerDir);
 
-impl StandIn {
+impl ProxyProcess {
     /// Returns the channel of the current process, or `None` if it was not launched as a proxy.
     pub fn from_env() -> Option<Self> {
         std::env::var_os(DIRECTORY).map(|path| Self(ContainerDir::at(path)))
@@ -61,12 +61,12 @@ impl StandIn {
     ///
     /// Fails without root privileges or before Linux 5.12.
     pub fn pin(&self, root: &Path, path: &Path) -> io::Result<PathBuf> {
-        let source = Place::within(File::open(root)?, path, Missing::MakeDirectory)?;
+        let source = PathHandle::within(File::open(root)?, path, Missing::MakeDirectory)?;
         let missing = if source.is_directory()? { Missing::MakeDirectory } else { Missing::MakeFile };
         let name = Path::new(PINNED).join(self.pinned().count().to_string());
         let tree = Tree::of(&source)?;
-        tree.keep_to_itself()?;
-        tree.attach(&Place::within(File::open(self.0.path())?, &name, missing)?, false)?;
+        tree.isolate_propagation()?;
+        tree.attach(&PathHandle::within(File::open(self.0.path())?, &name, missing)?, false)?;
         Ok(self.0.path().join(name))
     }
 
@@ -79,7 +79,7 @@ impl StandIn {
     /// # Errors
     ///
     /// Fails if the file cannot be written.
-    pub fn tell_status(&self, status: &ContainerStatus) -> io::Result<()> {
+    pub fn report_status(&self, status: &ContainerStatus) -> io::Result<()> {
         self.0.write(STATUS, &mesos_api::json::to_string(status))
     }
 
@@ -88,7 +88,7 @@ impl StandIn {
     /// # Errors
     ///
     /// Fails if the file cannot be written.
-    pub fn tell_limitation(&self, limitation: &Termination) -> io::Result<()> {
+    pub fn report_limitation(&self, limitation: &Termination) -> io::Result<()> {
         self.0.write_json(LIMITATION, &TerminationRecord::from(limitation))
     }
 
@@ -97,7 +97,7 @@ impl StandIn {
     /// # Errors
     ///
     /// Fails if the file cannot be written.
-    pub fn tell_launch_failure(&self, problem: &str) -> io::Result<()> {
+    pub fn report_launch_failure(&self, problem: &str) -> io::Result<()> {
         self.0.write(ContainerDir::MESSAGE, problem)
     }
 }
@@ -118,12 +118,12 @@ impl Isolator for ProxyIsolator {
 
     fn update(&self, subject: &Subject) -> Result<(), BoxError> {
         // If the file is missing, the container has just terminated and there is nothing to wait for.
-        drop(StandIn(subject.directory.clone()).hold_updates());
+        drop(ProxyProcess(subject.directory.clone()).hold_updates());
         Ok(())
     }
 
     fn cleanup(&self, subject: &Subject) -> Result<(), BoxError> {
-        Ok(StandIn(subject.directory.clone()).pinned().try_for_each(|path| unmount(&path))?)
+        Ok(ProxyProcess(subject.directory.clone()).pinned().try_for_each(|path| unmount(&path))?)
     }
 
     fn status(&self, subject: &Subject, status: &mut ContainerStatus) -> Result<(), BoxError> {
@@ -144,7 +144,7 @@ mod tests {
             return mesos_testing::skip("mounting requires root");
         }
         let [runtime, volume] = [(); 2].map(|()| tempfile::tempdir().unwrap());
-        let (stand_in, volume) = (StandIn(ContainerDir::at(runtime.path())), volume.path());
+        let (stand_in, volume) = (ProxyProcess(ContainerDir::at(runtime.path())), volume.path());
         let pinned = stand_in.pin(volume, Path::new("part")).unwrap();
         std::fs::write(volume.join("part/passwd"), "own").unwrap();
         std::fs::rename(volume.join("part"), volume.join("away")).unwrap();

@@ -113,7 +113,7 @@ fn measure(supervisors: &[u32], table: &ProcessTable) -> io::Result<Measured> {
         system = system.saturating_add(process.system_ticks).saturating_add(children_system);
         resident_bytes = resident_bytes.saturating_add(process.resident_pages.saturating_mul(page_size));
         threads = threads.saturating_add(process.threads);
-        count += u32::from(!process.has_ended());
+        count += u32::from(!process.has_exited());
     }
     let (user_secs, system_secs) = (user as f64 / ticks_per_second, system as f64 / ticks_per_second);
     Ok(Measured { count, threads, user_secs, system_secs, resident_bytes })
@@ -132,7 +132,7 @@ mod tests {
                 break usage;
             }
         };
-        proc::signal_family(child.id(), &[], nix::sys::signal::Signal::SIGKILL).unwrap();
+        proc::signal_process_tree(child.id(), &[], nix::sys::signal::Signal::SIGKILL).unwrap();
         child.wait().unwrap();
         assert!(usage.resident_bytes > 0 && usage.threads == 1);
     }

@@ -22,7 +22,7 @@ impl Identity {
     /// Returns the process that currently has this pid, unless it is a zombie.
     pub(crate) fn of(pid: u32) -> Option<Self> {
         let stat = proc::stat(pid).ok()??;
-        (!stat.has_ended()).then_some(Self { pid, start_ticks: stat.start_ticks })
+        (!stat.has_exited()).then_some(Self { pid, start_ticks: stat.start_ticks })
     }
 
     pub(crate) fn is_alive(self) -> bool {
@@ -31,8 +31,8 @@ impl Identity {
 
     /// Returns whether the process is known to have exited. This is not the negation of `is_alive`: both return
     /// `false` when no file descriptors are available.
-    fn has_ended(self) -> bool {
-        let is_over = |stat: proc::Stat| stat.has_ended() || stat.start_ticks != self.start_ticks;
+    fn has_exited(self) -> bool {
+        let is_over = |stat: proc::Stat| stat.has_exited() || stat.start_ticks != self.start_ticks;
         proc::stat(self.pid).is_ok_and(|stat| stat.is_none_or(is_over))
     }
 }
@@ -43,7 +43,7 @@ pub(crate) async fn exited(process: Identity) {
         return;
     }
     let mut backoff = Backoff::new(POLL_INTERVAL_MIN, POLL_INTERVAL_MAX);
-    while !process.has_ended() {
+    while !process.has_exited() {
         tokio::time::sleep(backoff.advance()).await;
     }
 }

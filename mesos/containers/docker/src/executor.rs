@@ -16,7 +16,7 @@ use futures::{FutureExt, TryFutureExt};
 use mesos_api::v1::TaskInfo;
 use mesos_api::v1::task_status::Reason;
 use mesos_checks::Checks;
-use mesos_containerizer::StandIn;
+use mesos_containerizer::ProxyProcess;
 use mesos_executor::command::{Runtime, Started};
 
 use crate::translate::{Plan, command, responses};
@@ -29,19 +29,19 @@ type BoxError = Box<dyn Error + Send + Sync>;
 /// Entry point of the program named by [`Options::executor`](crate::Options::executor). Reads all of its
 /// inputs from the environment.
 pub fn executor_main() -> ExitCode {
-    let Some(stand_in) = StandIn::from_env() else {
+    let Some(stand_in) = ProxyProcess::from_env() else {
         eprintln!("The Docker executor must be started by an agent");
         return ExitCode::FAILURE;
     };
     run(stand_in.clone()).unwrap_or_else(|problem| {
         eprintln!("{problem}");
         // If this fails, the error is still in the sandbox's stderr.
-        let _ = stand_in.tell_launch_failure(&problem.to_string());
+        let _ = stand_in.report_launch_failure(&problem.to_string());
         ExitCode::FAILURE
     })
 }
 
-fn run(stand_in: StandIn) -> Result<ExitCode, BoxError> {
+fn run(stand_in: ProxyProcess) -> Result<ExitCode, BoxError> {
     let plan: Arc<Plan> = Arc::new(serde_json::from_str(&stand_in.instructions()?)?);
     if plan.for_task {
         return Ok(mesos_executor::command::main_with(|options| {
@@ -53,7 +53,7 @@ fn run(stand_in: StandIn) -> Result<ExitCode, BoxError> {
 }
 
 /// Runs the container of a custom executor and returns its exit code.
-async fn run_executor(plan: Arc<Plan>, stand_in: StandIn) -> Result<ExitCode, BoxError> {
+async fn run_executor(plan: Arc<Plan>, stand_in: ProxyProcess) -> Result<ExitCode, BoxError> {
     image::ensure_present(&plan).await?;
     let (container, output) = Container::start(&plan, plan.body.clone(), stand_in).await?;
     let ended = container.wait(output).await.inspect_err(|problem| eprintln!("{problem}"));
@@ -64,7 +64,7 @@ async fn run_executor(plan: Arc<Plan>, stand_in: StandIn) -> Result<ExitCode, Bo
 #[derive(Clone)]
 struct DockerRuntime {
     plan: Arc<Plan>,
-    stand_in: StandIn,
+    stand_in: ProxyProcess,
     grace_period: Duration,
 }
 

@@ -57,7 +57,7 @@ impl Capabilities {
     /// # Errors
     ///
     /// Fails if the thread lacks `SETPCAP`.
-    pub fn bound(self) -> io::Result<()> {
+    pub fn limit_bounding_set(self) -> io::Result<()> {
         for capability in caps::read(None, CapSet::Bounding).map_err(io::Error::other)? {
             if self.0 & capability.bitmask() == 0 {
                 caps::drop(None, CapSet::Bounding, capability).map_err(io::Error::other)?;

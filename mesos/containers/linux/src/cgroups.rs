@@ -18,7 +18,7 @@ use std::path::{Path, PathBuf};
 pub use destroy::DestroyError;
 pub use devices::{DeviceKind, DeviceRule};
 pub use hierarchies::{Hierarchies, Hierarchy, Version};
-pub use notifications::{Listener, Notices};
+pub use notifications::{Listener, Notifications};
 use serde::{Deserialize, Serialize};
 
 use crate::KernelError;
@@ -151,9 +151,9 @@ impl Cgroup {
 
     /// Returns this cgroup and all its descendants, skipping any that are removed concurrently.
     #[must_use]
-    pub fn family(&self) -> Vec<Self> {
+    pub fn subtree(&self) -> Vec<Self> {
         let below = self.children().unwrap_or_default();
-        std::iter::once(self.clone()).chain(below.iter().flat_map(Self::family)).collect()
+        std::iter::once(self.clone()).chain(below.iter().flat_map(Self::subtree)).collect()
     }
 
     /// Returns whether a control file exists. The available files depend on the kernel.

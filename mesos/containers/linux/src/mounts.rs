@@ -61,7 +61,7 @@ pub fn virtual_file_system(kind: &str, target: &Path, options: &str) -> Result<(
 /// # Errors
 ///
 /// Fails if the caller is not root.
-pub fn keep_to_ourselves() -> Result<(), KernelError> {
+pub fn isolate_mount_propagation() -> Result<(), KernelError> {
     let root = Path::new("/");
     mount(NONE, root, NONE, MsFlags::MS_SLAVE | MsFlags::MS_REC, NONE)
         .map_err(KernelError::at("disable outward mount propagation under", root))
@@ -115,7 +115,7 @@ pub fn change_root(root: &Path) -> Result<(), KernelError> {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Missing {
     /// Return an error.
-    Refuse,
+    Fail,
     /// Create all missing directories, each owned by the owner of its parent.
     MakeDirectory,
     /// Like `MakeDirectory`, but the last component is a file. A dangling symlink there is accepted, since a
@@ -125,9 +125,9 @@ pub enum Missing {
 
 /// A handle to a file or directory, which can be resolved without letting symlinks escape a root.
 #[derive(Debug)]
-pub struct Place(OwnedFd);
+pub struct PathHandle(OwnedFd);
 
-impl Place {
+impl PathHandle {
     /// Opens the file or directory that is currently at `path`.
     ///
     /// # Errors
@@ -159,7 +159,7 @@ impl Place {
         let mut existing = names.len();
         let mut place = loop {
             match open(&first(existing)) {
-                Err(Errno::ENOENT) if missing != Missing::Refuse && existing > 0 => existing -= 1,
+                Err(Errno::ENOENT) if missing != Missing::Fail && existing > 0 => existing -= 1,
                 found => break found?,
             }
         };
@@ -252,7 +252,7 @@ mod tests {
             for _ in 0..4 {
                 scope.spawn(|| {
                     start.wait();
-                    Place::within(&root, &path, Missing::MakeFile).unwrap();
+                    PathHandle::within(&root, &path, Missing::MakeFile).unwrap();
                 });
             }
         });
@@ -269,7 +269,7 @@ mod tests {
             (0..2000).try_for_each(|_| fs::rename(&one, &other).and_then(|()| fs::rename(&other, &one)))
         });
         while !renaming.is_finished() {
-            Place::within(&root, Path::new("var/run"), Missing::Refuse).unwrap();
+            PathHandle::within(&root, Path::new("var/run"), Missing::Fail).unwrap();
         }
         renaming.join().unwrap().unwrap();
     }
@@ -282,15 +282,15 @@ mod tests {
         symlink("/run", root.join("var")).unwrap();
         symlink("/../../..", root.join("up")).unwrap();
         let opened = fs::File::open(&root).unwrap();
-        let find = |path: &str, missing| Place::within(&opened, Path::new(path), missing);
-        let seen = |place: Place| fs::read_link(place.path()).unwrap();
+        let find = |path: &str, missing| PathHandle::within(&opened, Path::new(path), missing);
+        let seen = |place: PathHandle| fs::read_link(place.path()).unwrap();
 
         assert_eq!(seen(find("/var/lock/x", Missing::MakeDirectory).unwrap()), root.join("run/lock/x"));
         assert_eq!(seen(find("up/etc/conf", Missing::MakeFile).unwrap()), root.join("etc/conf"));
         assert!(root.join("etc/conf").is_file());
-        assert_eq!(seen(find("up", Missing::Refuse).unwrap()), root);
-        assert_eq!(seen(find("../..", Missing::Refuse).unwrap()), root);
-        assert_eq!(find("absent", Missing::Refuse).unwrap_err().kind(), io::ErrorKind::NotFound);
+        assert_eq!(seen(find("up", Missing::Fail).unwrap()), root);
+        assert_eq!(seen(find("../..", Missing::Fail).unwrap()), root);
+        assert_eq!(find("absent", Missing::Fail).unwrap_err().kind(), io::ErrorKind::NotFound);
         symlink("/nowhere", root.join("dangling")).unwrap();
         let error = find("dangling", Missing::MakeDirectory).unwrap_err().to_string();
         assert_eq!(error, "the path contains a dangling symbolic link");

@@ -115,7 +115,7 @@ pub fn start_in<T>(children: &Children, start: impl FnOnce() -> io::Result<T>) -
 /// # Errors
 ///
 /// Fails if the caller is not root.
-pub fn keep_network(path: &Path) -> Result<(), KernelError> {
+pub fn create_persistent_network(path: &Path) -> Result<(), KernelError> {
     File::create(path).map_err(KernelError::at("create", path))?;
     let path = path.to_owned();
     // Use a dedicated thread, so that no other thread changes its namespace.
@@ -149,7 +149,7 @@ pub fn with_mounts_of(namespace: &File, work: impl FnOnce() -> io::Result<()> + 
     })
 }
 
-/// Returns whether `path` refers to a namespace, as a path passed to [`keep_network`] does until it is
+/// Returns whether `path` refers to a namespace, as a path passed to [`create_persistent_network`] does until it is
 /// unmounted.
 #[must_use]
 pub fn is_namespace(path: &Path) -> bool {

@@ -9,7 +9,7 @@ use nix::fcntl::{FcntlArg, SealFlag, fcntl};
 use nix::sys::memfd::{MFdFlags, memfd_create};
 use nix::sys::statvfs::{FsFlags, fstatvfs};
 
-use crate::mounts::{Place, Tree};
+use crate::mounts::{PathHandle, Tree};
 
 const SELF_EXE: &str = "/proc/self/exe";
 
@@ -50,7 +50,7 @@ impl Sealed {
     /// Opens the program through a detached read-only mount. Once the tree is dropped, the mount is in no
     /// namespace, so not even root can make it writable.
     fn mounted(program: &Path) -> io::Result<Self> {
-        let tree = Tree::of(&Place::at(program).map_err(io::Error::other)?)?;
+        let tree = Tree::of(&PathHandle::at(program).map_err(io::Error::other)?)?;
         tree.make_read_only()?;
         File::open(tree.place().path()).map(Self)
     }

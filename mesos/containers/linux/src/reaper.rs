@@ -35,7 +35,7 @@ pub fn reap(command: Option<Pid>) -> Reaped {
 
 /// Reaps children on `SIGCHLD` and forwards any other signal to `command`. Returns the command's wait status
 /// if it was reaped.
-pub fn take_signal(command: Pid, signal: Signal) -> Option<i32> {
+pub fn handle_signal(command: Pid, signal: Signal) -> Option<i32> {
     if signal == Signal::SIGCHLD {
         return reap(Some(command)).status;
     }

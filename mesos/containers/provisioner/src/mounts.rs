@@ -3,7 +3,7 @@
 use std::io;
 use std::path::{Path, PathBuf};
 
-use mesos_linux::mounts::{Place, Tree, below, unmount};
+use mesos_linux::mounts::{PathHandle, Tree, below, unmount};
 use nix::errno::Errno;
 use nix::mount::{MsFlags, mount};
 
@@ -24,7 +24,7 @@ pub(crate) fn overlay(lower: &[PathBuf], upper: &Path, work: &Path, target: &Pat
     // killed.
     let places = lower.iter().map(|path| place(path)).collect::<io::Result<Vec<_>>>()?;
     let (upper, work) = (place(upper)?, place(work)?);
-    let name = |place: &Place| place.path().display().to_string();
+    let name = |place: &PathHandle| place.path().display().to_string();
     let names: Vec<String> = places.iter().map(name).collect();
     let options = format!("lowerdir={},upperdir={},workdir={}", names.join(":"), name(&upper), name(&work));
     if options.len() + VOLATILE.len() > OPTIONS_LENGTH_MAX {
@@ -42,8 +42,8 @@ pub(crate) fn overlay(lower: &[PathBuf], upper: &Path, work: &Path, target: &Pat
     }
 }
 
-fn place(path: &Path) -> io::Result<Place> {
-    Place::at(path).map_err(io::Error::other)
+fn place(path: &Path) -> io::Result<PathHandle> {
+    PathHandle::at(path).map_err(io::Error::other)
 }
 
 /// Bind-mounts a directory read-only at `target`.

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 use libprocess::{Future, Node, Pid};
 use mesos_api::v1::{ContainerId, Image};
-use mesos_images::gc::Keeper;
+use mesos_images::gc::KeepReason;
 use mesos_images::{Digest, ImageName, RuntimeConfig};
 use stout::Time;
 
@@ -68,9 +68,9 @@ pub struct PruneReport {
     /// Number of bytes freed, including files still being deleted.
     pub freed_bytes: u64,
     /// The retained images, with their sizes and the reasons for keeping them.
-    pub kept: Vec<(ImageName, u64, BTreeSet<Keeper>)>,
+    pub kept: Vec<(ImageName, u64, BTreeSet<KeepReason>)>,
     /// The sizes of retained layers that belong to no image, with the reasons for keeping them.
-    pub held: Vec<(u64, BTreeSet<Keeper>)>,
+    pub held: Vec<(u64, BTreeSet<KeepReason>)>,
 }
 
 impl Provisioner {

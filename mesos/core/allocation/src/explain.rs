@@ -37,7 +37,7 @@ pub struct Explanation {
     /// The role's own unweighted dominant share of the cluster, excluding descendants.
     pub dominant_share: f64,
     /// The role's ancestors and children, with their allocations.
-    pub family: RoleHierarchy,
+    pub hierarchy: RoleHierarchy,
     /// The resources offered to or used by the role's frameworks.
     pub allocated: Quantities,
     /// The resources reserved for the role, whether used or not.
@@ -117,7 +117,7 @@ impl Allocation {
             quota: self.roles.quotas.get(role).map(|quota| (**quota).clone()),
             weight: self.roles.tree.weight(role),
             dominant_share: row.map_or(0.0, |row| self.roles.tree.dominant_share(row.leaf)),
-            family: self.family(role),
+            hierarchy: self.hierarchy(role),
             allocated: row.and_then(|row| self.roles.tree.amounts(row.leaf)).cloned().unwrap_or_default(),
             reserved: self.ledger.reserved_to(role).cloned().unwrap_or_default(),
             charged: self.roles.charged(role, &self.ledger, self.mutations),
@@ -154,7 +154,7 @@ impl Allocation {
     }
 
     /// Returns the time since a framework's last offer, whether or not it wants offers.
-    pub fn waiting_of(&self, id: &FrameworkId, now: Time) -> Option<Duration> {
+    pub fn time_since_last_offer(&self, id: &FrameworkId, now: Time) -> Option<Duration> {
         Some(Self::waiting(self.frameworks.get(self.frameworks.key(id)?)?, now))
     }
 
@@ -211,7 +211,7 @@ impl Allocation {
                  for at most another {}",
                 recovery_pause.expected_agents,
                 self.agents.len(),
-                duration::rough(until(recovery_pause.until, now))
+                duration::format_approximate(until(recovery_pause.until, now))
             ));
         }
         if self.agents.len() == 0 {

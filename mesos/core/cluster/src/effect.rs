@@ -77,7 +77,7 @@ pub enum Effect {
         /// The subject to authorize.
         subject: Subject,
         /// The actions and objects to authorize.
-        questions: Vec<(Action, Object)>,
+        auth_requests: Vec<(Action, Object)>,
     },
     /// Apply [`Input::Due`](crate::Input::Due) after this delay.
     After(Duration, Timer),

@@ -101,7 +101,7 @@ impl Cluster {
             return token;
         }
         self.authorizations.insert(token, pending);
-        cx.push(Effect::Authorize { token, subject, questions: auth_requests });
+        cx.push(Effect::Authorize { token, subject, auth_requests });
         token
     }
 

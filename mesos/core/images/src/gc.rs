@@ -108,7 +108,7 @@ pub struct Inventory {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Use {
     /// The user of the layers, for the report.
-    pub by: Keeper,
+    pub by: KeepReason,
     /// The image, under the name by which it was requested.
     pub image: Option<ImageName>,
     /// The layers.
@@ -117,7 +117,7 @@ pub struct Use {
 
 /// A reason for keeping an image.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Keeper {
+pub enum KeepReason {
     /// The image is excluded from removal.
     Excluded,
     /// The container with this ID uses the image.
@@ -138,16 +138,16 @@ pub struct Plan {
     /// The total size of those layers in bytes.
     pub freed_bytes: u64,
     /// The retained images, with their sizes and all reasons for keeping them.
-    pub kept: Vec<(ImageName, u64, BTreeSet<Keeper>)>,
+    pub kept: Vec<(ImageName, u64, BTreeSet<KeepReason>)>,
     /// The retained layers that belong to no image, with their sizes and the reasons for keeping them.
-    pub held: Vec<(LayerId, u64, BTreeSet<Keeper>)>,
+    pub held: Vec<(LayerId, u64, BTreeSet<KeepReason>)>,
 }
 
 /// Plans the removal of all unused images and layers. If `wanted` is set, images are removed in least
 /// recently used order only until that many bytes are freed.
 pub fn plan(inventory: &Inventory, excluded: &BTreeSet<ImageName>, wanted: Option<u64>) -> Plan {
     let bytes = |layer: &LayerId| inventory.layers.get(layer).copied().unwrap_or(0);
-    let mut keepers: BTreeMap<&LayerId, BTreeSet<Keeper>> = BTreeMap::new();
+    let mut keepers: BTreeMap<&LayerId, BTreeSet<KeepReason>> = BTreeMap::new();
     for used in &inventory.uses {
         for layer in &used.layers {
             keepers.entry(layer).or_default().insert(used.by.clone());
@@ -170,17 +170,17 @@ pub fn plan(inventory: &Inventory, excluded: &BTreeSet<ImageName>, wanted: Optio
     for (name, image) in images {
         let layers: BTreeSet<&LayerId> = image.layers.iter().collect();
         let size = layers.iter().map(|layer| bytes(layer)).sum();
-        let mut reasons: BTreeSet<Keeper> = inventory
+        let mut reasons: BTreeSet<KeepReason> = inventory
             .uses
             .iter()
             .filter(|used| used.image.as_ref() == Some(name))
             .map(|used| used.by.clone())
             .collect();
         if excluded.contains(name) {
-            reasons.insert(Keeper::Excluded);
+            reasons.insert(KeepReason::Excluded);
         }
         if reasons.is_empty() && wanted.is_some_and(|wanted| plan.freed_bytes >= wanted) {
-            reasons.insert(Keeper::Headroom);
+            reasons.insert(KeepReason::Headroom);
         }
         if !reasons.is_empty() {
             plan.kept.push((name.clone(), size, reasons));

@@ -242,6 +242,6 @@ mod tests {
         let mut registry = Registry::decode(&bytes).unwrap();
         update(&mut registry, vec![quota("a", &[], &[("cpus", 2.0)])]);
         let bytes = round_trip(&registry).encode();
-        assert_eq!(mesos_api::protobuf::fields_beyond(&bytes, |number| number != 10), later);
+        assert_eq!(mesos_api::protobuf::unknown_fields(&bytes, |number| number != 10), later);
     }
 }

@@ -74,7 +74,7 @@ impl Registry {
     pub fn decode(bytes: &[u8]) -> Result<Registry, String> {
         let mut registry = Registry::from_proto(internal::Registry::decode_wire(bytes)?)?;
         registry.extension = protobuf::decode(bytes).map_err(|error| error.to_string())?;
-        registry.unknown = protobuf::fields_beyond(bytes, |number| {
+        registry.unknown = protobuf::unknown_fields(bytes, |number| {
             (1..=9).contains(&number) || EXTENSION_FIELDS.contains(&number)
         });
         registry.prune_outdated_quotas();

@@ -99,7 +99,7 @@ pub fn consumed(operation: &Operation) -> Option<&v1::Resource> {
 
 /// Returns whether an operation state is terminal. An operation on an unreachable agent may still proceed.
 #[must_use]
-pub fn is_over(state: OperationState) -> bool {
+pub fn is_operation_terminal(state: OperationState) -> bool {
     match state {
         OperationState::OperationFinished
         | OperationState::OperationFailed

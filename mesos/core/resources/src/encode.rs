@@ -20,18 +20,18 @@ pub enum Form {
     /// The post-refinement format, with a list of reservations.
     Refined,
     /// The pre-refinement format, for peers that support only one reservation.
-    Older,
+    PreRefinement,
 }
 
 impl Resource {
     /// Appends the resource's protobuf encoding, without its allocation role.
     ///
-    /// Multiple reservations cannot be expressed in the [pre-refinement format](Form::Older), so they are
+    /// Multiple reservations cannot be expressed in the [pre-refinement format](Form::PreRefinement), so they are
     /// always encoded as a list.
     pub fn encode(&self, form: Form, bytes: &mut Vec<u8>) {
         let known = match form {
             Form::Refined => &self.kind.encoded.refined,
-            Form::Older => &self.kind.encoded.older,
+            Form::PreRefinement => &self.kind.encoded.older,
         };
         bytes.extend_from_slice(known.get_or_init(|| self.encode_kind(form)));
         match &self.value {
@@ -45,7 +45,7 @@ impl Resource {
     fn encode_kind(&self, form: Form) -> Box<[u8]> {
         let nothing = Resource { allocation: None, value: Value::Scalar(Scalar::ZERO), ..self.clone() };
         let mut proto = v1::Resource { scalar: None, ..nothing.to_proto() };
-        if form == Form::Older {
+        if form == Form::PreRefinement {
             // A refined reservation is left unchanged.
             let _ = format::downgrade(&mut proto);
         }
@@ -81,7 +81,7 @@ mod tests {
                 let mut older = resource.unallocated().to_proto();
                 let _ = format::downgrade(&mut older);
                 let mut bytes = Vec::new();
-                resource.encode(Form::Older, &mut bytes);
+                resource.encode(Form::PreRefinement, &mut bytes);
                 prop_assert_eq!(protobuf::decode::<v1::Resource>(&bytes), Ok(older));
             }
         }

@@ -40,7 +40,9 @@ mod scalar;
 pub mod validate;
 mod value;
 
-pub use apply::{Conversion, apply_checkpointed, consumed, conversions, is_over, operation_provider_id};
+pub use apply::{
+    Conversion, apply_checkpointed, consumed, conversions, is_operation_terminal, operation_provider_id,
+};
 pub use error::ResourceError;
 pub use name::Name;
 pub use quantities::Quantities;

@@ -17,7 +17,7 @@ use mesos_api::v1::{
 use mesos_resources::Resources;
 use mesos_updates::Uuid;
 
-use crate::{File, Link, Provided, ToProvider};
+use crate::{File, Link, ProviderState, ToProvider};
 
 /// Identifies one run of an executor. The container ID distinguishes it from later runs.
 #[derive(Debug, Clone, PartialEq)]
@@ -51,9 +51,9 @@ pub struct Termination {
 #[derive(Debug, Clone, PartialEq)]
 pub enum Input {
     /// A resource provider reported its full state.
-    Provider(Box<Provided>),
+    Provider(Box<ProviderState>),
     /// A resource provider disconnected. It may reconnect.
-    ProviderGone(ResourceProviderId),
+    ProviderDisconnected(ResourceProviderId),
     /// These resource providers were permanently removed.
     ProvidersRemoved(Vec<ResourceProviderId>),
     /// A resource provider reported the status of an operation.

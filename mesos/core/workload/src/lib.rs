@@ -65,7 +65,7 @@ pub use events::{
 pub use model::{Executor, ExecutorState, Framework, Link};
 pub use options::{Options, Program};
 pub use paths::Layout;
-pub use providers::{Provided, ToProvider};
+pub use providers::{ProviderState, ToProvider};
 pub use records::File;
 pub use registration::Registration;
 pub use resources::framework_roles;

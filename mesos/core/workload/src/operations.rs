@@ -17,7 +17,7 @@ use mesos_api::internal::{
     AcknowledgeOperationStatusMessage, ApplyOperationMessage, UpdateOperationStatusMessage,
 };
 use mesos_api::v1::{Operation, OperationState, OperationStatus, Uuid, offer};
-use mesos_resources::{Resources, apply_checkpointed, format, is_over};
+use mesos_resources::{Resources, apply_checkpointed, format, is_operation_terminal};
 use mesos_updates::{RETRY_WAIT_MAX, RETRY_WAIT_MIN};
 use stout::Backoff;
 
@@ -176,7 +176,7 @@ impl Workload {
         if self.terminal_operations.contains_key(&uuid) {
             return None;
         }
-        if !is_over(operation.latest_status.state()) {
+        if !is_operation_terminal(operation.latest_status.state()) {
             let reason = Some(PROVIDER_REMOVED.to_owned());
             self.complete_operation(operation, OperationState::OperationGoneByOperator, reason);
             return None;

@@ -16,7 +16,9 @@ use mesos_api::v1::resource_provider::event::{AcknowledgeOperationStatus, ApplyO
 use mesos_api::v1::{
     Operation, OperationState, Resource, ResourceProviderId, ResourceProviderInfo, Uuid, offer,
 };
-use mesos_resources::{Conversion, Resources, consumed, format, is_over, operation_provider_id};
+use mesos_resources::{
+    Conversion, Resources, consumed, format, is_operation_terminal, operation_provider_id,
+};
 use mesos_updates::RETRY_WAIT_MIN;
 
 use crate::events::Effect;
@@ -25,7 +27,7 @@ use crate::{Phase, Workload};
 
 /// The agent's state for a resource provider.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Provided {
+pub struct ProviderState {
     /// The provider's info.
     pub info: ResourceProviderInfo,
     /// The version of its resources.
@@ -63,7 +65,7 @@ fn applied(total: &Resources, operation: &offer::Operation) -> Option<Resources>
 
 impl Workload {
     /// Returns the resource providers, by ID. Disconnected providers have no resources.
-    pub fn providers(&self) -> &BTreeMap<String, Arc<Provided>> {
+    pub fn providers(&self) -> &BTreeMap<String, Arc<ProviderState>> {
         &self.providers
     }
 
@@ -76,7 +78,7 @@ impl Workload {
         named.any(|(id, provider)| {
             // A disconnected provider may never finish its operations, but must still be removable.
             let works = !provider.total.is_empty()
-                && provider.operations.values().any(|it| !is_over(it.latest_status.state()));
+                && provider.operations.values().any(|it| !is_operation_terminal(it.latest_status.state()));
             works || used.iter().any(|resource| resource.provider_id() == Some(id.as_str()))
         })
     }
@@ -93,7 +95,7 @@ impl Workload {
 
     /// Builds the message that reports all resources other than those that the agent registers with.
     fn all_resources(&self) -> UpdateSlaveMessage {
-        let provider = |provider: &Arc<Provided>| ResourceProvider {
+        let provider = |provider: &Arc<ProviderState>| ResourceProvider {
             info: Some(provider.info.clone()),
             total_resources: provider.total.to_protos(),
             operations: Operations { operations: provider.operations.values().cloned().collect() },
@@ -127,7 +129,7 @@ impl Workload {
         }
     }
 
-    pub(crate) fn update_provider(&mut self, provided: Provided, out: &mut Vec<Effect>) {
+    pub(crate) fn update_provider(&mut self, provided: ProviderState, out: &mut Vec<Effect>) {
         let Some(id) = provided.info.id.clone() else { return };
         self.providers.insert(id.value, Arc::new(provided));
         self.send_resource_update(out);
@@ -159,7 +161,7 @@ impl Workload {
     /// Handles an operation from the master.
     pub(crate) fn apply_operation(&mut self, message: ApplyOperationMessage, out: &mut Vec<Effect>) {
         let uuid = &message.operation_uuid.value;
-        let is_provided = |provider: &Arc<Provided>| provider.operations.contains_key(uuid);
+        let is_provided = |provider: &Arc<ProviderState>| provider.operations.contains_key(uuid);
         let is_known =
             self.terminal_operations.contains_key(uuid) || self.providers.values().any(is_provided);
         // Ignore operations that arrive before registration: the master discards them when the agent reports
@@ -230,7 +232,7 @@ impl Workload {
         }
         if let Some(provider) = self.providers.get_mut(&id.value).map(Arc::make_mut)
             && let Some(operation) = provider.operations.get_mut(&update.operation_uuid.value)
-            && !is_over(operation.latest_status.state())
+            && !is_operation_terminal(operation.latest_status.state())
         {
             operation.latest_status = update.status.clone();
             // A provider may repeat a state any number of times, so keep only the newest status.
@@ -249,7 +251,7 @@ impl Workload {
             }
         }
         if update.status.uuid.is_none()
-            && is_over(update.status.state())
+            && is_operation_terminal(update.status.state())
             && let Some(provider) = self.providers.get_mut(&id.value).map(Arc::make_mut)
         {
             // A status without a UUID is never acknowledged.
@@ -293,7 +295,7 @@ impl Workload {
         if let Some(provider) = self.providers.get_mut(&id.value).map(Arc::make_mut) {
             let uuid = &message.operation_uuid.value;
             let known = provider.operations.get(uuid);
-            if known.is_some_and(|operation| is_over(operation.latest_status.state())) {
+            if known.is_some_and(|operation| is_operation_terminal(operation.latest_status.state())) {
                 provider.operations.remove(uuid);
             }
         }

@@ -10,9 +10,9 @@ use crate::model::{Executor, ExecutorState, Framework, new_task};
 #[derive(Debug, Clone, PartialEq)]
 pub enum Registration {
     /// The first registration of an agent that has no ID yet.
-    First(Box<RegisterSlaveMessage>),
+    Register(Box<RegisterSlaveMessage>),
     /// The reregistration of an agent that has an ID, including its executors and tasks.
-    Again(Box<ReregisterSlaveMessage>),
+    Reregister(Box<ReregisterSlaveMessage>),
 }
 
 impl Workload {
@@ -32,7 +32,7 @@ impl Workload {
         // Include resources that are still being committed, because the master is not notified of them later.
         let checkpointed_resources = self.target_resources().to_protos();
         if self.info.id.is_none() {
-            return Registration::First(Box::new(RegisterSlaveMessage {
+            return Registration::Register(Box::new(RegisterSlaveMessage {
                 slave: self.info.clone(),
                 checkpointed_resources,
                 version: Some(version.to_owned()),
@@ -65,7 +65,7 @@ impl Workload {
             }
         }
         message.completed_frameworks = self.completed.iter().map(|framework| archived(framework)).collect();
-        Registration::Again(Box::new(message))
+        Registration::Reregister(Box::new(message))
     }
 }
 

@@ -12,7 +12,7 @@ use crate::model::{Executor, Framework};
 use crate::operations::TerminalOperation;
 use crate::paths::{Layout, RunId, container_text};
 use crate::sync::{Change, Sync};
-use crate::{Options, Provided};
+use crate::{Options, ProviderState};
 
 /// The agent's lifecycle phase.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -47,7 +47,7 @@ pub struct Workload {
     pub(crate) resource_version: Vec<u8>,
     pub(crate) ids: Ids,
     pub(crate) launches: u64,
-    pub(crate) providers: BTreeMap<String, Arc<Provided>>,
+    pub(crate) providers: BTreeMap<String, Arc<ProviderState>>,
     /// The IDs of permanently removed providers.
     pub(crate) removed_providers: Arc<BTreeSet<String>>,
     /// The total revocable resources, or `None` if there has been no estimate.
@@ -202,7 +202,7 @@ impl Workload {
             }
             Input::CheckpointResources(resources) => self.checkpoint_resources(resources, out),
             Input::Provider(provided) => self.update_provider(*provided, out),
-            Input::ProviderGone(id) => self.provider_disconnected(&id, out),
+            Input::ProviderDisconnected(id) => self.provider_disconnected(&id, out),
             Input::ProvidersRemoved(ids) => self.providers_removed(ids, out),
             Input::ProviderStatus(id, update) => self.provider_status(&id, *update, out),
             Input::ApplyOperation(message) => self.apply_operation(*message, out),

@@ -92,7 +92,8 @@ impl Metrics {
         let (pid, framework) = (cx.pid(), id.clone());
         let gauge = cx.node().metrics().pull_later(path, move || {
             let framework = framework.clone();
-            let reply = pid.ask(move |process, cx| process.allocation.waiting_of(&framework, cx.now()));
+            let reply =
+                pid.ask(move |process, cx| process.allocation.time_since_last_offer(&framework, cx.now()));
             async move { reply.await.ok().flatten().map(|waiting| waiting.as_secs_f64()) }
         });
         // Registration fails for a framework that is added again, which already has its gauge.

@@ -142,9 +142,9 @@ fn to_proto(explained: Explanation, view: &View, visibility: &Visibility, now: T
         frameworks: frameworks.collect(),
         reasons: explained.reasons,
         framework_count: Some(explained.framework_count as u64),
-        above: shares(explained.family.above),
-        below: shares(explained.family.below),
-        below_count: Some(explained.family.below_count as u64),
+        above: shares(explained.hierarchy.above),
+        below: shares(explained.hierarchy.below),
+        below_count: Some(explained.hierarchy.below_count as u64),
     }
 }
 

@@ -23,7 +23,7 @@ fn of(r#type: Type) -> master::Response {
 }
 
 fn respond(incoming: &Incoming, response: &master::Response) -> Response {
-    media::answer(incoming.content_type, response)
+    media::respond(incoming.content_type, response)
 }
 
 /// Handles `GET_HEALTH`: a master that responds is healthy.

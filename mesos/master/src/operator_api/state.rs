@@ -70,7 +70,7 @@ async fn uncached_response(
     let Incoming { master, request, content_type, view } = incoming;
     let visibility = gate::visibility(&master, &request).await?;
     let renderer = view.identity.renderer.clone();
-    let work = move || mesos_daemon::media::answer(content_type, &response(&view, &visibility));
+    let work = move || mesos_daemon::media::respond(content_type, &response(&view, &visibility));
     gate::work(&renderer, work).await
 }
 

@@ -184,7 +184,7 @@ async fn master_with_unusable_authentication_settings_fails_to_start() {
         error.to_string()
     };
     let text = rejected(|flags| flags.authenticate_agents = true);
-    assert_eq!(text, "--authenticate_agents takes --credentials, which says who is let in");
+    assert_eq!(text, "--authenticate_agents requires --credentials to be set");
     rejected(|flags| flags.access.authenticate_http_readwrite = true);
     rejected(|flags| flags.credentials = Some("/nowhere/at/all".into()));
     node.shutdown().await;

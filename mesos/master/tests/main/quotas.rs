@@ -142,7 +142,7 @@ async fn quotas_with_limits_can_be_set_and_read() {
     let response = rig.post("/api/ext/v1", &update(both)).await;
     assert_eq!(response.status, 200, "{}", response.text());
     for (configs, status, part) in [
-        (json!([]), 400, "names no role"),
+        (json!([]), 400, "'update_quota.quota_configs' must not be empty"),
         (json!([{"role": "a/b", "guarantees": [{"name": "cpus", "value": 1.0}]}]), 400, "[0].guarantees'"),
         (json!([{"role": "c", "guarantees": [{"name": "cpus", "value": 1.5}]}]), 409, "cpus:2.5"),
     ] {

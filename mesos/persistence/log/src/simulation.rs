@@ -95,13 +95,13 @@ fn acknowledged_entries_survive_crashes_and_partitions() {
         let shared = Shared::default();
         let machines = machines(sim, &shared);
         for _ in 0..8 {
-            let wait = sim.draw_duration(Duration::ZERO..Duration::from_secs(3));
+            let wait = sim.random_duration(Duration::ZERO..Duration::from_secs(3));
             sim.run_for(wait);
             let (one, other) = (sim.pick(&machines).unwrap(), sim.pick(&machines).unwrap());
-            match sim.draw(0..4) {
+            match sim.random_range(0..4) {
                 0 => sim.restart(one),
                 1 => {
-                    let changes = sim.draw(0..20);
+                    let changes = sim.random_range(0..20);
                     sim.crash_at_change(one, changes);
                     sim.run_for(Duration::from_secs(2));
                     sim.restart(one);

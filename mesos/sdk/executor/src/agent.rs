@@ -61,7 +61,7 @@ pub(crate) struct Agent {
 impl Agent {
     pub(crate) fn new(options: &Options) -> Self {
         Self {
-            client: Client::builder().tls_of_environment().build(),
+            client: Client::builder().tls_from_environment().build(),
             url: format!("{}/api/v1/executor", options.agent_url),
             headers: headers(options),
             content_type: options.content_type,

@@ -31,7 +31,7 @@ pub fn start<S: Scheduler>(node: &Node, mut config: Config, scheduler: S) -> Run
         master: None,
         config,
         scheduler,
-        client: Client::builder().tls_of_environment().build(),
+        client: Client::builder().tls_from_environment().build(),
         link: Link::Down,
         subscriptions: 0,
         watchdog: None,

@@ -59,7 +59,7 @@ pub fn start<P: Provider>(node: &Node, config: Config, provider: P) -> Driver<P>
     let process = ProviderProcess {
         config,
         provider,
-        client: Client::builder().tls_of_environment().build(),
+        client: Client::builder().tls_from_environment().build(),
         link: None,
         subscriptions: 0,
     };

@@ -18,7 +18,7 @@ use mesos_api::v1::{Flag, Metric};
 use mesos_daemon::endpoint;
 use mesos_daemon::version::version_info;
 use mesos_resource_provider::{ConfigError, RemovalError};
-use mesos_workload::Provided;
+use mesos_workload::ProviderState;
 
 use super::Incoming;
 use crate::http::{ErrorResponse, common};
@@ -44,7 +44,7 @@ pub(super) fn agent(incoming: &Incoming) -> Response {
 
 pub(super) fn resource_providers(incoming: &Incoming) -> Response {
     let providers = incoming.view.workload.providers().values();
-    let provider = |provider: &Arc<Provided>| get_resource_providers::ResourceProvider {
+    let provider = |provider: &Arc<ProviderState>| get_resource_providers::ResourceProvider {
         resource_provider_info: provider.info.clone(),
     };
     let get_resource_providers =

@@ -58,7 +58,7 @@ pub(super) async fn output(incoming: Incoming, call: Call) -> Result<Response, E
     let (stream, response) = relay.open();
     // The task exits when the stream closes.
     let _running = incoming.agent.node().run(relay.run(output, stream));
-    Ok(incoming.media.answer.label(response))
+    Ok(incoming.media.response.label(response))
 }
 
 /// Handles `LAUNCH_NESTED_CONTAINER_SESSION`: launches a container that is destroyed when the response stream
@@ -81,7 +81,7 @@ pub(super) async fn session(incoming: Incoming, call: Call) -> Result<Response, 
     // Run in a separate task, because the client may disconnect at any time, even during the launch.
     let _running = incoming.agent.node().run(session.run(config, sender));
     let response = receiver.await.map_err(|_| common::failed(&FutureError::Abandoned))??;
-    Ok(incoming.media.answer.label(response))
+    Ok(incoming.media.response.label(response))
 }
 
 /// A nested container session in progress.
@@ -137,7 +137,7 @@ struct Relay {
 impl Relay {
     fn of(incoming: &Incoming) -> Self {
         Self {
-            content_type: incoming.media.answer.message(),
+            content_type: incoming.media.response.message(),
             clock: incoming.agent.node().clock().clone(),
             heartbeat_interval: incoming.view.setup.flags.http_heartbeat_interval,
         }
@@ -211,7 +211,7 @@ pub(super) async fn input(
     let written = write_all(&mut input, records).await;
     if written.is_err() {
         // Release the input so that the next client can attach.
-        let leave = async { input.finish().await.is_ok() && input.answer().await.is_ok() };
+        let leave = async { input.finish().await.is_ok() && input.response().await.is_ok() };
         let _ = tokio::time::timeout(DETACH_TIMEOUT, leave).await;
     }
     written.map(|()| Response::ok())
@@ -221,7 +221,7 @@ async fn write_all(input: &mut ContainerInput, mut records: Records) -> Result<(
     loop {
         let record = tokio::select! {
             // The container has already responded, so any remaining input is discarded.
-            result = input.answer() => return result.map_err(attach_error_response),
+            result = input.response() => return result.map_err(attach_error_response),
             record = records.next::<Call>() => record?,
         };
         let written = match record {
@@ -234,12 +234,12 @@ async fn write_all(input: &mut ContainerInput, mut records: Records) -> Result<(
             },
         };
         if written.is_err() {
-            return input.answer().await.map_err(attach_error_response);
+            return input.response().await.map_err(attach_error_response);
         }
     }
     // If the container has exited in the meantime, its response is already available.
     let _ = input.finish().await;
-    input.answer().await.map_err(attach_error_response)
+    input.response().await.map_err(attach_error_response)
 }
 
 /// The content of one input record.

@@ -20,8 +20,8 @@ pub(super) async fn respond(
     of: impl FnOnce(&View, &Visibility) -> Message + Send + 'static,
 ) -> Result<Response, ErrorResponse> {
     let visibility = Visibility(common::approvers(&incoming.view, &incoming.request, VIEW).await?);
-    let (view, form) = (incoming.view, incoming.media.answer.message());
-    common::work(&incoming.agent, move || media::answer(form, &of(&view, &visibility))).await
+    let (view, form) = (incoming.view, incoming.media.response.message());
+    common::work(&incoming.agent, move || media::respond(form, &of(&view, &visibility))).await
 }
 
 fn message(r#type: Type) -> Message {

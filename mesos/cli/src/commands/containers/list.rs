@@ -5,7 +5,7 @@ use std::time::Duration;
 use mesos_api::ContentType;
 use mesos_api::v1::ContainerId;
 use serde_json::Value;
-use stout::duration::rough;
+use stout::duration::format_approximate;
 
 use super::find::{all, live_containers, name, states};
 use crate::args::containers::ListContainers;
@@ -47,7 +47,7 @@ fn state_of(reported: &[Value], id: &ContainerId) -> [String; 2] {
     let spent: Vec<String> = states
         .filter_map(|one| {
             let spent = Duration::try_from_secs_f64(one["secs"].as_f64()?).ok()?;
-            Some(format!("{} {}", one["state"].as_str()?.to_lowercase(), rough(spent)))
+            Some(format!("{} {}", one["state"].as_str()?.to_lowercase(), format_approximate(spent)))
         })
         .collect();
     [plain(entry["state"].as_str().unwrap_or("-")), plain(&spent.join(", "))]

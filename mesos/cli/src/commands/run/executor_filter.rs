@@ -38,7 +38,7 @@ impl ExecutorFilter {
     pub(super) fn new(task: &TaskId, uris: &[String], grace_period: Duration) -> Self {
         let mut lines = vec![
             format!("Started task {task} as process "),
-            format!("The task did not end within {grace_period:?}: killing it"),
+            format!("The task did not exit within {grace_period:?}: killing it"),
         ];
         for uri in uris {
             lines.extend([format!("Fetching '{uri}'"), format!("Fetched '{uri}' to ")]);
@@ -126,7 +126,7 @@ mod tests {
         );
         check(&["Started task t-1", " as process 1", "2\na\n"], END, &["", "", "a\n", ""]);
         let late =
-            "no end\nThe task did not end within 3s: killing it\nCommand terminated with signal Killed\n";
+            "no end\nThe task did not exit within 3s: killing it\nCommand terminated with signal Killed\n";
         check(&[late], "Command terminated with signal Killed", &["no end\n", ""]);
         check(
             &["Fetching 'file:///a'\nFetched 'file:///a' to '/s/a'\nStarted task t-1 as process 12\nF\n"],

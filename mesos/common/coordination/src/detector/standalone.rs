@@ -6,7 +6,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use libprocess::Upid;
 use mesos_api::v1::MasterInfo;
 
-use super::{Detected, DetectorError, Leader, MasterDetector, Tell};
+use super::{Detected, DetectorError, Leader, LeaderCallback, MasterDetector};
 
 /// A detector whose leader is appointed: either the master at a fixed address, or a single local master.
 #[derive(Default)]
@@ -17,7 +17,7 @@ pub struct StandaloneDetector {
 #[derive(Default)]
 struct State {
     leader: Option<Leader>,
-    watchers: Vec<Tell>,
+    watchers: Vec<LeaderCallback>,
 }
 
 impl StandaloneDetector {
@@ -55,7 +55,7 @@ impl StandaloneDetector {
 }
 
 impl MasterDetector for StandaloneDetector {
-    fn watch(&self, mut notify: Tell) {
+    fn watch(&self, mut notify: LeaderCallback) {
         let mut state = self.state();
         let detected: Detected = Ok(state.leader.clone());
         if detected != Ok(None) {

@@ -27,7 +27,7 @@ const MODULE_BYTES_MAX: usize = 200;
 /// # Errors
 ///
 /// Returns the error response for an unauthorized or invalid request.
-pub async fn answer(
+pub async fn handle(
     node: &Node,
     authorizer: &dyn Authorizer,
     request: &Request,

@@ -5,7 +5,7 @@ use std::io::{self, Write};
 use std::os::unix::fs::{OpenOptionsExt, fchown, symlink};
 use std::path::Path;
 
-use mesos_linux::mounts::{self, Missing, Place, Tree};
+use mesos_linux::mounts::{self, Missing, PathHandle, Tree};
 use mesos_linux::namespaces::Namespace;
 use mesos_linux::process::Identity;
 use mesos_linux::{KernelError, cgroups, limits};
@@ -46,14 +46,14 @@ pub(super) fn enter(info: &LaunchInfo) -> Result<(), String> {
         }
         // Clone these while the namespace still propagates mounts.
         let shared: Vec<Tree> = info.shared.iter().map(|path| copy(path)).collect::<Result<_, _>>()?;
-        mounts::keep_to_ourselves()?;
+        mounts::isolate_mount_propagation()?;
         info.mounts.iter().try_for_each(mount)?;
         info.rootfs.as_deref().map_or(Ok(()), mounts::change_root)?;
         // Attach only after the old root is detached. Otherwise their submounts would be unmounted with it,
         // on the host too.
         info.shared.iter().zip(shared).try_for_each(|(path, tree)| {
-            let target =
-                std::fs::create_dir_all(path).and_then(|()| Place::at(path).map_err(|error| error.cause));
+            let target = std::fs::create_dir_all(path)
+                .and_then(|()| PathHandle::at(path).map_err(|error| error.cause));
             let attached = target.and_then(|target| tree.attach(&target, false));
             attached.map_err(|cause| KernelError::new("mount on", path, cause))
         })
@@ -73,22 +73,23 @@ pub(super) fn enter(info: &LaunchInfo) -> Result<(), String> {
 }
 
 fn copy(directory: &Path) -> Result<Tree, KernelError> {
-    Tree::of(&Place::at(directory)?).map_err(|cause| KernelError::new("copy the mounts of", directory, cause))
+    Tree::of(&PathHandle::at(directory)?)
+        .map_err(|cause| KernelError::new("copy the mounts of", directory, cause))
 }
 
 /// Resolves a path supplied by an image, confined to the current root. The process is still privileged enough
 /// that `/proc/<pid>/root` would otherwise lead to the host's files.
-pub(super) fn in_root(path: &Path, missing: Missing) -> io::Result<Place> {
-    Place::within(open("/", OFlag::O_PATH | OFlag::O_CLOEXEC, Mode::empty())?, path, missing)
+pub(super) fn in_root(path: &Path, missing: Missing) -> io::Result<PathHandle> {
+    PathHandle::within(open("/", OFlag::O_PATH | OFlag::O_CLOEXEC, Mode::empty())?, path, missing)
 }
 
 /// Resolves a path without following symlinks out of its root, or symlinks to the root if that is a nested
 /// sandbox.
-fn find(Within { root, path }: &Within, missing: Missing) -> Result<Place, KernelError> {
+fn find(Within { root, path }: &Within, missing: Missing) -> Result<PathHandle, KernelError> {
     if path.as_os_str().is_empty() {
-        return Place::at(root);
+        return PathHandle::at(root);
     }
-    let found = sandbox::open_directory(root).and_then(|root| Place::within(root, path, missing));
+    let found = sandbox::open_directory(root).and_then(|root| PathHandle::within(root, path, missing));
     let whole = root.join(path.strip_prefix("/").unwrap_or(path));
     found.map_err(|cause| KernelError::new("open", &whole, cause))
 }
@@ -104,7 +105,7 @@ fn mount(mount: &Mount) -> Result<(), KernelError> {
             let file = staging.join("secret");
             write_secret(&file, data, user.as_deref())
                 .map_err(|cause| KernelError::new("write", &file, cause))?;
-            let target = find(to, if *make { Missing::MakeFile } else { Missing::Refuse })?;
+            let target = find(to, if *make { Missing::MakeFile } else { Missing::Fail })?;
             mounts::bind(&file, &target.path())?;
             mounts::unmount(staging)
         }
@@ -112,7 +113,7 @@ fn mount(mount: &Mount) -> Result<(), KernelError> {
             // A path in a sandbox may not exist yet.
             let source = find(from, Missing::MakeDirectory)?;
             let missing = match (make, source.is_directory().unwrap_or(true)) {
-                (false, _) => Missing::Refuse,
+                (false, _) => Missing::Fail,
                 (true, true) => Missing::MakeDirectory,
                 (true, false) => Missing::MakeFile,
             };
@@ -145,7 +146,9 @@ pub(super) fn limit(info: &LaunchInfo) -> Result<(), String> {
         })?;
     }
     if let Some(bounding) = info.bounding_capabilities {
-        bounding.bound().map_err(|error| format!("failed to set the capability bounding set: {error}"))?;
+        bounding
+            .limit_bounding_set()
+            .map_err(|error| format!("failed to set the capability bounding set: {error}"))?;
     }
     Ok(())
 }

@@ -117,7 +117,7 @@ pub(super) fn change_directory(isolation: &LaunchInfo, sandbox: &Path) -> Result
         None => ("the sandbox", sandbox.to_owned()),
     };
     let entered = match isolation.leaves_host_root() {
-        true => confine::in_root(&path, Missing::Refuse).and_then(|place| place.enter()),
+        true => confine::in_root(&path, Missing::Fail).and_then(|place| place.enter()),
         false => std::env::set_current_dir(&path),
     };
     entered.map_err(|error| {

@@ -6,7 +6,7 @@ use std::fs::File;
 use std::io::Write;
 
 use mesos_linux::process::{Forked, exit, fork};
-use mesos_linux::reaper::take_signal;
+use mesos_linux::reaper::handle_signal;
 use nix::sys::signal::SigSet;
 use nix::unistd::Pid;
 
@@ -30,7 +30,7 @@ pub(super) fn split(report: &File, stdin: Stdin) -> Result<Stdin, String> {
 /// Forwards signals and reaps orphans until `command` exits, then reports its wait status.
 fn wait_for(command: Pid, signals: &SigSet, mut report: &File) -> ! {
     let status = loop {
-        if let Some(status) = signals.wait().ok().and_then(|signal| take_signal(command, signal)) {
+        if let Some(status) = signals.wait().ok().and_then(|signal| handle_signal(command, signal)) {
             break status;
         }
     };

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use mesos_linux::namespaces::start_in;
 use mesos_linux::process::{Forked, exit, fork, reset_signal_actions};
 use mesos_linux::program::Sealed;
-use mesos_linux::reaper::{reap, take_signal};
+use mesos_linux::reaper::{handle_signal, reap};
 use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
 use nix::sys::prctl;
 use nix::sys::signal::{SigSet, Signal};
@@ -209,7 +209,7 @@ fn event_loop(command: Pid, signals: &SignalFd, report: &mut Report, output: &mu
             // After the command exits, its pid may be reused.
             && exited.is_none()
         {
-            exited = take_signal(command, signal).map(|status| (status, Instant::now()));
+            exited = handle_signal(command, signal).map(|status| (status, Instant::now()));
         }
     }
 }
@@ -223,7 +223,7 @@ fn kill_descendants(command: Pid) {
         if reap(None).none_left {
             return;
         }
-        match proc::signal_family(me, &[command.as_raw() as u32], Signal::SIGKILL) {
+        match proc::signal_process_tree(me, &[command.as_raw() as u32], Signal::SIGKILL) {
             Ok(signalled) if signalled.sent + signalled.refused > 0 && Instant::now() < deadline => {
                 thread::sleep(CLEANUP_INTERVAL);
             }

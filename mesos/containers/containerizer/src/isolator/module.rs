@@ -39,7 +39,7 @@ impl Isolator for Module {
             command: Some(Box::new(launch.config.command.clone())),
             info: launch.config.container.clone().map(Box::new),
         };
-        let response = self.0.settle(wait(self.0.service.prepare(Request::new(request)))?)?;
+        let response = self.0.apply_failure_policy(wait(self.0.service.prepare(Request::new(request)))?)?;
         for variable in response.environment.unwrap_or_default().variables {
             info.environment.insert(variable.name, variable.value.unwrap_or_default());
         }
@@ -72,11 +72,11 @@ impl Isolator for Module {
 
     fn update(&self, subject: &Subject) -> Result<(), BoxError> {
         let request = UpdateRequest { container: describe_container(subject) };
-        Ok(self.0.settle(wait(self.0.service.update(Request::new(request)))?).map(drop)?)
+        Ok(self.0.apply_failure_policy(wait(self.0.service.update(Request::new(request)))?).map(drop)?)
     }
 
     fn cleanup(&self, subject: &Subject) -> Result<(), BoxError> {
         let request = CleanupRequest { container: describe_container(subject) };
-        Ok(self.0.settle(wait(self.0.service.cleanup(Request::new(request)))?).map(drop)?)
+        Ok(self.0.apply_failure_policy(wait(self.0.service.cleanup(Request::new(request)))?).map(drop)?)
     }
 }

@@ -304,7 +304,7 @@ impl ContainerProcesses {
                 }
             }
             let command = self.directory.read_number::<u32>(ContainerDir::COMMAND_PID).ok().flatten();
-            let signalled = proc::signal_family(self.helper.pid, command.as_slice(), Signal::SIGKILL);
+            let signalled = proc::signal_process_tree(self.helper.pid, command.as_slice(), Signal::SIGKILL);
             signalled.map(drop).map_err(|error| error.to_string())
         });
         if let Ok(Err(error)) = signalled.await {
@@ -417,7 +417,7 @@ impl Cleanup {
             return None;
         }
         // No process has this pid, so only the sessions match.
-        let signalled = proc::signal_family(u32::MAX, &sessions, Signal::SIGKILL);
+        let signalled = proc::signal_process_tree(u32::MAX, &sessions, Signal::SIGKILL);
         signalled.err().map(|error| error.to_string())
     }
 }

@@ -67,7 +67,7 @@ impl ContainerizerProcess {
         cx.run_blocking(
             move || isolation.retry_cleanup(&runtime),
             |p, cx, ()| {
-                cx.delay(p.options.tidy_interval, Self::retry_cleanups);
+                cx.delay(p.options.cleanup_interval, Self::retry_cleanups);
             },
         );
     }
@@ -90,7 +90,7 @@ impl ContainerizerProcess {
                         Err(error) => warn!(container = %id, %error, "failed to remove expired sandbox"),
                     });
                 }
-                cx.delay(p.options.tidy_interval, Self::collect_sandboxes);
+                cx.delay(p.options.cleanup_interval, Self::collect_sandboxes);
             },
         );
     }

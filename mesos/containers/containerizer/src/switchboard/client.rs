@@ -158,7 +158,7 @@ impl ContainerInput {
     ///
     /// # Errors
     ///
-    /// Fails if the supervisor has closed the connection. [`ContainerInput::answer`] may return the reason.
+    /// Fails if the supervisor has closed the connection. [`ContainerInput::response`] may return the reason.
     pub async fn write(&mut self, mut data: &[u8]) -> io::Result<()> {
         while !data.is_empty() {
             let (chunk, rest) = data.split_at(data.len().min(DATA_SIZE_MAX));
@@ -190,7 +190,7 @@ impl ContainerInput {
         self.stream.write_all(&frame.encode()).await
     }
 
-    /// Signals that this client has no more input. [`ContainerInput::answer`] then completes once everything
+    /// Signals that this client has no more input. [`ContainerInput::response`] then completes once everything
     /// has been written.
     ///
     /// # Errors
@@ -210,7 +210,7 @@ impl ContainerInput {
     /// # Cancel safety
     ///
     /// This method is cancel safe: dropping the future loses no data.
-    pub async fn answer(&mut self) -> Result<(), AttachError> {
+    pub async fn response(&mut self) -> Result<(), AttachError> {
         loop {
             if let Some(frame) = Frame::take(&mut self.read)? {
                 return frame_error(frame).map_or(Ok(()), Err);

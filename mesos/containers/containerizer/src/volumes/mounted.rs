@@ -6,7 +6,7 @@ use std::io;
 use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 
-use mesos_linux::mounts::{Missing, Place, Tree, unmount};
+use mesos_linux::mounts::{Missing, PathHandle, Tree, unmount};
 use mesos_linux::namespaces::{Namespace, with_mounts_of};
 use nix::sys::statvfs::{FsFlags, statvfs};
 
@@ -97,7 +97,7 @@ pub(crate) fn set_modes(subject: &Subject) -> io::Result<()> {
             }
             target.enter()?;
             match (is_read_only(Path::new("."))?, wanted) {
-                (false, true) => tree.keep_to_itself().and_then(|()| tree.attach(&target, true)),
+                (false, true) => tree.isolate_propagation().and_then(|()| tree.attach(&target, true)),
                 (true, false) => unmount(Path::new(".")).map_err(|error| error.cause),
                 _ => Ok(()),
             }
@@ -128,15 +128,15 @@ pub(crate) fn has_own_root(subject: &Subject) -> io::Result<bool> {
     Ok(!place(format!("/proc/{pid}/root"))?.is_same(&place("/")?)?)
 }
 
-fn place(path: impl AsRef<Path>) -> io::Result<Place> {
-    Place::at(path.as_ref()).map_err(|error| error.cause)
+fn place(path: impl AsRef<Path>) -> io::Result<PathHandle> {
+    PathHandle::at(path.as_ref()).map_err(|error| error.cause)
 }
 
 fn attach(mounts: &File, directory: &Path, path: &Path, read_only: bool) -> io::Result<()> {
     let tree = Tree::of(&place(directory)?)?;
-    tree.keep_to_itself()?;
+    tree.isolate_propagation()?;
     with_mounts_of(mounts, || {
-        let target = Place::within(File::open("/")?, path, Missing::MakeDirectory)?;
+        let target = PathHandle::within(File::open("/")?, path, Missing::MakeDirectory)?;
         if target.is_same(tree.place())? { Ok(()) } else { tree.attach(&target, read_only) }
     })
 }
@@ -146,7 +146,7 @@ fn detach(mounts: &File, directory: &Path, path: &Path) -> io::Result<()> {
     // The volume may have been destroyed already.
     let volume = place(directory).ok();
     with_mounts_of(mounts, || {
-        let Ok(target) = Place::within(File::open("/")?, path, Missing::Refuse) else { return Ok(()) };
+        let Ok(target) = PathHandle::within(File::open("/")?, path, Missing::Fail) else { return Ok(()) };
         if volume.map_or_else(|| target.is_directory(), |volume| target.is_same(&volume))? {
             target.enter()?;
             unmount(Path::new(".")).map_err(|error| error.cause)?;

@@ -69,13 +69,13 @@ fn session_streams_stdin_stdout_and_stderr() {
         assert_eq!(both, [Output::Stdout(b"one\n".to_vec()), Output::Stderr(b"one\n".to_vec())]);
         let size = WindowSize { rows: 1, columns: 1 };
         input.resize(size).await.unwrap();
-        let refused = input.answer().await.unwrap_err();
+        let refused = input.response().await.unwrap_err();
         assert!(refused.to_string().contains("no terminal"), "{refused}");
 
         let mut input = attachment.input().await.unwrap();
         input.close().await.unwrap();
         input.finish().await.unwrap();
-        input.answer().await.unwrap();
+        input.response().await.unwrap();
         assert_eq!(output.next().await.unwrap(), None);
         assert_eq!(f.wait(&id).await, exited(4));
         assert_eq!(f.read(&id, "stdout"), "one\n");
@@ -108,7 +108,7 @@ fn unread_input_is_not_an_error() {
         let mut input = f.containerizer.attach(&id).await.unwrap().input().await.unwrap();
         // The supervisor may close the connection before the write completes.
         let _ = input.write(&[b'x'; 100_000]).await;
-        input.answer().await.unwrap();
+        input.response().await.unwrap();
         assert_eq!(f.containerizer.destroy(&id).await, Ok(Some(signalled(9))));
         f
     };
@@ -135,7 +135,7 @@ fn terminal_supports_resizing_and_signals() {
         read_until(&mut output, "40 120").await;
         input.write(b"\x03").await.unwrap();
         read_until(&mut output, "interrupted").await;
-        input.answer().await.unwrap();
+        input.response().await.unwrap();
         assert_eq!(f.wait(&id).await, exited(3));
         f
     });

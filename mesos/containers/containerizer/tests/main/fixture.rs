@@ -166,7 +166,7 @@ pub(crate) fn options(directory: &Path) -> Options {
     Options {
         helper: helper(),
         standalone_sandboxes: Some(sandboxes),
-        tidy_interval: Duration::from_millis(200),
+        cleanup_interval: Duration::from_millis(200),
         ..Options::new(directory.join("run"))
     }
 }

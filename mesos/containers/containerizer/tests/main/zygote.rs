@@ -60,7 +60,7 @@ fn killed_zygote_is_replaced_without_affecting_containers() {
         let [before, after] = ["before", "after"].map(ContainerId::from);
         let (_, zygote) = launch(&f, &before).await;
         kill(Pid::from_raw(zygote as i32), SIGKILL).unwrap();
-        until(|| proc::stat(zygote).unwrap().is_none_or(|stat| stat.has_ended())).await;
+        until(|| proc::stat(zygote).unwrap().is_none_or(|stat| stat.has_exited())).await;
         assert_eq!(f.run(&after, "exit 3").await, exited(3));
         assert!(is_gone(zygote));
         assert_eq!(f.containerizer.kill(&before, SIGTERM).await, Ok(true));

@@ -4,7 +4,7 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use mesos_containerizer::StandIn;
+use mesos_containerizer::ProxyProcess;
 use nix::sys::signal::Signal;
 use nix::unistd::geteuid;
 use serde_json::Value;
@@ -26,7 +26,7 @@ pub(super) struct Container {
     pub(super) inspected: Value,
     /// The container's main process, if it is visible from this pid namespace.
     pub(super) process: Option<ContainerProcess>,
-    stand_in: StandIn,
+    stand_in: ProxyProcess,
 }
 
 impl Container {
@@ -34,7 +34,7 @@ impl Container {
     pub(super) async fn start(
         plan: &Plan,
         mut body: Value,
-        stand_in: StandIn,
+        stand_in: ProxyProcess,
     ) -> Result<(Arc<Self>, Output), BoxError> {
         let (engine, name) = (plan.engine.clone(), plan.name.clone());
         prepare_host_paths(plan, &mut body, &stand_in)?;
@@ -44,7 +44,7 @@ impl Container {
         let _held = stand_in.hold_updates()?;
         engine.start(&name).await?;
         let inspected = engine.inspect(&name).await?;
-        stand_in.tell_status(&responses::status(&inspected))?;
+        stand_in.report_status(&responses::status(&inspected))?;
         let process = inspected["State"]["Pid"]
             .as_i64()
             .and_then(|pid| ContainerProcess::find(pid, inspected["Id"].as_str()?));
@@ -62,7 +62,7 @@ impl Container {
         if code != 0
             && let Ok(inspected) = self.engine.inspect(&self.name).await
             && let Some(limitation) = responses::limitation(&inspected)
-            && let Err(error) = self.stand_in.tell_limitation(&limitation)
+            && let Err(error) = self.stand_in.report_limitation(&limitation)
         {
             eprintln!("Failed to notify the agent that the container ran out of memory: {error}");
         }
@@ -126,7 +126,7 @@ impl Container {
 }
 
 /// Creates missing source directories of bind mounts, as `docker run --volume` does.
-fn prepare_host_paths(plan: &Plan, body: &mut Value, stand_in: &StandIn) -> Result<(), String> {
+fn prepare_host_paths(plan: &Plan, body: &mut Value, stand_in: &ProxyProcess) -> Result<(), String> {
     let mounts = body.pointer_mut("/HostConfig/Mounts").and_then(Value::as_array_mut).into_iter().flatten();
     for mount in mounts.filter(|mount| mount["Type"] == "bind") {
         let Some(Value::String(path)) = mount.get_mut("Source") else { continue };

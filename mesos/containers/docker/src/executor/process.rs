@@ -36,7 +36,7 @@ impl ContainerProcess {
                 let pid = Pid::from_raw(self.pid as i32);
                 // Stop it first, so that it cannot continue when its children die.
                 let _ = kill(pid, Signal::SIGSTOP);
-                let _ = proc::signal_family(self.pid, &[], Signal::SIGKILL);
+                let _ = proc::signal_process_tree(self.pid, &[], Signal::SIGKILL);
                 let _ = kill(pid, Signal::SIGKILL);
             }
         };

@@ -13,7 +13,7 @@ use crate::KernelError;
 
 /// A source of notifications for a cgroup control file.
 #[derive(Debug)]
-pub enum Notices {
+pub enum Notifications {
     /// An eventfd that counts events (v1).
     Counter(EventFd),
     /// The control file itself (v2).
@@ -27,21 +27,21 @@ impl Cgroup {
     /// # Errors
     ///
     /// Fails if the file does not exist or does not support notifications.
-    pub fn watch(&self, file: &str, argument: &str) -> Result<Notices, KernelError> {
+    pub fn watch(&self, file: &str, argument: &str) -> Result<Notifications, KernelError> {
         let path = self.path().join(file);
         let opened = OpenOptions::new().read(true).open(&path).map_err(KernelError::at("open", &path))?;
         if self.version() == Version::V2 {
-            return Ok(Notices::File(opened));
+            return Ok(Notifications::File(opened));
         }
         let counter = EventFd::from_flags(EfdFlags::EFD_NONBLOCK | EfdFlags::EFD_CLOEXEC)
             .map_err(KernelError::at("watch", &path))?;
         let order = format!("{} {} {argument}", counter.as_fd().as_raw_fd(), opened.as_raw_fd());
         self.write("cgroup.event_control", order.trim_end())?;
-        Ok(Notices::Counter(counter))
+        Ok(Notifications::Counter(counter))
     }
 }
 
-impl Notices {
+impl Notifications {
     /// Returns a listener that waits for notifications asynchronously.
     ///
     /// # Errors
@@ -53,8 +53,8 @@ impl Notices {
     /// Panics if called outside a tokio runtime.
     pub fn listen(self) -> io::Result<Listener> {
         let interest = match &self {
-            Notices::Counter(_) => Interest::READABLE,
-            Notices::File(_) => Interest::PRIORITY,
+            Notifications::Counter(_) => Interest::READABLE,
+            Notifications::File(_) => Interest::PRIORITY,
         };
         // SAFETY: the descriptor is owned by the eventfd or file, which keeps it open and unchanged and lives
         // as long as the listener.
@@ -67,22 +67,22 @@ impl Notices {
     pub fn take(&self) -> u64 {
         match self {
             // The nonblocking read fails if there were no events.
-            Notices::Counter(counter) => counter.read().unwrap_or(0),
-            Notices::File(_) => 0,
+            Notifications::Counter(counter) => counter.read().unwrap_or(0),
+            Notifications::File(_) => 0,
         }
     }
 }
 
-impl AsFd for Notices {
+impl AsFd for Notifications {
     fn as_fd(&self) -> BorrowedFd<'_> {
         match self {
-            Notices::Counter(counter) => counter.as_fd(),
-            Notices::File(file) => file.as_fd(),
+            Notifications::Counter(counter) => counter.as_fd(),
+            Notifications::File(file) => file.as_fd(),
         }
     }
 }
 
-impl AsRawFd for Notices {
+impl AsRawFd for Notifications {
     fn as_raw_fd(&self) -> std::os::fd::RawFd {
         self.as_fd().as_raw_fd()
     }
@@ -90,7 +90,7 @@ impl AsRawFd for Notices {
 
 /// An asynchronous listener for cgroup notifications.
 #[derive(Debug)]
-pub struct Listener(AsyncFd<Notices>);
+pub struct Listener(AsyncFd<Notifications>);
 
 impl Listener {
     /// Waits for the next notification or for the cgroup to be removed.
@@ -102,10 +102,10 @@ impl Listener {
     /// # Cancel safety
     ///
     /// This method is cancel safe: dropping the future loses no notification.
-    pub async fn news(&self) -> io::Result<()> {
+    pub async fn changed(&self) -> io::Result<()> {
         let interest = match self.0.get_ref() {
-            Notices::Counter(_) => Interest::READABLE,
-            Notices::File(_) => Interest::PRIORITY,
+            Notifications::Counter(_) => Interest::READABLE,
+            Notifications::File(_) => Interest::PRIORITY,
         };
         let mut ready = self.0.ready(interest).await?;
         ready.clear_ready();

@@ -6,7 +6,7 @@ use std::os::fd::{AsRawFd, FromRawFd, OwnedFd, RawFd};
 use nix::errno::Errno;
 use nix::mount::{MsFlags, mount};
 
-use super::{NONE, Place};
+use super::{NONE, PathHandle};
 
 const OPEN_TREE_CLONE: libc::c_int = 1;
 /// Flags that select the descriptor itself and all mounts under it.
@@ -28,7 +28,7 @@ struct Attributes {
 /// A detached, recursive bind mount of a file or directory. It can be attached in a different mount namespace
 /// from the one in which it was created.
 #[derive(Debug)]
-pub struct Tree(Place);
+pub struct Tree(PathHandle);
 
 impl Tree {
     /// Creates a detached bind mount of `source`.
@@ -36,18 +36,18 @@ impl Tree {
     /// # Errors
     ///
     /// Fails if the caller is not root or `source` is not in the caller's mount namespace.
-    pub fn of(source: &Place) -> io::Result<Self> {
+    pub fn of(source: &PathHandle) -> io::Result<Self> {
         let flags = OPEN_TREE_CLONE | libc::O_CLOEXEC | WHOLE;
         // SAFETY: the descriptor is open, and the path is NUL-terminated.
         let result = unsafe { libc::syscall(libc::SYS_open_tree, source.0.as_raw_fd(), c"".as_ptr(), flags) };
         let opened = Errno::result(result)? as RawFd;
         // SAFETY: the kernel has just created this descriptor, and nothing else owns it.
-        Ok(Self(Place(unsafe { OwnedFd::from_raw_fd(opened) })))
+        Ok(Self(PathHandle(unsafe { OwnedFd::from_raw_fd(opened) })))
     }
 
     /// Returns the root of the tree.
     #[must_use]
-    pub fn place(&self) -> &Place {
+    pub fn place(&self) -> &PathHandle {
         &self.0
     }
 
@@ -56,7 +56,7 @@ impl Tree {
     /// # Errors
     ///
     /// Fails on kernels older than Linux 5.12.
-    pub fn keep_to_itself(&self) -> io::Result<()> {
+    pub fn isolate_propagation(&self) -> io::Result<()> {
         Ok(self.set(&Attributes { propagation: MsFlags::MS_SLAVE.bits(), ..Attributes::default() })?)
     }
 
@@ -66,7 +66,7 @@ impl Tree {
     /// # Errors
     ///
     /// Fails if only one of the tree and `target` is a directory, or the caller is not root.
-    pub fn attach(self, target: &Place, read_only: bool) -> io::Result<()> {
+    pub fn attach(self, target: &PathHandle, read_only: bool) -> io::Result<()> {
         match if read_only { self.make_read_only() } else { Ok(()) } {
             Ok(()) => self.move_to(target),
             // Before Linux 5.12, only the top mount can be made read-only, and only after it is attached.
@@ -92,7 +92,7 @@ impl Tree {
         Errno::result(result).map(drop)
     }
 
-    fn move_to(&self, target: &Place) -> io::Result<()> {
+    fn move_to(&self, target: &PathHandle) -> io::Result<()> {
         let (from, to, empty) = (self.0.0.as_raw_fd(), target.0.as_raw_fd(), c"".as_ptr());
         // SAFETY: both descriptors are open, and the path is NUL-terminated.
         let result =
@@ -107,7 +107,7 @@ mod tests {
     use std::fs;
 
     use super::*;
-    use crate::mounts::{bind, keep_to_ourselves};
+    use crate::mounts::{bind, isolate_mount_propagation};
     use crate::namespaces::Namespace;
 
     /// A peer receives a mount with its initial flags. Later flag changes do not propagate.
@@ -120,16 +120,16 @@ mod tests {
         let [source, shared, peer] = ["source", "shared", "peer"].map(|name| directory.path().join(name));
         let test = move || {
             Namespace::Mount.create().unwrap();
-            keep_to_ourselves().unwrap();
+            isolate_mount_propagation().unwrap();
             for path in [&source, &shared.join("target"), &peer] {
                 fs::create_dir_all(path).unwrap();
             }
             bind(&shared, &shared).unwrap();
             mount(NONE, &shared, NONE, MsFlags::MS_SHARED, NONE).unwrap();
             bind(&shared, &peer).unwrap();
-            let target = Place::at(&shared.join("target")).unwrap();
+            let target = PathHandle::at(&shared.join("target")).unwrap();
             fs::rename(shared.join("target"), shared.join("moved")).unwrap();
-            Tree::of(&Place::at(&source).unwrap()).unwrap().attach(&target, true).unwrap();
+            Tree::of(&PathHandle::at(&source).unwrap()).unwrap().attach(&target, true).unwrap();
             for seen in [shared, peer] {
                 let error = fs::write(seen.join("moved/file"), "x").unwrap_err();
                 assert_eq!(error.kind(), io::ErrorKind::ReadOnlyFilesystem);

@@ -7,7 +7,7 @@
 use std::collections::BTreeSet;
 
 use libprocess::{Context, Future, Promise};
-use mesos_images::gc::{Inventory, Keeper, Plan, StoredImage, Use, plan};
+use mesos_images::gc::{Inventory, KeepReason, Plan, StoredImage, Use, plan};
 use tracing::{info, warn};
 
 use super::ProvisionerProcess;
@@ -82,7 +82,7 @@ impl ProvisionerProcess {
         });
         let mut uses = Vec::new();
         for (container, state) in &self.containers {
-            let by = Keeper::Container(container.to_string());
+            let by = KeepReason::Container(container.to_string());
             for made in &state.provisions {
                 // If the name has since been pulled again, the container does not need the newer image.
                 let current =
@@ -98,7 +98,7 @@ impl ProvisionerProcess {
             }
         }
         for (key, pull) in &self.pulls {
-            let (by, image) = (Keeper::Pull(key.name.to_string()), Some(key.name.clone()));
+            let (by, image) = (KeepReason::Pull(key.name.to_string()), Some(key.name.clone()));
             uses.push(Use { by, image, layers: pull.layers.clone() });
         }
         Inventory { images: images.collect(), layers: self.contents.layers.clone(), uses }

@@ -5,7 +5,7 @@ use std::fs;
 use std::time::Duration;
 
 use mesos_api::v1::ContainerId;
-use mesos_images::gc::{GcConfig, Keeper};
+use mesos_images::gc::{GcConfig, KeepReason};
 use mesos_images::{ImageName, Source};
 use mesos_provisioner::Prune;
 
@@ -57,8 +57,8 @@ fn prune_removes_only_unused_images() {
             let kept: BTreeSet<_> =
                 report.kept.iter().map(|(name, _, reasons)| (name.to_string(), reasons.clone())).collect();
             let expected = [
-                (names[0].clone(), [Keeper::Container("root.child".into())].into()),
-                (names[1].clone(), [Keeper::Excluded].into()),
+                (names[0].clone(), [KeepReason::Container("root.child".into())].into()),
+                (names[1].clone(), [KeepReason::Excluded].into()),
             ];
             assert_eq!(kept, expected.into());
 
@@ -123,7 +123,10 @@ fn containers_without_records_keep_their_layers() {
             let report = f.provisioner.prune(Prune::default()).await.unwrap();
             assert_eq!((f.layers(), report.freed_bytes), (2, 0));
             assert!(
-                report.held.iter().all(|(_, keepers)| *keepers == [Keeper::Container("old".into())].into())
+                report
+                    .held
+                    .iter()
+                    .all(|(_, keepers)| *keepers == [KeepReason::Container("old".into())].into())
             );
             f.provisioner.destroy(&"old".into()).await.unwrap();
             f.provisioner.prune(Prune::default()).await.unwrap();

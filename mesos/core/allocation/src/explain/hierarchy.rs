@@ -32,7 +32,7 @@ pub struct RoleHierarchy {
 }
 
 impl Allocation {
-    pub(super) fn family(&self, role: &str) -> RoleHierarchy {
+    pub(super) fn hierarchy(&self, role: &str) -> RoleHierarchy {
         let mut above: Vec<_> =
             std::iter::once(role).chain(roles::ancestors(role)).map(|path| self.tree_share(path)).collect();
         above.reverse();

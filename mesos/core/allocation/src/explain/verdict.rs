@@ -135,7 +135,10 @@ impl Verdicts {
                 ),
                 Verdict::Filtered => {
                     let next = framework.next_expiry.map(|end| {
-                        format!("; the next filter expires in {}", duration::rough(until(end, now)))
+                        format!(
+                            "; the next filter expires in {}",
+                            duration::format_approximate(until(end, now))
+                        )
                     });
                     format!("were declined by the framework{}", next.unwrap_or_default())
                 }

@@ -135,12 +135,7 @@ impl Both {
                 let roles: Vec<_> = roles.into_iter().map(|role| ROLES[role]).collect();
                 self.fast.framework_with(&framework(id), info(&roles, &capabilities));
                 let roles = roles.into_iter().map(str::to_owned).collect();
-                let row = Framework {
-                    roles,
-                    suppressed: BTreeSet::new(),
-                    active: true,
-                    capabilities: capabilities,
-                };
+                let row = Framework { roles, suppressed: BTreeSet::new(), active: true, capabilities };
                 self.naive.add_framework(&framework(id), row);
                 self.check_run(None, false);
             }

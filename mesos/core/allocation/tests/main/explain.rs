@@ -124,7 +124,10 @@ fn longest_waiting_framework_comes_first() {
         .map(|one| (one.id.value, one.waiting.as_secs()))
         .collect();
     assert_eq!(waiting, [("f".to_owned(), 30), ("g".to_owned(), 0)]);
-    assert_eq!(cluster.allocation.waiting_of(&framework_id("f"), cluster.now), Some(Duration::from_secs(30)));
+    assert_eq!(
+        cluster.allocation.time_since_last_offer(&framework_id("f"), cluster.now),
+        Some(Duration::from_secs(30))
+    );
     cluster.recover("f", "r", "a1", &resources("cpus:1"), None).tick();
     let most = cluster.allocation.starvation(cluster.now).map(|(_, waiting)| waiting.as_secs()).max();
     assert!(most >= Some(1), "one of the two was not offered the agent: {most:?}");
@@ -187,8 +190,8 @@ fn ancestors_and_children_are_reported_with_subtree_shares() {
         of.iter().map(|one| (one.role.clone(), one.weight, one.dominant_share)).collect()
     };
     let one = |role: &str, weight, share| (role.to_owned(), weight, share);
-    assert_eq!(shares(&explanation.family.above), [one("a", 2.0, 1.0), one("a/b", 1.0, 1.0)]);
-    assert_eq!(shares(&explanation.family.below), [one("a/b/c", 1.0, 0.75)]);
+    assert_eq!(shares(&explanation.hierarchy.above), [one("a", 2.0, 1.0), one("a/b", 1.0, 1.0)]);
+    assert_eq!(shares(&explanation.hierarchy.below), [one("a/b/c", 1.0, 0.75)]);
 }
 
 #[test]

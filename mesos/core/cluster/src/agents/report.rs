@@ -81,7 +81,7 @@ impl ReportReader {
             Cow::Owned(usual) => usual.into(),
         };
         let long = |number| matches!(number, field::TASKS | field::FRAMEWORKS | field::COMPLETED_FRAMEWORKS);
-        let rest = protobuf::fields_beyond(&bytes, long);
+        let rest = protobuf::unknown_fields(&bytes, long);
         let rest: ReregisterSlaveMessage =
             protobuf::decode(&rest).map_err(|error| protobuf::describe(&error))?;
         let frameworks = messages(&bytes, field::FRAMEWORKS).map(|info| self.framework(info));

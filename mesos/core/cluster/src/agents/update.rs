@@ -9,7 +9,7 @@ use mesos_api::internal::reconcile_operations_message::Operation as UnknownOpera
 use mesos_api::internal::update_slave_message::ResourceProvider;
 use mesos_api::internal::{ReconcileOperationsMessage, UpdateSlaveMessage};
 use mesos_api::v1::{self, AgentId, FrameworkId, Operation, ResourceProviderId, ResourceProviderInfo, Uuid};
-use mesos_resources::{Resource, Resources, is_over, operation_provider_id};
+use mesos_resources::{Resource, Resources, is_operation_terminal, operation_provider_id};
 
 use crate::cluster::Cluster;
 use crate::connection::ConnectionId;
@@ -188,7 +188,9 @@ impl Cluster {
                 continue;
             };
             // The converted resources are already part of the new total.
-            if is_over(current.latest_status.state()) && !is_over(operation.latest_status.state()) {
+            if is_operation_terminal(current.latest_status.state())
+                && !is_operation_terminal(operation.latest_status.state())
+            {
                 let mut operation = v1::Operation::clone(&operation);
                 operation.latest_status = current.latest_status;
                 let operation = Arc::new(operation);
@@ -218,7 +220,7 @@ impl Cluster {
         all_used: &mut BTreeMap<FrameworkId, Resources>,
         cx: &mut Step<'_>,
     ) {
-        if is_over(operation.latest_status.state()) && operation.latest_status.uuid.is_none() {
+        if is_operation_terminal(operation.latest_status.state()) && operation.latest_status.uuid.is_none() {
             // The operation is terminal and needs no acknowledgement.
             return;
         }
@@ -226,7 +228,7 @@ impl Cluster {
         // A completed framework no longer tracks its operations.
         operation.framework_id.take_if(|owner| self.state.completed_frameworks.contains(owner));
         self.track_operation(id, operation.clone());
-        if is_over(operation.latest_status.state()) {
+        if is_operation_terminal(operation.latest_status.state()) {
             self.forward_latest_status(id, &operation, cx);
         } else if let Some(owner) = operation.framework_id {
             let used = used_by(&operation.info);

@@ -47,11 +47,11 @@ impl Offer {
             let info = v1::resource::AllocationInfo { role: Some(self.role.to_string()) };
             protobuf::put(bytes, ALLOCATION_INFO, &info);
         }
-        let form = if capabilities.reservation_refinement { Form::Refined } else { Form::Older };
+        let form = if capabilities.reservation_refinement { Form::Refined } else { Form::PreRefinement };
         let mut encoded = Vec::with_capacity(64);
         for resource in self.resources.iter() {
             if resource.name().as_str() == EPHEMERAL_PORTS
-                || (form == Form::Older && resource.has_refined_reservations())
+                || (form == Form::PreRefinement && resource.has_refined_reservations())
             {
                 continue;
             }

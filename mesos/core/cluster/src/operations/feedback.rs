@@ -6,7 +6,7 @@ use mesos_api::v1::offer::Operation;
 use mesos_api::v1::offer::operation::Type;
 use mesos_api::v1::scheduler::call::{AcknowledgeOperationStatus, reconcile_operations};
 use mesos_api::v1::{self, AgentId, FrameworkId, OperationId, OperationState, OperationStatus, Uuid};
-use mesos_resources::{is_over, operation_provider_id};
+use mesos_resources::{is_operation_terminal, operation_provider_id};
 
 use crate::agents::agent::Agent;
 use crate::agents::removal::Departure;
@@ -149,7 +149,7 @@ impl Cluster {
         for (uuid, agent) in awaited {
             let operation = self.agent(&agent).and_then(|agent| agent.operations.get(&uuid));
             let latest = operation.map(|operation| operation.latest_status.clone());
-            if let Some(latest) = latest.filter(|latest| is_over(latest.state())) {
+            if let Some(latest) = latest.filter(|latest| is_operation_terminal(latest.state())) {
                 self.forward_operation_status(&agent, &uuid, &latest, cx);
             }
         }
@@ -179,7 +179,7 @@ impl Cluster {
                 if let Some(status_uuid) = &status.uuid {
                     self.acknowledge_to_agent(agent, &operation, status_uuid.clone(), cx);
                 }
-                if is_over(status.state()) {
+                if is_operation_terminal(status.state()) {
                     self.forget_operation(agent, uuid, cx);
                 }
             }
@@ -237,7 +237,7 @@ impl Cluster {
             return Err("the agent is disconnected and will resend the status");
         }
         self.acknowledge_to_agent(&agent, &operation, Uuid { value: call.uuid.clone() }, cx);
-        if is_over(status.state()) {
+        if is_operation_terminal(status.state()) {
             self.forget_operation(&agent, &uuid, cx);
         }
         Ok(())
@@ -263,7 +263,7 @@ impl Cluster {
         let all = self.agent(agent).into_iter().flat_map(|agent| agent.operations.iter());
         let terminal: Vec<_> = all
             .map(|(uuid, operation)| (uuid.clone(), operation.latest_status.clone()))
-            .filter(|(_, status)| status.uuid.is_some() && is_over(status.state()))
+            .filter(|(_, status)| status.uuid.is_some() && is_operation_terminal(status.state()))
             .collect();
         for (uuid, status) in terminal {
             self.forward_operation_status(agent, &uuid, &status, cx);
@@ -290,7 +290,7 @@ impl Cluster {
         cx: &mut Step<'_>,
     ) {
         let Acknowledger::Framework(id) = self.acknowledger(operation) else { return };
-        if is_over(operation.latest_status.state()) {
+        if is_operation_terminal(operation.latest_status.state()) {
             return;
         }
         let (state, message) = match departure {

@@ -6,7 +6,7 @@ use mesos_api::v1::offer::Operation;
 use mesos_api::v1::offer::operation::{CreateBlock, CreateVolume, DestroyBlock, DestroyVolume, Type};
 use mesos_api::v1::resource::disk_info::source::Type as SourceType;
 use mesos_api::v1::{self, AgentId, OperationState};
-use mesos_resources::{Conversion, Resources, consumed, is_over};
+use mesos_resources::{Conversion, Resources, consumed, is_operation_terminal};
 
 use crate::cluster::Cluster;
 use crate::offers::acceptance::Remaining;
@@ -199,7 +199,7 @@ impl Cluster {
     pub(crate) fn release_storage(&mut self, id: &AgentId, operation: &v1::Operation, cx: &mut Step<'_>) {
         let Some(framework) = &operation.framework_id else { return };
         let used = used_by(&operation.info);
-        if !is_over(operation.latest_status.state()) && !used.is_empty() {
+        if !is_operation_terminal(operation.latest_status.state()) && !used.is_empty() {
             self.free_resources(framework, id, &used);
             self.recover_resources(framework, id, used, None, cx);
         }

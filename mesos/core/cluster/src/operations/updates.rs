@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use mesos_api::internal::UpdateOperationStatusMessage;
 use mesos_api::v1::{self, AgentId, FrameworkId, OperationStatus};
-use mesos_resources::is_over;
+use mesos_resources::is_operation_terminal;
 
 use crate::agents::removal::Departure;
 use crate::cluster::Cluster;
@@ -53,9 +53,9 @@ impl Cluster {
             return;
         };
         let latest = message.latest_status.as_ref().unwrap_or(&message.status);
-        let was_terminal = is_over(operation.latest_status.state());
+        let was_terminal = is_operation_terminal(operation.latest_status.state());
         if was_terminal
-            && is_over(message.status.state())
+            && is_operation_terminal(message.status.state())
             && message.status.state != operation.latest_status.state
         {
             // The master reconciled the operation after the agent had forgotten it. The first terminal status
@@ -67,14 +67,15 @@ impl Cluster {
             operation.latest_status = latest.clone();
         }
         record_status(&mut operation.statuses, &message.status);
-        let terminal = (is_over(operation.latest_status.state()) && !was_terminal).then(|| operation.clone());
+        let terminal = (is_operation_terminal(operation.latest_status.state()) && !was_terminal)
+            .then(|| operation.clone());
         if let Some(terminal) = terminal {
             self.complete_storage_operation(&id, &terminal, false, cx);
         }
         self.forward_operation_status(&id, uuid, &message.status, cx);
         // Mesos 1.5 agents send the terminal status of an operation on their own resources once and expect no
         // acknowledgement.
-        if message.status.uuid.is_none() && is_over(message.status.state()) {
+        if message.status.uuid.is_none() && is_operation_terminal(message.status.state()) {
             self.forget_operation(&id, uuid, cx);
         }
     }
@@ -127,7 +128,7 @@ impl Cluster {
             if let Some(entry) = self.agent_mut(&agent) {
                 entry.operations.insert(uuid.clone(), Arc::new(orphan));
             }
-            if is_over(latest.state()) {
+            if is_operation_terminal(latest.state()) {
                 // The operation was waiting for the framework's acknowledgement.
                 self.forward_operation_status(&agent, &uuid, &latest, cx);
             }
@@ -144,7 +145,7 @@ impl Cluster {
             if let Some(framework) = self.framework_mut(id) {
                 framework.track_operation(uuid, agent.clone(), &operation.info);
             }
-            if !is_over(operation.latest_status.state()) {
+            if !is_operation_terminal(operation.latest_status.state()) {
                 let used = crate::operations::storage::used_by(&operation.info);
                 self.charge_framework(id, &agent, &used);
             }

@@ -27,7 +27,7 @@ fn inventory(images: &[(&str, &[u8], u64)], uses: Vec<Use>) -> Inventory {
 
 fn used(by: &str, image: Option<&str>, numbers: &[u8]) -> Use {
     Use {
-        by: Keeper::Container(by.into()),
+        by: KeepReason::Container(by.into()),
         image: image.map(name),
         layers: layers(numbers).into_iter().collect(),
     }
@@ -52,8 +52,8 @@ fn containers_keep_their_image_and_its_layers() {
     let plan = plan(&inventory(ALL, uses), &[name("c")].into(), None);
     assert_eq!(plan.images, [(name("b"), 5)]);
     assert_eq!(plan.layers, layers(&[3]));
-    let containers = [Keeper::Container("c1".into()), Keeper::Container("c2".into())];
-    let kept = [(name("c"), 248, [Keeper::Excluded].into()), (name("a"), 3, containers.into())];
+    let containers = [KeepReason::Container("c1".into()), KeepReason::Container("c2".into())];
+    let kept = [(name("c"), 248, [KeepReason::Excluded].into()), (name("a"), 3, containers.into())];
     assert_eq!(plan.kept, kept);
 }
 
@@ -63,7 +63,7 @@ fn layers_of_a_replaced_image_are_kept_for_its_containers() {
     let mut all = inventory(ALL, vec![used("c1", None, &[8])]);
     all.images.remove(&name("c"));
     let plan = plan(&all, &BTreeSet::new(), None);
-    assert_eq!(plan.held, [(layer(8), 128, [Keeper::Container("c1".into())].into())]);
+    assert_eq!(plan.held, [(layer(8), 128, [KeepReason::Container("c1".into())].into())]);
     assert!(!plan.layers.contains(&layer(8)) && plan.layers.contains(&layer(7)));
 }
 

@@ -9,7 +9,7 @@ use mesos_resources::Resources;
 use mesos_storage::disks::Owner;
 use mesos_storage::profiles::{Mapping, Profile};
 use mesos_storage::provider::{self, Model, Stored, Write};
-use mesos_workload::{self as agent, Provided, ToProvider, Workload};
+use mesos_workload::{self as agent, ProviderState, ToProvider, Workload};
 
 use crate::world::{Event, Queue, World};
 
@@ -50,7 +50,7 @@ pub(crate) fn profiles(names: &[&str]) -> Mapping {
 
 /// Returns the agent input for a provider's state update.
 pub(crate) fn provided(id: &str, state: UpdateState) -> agent::Input {
-    agent::Input::Provider(Box::new(Provided {
+    agent::Input::Provider(Box::new(ProviderState {
         info: ResourceProviderInfo { id: Some(id.into()), ..Default::default() },
         version: state.resource_version_uuid,
         total: Resources::from_protos(state.resources).unwrap(),
@@ -106,8 +106,8 @@ impl World {
                     let result = self.registry.apply(operation).map(drop).map_err(|error| error.to_string());
                     responses.push(Input::RegistryDone { token, result });
                 }
-                Effect::Authorize { token, questions, .. } => {
-                    responses.push(Input::Authorized { token, allowed: vec![true; questions.len()] });
+                Effect::Authorize { token, auth_requests, .. } => {
+                    responses.push(Input::Authorized { token, allowed: vec![true; auth_requests.len()] });
                 }
                 Effect::Log(_, text) if self.is_traced => println!("  master: {text}"),
                 _ => {}

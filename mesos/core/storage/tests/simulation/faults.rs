@@ -158,8 +158,10 @@ impl World {
             ip: "10.0.0.1".into(),
         };
         let input = match self.agent.registration("1.5.0") {
-            Registration::First(message) => master::Input::RegisterAgent { peer, principal: None, message },
-            Registration::Again(message) => {
+            Registration::Register(message) => {
+                master::Input::RegisterAgent { peer, principal: None, message }
+            }
+            Registration::Reregister(message) => {
                 let report = ReportReader::default().read(&mesos_api::protobuf::encode(&*message).into());
                 master::Input::ReregisterAgent { peer, principal: None, report: report.map(Box::new) }
             }
@@ -172,7 +174,7 @@ impl World {
         self.has_silent_loss = false;
         self.clear([Queue::AgentToProvider, Queue::ProviderToAgent]);
         self.apply_to_provider(provider::Input::Disconnected);
-        self.send(Queue::ProviderToAgent, Event::Agent(agent::Input::ProviderGone(PROVIDER.into())));
+        self.send(Queue::ProviderToAgent, Event::Agent(agent::Input::ProviderDisconnected(PROVIDER.into())));
         self.send(Queue::ProviderToAgent, Event::ProviderSubscribes);
     }
 }

@@ -13,7 +13,7 @@ use mesos_api::v1::scheduler::{Call, call};
 use mesos_api::v1::value::Scalar;
 use mesos_api::v1::{self, FrameworkId, FrameworkInfo, OperationState, OperationStatus};
 use mesos_cluster::{Offer, SchedulerEvent};
-use mesos_resources::{Resource, Resources, is_over};
+use mesos_resources::{Resource, Resources, is_operation_terminal};
 use mesos_storage::disks::volume_id;
 
 #[derive(Default)]
@@ -73,11 +73,11 @@ impl Framework {
 
     fn note(&mut self, status: OperationStatus) -> Option<Call> {
         let (state, operation_id) = (status.state(), status.operation_id?);
-        if is_over(state) {
+        if is_operation_terminal(state) {
             self.ends.entry(operation_id.value.clone()).or_default().insert(state);
         }
         // `OPERATION_UNKNOWN` means that the operation was lost before it was recorded anywhere.
-        if is_over(state) || state == OperationState::OperationUnknown {
+        if is_operation_terminal(state) || state == OperationState::OperationUnknown {
             self.open.remove(&operation_id.value);
         }
         let acknowledge_operation_status = Some(call::AcknowledgeOperationStatus {

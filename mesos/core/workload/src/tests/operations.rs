@@ -130,7 +130,7 @@ fn reregistration_includes_resources_that_are_being_committed() {
     let message = reserve(&world, 1);
     apply(&mut world, message.clone());
     world.apply(Input::Disconnected);
-    let Registration::Again(known) = world.workload.registration("1.5.0") else { panic!() };
+    let Registration::Reregister(known) = world.workload.registration("1.5.0") else { panic!() };
     assert_eq!(known.checkpointed_resources.len(), 1);
     // This operation is not part of the reregistration, so it is ignored.
     apply(&mut world, ApplyOperationMessage { operation_uuid: [2; 16].into(), ..message });

@@ -14,7 +14,7 @@ use mesos_api::v1::{
 use mesos_resources::Resources;
 
 use super::world::{World, registered};
-use crate::{Effect, Input, Provided, ToProvider};
+use crate::{Effect, Input, ProviderState, ToProvider};
 
 fn disk(kind: &str, megabytes: u32) -> Resource {
     let json = format!(
@@ -32,7 +32,7 @@ fn id() -> ResourceProviderId {
 fn provided() -> World {
     let mut world = registered();
     world.workload.options.resource_providers = true;
-    world.apply(Input::Provider(Box::new(Provided {
+    world.apply(Input::Provider(Box::new(ProviderState {
         info: ResourceProviderInfo { id: Some(id()), ..ResourceProviderInfo::default() },
         version: Uuid::from([1; 16]),
         total: Resources::from_protos([disk("RAW", 100)]).unwrap(),
@@ -89,7 +89,7 @@ fn provider_resources_and_disconnects_are_reported() {
         providers.iter().map(|provider| provider.total_resources.len()).collect::<Vec<_>>()
     };
     assert_eq!(reported(&world), [1]);
-    world.apply(Input::ProviderGone(id()));
+    world.apply(Input::ProviderDisconnected(id()));
     // The provider is still listed, but has no resources.
     assert_eq!(reported(&world), [0]);
 }
@@ -164,7 +164,7 @@ fn operation_on_an_unavailable_disk_is_not_sent_to_the_provider() {
     dropped(|world| create_of(world, disk("RAW", 40), [9; 16]));
     dropped(|world| create_of(world, disk("RAW", 101), [1; 16]));
     dropped(|world| {
-        world.apply(Input::ProviderGone(id()));
+        world.apply(Input::ProviderDisconnected(id()));
         create(world);
     });
 }
@@ -173,7 +173,7 @@ fn operation_on_an_unavailable_disk_is_not_sent_to_the_provider() {
 fn removing_a_provider_marks_its_operations_gone() {
     let mut world = provided();
     create(&mut world);
-    world.apply(Input::ProviderGone(id()));
+    world.apply(Input::ProviderDisconnected(id()));
     world.apply(Input::ProvidersRemoved(vec![id()]));
     assert_eq!(world.summary(), ["update resources", "operation OPERATION_GONE_BY_OPERATOR"]);
     assert!(world.workload.providers().is_empty() && world.workload.operations().count() == 0);

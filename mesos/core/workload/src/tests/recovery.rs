@@ -147,7 +147,7 @@ fn running_task_is_recovered() {
     assert_eq!(world.workload.phase(), Phase::Disconnected, "no other executor is expected");
     world.apply(Input::ReregistrationTimeout);
     assert_eq!(world.summary(), [""; 0]);
-    let Registration::Again(message) = world.workload.registration("1.5.3") else {
+    let Registration::Reregister(message) = world.workload.registration("1.5.3") else {
         panic!("expected a reregistration")
     };
     assert_eq!((message.tasks.len(), message.executor_infos.len(), message.frameworks.len()), (1, 1, 1));

@@ -301,7 +301,7 @@ fn reregistration_omits_an_acknowledged_task_before_the_acknowledgement_is_check
         world.apply(Input::Forwarded { update: Box::new(executor_update("t", state, forwarded)) });
         let uuid = Uuid::from_slice(&[acknowledged; 16]).unwrap();
         world.apply(Input::Acknowledging { framework: framework_id(), task: task_id("t"), uuid });
-        let Registration::Again(message) = world.workload.registration("1.5.0") else { panic!("no id") };
+        let Registration::Reregister(message) = world.workload.registration("1.5.0") else { panic!("no id") };
         assert_eq!(message.tasks.len(), reported, "{state:?}, {acknowledged}");
     }
 }

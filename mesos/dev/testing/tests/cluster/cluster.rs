@@ -266,8 +266,8 @@ fn start_log(boot: &Boot, group: &[Upid], quorum: usize) -> Log {
 /// collected if the date jumps.
 fn master_flags(sim: &mut Simulation) -> Flags {
     Flags {
-        max_agent_ping_timeouts: sim.draw(2..4) as u32,
-        agent_reregister_timeout: sim.draw_duration(Duration::from_secs(10)..TIMEOUT_MAX),
+        max_agent_ping_timeouts: sim.random_range(2..4) as u32,
+        agent_reregister_timeout: sim.random_duration(Duration::from_secs(10)..TIMEOUT_MAX),
         registry_gc_interval: Duration::from_secs(10),
         ..Flags::default()
     }

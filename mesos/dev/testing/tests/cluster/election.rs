@@ -9,7 +9,9 @@ use bytes::Bytes;
 use libprocess::{Context, Future, Node, Pid, Process, Time, Upid};
 use mesos_api::protobuf;
 use mesos_api::v1::MasterInfo;
-use mesos_coordination::{Candidacy, Detected, Leader, MasterContender, MasterDetector, Tell, TellCandidacy};
+use mesos_coordination::{
+    Candidacy, CandidacyCallback, Detected, Leader, LeaderCallback, MasterContender, MasterDetector,
+};
 
 /// Session timeout for masters.
 pub(crate) const MASTER_SESSION: Duration = Duration::from_secs(10);
@@ -168,8 +170,8 @@ struct Client {
     acknowledged: Option<u64>,
     version: u64,
     leader: Option<Candidate>,
-    watchers: Vec<Tell>,
-    candidate: Option<(Candidate, TellCandidacy)>,
+    watchers: Vec<LeaderCallback>,
+    candidate: Option<(Candidate, CandidacyCallback)>,
     entered: bool,
 }
 
@@ -278,7 +280,7 @@ impl Election {
 }
 
 impl MasterDetector for Election {
-    fn watch(&self, mut tell: Tell) {
+    fn watch(&self, mut tell: LeaderCallback) {
         self.0.tell(|client, _cx| {
             tell(client.detected());
             client.watchers.push(tell);
@@ -287,7 +289,7 @@ impl MasterDetector for Election {
 }
 
 impl MasterContender for Election {
-    fn contend(&self, master: MasterInfo, tell: TellCandidacy) {
+    fn contend(&self, master: MasterInfo, tell: CandidacyCallback) {
         let master = Bytes::from(protobuf::encode(&master));
         self.0.tell(|client, cx| {
             client.candidate = Some((master, tell));

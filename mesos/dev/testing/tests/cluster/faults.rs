@@ -53,8 +53,8 @@ const FAULTS: &[(Victim, Fault)] = &[
     (Victim::Replica, break_disk),
     (Victim::Any, set_date),
     (Victim::Leader, set_date),
-    (Victim::Any, leap),
-    (Victim::Leader, leap),
+    (Victim::Any, jump_clock),
+    (Victim::Leader, jump_clock),
     (Victim::Any, |sim, _, _| sim.heal()),
     (Victim::Any, |sim, cluster, _| repair(sim, cluster)),
 ];
@@ -76,7 +76,7 @@ pub(crate) fn prepare(sim: &mut Simulation, cluster: &Cluster) {
 /// Injects `count` faults in sequence, then repairs those still in effect.
 pub(crate) fn inject(sim: &mut Simulation, cluster: &Cluster, operator: &mut Operator, count: u32) {
     let pause = |sim: &mut Simulation, longest| {
-        let pause = sim.draw_duration(Duration::ZERO..longest);
+        let pause = sim.random_duration(Duration::ZERO..longest);
         cluster.run_for(sim, pause);
     };
     for _ in 0..count {
@@ -123,7 +123,7 @@ fn crash_with_containers(sim: &mut Simulation, cluster: &Cluster, id: NodeId) {
 
 /// Crashes a machine during disk activity, such as between a write and its sync.
 fn crash_while_writing(sim: &mut Simulation, _: &Cluster, id: NodeId) {
-    let changes = sim.draw(0..6);
+    let changes = sim.random_range(0..6);
     sim.crash_at_change(id, changes);
 }
 
@@ -166,10 +166,11 @@ fn break_disk(sim: &mut Simulation, cluster: &Cluster, id: NodeId) {
 
 /// Offsets a machine's clock by up to `most` in either direction.
 fn skew(sim: &mut Simulation, id: NodeId, most: Duration) {
-    let ahead_nanos = sim.draw_duration(Duration::ZERO..2 * most).as_nanos() as i64 - most.as_nanos() as i64;
+    let ahead_nanos =
+        sim.random_duration(Duration::ZERO..2 * most).as_nanos() as i64 - most.as_nanos() as i64;
     // Most clocks drift little. Some drift as much as those of machines that pause occasionally.
     let worst = if sim.chance(0.1) { 100_000 } else { 100 };
-    let drift_ppm = sim.draw(0..2 * worst) as i32 - worst as i32;
+    let drift_ppm = sim.random_range(0..2 * worst) as i32 - worst as i32;
     sim.set_skew(id, Skew { ahead_nanos, drift_ppm });
 }
 
@@ -181,10 +182,10 @@ fn set_date(sim: &mut Simulation, _: &Cluster, id: NodeId) {
 }
 
 /// Advances the monotonic clock that drives timers, which can only jump forward.
-fn leap(sim: &mut Simulation, _: &Cluster, id: NodeId) {
+fn jump_clock(sim: &mut Simulation, _: &Cluster, id: NodeId) {
     let most = if sim.chance(0.5) { Duration::from_secs(10) } else { Duration::from_hours(1) };
-    let by = sim.draw_duration(Duration::ZERO..most);
-    sim.leap(id, by);
+    let by = sim.random_duration(Duration::ZERO..most);
+    sim.jump_clock(id, by);
 }
 
 /// Repairs all faults except clock errors. A machine whose disk was failing is restarted.

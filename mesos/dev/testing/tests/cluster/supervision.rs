@@ -78,7 +78,7 @@ impl Cluster {
                     sim.start(id);
                 }
                 None => {
-                    let wait = sim.draw_duration(Duration::ZERO..DOWNTIME_MAX);
+                    let wait = sim.random_duration(Duration::ZERO..DOWNTIME_MAX);
                     self.restart_times.lock().insert(id, now + wait);
                 }
             }

@@ -56,14 +56,14 @@ fn crash_preserves_synced_records_and_a_prefix_of_the_rest() {
             let found = entries(&storage);
             assert!(found.len() >= safe && written.starts_with(&found), "in life {life}");
             (safe, written) = (found.len(), found);
-            let changes = sim.draw(0..40);
+            let changes = sim.random_range(0..40);
             sim.crash_at_change(id, changes);
             loop {
                 written.push(entry(written.len() as u64, life));
                 if storage.store(&written[written.len() - 1..]).is_err() {
                     break;
                 }
-                if sim.draw(0..3) == 0 && storage.sync().is_ok() {
+                if sim.random_range(0..3) == 0 && storage.sync().is_ok() {
                     safe = written.len();
                 }
             }

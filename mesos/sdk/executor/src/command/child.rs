@@ -69,7 +69,7 @@ impl Child {
         let root = Pid::from_raw(self.pid as i32);
         // Stop the process first, so that it cannot fork before the signal arrives.
         let stopped = kill(root, Signal::SIGSTOP);
-        proc::signal_family(self.pid, &[self.pid], signal)?;
+        proc::signal_process_tree(self.pid, &[self.pid], signal)?;
         let sent = kill(root, signal).and(kill(root, Signal::SIGCONT));
         match stopped.and(sent) {
             Ok(()) | Err(Errno::ESRCH) => Ok(()),
@@ -151,17 +151,17 @@ mod tests {
         let (child, ended) =
             Child::start(&shell(script), &BTreeMap::new(), directory.path(), Stdio::null()).unwrap();
         let below = || {
-            let below = proc::family(&proc::snapshot().unwrap(), child.pid(), &[]);
+            let below = proc::process_tree(&proc::snapshot().unwrap(), child.pid(), &[]);
             below.into_iter().filter(|pid| proc::stat(*pid).is_ok_and(|stat| stat.is_some())).count()
         };
         while !directory.path().join("ready").exists() || below() < 3 {
             tokio::time::sleep(std::time::Duration::from_millis(5)).await;
         }
-        let members = proc::family(&proc::snapshot().unwrap(), child.pid(), &[]);
+        let members = proc::process_tree(&proc::snapshot().unwrap(), child.pid(), &[]);
         tokio::task::spawn_blocking(move || child.signal(Signal::SIGTERM)).await.unwrap().unwrap();
         assert_eq!(ended.await, 15);
         for pid in members {
-            while proc::stat(pid).unwrap().is_some_and(|stat| !stat.has_ended()) {
+            while proc::stat(pid).unwrap().is_some_and(|stat| !stat.has_exited()) {
                 tokio::time::sleep(std::time::Duration::from_millis(5)).await;
             }
         }

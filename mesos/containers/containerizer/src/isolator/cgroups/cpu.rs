@@ -116,9 +116,9 @@ impl Isolator for Cpu {
             }
         }
         if self.counts {
-            let family = cgroup.family();
-            statistics.processes = Some(family.iter().flat_map(Cgroup::processes).flatten().count() as u32);
-            statistics.threads = Some(family.iter().flat_map(Cgroup::threads).sum::<usize>() as u32);
+            let subtree = cgroup.subtree();
+            statistics.processes = Some(subtree.iter().flat_map(Cgroup::processes).flatten().count() as u32);
+            statistics.threads = Some(subtree.iter().flat_map(Cgroup::threads).sum::<usize>() as u32);
         }
         if self.limits {
             let count = |name| value(name).map(|value| u32::try_from(value).unwrap_or(u32::MAX));

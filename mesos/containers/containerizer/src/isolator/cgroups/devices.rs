@@ -105,7 +105,7 @@ mod tests {
         assert_eq!(entry(null).unwrap().to_string(), "c 1:3 rm");
         for (text, problem) in [
             (r#"{"device":{"path":"/dev/null"},"access":{}}"#, "grants no access"),
-            (r#"{"device":{"path":"/etc"},"access":{"read":true}}"#, "is no device"),
+            (r#"{"device":{"path":"/etc"},"access":{"read":true}}"#, "not a device"),
             (r#"{"device":{"path":"/dev/absent"},"access":{"read":true}}"#, "'/dev/absent': No such file"),
             (r#"{"device":{},"access":{"read":true}}"#, "has no path"),
         ] {

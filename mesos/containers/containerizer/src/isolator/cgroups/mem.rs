@@ -6,7 +6,7 @@ use std::time::Duration;
 use mesos_api::v1::task_status::Reason;
 use mesos_api::v1::{ResourceStatistics, TaskState};
 use mesos_linux::KernelError;
-use mesos_linux::cgroups::{Cgroup, Notices, Version};
+use mesos_linux::cgroups::{Cgroup, Notifications, Version};
 use stout::Bytes;
 use tokio::time::timeout;
 
@@ -43,7 +43,7 @@ struct Memory {
 }
 
 /// Memory pressure listeners and event counts, by level. Only cgroups v1 supports them.
-struct Pressure(Vec<(Notices, Mutex<u64>)>);
+struct Pressure(Vec<(Notifications, Mutex<u64>)>);
 
 impl Pressure {
     fn watch(cgroup: &Cgroup) -> Self {
@@ -52,7 +52,7 @@ impl Pressure {
     }
 
     fn counts(&self) -> Vec<u64> {
-        let count = |(notices, sum): &(Notices, Mutex<u64>)| {
+        let count = |(notices, sum): &(Notifications, Mutex<u64>)| {
             let mut sum = sum.lock().unwrap_or_else(std::sync::PoisonError::into_inner);
             *sum = sum.saturating_add(notices.take());
             *sum
@@ -158,10 +158,10 @@ fn limitation(cgroup: &Cgroup) -> Termination {
 }
 
 /// Waits until the cgroup runs out of memory. Returns `None` if it is removed first.
-async fn watch(cgroup: Cgroup, notices: Notices) -> Option<Termination> {
+async fn watch(cgroup: Cgroup, notices: Notifications) -> Option<Termination> {
     let notices = notices.listen().ok()?;
     loop {
-        let notified = timeout(POLL_INTERVAL, notices.news()).await;
+        let notified = timeout(POLL_INTERVAL, notices.changed()).await;
         // Cgroups v1 sends the notification before the kill.
         if notified.is_ok() && cgroup.version() == Version::V1 {
             let killed = async {

@@ -154,7 +154,7 @@ mod tests {
     #[test]
     fn non_xfs_work_dir_and_invalid_ranges_are_rejected() {
         for (range, text) in [
-            ("[1-9]", "--work_dir /proc/new: it is not on XFS; disk/du works on any filesystem"),
+            ("[1-9]", "--work_dir /proc/new: not on an XFS file system; disk/du works on any filesystem"),
             ("[0-9]", "must not be empty or include 0"),
             ("[1-4294967296]", "--xfs_project_range: "),
         ] {

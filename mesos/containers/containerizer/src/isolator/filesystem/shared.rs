@@ -6,7 +6,7 @@ use std::io;
 use std::os::unix::fs::{MetadataExt, chown};
 use std::path::Path;
 
-use mesos_linux::mounts::{Missing, Place};
+use mesos_linux::mounts::{Missing, PathHandle};
 
 use crate::isolation::IsolationOptions;
 use crate::isolator::volumes::{self, volumes};
@@ -25,10 +25,10 @@ pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Bo
 /// over.
 fn make_like(sandbox: &Path, path: &Path, hidden: &Metadata) -> io::Result<()> {
     let sandbox = sandbox::open_directory(sandbox)?;
-    if Place::within(&sandbox, path, Missing::Refuse).is_ok() {
+    if PathHandle::within(&sandbox, path, Missing::Fail).is_ok() {
         return Ok(());
     }
-    let made = Place::within(&sandbox, path, Missing::MakeDirectory)?;
+    let made = PathHandle::within(&sandbox, path, Missing::MakeDirectory)?;
     // The sandbox's user may have created a file there in the meantime.
     if !made.is_directory()? {
         return Err(io::ErrorKind::NotADirectory.into());

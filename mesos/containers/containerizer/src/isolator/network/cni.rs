@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 use mesos_api::v1::network_info::{IpAddress, PortMapping, Protocol};
 use mesos_api::v1::{ContainerStatus, NetworkInfo};
 use mesos_linux::mounts::unmount;
-use mesos_linux::namespaces::{Namespace, is_namespace, keep_network};
+use mesos_linux::namespaces::{Namespace, create_persistent_network, is_namespace};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
@@ -77,7 +77,7 @@ impl Cni {
         let directory = &launch.subject.directory;
         let namespace = directory.file(NAMESPACE);
         self.pending_cleanups.open(launch.subject)?;
-        keep_network(&namespace)?;
+        create_persistent_network(&namespace)?;
         let networks = config::read(&self.config_dir)?;
         let mut joined = Vec::new();
         for (index, info) in named.iter().enumerate() {

@@ -153,7 +153,7 @@ fn missing_image_fails_the_launch() {
         let mut config = f.config(&id, shell("true"));
         config.container = with_docker_image("none");
         let error = f.containerizer.launch(&id, config).await.unwrap_err().to_string();
-        assert!(error.contains("failed to pull image 'none:latest': there is neither"), "{error}");
+        assert!(error.contains("failed to pull image 'none:latest': image not found: neither"), "{error}");
         // A container that is destroyed during provisioning does not start.
         let mut config = f.config(&id, shell("true"));
         config.container = with_docker_image("test");

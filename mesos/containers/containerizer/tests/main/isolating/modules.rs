@@ -80,7 +80,7 @@ fn isolator_module_prepares_and_cleans_up_containers() {
         assert!(isolator.users.lock().is_empty(), "the module's cleanup was not called");
         let refused = ContainerId::from("no");
         let error = f.containerizer.launch(&refused, f.config(&refused, shell("true"))).await.unwrap_err();
-        assert!(error.to_string().contains("module 'shows' did not agree: there is no room"), "{error}");
+        assert!(error.to_string().contains("call to module 'shows' failed: there is no room"), "{error}");
         f
     });
 }

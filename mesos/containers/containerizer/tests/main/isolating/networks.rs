@@ -248,7 +248,7 @@ fn port_mapping_forwards_until_the_container_terminates() {
         String::from_utf8(output.stdout).unwrap()
     };
     isolated_with(with_networks_of(directory), |f| async {
-        mesos_linux::namespaces::keep_network(&machine).unwrap();
+        mesos_linux::namespaces::create_persistent_network(&machine).unwrap();
         let id = ContainerId::from("c");
         let mut config = f.config(&id, shell("echo inside >page; exec busybox httpd -f -p 80"));
         let wire = json!({ "name": "wire", "port_mappings": [{ "host_port": 31999, "container_port": 80 }] });

@@ -131,17 +131,17 @@ impl World {
                     inputs.extend(self.store());
                 }
             }
-            Effect::Authorize { token, subject, questions } => match self.authorizer {
+            Effect::Authorize { token, subject, auth_requests } => match self.authorizer {
                 Authorizer::Permissive => inputs
-                    .push_back(Input::Authorized { token: *token, allowed: vec![true; questions.len()] }),
+                    .push_back(Input::Authorized { token: *token, allowed: vec![true; auth_requests.len()] }),
                 Authorizer::Rules(rules) => inputs.push_back(Input::Authorized {
                     token: *token,
-                    allowed: questions
+                    allowed: auth_requests
                         .iter()
                         .map(|(action, object)| rules(subject, *action, object))
                         .collect(),
                 }),
-                Authorizer::Waiting => self.authorizations.push((*token, questions.len())),
+                Authorizer::Waiting => self.authorizations.push((*token, auth_requests.len())),
             },
             Effect::After(wait, timer) => self.timers.push((self.now + *wait, timer.clone())),
             Effect::Scheduler { .. }
