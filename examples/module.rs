@@ -23,10 +23,10 @@ use serde_json::json;
 
 /// Secrets by name, taken from the module's parameters.
 #[derive(Clone)]
-struct Safe(BTreeMap<String, String>);
+struct SecretStore(BTreeMap<String, String>);
 
 #[mesos_modules::async_trait]
-impl Module for Safe {
+impl Module for SecretStore {
     async fn get_info(&self, _: Request<GetInfoRequest>) -> Result<Response<GetInfoResponse>, Status> {
         let services = vec!["SecretResolver".to_owned()];
         Ok(Response::new(GetInfoResponse { name: "safe".into(), version: "1.0".into(), services }))
@@ -34,7 +34,7 @@ impl Module for Safe {
 }
 
 #[mesos_modules::async_trait]
-impl SecretResolver for Safe {
+impl SecretResolver for SecretStore {
     async fn resolve_secret(
         &self,
         request: Request<ResolveSecretRequest>,
@@ -51,7 +51,7 @@ async fn main() -> Result<(), Box<dyn Error>> {
     if std::env::var_os(ENDPOINT_VARIABLE).is_none() {
         return run_demo().await;
     }
-    let safe = Safe(serde_json::from_str(&std::env::var(PARAMETERS_VARIABLE)?)?);
+    let safe = SecretStore(serde_json::from_str(&std::env::var(PARAMETERS_VARIABLE)?)?);
     let server = Server::builder()
         .add_service(ModuleServer::new(safe.clone()))
         .add_service(SecretResolverServer::new(safe));

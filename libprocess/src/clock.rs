@@ -67,7 +67,7 @@ struct Shared {
 
 struct State {
     /// The current time if the clock is paused, or the origin to compute it from if it is running.
-    reading: Reading,
+    reading: ClockState,
     timers: Timers,
     driven: bool,
     /// The time at which the driver thread wakes up next, if it is in a timed sleep.
@@ -76,7 +76,7 @@ struct State {
 }
 
 #[derive(Clone, Copy)]
-enum Reading {
+enum ClockState {
     Paused(Time),
     /// The instant at which the clock started running, and its time at that instant.
     Running(Instant, Time),
@@ -104,10 +104,10 @@ impl Shared {
         }
     }
 
-    fn now(&self, reading: Reading) -> Time {
+    fn now(&self, reading: ClockState) -> Time {
         match reading {
-            Reading::Paused(at) => at,
-            Reading::Running(since, from) => from + since.elapsed(),
+            ClockState::Paused(at) => at,
+            ClockState::Running(since, from) => from + since.elapsed(),
         }
     }
 }
@@ -126,7 +126,7 @@ impl Clock {
 
     fn new(began_at: Time, tracks: bool, paused_at: Option<Time>) -> Self {
         let began = Instant::now();
-        let reading = paused_at.map_or(Reading::Running(began, began_at), Reading::Paused);
+        let reading = paused_at.map_or(ClockState::Running(began, began_at), ClockState::Paused);
         let state = State {
             reading,
             timers: if tracks { Timers::exact() } else { Timers::wheel(began_at) },
@@ -163,14 +163,14 @@ impl Clock {
     pub fn pause(&self) {
         self.assert_test_clock("paused");
         let mut state = self.shared.state.lock();
-        state.reading = Reading::Paused(self.shared.now(state.reading));
+        state.reading = ClockState::Paused(self.shared.now(state.reading));
     }
 
     /// Resumes a paused clock, which then advances in real time.
     pub fn resume(&self) {
         let mut state = self.shared.state.lock();
-        if let Reading::Paused(at) = state.reading {
-            state.reading = Reading::Running(Instant::now(), at);
+        if let ClockState::Paused(at) = state.reading {
+            state.reading = ClockState::Running(Instant::now(), at);
             self.drive(&mut state);
             self.shared.changed.notify_all();
         }
@@ -217,12 +217,12 @@ impl Clock {
     fn pass(&self, target: Time) -> Option<Vec<Callback>> {
         let mut state = self.shared.state.lock();
         assert!(
-            matches!(state.reading, Reading::Paused(_)),
+            matches!(state.reading, ClockState::Paused(_)),
             "the clock must be paused before it is advanced"
         );
         let due = state.timers.next_due().filter(|due| *due <= target);
         let at = due.unwrap_or(target);
-        state.reading = Reading::Paused(at.max(self.shared.now(state.reading)));
+        state.reading = ClockState::Paused(at.max(self.shared.now(state.reading)));
         due.map(|at| state.timers.take_due(at))
     }
 
@@ -275,7 +275,7 @@ impl Clock {
     /// Takes the earliest expired callbacks of a paused clock.
     fn due(&self) -> Option<Vec<Callback>> {
         let mut state = self.shared.state.lock();
-        let Reading::Paused(now) = state.reading else { return None };
+        let ClockState::Paused(now) = state.reading else { return None };
         let due = state.timers.next_due().filter(|due| *due <= now)?;
         Some(state.timers.take_due(due))
     }
@@ -300,7 +300,9 @@ impl Clock {
 
     /// Starts the driver thread if the clock is running and has timers. A paused clock needs no thread.
     fn drive(&self, state: &mut State) {
-        if !state.driven && matches!(state.reading, Reading::Running(..)) && state.timers.next_due().is_some()
+        if !state.driven
+            && matches!(state.reading, ClockState::Running(..))
+            && state.timers.next_due().is_some()
         {
             driver::start(Arc::clone(&self.shared));
             state.driven = true; // Set last, because spawning the thread can fail.

@@ -298,19 +298,22 @@
 //! use libprocess::bounded::Bound;
 //! use libprocess::{Node, Process};
 //!
-//! struct Gauge(f64);
-//! impl Process for Gauge {}
+//! struct Writer(Vec<u32>);
+//! impl Process for Writer {}
 //!
 //! # tokio::runtime::Runtime::new().unwrap().block_on(async {
 //! # let node = Node::builder().start().await.unwrap();
-//! // However slow the actor is, only the ten newest values stay queued.
-//! let gauge = node.spawn_bounded(Gauge(0.0), Bound::drop_oldest(10));
+//! let writer = node.spawn_bounded(Writer(Vec::new()), Bound::wait(10));
 //! for value in 0..1000 {
-//!     gauge.try_tell(move |gauge, _cx| gauge.0 = f64::from(value)).unwrap();
+//!     // Waits while ten messages are queued, so the sender cannot outrun the actor.
+//!     writer.tell(move |writer, _cx| writer.0.push(value)).await.unwrap();
 //! }
-//! assert_eq!(gauge.ask(|gauge, _cx| gauge.0).await, Ok(999.0));
+//! assert_eq!(writer.ask(|writer, _cx| writer.0.len()).await, Ok(1000));
 //! # });
 //! ```
+//!
+//! For messages to another node, call [`Node::wait_for_capacity`](crate::Node::wait_for_capacity) between
+//! sends.
 //!
 //! # HTTP
 //!

@@ -16,7 +16,7 @@ pub(super) struct Listener {
 
 pub(super) struct Server;
 
-pub(super) struct Opening;
+pub(super) struct PendingServer;
 
 impl Listener {
     /// Replaces port 0 with a counter, so that processes on different nodes of one program have distinct
@@ -31,8 +31,8 @@ impl Listener {
 }
 
 impl Server {
-    pub(super) fn new(_settings: Settings, _listener: Listener) -> (Self, Opening) {
-        (Self, Opening)
+    pub(super) fn new(_settings: Settings, _listener: Listener) -> (Self, PendingServer) {
+        (Self, PendingServer)
     }
 
     pub(super) fn stop(&self) {}
@@ -40,6 +40,6 @@ impl Server {
     pub(super) async fn stopped(&self) {}
 }
 
-impl Opening {
+impl PendingServer {
     pub(super) fn start(self, _node: &Node, _tls: Option<Tls>) {}
 }

@@ -78,9 +78,9 @@ impl<P: Process> Bounded<P> {
 }
 
 /// A guard that counts one message as queued until it is dropped.
-struct Waiting<P: Process>(ProcessCell<P>);
+struct QueuedGuard<P: Process>(ProcessCell<P>);
 
-impl<P: Process> Drop for Waiting<P> {
+impl<P: Process> Drop for QueuedGuard<P> {
     fn drop(&mut self) {
         self.0.note_message(false);
     }
@@ -104,7 +104,7 @@ impl<P: Process> AnyProcess for Bounded<P> {
             },
             Gate::Recent(recent) => {
                 self.cell.note_message(true);
-                let waiting = Waiting(Arc::clone(&self.cell));
+                let waiting = QueuedGuard(Arc::clone(&self.cell));
                 let traced_name = trace::enabled().then(|| name.clone());
                 let job: Job<P> = Box::new(move |body| {
                     drop(waiting);

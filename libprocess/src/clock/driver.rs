@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use tracing::error;
 
-use super::{Reading, Shared};
+use super::{ClockState, Shared};
 use crate::panic;
 
 /// Starts the driver thread, which exits when the last handle to the clock is dropped.
@@ -18,7 +18,7 @@ fn drive(shared: &Shared) {
     while !state.closed {
         let next = state.timers.next_due();
         match (state.reading, next) {
-            (Reading::Running(..), Some(due)) => {
+            (ClockState::Running(..), Some(due)) => {
                 let now = shared.now(state.reading);
                 if due > now {
                     state.wakes_at = Some(due);

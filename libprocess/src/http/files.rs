@@ -67,11 +67,11 @@ pub fn files(route: &str, root: impl Into<PathBuf>) -> impl Fn(Request) -> Reply
 
 fn serve_path(root: &Path, below: &str, request: &Request) -> Response {
     match find(root, below) {
-        Ok(Found::File(found)) => {
+        Ok(Lookup::File(found)) => {
             let (path, file, metadata) = *found;
             respond(&path, file, &metadata, request)
         }
-        Ok(Found::Directory) => {
+        Ok(Lookup::Directory) => {
             // The `./` prefix keeps the redirect relative, whatever characters the name contains.
             let name = request.path.rsplit('/').next().unwrap_or_default();
             Response::temporary_redirect(&format!("./{name}/"))
@@ -91,14 +91,14 @@ fn is_out_of_files(error: &io::Error) -> bool {
     matches!(error.raw_os_error().map(Errno::from_raw), Some(Errno::EMFILE | Errno::ENFILE))
 }
 
-enum Found {
+enum Lookup {
     File(Box<(PathBuf, File, Metadata)>),
     /// A directory that was requested without a trailing slash.
     Directory,
 }
 
 /// Resolves a path relative to `root`.
-fn find(root: &Path, below: &str) -> io::Result<Found> {
+fn find(root: &Path, below: &str) -> io::Result<Lookup> {
     let root = root.canonicalize()?;
     let below = target::decode(below).map_err(io::Error::other)?;
     let relative = Path::new(below.trim_matches('/'));
@@ -116,7 +116,7 @@ fn find(root: &Path, below: &str) -> io::Result<Found> {
         return Err(io::ErrorKind::NotFound.into());
     }
     if is_directory && !below.ends_with('/') {
-        return Ok(Found::Directory);
+        return Ok(Lookup::Directory);
     }
     // Without `O_NONBLOCK`, opening a FIFO would block until a writer opens it.
     let file = File::options().read(true).custom_flags(OFlag::O_NONBLOCK.bits()).open(&path)?;
@@ -125,7 +125,7 @@ fn find(root: &Path, below: &str) -> io::Result<Found> {
     if !metadata.is_file() {
         return Err(io::ErrorKind::NotFound.into());
     }
-    Ok(Found::File(Box::new((path, file, metadata))))
+    Ok(Lookup::File(Box::new((path, file, metadata))))
 }
 
 fn respond(path: &Path, file: File, metadata: &Metadata, request: &Request) -> Response {

@@ -35,13 +35,13 @@ impl Segment {
         if path.is_empty() {
             return self.endpoint.clone().map(|endpoint| (endpoint, true));
         }
-        let Found { endpoint, depth } = self.longest(Some(path), 0)?;
+        let RouteMatch { endpoint, depth } = self.longest(Some(path), 0)?;
         (depth > 0).then(|| (Arc::clone(endpoint), depth == path.split('/').count()))
     }
 
     /// Visits each node at most once. The recursion depth is limited by the longest route.
-    fn longest(&self, path: Option<&str>, depth: usize) -> Option<Found<'_>> {
-        let own = self.endpoint.as_ref().map(|endpoint| Found { endpoint, depth });
+    fn longest(&self, path: Option<&str>, depth: usize) -> Option<RouteMatch<'_>> {
+        let own = self.endpoint.as_ref().map(|endpoint| RouteMatch { endpoint, depth });
         let Some(path) = path else { return own };
         let (first, rest) = match path.split_once('/') {
             Some((first, rest)) => (first, Some(rest)),
@@ -61,7 +61,7 @@ impl Segment {
     }
 }
 
-struct Found<'a> {
+struct RouteMatch<'a> {
     endpoint: &'a Arc<Endpoint>,
     depth: usize,
 }

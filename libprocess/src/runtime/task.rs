@@ -42,7 +42,7 @@ impl Tasks {
         running.count += 1;
         let number = running.count;
         let entry = Entry { running: Arc::downgrade(&self.running), number };
-        let future = Contained(Some(future));
+        let future = PanicGuard(Some(future));
         let future = async move {
             let _entry = entry;
             future.await;
@@ -91,9 +91,9 @@ impl Tasks {
 }
 
 /// A wrapper that catches a panic in the future's destructor, on which `async_task` would abort the program.
-struct Contained(Option<Task>);
+struct PanicGuard(Option<Task>);
 
-impl Future for Contained {
+impl Future for PanicGuard {
     type Output = ();
 
     fn poll(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<()> {
@@ -104,7 +104,7 @@ impl Future for Contained {
     }
 }
 
-impl Drop for Contained {
+impl Drop for PanicGuard {
     fn drop(&mut self) {
         let future = self.0.take();
         if let Err(panic) = panic::catch(|| drop(future)) {

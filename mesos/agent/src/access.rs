@@ -35,20 +35,20 @@ pub(crate) fn prepare(node: NodeBuilder) -> NodeBuilder {
 }
 
 /// Returns the realms in which the flags require authentication against `--http_credentials`.
-fn wanted(flags: &AgentFlags) -> impl Iterator<Item = RealmConfig<'_>> {
+fn realm_configs(flags: &AgentFlags) -> impl Iterator<Item = RealmConfig<'_>> {
     let all = [
         (flags.access.authenticate_http_readonly, READONLY, "authenticate_http_readonly"),
         (flags.access.authenticate_http_readwrite, READWRITE, "authenticate_http_readwrite"),
     ];
     let (authenticators, needs) = (flags.access.http_authenticators.as_str(), "http_credentials");
-    let all = all.into_iter().filter(|(wanted, ..)| *wanted);
+    let all = all.into_iter().filter(|(config, ..)| *config);
     all.map(move |(_, realm, flag)| RealmConfig { realm, flag, authenticators, needs })
 }
 
 /// Rejects all requests in the realms that require authentication, until [`guard`] installs their
 /// authenticators.
 pub(crate) fn close(node: &Node, flags: &AgentFlags) {
-    wanted(flags).for_each(|wanted| access::close(node, wanted.realm));
+    realm_configs(flags).for_each(|config| access::close(node, config.realm));
 }
 
 /// Installs authenticators in the realms that require authentication, and loads the agent's credentials.
@@ -64,8 +64,8 @@ pub(crate) fn guard(
     let key = key.map_err(|error| AccessError::Key(error.to_string()))?;
     let credentials = credentials("http_credentials", flags.http_credentials.as_deref())?;
     let guards = HttpAuthenticators { credentials, key, modules: modules.authenticators.clone() };
-    for wanted in wanted(flags) {
-        guards.guard(node, wanted)?;
+    for config in realm_configs(flags) {
+        guards.guard(node, config)?;
     }
     let made = guards.key.as_ref().map(|key| tokens(EXECUTOR, key)).transpose()?;
     if flags.authenticate_http_executors {

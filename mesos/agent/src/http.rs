@@ -33,17 +33,31 @@ pub(crate) type ErrorResponse = Response;
 
 /// Installs all routes.
 pub(crate) fn install(cx: &mut Context<AgentProcess>) {
-    route(cx, EXECUTOR, "/api/v1/executor", "Executor HTTP API (v1).", executor_api::call);
-    route(cx, READWRITE, "/api/v1/resource_provider", "Resource provider HTTP API (v1).", provider_call);
-    let operators =
-        Route::new("/api/v1").help("Operator HTTP API (v1).").realm(READWRITE).stream_body_of(RECORDIO);
+    route(
+        cx,
+        EXECUTOR,
+        "/api/v1/executor",
+        "Handles calls to the v1 executor API (POST).",
+        executor_api::call,
+    );
+    route(
+        cx,
+        READWRITE,
+        "/api/v1/resource_provider",
+        "Handles calls to the v1 resource provider API (POST).",
+        provider_call,
+    );
+    let operators = Route::new("/api/v1")
+        .help("Handles calls to the v1 operator API (POST).")
+        .realm(READWRITE)
+        .stream_body_of(RECORDIO);
     // An interactive client may be idle for a long time. Disconnects are detected by other means.
     route_with(cx, operators.body_idle_timeout(INPUT_IDLE_TIMEOUT), api::call);
     route(
         cx,
         READWRITE,
         "/api/ext/v1",
-        "Extension API: calls that Apache Mesos does not have (POST).",
+        "Handles calls to the extension API, which is not part of Apache Mesos (POST).",
         extension::call,
     );
     for path in ["/state", "/state.json"] {
@@ -56,7 +70,7 @@ pub(crate) fn install(cx: &mut Context<AgentProcess>) {
         );
     }
     for path in ["/flags", "/flags.json"] {
-        route(cx, READONLY, path, "Returns the agent's flags and their values.", endpoints::flags);
+        route(cx, READONLY, path, "Returns this agent's flags as JSON.", endpoints::flags);
     }
     for path in ["/containers", "/containers.json"] {
         route(
@@ -80,7 +94,7 @@ pub(crate) fn install(cx: &mut Context<AgentProcess>) {
             endpoints::statistics,
         );
     }
-    cx.serve("/health", "Health check. Returns 200 OK if the agent is running.", |request: Request| {
+    cx.serve("/health", "Returns 200 OK if the agent is running.", |request: Request| {
         requests::logged(request, |_| Response::ok().into())
     });
     route(cx, READWRITE, "/log-levels", levels::HELP, log_levels);

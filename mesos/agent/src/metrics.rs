@@ -36,9 +36,9 @@ const COUNTERS: &[&str] = &[
 ];
 
 /// A function that computes a gauge's value from the model.
-type Reading = fn(&Workload) -> f64;
+type GaugeFn = fn(&Workload) -> f64;
 
-const GAUGES: &[(&str, Reading)] = &[
+const GAUGES: &[(&str, GaugeFn)] = &[
     ("slave/registered", |workload| if workload.phase() == Phase::Running { 1.0 } else { 0.0 }),
     ("slave/frameworks_active", |workload| workload.frameworks().len() as f64),
     ("slave/tasks_staging", |workload| {

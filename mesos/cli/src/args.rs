@@ -295,7 +295,7 @@ pub(crate) struct List {
 pub(crate) struct ListAll {
     #[command(flatten)]
     pub(crate) list: List,
-    /// Include completed tasks or frameworks
+    /// Include completed entries
     #[arg(long, short)]
     pub(crate) all: bool,
 }

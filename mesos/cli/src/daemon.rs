@@ -41,7 +41,8 @@ pub(crate) const USAGE: u8 = 2;
 /// The description and the examples for each command's help.
 const MASTER: (&str, &str) = (
     "Run a master, which offers the resources of its agents to frameworks. Ctrl-C stops it.",
-    "Every flag can also be set in the environment, as MESOS_NAME. The command line takes precedence.
+    "Every flag can also be set in the environment: --work_dir is MESOS_WORK_DIR. The command line
+takes precedence.
 
 Examples:
   mesos master --work_dir=/var/lib/mesos                    listen on port 5050 on all interfaces
@@ -55,7 +56,8 @@ const AGENT: (&str, &str) = (
     "Run an agent, which runs the tasks that frameworks launch on it. Ctrl-C stops the agent and leaves \
      its tasks running, to be recovered when it restarts with the same work directory. SIGUSR1 also stops \
      the tasks.",
-    "Every flag can also be set in the environment, as MESOS_NAME. The command line takes precedence.
+    "Every flag can also be set in the environment: --work_dir is MESOS_WORK_DIR. The command line
+takes precedence.
 
 Examples:
   mesos agent --master=10.0.0.1:5050 --work_dir=/var/lib/mesos-agent

@@ -27,7 +27,7 @@ pub(crate) fn prepare(node: NodeBuilder) -> NodeBuilder {
 }
 
 /// Returns the realms for which the flags require authentication.
-fn wanted(flags: &Flags) -> impl Iterator<Item = RealmConfig<'_>> {
+fn realm_configs(flags: &Flags) -> impl Iterator<Item = RealmConfig<'_>> {
     let authenticators = flags.access.http_authenticators.as_str();
     let all = [
         (flags.access.authenticate_http_readonly, READONLY, "authenticate_http_readonly", authenticators),
@@ -39,7 +39,7 @@ fn wanted(flags: &Flags) -> impl Iterator<Item = RealmConfig<'_>> {
             flags.http_framework_authenticators.as_str(),
         ),
     ];
-    let all = all.into_iter().filter(|(wanted, ..)| *wanted);
+    let all = all.into_iter().filter(|(config, ..)| *config);
     all.map(|(_, realm, flag, authenticators)| RealmConfig {
         realm,
         flag,
@@ -50,7 +50,7 @@ fn wanted(flags: &Flags) -> impl Iterator<Item = RealmConfig<'_>> {
 
 /// Loads the modules named by the flags. Realms that require authentication reject all requests until then.
 pub(crate) async fn modules(node: &Node, flags: &Flags) -> Result<MasterExtensions, ModuleError> {
-    wanted(flags).for_each(|wanted| access::close(node, wanted.realm));
+    realm_configs(flags).for_each(|config| access::close(node, config.realm));
     let catalogue = Catalogue::read(&flags.modules, &[])?;
     let named = MasterFlags {
         http_authenticators: [&flags.access.http_authenticators, &flags.http_framework_authenticators],
@@ -75,8 +75,8 @@ pub(crate) fn guard(
         key: None,
         modules: modules.access.authenticators.clone(),
     };
-    for wanted in wanted(flags) {
-        guards.guard(node, wanted)?;
+    for config in realm_configs(flags) {
+        guards.guard(node, config)?;
     }
     let timeout = flags.authentication_v0_timeout;
     let authenticator = match (modules.verifier.clone(), flags.authenticators.as_str()) {
@@ -90,11 +90,11 @@ pub(crate) fn guard(
             });
         }
     };
-    for (wanted, flag) in [
+    for (config, flag) in [
         (flags.authenticate_frameworks, "authenticate_frameworks"),
         (flags.authenticate_agents, "authenticate_agents"),
     ] {
-        if wanted && authenticator.is_none() {
+        if config && authenticator.is_none() {
             return Err(AccessError::MissingCredentials { flag, needs });
         }
     }

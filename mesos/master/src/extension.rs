@@ -16,7 +16,7 @@ use mesos_daemon::media;
 
 use crate::gate::{self, Rejection};
 use crate::process::MasterProcess;
-use crate::{operate, quotas};
+use crate::{operator_actions, quotas};
 
 /// Handles a call. The first check that fails determines the error response.
 pub(crate) async fn call(master: Pid<MasterProcess>, request: Request) -> Result<Response, Rejection> {
@@ -63,15 +63,19 @@ pub(crate) async fn call(master: Pid<MasterProcess>, request: Request) -> Result
             let update = update.ok_or_else(|| invalid("Expecting 'update_quota' to be present"))?;
             let force = update.force();
             let action = OperatorAction::UpdateQuota { configs: update.quota_configs, force };
-            operate::run(&master, &request, action).await?;
+            operator_actions::run(&master, &request, action).await?;
             return Ok(Response::ok());
         }
         Type::PlanMaintenance => {
             let plan = call.plan_maintenance;
             let plan = plan.ok_or_else(|| invalid("Expecting 'plan_maintenance' to be present"))?;
             let (machines, unavailability) = (plan.machine_ids, plan.unavailability);
-            operate::run(&master, &request, OperatorAction::PlanMaintenance { machines, unavailability })
-                .await?;
+            operator_actions::run(
+                &master,
+                &request,
+                OperatorAction::PlanMaintenance { machines, unavailability },
+            )
+            .await?;
             return Ok(Response::ok());
         }
         Type::ListTasks => {

@@ -327,11 +327,11 @@ mod tests {
     fn invalid_values_are_rejected() {
         for (argument, part) in [
             ("--offer_timeout=0secs", "greater than zero"),
-            ("--agent_reregister_timeout=5mins", "less than 10mins"),
-            ("--slave_reregister_timeout=5mins", "less than 10mins"),
+            ("--agent_reregister_timeout=5mins", "less than the minimum of 10mins"),
+            ("--slave_reregister_timeout=5mins", "less than the minimum of 10mins"),
             ("--agent_ping_timeout=999ms", "not between"),
             ("--agent_ping_timeout=16mins", "not between"),
-            ("--max_agent_ping_timeouts=0", "less than 1"),
+            ("--max_agent_ping_timeouts=0", "less than the minimum of 1"),
             ("--recovery_agent_removal_limit=101%", "percentage"),
             ("--agent_removal_rate_limit=1", "rate"),
             ("--agent_removal_rate_limit=0/1mins", "rate"),

@@ -54,7 +54,7 @@ mod master;
 mod metrics;
 mod observer;
 mod offer_review;
-mod operate;
+mod operator_actions;
 mod operator_api;
 mod peers;
 mod process;

@@ -58,7 +58,7 @@ pub enum StartError {
     #[error(transparent)]
     Access(#[from] AccessError),
     /// A module failed to load.
-    #[error("invalid flag --modules: {0}")]
+    #[error("invalid module configuration")]
     Module(#[from] ModuleError),
 }
 

@@ -142,10 +142,10 @@ pub(crate) const HISTORY_METRICS: &[&str] = &[
 ];
 
 /// A function that computes a gauge from a view.
-type Reading = fn(&View) -> f64;
+type GaugeFn = fn(&View) -> f64;
 
 /// The gauges with their paths.
-const GAUGES: &[(&str, Reading)] = &[
+const GAUGES: &[(&str, GaugeFn)] = &[
     ("master/elected", |view| flag(view.is_leader())),
     ("master/slaves_unreachable", |view| count(view.snapshot.unreachable_agents.len())),
     ("master/frameworks_connected", |view| frameworks(view, |framework| framework.is_connected())),

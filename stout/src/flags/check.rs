@@ -34,6 +34,6 @@ pub fn one_of(choices: &'static [&'static str]) -> impl Fn(&String) -> Result<()
         if choices.contains(&value.as_str()) {
             return Ok(());
         }
-        Err(format!("'{value}' is not one of {}", choices.join(", ")))
+        Err(format!("'{value}' is not one of '{}'", choices.join("', '")))
     }
 }

@@ -32,7 +32,7 @@ The executor's own messages appear only in the sandbox: see 'mesos cat TASK stde
 
 While the master is unavailable, the task keeps running and cannot be killed; trying to kill it
 prints a warning. A master that loses its connection to 'mesos run' kills the task after 10 seconds.
-A master that restarts while 'mesos run' is not connected never kills it.
+A master that restarts while 'mesos run' is not connected never kills the task.
 
 Exit status: that of the command; 128 + N if it was terminated by signal N; 1 if the task failed for
 another reason, could not be launched, or its output could not be written; 2 on a usage error; 130
@@ -40,9 +40,9 @@ if Ctrl-C stopped the command, unless it exited with its own status; 141 if the 
 closed, which also kills the command.";
 
 pub(super) const AGENTS: &str = "Examples:
-  mesos agents                                         use $MESOS_MASTER, or 127.0.0.1:5050 by default
+  mesos agents                                       use $MESOS_MASTER, or 127.0.0.1:5050 by default
   mesos agents --master 10.0.0.1:5050
-  mesos agents --watch=5secs                           refresh until Ctrl-C
+  mesos agents --watch=5secs                         refresh until Ctrl-C
   mesos agents --json | jq '.get_agents.agents[].agent_info.hostname'
 
 'mesos agent list' is an alias; any other 'mesos agent' command line starts the daemon.";
@@ -71,8 +71,9 @@ pub(super) const LOG_LEVELS: &str = "Examples:
   mesos log-levels                                     list the current per-module levels
   mesos log-levels mesos_allocator=default
 
-MODULE is the name that follows the level in a log line, or a prefix of it. Levels are set per master:
-the command applies to the master at the given address, or to the leader if a zk:// URL is given.";
+MODULE is the name that follows the level in a log line, or a prefix of it. Levels are set per
+master: the command applies to the master at the given address, or to the leader if a zk:// URL is
+given.";
 
 pub(super) const FRAMEWORKS: &str = "Examples:
   mesos frameworks --master 10.0.0.1:5050
@@ -108,11 +109,11 @@ pub(super) const WEIGHTS_SET: &str = "Examples:
   mesos weights set web=2 batch=0.5 --master 10.0.0.1:5050";
 
 pub(super) const MAINTENANCE: &str = "Examples:
-  mesos maintenance plan agent7.example --in 2hrs --for 1hrs     ask frameworks to vacate the machine
-  mesos maintenance status                                       show the frameworks' responses
-  mesos maintenance start agent7.example                         shut down the agent and all its tasks
-  mesos maintenance stop agent7.example                          allow the agent to register again
-  mesos maintenance cancel agent7.example                        remove the machine from the schedule
+  mesos maintenance plan agent7.example --in 2hrs --for 1hrs   ask frameworks to vacate the machine
+  mesos maintenance status                                     show the frameworks' responses
+  mesos maintenance start agent7.example                       shut down the agent and all its tasks
+  mesos maintenance stop agent7.example                        allow the agent to register again
+  mesos maintenance cancel agent7.example                      remove the machine from the schedule
 
 To drain a single agent without scheduling maintenance or taking its machine down:
   mesos maintenance drain agent7.example --wait                  stop its tasks and block new ones
@@ -128,8 +129,8 @@ pub(super) const MAINTENANCE_SCHEDULE: &str = "Examples:
 
 pub(super) const MAINTENANCE_PLAN: &str = "Examples:
   mesos maintenance plan agent7.example --in 2hrs --for 1hrs
-  mesos maintenance plan agent7.example agent8.example           start now, with no fixed duration
-  mesos maintenance plan agent9.example/10.0.0.9                 a machine without a registered agent
+  mesos maintenance plan agent7.example agent8.example          start now, with no fixed duration
+  mesos maintenance plan agent9.example/10.0.0.9                a machine without a registered agent
 
 Frameworks are asked to release their resources on the machine, and each offer from it includes the
 maintenance window. Nothing is stopped until 'mesos maintenance start'. Planning a machine again
@@ -151,8 +152,8 @@ pub(super) const MAINTENANCE_STOP: &str = "Examples:
 
 pub(super) const MAINTENANCE_DRAIN: &str = "Examples:
   mesos maintenance drain agent7.example --wait && ssh agent7.example reboot
-  mesos maintenance drain agent7.example --grace-period 5mins    give tasks at most 5 minutes to exit
-  mesos maintenance drain agent7.example --gone                  remove the agent permanently
+  mesos maintenance drain agent7.example --grace-period 5mins   give tasks at most 5 minutes to exit
+  mesos maintenance drain agent7.example --gone                 remove the agent permanently
 
 The agent stays registered, even across agent and master restarts, and receives no new tasks until
 'mesos maintenance reactivate'. A task counts as drained once its framework has received the
@@ -169,15 +170,16 @@ pub(super) const STATE: &str = "Examples:
   mesos state --master 10.0.0.1:5050 > state.json
   mesos state | jq '[.get_state.get_tasks.tasks[].state] | group_by(.) | map({(.[0]): length}) | add'
 
-The output can be very large on a big cluster. The v0 format for older tools is at http://MASTER/state.";
+The output can be very large on a big cluster. The v0 format for older tools is at
+http://MASTER/state.";
 
 pub(super) const EVENTS: &str = "Examples:
   mesos events --master 10.0.0.1:5050
   mesos events | grep TASK_FAILED
   mesos events --json | jq -c 'select(.type == \"AGENT_REMOVED\")'
 
-Each line starts with the time in UTC. With --json, each line is an event as sent by the master, and the
-first contains the full state. Exit status: 0 after Ctrl-C, 1 if the master closes the stream.";
+Each line starts with the time in UTC. With --json, each line is an event as sent by the master, and
+the first contains the full state. Exit status: 0 after Ctrl-C, 1 if the master closes the stream.";
 
 pub(super) const FILES: &str = "Examples:
   mesos files ls web-1
@@ -218,10 +220,11 @@ pub(super) const QUOTA_LIST: &str = "Examples:
 A limit of 'its guarantee' marks a Mesos 1.5 quota, where the guarantee is also the limit.";
 
 pub(super) const QUOTA_SET: &str = "Examples:
-  mesos quota set web --guarantee 'cpus:10;mem:4096'            guarantee a minimum
-  mesos quota set web --guarantee cpus:10 --limit 'cpus:20'     between 10 and 20 CPUs
-  mesos quota set batch test --limit 'cpus:4;gpus:0'            limit each role to 4 CPUs and no GPUs
-  mesos quota set web/shop --limit cpus:5                       limit a subrole within the quota of 'web'
+  mesos quota set web --guarantee 'cpus:10;mem:4096'       guarantee a minimum
+  mesos quota set web --guarantee cpus:10 --limit 'cpus:20'
+                                                           between 10 and 20 CPUs
+  mesos quota set batch test --limit 'cpus:4;gpus:0'       limit each role to 4 CPUs and no GPUs
+  mesos quota set web/shop --limit cpus:5                  limit a subrole within the quota of 'web'
 
 Unreserved resources are withheld from other roles to cover a role's unmet guarantee. A role's
 reservations count toward its quota. A limit covers the role and all its subroles; subroles can have
@@ -236,14 +239,15 @@ pub(super) const QUOTA_REMOVE: &str = "Examples:
   mesos quota remove batch test --master 10.0.0.1:5050";
 
 pub(super) const CONTAINERS: &str = "Examples:
-  mesos containers launch 'echo hello; sleep 600'      use $MESOS_AGENT, or 127.0.0.1:5051 by default
+  mesos containers launch 'echo hello; sleep 600'  use $MESOS_AGENT, or 127.0.0.1:5051 by default
   mesos containers list --agent 10.0.0.2:5051
-  mesos containers exec -it 8a1f sh                    open a shell in the container with this ID prefix
+  mesos containers exec -it 8a1f sh                open a shell in the container with this ID prefix
 
 An agent started with --standalone needs no master. See 'mesos help containers COMMAND' for details.
 
-Exit status: 0 on success, 1 on failure, 2 on a usage error. 'wait', 'exec' and 'attach' exit with the
-status of the container's command, 128 + N if it was terminated by signal N, or 130 after Ctrl-C.";
+Exit status: 0 on success, 1 on failure, 2 on a usage error. 'wait', 'exec' and 'attach' exit with
+the status of the container's command, 128 + N if it was terminated by signal N, or 130 after
+Ctrl-C.";
 
 pub(super) const CONTAINERS_LAUNCH: &str = "Examples:
   mesos containers launch 'echo hello; sleep 600'
@@ -252,8 +256,8 @@ pub(super) const CONTAINERS_LAUNCH: &str = "Examples:
   mesos containers launch --id web.logger 'tail -F log'     nested in 'web', and terminated with it
   mesos containers launch --tty --id shell -- bash          then: mesos containers attach shell
 
-The container keeps running if the agent is stopped or killed, and is recovered when the agent restarts.
-Its sandbox is kept until 'mesos containers remove'.";
+The container keeps running if the agent is stopped or killed, and is recovered when the agent
+restarts. Its sandbox is kept until 'mesos containers remove'.";
 
 pub(super) const CONTAINERS_LIST: &str = "Examples:
   mesos containers list
@@ -278,7 +282,8 @@ pub(super) const CONTAINERS_EXEC: &str = "Examples:
   mesos containers exec web tar c data > data.tar
   mesos containers exec -i web sh -c 'cat > new' < new
 
-The program runs in the container's sandbox as the container's user, and stops when this command exits.
+The program runs in the container's sandbox as the container's user, and stops when this command
+exits.
 
 Exit status: that of the program; 128 + N if it was terminated by signal N; 130 after Ctrl-C.";
 
@@ -299,13 +304,13 @@ pub(super) const IMAGES_LIST: &str = "Examples:
 An image's size includes the layers that it shares with other images.";
 
 pub(super) const IMAGES_PRUNE: &str = "Examples:
-  mesos images prune --dry-run                         preview what is removed and why the rest is kept
-  mesos images prune                                   remove all unused images
-  mesos images prune agent-1.example --free 10GB       least recently used first, until 10 GB are freed
+  mesos images prune --dry-run                      preview what is removed and why the rest is kept
+  mesos images prune                                remove all unused images
+  mesos images prune agent-1.example --free 10GB    least recently used first, until 10 GB are freed
   mesos images prune --exclude busybox:1.36
 
-An image is removed if no container on its agent uses it, and is pulled again when next needed.
-Agents also prune images automatically when their disk fills up: see --image_gc_config.";
+Pruning removes images that no container uses. They are pulled again when next needed.
+An agent with --image_gc_config also prunes images automatically when its disk fills up.";
 
 pub(super) const LS: &str = "Examples:
   mesos ls web-1                                       list the sandbox of task 'web-1'
@@ -334,9 +339,9 @@ pub(super) const CSI_PLUGIN: &str = "Examples:
   mesos csi-plugin --endpoint unix:///run/csi.sock --root /var/lib/volumes
   mesos csi-plugin --endpoint unix:///run/csi.sock --root /var/lib/volumes --backing image --capacity 100GB
 
-A directory volume can grow beyond its requested size; an image volume cannot. Images require root, loop
-devices, and e2fsprogs or xfsprogs. Volumes, including mounted ones, persist after the plugin exits. An
-agent that launches the plugin passes the socket address in $CSI_ENDPOINT.
+A directory volume can grow beyond its requested size; an image volume cannot. Images require root,
+loop devices, and e2fsprogs or xfsprogs. Volumes, including mounted ones, persist after the plugin
+exits. An agent that launches the plugin passes the socket address in $CSI_ENDPOINT.
 
 Exit status: 0 after Ctrl-C or SIGTERM, 1 if the plugin fails to start, 2 on a usage error.";
 
@@ -350,20 +355,24 @@ pub(super) const DESCRIPTORS: &str = "Examples:
   mesos api descriptors | protoc --decode=google.protobuf.FileDescriptorSet google/protobuf/descriptor.proto";
 
 pub(super) const LOG: &str = "Examples:
-  mesos log status --path /var/lib/mesos/replicated_log      summarize a master's registry log, even while it runs
-  mesos log read --path /var/lib/mesos/replicated_log        print its entries
-  mesos log verify --path /var/lib/mesos/replicated_log      check it for corruption
+  mesos log status --path /var/lib/mesos/replicated_log
+                                               summarize a master's registry log, even while it runs
+  mesos log read --path /var/lib/mesos/replicated_log
+                                               print its entries
+  mesos log verify --path /var/lib/mesos/replicated_log
+                                               check it for corruption
 
-A replicated log is stored on several machines and stays available while a majority of them are up. The
-master stores its registry in one. See 'mesos help log COMMAND' for details.
+A replicated log is stored on several machines and stays available while a majority of them are up.
+The master stores its registry in one. See 'mesos help log COMMAND' for details.
 
 Exit status: 0 on success, 1 on failure, 2 on a usage error.";
 
 pub(super) const LOG_INITIALIZE: &str = "Examples:
   mesos log initialize --path /var/lib/mesos/replicated_log
 
-Run this once for each master that uses --no-log_auto_initialize. Never run it on a replica that has lost
-its disk while other replicas still have their data: it catches up automatically when it starts.";
+Run this once for each master that uses --no-log_auto_initialize. Never run it on a replica that has
+lost its disk while other replicas still have their data: it catches up automatically when it
+starts.";
 
 pub(super) const LOG_READ: &str = "Examples:
   mesos log read --path /var/lib/mesos/replicated_log
@@ -376,15 +385,15 @@ pub(super) const LOG_STATUS: &str = "Examples:
   mesos log status --path /var/lib/mesos/replicated_log
   mesos log status --path /var/lib/mesos/replicated_log --json | jq .end
 
-A 'voting' replica participates in the log. A 'recovering' replica is catching up with the others. An
-'empty' replica is waiting for voting replicas, or for all replicas to be empty.";
+A 'voting' replica participates in the log. A 'recovering' replica is catching up with the others.
+An 'empty' replica is waiting for voting replicas, or for all replicas to be empty.";
 
 pub(super) const LOG_VERIFY: &str = "Examples:
   mesos log verify --path /var/lib/mesos/replicated_log && echo intact
 
-Reads every record and verifies its checksum. The replica must be stopped. Nothing is modified, even in
-a directory written by Apache Mesos. If a majority of replicas are intact, a corrupt replica catches
-up from them when it starts. Exit status: 1 if corruption is found.";
+Reads every record and verifies its checksum. The replica must be stopped. Nothing is modified, even
+in a directory written by Apache Mesos. If a majority of replicas are intact, a corrupt replica
+catches up from them when it starts. Exit status: 1 if corruption is found.";
 
 pub(super) const LOG_REPLICA: &str = "Examples:
   mesos log replica --path /tmp/log --quorum 1

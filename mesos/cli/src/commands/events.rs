@@ -56,7 +56,7 @@ fn format_event(event: &Event) -> Option<String> {
         Type::Subscribed => {
             let state = event.subscribed.as_ref()?.get_state.clone().unwrap_or_default();
             format!(
-                "{} agents, {} frameworks, {} tasks",
+                "agents: {}, frameworks: {}, tasks: {}",
                 state.get_agents.unwrap_or_default().agents.len(),
                 state.get_frameworks.unwrap_or_default().frameworks.len(),
                 state.get_tasks.unwrap_or_default().tasks.len()

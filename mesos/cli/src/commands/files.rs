@@ -152,12 +152,12 @@ fn last_breaks(text: &[u8], count: usize) -> Result<usize, usize> {
     Err(found)
 }
 
-/// Adds the file's path to a [`NotFound`] error.
+/// Replaces a [`NotFound`] error with one that names the file.
 fn named(error: anyhow::Error, path: &str) -> anyhow::Error {
     if error.is::<NotFound>() {
-        return error.context(format!(
+        return anyhow::anyhow!(
             "'{path}' does not exist in the sandbox: run 'mesos ls TASK' to list its files"
-        ));
+        );
     }
     error
 }

@@ -127,9 +127,9 @@ const OFFERS_MAX: usize = 3;
 pub(super) fn describe_no_fit(needed: &str, offers: &[String]) -> String {
     let listed = offers.get(..OFFERS_MAX).unwrap_or(offers).join(", or ");
     match offers.len() {
-        1 => format!("the offer cannot fit {needed}: it has {listed}"),
-        count @ 2..=OFFERS_MAX => format!("none of {count} offers can fit {needed}: they have {listed}"),
-        count => format!("none of {count} offers can fit {needed}: they have {listed}, ..."),
+        1 => format!("the task needs {needed}, but the offer has {listed}"),
+        count @ 2..=OFFERS_MAX => format!("the task needs {needed}, but the {count} offers have {listed}"),
+        count => format!("the task needs {needed}, but the {count} offers have {listed}, ..."),
     }
 }
 

@@ -36,7 +36,7 @@ fn agent_address_is_rejected_as_a_master() {
             let arguments = [&[command, "--master", cluster.agent(0)][..], more].concat();
             let result = call(&cluster.scratch, &arguments);
             assert_eq!((result.code, result.stdout.as_str()), (Some(1), ""), "{arguments:?}");
-            assert!(result.stderr.contains("(--master) is none"), "{}", result.stderr);
+            assert!(result.stderr.contains("(--master) is not a Mesos master"), "{}", result.stderr);
         }
     }
 }

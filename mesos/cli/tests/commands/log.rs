@@ -34,7 +34,7 @@ fn log_can_be_written_read_and_verified() {
     let status: Value = serde_json::from_str(&status).unwrap();
     assert_eq!((&status["status"], &status["end"]), (&"voting".into(), &3.into()), "{status}");
     let whole = call(&scratch, &["log", "verify", &path]);
-    assert_eq!((whole.code, whole.stdout.as_str()), (Some(0), "4 positions, all whole\n"));
+    assert_eq!((whole.code, whole.stdout.as_str()), (Some(0), "4 positions, all intact\n"));
 
     let segment = std::path::Path::new(&scratch.join("log")).join(format!("{:020}.segment", 1));
     let mut bytes = std::fs::read(&segment).unwrap();

@@ -65,7 +65,7 @@ fn run_reports_available_resources_while_it_waits() {
         command.args(["run", "--master", cluster.master(), "--resources", "cpus:9999", "true"]).args(quiet);
         let name = format!("run-{}", quiet.len());
         let mut run = Daemon::spawn(&cluster.scratch, &name, command);
-        let expected = "cannot fit cpus:9999: it has cpus:2; ";
+        let expected = "needs cpus:9999, but the offer has cpus:2; ";
         until("the available resources to be reported", || run.log().contains(expected).then_some(()));
         run.signal(Signal::SIGINT);
         assert_eq!(run.wait().code(), Some(130), "{}", run.log());

@@ -83,7 +83,7 @@ fn too_many_agents_are_rejected_with_the_limit() {
     let scratch = Scratch::new();
     let done = call(&scratch, &["local", "--port=0", "--agents=100000"]);
     assert_eq!((done.code, done.stdout.as_str()), (Some(1), ""), "{}", done.stderr);
-    for part in ["100000 agents are too many", "allow"] {
+    for part in ["100000 agents are too many", "can run with"] {
         assert!(done.stderr.contains(part), "{}", done.stderr);
     }
     assert_cleaned_up(&scratch);

@@ -91,10 +91,10 @@ impl HttpAuthenticators {
     /// # Errors
     ///
     /// Fails if no authenticator is available, an authenticator name is unknown, or the key is invalid.
-    pub fn guard(&self, node: &Node, wanted: RealmConfig<'_>) -> Result<(), AccessError> {
-        let RealmConfig { realm, flag, needs, .. } = wanted;
+    pub fn guard(&self, node: &Node, config: RealmConfig<'_>) -> Result<(), AccessError> {
+        let RealmConfig { realm, flag, needs, .. } = config;
         let mut authenticators: Vec<Arc<dyn Authenticator>> = Vec::new();
-        for name in wanted.authenticators.split(',').map(str::trim).filter(|name| !name.is_empty()) {
+        for name in config.authenticators.split(',').map(str::trim).filter(|name| !name.is_empty()) {
             match (self.modules.get(name), &self.credentials) {
                 (Some(module), _) => authenticators.push(Arc::clone(module)),
                 (None, Some(credentials)) if name == BASIC => {

@@ -13,10 +13,10 @@ const fn gauge(metric: &'static str, name: &'static str, help: &'static str) -> 
     Described::gauge(metric, name, help)
 }
 
-const CPUS: &str = "Number of CPUs on agents (amount=total) and allocated CPUs (amount=used).";
-const GPUS: &str = "Number of GPUs on agents (amount=total) and allocated GPUs (amount=used).";
-const MEMORY: &str = "Memory on agents (amount=total) and allocated memory (amount=used), in bytes.";
-const DISK: &str = "Disk space on agents (amount=total) and allocated disk space (amount=used), in bytes.";
+const CPUS: &str = "Number of CPUs in total (amount=total) and allocated (amount=used).";
+const GPUS: &str = "Number of GPUs in total (amount=total) and allocated (amount=used).";
+const MEMORY: &str = "Memory in total (amount=total) and allocated (amount=used), in bytes.";
+const DISK: &str = "Disk space in total (amount=total) and allocated (amount=used), in bytes.";
 const SHARE: &str = "Fraction of a resource that is allocated, from 0 to 1.";
 const PRINCIPAL: &str = "Number of framework messages received and processed, by principal.";
 const VALIDITY: &str =
@@ -51,7 +51,7 @@ pub const METRICS: &[Described] = &[
     counter(
         "master/task_{state}/source_{source}/reason_{reason}",
         "mesos_master_task_ends_total",
-        "Number of terminated tasks, by state, source and reason.",
+        "Number of terminated tasks whose final update has a reason, by state, source and reason.",
     ),
     gauge(
         "master/event_queue_{kind}",

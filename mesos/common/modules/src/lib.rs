@@ -15,10 +15,10 @@
 //! use mesos_modules::wire::{GetInfoRequest, GetInfoResponse, ResolveSecretRequest, ResolveSecretResponse};
 //! use mesos_modules::{Module, ModuleServer, Request, Response, SecretResolver, SecretResolverServer, Status};
 //!
-//! struct Safe;
+//! struct SecretStore;
 //!
 //! #[mesos_modules::async_trait]
-//! impl Module for Safe {
+//! impl Module for SecretStore {
 //!     async fn get_info(&self, _: Request<GetInfoRequest>) -> Result<Response<GetInfoResponse>, Status> {
 //!         let services = vec!["SecretResolver".to_owned()];
 //!         Ok(Response::new(GetInfoResponse { name: "safe".into(), version: "1.0".into(), services }))
@@ -26,7 +26,7 @@
 //! }
 //!
 //! #[mesos_modules::async_trait]
-//! impl SecretResolver for Safe {
+//! impl SecretResolver for SecretStore {
 //!     async fn resolve_secret(
 //!         &self,
 //!         request: Request<ResolveSecretRequest>,
@@ -34,7 +34,7 @@
 //!         let reference = request.into_inner().secret.and_then(|secret| secret.reference).unwrap_or_default();
 //!         match reference.name.as_str() {
 //!             "password" => Ok(Response::new(ResolveSecretResponse { value: b"12345".to_vec() })),
-//!             name => Err(Status::not_found(format!("there is no '{name}' in the safe"))),
+//!             name => Err(Status::not_found(format!("secret '{name}' not found"))),
 //!         }
 //!     }
 //! }
@@ -42,8 +42,8 @@
 //! #[tokio::main]
 //! async fn main() -> Result<(), Box<dyn Error>> {
 //!     let server = Server::builder()
-//!         .add_service(ModuleServer::new(Safe))
-//!         .add_service(SecretResolverServer::new(Safe));
+//!         .add_service(ModuleServer::new(SecretStore))
+//!         .add_service(SecretResolverServer::new(SecretStore));
 //!     Ok(mesos_modules::serve(server).await?)
 //! }
 //! ```

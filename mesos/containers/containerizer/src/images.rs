@@ -9,7 +9,7 @@ use mesos_provisioner::{ProvisionError, Provisioner, RuntimeConfig};
 use crate::{ContainerClass, ContainerConfig, ContainerError};
 
 /// The images of a container, each with the index of its volume, or `None` for the root filesystem.
-pub(crate) type Wanted = Vec<(Option<usize>, v1::Image)>;
+pub(crate) type ImageRequests = Vec<(Option<usize>, v1::Image)>;
 
 /// The provisioned images of a container.
 #[derive(Debug, Clone, Default)]
@@ -19,7 +19,7 @@ pub(crate) struct Images {
     pub(crate) volumes: BTreeMap<usize, PathBuf>,
 }
 
-pub(crate) fn wanted(config: &ContainerConfig) -> Wanted {
+pub(crate) fn wanted(config: &ContainerConfig) -> ImageRequests {
     // A debug container uses its parent's root filesystem.
     let Some(container) = config.container.as_ref().filter(|_| config.class != ContainerClass::Debug) else {
         return Vec::new();
@@ -33,7 +33,7 @@ pub(crate) fn wanted(config: &ContainerConfig) -> Wanted {
 pub(crate) async fn provision(
     provisioner: Provisioner,
     id: v1::ContainerId,
-    wanted: Wanted,
+    wanted: ImageRequests,
 ) -> Result<Images, ContainerError> {
     let made: Vec<_> =
         wanted.into_iter().map(|(purpose, image)| (purpose, provisioner.provision(&id, image))).collect();

@@ -104,7 +104,7 @@ impl LaunchInfo {
         };
         if self.children != Children::Here {
             let (kind, options) = ("proc".into(), String::new());
-            self.mounts.push(Mount::Virtual { kind, to: Within::new("/", "proc"), options });
+            self.mounts.push(Mount::Virtual { kind, to: RootedPath::new("/", "proc"), options });
         }
         Self {
             children: Children::Here,
@@ -131,12 +131,12 @@ impl LaunchInfo {
 
 /// A path resolved inside `root`, which symlinks cannot escape. An empty path refers to `root` itself.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct Within {
+pub(crate) struct RootedPath {
     pub(crate) root: PathBuf,
     pub(crate) path: PathBuf,
 }
 
-impl Within {
+impl RootedPath {
     pub(crate) fn new(root: impl Into<PathBuf>, path: impl Into<PathBuf>) -> Self {
         let path = Some(path.into()).filter(|path| !path.as_os_str().is_empty());
         Self { root: root.into(), path: path.unwrap_or_else(|| ".".into()) }
@@ -153,8 +153,8 @@ impl Within {
 pub(crate) enum Mount {
     /// A bind mount of a host file or directory.
     Bind {
-        from: Within,
-        to: Within,
+        from: RootedPath,
+        to: RootedPath,
         read_only: bool,
         /// Whether to create `to` if it is missing.
         make: bool,
@@ -162,7 +162,7 @@ pub(crate) enum Mount {
     /// A file that exists only in memory.
     Secret {
         data: Vec<u8>,
-        to: Within,
+        to: RootedPath,
         make: bool,
         /// The user that may read the file, in addition to root.
         user: Option<String>,
@@ -170,5 +170,5 @@ pub(crate) enum Mount {
         staging: PathBuf,
     },
     /// A filesystem without a backing device.
-    Virtual { kind: String, to: Within, options: String },
+    Virtual { kind: String, to: RootedPath, options: String },
 }

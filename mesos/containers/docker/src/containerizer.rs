@@ -36,13 +36,13 @@ pub async fn start(
         }
         checked => checked?,
     }
-    Ok(Arc::new(Composing(node.spawn(DockerProcess::new(options, mesos)))))
+    Ok(Arc::new(ComposingContainerizer(node.spawn(DockerProcess::new(options, mesos)))))
 }
 
 /// Routes every call through the actor, even those that it only forwards, so that no call overtakes a launch.
-struct Composing(Pid<DockerProcess>);
+struct ComposingContainerizer(Pid<DockerProcess>);
 
-impl Composing {
+impl ComposingContainerizer {
     fn call_for<T: Send + 'static>(
         &self,
         id: &ContainerId,
@@ -55,7 +55,7 @@ impl Composing {
     }
 }
 
-impl Containerizer for Composing {
+impl Containerizer for ComposingContainerizer {
     fn recover(&self, checkpointed: Vec<Recovered>) -> Future<()> {
         self.0.ask_future(|p, cx| p.recover(cx, checkpointed))
     }

@@ -3,7 +3,7 @@
 
 mod destination;
 mod tarball;
-mod zipped;
+mod zip_archive;
 
 use std::ffi::OsStr;
 use std::fs::File;
@@ -125,7 +125,7 @@ pub(crate) fn extract(
             let mut content = decompress(compression, open()?)?;
             destination.file(name.as_encoded_bytes(), &mut content, 0o644, None)
         }
-        Kind::Zip => zipped::unpack(open()?, &mut destination),
+        Kind::Zip => zip_archive::unpack(open()?, &mut destination),
     }?;
     destination.finish()
 }

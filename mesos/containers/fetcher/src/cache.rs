@@ -31,7 +31,7 @@ pub struct Cache {
     pub size_max: u64,
 }
 
-enum Found {
+enum Lookup {
     /// The file is cached. It cannot be evicted while this lock is held.
     Present(Locked),
     /// The caller must fetch the file, and other processes wait for it.
@@ -66,13 +66,13 @@ impl Cache {
 
     /// Looks up `key`, waiting at most once for a concurrent fetch of the same file. Waiting repeatedly would
     /// serialize all fetches of a file that is too large to cache or whose server hangs.
-    fn find(&self, key: &str) -> io::Result<Found> {
+    fn find(&self, key: &str) -> io::Result<Lookup> {
         let directory = Directory::open(&self.directory)?;
         for may_wait in [true, false] {
             let lock = directory.lock()?;
             if let Ok(file) = File::open(directory.complete(key)) {
                 file.set_modified(SystemTime::now())?;
-                return Ok(Found::Present(Locked::shared(file)?));
+                return Ok(Lookup::Present(Locked::shared(file)?));
             }
             let file =
                 File::options().write(true).create(true).truncate(false).open(directory.partial(key))?;
@@ -80,14 +80,14 @@ impl Cache {
                 // A previous writer may have been killed and left partial content.
                 file.set_len(0)?;
                 let (key, size_max) = (key.to_owned(), self.size_max);
-                return Ok(Found::Missing(Claim { directory, key, file, size_max, is_filled: false }));
+                return Ok(Lookup::Missing(Claim { directory, key, file, size_max, is_filled: false }));
             }
             drop(lock);
             if may_wait {
                 Locked::shared(file)?;
             }
         }
-        Ok(Found::Contended)
+        Ok(Lookup::Contended)
     }
 }
 

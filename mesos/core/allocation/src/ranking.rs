@@ -28,7 +28,7 @@ pub(crate) struct SortKey {
 /// A shared portion. It speeds up sorting, because entries stay small and equal portions can be recognized by
 /// address.
 #[derive(Clone, Debug, PartialEq, Eq)]
-struct Shared(Arc<Portion>);
+struct Shared(Arc<ShareInputs>);
 
 impl PartialOrd for Shared {
     fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
@@ -45,7 +45,7 @@ impl Ord for Shared {
 
 /// The inputs from which a share is computed.
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
-struct Portion {
+struct ShareInputs {
     /// The bit pattern of the weight. Weights are positive, so their bits sort in the same order.
     weight: u64,
     amounts: Quantities,
@@ -54,7 +54,7 @@ struct Portion {
 
 /// The original of a condensed portion. Ignored in comparisons.
 #[derive(Clone, Debug, Default)]
-struct Original(Option<Arc<Portion>>);
+struct Original(Option<Arc<ShareInputs>>);
 
 impl PartialEq for Original {
     fn eq(&self, _: &Self) -> bool {
@@ -76,7 +76,7 @@ impl Ord for Original {
     }
 }
 
-impl Portion {
+impl ShareInputs {
     /// Drops the amounts whose share of `total` is so far below the dominant one that they cannot become
     /// dominant while the total's proportions stay about the same.
     fn condense(self: Arc<Self>, total: &Quantities) -> Arc<Self> {
@@ -104,14 +104,17 @@ pub(crate) type Rank = (u64, u64, u64);
 
 impl SortKey {
     pub(crate) fn new(amounts: &Quantities, weight: f64, allocations: u64, ordinal: u64) -> Self {
-        let portion =
-            Portion { weight: weight.max(0.0).to_bits(), amounts: amounts.clone(), original: Original(None) };
+        let portion = ShareInputs {
+            weight: weight.max(0.0).to_bits(),
+            amounts: amounts.clone(),
+            original: Original(None),
+        };
         Self { portion: Shared(Arc::new(portion)), allocations, ordinal }
     }
 
     /// Returns the weighted dominant share of `total`, as bits that sort in the same order.
     fn share(&self, total: &Quantities) -> u64 {
-        let Portion { weight, amounts, .. } = &*self.portion.0;
+        let ShareInputs { weight, amounts, .. } = &*self.portion.0;
         (amounts.dominant_share(total) / f64::from_bits(*weight)).max(0.0).to_bits()
     }
 

@@ -1,9 +1,9 @@
 //! The allocation run.
 
-pub(crate) mod chop;
 mod fair;
 mod guarantees;
 mod inverse;
+pub(crate) mod shrink;
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;

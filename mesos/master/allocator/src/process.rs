@@ -88,7 +88,7 @@ impl AllocatorProcess {
         let took = self.metrics.as_ref().map(|metrics| metrics.allocation_run.start());
         self.allocation.run(cx.now(), &mut self.out);
         let took = took.map(Started::stop);
-        debug!(?took, outputs = self.out.len(), "completed allocation run");
+        debug!(took = took.map(tracing::field::debug), outputs = self.out.len(), "completed allocation run");
         self.deliver();
         if let Some(metrics) = &mut self.metrics {
             metrics.allocation_runs.inc();
@@ -134,7 +134,7 @@ fn log(input: &Input) {
         }
         Input::Revive { framework, roles } => info!(framework = %framework.value, ?roles, "revived offers"),
         Input::SetQuota { role, quota } => {
-            info!(role, guarantee = ?quota.guarantee.to_string(), limits = ?quota.limits, "set a quota");
+            info!(role, guarantee = %quota.guarantee, limits = quota.limits.as_ref().map(tracing::field::debug), "set a quota");
         }
         Input::RemoveQuota(role) => info!(role, "removed a quota"),
         Input::Recover { expected_agents, quotas } => {

@@ -10,12 +10,12 @@ use serde_json::Value;
 
 use crate::gate::{self, Rejection};
 use crate::process::MasterProcess;
-use crate::{form, maintenance, operate};
+use crate::{form, maintenance, operator_actions};
 
 pub(crate) async fn teardown(master: Pid<MasterProcess>, request: Request) -> Result<Response, Rejection> {
     gate::enter(&master, &request).await?;
     let id = form::decode(&request.body)?.take("frameworkId")?;
-    operate::run(&master, &request, OperatorAction::Teardown(id.into())).await?;
+    operator_actions::run(&master, &request, OperatorAction::Teardown(id.into())).await?;
     Ok(Response::ok())
 }
 
@@ -61,7 +61,7 @@ async fn on_agent(
     let resources = array(form.take(field)?.as_bytes()).map_err(|error| {
         Response::bad_request(format!("Error in parsing '{field}' in the request body: {error}"))
     })?;
-    operate::run(&master, &request, action(agent.into(), resources)).await?;
+    operator_actions::run(&master, &request, action(agent.into(), resources)).await?;
     Ok(Response::accepted())
 }
 
@@ -83,7 +83,7 @@ async fn on_machines(
 ) -> Result<Response, Rejection> {
     gate::enter(&master, &request).await?;
     let machines = array(&request.body).map_err(Response::bad_request)?;
-    operate::run(&master, &request, action(machines)).await?;
+    operator_actions::run(&master, &request, action(machines)).await?;
     Ok(Response::ok())
 }
 
@@ -104,7 +104,7 @@ pub(crate) async fn maintenance_schedule(
     gate::enter(&master, &request).await?;
     let schedule: Schedule =
         json::v0::from_slice(&request.body).map_err(|error| Response::bad_request(error.to_string()))?;
-    operate::run(&master, &request, OperatorAction::UpdateMaintenanceSchedule(schedule)).await?;
+    operator_actions::run(&master, &request, OperatorAction::UpdateMaintenanceSchedule(schedule)).await?;
     Ok(Response::ok())
 }
 

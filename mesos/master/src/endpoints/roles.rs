@@ -10,7 +10,7 @@ use serde_json::Value;
 use super::changes::array;
 use crate::gate::{self, Rejection};
 use crate::process::MasterProcess;
-use crate::{operate, quotas};
+use crate::{operator_actions, quotas};
 
 /// `GET` returns all quotas, or one for `/quota/ROLE`. `POST` sets a role's quota. `DELETE /quota/ROLE`
 /// removes it.
@@ -25,7 +25,7 @@ pub(crate) async fn quota(master: Pid<MasterProcess>, request: Request) -> Resul
             Ok(Response::jsonp(json::v0::to_vec(&status), request.query.get("jsonp")))
         }
         Method::POST => {
-            operate::run(&master, &request, quotas::set(parse(&request)?)).await?;
+            operator_actions::run(&master, &request, quotas::set(parse(&request)?)).await?;
             Ok(Response::ok())
         }
         Method::DELETE => {
@@ -34,7 +34,7 @@ pub(crate) async fn quota(master: Pid<MasterProcess>, request: Request) -> Resul
                 let text = format!("Failed to parse remove quota request for path '{path}': missing role");
                 Response::bad_request(text)
             })?;
-            operate::run(&master, &request, OperatorAction::RemoveQuota(role)).await?;
+            operator_actions::run(&master, &request, OperatorAction::RemoveQuota(role)).await?;
             Ok(Response::ok())
         }
         ref other => Err(Response::method_not_allowed(&["GET", "HEAD", "POST", "DELETE"], other)),
@@ -58,7 +58,7 @@ pub(crate) async fn weights(master: Pid<MasterProcess>, request: Request) -> Res
             let infos = array(&request.body).map_err(|error| {
                 Response::bad_request(format!("Failed to parse update weights request JSON: {error}"))
             })?;
-            operate::run(&master, &request, OperatorAction::UpdateWeights(infos)).await?;
+            operator_actions::run(&master, &request, OperatorAction::UpdateWeights(infos)).await?;
             Ok(Response::ok())
         }
         ref other => Err(Response::method_not_allowed(&["GET", "HEAD", "PUT"], other)),

@@ -12,7 +12,7 @@ use mesos_daemon::requests::Audit;
 
 use super::Incoming;
 use crate::gate::{self, Rejection};
-use crate::operate;
+use crate::operator_actions;
 use crate::quotas;
 
 /// Runs the call's action in the cluster model.
@@ -22,7 +22,7 @@ pub(super) async fn operate(incoming: Incoming, call: Call) -> Result<Response, 
             "Failed to validate master::Call: the field required by its type is missing",
         ));
     };
-    operate::run(&incoming.master, &incoming.request, action).await?;
+    operator_actions::run(&incoming.master, &incoming.request, action).await?;
     Ok(done())
 }
 

@@ -9,13 +9,13 @@ use mesos_cluster::Framework;
 /// The tasks of a set of frameworks, counted per agent and per framework.
 #[derive(Default)]
 pub(super) struct Mapping<'a> {
-    by_agent: BTreeMap<&'a str, Side<'a>>,
-    by_framework: BTreeMap<&'a str, Side<'a>>,
+    by_agent: BTreeMap<&'a str, TaskSummary<'a>>,
+    by_framework: BTreeMap<&'a str, TaskSummary<'a>>,
 }
 
 /// The task counts of one agent or framework, and the frameworks or agents that those tasks involve.
 #[derive(Default)]
-struct Side<'a> {
+struct TaskSummary<'a> {
     states: BTreeMap<TaskState, u64>,
     others: BTreeSet<&'a str>,
 }
@@ -71,7 +71,7 @@ impl<'a> Mapping<'a> {
     }
 }
 
-impl<'a> Side<'a> {
+impl<'a> TaskSummary<'a> {
     fn add(&mut self, other: &'a str, state: TaskState) {
         *self.states.entry(state).or_default() += 1;
         self.others.insert(other);
@@ -79,11 +79,11 @@ impl<'a> Side<'a> {
 }
 
 /// Returns the number of tasks in each state.
-fn states(side: Option<&Side<'_>>) -> BTreeMap<&'static str, u64> {
+fn states(side: Option<&TaskSummary<'_>>) -> BTreeMap<&'static str, u64> {
     let count = |state: TaskState| side.and_then(|side| side.states.get(&state)).copied().unwrap_or(0);
     SHOWN.into_iter().map(|state| (state.as_str_name(), count(state))).collect()
 }
 
-fn others<'a>(side: Option<&Side<'a>>) -> Vec<&'a str> {
+fn others<'a>(side: Option<&TaskSummary<'a>>) -> Vec<&'a str> {
     side.into_iter().flat_map(|side| &side.others).copied().collect()
 }

@@ -46,18 +46,18 @@ impl<'a> Selection<'a> {
     }
 
     /// Wraps an object so that only the requested fields are serialized.
-    pub(super) fn pick<T: Serialize>(&self, object: T) -> Picked<'_, T> {
-        Picked { selection: self, object }
+    pub(super) fn pick<T: Serialize>(&self, object: T) -> SelectedFields<'_, T> {
+        SelectedFields { selection: self, object }
     }
 }
 
 /// An object restricted to the requested fields.
-pub(super) struct Picked<'a, T> {
+pub(super) struct SelectedFields<'a, T> {
     selection: &'a Selection<'a>,
     object: T,
 }
 
-impl<T: Serialize> Serialize for Picked<'_, T> {
+impl<T: Serialize> Serialize for SelectedFields<'_, T> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         if self.selection.is_whole() {
             return self.object.serialize(serializer);

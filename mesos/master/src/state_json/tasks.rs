@@ -29,12 +29,12 @@ pub(crate) struct Tasks<'a> {
 }
 
 /// A task and the time of its first status.
-struct Dated<'a> {
+struct TimestampedTask<'a> {
     time: Option<f64>,
     task: &'a Task,
 }
 
-impl<'a> Dated<'a> {
+impl<'a> TimestampedTask<'a> {
     fn new(task: &'a Arc<Task>) -> Self {
         Self { time: task.info().statuses.first().and_then(|status| status.timestamp), task }
     }
@@ -44,7 +44,7 @@ impl<'a> Tasks<'a> {
     /// Returns all requested and visible tasks, sorted.
     fn sorted(&self) -> Vec<&'a Task> {
         let snapshot = &self.view.snapshot;
-        let mut tasks: Vec<Dated<'a>> = Vec::new();
+        let mut tasks: Vec<TimestampedTask<'a>> = Vec::new();
         for framework in snapshot.frameworks.values().chain(snapshot.completed_frameworks.values()) {
             if self.framework.is_none_or(|id| id == framework.id.value)
                 && self.visibility.framework(&framework.info)
@@ -53,7 +53,7 @@ impl<'a> Tasks<'a> {
             }
         }
         // A task without a status sorts as the oldest.
-        let compare = |a: &Dated<'_>, b: &Dated<'_>| match (a.time, b.time) {
+        let compare = |a: &TimestampedTask<'_>, b: &TimestampedTask<'_>| match (a.time, b.time) {
             (Some(a), Some(b)) => a.total_cmp(&b),
             (a, b) => a.is_some().cmp(&b.is_some()),
         };
@@ -64,13 +64,13 @@ impl<'a> Tasks<'a> {
         tasks.into_iter().map(|dated| dated.task).collect()
     }
 
-    fn add(&self, framework: &'a Framework, tasks: &mut Vec<Dated<'a>>) {
+    fn add(&self, framework: &'a Framework, tasks: &mut Vec<TimestampedTask<'a>>) {
         let is_wanted = |task: &&'a Arc<Task>| {
             self.task.is_none_or(|id| id == task.id().value) && self.visibility.task(task, &framework.info)
         };
-        tasks.extend(framework.tasks.values().filter(is_wanted).map(Dated::new));
-        tasks.extend(framework.unreachable_tasks.values().filter(is_wanted).map(Dated::new));
-        tasks.extend(framework.completed_tasks.values().filter(is_wanted).map(Dated::new));
+        tasks.extend(framework.tasks.values().filter(is_wanted).map(TimestampedTask::new));
+        tasks.extend(framework.unreachable_tasks.values().filter(is_wanted).map(TimestampedTask::new));
+        tasks.extend(framework.completed_tasks.values().filter(is_wanted).map(TimestampedTask::new));
     }
 }
 

@@ -7,23 +7,23 @@ use mesos_api::v1::MasterInfo;
 use mesos_coordination::StandaloneDetector;
 use mesos_master::Flags;
 
-use crate::rig::Rig;
+use crate::fixture::Fixture;
 
 #[tokio::test]
 async fn master_does_not_redirect_to_a_former_leader_at_its_own_address() {
     let detector = Arc::new(StandaloneDetector::default());
-    let rig = Rig::with(Clock::system(), Flags::default(), |components| {
+    let fixture = Fixture::with(Clock::system(), Flags::default(), |components| {
         components.election.detector = detector.clone();
     })
     .await;
     // Once the master responds, it is watching the election.
-    rig.master.snapshot().await.unwrap();
-    let former = MasterInfo { id: "former".to_owned(), ..rig.master.info().clone() };
+    fixture.master.snapshot().await.unwrap();
+    let former = MasterInfo { id: "former".to_owned(), ..fixture.master.info().clone() };
     let other = MasterInfo { pid: Some("master@127.0.0.1:1".to_owned()), ..former.clone() };
     for (leader, status) in [(other, 307), (former, 503)] {
         detector.appoint(Some(leader));
         for path in ["/state", "/redirect"] {
-            assert_eq!(rig.get(path).await.status, status, "{path}");
+            assert_eq!(fixture.get(path).await.status, status, "{path}");
         }
     }
 }

@@ -5,8 +5,8 @@ use libprocess::http::Method;
 use mesos_registrar::{Registrar, Storage, Stored};
 use serde_json::{Value, json};
 
+use crate::fixture::Fixture;
 use crate::peer::{Peer, task, update};
-use crate::rig::Rig;
 
 /// A storage that never responds.
 struct Silent;
@@ -28,23 +28,23 @@ impl Storage for Silent {
 async fn calls_are_unavailable_until_recovery_but_reads_are_served() {
     let silent =
         |node: &libprocess::Node| Registrar::start(node, Silent, mesos_registrar::Options::default());
-    let rig = Rig::with_registrar(silent).await;
+    let fixture = Fixture::with_registrar(silent).await;
     for path in ["/api/v1", "/api/v1/scheduler", "/master/api/v1/scheduler"] {
-        let response = rig.get(path).await;
+        let response = fixture.get(path).await;
         assert_eq!((response.status, response.text()), (503, "Master has not finished recovery"));
     }
     let form = b"frameworkId=f".to_vec();
-    assert_eq!(rig.ask(Method::POST, "/teardown", &[], form).await.status, 503);
+    assert_eq!(fixture.ask(Method::POST, "/teardown", &[], form).await.status, 503);
     for path in ["/health", "/flags", "/version", "/state"] {
-        assert_eq!(rig.get(path).await.status, 200, "{path}");
+        assert_eq!(fixture.get(path).await.status, 200, "{path}");
     }
-    assert!(rig.get("/state").await.json().get("elected_time").is_none());
-    let agent = Peer::start(&rig, "slave(1)").await;
+    assert!(fixture.get("/state").await.json().get("elected_time").is_none());
+    let agent = Peer::start(&fixture, "slave(1)").await;
     agent.send(crate::peer::register("cpus:1"));
-    while rig.metric("master/dropped_messages").await != Some(1.0) {
+    while fixture.metric("master/dropped_messages").await != Some(1.0) {
         tokio::task::yield_now().await;
     }
-    rig.node.shutdown().await;
+    fixture.node.shutdown().await;
 }
 
 #[tokio::test]
@@ -61,16 +61,16 @@ async fn master_exits_with_the_reason_if_the_registry_is_unreadable() {
     }
     let broken =
         |node: &libprocess::Node| Registrar::start(node, Broken, mesos_registrar::Options::default());
-    let mut rig = Rig::with_registrar(broken).await;
-    let reason = rig.master.wait().await.unwrap_err();
+    let mut fixture = Fixture::with_registrar(broken).await;
+    let reason = fixture.master.wait().await.unwrap_err();
     assert!(reason.contains("registry") && reason.contains("on fire"), "{reason}");
-    rig.node.shutdown().await;
+    fixture.node.shutdown().await;
 }
 
 #[tokio::test]
 async fn master_prefix_and_json_suffix_are_optional() {
-    let rig = Rig::start().await;
-    rig.recovered().await;
+    let fixture = Fixture::start().await;
+    fixture.recovered().await;
     for path in [
         "/state",
         "/master/state",
@@ -87,37 +87,37 @@ async fn master_prefix_and_json_suffix_are_optional() {
         "/master/health",
         "/state?x=y",
     ] {
-        assert_eq!(rig.get(path).await.status, 200, "{path}");
+        assert_eq!(fixture.get(path).await.status, 200, "{path}");
     }
-    let missing = rig.get("/master/frameworks/").await;
+    let missing = fixture.get("/master/frameworks/").await;
     assert_eq!((missing.status, missing.text()), (404, ""));
-    assert_eq!(rig.get("/master/nothing").await.status, 404);
-    let jsonp = rig.get("/master/state?jsonp=cb").await;
+    assert_eq!(fixture.get("/master/nothing").await.status, 404);
+    let jsonp = fixture.get("/master/state?jsonp=cb").await;
     assert!(jsonp.text().starts_with("cb({") && jsonp.text().ends_with("});"), "{}", jsonp.text());
     assert_eq!(jsonp.headers["content-type"], "text/javascript");
-    rig.node.shutdown().await;
+    fixture.node.shutdown().await;
 }
 
 #[tokio::test]
 async fn leader_redirects_to_itself() {
-    let rig = Rig::start().await;
-    rig.recovered().await;
-    let here = format!("//127.0.0.1:{}", rig.node.address().port());
+    let fixture = Fixture::start().await;
+    fixture.recovered().await;
+    let here = format!("//127.0.0.1:{}", fixture.node.address().port());
     for (method, path) in [(Method::HEAD, "/master/redirect"), (Method::GET, "/redirect")] {
-        let response = rig.ask(method, path, &[], Vec::new()).await;
+        let response = fixture.ask(method, path, &[], Vec::new()).await;
         assert_eq!(response.status, 307);
         assert_eq!(response.headers["location"], here.as_str());
     }
-    assert_eq!(rig.get("/redirect/further").await.status, 404);
-    assert_eq!(rig.get("/master/redirect/further").await.status, 404);
-    rig.node.shutdown().await;
+    assert_eq!(fixture.get("/redirect/further").await.status, 404);
+    assert_eq!(fixture.get("/master/redirect/further").await.status, 404);
+    fixture.node.shutdown().await;
 }
 
 #[tokio::test]
 async fn state_of_an_empty_master_has_all_keys() {
-    let rig = Rig::start().await;
-    rig.recovered().await;
-    let state = rig.get("/state").await.json();
+    let fixture = Fixture::start().await;
+    fixture.recovered().await;
+    let state = fixture.get("/state").await.json();
     for key in ["version", "build_date", "build_user", "id", "pid", "hostname", "leader"] {
         assert!(state[key].is_string(), "{key}: {state}");
     }
@@ -146,20 +146,20 @@ async fn state_of_an_empty_master_has_all_keys() {
     let leader = &state["leader_info"];
     assert_eq!((&leader["id"], &leader["pid"]), (&state["id"], &state["pid"]));
     assert_eq!(state["flags"]["agent_ping_timeout"], "15secs");
-    assert_eq!(rig.get("/flags").await.json()["flags"], state["flags"]);
-    rig.node.shutdown().await;
+    assert_eq!(fixture.get("/flags").await.json()["flags"], state["flags"]);
+    fixture.node.shutdown().await;
 }
 
 /// Launches three tasks. Task `a` finishes and the other two keep running.
-async fn with_tasks(rig: &Rig) -> (Peer, crate::rig::Scheduler) {
+async fn with_tasks(fixture: &Fixture) -> (Peer, crate::fixture::Scheduler) {
     use mesos_api::v1::TaskState;
-    let (agent, agent_id) = Peer::agent(rig, "cpus:4;mem:4096;disk:1024;ports:[31000-31005]").await;
-    let mut scheduler = rig.framework().await;
+    let (agent, agent_id) = Peer::agent(fixture, "cpus:4;mem:4096;disk:1024;ports:[31000-31005]").await;
+    let mut scheduler = fixture.framework().await;
     let offer = scheduler.offer().await;
     let mut tasks = vec![task("a", &offer, 1.0), task("b", &offer, 1.0), task("c", &offer, 1.0)];
     tasks[2]["resources"].as_array_mut().unwrap().push(json!(
         {"name": "ports", "type": "RANGES", "ranges": {"range": [{"begin": 31000, "end": 31000}]}}));
-    rig.launch(&scheduler, &offer, json!(tasks)).await;
+    fixture.launch(&scheduler, &offer, json!(tasks)).await;
     let framework = scheduler.framework_id["value"].as_str().unwrap().to_owned();
     for (time, id, state) in [
         (3.0, "a", TaskState::TaskRunning),
@@ -172,22 +172,23 @@ async fn with_tasks(rig: &Rig) -> (Peer, crate::rig::Scheduler) {
         message.update.timestamp = time;
         agent.send(message);
         let update = scheduler.events.expect("UPDATE").await["update"]["status"].clone();
-        rig.call(
-            &scheduler,
-            json!({"type": "ACKNOWLEDGE", "acknowledge": {"agent_id": update["agent_id"],
+        fixture
+            .call(
+                &scheduler,
+                json!({"type": "ACKNOWLEDGE", "acknowledge": {"agent_id": update["agent_id"],
                 "task_id": update["task_id"], "uuid": update["uuid"]}}),
-        )
-        .await;
+            )
+            .await;
     }
     (agent, scheduler)
 }
 
 #[tokio::test]
 async fn state_includes_frameworks_with_their_tasks() {
-    let rig = Rig::start().await;
-    rig.recovered().await;
-    let (agent, scheduler) = with_tasks(&rig).await;
-    let framework = rig.get("/state").await.json()["frameworks"][0].clone();
+    let fixture = Fixture::start().await;
+    fixture.recovered().await;
+    let (agent, scheduler) = with_tasks(&fixture).await;
+    let framework = fixture.get("/state").await.json()["frameworks"][0].clone();
     assert_eq!(framework["id"], scheduler.framework_id["value"]);
     assert!(framework.get("pid").is_none());
     for (key, value) in [
@@ -218,14 +219,14 @@ async fn state_includes_frameworks_with_their_tasks() {
     assert_eq!(with_ports["resources"]["ports"], "[31000-31000]");
     assert_eq!(with_ports["executor_id"], "");
 
-    let agent_shown = rig.get("/slaves").await.json()["slaves"][0].clone();
+    let agent_shown = fixture.get("/slaves").await.json()["slaves"][0].clone();
     assert_eq!(agent_shown["pid"], agent.upid().to_string());
     assert_eq!(agent_shown["used_resources"]["cpus"], 2.0);
     assert_eq!(agent_shown["resources"]["ports"], "[31000-31005]");
     for key in ["unreserved_resources_full", "used_resources_full", "offered_resources_full"] {
         assert!(agent_shown[key].is_array(), "{key}: {agent_shown}");
     }
-    let summary = rig.get("/state-summary").await.json();
+    let summary = fixture.get("/state-summary").await.json();
     for side in ["slaves", "frameworks"] {
         assert_eq!(
             (&summary[side][0]["TASK_RUNNING"], &summary[side][0]["TASK_FINISHED"]),
@@ -234,19 +235,19 @@ async fn state_includes_frameworks_with_their_tasks() {
     }
     assert_eq!(summary["slaves"][0]["framework_ids"], json!([scheduler.framework_id["value"]]));
     assert_eq!(summary["frameworks"][0]["slave_ids"], json!([agent_shown["id"]]));
-    let roles = rig.get("/roles").await.json();
+    let roles = fixture.get("/roles").await.json();
     assert_eq!(roles["roles"][0]["frameworks"], json!([scheduler.framework_id["value"]]));
-    rig.node.shutdown().await;
+    fixture.node.shutdown().await;
 }
 
 #[tokio::test]
 async fn tasks_are_paged_by_the_time_of_their_first_status() {
-    let rig = Rig::start().await;
-    rig.recovered().await;
-    let (_agent, scheduler) = with_tasks(&rig).await;
+    let fixture = Fixture::start().await;
+    fixture.recovered().await;
+    let (_agent, scheduler) = with_tasks(&fixture).await;
     let id = scheduler.framework_id["value"].as_str().unwrap();
     let check = async |query: &str, expected: &[&str]| {
-        let tasks = rig.get(&format!("/tasks{query}")).await.json();
+        let tasks = fixture.get(&format!("/tasks{query}")).await.json();
         let ids: Vec<&str> =
             tasks["tasks"].as_array().unwrap().iter().map(|task| task["id"].as_str().unwrap()).collect();
         assert_eq!(ids, expected, "{query}");
@@ -260,39 +261,39 @@ async fn tasks_are_paged_by_the_time_of_their_first_status() {
     check("?task_id=c", &["c"]).await;
     check(&format!("?framework_id={id}&task_id=b"), &["b"]).await;
     check("?framework_id=nobody", &[]).await;
-    let one = rig.get(&format!("/frameworks?framework_id={id}")).await.json();
+    let one = fixture.get(&format!("/frameworks?framework_id={id}")).await.json();
     assert_eq!(one["frameworks"].as_array().unwrap().len(), 1);
-    assert_eq!(rig.get("/frameworks?framework_id=nobody").await.json()["frameworks"], json!([]));
-    assert_eq!(rig.get("/slaves?slave_id=nobody").await.json()["slaves"], json!([]));
-    rig.node.shutdown().await;
+    assert_eq!(fixture.get("/frameworks?framework_id=nobody").await.json()["frameworks"], json!([]));
+    assert_eq!(fixture.get("/slaves?slave_id=nobody").await.json()["slaves"], json!([]));
+    fixture.node.shutdown().await;
 }
 
 #[tokio::test]
 async fn teardown_form_removes_the_framework() {
-    let rig = Rig::start().await;
-    rig.recovered().await;
-    let scheduler = rig.framework().await;
+    let fixture = Fixture::start().await;
+    fixture.recovered().await;
+    let scheduler = fixture.framework().await;
     let post =
-        async |form: &str| rig.ask(Method::POST, "/master/teardown", &[], form.as_bytes().to_vec()).await;
-    assert_eq!(rig.get("/teardown").await.status, 405);
+        async |form: &str| fixture.ask(Method::POST, "/master/teardown", &[], form.as_bytes().to_vec()).await;
+    assert_eq!(fixture.get("/teardown").await.status, 405);
     assert!(post("").await.text().contains("frameworkId"));
     assert_eq!(post("frameworkId=nobody").await.status, 400);
     let id = scheduler.framework_id["value"].as_str().unwrap();
     let done = post(&format!("frameworkId={id}")).await;
     assert_eq!((done.status, done.text()), (200, ""));
-    assert_eq!(rig.get("/frameworks").await.json()["completed_frameworks"][0]["id"], id);
-    rig.node.shutdown().await;
+    assert_eq!(fixture.get("/frameworks").await.json()["completed_frameworks"][0]["id"], id);
+    fixture.node.shutdown().await;
 }
 
 /// Each read sees a consistent snapshot of the cluster, regardless of concurrent changes.
 #[tokio::test]
 async fn reads_during_changes_see_consistent_snapshots() {
-    let rig = Rig::start().await;
-    rig.recovered().await;
+    let fixture = Fixture::start().await;
+    fixture.recovered().await;
     let read = async {
         let mut seen = 0;
         while seen < 30 {
-            let state = rig.operator(json!({"type": "GET_STATE"})).await["get_state"].clone();
+            let state = fixture.operator(json!({"type": "GET_STATE"})).await["get_state"].clone();
             let frameworks = state["get_frameworks"]["frameworks"].as_array().map_or(0, Vec::len);
             assert!(frameworks >= seen, "{frameworks} after {seen}");
             seen = frameworks;
@@ -301,14 +302,14 @@ async fn reads_during_changes_see_consistent_snapshots() {
     let change = async {
         let mut schedulers = Vec::new();
         for count in 1..=30 {
-            schedulers.push(rig.framework().await);
+            schedulers.push(fixture.framework().await);
             // Once the scheduler has received `SUBSCRIBED`, every read must include the framework.
-            let state = rig.get("/state").await.json();
+            let state = fixture.get("/state").await.json();
             assert_eq!(state["frameworks"].as_array().unwrap().len(), count);
         }
         schedulers
     };
     let (_, schedulers) = tokio::join!(read, change);
     assert_eq!(schedulers.len(), 30);
-    rig.node.shutdown().await;
+    fixture.node.shutdown().await;
 }

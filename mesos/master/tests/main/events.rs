@@ -10,14 +10,14 @@ use serde_json::{Value, json};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 
+use crate::fixture::{Events, Fixture, JSON, TIMEOUT};
 use crate::peer::{Peer, running, task};
-use crate::rig::{Events, JSON, Rig, TIMEOUT};
 
 const INTERVAL: Duration = Duration::from_secs(15);
 
-async fn operator_events(rig: &Rig) -> Events {
+async fn operator_events(fixture: &Fixture) -> Events {
     let call = json!({"type": "SUBSCRIBE"}).to_string().into_bytes();
-    let response = rig.open(Method::POST, "/api/v1", JSON, call).await;
+    let response = fixture.open(Method::POST, "/api/v1", JSON, call).await;
     assert_eq!(response.status, 200);
     assert!(response.header("mesos-stream-id").is_none());
     Events::new(response)
@@ -25,30 +25,30 @@ async fn operator_events(rig: &Rig) -> Events {
 
 #[tokio::test]
 async fn heartbeats_are_sent_immediately_and_then_every_fifteen_seconds() {
-    let rig = Rig::paused(Flags::default()).await;
-    let mut scheduler = rig.subscribe(json!({"user": "u", "name": "n"})).await;
+    let fixture = Fixture::paused(Flags::default()).await;
+    let mut scheduler = fixture.subscribe(json!({"user": "u", "name": "n"})).await;
     let subscribed = scheduler.events.next().await;
     assert_eq!(subscribed["subscribed"]["heartbeat_interval_seconds"], 15.0);
-    assert_eq!(subscribed["subscribed"]["master_info"]["id"], rig.master.info().id);
-    let mut operator = operator_events(&rig).await;
+    assert_eq!(subscribed["subscribed"]["master_info"]["id"], fixture.master.info().id);
+    let mut operator = operator_events(&fixture).await;
     let first = operator.next().await;
     assert_eq!(first["type"], "SUBSCRIBED");
     assert_eq!(first["subscribed"]["heartbeat_interval_seconds"], 15.0);
     for _ in 0..3 {
         assert_eq!(scheduler.events.next().await, json!({"type": "HEARTBEAT"}));
         assert_eq!(operator.next().await, json!({"type": "HEARTBEAT"}));
-        rig.node.clock().settle().await;
-        rig.node.clock().advance(INTERVAL).await;
+        fixture.node.clock().settle().await;
+        fixture.node.clock().advance(INTERVAL).await;
     }
-    rig.node.shutdown().await;
+    fixture.node.shutdown().await;
 }
 
 /// Some clients treat each HTTP chunk as one record.
 #[tokio::test]
 async fn each_record_is_one_http_chunk() {
-    let rig = Rig::start().await;
-    rig.recovered().await;
-    let mut stream = TcpStream::connect(rig.node.address()).await.unwrap();
+    let fixture = Fixture::start().await;
+    fixture.recovered().await;
+    let mut stream = TcpStream::connect(fixture.node.address()).await.unwrap();
     let call =
         json!({"type": "SUBSCRIBE", "subscribe": {"framework_info": {"user": "u", "name": "n"}}}).to_string();
     let request = format!(
@@ -81,18 +81,19 @@ async fn each_record_is_one_http_chunk() {
         rest = after.strip_prefix("\r\n").unwrap();
     }
     assert_eq!(rest, "");
-    rig.node.shutdown().await;
+    fixture.node.shutdown().await;
 }
 
 #[tokio::test]
 async fn stalled_scheduler_is_disconnected() {
-    let rig = Rig::with(Clock::system(), Flags::default(), |components| {
+    let fixture = Fixture::with(Clock::system(), Flags::default(), |components| {
         components.stream_bytes_max = 1 << 20;
     })
     .await;
-    rig.recovered().await;
-    let (agent, agent_id) = Peer::agent(&rig, "cpus:2;mem:1024").await;
-    let mut scheduler = rig.subscribe(json!({"user": "u", "name": "n", "failover_timeout": 3600.0})).await;
+    fixture.recovered().await;
+    let (agent, agent_id) = Peer::agent(&fixture, "cpus:2;mem:1024").await;
+    let mut scheduler =
+        fixture.subscribe(json!({"user": "u", "name": "n", "failover_timeout": 3600.0})).await;
     scheduler.expect_subscribed().await;
     let framework = scheduler.framework_id["value"].as_str().unwrap();
     for _ in 0..40 {
@@ -105,7 +106,7 @@ async fn stalled_scheduler_is_disconnected() {
     }
     // The scheduler keeps the connection open without reading.
     loop {
-        let frameworks = rig.get("/frameworks").await.json();
+        let frameworks = fixture.get("/frameworks").await.json();
         if frameworks["frameworks"][0]["connected"] == json!(false) {
             break;
         }
@@ -120,25 +121,25 @@ async fn stalled_scheduler_is_disconnected() {
         }
     };
     assert!(!error.is_empty() && read < 40 << 19);
-    rig.node.shutdown().await;
+    fixture.node.shutdown().await;
 }
 
 #[tokio::test]
 async fn operator_receives_the_full_state_and_then_every_change() {
-    let rig = Rig::start().await;
-    rig.recovered().await;
-    let (mut agent, agent_id) = Peer::agent(&rig, "cpus:2;mem:1024;disk:1024").await;
-    let mut events = operator_events(&rig).await;
+    let fixture = Fixture::start().await;
+    fixture.recovered().await;
+    let (mut agent, agent_id) = Peer::agent(&fixture, "cpus:2;mem:1024;disk:1024").await;
+    let mut events = operator_events(&fixture).await;
     let state = events.next().await["subscribed"]["get_state"].clone();
     assert_eq!(state["get_agents"]["agents"][0]["agent_info"]["id"]["value"], agent_id);
     assert_eq!(events.next().await, json!({"type": "HEARTBEAT"}));
 
-    let mut scheduler = rig.framework().await;
+    let mut scheduler = fixture.framework().await;
     let added = events.expect("FRAMEWORK_ADDED").await;
     assert_eq!(added["framework_added"]["framework"]["framework_info"]["id"], scheduler.framework_id);
 
     let offer = scheduler.offer().await;
-    rig.launch(&scheduler, &offer, json!([task("t1", &offer, 1.0)])).await;
+    fixture.launch(&scheduler, &offer, json!([task("t1", &offer, 1.0)])).await;
     let added = events.expect("TASK_ADDED").await;
     assert_eq!(added["task_added"]["task"]["task_id"]["value"], "t1");
     assert_eq!(added["task_added"]["task"]["state"], "TASK_STAGING");
@@ -149,14 +150,16 @@ async fn operator_receives_the_full_state_and_then_every_change() {
     assert_eq!(updated["task_updated"]["state"], "TASK_RUNNING");
     assert_eq!(updated["task_updated"]["framework_id"], scheduler.framework_id);
 
-    rig.operator_ok(json!({"type": "TEARDOWN", "teardown": {"framework_id": scheduler.framework_id}})).await;
+    fixture
+        .operator_ok(json!({"type": "TEARDOWN", "teardown": {"framework_id": scheduler.framework_id}}))
+        .await;
     events.expect("TASK_UPDATED").await;
     let removed = events.expect("FRAMEWORK_REMOVED").await;
     assert_eq!(removed["framework_removed"]["framework_info"]["id"], scheduler.framework_id);
     let _: mesos_api::internal::RunTaskMessage = agent.expect().await;
     let shutdown: mesos_api::internal::ShutdownFrameworkMessage = agent.expect().await;
     assert_eq!(shutdown.framework_id.value, framework);
-    let frameworks = rig.operator(json!({"type": "GET_FRAMEWORKS"})).await;
+    let frameworks = fixture.operator(json!({"type": "GET_FRAMEWORKS"})).await;
     assert_eq!(
         frameworks["get_frameworks"]["completed_frameworks"][0]["framework_info"]["id"],
         scheduler.framework_id
@@ -168,16 +171,16 @@ async fn operator_receives_the_full_state_and_then_every_change() {
     agent.send(UnregisterSlaveMessage { slave_id: agent_id.as_str().into() });
     let removed = events.expect("AGENT_REMOVED").await;
     assert_eq!(removed["agent_removed"]["agent_id"]["value"], agent_id);
-    rig.node.shutdown().await;
+    fixture.node.shutdown().await;
 }
 
 #[tokio::test]
 async fn protobuf_stream_has_the_same_events() {
-    let rig = Rig::start().await;
-    rig.recovered().await;
+    let fixture = Fixture::start().await;
+    fixture.recovered().await;
     let call = json!({"type": "SUBSCRIBE"}).to_string().into_bytes();
     let headers = [JSON[0], ("Accept", "application/x-protobuf")];
-    let mut response = rig.open(Method::POST, "/api/v1", &headers, call).await;
+    let mut response = fixture.open(Method::POST, "/api/v1", &headers, call).await;
     assert_eq!(response.header("content-type"), Some("application/x-protobuf"));
     let mut decoder = mesos_api::recordio::Decoder::default();
     let mut records = Vec::new();
@@ -189,20 +192,20 @@ async fn protobuf_stream_has_the_same_events() {
     let types: Vec<Type> =
         records.iter().map(|record| mesos_api::protobuf::decode::<Event>(record).unwrap().r#type()).collect();
     assert_eq!(types, [Type::Subscribed, Type::Heartbeat]);
-    rig.node.shutdown().await;
+    fixture.node.shutdown().await;
 }
 
 #[tokio::test]
 async fn executor_exit_is_reported_as_a_failure_with_its_status() {
-    let rig = Rig::start().await;
-    rig.recovered().await;
-    let (mut agent, agent_id) = Peer::agent(&rig, "cpus:2;mem:1024;disk:1024").await;
-    let mut scheduler = rig.framework().await;
+    let fixture = Fixture::start().await;
+    fixture.recovered().await;
+    let (mut agent, agent_id) = Peer::agent(&fixture, "cpus:2;mem:1024;disk:1024").await;
+    let mut scheduler = fixture.framework().await;
     let offer = scheduler.offer().await;
     let mut with_executor = task("t1", &offer, 1.0);
     with_executor.as_object_mut().unwrap().remove("command");
     with_executor["executor"] = json!({"executor_id": {"value": "e"}, "command": {"value": "x"}});
-    rig.launch(&scheduler, &offer, json!([with_executor])).await;
+    fixture.launch(&scheduler, &offer, json!([with_executor])).await;
     let _: mesos_api::internal::RunTaskMessage = agent.expect().await;
     agent.send(ExitedExecutorMessage {
         slave_id: agent_id.as_str().into(),
@@ -213,52 +216,53 @@ async fn executor_exit_is_reported_as_a_failure_with_its_status() {
     let failure = scheduler.events.expect("FAILURE").await;
     assert_eq!(failure["failure"]["executor_id"]["value"], "e");
     assert_eq!(failure["failure"]["status"], 7 << 8);
-    rig.node.shutdown().await;
+    fixture.node.shutdown().await;
 }
 
 #[tokio::test]
 async fn offer_is_rescinded_after_the_offer_timeout() {
-    let rig = Rig::paused(Flags { offer_timeout: Some(Duration::from_secs(2)), ..Flags::default() }).await;
-    let (_agent, _) = Peer::agent(&rig, "cpus:2;mem:1024").await;
-    let mut scheduler = rig.framework().await;
+    let fixture =
+        Fixture::paused(Flags { offer_timeout: Some(Duration::from_secs(2)), ..Flags::default() }).await;
+    let (_agent, _) = Peer::agent(&fixture, "cpus:2;mem:1024").await;
+    let mut scheduler = fixture.framework().await;
     let offer = scheduler.offer().await;
-    rig.node.clock().settle().await;
-    rig.node.clock().advance(Duration::from_secs(2)).await;
+    fixture.node.clock().settle().await;
+    fixture.node.clock().advance(Duration::from_secs(2)).await;
     let rescinded = scheduler.events.expect("RESCIND").await;
     assert_eq!(rescinded["rescind"]["offer_id"], offer["id"]);
-    rig.node.shutdown().await;
+    fixture.node.shutdown().await;
 }
 
 #[tokio::test]
 async fn framework_can_resubscribe_only_within_its_failover_timeout() {
-    let rig = Rig::paused(Flags::default()).await;
+    let fixture = Fixture::paused(Flags::default()).await;
     let info = json!({"user": "u", "name": "n", "failover_timeout": 60.0});
-    let mut scheduler = rig.subscribe(info.clone()).await;
+    let mut scheduler = fixture.subscribe(info.clone()).await;
     scheduler.expect_subscribed().await;
     let id = scheduler.framework_id.clone();
     drop(scheduler.events);
-    let framework = async || rig.get("/frameworks").await.json()["frameworks"][0].clone();
+    let framework = async || fixture.get("/frameworks").await.json()["frameworks"][0].clone();
     while framework().await["connected"] == json!(true) {
         tokio::task::yield_now().await;
     }
-    rig.node.clock().advance(Duration::from_secs(59)).await;
+    fixture.node.clock().advance(Duration::from_secs(59)).await;
     assert_eq!(framework().await["id"], id["value"]);
     let mut again = info;
     again["id"] = id.clone();
-    let mut scheduler = rig.subscribe(again).await;
+    let mut scheduler = fixture.subscribe(again).await;
     scheduler.expect_subscribed().await;
-    rig.node.clock().advance(Duration::from_secs(3600)).await;
+    fixture.node.clock().advance(Duration::from_secs(3600)).await;
     assert_eq!(framework().await["connected"], true);
     drop(scheduler.events);
     while framework().await["connected"] == json!(true) {
         tokio::task::yield_now().await;
     }
-    rig.node.clock().advance(Duration::from_secs(60)).await;
-    rig.node.clock().settle().await;
-    assert_eq!(rig.get("/frameworks").await.json()["completed_frameworks"][0]["id"], id["value"]);
+    fixture.node.clock().advance(Duration::from_secs(60)).await;
+    fixture.node.clock().settle().await;
+    assert_eq!(fixture.get("/frameworks").await.json()["completed_frameworks"][0]["id"], id["value"]);
     // The ID cannot be reused.
-    let mut late = rig.subscribe(json!({"user": "u", "name": "n", "id": id})).await;
+    let mut late = fixture.subscribe(json!({"user": "u", "name": "n", "id": id})).await;
     let error = late.events.next().await;
     assert_eq!(error["error"]["message"], "Framework has been removed");
-    rig.node.shutdown().await;
+    fixture.node.shutdown().await;
 }

@@ -3,12 +3,12 @@
 use libprocess::http::Method;
 use serde_json::{Value, json};
 
+use crate::fixture::Fixture;
 use crate::peer::Peer;
-use crate::rig::Rig;
 
 /// Posts a body without a `Content-Type`, as old clients do.
-async fn post(rig: &Rig, path: &str, body: &str) -> (u16, String) {
-    let response = rig.ask(Method::POST, path, &[], body.as_bytes().to_vec()).await;
+async fn post(fixture: &Fixture, path: &str, body: &str) -> (u16, String) {
+    let response = fixture.ask(Method::POST, path, &[], body.as_bytes().to_vec()).await;
     (response.status, response.text().to_owned())
 }
 
@@ -23,34 +23,35 @@ fn disk(with: &Value) -> Value {
 
 #[tokio::test]
 async fn forms_manage_reservations_and_volumes() {
-    let rig = Rig::start().await;
-    let (_agent, id) = Peer::agent(&rig, "cpus:2;mem:1024;disk:1024").await;
+    let fixture = Fixture::start().await;
+    let (_agent, id) = Peer::agent(&fixture, "cpus:2;mem:1024;disk:1024").await;
     let volume =
         disk(&json!({"disk": {"persistence": {"id": "v"}, "volume": {"mode": "RW", "container_path": "v"}}}));
     let form = |field: &str, resource: &Value| format!("slaveId={id}&{field}=[{resource}]");
-    let reserved = async || rig.get("/slaves").await.json()["slaves"][0]["reserved_resources_full"].clone();
+    let reserved =
+        async || fixture.get("/slaves").await.json()["slaves"][0]["reserved_resources_full"].clone();
     for (path, body) in
         [("/reserve", form("resources", &disk(&json!({})))), ("/create-volumes", form("volumes", &volume))]
     {
-        assert_eq!(post(&rig, path, &body).await, (202, String::new()), "{path}");
+        assert_eq!(post(&fixture, path, &body).await, (202, String::new()), "{path}");
     }
     assert_eq!(reserved().await["web"][0]["disk"]["persistence"]["id"], "v");
     // The disk cannot be unreserved while it holds a volume.
-    assert_eq!(post(&rig, "/unreserve", &form("resources", &disk(&json!({})))).await.0, 409);
+    assert_eq!(post(&fixture, "/unreserve", &form("resources", &disk(&json!({})))).await.0, 409);
     for (path, body) in [
         ("/destroy-volumes", form("volumes", &volume)),
         ("/master/unreserve", form("resources", &disk(&json!({})))),
     ] {
-        assert_eq!(post(&rig, path, &body).await, (202, String::new()), "{path}");
+        assert_eq!(post(&fixture, path, &body).await, (202, String::new()), "{path}");
     }
     assert_eq!(reserved().await, json!({}));
-    rig.node.shutdown().await;
+    fixture.node.shutdown().await;
 }
 
 #[tokio::test]
 async fn invalid_forms_are_rejected_with_the_field_name() {
-    let rig = Rig::start().await;
-    let (_agent, id) = Peer::agent(&rig, "cpus:2;mem:1024").await;
+    let fixture = Fixture::start().await;
+    let (_agent, id) = Peer::agent(&fixture, "cpus:2;mem:1024").await;
     let of = |rest: &str| format!("slaveId={id}{rest}");
     for (path, body, part) in [
         ("/reserve", String::new(), "slaveId"),
@@ -68,25 +69,25 @@ async fn invalid_forms_are_rejected_with_the_field_name() {
         ("/maintenance/schedule", r#"{"windows":[{"machine_ids":[]}]}"#.to_owned(), "unavailability"),
         ("/quota", "{}".to_owned(), "role"),
     ] {
-        let (status, text) = post(&rig, path, &body).await;
+        let (status, text) = post(&fixture, path, &body).await;
         assert_eq!(status, 400, "{path} {body}: {text}");
         assert!(!text.is_empty() && text.contains(part), "{path} {body}: {text}");
     }
     for path in ["/reserve", "/unreserve", "/create-volumes", "/destroy-volumes", "/teardown", "/machine/up"]
     {
-        assert_eq!(rig.get(path).await.status, 405, "{path}");
+        assert_eq!(fixture.get(path).await.status, 405, "{path}");
     }
-    rig.node.shutdown().await;
+    fixture.node.shutdown().await;
 }
 
 #[tokio::test]
 async fn teardown_call_removes_the_framework() {
-    let rig = Rig::start().await;
-    let scheduler = rig.framework().await;
+    let fixture = Fixture::start().await;
+    let scheduler = fixture.framework().await;
     let call = |id: &Value| json!({"type": "TEARDOWN", "teardown": {"framework_id": id}});
-    assert_eq!(rig.post("/api/v1", &call(&json!({"value": "nobody"}))).await.status, 400);
-    rig.operator_ok(call(&scheduler.framework_id)).await;
-    let returned = rig.operator(json!({"type": "GET_FRAMEWORKS"})).await["get_frameworks"].clone();
+    assert_eq!(fixture.post("/api/v1", &call(&json!({"value": "nobody"}))).await.status, 400);
+    fixture.operator_ok(call(&scheduler.framework_id)).await;
+    let returned = fixture.operator(json!({"type": "GET_FRAMEWORKS"})).await["get_frameworks"].clone();
     assert_eq!(returned["completed_frameworks"][0]["framework_info"]["id"], scheduler.framework_id);
-    rig.node.shutdown().await;
+    fixture.node.shutdown().await;
 }

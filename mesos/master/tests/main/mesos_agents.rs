@@ -2,8 +2,8 @@
 
 use serde_json::{Value, json};
 
+use crate::fixture::{Fixture, Scheduler};
 use crate::peer::{Peer, task};
-use crate::rig::{Rig, Scheduler};
 
 pub(crate) const VERSIONS: [&str; 2] = ["1.4.1", "1.5.0"];
 
@@ -47,7 +47,7 @@ pub(crate) fn framework() -> Value {
 
 /// Sends a status update for task `t` to its scheduler, and checks that the acknowledgement reaches the
 /// agent.
-async fn update(rig: &Rig, scheduler: &mut Scheduler, agent: &mut Peer, id: &Value, state: &str) {
+async fn update(fixture: &Fixture, scheduler: &mut Scheduler, agent: &mut Peer, id: &Value, state: &str) {
     let (uuid, task, framework) =
         (format!("{state:16}"), json!({"value": "t"}), scheduler.framework_id.clone());
     let status =
@@ -63,27 +63,27 @@ async fn update(rig: &Rig, scheduler: &mut Scheduler, agent: &mut Peer, id: &Val
     };
     assert_eq!(status["state"], state);
     let acknowledge = json!({"agent_id": id, "task_id": task, "uuid": status["uuid"]});
-    rig.call(scheduler, json!({"type": "ACKNOWLEDGE", "acknowledge": acknowledge})).await;
+    fixture.call(scheduler, json!({"type": "ACKNOWLEDGE", "acknowledge": acknowledge})).await;
     let expected = json!({"slave_id": id, "framework_id": framework, "task_id": task, "uuid": uuid});
     assert_eq!(agent.receive_decoded("StatusUpdateAcknowledgement").await, expected);
 }
 
-async fn shown(rig: &Rig) -> Value {
-    rig.get("/slaves").await.json()["slaves"][0].clone()
+async fn shown(fixture: &Fixture) -> Value {
+    fixture.get("/slaves").await.json()["slaves"][0].clone()
 }
 
 #[tokio::test]
 async fn mesos_agent_registers_and_runs_a_task() {
     for version in VERSIONS {
-        let rig = Rig::start().await;
-        let mut agent = Peer::start(&rig, "slave(1)").await;
+        let fixture = Fixture::start().await;
+        let mut agent = Peer::start(&fixture, "slave(1)").await;
         agent.send_encoded("RegisterSlave", &registration(version));
         let registered = agent.receive_decoded("SlaveRegistered").await;
         assert_eq!(registered["connection"]["total_ping_timeout_seconds"], 75.0);
         let id = &registered["slave_id"];
-        let mut scheduler = rig.framework().await;
+        let mut scheduler = fixture.framework().await;
         let offer = scheduler.offer().await;
-        rig.launch(&scheduler, &offer, json!([task("t", &offer, 1.0)])).await;
+        fixture.launch(&scheduler, &offer, json!([task("t", &offer, 1.0)])).await;
         let run = agent.receive_decoded("RunTask").await;
         assert_eq!((&run["framework"]["id"], &run["task"]["agent_id"]), (&scheduler.framework_id, id));
         assert_eq!(run["task"]["command"]["value"], "sleep 1");
@@ -93,51 +93,51 @@ async fn mesos_agent_registers_and_runs_a_task() {
             assert_eq!(returned["uuid"], registration(version)["resource_version_uuid"]);
         }
         for state in ["TASK_RUNNING", "TASK_FINISHED"] {
-            update(&rig, &mut scheduler, &mut agent, id, state).await;
+            update(&fixture, &mut scheduler, &mut agent, id, state).await;
         }
-        assert_eq!(shown(&rig).await["version"], version);
-        rig.node.shutdown().await;
+        assert_eq!(shown(&fixture).await["version"], version);
+        fixture.node.shutdown().await;
     }
 }
 
 #[tokio::test]
 async fn mesos_agent_reregisters_with_its_task_and_reservation() {
     for version in VERSIONS {
-        let rig = Rig::start().await;
-        let mut agent = Peer::start(&rig, "slave(1)").await;
+        let fixture = Fixture::start().await;
+        let mut agent = Peer::start(&fixture, "slave(1)").await;
         agent.send_encoded("ReregisterSlave", &report(version, "S7", "t"));
         let id = agent.receive_decoded("SlaveReregistered").await["slave_id"].clone();
         assert_eq!(id["value"], "S7");
-        let before = shown(&rig).await;
+        let before = shown(&fixture).await;
         assert_eq!(before["used_resources"]["cpus"], 1.0);
         assert_eq!(before["reserved_resources"]["web"]["cpus"], 1.0);
-        let mut scheduler = rig.subscribe(framework()).await;
+        let mut scheduler = fixture.subscribe(framework()).await;
         scheduler.expect_subscribed().await;
         assert_eq!(agent.receive_decoded("UpdateFramework").await["framework_id"]["value"], "F");
-        update(&rig, &mut scheduler, &mut agent, &id, "TASK_FINISHED").await;
-        assert_eq!(shown(&rig).await["used_resources"]["cpus"], 0.0);
-        rig.node.shutdown().await;
+        update(&fixture, &mut scheduler, &mut agent, &id, "TASK_FINISHED").await;
+        assert_eq!(shown(&fixture).await["used_resources"]["cpus"], 0.0);
+        fixture.node.shutdown().await;
     }
 }
 
 #[tokio::test]
 async fn version_1_4_agent_reports_revocable_resources_without_the_1_5_flag() {
-    let rig = Rig::start().await;
-    let mut agent = Peer::start(&rig, "slave(1)").await;
+    let fixture = Fixture::start().await;
+    let mut agent = Peer::start(&fixture, "slave(1)").await;
     agent.send_encoded("RegisterSlave", &registration("1.4.1"));
     let id = agent.receive_decoded("SlaveRegistered").await["slave_id"].clone();
     let mut revocable = scalar("cpus", 2.0);
     revocable["revocable"] = json!({});
     agent.send_encoded("UpdateSlave", &json!({"slave_id": id, "oversubscribed_resources": [revocable]}));
-    agent.round_trip(&rig).await;
-    assert_eq!(rig.metric("master/cpus_revocable_total").await, Some(2.0));
-    rig.node.shutdown().await;
+    agent.round_trip(&fixture).await;
+    assert_eq!(fixture.metric("master/cpus_revocable_total").await, Some(2.0));
+    fixture.node.shutdown().await;
 }
 
 #[tokio::test]
 async fn reservation_format_follows_the_agent_capabilities() {
-    let rig = Rig::start().await;
-    let mut agent = Peer::start(&rig, "slave(1)").await;
+    let fixture = Fixture::start().await;
+    let mut agent = Peer::start(&fixture, "slave(1)").await;
     let mut report = report("1.4.1", "S7", "t");
     agent.send_encoded("ReregisterSlave", &report);
     agent.receive_decoded("SlaveReregistered").await;
@@ -147,17 +147,17 @@ async fn reservation_format_follows_the_agent_capabilities() {
     report["agent_capabilities"] = json!([{"type": "MULTI_ROLE"}]);
     agent.send_encoded("ReregisterSlave", &report);
     assert_eq!(agent.receive_decoded("CheckpointResources").await["resources"], json!([reserved()]));
-    rig.node.shutdown().await;
+    fixture.node.shutdown().await;
 }
 
 #[tokio::test]
 async fn agent_older_than_1_0_or_without_a_valid_version_is_ignored() {
-    let rig = Rig::start().await;
-    let mut agent = Peer::start(&rig, "slave(1)").await;
+    let fixture = Fixture::start().await;
+    let mut agent = Peer::start(&fixture, "slave(1)").await;
     for (number, version) in ["0.28.2", "", "new", "1.4.1"].into_iter().enumerate() {
         agent.send_encoded("ReregisterSlave", &report(version, &format!("S{number}"), "t"));
     }
     assert_eq!(agent.receive_decoded("SlaveReregistered").await["slave_id"]["value"], "S3");
-    assert_eq!(rig.get("/state").await.json()["activated_slaves"], 1.0);
-    rig.node.shutdown().await;
+    assert_eq!(fixture.get("/state").await.json()["activated_slaves"], 1.0);
+    fixture.node.shutdown().await;
 }

@@ -4,8 +4,8 @@ use mesos_api::internal::{FrameworkRegisteredMessage, RegisterFrameworkMessage, 
 use mesos_api::v1::FrameworkInfo;
 use serde_json::json;
 
+use crate::fixture::Fixture;
 use crate::peer::{Peer, task};
-use crate::rig::Rig;
 
 /// The metrics that always exist, regardless of activity.
 const FIXED: &str = "\
@@ -35,26 +35,26 @@ slave_unreachable_completed slave_unreachable_canceled";
 
 #[tokio::test]
 async fn fresh_master_has_every_fixed_metric_and_no_other() {
-    let rig = Rig::start().await;
-    rig.recovered().await;
-    let snapshot = rig.node.metrics().snapshot(None).await;
+    let fixture = Fixture::start().await;
+    fixture.recovered().await;
+    let snapshot = fixture.node.metrics().snapshot(None).await;
     let mut expected: Vec<String> = FIXED.split_whitespace().map(|name| format!("master/{name}")).collect();
     expected.sort_unstable();
     let found: Vec<String> = snapshot.into_keys().filter(|name| name.starts_with("master/")).collect();
     assert_eq!(found, expected);
-    rig.node.shutdown().await;
+    fixture.node.shutdown().await;
 }
 
 #[tokio::test]
 async fn metrics_reflect_cluster_activity() {
-    let rig = Rig::start().await;
-    rig.recovered().await;
-    let (_agent, _) = Peer::agent(&rig, "cpus:4;mem:1024;disk:1024").await;
-    let mut scheduler = rig.framework().await;
+    let fixture = Fixture::start().await;
+    fixture.recovered().await;
+    let (_agent, _) = Peer::agent(&fixture, "cpus:4;mem:1024;disk:1024").await;
+    let mut scheduler = fixture.framework().await;
     let offer = scheduler.offer().await;
-    assert_eq!(rig.metric("master/outstanding_offers").await, Some(1.0));
+    assert_eq!(fixture.metric("master/outstanding_offers").await, Some(1.0));
     let tasks = json!([task("fits", &offer, 1.0), task("too-large", &offer, 100.0)]);
-    rig.launch(&scheduler, &offer, tasks).await;
+    fixture.launch(&scheduler, &offer, tasks).await;
     let error = scheduler.events.expect("UPDATE").await;
     assert_eq!(error["update"]["status"]["state"], "TASK_ERROR");
     for (name, value) in [
@@ -73,34 +73,34 @@ async fn metrics_reflect_cluster_activity() {
         ("messages_register_framework", 1.0),
         ("messages_launch_tasks", 1.0),
     ] {
-        assert_eq!(rig.metric(&format!("master/{name}")).await, Some(value), "{name}");
+        assert_eq!(fixture.metric(&format!("master/{name}")).await, Some(value), "{name}");
     }
-    rig.node.shutdown().await;
+    fixture.node.shutdown().await;
 }
 
 /// Uses more agents than are summed inline.
 #[tokio::test]
 async fn resources_of_many_agents_are_summed() {
-    let rig = Rig::start().await;
-    rig.recovered().await;
+    let fixture = Fixture::start().await;
+    fixture.recovered().await;
     let mut agents = Vec::new();
     for count in [70, 71] {
         while agents.len() < count {
-            agents.push(Peer::agent(&rig, "cpus:2;mem:100").await);
+            agents.push(Peer::agent(&fixture, "cpus:2;mem:100").await);
         }
-        let snapshot = rig.node.metrics().snapshot(None).await;
+        let snapshot = fixture.node.metrics().snapshot(None).await;
         let sums =
             ["slaves_active", "cpus_total", "mem_total"].map(|name| snapshot[&format!("master/{name}")]);
         assert_eq!(sums, [1.0, 2.0, 100.0].map(|each| each * count as f64));
     }
-    rig.node.shutdown().await;
+    fixture.node.shutdown().await;
 }
 
 #[tokio::test]
 async fn messages_of_a_principal_are_counted_while_it_has_a_framework() {
-    let rig = Rig::start().await;
-    rig.recovered().await;
-    let mut driver = Peer::start(&rig, "scheduler-1").await;
+    let fixture = Fixture::start().await;
+    fixture.recovered().await;
+    let mut driver = Peer::start(&fixture, "scheduler-1").await;
     let framework = FrameworkInfo {
         user: "u".into(),
         name: "n".into(),
@@ -109,25 +109,25 @@ async fn messages_of_a_principal_are_counted_while_it_has_a_framework() {
     };
     driver.send(RegisterFrameworkMessage { framework });
     let registered: FrameworkRegisteredMessage = driver.expect().await;
-    assert_eq!(rig.metric("frameworks/ops/messages_received").await, Some(0.0));
-    driver.round_trip(&rig).await;
-    assert_eq!(rig.metric("frameworks/ops/messages_received").await, Some(1.0));
-    assert_eq!(rig.metric("frameworks/ops/messages_processed").await, Some(1.0));
+    assert_eq!(fixture.metric("frameworks/ops/messages_received").await, Some(0.0));
+    driver.round_trip(&fixture).await;
+    assert_eq!(fixture.metric("frameworks/ops/messages_received").await, Some(1.0));
+    assert_eq!(fixture.metric("frameworks/ops/messages_processed").await, Some(1.0));
     driver.send(UnregisterFrameworkMessage { framework_id: registered.framework_id });
-    driver.round_trip(&rig).await;
-    assert_eq!(rig.metric("frameworks/ops/messages_received").await, None);
-    rig.node.shutdown().await;
+    driver.round_trip(&fixture).await;
+    assert_eq!(fixture.metric("frameworks/ops/messages_received").await, None);
+    fixture.node.shutdown().await;
 }
 
 /// Every metric in `/metrics` has an explicit name, unit and description, rather than a generated fallback.
 #[tokio::test]
 async fn metrics_page_passes_promtool() {
-    let rig = Rig::start().await;
-    let (_agent, _) = Peer::agent(&rig, "cpus:8;mem:4096").await;
-    let mut scheduler = rig.subscribe(json!({"user": "u", "name": "n", "principal": "p\"\\/q"})).await;
+    let fixture = Fixture::start().await;
+    let (_agent, _) = Peer::agent(&fixture, "cpus:8;mem:4096").await;
+    let mut scheduler = fixture.subscribe(json!({"user": "u", "name": "n", "principal": "p\"\\/q"})).await;
     scheduler.expect_subscribed().await;
     scheduler.offer().await;
-    let page = rig.get("/metrics").await.text().to_owned();
+    let page = fixture.get("/metrics").await.text().to_owned();
     for line in [
         "# TYPE mesos_master_agents gauge",
         "mesos_master_agents{state=\"active\"} 1",
@@ -149,5 +149,5 @@ async fn metrics_page_passes_promtool() {
     let checked = check.wait_with_output().unwrap();
     let faults = [checked.stdout, checked.stderr].concat();
     assert!(checked.status.success(), "{}", String::from_utf8_lossy(&faults));
-    rig.node.shutdown().await;
+    fixture.node.shutdown().await;
 }

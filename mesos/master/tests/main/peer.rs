@@ -11,7 +11,7 @@ use mesos_testing::wire;
 use serde_json::{Value, json};
 use tokio::sync::mpsc;
 
-use crate::rig::{Rig, TIMEOUT};
+use crate::fixture::{Fixture, TIMEOUT};
 
 /// The messages that agents and drivers receive.
 const MESSAGES: [&str; 21] = [
@@ -70,18 +70,18 @@ pub(crate) struct Peer {
 }
 
 impl Peer {
-    pub(crate) async fn start(rig: &Rig, id: &str) -> Self {
+    pub(crate) async fn start(fixture: &Fixture, id: &str) -> Self {
         let node = Node::builder().clock(Clock::system()).start().await.unwrap();
         let (messages, received) = mpsc::unbounded_channel();
         let (pings, pinged) = mpsc::unbounded_channel();
         let process = PeerProcess { messages, pings, responds_to_pings: true };
         let pid = node.spawn_as(id, process).unwrap();
-        Self { node, pid, master: rig.master.upid().clone(), messages: received, pings: pinged }
+        Self { node, pid, master: fixture.master.upid().clone(), messages: received, pings: pinged }
     }
 
     /// Starts an agent and registers it.
-    pub(crate) async fn agent(rig: &Rig, resources: &str) -> (Self, String) {
-        let mut agent = Self::start(rig, "slave(1)").await;
+    pub(crate) async fn agent(fixture: &Fixture, resources: &str) -> (Self, String) {
+        let mut agent = Self::start(fixture, "slave(1)").await;
         agent.send(register(resources));
         let registered: SlaveRegisteredMessage = agent.expect().await;
         (agent, registered.slave_id.value)
@@ -130,7 +130,7 @@ impl Peer {
 
     /// Sends a request to the master and waits for the response, which guarantees that earlier messages have
     /// arrived.
-    pub(crate) async fn round_trip(&mut self, _rig: &Rig) {
+    pub(crate) async fn round_trip(&mut self, _rig: &Fixture) {
         self.send(SubmitSchedulerRequest { name: String::new() });
         let _: SubmitSchedulerResponse = self.expect().await;
     }

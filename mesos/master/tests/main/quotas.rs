@@ -3,51 +3,51 @@
 use libprocess::http::Method;
 use serde_json::{Value, json};
 
+use crate::fixture::{Fixture, TestResponse};
 use crate::peer::Peer;
-use crate::rig::{Rig, TestResponse};
 
 fn guarantee(cpus: f64) -> Value {
     json!([{"name": "cpus", "type": "SCALAR", "scalar": {"value": cpus}}])
 }
 
-async fn send(rig: &Rig, method: Method, path: &str, body: &str) -> TestResponse {
-    rig.ask(method, path, &[], body.as_bytes().to_vec()).await
+async fn send(fixture: &Fixture, method: Method, path: &str, body: &str) -> TestResponse {
+    fixture.ask(method, path, &[], body.as_bytes().to_vec()).await
 }
 
 #[tokio::test]
 async fn quota_can_be_set_read_and_removed() {
-    let rig = Rig::start().await;
-    rig.recovered().await;
-    let (_agent, _) = Peer::agent(&rig, "cpus:2;mem:1024").await;
+    let fixture = Fixture::start().await;
+    fixture.recovered().await;
+    let (_agent, _) = Peer::agent(&fixture, "cpus:2;mem:1024").await;
     let set = |role: &str, cpus: f64, force: bool| {
         json!({"type": "SET_QUOTA",
             "set_quota": {"quota_request": {"role": role, "guarantee": guarantee(cpus), "force": force}}})
     };
-    let rejected = rig.post("/api/v1", &set("q", 3.0, false)).await;
+    let rejected = fixture.post("/api/v1", &set("q", 3.0, false)).await;
     assert_eq!(rejected.status, 409, "{}", rejected.text());
-    assert_eq!(rig.post("/api/v1", &set("q", 3.0, true)).await.status, 200);
-    assert_eq!(rig.post("/api/v1", &set("q", 1.0, false)).await.status, 400);
-    let shown = rig.operator(json!({"type": "GET_QUOTA"})).await["get_quota"]["status"].clone();
+    assert_eq!(fixture.post("/api/v1", &set("q", 3.0, true)).await.status, 200);
+    assert_eq!(fixture.post("/api/v1", &set("q", 1.0, false)).await.status, 400);
+    let shown = fixture.operator(json!({"type": "GET_QUOTA"})).await["get_quota"]["status"].clone();
     assert_eq!(shown["infos"][0]["role"], "q");
     assert_eq!(shown["infos"][0]["guarantee"][0]["scalar"]["value"], 3.0);
-    let old = rig.get("/master/quota").await.json();
+    let old = fixture.get("/master/quota").await.json();
     assert_eq!(old["infos"][0]["guarantee"][0]["scalar"]["value"], 3.0, "{old}");
-    let roles = rig.get("/roles").await.json();
+    let roles = fixture.get("/roles").await.json();
     assert_eq!(roles["roles"][0]["quota"]["role"], "q", "{roles}");
     assert_eq!(roles["roles"][0]["quota"]["guarantee"]["cpus"], 3.0, "{roles}");
     let remove = json!({"type": "REMOVE_QUOTA", "remove_quota": {"role": "q"}});
-    assert_eq!(rig.post("/api/v1", &remove).await.status, 200);
-    assert_eq!(rig.post("/api/v1", &remove).await.status, 400);
-    rig.node.shutdown().await;
+    assert_eq!(fixture.post("/api/v1", &remove).await.status, 200);
+    assert_eq!(fixture.post("/api/v1", &remove).await.status, 400);
+    fixture.node.shutdown().await;
 }
 
 #[tokio::test]
 async fn quota_endpoint_accepts_the_v0_format() {
-    let rig = Rig::start().await;
-    rig.recovered().await;
-    let (_agent, _) = Peer::agent(&rig, "cpus:2;mem:1024").await;
+    let fixture = Fixture::start().await;
+    fixture.recovered().await;
+    let (_agent, _) = Peer::agent(&fixture, "cpus:2;mem:1024").await;
     let request = json!({"role": "q", "guarantee": guarantee(1.0)}).to_string();
-    assert_eq!(send(&rig, Method::POST, "/quota", &request).await.status, 200);
+    assert_eq!(send(&fixture, Method::POST, "/quota", &request).await.status, 200);
     for (method, path, body, status) in [
         (Method::POST, "/quota", "garbage", 400),
         (Method::POST, "/quota", "[]", 400),
@@ -60,18 +60,18 @@ async fn quota_endpoint_accepts_the_v0_format() {
         (Method::HEAD, "/quota", "", 200),
         (Method::HEAD, "/weights", "", 200),
     ] {
-        let response = send(&rig, method.clone(), path, body).await;
+        let response = send(&fixture, method.clone(), path, body).await;
         assert_eq!(response.status, status, "{method} {path} {body}: {}", response.text());
     }
-    rig.node.shutdown().await;
+    fixture.node.shutdown().await;
 }
 
 #[tokio::test]
 async fn weights_can_be_set_and_read() {
-    let rig = Rig::start().await;
-    rig.recovered().await;
+    let fixture = Fixture::start().await;
+    fixture.recovered().await;
     let put = async |body: &str, status: u16| {
-        let response = send(&rig, Method::PUT, "/weights", body).await;
+        let response = send(&fixture, Method::PUT, "/weights", body).await;
         assert_eq!(response.status, status, "{body}: {}", response.text());
     };
     put(r#"[{"role": "a", "weight": 2.0}]"#, 200).await;
@@ -79,27 +79,27 @@ async fn weights_can_be_set_and_read() {
     put(r#"[{"role": "a", "weight": -1}]"#, 400).await;
     put(r#"{"role": "a", "weight": 1}"#, 400).await;
     put("[]", 200).await;
-    assert_eq!(rig.get("/weights").await.json(), json!([{"role": "a", "weight": 2.0}]));
+    assert_eq!(fixture.get("/weights").await.json(), json!([{"role": "a", "weight": 2.0}]));
     let update = json!({"type": "UPDATE_WEIGHTS",
         "update_weights": {"weight_infos": [{"role": "b", "weight": 0.5}]}});
-    assert_eq!(rig.post("/api/v1", &update).await.status, 200);
-    let shown = rig.operator(json!({"type": "GET_WEIGHTS"})).await["get_weights"]["weight_infos"].clone();
+    assert_eq!(fixture.post("/api/v1", &update).await.status, 200);
+    let shown = fixture.operator(json!({"type": "GET_WEIGHTS"})).await["get_weights"]["weight_infos"].clone();
     assert_eq!(shown, json!([{"role": "a", "weight": 2.0}, {"role": "b", "weight": 0.5}]));
-    assert_eq!(rig.get("/weights/b").await.json(), json!([{"role": "b", "weight": 0.5}]));
-    let roles = rig.get("/roles").await.json();
+    assert_eq!(fixture.get("/weights/b").await.json(), json!([{"role": "b", "weight": 0.5}]));
+    let roles = fixture.get("/roles").await.json();
     assert_eq!(roles["roles"][0]["weight"], 2.0, "{roles}");
-    rig.node.shutdown().await;
+    fixture.node.shutdown().await;
 }
 
 #[tokio::test]
 async fn role_is_explained() {
-    let rig = Rig::start().await;
-    rig.recovered().await;
-    let (_agent, _) = Peer::agent(&rig, "cpus:2;mem:1024").await;
-    let mut scheduler = rig.framework().await;
+    let fixture = Fixture::start().await;
+    fixture.recovered().await;
+    let (_agent, _) = Peer::agent(&fixture, "cpus:2;mem:1024").await;
+    let mut scheduler = fixture.framework().await;
     scheduler.offer().await;
     let explain = |role: &str| json!({"type": "EXPLAIN_ROLE", "explain_role": {"role": role}});
-    let response = rig.post("/master/api/ext/v1", &explain("*")).await;
+    let response = fixture.post("/master/api/ext/v1", &explain("*")).await;
     assert_eq!(response.status, 200, "{}", response.text());
     let explained = response.json()["explain_role"].clone();
     assert_eq!(explained["role"], "*");
@@ -113,8 +113,8 @@ async fn role_is_explained() {
     );
 
     let request = json!({"role": "q", "guarantee": guarantee(1.5)}).to_string();
-    assert_eq!(send(&rig, Method::POST, "/quota", &request).await.status, 200);
-    let explained = rig.post("/api/ext/v1", &explain("q")).await.json()["explain_role"].clone();
+    assert_eq!(send(&fixture, Method::POST, "/quota", &request).await.status, 200);
+    let explained = fixture.post("/api/ext/v1", &explain("q")).await.json()["explain_role"].clone();
     assert_eq!(explained["quota"]["guarantee"], json!([{"name": "cpus", "value": 1.5}]));
     assert_eq!(explained["headroom_required_for_role"], json!([{"name": "cpus", "value": 1.5}]));
     for (call, status) in [
@@ -123,53 +123,53 @@ async fn role_is_explained() {
         (json!({"type": "UNKNOWN"}), 501),
         (explain("a/"), 400),
     ] {
-        let response = rig.post("/api/ext/v1", &call).await;
+        let response = fixture.post("/api/ext/v1", &call).await;
         assert_eq!(response.status, status, "{call}: {}", response.text());
     }
-    rig.node.shutdown().await;
+    fixture.node.shutdown().await;
 }
 
 #[tokio::test]
 async fn quotas_with_limits_can_be_set_and_read() {
-    let rig = Rig::start().await;
-    rig.recovered().await;
-    let (_agent, _) = Peer::agent(&rig, "cpus:2;mem:1024").await;
+    let fixture = Fixture::start().await;
+    fixture.recovered().await;
+    let (_agent, _) = Peer::agent(&fixture, "cpus:2;mem:1024").await;
     let update = |configs: Value| json!({"type": "UPDATE_QUOTA", "update_quota": {"quota_configs": configs}});
     let both = json!([
         {"role": "a", "guarantees": [{"name": "cpus", "value": 1.0}], "limits": [{"name": "cpus", "value": 2.0}]},
         {"role": "a/b", "limits": [{"name": "mem", "value": 0.0}]},
     ]);
-    let response = rig.post("/api/ext/v1", &update(both)).await;
+    let response = fixture.post("/api/ext/v1", &update(both)).await;
     assert_eq!(response.status, 200, "{}", response.text());
     for (configs, status, part) in [
         (json!([]), 400, "'update_quota.quota_configs' must not be empty"),
         (json!([{"role": "a/b", "guarantees": [{"name": "cpus", "value": 1.0}]}]), 400, "[0].guarantees'"),
         (json!([{"role": "c", "guarantees": [{"name": "cpus", "value": 1.5}]}]), 409, "cpus:2.5"),
     ] {
-        let response = rig.post("/api/ext/v1", &update(configs)).await;
+        let response = fixture.post("/api/ext/v1", &update(configs)).await;
         assert_eq!(response.status, status, "{}", response.text());
         assert!(response.text().contains(part), "{part}: {}", response.text());
     }
-    let shown = rig.post("/api/ext/v1", &json!({"type": "GET_QUOTA"})).await.json();
+    let shown = fixture.post("/api/ext/v1", &json!({"type": "GET_QUOTA"})).await.json();
     let configs = &shown["get_quota"]["quota_configs"];
     assert_eq!(configs[0]["limits"][0]["value"], 2.0, "{shown}");
     assert_eq!(configs[1]["limits"][0]["value"], 0.0, "{shown}");
-    let roles = rig.get("/roles").await.json();
+    let roles = fixture.get("/roles").await.json();
     assert_eq!(roles["roles"][0]["quota"]["limits"], json!({"cpus": 2.0}), "{roles}");
-    let of_one = rig.get("/quota/a/b").await.json();
+    let of_one = fixture.get("/quota/a/b").await.json();
     assert_eq!(of_one["infos"].as_array().map(Vec::len), Some(1), "{of_one}");
     assert_eq!(of_one["infos"][0]["role"], "a/b");
-    rig.node.shutdown().await;
+    fixture.node.shutdown().await;
 }
 
 #[tokio::test]
 async fn role_explanation_is_available_over_get() {
-    let rig = Rig::start().await;
-    rig.recovered().await;
-    let (_agent, _) = Peer::agent(&rig, "cpus:2;mem:1024").await;
-    let mut scheduler = rig.framework().await;
+    let fixture = Fixture::start().await;
+    fixture.recovered().await;
+    let (_agent, _) = Peer::agent(&fixture, "cpus:2;mem:1024").await;
+    let mut scheduler = fixture.framework().await;
     scheduler.offer().await;
-    let explained = rig.get("/roles/explain?role=*").await.json();
+    let explained = fixture.get("/roles/explain?role=*").await.json();
     assert_eq!(explained["role"], "*");
     let framework = &explained["frameworks"][0];
     assert_eq!((&framework["offerable_agents"], &framework["never_offered"]), (&json!(0), &json!(false)));
@@ -181,7 +181,7 @@ async fn role_explanation_is_available_over_get() {
         (Method::POST, "/roles/explain?role=a", 405),
         (Method::HEAD, "/master/roles/explain?role=a", 200),
     ] {
-        assert_eq!(send(&rig, method.clone(), path, "").await.status, status, "{method} {path}");
+        assert_eq!(send(&fixture, method.clone(), path, "").await.status, status, "{method} {path}");
     }
-    rig.node.shutdown().await;
+    fixture.node.shutdown().await;
 }

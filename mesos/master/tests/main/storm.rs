@@ -2,20 +2,20 @@
 
 use std::collections::BTreeSet;
 
+use crate::fixture::{Fixture, TIMEOUT};
 use crate::mesos_agents::{VERSIONS, framework, report};
 use crate::peer::Peer;
-use crate::rig::{Rig, TIMEOUT};
 
 const AGENTS: usize = 40;
 const REPEATS: usize = 10;
 
 #[tokio::test]
 async fn duplicate_reregistrations_in_a_storm_count_once() {
-    let rig = Rig::start().await;
+    let fixture = Fixture::start().await;
     let mut agents = Vec::new();
     for number in 0..AGENTS {
         let report = report(VERSIONS[number % 2], &format!("S{number}"), &format!("t{number}"));
-        agents.push((Peer::start(&rig, "slave(1)").await, report));
+        agents.push((Peer::start(&fixture, "slave(1)").await, report));
     }
     // The first round arrives while the agents are being admitted, and the second after they are registered.
     for _ in 0..2 {
@@ -31,16 +31,17 @@ async fn duplicate_reregistrations_in_a_storm_count_once() {
         }
     }
     let all_received = async {
-        while rig.metric("master/messages_reregister_slave").await != Some((2 * AGENTS * REPEATS) as f64) {
+        while fixture.metric("master/messages_reregister_slave").await != Some((2 * AGENTS * REPEATS) as f64)
+        {
             tokio::task::yield_now().await;
         }
     };
     tokio::time::timeout(TIMEOUT, all_received).await.expect("timed out waiting for all messages");
     for name in ["slaves_active", "slave_reregistrations", "tasks_running", "cpus_used"] {
-        assert_eq!(rig.metric(&format!("master/{name}")).await, Some(AGENTS as f64), "{name}");
+        assert_eq!(fixture.metric(&format!("master/{name}")).await, Some(AGENTS as f64), "{name}");
     }
     // The allocator agrees with the master: of four CPUs, one is reserved and one is in use.
-    let mut scheduler = rig.subscribe(framework()).await;
+    let mut scheduler = fixture.subscribe(framework()).await;
     scheduler.expect_subscribed().await;
     let mut offered = BTreeSet::new();
     while offered.len() < AGENTS {
@@ -51,5 +52,5 @@ async fn duplicate_reregistrations_in_a_storm_count_once() {
             assert!(offered.insert(offer["agent_id"].to_string()), "{offer}");
         }
     }
-    rig.node.shutdown().await;
+    fixture.node.shutdown().await;
 }

@@ -12,8 +12,8 @@ use mesos_api::v1::{CommandInfo, Filters, FrameworkInfo, Offer, TaskInfo, TaskSt
 use mesos_resources::Resources;
 use serde_json::json;
 
+use crate::fixture::{Fixture, JSON};
 use crate::peer::{Peer, running};
-use crate::rig::{JSON, Rig};
 
 fn info() -> FrameworkInfo {
     FrameworkInfo { user: "u".into(), name: "driver".into(), ..FrameworkInfo::default() }
@@ -41,13 +41,13 @@ fn task(id: &str, offer: &Offer) -> TaskInfo {
 
 #[tokio::test]
 async fn driver_subscribes_launches_and_acknowledges() {
-    let rig = Rig::start().await;
-    rig.recovered().await;
-    let (mut agent, agent_id) = Peer::agent(&rig, "cpus:2;mem:1024;disk:1024").await;
-    let mut driver = Peer::start(&rig, "scheduler-1").await;
+    let fixture = Fixture::start().await;
+    fixture.recovered().await;
+    let (mut agent, agent_id) = Peer::agent(&fixture, "cpus:2;mem:1024;disk:1024").await;
+    let mut driver = Peer::start(&fixture, "scheduler-1").await;
     driver.send(subscribe(info()));
     let registered: FrameworkRegisteredMessage = driver.expect().await;
-    assert_eq!(registered.master_info.id, rig.master.info().id);
+    assert_eq!(registered.master_info.id, fixture.master.info().id);
     let framework_id = registered.framework_id;
     let offers: ResourceOffersMessage = driver.expect().await;
     assert_eq!(offers.pids, [agent.upid().to_string()]);
@@ -91,17 +91,17 @@ async fn driver_subscribes_launches_and_acknowledges() {
 
     driver.send(UnregisterFrameworkMessage { framework_id: framework_id.clone() });
     let _: mesos_api::internal::ShutdownFrameworkMessage = agent.expect().await;
-    let frameworks = rig.get(&format!("/frameworks?framework_id={framework_id}")).await.json();
+    let frameworks = fixture.get(&format!("/frameworks?framework_id={framework_id}")).await.json();
     assert_eq!(frameworks["completed_frameworks"][0]["id"], framework_id.value);
     assert_eq!(frameworks["completed_frameworks"][0]["pid"], driver.upid().to_string());
-    rig.node.shutdown().await;
+    fixture.node.shutdown().await;
 }
 
 #[tokio::test]
 async fn legacy_messages_register_and_reregister() {
-    let rig = Rig::start().await;
-    rig.recovered().await;
-    let mut driver = Peer::start(&rig, "scheduler-1").await;
+    let fixture = Fixture::start().await;
+    fixture.recovered().await;
+    let mut driver = Peer::start(&fixture, "scheduler-1").await;
     let with_id = FrameworkInfo { id: Some("f".into()), ..info() };
     driver.send(RegisterFrameworkMessage { framework: with_id });
     let error: FrameworkErrorMessage = driver.expect().await;
@@ -121,7 +121,7 @@ async fn legacy_messages_register_and_reregister() {
     driver.send(ReregisterFrameworkMessage { framework: known.clone(), failover: false });
     let _: FrameworkReregisteredMessage = driver.expect().await;
 
-    let mut other = Peer::start(&rig, "scheduler-2").await;
+    let mut other = Peer::start(&fixture, "scheduler-2").await;
     other.send(ReregisterFrameworkMessage { framework: known.clone(), failover: false });
     let error: FrameworkErrorMessage = other.expect().await;
     assert_eq!(error.message, "Framework failed over");
@@ -129,81 +129,81 @@ async fn legacy_messages_register_and_reregister() {
     let _: FrameworkRegisteredMessage = other.expect().await;
     let error: FrameworkErrorMessage = driver.expect().await;
     assert_eq!(error.message, "Framework failed over");
-    rig.node.shutdown().await;
+    fixture.node.shutdown().await;
 }
 
 /// As observed with real drivers, one that starts with an ID receives `registered` rather than
 /// `reregistered`.
 #[tokio::test]
 async fn driver_that_starts_with_an_unknown_id_is_registered() {
-    let rig = Rig::start().await;
-    rig.recovered().await;
-    let mut driver = Peer::start(&rig, "scheduler-1").await;
+    let fixture = Fixture::start().await;
+    fixture.recovered().await;
+    let mut driver = Peer::start(&fixture, "scheduler-1").await;
     driver.send(subscribe(FrameworkInfo { id: Some("known-elsewhere".into()), ..info() }));
     let registered: FrameworkRegisteredMessage = driver.expect().await;
     assert_eq!(registered.framework_id.value, "known-elsewhere");
-    rig.node.shutdown().await;
+    fixture.node.shutdown().await;
 }
 
 #[tokio::test]
 async fn driver_framework_rejects_http_calls() {
-    let rig = Rig::start().await;
-    rig.recovered().await;
-    let mut driver = Peer::start(&rig, "scheduler-1").await;
+    let fixture = Fixture::start().await;
+    fixture.recovered().await;
+    let mut driver = Peer::start(&fixture, "scheduler-1").await;
     driver.send(subscribe(info()));
     let registered: FrameworkRegisteredMessage = driver.expect().await;
     let revive = json!({"type": "REVIVE", "framework_id": {"value": registered.framework_id.value}});
     let headers = [JSON[0], ("Mesos-Stream-Id", "x")];
     let body = revive.to_string().into_bytes();
-    let response = rig.ask(libprocess::http::Method::POST, "/api/v1/scheduler", &headers, body).await;
+    let response = fixture.ask(libprocess::http::Method::POST, "/api/v1/scheduler", &headers, body).await;
     assert_eq!((response.status, response.text()), (403, "Framework is not connected via HTTP"));
-    rig.node.shutdown().await;
+    fixture.node.shutdown().await;
 }
 
 #[tokio::test]
 async fn call_from_a_process_other_than_the_driver_is_dropped() {
-    let rig = Rig::start().await;
-    rig.recovered().await;
-    let mut driver = Peer::start(&rig, "scheduler-1").await;
+    let fixture = Fixture::start().await;
+    fixture.recovered().await;
+    let mut driver = Peer::start(&fixture, "scheduler-1").await;
     driver.send(subscribe(info()));
     let registered: FrameworkRegisteredMessage = driver.expect().await;
-    let mut stranger = Peer::start(&rig, "scheduler-2").await;
+    let mut stranger = Peer::start(&fixture, "scheduler-2").await;
     stranger.send(UnregisterFrameworkMessage { framework_id: registered.framework_id.clone() });
-    stranger.round_trip(&rig).await;
-    assert_eq!(rig.get("/frameworks").await.json()["frameworks"][0]["active"], true);
+    stranger.round_trip(&fixture).await;
+    assert_eq!(fixture.get("/frameworks").await.json()["frameworks"][0]["active"], true);
 
     driver.send(DeactivateFrameworkMessage { framework_id: registered.framework_id });
-    driver.round_trip(&rig).await;
-    let framework = rig.get("/frameworks").await.json()["frameworks"][0].clone();
+    driver.round_trip(&fixture).await;
+    let framework = fixture.get("/frameworks").await.json()["frameworks"][0].clone();
     assert_eq!((&framework["active"], &framework["connected"]), (&json!(false), &json!(true)));
-    rig.node.shutdown().await;
+    fixture.node.shutdown().await;
 }
 
 #[tokio::test]
 async fn disconnected_driver_without_a_failover_timeout_is_removed() {
-    let rig = Rig::start().await;
-    rig.recovered().await;
-    let mut driver = Peer::start(&rig, "scheduler-1").await;
+    let fixture = Fixture::start().await;
+    fixture.recovered().await;
+    let mut driver = Peer::start(&fixture, "scheduler-1").await;
     driver.send(subscribe(info()));
     let registered: FrameworkRegisteredMessage = driver.expect().await;
     driver.node.shutdown().await;
     loop {
-        let frameworks = rig.get("/frameworks").await.json();
+        let frameworks = fixture.get("/frameworks").await.json();
         if frameworks["completed_frameworks"][0]["id"] == registered.framework_id.value {
             assert_eq!(frameworks["frameworks"], json!([]));
             break;
         }
         tokio::task::yield_now().await;
     }
-    rig.node.shutdown().await;
+    fixture.node.shutdown().await;
 }
 
 #[tokio::test]
 async fn submit_scheduler_request_is_rejected() {
-    let rig = Rig::start().await;
-    let mut driver = Peer::start(&rig, "scheduler-1").await;
+    let fixture = Fixture::start().await;
+    let mut driver = Peer::start(&fixture, "scheduler-1").await;
     driver.send(SubmitSchedulerRequest { name: "x".into() });
     let response: SubmitSchedulerResponse = driver.expect().await;
     assert!(!response.okay);
-    rig.node.shutdown().await;
+    fixture.node.shutdown().await;
 }

@@ -127,7 +127,12 @@ impl RegistrarProcess {
             Err(reason) => return self.fail(format!("failed to read the registry: {reason}")),
         };
         let took = started.map(Started::stop);
-        info!(bytes = bytes.len(), agents = registry.agent_count(), ?took, "read the registry");
+        info!(
+            bytes = bytes.len(),
+            agents = registry.agent_count(),
+            took = took.map(tracing::field::debug),
+            "read the registry"
+        );
         self.stored = bytes;
         // `SetMaster` cannot fail.
         let _ = registry.apply(Operation::SetMaster(Box::new(info)));
@@ -168,7 +173,12 @@ impl RegistrarProcess {
         cx.run(stored, move |process, cx, stored| match stored {
             Ok(Stored::Written) => {
                 let took = started.map(Started::stop);
-                info!(operations, bytes = contents.len(), ?took, "wrote the registry");
+                info!(
+                    operations,
+                    bytes = contents.len(),
+                    took = took.map(tracing::field::debug),
+                    "wrote the registry"
+                );
                 process.written(cx, contents);
             }
             Ok(Stored::Outdated) => {

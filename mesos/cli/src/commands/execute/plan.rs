@@ -44,7 +44,7 @@ pub(super) fn plan(flags: &ExecuteFlags) -> anyhow::Result<Plan> {
 
 /// Parses a `TaskInfo`. The user cannot know the agent ID, so it is filled in at launch.
 fn task(text: &str) -> anyhow::Result<TaskInfo> {
-    let text = with_agent(text).context("--task is not JSON")?;
+    let text = with_agent(text).context("--task is not valid JSON")?;
     json::from_str(&text).context("--task is not a valid TaskInfo")
 }
 
@@ -61,7 +61,8 @@ fn fill_agent(task: &mut serde_json::Value) {
 }
 
 fn group(text: &str) -> anyhow::Result<Plan> {
-    let mut value: serde_json::Value = serde_json::from_str(text).context("--task_group is not JSON")?;
+    let mut value: serde_json::Value =
+        serde_json::from_str(text).context("--task_group is not valid JSON")?;
     if let Some(tasks) = value.get_mut("tasks").and_then(serde_json::Value::as_array_mut) {
         tasks.iter_mut().for_each(fill_agent);
     }
@@ -172,7 +173,7 @@ mod tests {
         };
         check(flags(), "--name");
         check(ExecuteFlags { name: Some("n".into()), ..flags() }, "--command");
-        check(ExecuteFlags { task: Some("{".into()), ..flags() }, "--task is not JSON");
+        check(ExecuteFlags { task: Some("{".into()), ..flags() }, "--task is not valid JSON");
         check(ExecuteFlags { task: Some("{}".into()), ..flags() }, "name");
         check(
             ExecuteFlags { task: Some("{}".into()), task_group: Some("{}".into()), ..flags() },

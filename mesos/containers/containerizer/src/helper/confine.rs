@@ -12,7 +12,7 @@ use mesos_linux::{KernelError, cgroups, limits};
 use nix::fcntl::{OFlag, open};
 use nix::sys::stat::Mode;
 
-use crate::launch_info::{LaunchInfo, Mount, Within};
+use crate::launch_info::{LaunchInfo, Mount, RootedPath};
 use crate::sandbox;
 
 /// Symbolic links that programs expect in `/dev`.
@@ -85,7 +85,7 @@ pub(super) fn in_root(path: &Path, missing: Missing) -> io::Result<PathHandle> {
 
 /// Resolves a path without following symlinks out of its root, or symlinks to the root if that is a nested
 /// sandbox.
-fn find(Within { root, path }: &Within, missing: Missing) -> Result<PathHandle, KernelError> {
+fn find(RootedPath { root, path }: &RootedPath, missing: Missing) -> Result<PathHandle, KernelError> {
     if path.as_os_str().is_empty() {
         return PathHandle::at(root);
     }

@@ -12,7 +12,7 @@ use super::cgroups::devices::Devices;
 use super::container_map::ContainerMap;
 use super::{BoxError, Isolator, Launch, Subject};
 use crate::isolation::IsolationOptions;
-use crate::launch_info::{LaunchInfo, Mount, Within};
+use crate::launch_info::{LaunchInfo, Mount, RootedPath};
 
 /// Devices that every container with a GPU needs.
 const SHARED: [&str; 3] = ["nvidiactl", "nvidia-uvm", "nvidia-uvm-tools"];
@@ -117,7 +117,7 @@ impl Isolator for Gpu {
         }
         if let (Some(rootfs), Some(numbers)) = (&info.rootfs, self.used.get(&launch.subject.id.root())) {
             for path in paths(&numbers) {
-                let (from, to) = (Within::at(&path), Within::new(rootfs, &path));
+                let (from, to) = (RootedPath::at(&path), RootedPath::new(rootfs, &path));
                 info.mounts.push(Mount::Bind { from, to, read_only: false, make: true });
             }
         }

@@ -9,7 +9,7 @@ use tokio::runtime::Handle;
 use super::volumes::place;
 use super::{BoxError, Isolator, Launch, Subject};
 use crate::ContainerClass;
-use crate::launch_info::{LaunchInfo, Mount, Within};
+use crate::launch_info::{LaunchInfo, Mount, RootedPath};
 
 struct Module(Extension<dyn mesos_modules::Isolator>);
 
@@ -64,7 +64,7 @@ impl Isolator for Module {
                 return Err(text.into());
             }
             let (to, make) = place(launch, info, Path::new(&mount.target))?;
-            let from = Within::at(mount.source);
+            let from = RootedPath::at(mount.source);
             info.mounts.push(Mount::Bind { from, to, read_only: mount.read_only, make });
         }
         Ok(())

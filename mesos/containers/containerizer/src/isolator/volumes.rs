@@ -10,7 +10,7 @@ use mesos_api::v1::Volume;
 use mesos_api::v1::volume::Mode;
 
 use super::{BoxError, Launch};
-use crate::launch_info::{LaunchInfo, Mount, Within};
+use crate::launch_info::{LaunchInfo, Mount, RootedPath};
 use crate::runtime::Record;
 
 /// Returns a container's volumes with their indexes.
@@ -20,7 +20,11 @@ pub(super) fn volumes<'a>(launch: &Launch<'a>) -> impl Iterator<Item = (usize, &
 
 /// Returns a volume's mount point, given an absolute path or one relative to the sandbox, and whether to
 /// create it if it is missing.
-pub(super) fn place(launch: &Launch<'_>, info: &LaunchInfo, path: &Path) -> Result<(Within, bool), BoxError> {
+pub(super) fn place(
+    launch: &Launch<'_>,
+    info: &LaunchInfo,
+    path: &Path,
+) -> Result<(RootedPath, bool), BoxError> {
     let failed = |problem: &str| Err(format!("volume '{}': {problem}", path.display()).into());
     if path.file_name().is_none() {
         return failed("invalid mount point");
@@ -31,9 +35,9 @@ pub(super) fn place(launch: &Launch<'_>, info: &LaunchInfo, path: &Path) -> Resu
         return failed("the mount point does not exist on this host");
     }
     Ok(match (path.is_absolute(), &info.sandbox) {
-        (true, _) => (Within::new(info.root(), path), has_root),
-        (false, Some(sandbox)) => (Within::new(info.root(), sandbox.join(path)), true),
-        (false, None) => (Within::new(&launch.subject.record.directory, path), true),
+        (true, _) => (RootedPath::new(info.root(), path), has_root),
+        (false, Some(sandbox)) => (RootedPath::new(info.root(), sandbox.join(path)), true),
+        (false, None) => (RootedPath::new(&launch.subject.record.directory, path), true),
     })
 }
 
@@ -42,7 +46,7 @@ pub(super) fn bind(
     launch: &Launch<'_>,
     info: &mut LaunchInfo,
     volume: &Volume,
-    from: Within,
+    from: RootedPath,
 ) -> Result<(), BoxError> {
     let (to, make) = place(launch, info, Path::new(&volume.container_path))?;
     info.mounts.push(Mount::Bind { from, to, read_only: volume.mode() == Mode::Ro, make });
@@ -50,12 +54,12 @@ pub(super) fn bind(
 }
 
 /// If a sandbox path is inside a persistent volume, returns its location and whether the volume is read-only.
-pub(super) fn persistent(owner: &Record, path: &Path) -> Option<(Within, bool)> {
+pub(super) fn persistent(owner: &Record, path: &Path) -> Option<(RootedPath, bool)> {
     let path = owner.directory.join(path);
     // Search in reverse, because volumes can be nested.
     owner.volumes.iter().rev().find_map(|volume| {
         let rest = path.strip_prefix(owner.directory.join(&volume.path)).ok()?;
-        Some((Within::new(&volume.directory, rest), owner.is_read_only(volume)))
+        Some((RootedPath::new(&volume.directory, rest), owner.is_read_only(volume)))
     })
 }
 
@@ -68,7 +72,7 @@ fn bind_from_sandbox(
     path: &Path,
 ) -> Result<(), BoxError> {
     let (from, read_only) =
-        persistent(owner, path).unwrap_or_else(|| (Within::new(&owner.directory, path), false));
+        persistent(owner, path).unwrap_or_else(|| (RootedPath::new(&owner.directory, path), false));
     let mode = if read_only { Mode::Ro } else { volume.mode() };
     bind(launch, info, &Volume { mode: mode as i32, ..volume.clone() }, from)
 }

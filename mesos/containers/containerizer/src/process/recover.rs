@@ -16,7 +16,7 @@ use crate::watch::{self, Identity};
 use crate::{ContainerError, ContainerState, Recovered, Termination};
 
 /// A container's checkpointed state in the runtime directory.
-struct Found {
+struct CheckpointedContainer {
     id: Id,
     record: Option<Record>,
     helper: Option<Identity>,
@@ -81,7 +81,7 @@ impl ContainerizerProcess {
     fn register_recovered(
         &mut self,
         cx: &mut Context<Self>,
-        found: Vec<Found>,
+        found: Vec<CheckpointedContainer>,
         checkpointed: &[Recovered],
     ) -> Vec<Id> {
         let mut to_destroy = Vec::new();
@@ -89,7 +89,7 @@ impl ContainerizerProcess {
             .iter()
             .filter_map(|recovered| Some((Id::new(&recovered.container_id).ok()?, recovered)))
             .collect();
-        for Found { id, record, helper, termination } in found {
+        for CheckpointedContainer { id, record, helper, termination } in found {
             let claim = wanted.remove(&id);
             let standalone = record.as_ref().filter(|record| record.standalone && id.is_root());
             let standalone = standalone.map(|record| record.directory.clone());
@@ -192,20 +192,25 @@ fn unrecorded(claim: Option<&Recovered>) -> Record {
     }
 }
 
-fn scan(runtime: &RuntimeDir) -> io::Result<Vec<Found>> {
+fn scan(runtime: &RuntimeDir) -> io::Result<Vec<CheckpointedContainer>> {
     let ids = runtime.list()?;
     Ok(ids.into_iter().map(|id| read_container(&runtime.container(&id), id)).collect())
 }
 
 /// Reads a container's checkpointed state. Unreadable files count as missing, and a container that then
 /// cannot be claimed is destroyed.
-fn read_container(directory: &ContainerDir, id: Id) -> Found {
+fn read_container(directory: &ContainerDir, id: Id) -> CheckpointedContainer {
     let record = directory.read_json::<Record>(ContainerDir::CONFIG).unwrap_or_else(|error| {
         warn!(container = %id, %error, "failed to read the container's checkpointed config");
         None
     });
     let termination = directory.read_json::<TerminationRecord>(ContainerDir::TERMINATION).ok().flatten();
-    Found { record, helper: helper(directory), termination: termination.map(Termination::from), id }
+    CheckpointedContainer {
+        record,
+        helper: helper(directory),
+        termination: termination.map(Termination::from),
+        id,
+    }
 }
 
 /// Returns the container's helper if it is still running.

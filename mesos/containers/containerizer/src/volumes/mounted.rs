@@ -26,9 +26,9 @@ impl VolumeChange {
             let path = path.to_owned();
             move |cause| ContainerError::File { doing, path, cause }
         };
-        let found =
-            Inside::of(subject).map_err(failed("enter the container of", &subject.record.directory))?;
-        let Some(Inside { mounts, sandbox }) = found else { return Ok(()) };
+        let found = MountNamespace::of(subject)
+            .map_err(failed("enter the container of", &subject.record.directory))?;
+        let Some(MountNamespace { mounts, sandbox }) = found else { return Ok(()) };
         for volume in &self.remove {
             detach(&mounts, &volume.directory, &sandbox.join(&volume.path))
                 .map_err(failed("unmount", &volume.directory))?;
@@ -44,13 +44,13 @@ impl VolumeChange {
 }
 
 /// A handle to a container's mount namespace.
-struct Inside {
+struct MountNamespace {
     mounts: File,
     /// The sandbox path inside the container.
     sandbox: std::path::PathBuf,
 }
 
-impl Inside {
+impl MountNamespace {
     /// Opens the container's mount namespace. Returns `None` if its command has exited.
     fn of(subject: &Subject) -> io::Result<Option<Self>> {
         let directory = &subject.directory;

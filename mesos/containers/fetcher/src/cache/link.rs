@@ -15,7 +15,7 @@ use std::path::Path;
 
 use sha2::{Digest, Sha256};
 
-use super::{Cache, Claim, Found, copy_exactly};
+use super::{Cache, Claim, Lookup, copy_exactly};
 use crate::checksum::hexadecimal;
 
 /// The cache's response about a file.
@@ -79,9 +79,9 @@ impl Cache {
         while let Ok(uri) = receive::<32>(&stream) {
             let key = hexadecimal(&Sha256::new().chain_update(uri).chain_update(user).finalize());
             match self.find(&key)? {
-                Found::Present(file) => send_file(&file, &stream)?,
-                Found::Missing(claim) => receive_file(claim, &stream)?,
-                Found::Contended => CacheResponse::Unwanted.send(&stream)?,
+                Lookup::Present(file) => send_file(&file, &stream)?,
+                Lookup::Missing(claim) => receive_file(claim, &stream)?,
+                Lookup::Contended => CacheResponse::Unwanted.send(&stream)?,
             }
         }
         Ok(())

@@ -11,7 +11,7 @@ fn cache(size_max: u64) -> (Cache, TempDir) {
 }
 
 fn claim(cache: &Cache, key: &str) -> Claim {
-    let Found::Missing(claim) = cache.find(key).unwrap() else { panic!("{key} is not missing") };
+    let Lookup::Missing(claim) = cache.find(key).unwrap() else { panic!("{key} is not missing") };
     claim
 }
 
@@ -29,7 +29,7 @@ fn names(cache: &Cache) -> Vec<String> {
 
 /// Spawns two threads that look up the claimed key, and returns once `/proc/locks` shows that both are
 /// blocked.
-fn waiting(cache: &Cache, claim: &Claim) -> [JoinHandle<Found>; 2] {
+fn waiting(cache: &Cache, claim: &Claim) -> [JoinHandle<Lookup>; 2] {
     let threads = [(); 2].map(|()| {
         let (cache, key) = (cache.clone(), claim.key.clone());
         thread::spawn(move || cache.find(&key).unwrap())
@@ -79,7 +79,7 @@ fn lookup_waits_for_a_fetch_in_flight_without_blocking_other_keys() {
     fill(claim(&cache, "b"), 1);
     fill(first, 3);
     for other in others {
-        let Found::Present(file) = other.join().unwrap() else {
+        let Lookup::Present(file) = other.join().unwrap() else {
             panic!("the file was not served from the cache")
         };
         assert_eq!(io::read_to_string(&*file).unwrap(), "xxx");
@@ -94,7 +94,10 @@ fn waiters_do_not_wait_for_each_other_after_a_failed_fetch() {
     assert!(first.reserve(5).unwrap());
     assert_eq!(first.fill(&b"half"[..], 0o644).unwrap_err().kind(), io::ErrorKind::UnexpectedEof);
     let found = others.map(|other| other.join().unwrap());
-    assert!(matches!(found, [Found::Missing(_), Found::Contended] | [Found::Contended, Found::Missing(_)]));
+    assert!(matches!(
+        found,
+        [Lookup::Missing(_), Lookup::Contended] | [Lookup::Contended, Lookup::Missing(_)]
+    ));
 }
 
 #[test]

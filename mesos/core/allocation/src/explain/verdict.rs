@@ -12,7 +12,7 @@ use crate::framework::Framework;
 use crate::quotas::RemainingCapacity;
 use crate::random::Random;
 use crate::role::Role;
-use crate::run::chop::{Claim, limited, serves};
+use crate::run::shrink::{Claim, limited, serves};
 use crate::run::{Visit, is_allocatable, is_headroom};
 use crate::table::{AgentKey, FrameworkKey, RoleKey};
 use crate::{Allocation, Quota};

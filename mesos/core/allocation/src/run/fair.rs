@@ -4,7 +4,7 @@ use std::borrow::Cow;
 
 use mesos_resources::{Quantities, Resource, Resources};
 
-use super::chop::limited;
+use super::shrink::limited;
 use super::{PREFETCH_BATCH, Run, Visit, is_allocatable, is_headroom};
 use crate::agent::Agent;
 use crate::framework::Framework;

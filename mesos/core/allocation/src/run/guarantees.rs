@@ -4,7 +4,7 @@ use std::borrow::Cow;
 
 use mesos_resources::{Quantities, Resources};
 
-use super::chop::{Chosen, Claim, serves};
+use super::shrink::{Claim, Selection, serves};
 use super::{PREFETCH_BATCH, Run, Visit, is_allocatable, is_headroom};
 use crate::Quota;
 use crate::ranking::Rank;
@@ -128,7 +128,7 @@ impl Run<'_> {
         framework: FrameworkKey,
         quota: &Quota,
         unsatisfied: &Quantities,
-    ) -> Option<Chosen> {
+    ) -> Option<Selection> {
         let core = &*self.core;
         let agent = core.agents.get(visit.key)?;
         let framework = core.frameworks.get(framework)?;

@@ -9,12 +9,12 @@ use mesos_api::v1::{Operation, OperationState, OperationStatus, Resource, Uuid};
 /// The operations, by UUID.
 #[derive(Debug, Default)]
 pub(super) struct Operations {
-    known: BTreeMap<Vec<u8>, Known>,
+    known: BTreeMap<Vec<u8>, TrackedOperation>,
     count: u64,
 }
 
 #[derive(Debug)]
-struct Known {
+struct TrackedOperation {
     operation: Box<Operation>,
     /// The arrival order, which is also the execution order after a restart.
     number: u64,
@@ -48,7 +48,7 @@ impl Operations {
     /// Inserts an operation, replacing any entry with the same UUID.
     pub(super) fn put(&mut self, operation: Operation, is_durable: bool) {
         self.count += 1;
-        let known = Known { operation: Box::new(operation), number: self.count, is_durable };
+        let known = TrackedOperation { operation: Box::new(operation), number: self.count, is_durable };
         self.known.insert(known.operation.uuid.value.clone(), known);
     }
 
@@ -88,7 +88,7 @@ impl Operations {
         self.known.remove(uuid);
     }
 
-    fn in_order(&self, is: fn(&Known) -> bool) -> impl Iterator<Item = &Operation> {
+    fn in_order(&self, is: fn(&TrackedOperation) -> bool) -> impl Iterator<Item = &Operation> {
         let mut which: Vec<_> = self.known.values().filter(|known| is(known)).collect();
         which.sort_unstable_by_key(|known| known.number);
         which.into_iter().map(|known| &*known.operation)

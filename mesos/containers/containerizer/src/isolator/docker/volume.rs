@@ -16,7 +16,7 @@ use crate::isolation::IsolationOptions;
 use crate::isolator::pending_cleanups::{PendingCleanups, Releaser};
 use crate::isolator::volumes::{bind, volumes};
 use crate::isolator::{BoxError, Isolator, Launch, Subject};
-use crate::launch_info::{LaunchInfo, Within};
+use crate::launch_info::{LaunchInfo, RootedPath};
 use crate::runtime::{ContainerDir, RuntimeDir};
 
 struct Volumes(PendingCleanups<Plugins>);
@@ -131,7 +131,7 @@ impl Isolator for Volumes {
             let Some(source) = source.and_then(|source| source.docker_volume.as_ref()) else { continue };
             let path = self.mount(launch.subject, source, &mut acquired);
             let path = path.map_err(|problem| format!("volume '{}': {problem}", volume.container_path))?;
-            bind(launch, info, volume, Within::at(path))?;
+            bind(launch, info, volume, RootedPath::at(path))?;
             info.volumes.insert(index);
         }
         Ok(())

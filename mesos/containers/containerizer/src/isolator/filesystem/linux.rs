@@ -9,7 +9,7 @@ use crate::ContainerClass;
 use crate::isolation::IsolationOptions;
 use crate::isolator::namespaces::of;
 use crate::isolator::{BoxError, Isolator, Launch, Subject};
-use crate::launch_info::{LaunchInfo, Mount, Within};
+use crate::launch_info::{LaunchInfo, Mount, RootedPath};
 use crate::volumes::{has_own_root, set_modes};
 
 /// Host devices that are mounted into a container with its own root filesystem.
@@ -35,7 +35,7 @@ pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Bo
 impl Linux {
     /// Adds the standard mounts that programs expect, and the sandbox.
     fn add_standard_mounts(&self, launch: &Launch<'_>, info: &mut LaunchInfo, rootfs: &Path) {
-        let inside = |path: &str| Within::new(rootfs, path);
+        let inside = |path: &str| RootedPath::new(rootfs, path);
         let mut add = |kind: &str, path: &str, options: &str| {
             info.mounts.push(Mount::Virtual { kind: kind.into(), to: inside(path), options: options.into() });
         };
@@ -44,7 +44,8 @@ impl Linux {
         add("tmpfs", "dev", "mode=755");
         add("devpts", "dev/pts", "dev,newinstance,ptmxmode=0666,mode=0620");
         add("tmpfs", "dev/shm", "mode=1777");
-        let bind = |from: Within, to: Within, read_only| Mount::Bind { from, to, read_only, make: true };
+        let bind =
+            |from: RootedPath, to: RootedPath, read_only| Mount::Bind { from, to, read_only, make: true };
         // Make these read-only, because any root user could change host-wide settings through them.
         for path in ["proc/sys", "proc/sysrq-trigger"] {
             if Path::new("/").join(path).exists() {
@@ -52,22 +53,26 @@ impl Linux {
             }
         }
         for device in DEVICES {
-            info.mounts.push(bind(Within::new("/dev", device), inside(&format!("dev/{device}")), false));
+            info.mounts.push(bind(RootedPath::new("/dev", device), inside(&format!("dev/{device}")), false));
         }
         for file in ["hosts", "hostname", "resolv.conf"] {
             // This may be a symlink out of `/etc`, as with systemd-resolved.
             let path = Path::new("/etc").join(file);
             if path.exists() {
-                info.mounts.push(bind(Within::at(path), inside(&format!("etc/{file}")), true));
+                info.mounts.push(bind(RootedPath::at(path), inside(&format!("etc/{file}")), true));
             }
         }
         let sandbox = launch.subject.record.directory.clone();
-        info.mounts.push(bind(Within::new(sandbox, ""), Within::new(rootfs, &self.sandbox_directory), false));
+        info.mounts.push(bind(
+            RootedPath::new(sandbox, ""),
+            RootedPath::new(rootfs, &self.sandbox_directory),
+            false,
+        ));
         // Mount the volumes, because symlinks to them would dangle in the new root.
         for volume in &launch.config.volumes {
-            let to = Within::new(rootfs, self.sandbox_directory.join(&volume.path));
+            let to = RootedPath::new(rootfs, self.sandbox_directory.join(&volume.path));
             info.mounts.push(bind(
-                Within::at(&volume.directory),
+                RootedPath::at(&volume.directory),
                 to,
                 launch.subject.record.is_read_only(volume),
             ));
@@ -113,7 +118,7 @@ impl Isolator for Linux {
         // A symlink cannot be read-only, so remount its target instead. A nested container can also reach its
         // parent's symlinks.
         for volume in launch.parent.unwrap_or(launch.subject).record.read_only_volumes() {
-            let place = Within::at(&volume.directory);
+            let place = RootedPath::at(&volume.directory);
             info.mounts.push(Mount::Bind { from: place.clone(), to: place, read_only: true, make: false });
         }
         Ok(())

@@ -6,7 +6,7 @@ use super::{needs_mounts, of};
 use crate::ContainerClass;
 use crate::isolation::IsolationOptions;
 use crate::isolator::{BoxError, Isolator, Launch};
-use crate::launch_info::{LaunchInfo, Mount, Within};
+use crate::launch_info::{LaunchInfo, Mount, RootedPath};
 
 struct Ipc;
 
@@ -26,7 +26,7 @@ impl Isolator for Ipc {
             // POSIX shared memory is stored in `/dev/shm`. A container with its own root filesystem already
             // has a private one.
             let (kind, options) = ("tmpfs".into(), "mode=1777".into());
-            info.mounts.push(Mount::Virtual { kind, to: Within::new("/", "dev/shm"), options });
+            info.mounts.push(Mount::Virtual { kind, to: RootedPath::new("/", "dev/shm"), options });
         }
         Ok(())
     }

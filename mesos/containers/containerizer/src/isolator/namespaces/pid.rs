@@ -6,7 +6,7 @@ use super::{needs_mounts, of};
 use crate::ContainerClass;
 use crate::isolation::IsolationOptions;
 use crate::isolator::{BoxError, Isolator, Launch};
-use crate::launch_info::{LaunchInfo, Mount, Within};
+use crate::launch_info::{LaunchInfo, Mount, RootedPath};
 
 struct Pid {
     disallow_sharing: bool,
@@ -35,7 +35,7 @@ impl Isolator for Pid {
         }
         if info.has_mounts() && info.rootfs.is_none() {
             let (kind, options) = ("proc".into(), String::new());
-            info.mounts.push(Mount::Virtual { kind, to: Within::new("/", "proc"), options });
+            info.mounts.push(Mount::Virtual { kind, to: RootedPath::new("/", "proc"), options });
         }
         Ok(())
     }

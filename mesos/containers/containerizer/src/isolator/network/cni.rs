@@ -18,7 +18,7 @@ use crate::id::Id;
 use crate::isolation::IsolationOptions;
 use crate::isolator::pending_cleanups::{PendingCleanups, Releaser};
 use crate::isolator::{BoxError, Isolator, Launch, Subject};
-use crate::launch_info::{LaunchInfo, Mount, Within};
+use crate::launch_info::{LaunchInfo, Mount, RootedPath};
 use crate::runtime::{ContainerDir, RuntimeDir};
 use config::Network;
 use plugin::{Call, Plugins};
@@ -147,8 +147,8 @@ fn mount_network_files(joined: &ContainerDir, info: &mut LaunchInfo) -> Result<(
     for name in [HOSTS, HOSTNAME, RESOLVER] {
         let (from, to) = (joined.file(name), Path::new("/etc").join(name));
         if from.exists() && (info.rootfs.is_some() || to.exists()) {
-            let to = Within::new(info.root(), to);
-            info.mounts.push(Mount::Bind { from: Within::at(from), to, read_only: true, make: true });
+            let to = RootedPath::new(info.root(), to);
+            info.mounts.push(Mount::Bind { from: RootedPath::at(from), to, read_only: true, make: true });
         }
     }
     info.create.push(Namespace::Uts);

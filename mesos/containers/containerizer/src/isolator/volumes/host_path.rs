@@ -9,7 +9,7 @@ use mesos_api::v1::volume::source::Type;
 use super::{bind, bind_from_sandbox, volumes};
 use crate::isolation::IsolationOptions;
 use crate::isolator::{BoxError, Isolator, Launch};
-use crate::launch_info::{LaunchInfo, Within};
+use crate::launch_info::{LaunchInfo, RootedPath};
 
 struct HostPath;
 
@@ -42,7 +42,7 @@ impl Isolator for HostPath {
         for (index, volume) in volumes(launch).filter(|(_, volume)| volume.image.is_none()) {
             let Some(path) = host_path(volume)? else { continue };
             match Path::new(path).is_absolute() {
-                true if Path::new(path).exists() => bind(launch, info, volume, Within::at(path))?,
+                true if Path::new(path).exists() => bind(launch, info, volume, RootedPath::at(path))?,
                 true => return Err(format!("volume source '{path}' does not exist on this host").into()),
                 false => bind_from_sandbox(launch, info, volume, &launch.subject.record, Path::new(path))?,
             }

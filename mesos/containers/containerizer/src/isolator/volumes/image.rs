@@ -3,7 +3,7 @@
 use super::{bind, volumes};
 use crate::isolation::IsolationOptions;
 use crate::isolator::{BoxError, Isolator, Launch};
-use crate::launch_info::{LaunchInfo, Within};
+use crate::launch_info::{LaunchInfo, RootedPath};
 
 struct Image;
 
@@ -20,7 +20,7 @@ impl Isolator for Image {
             let rootfs = launch.config.image_volumes.get(&index);
             let path = &volume.container_path;
             let rootfs = rootfs.ok_or_else(|| format!("volume '{path}': its image was not provisioned"))?;
-            bind(launch, info, volume, Within::at(rootfs))?;
+            bind(launch, info, volume, RootedPath::at(rootfs))?;
             info.volumes.insert(index);
         }
         Ok(())

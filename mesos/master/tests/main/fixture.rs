@@ -14,7 +14,7 @@ use serde_json::{Value, json};
 pub(crate) const TIMEOUT: Duration = Duration::from_secs(20);
 
 /// A master under test.
-pub(crate) struct Rig {
+pub(crate) struct Fixture {
     pub(crate) node: Node,
     pub(crate) master: Master,
     client: Client,
@@ -39,19 +39,20 @@ impl TestResponse {
     }
 }
 
-impl Rig {
+impl Fixture {
     pub(crate) async fn start() -> Self {
-        let rig = Self::with(Clock::system(), Flags::default(), |_| {}).await;
+        let fixture = Self::with(Clock::system(), Flags::default(), |_| {}).await;
         // The master drops messages until it has recovered.
-        rig.recovered().await;
-        rig
+        fixture.recovered().await;
+        fixture
     }
 
     /// Starts a master with a paused clock.
     pub(crate) async fn paused(flags: Flags) -> Self {
-        let rig = Self::with(Clock::paused(Time::from_nanos(1_500_000_000_000_000_000)), flags, |_| {}).await;
-        rig.recovered().await;
-        rig
+        let fixture =
+            Self::with(Clock::paused(Time::from_nanos(1_500_000_000_000_000_000)), flags, |_| {}).await;
+        fixture.recovered().await;
+        fixture
     }
 
     pub(crate) async fn with(clock: Clock, flags: Flags, change: impl FnOnce(&mut Components)) -> Self {

@@ -25,7 +25,7 @@ pub(crate) struct Claim<'a> {
 }
 
 /// The resources chosen for a role on one agent.
-pub(crate) struct Chosen {
+pub(crate) struct Selection {
     pub(crate) resources: Resources,
     /// The unreserved amounts that count toward the guarantee.
     pub(super) towards_quota: Quantities,
@@ -35,7 +35,7 @@ impl Claim<'_> {
     /// Chooses the role's reservations, and unreserved resources up to its unsatisfied guarantee. If that
     /// yields anything, also adds resources that the role has no quota for, as long as the headroom does not
     /// need them.
-    pub(crate) fn choose(&self, free: &Resources, random: &mut Random, visit: &mut Visit) -> Chosen {
+    pub(crate) fn choose(&self, free: &Resources, random: &mut Random, visit: &mut Visit) -> Selection {
         let Self { role, quota, unsatisfied, capacity, mutations, .. } = *self;
         let mut unreserved: Vec<_> = free.iter().filter(|one| is_plain(one)).cloned().collect();
         let mut resources: Resources =
@@ -81,7 +81,7 @@ impl Claim<'_> {
         if !resources.is_empty() {
             resources += beside;
         }
-        Chosen { resources, towards_quota }
+        Selection { resources, towards_quota }
     }
 }
 
