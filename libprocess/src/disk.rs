@@ -38,7 +38,7 @@ pub trait Disk: Send + Sync + 'static {
     /// # Errors
     ///
     /// Like every operation of this trait, fails on an I/O error or if the name is empty, absolute or
-    /// contains `..`.
+    /// has a `..` component.
     fn read(&self, name: &str) -> io::Result<Vec<u8>>;
 
     /// Reads exactly `length` bytes of a file, starting at `offset`.

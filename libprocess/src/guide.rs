@@ -306,7 +306,7 @@
 //! let writer = node.spawn_bounded(Writer(Vec::new()), Bound::wait(10));
 //! for value in 0..1000 {
 //!     // Waits while ten messages are queued, so the sender cannot outrun the actor.
-//!     writer.tell(move |writer, _cx| writer.0.push(value)).await.unwrap();
+//!     writer.send(move |writer, _cx| writer.0.push(value)).await.unwrap();
 //! }
 //! assert_eq!(writer.ask(|writer, _cx| writer.0.len()).await, Ok(1000));
 //! # });

@@ -43,7 +43,7 @@ impl Timer {
         Started { timer: self.clone(), at: self.clock.now() }
     }
 
-    /// Measures the duration of a future. No sample is recorded if the future is canceled.
+    /// Measures the duration of a future. No sample is recorded if the returned future is dropped before it completes.
     pub async fn time<F: Future>(&self, future: F) -> F::Output {
         let started = self.start();
         let output = future.await;

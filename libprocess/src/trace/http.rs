@@ -12,7 +12,7 @@ use crate::http::{HeaderMap, Reply, Request};
 use crate::pid::Shared;
 use crate::routes::ActorHandler;
 
-/// Returns the trace context from the headers. Duplicate `traceparent` headers are ignored.
+/// Returns the trace context from the headers. Returns `None` if there are several `traceparent` headers.
 pub(crate) fn context(headers: &HeaderMap) -> Option<TraceContext> {
     let mut values = headers.get_all(TRACEPARENT).into_iter();
     let context = TraceContext::from_bytes(values.next()?.as_bytes());
@@ -40,7 +40,7 @@ pub(crate) fn handler<P: Process>(handler: ActorHandler<P>, request: &Request) -
     })
 }
 
-/// Runs a process's out-of-process handler in a child span of the request's trace context.
+/// Runs a handler on the connection's task, outside its actor, in a child span of the request's trace context.
 #[cold]
 #[inline(never)]
 pub(crate) fn serve(process: &Shared, request: Box<Request>, handler: &dyn Fn(Request) -> Reply) -> Reply {

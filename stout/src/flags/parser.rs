@@ -239,6 +239,6 @@ fn unknown(names: &Names<'_>, written: &str, name: &str) -> String {
     }
     match names.nearest(name) {
         Some(nearest) => format!("unknown flag '--{written}': did you mean '--{nearest}'?"),
-        None => format!("unknown flag '--{written}'"),
+        None => format!("unknown flag '--{written}': run with --help to list all flags"),
     }
 }

@@ -146,7 +146,7 @@ fn invalid_arguments_are_rejected() {
         (&["--agent_timeout=9mins"], "less than the minimum of 10mins"),
         (&["--headroom=1.5"], "not between 0 and 1"),
         (&["--headroom=NaN"], "not a number"),
-        (&["--logging_level=LOUD"], "not one of INFO, WARNING"),
+        (&["--logging_level=LOUD"], "not one of 'INFO', 'WARNING'"),
         (&["--acls={"], "invalid JSON"),
         (&["--acls=/does/not/exist"], "/does/not/exist"),
         (&["--ip=localhost"], "not an IP address"),

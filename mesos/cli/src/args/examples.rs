@@ -239,9 +239,9 @@ pub(super) const QUOTA_REMOVE: &str = "Examples:
   mesos quota remove batch test --master 10.0.0.1:5050";
 
 pub(super) const CONTAINERS: &str = "Examples:
-  mesos containers launch 'echo hello; sleep 600'  use $MESOS_AGENT, or 127.0.0.1:5051 by default
+  mesos containers launch 'echo hello; sleep 600'   use $MESOS_AGENT, or 127.0.0.1:5051 by default
   mesos containers list --agent 10.0.0.2:5051
-  mesos containers exec -it 8a1f sh                open a shell in the container with this ID prefix
+  mesos containers exec -it 8a1f sh                 open a shell in a container, by ID prefix
 
 An agent started with --standalone needs no master. See 'mesos help containers COMMAND' for details.
 
