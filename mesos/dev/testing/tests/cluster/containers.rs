@@ -127,8 +127,9 @@ fn unknown<T: Send + 'static>(id: &ContainerId) -> Future<T> {
     Future::failed(ContainerError::Unknown { id: id.value.clone() })
 }
 
+/// Fails a call that the simulated cluster deliberately omits. The containerizer tests cover these calls.
 fn not_modeled<T: Send + 'static>() -> Future<T> {
-    Future::failed("not implemented in the model")
+    Future::failed("the simulated containerizer does not support this call")
 }
 
 impl Containerizer for ModelContainerizer {
