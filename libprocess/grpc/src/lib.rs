@@ -50,6 +50,7 @@ mod runtime;
 mod server;
 mod target;
 mod tls;
+mod transport_error;
 
 pub use channel::Channel;
 pub use codec::serve_unary;

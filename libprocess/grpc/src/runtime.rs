@@ -1,6 +1,5 @@
 //! The client runtime.
 
-use std::error::Error;
 use std::fmt;
 use std::future::{Future as StdFuture, pending};
 use std::sync::Arc;
@@ -12,7 +11,7 @@ use prost::Message;
 use tokio::sync::Notify;
 use tonic::client::Grpc;
 use tonic::codegen::http::uri::PathAndQuery;
-use tonic::{Code, Request, Status, Streaming};
+use tonic::{Request, Status, Streaming};
 use tonic_health::pb::health_check_response::ServingStatus;
 use tonic_health::pb::{HealthCheckRequest, HealthCheckResponse};
 use tonic_prost::ProstCodec;
@@ -21,6 +20,7 @@ use crate::channel::Channel;
 use crate::codec::{BytesCodec, decode};
 use crate::interceptor::Transport;
 use crate::options::CallOptions;
+use crate::transport_error::classify;
 
 /// A gRPC client runtime that makes calls for a node's actors and tracks the calls in flight. Clones share
 /// the same state.
@@ -38,6 +38,9 @@ struct Calls {
 }
 
 /// The result of a call: the response or a non-OK status.
+///
+/// A connection that breaks before the response is complete yields `UNAVAILABLE`. Unlike a status that the
+/// server sent, that status has a [source](std::error::Error::source).
 pub type CallResult<T> = Result<T, Status>;
 
 impl Runtime {
@@ -197,7 +200,7 @@ impl Runtime {
                 reason = channel.readiness().failure(), if !wait_for_ready => {
                     Some(Err(Status::unavailable(reason)))
                 }
-                result = call => Some(result.map_err(connection_lost)),
+                result = call => Some(result.map_err(classify)),
                 _ = late => Some(Err(Status::deadline_exceeded("deadline exceeded"))),
             };
             // Complete the promise before `wait` can resolve.
@@ -276,18 +279,4 @@ async fn ready(transport: Transport) -> CallResult<Grpc<Transport>> {
 
 fn path_of(path: &'static str) -> CallResult<PathAndQuery> {
     path.parse().map_err(|error| Status::invalid_argument(format!("invalid method path '{path}': {error}")))
-}
-
-/// Maps a broken connection to `UNAVAILABLE`, as gRPC specifies. tonic reports it as `UNKNOWN`, or as
-/// `CANCELLED` if the call had not been sent.
-fn connection_lost(status: Status) -> Status {
-    let source = status.source().filter(|source| source.is::<tonic::transport::Error>());
-    let (Code::Unknown | Code::Cancelled, Some(source)) = (status.code(), source) else { return status };
-    let mut text = String::from("the connection was lost");
-    let mut cause = source.source();
-    while let Some(error) = cause {
-        text = format!("{text}: {error}");
-        cause = error.source();
-    }
-    Status::unavailable(text)
 }

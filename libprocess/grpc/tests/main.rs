@@ -1,5 +1,6 @@
 //! Integration tests of clients and servers over real sockets.
 
+mod broken_connections;
 mod calls;
 mod channels;
 mod support;
