@@ -3,7 +3,7 @@
 use std::fmt;
 use std::sync::Arc;
 
-use mesos_api::v1::{CommandInfo, ContainerInfo, Image, Secret, secret};
+use mesos_api::v1::{CommandInfo, ContainerInfo, Image, Secret, secret, volume};
 use tonic::Request;
 
 use crate::SecretResolver;
@@ -67,6 +67,12 @@ fn secrets<'a>(
     fn of_image(image: Option<&mut Image>) -> Option<&mut Secret> {
         image?.docker.as_mut()?.config.as_mut()
     }
+    fn of_source(source: &mut volume::Source) -> impl Iterator<Item = &mut Secret> {
+        let csi = source.csi_volume.iter_mut().flat_map(|volume| &mut volume.static_provisioning);
+        let of_csi = csi
+            .flat_map(|csi| csi.node_stage_secrets.values_mut().chain(csi.node_publish_secrets.values_mut()));
+        source.secret.iter_mut().chain(of_csi)
+    }
     let variables = command.environment.iter_mut().flat_map(|environment| &mut environment.variables);
     let of_variables = variables.filter_map(|variable| variable.secret.as_mut());
     let (image, volumes) = match container {
@@ -76,8 +82,7 @@ fn secrets<'a>(
         None => (None, &mut [][..]),
     };
     let of_volumes = volumes.iter_mut().flat_map(|volume| {
-        let source = volume.source.as_mut().and_then(|source| source.secret.as_mut());
-        source.into_iter().chain(of_image(volume.image.as_mut()))
+        volume.source.iter_mut().flat_map(of_source).chain(of_image(volume.image.as_mut()))
     });
     of_variables.chain(of_image(image)).chain(of_volumes)
 }
@@ -132,6 +137,31 @@ mod tests {
             .map(|secret| secret.value.clone().unwrap().data)
             .collect();
         assert_eq!(values, [&b"<variable>"[..], b"<image>", b"<volume>"]);
+    }
+
+    #[tokio::test]
+    async fn references_are_resolved_in_csi_volumes() {
+        use serde_json::json;
+        let named = |key| {
+            let secret = json!({ "type": "REFERENCE", "reference": { "name": "db", "key": key } });
+            json!([{ "key": "password", "value": secret }])
+        };
+        let provisioning = json!({
+            "volume_id": "v",
+            "volume_capability": { "mount": {}, "access_mode": { "mode": "SINGLE_NODE_WRITER" } },
+            "node_stage_secrets": named("stage"),
+            "node_publish_secrets": named("publish"),
+        });
+        let source = json!({ "csi_volume": { "plugin_name": "p", "static_provisioning": provisioning } });
+        let volumes = json!([{ "mode": "RW", "container_path": "p", "source": source }]);
+        let mut container = json::from_value(&json!({ "type": "MESOS", "volumes": volumes })).unwrap();
+        let safe = Secrets::new("safe", Arc::new(Vault));
+        safe.resolve(&mut CommandInfo::default(), Some(&mut container)).await.unwrap();
+        let csi =
+            container.volumes.remove(0).source.unwrap().csi_volume.unwrap().static_provisioning.unwrap();
+        let values = [csi.node_stage_secrets, csi.node_publish_secrets]
+            .map(|all| all["password"].value.clone().unwrap().data);
+        assert_eq!(values, [&b"<stage>"[..], b"<publish>"]);
     }
 
     #[tokio::test]
