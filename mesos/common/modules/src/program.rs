@@ -48,8 +48,7 @@ impl MissedCalls {
 }
 
 impl Health {
-    /// Returns the current time, to pass to [`record_timeout`](Self::record_timeout).
-    pub(crate) fn now(&self) -> Time {
+    fn now(&self) -> Time {
         self.node.now()
     }
 

@@ -1,10 +1,11 @@
 //! gRPC clients that implement the extension traits for out-of-process modules.
 
 use std::collections::BTreeMap;
+use std::error::Error;
 use std::sync::Arc;
 use std::time::Duration;
 
-use libprocess::Node;
+use libprocess::{Clock, Node};
 use libprocess_grpc::{CallOptions, CallResult, Channel, Runtime};
 use tonic::{Code, Request, Response, Status};
 use tracing::{info, warn};
@@ -29,6 +30,9 @@ pub(crate) const STARTUP_TIMEOUT: Duration = Duration::from_secs(30);
 /// The default call timeout.
 const DEADLINE: Duration = Duration::from_secs(5);
 
+/// The delay before repeating a call whose connection broke.
+const RETRY_WAIT: Duration = Duration::from_millis(50);
+
 /// A module that is called over gRPC, and launched by the daemon if it has a `command` parameter.
 pub(crate) struct Remote {
     client: Client,
@@ -43,6 +47,7 @@ pub(crate) struct Remote {
 struct Client {
     module: String,
     runtime: Runtime,
+    clock: Clock,
     channel: Channel,
     deadline: Duration,
     /// Records responses and timeouts, if the daemon launched the module.
@@ -139,8 +144,9 @@ impl Remote {
             reason: error.to_string(),
         })?;
         let (runtime, health) = (Runtime::new(node), program.as_ref().map(|program| program.health.clone()));
+        let clock = node.clock().clone();
         let client =
-            Client { module: module.to_owned(), runtime, channel, deadline: config.deadline, health };
+            Client { module: module.to_owned(), runtime, clock, channel, deadline: config.deadline, health };
         let services = match client.get_info().await {
             Ok(info) => {
                 info!(module, name = info.name, version = info.version, "connected to module");
@@ -185,23 +191,34 @@ impl Client {
         self.call(STARTUP_TIMEOUT, path!(Module, GetInfo), GetInfoRequest {}).await
     }
 
-    /// Calls a method. If the module becomes unavailable during the call, retries once when it is back.
+    /// Calls a method, and repeats the call until the deadline whenever the connection breaks. That can happen
+    /// several times for one crash, because a dying process still accepts connections. If the module itself
+    /// responds with `UNAVAILABLE`, the call is repeated once.
     async fn call<Q, A>(&self, deadline: Duration, path: &'static str, request: Q) -> CallResult<A>
     where
         Q: prost::Message + Clone + 'static,
         A: prost::Message + Default + 'static,
     {
-        let once = |request| async move {
+        let once = |request, deadline| async move {
             let result =
                 self.runtime.call(&self.channel, path, request, CallOptions::default().deadline(deadline));
             result.await.unwrap_or_else(|error| Err(Status::internal(error.to_string())))
         };
-        let watched = self.health.as_ref().map(|health| (health, health.now()));
-        let result = match once(request.clone()).await {
-            Err(status) if status.code() == Code::Unavailable => once(request).await,
-            result => result,
+        let (started, mut remaining, mut was_refused) = (self.clock.now(), deadline, false);
+        let result = loop {
+            let status = match once(request.clone(), remaining).await {
+                Err(status) if status.code() == Code::Unavailable => status,
+                result => break result,
+            };
+            let is_refusal = status.source().is_none();
+            remaining = deadline.saturating_sub(self.clock.now() - started).saturating_sub(RETRY_WAIT);
+            if remaining.is_zero() || (is_refusal && was_refused) {
+                break Err(status);
+            }
+            was_refused |= is_refusal;
+            let _ = self.clock.sleep(RETRY_WAIT).await;
         };
-        if let Some((health, started)) = watched {
+        if let Some(health) = &self.health {
             match result.as_ref().map_err(Status::code) {
                 // A server that enforces the deadline itself may cancel the call.
                 Err(Code::DeadlineExceeded | Code::Cancelled) => health.record_timeout(started),

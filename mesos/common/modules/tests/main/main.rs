@@ -1,5 +1,7 @@
 //! Tests of launching, calling and restarting modules as an agent does.
 
+mod retries;
+
 use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
@@ -155,6 +157,9 @@ impl SecretResolver for Vault {
         request: Request<ResolveSecretRequest>,
     ) -> Result<Response<ResolveSecretResponse>, Status> {
         let name = request.into_inner().secret.and_then(|secret| secret.reference).unwrap_or_default().name;
+        if name == "sealed" {
+            return Err(Status::unavailable("the vault is sealed"));
+        }
         if name == "slow" {
             std::future::pending::<()>().await;
         }
