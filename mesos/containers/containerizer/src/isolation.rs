@@ -11,6 +11,7 @@ use std::time::Duration;
 use mesos_api::v1;
 use mesos_modules::Extension;
 
+use crate::devices::DeviceOwners;
 use crate::isolator::{BoxError, Creation, ISOLATORS, Isolator, Launch, LimitWatch, Subject, module};
 use crate::launch_info::LaunchInfo;
 use crate::launcher::linux::LinuxLauncher;
@@ -23,6 +24,9 @@ pub use options::{IsolationOptions, PortRange};
 
 /// The name of isolator modules in error messages.
 const MODULE: &str = "module";
+
+/// The name, in error messages, of the step that assigns devices to a container's user.
+const DEVICE_OWNERS: &str = "device ownership";
 
 /// An error in the isolation configuration.
 #[derive(Debug, thiserror::Error)]
@@ -43,6 +47,7 @@ struct Inner {
     launcher: Option<LinuxLauncher>,
     isolators: Vec<(&'static str, Box<dyn Isolator>)>,
     proxy_isolators: [(&'static str, Box<dyn Isolator>); 1],
+    device_owners: DeviceOwners,
 }
 
 impl fmt::Debug for Isolation {
@@ -84,7 +89,8 @@ impl Isolation {
         }
         isolators.extend(modules.into_iter().map(|module| (MODULE, module::create(module))));
         let proxy_isolators = [("stand-in", Box::new(ProxyIsolator) as _)];
-        Ok(Self(Arc::new(Inner { names, launcher, isolators, proxy_isolators })))
+        let device_owners = DeviceOwners::new(&options.work_dir);
+        Ok(Self(Arc::new(Inner { names, launcher, isolators, proxy_isolators, device_owners })))
     }
 
     /// Creates an isolation that enforces nothing: it tracks processes by ancestry and measures their usage.
@@ -171,7 +177,16 @@ impl Isolation {
                 return Err(ContainerError::Unsupported { id, what });
             }
         }
+        self.assign_devices(launch.subject)?;
         Ok(info)
+    }
+
+    fn assign_devices(&self, subject: &Subject) -> Result<(), ContainerError> {
+        self.0.device_owners.assign(subject).map_err(|error| ContainerError::Isolator {
+            id: subject.id.to_string(),
+            isolator: DEVICE_OWNERS,
+            problem: error.to_string(),
+        })
     }
 
     pub(crate) fn watch(&self, subject: &Subject) -> Vec<LimitWatch> {
@@ -183,6 +198,7 @@ impl Isolation {
     }
 
     pub(crate) fn update(&self, subject: &Subject) -> Result<(), ContainerError> {
+        self.assign_devices(subject)?;
         for &(name, ref isolator) in self.of(subject) {
             isolator.update(subject).map_err(|problem| ContainerError::Isolator {
                 id: subject.id.to_string(),
@@ -230,6 +246,9 @@ impl Isolation {
 
     /// Retries failed cleanups.
     pub(crate) fn retry_cleanup(&self, runtime: &RuntimeDir) {
+        if let Err(error) = self.0.device_owners.restore_due(runtime) {
+            tracing::warn!(%error, "failed to restore the devices of a terminated container");
+        }
         for (name, isolator) in &self.0.isolators {
             if let Err(problem) = isolator.retry_cleanup(runtime) {
                 tracing::warn!(isolator = name, %problem, "failed to clean up after a terminated container");
@@ -244,6 +263,8 @@ impl Isolation {
             let cleaned = launcher.cgroup(&subject.id).destroy(timeout);
             problems.extend(cleaned.err().map(|stuck| stuck.to_string()));
         }
+        // Restore the devices while they are still published.
+        problems.extend(self.0.device_owners.restore(&subject.id).err().map(|error| error.to_string()));
         for (name, isolator) in self.of(subject).iter().rev() {
             problems.extend(isolator.cleanup(subject).err().map(|problem| format!("{name}: {problem}")));
         }
@@ -264,7 +285,12 @@ fn launcher(options: &IsolationOptions) -> Result<Option<LinuxLauncher>, String>
 fn unclaimed(volume: &v1::Volume) -> String {
     let path = &volume.container_path;
     let kind = volume.source.as_ref().map(v1::volume::Source::r#type);
+    let is_csi = kind == Some(v1::volume::source::Type::CsiVolume)
+        || volume.source.as_ref().is_some_and(|source| source.csi_volume.is_some());
     let needs = match kind {
+        _ if is_csi => {
+            "volumes of type CSI_VOLUME require --isolation=filesystem/linux,volume/csi and --csi_plugin_config_dir"
+        }
         Some(v1::volume::source::Type::DockerVolume) => {
             "volumes of type DOCKER_VOLUME require --isolation=docker/volume"
         }

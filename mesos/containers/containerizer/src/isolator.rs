@@ -20,6 +20,7 @@ use std::error::Error;
 use std::pin::Pin;
 
 use mesos_api::v1::{ContainerStatus, ResourceStatistics};
+use tokio::sync::watch;
 
 use crate::helper::Spec;
 use crate::id::Id;
@@ -61,9 +62,17 @@ pub(crate) struct Launch<'a> {
     pub(crate) config: &'a ContainerConfig,
     /// The parent of a nested container.
     pub(crate) parent: Option<&'a Subject>,
+    /// A channel that closes when the container is destroyed.
+    pub(crate) alive: &'a watch::Receiver<()>,
 }
 
 impl Launch<'_> {
+    /// Resolves when the container is destroyed or the containerizer stops. A destroy waits for
+    /// [`Isolator::prepare`], which must therefore end any unbounded wait at that point.
+    pub(crate) async fn destroyed(&self) {
+        let _ = self.alive.clone().changed().await;
+    }
+
     /// Returns the launch description of the container being debugged, if this is a debug container.
     pub(crate) fn debug_target(&self) -> std::io::Result<Option<Spec>> {
         match self.parent.filter(|_| self.subject.record.debug) {

@@ -12,6 +12,7 @@ use mesos_api::v1::environment::variable;
 use mesos_linux::namespaces::Children;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::unix::pipe;
+use tokio::sync::watch;
 
 use crate::helper::{FETCHED, LAUNCHER, Spec, SwitchboardSpec, TASK};
 use crate::id::Id;
@@ -48,6 +49,8 @@ pub(crate) struct Plan {
     pub(crate) subject: Subject,
     /// The parent of a nested container.
     pub(crate) within: Option<Subject>,
+    /// A channel that closes when the container is destroyed.
+    pub(crate) alive: watch::Receiver<()>,
 }
 
 /// A helper that is waiting for the byte that releases the command.
@@ -116,7 +119,12 @@ fn prepare(plan: &Plan, options: &Options) -> Result<Spec, ContainerError> {
     let write = |name: &str| failed("write", &directory.file(name));
     // Write this first, so that recovery can identify any container that has left files behind.
     directory.write_json(ContainerDir::CONFIG, &plan.subject.record).map_err(write(ContainerDir::CONFIG))?;
-    let launch = Launch { subject: &plan.subject, config: &plan.config, parent: plan.within.as_ref() };
+    let launch = Launch {
+        subject: &plan.subject,
+        config: &plan.config,
+        parent: plan.within.as_ref(),
+        alive: &plan.alive,
+    };
     let mut isolation = options.isolation.prepare(&launch)?;
     let task = (plan.config.image_is_for_task && isolation.rootfs.is_some()).then(|| isolation.split());
     let spec = spec(plan, options, isolation, task)?;

@@ -43,6 +43,8 @@
 
 mod config;
 mod containerizer;
+mod csi_volumes;
+mod devices;
 mod error;
 mod helper;
 mod id;
@@ -67,6 +69,7 @@ mod watch;
 
 pub use config::{ContainerClass, ContainerConfig, Helper, Options, StandaloneSandboxes};
 pub use containerizer::{ContainerSummary, Containerizer, start};
+pub use csi_volumes::{CsiVolumes, CsiVolumesHandle};
 pub use error::ContainerError;
 pub use helper::{PULL, launch_main};
 pub use isolation::{Isolation, IsolationError, IsolationOptions, PortRange};

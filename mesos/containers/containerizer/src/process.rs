@@ -16,6 +16,7 @@ use mesos_api::v1;
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use stout::proc;
+use tokio::sync::watch::{Receiver, Sender, channel};
 use tracing::{info, warn};
 
 use crate::containerizer::ContainerSummary;
@@ -65,6 +66,8 @@ struct Container {
     /// Whether there are URIs to fetch before the command runs.
     fetches: bool,
     timeline: Timeline,
+    /// Dropped to interrupt the isolators that are preparing the container.
+    alive: Option<Sender<()>>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -153,8 +156,9 @@ impl ContainerizerProcess {
             waiting.push(Box::new(move |p, cx| promise.associate(p.launch(cx, id, config))));
             return launched;
         }
-        match self.plan(&id, config) {
-            Ok(Some(plan)) => self.begin_launch(cx, plan),
+        let (sender, receiver) = channel(());
+        match self.plan(&id, config, receiver) {
+            Ok(Some(plan)) => self.begin_launch(cx, plan, sender),
             Ok(None) => Future::ready(Launched::Already),
             Err(error) => Future::failed(error),
         }
@@ -165,6 +169,7 @@ impl ContainerizerProcess {
         &self,
         id: &v1::ContainerId,
         mut config: ContainerConfig,
+        alive: Receiver<()>,
     ) -> Result<Option<Plan>, ContainerError> {
         let id = Id::new(id)?;
         if self.containers.contains_key(&id) {
@@ -225,7 +230,7 @@ impl ContainerizerProcess {
         let within = id.parent().zip(parent);
         let within = within.map(|(id, parent)| Subject::new(&self.runtime, &id, parent.record.clone()));
         let parent = parent.map(|parent| parent.log_directory.clone());
-        Ok(Some(Plan { id, config, volumes, sandbox, parent, log_directory, subject, within }))
+        Ok(Some(Plan { id, config, volumes, sandbox, parent, log_directory, subject, within, alive }))
     }
 
     /// Destroys a container when it exceeds one of its limits.
@@ -240,7 +245,7 @@ impl ContainerizerProcess {
         }
     }
 
-    fn begin_launch(&mut self, cx: &mut Context<Self>, plan: Plan) -> Future<Launched> {
+    fn begin_launch(&mut self, cx: &mut Context<Self>, plan: Plan, alive: Sender<()>) -> Future<Launched> {
         let promise = Promise::new();
         let launched = promise.future();
         let container = Container {
@@ -255,6 +260,7 @@ impl ContainerizerProcess {
             awaited: plan.id.is_root() && !plan.config.standalone,
             fetches: !plan.config.command.uris.is_empty(),
             timeline: Timeline::default(),
+            alive: Some(alive),
         };
         info!(container = %plan.id, sandbox = %plan.sandbox.display(), "launching container");
         let id = plan.id.clone();

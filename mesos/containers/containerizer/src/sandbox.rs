@@ -12,7 +12,7 @@ use nix::sys::stat::{Mode, mkdirat};
 use nix::unistd::{Gid, Uid, UnlinkatFlags, User, fchown, geteuid, symlinkat, unlinkat};
 
 /// Returns the owner for a sandbox, or `None` if no user is given or this process is not root.
-fn owner(user: Option<&str>) -> io::Result<Option<(Uid, Gid)>> {
+pub(crate) fn owner(user: Option<&str>) -> io::Result<Option<(Uid, Gid)>> {
     let Some(name) = user.filter(|_| geteuid().is_root()) else { return Ok(None) };
     match User::from_name(name)? {
         Some(user) => Ok(Some((user.uid, user.gid))),

@@ -3,24 +3,31 @@
 mod mounted;
 
 use std::collections::BTreeSet;
+use std::fs::Metadata;
 use std::io;
 use std::os::unix::fs::{MetadataExt, lchown};
 use std::path::{Path, PathBuf};
 
+use nix::errno::Errno;
+use nix::unistd::geteuid;
 use serde::{Deserialize, Serialize};
 
 use crate::{ContainerError, sandbox};
 pub(crate) use mounted::{has_own_root, set_modes};
 
-/// A directory that outlives the container, such as a persistent volume.
+/// The kernel's limit on the symlinks in a path.
+const LINKS_MAX: usize = 40;
+
+/// A directory or device that outlives the container, such as a persistent volume or a `BLOCK` disk.
 ///
 /// It appears in the sandbox as a symlink, or as a mount if the container has its own root filesystem. Unless
-/// another container uses it, the directory (but not its contents) is assigned to the sandbox's owner.
+/// another container uses it, the directory (but not its contents) is assigned to the sandbox's owner. A
+/// device belongs to the container's user only while the container has it.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Volume {
     /// The target path, relative to the sandbox.
     pub path: PathBuf,
-    /// The directory on the host.
+    /// The directory or device on the host, or a symlink to one.
     pub directory: PathBuf,
 }
 
@@ -54,7 +61,9 @@ impl VolumeChange {
     /// Assigns the added directories that no other container uses to the sandbox's owner.
     pub(crate) fn change_owner(&self, sandbox: &Path) -> Result<(), ContainerError> {
         self.to_chown.iter().try_for_each(|directory| {
-            change_owner(directory, sandbox).map_err(|cause| ContainerError::File {
+            let changed =
+                sandbox.metadata().and_then(|owner| change_owner(directory, (owner.uid(), owner.gid())));
+            changed.map_err(|cause| ContainerError::File {
                 doing: "change the owner of",
                 path: directory.clone(),
                 cause,
@@ -76,20 +85,41 @@ impl VolumeChange {
     }
 }
 
-/// Changes the owner of a directory, but not of its contents, to the sandbox's owner.
-fn change_owner(directory: &Path, sandbox: &Path) -> io::Result<()> {
-    let (is, owner) = (directory.symlink_metadata()?, sandbox.metadata()?);
-    if (is.uid(), is.gid()) == (owner.uid(), owner.gid()) {
+/// Follows the symlinks that the agent's user owns, and returns the file that they lead to. Returns `None` at
+/// a symlink of another user, which could point anywhere.
+pub(crate) fn resolve_links(path: &Path) -> io::Result<Option<(PathBuf, Metadata)>> {
+    let mut path = path.to_owned();
+    for _ in 0..LINKS_MAX {
+        // A trailing slash would make the kernel follow the link.
+        path = path.components().collect();
+        let metadata = path.symlink_metadata()?;
+        if !metadata.is_symlink() {
+            return Ok(Some((path, metadata)));
+        }
+        if metadata.uid() != geteuid().as_raw() {
+            return Ok(None);
+        }
+        path = path.with_file_name(path.read_link()?);
+    }
+    Err(Errno::ELOOP.into())
+}
+
+/// Changes the user and group of a volume's directory, but not of its contents. Leaves a read-only filesystem
+/// unchanged, and also a device, whose owner changes only [temporarily](crate::devices::DeviceOwners).
+pub(crate) fn change_owner(directory: &Path, owner: (u32, u32)) -> io::Result<()> {
+    let Some((directory, found)) = resolve_links(directory)? else { return Ok(()) };
+    if !found.is_dir() || (found.uid(), found.gid()) == owner {
         return Ok(());
     }
-    lchown(directory, Some(owner.uid()), Some(owner.gid()))
+    match lchown(directory, Some(owner.0), Some(owner.1)) {
+        Err(error) if error.kind() == io::ErrorKind::ReadOnlyFilesystem => Ok(()),
+        changed => changed,
+    }
 }
 
 #[cfg(test)]
 mod tests {
     use std::fs;
-
-    use nix::unistd::geteuid;
 
     use super::*;
 
@@ -141,6 +171,33 @@ mod tests {
         assert_eq!(fs::read(sandbox.join("data")).unwrap(), b"x");
         fs::remove_dir_all(&sandbox).unwrap();
         VolumeChange::new(&set, &none, &none_used()).apply(&sandbox, None).unwrap();
+    }
+
+    #[test]
+    fn owner_changes_only_through_symlinks_of_the_agent_as_root() {
+        if !geteuid().is_root() {
+            return mesos_testing::skip("changing owners requires root");
+        }
+        let directory = tempfile::tempdir().unwrap();
+        let path = |name: &str| directory.path().join(name);
+        fs::create_dir(path("volume")).unwrap();
+        for (link, target) in [
+            ("own", "volume"),
+            ("chain", "own"),
+            ("foreign", "volume"),
+            ("mixed", "foreign/"),
+            ("loop", "loop"),
+        ] {
+            std::os::unix::fs::symlink(target, path(link)).unwrap();
+        }
+        lchown(path("foreign"), Some(7), None).unwrap();
+        for (link, user, expected) in
+            [("own", 1, 1), ("chain", 2, 2), ("foreign", 0, 2), ("foreign", 3, 2), ("mixed", 4, 2)]
+        {
+            change_owner(&path(link), (user, user)).unwrap();
+            assert_eq!(path("volume").metadata().unwrap().uid(), expected, "{link}");
+        }
+        assert!(change_owner(&path("loop"), (1, 1)).is_err());
     }
 
     fn none_used() -> BTreeSet<PathBuf> {

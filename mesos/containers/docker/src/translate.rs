@@ -14,6 +14,8 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use mesos_api::v1::ContainerInfo;
+use mesos_api::v1::resource::disk_info;
+use mesos_api::v1::volume::source;
 use mesos_containerizer::ContainerConfig;
 use mesos_images::{ImageName, Login, Source};
 use serde::{Deserialize, Serialize};
@@ -96,7 +98,13 @@ fn reject_unsupported(info: &ContainerInfo, config: &ContainerConfig) -> Result<
     let linux = info.linux_info.as_ref().is_some_and(|linux| *linux != Default::default());
     let rlimits = info.rlimit_info.as_ref().is_some_and(|info| !info.rlimits.is_empty());
     let gpus = limits::sum(&config.resources, "gpus").is_some_and(|gpus| gpus > 0.0);
+    let mut disks = config.resources.iter().filter_map(|resource| resource.disk.as_ref()?.source.as_ref());
+    let block = disks.any(|disk| disk.r#type() == disk_info::source::Type::Block);
+    let mut sources = info.volumes.iter().filter_map(|volume| volume.source.as_ref());
+    let csi = sources.any(|source| source.r#type() == source::Type::CsiVolume || source.csi_volume.is_some());
     let unsupported = [
+        (block, "BLOCK disks: use a container of type MESOS"),
+        (csi, "volumes of type CSI_VOLUME: use a container of type MESOS"),
         (linux, "'linux_info': use the parameters cap-add, cap-drop and pid"),
         (rlimits, "'rlimit_info': use the parameter ulimit"),
         (info.tty_info.is_some(), "'tty_info': use a container of type MESOS"),

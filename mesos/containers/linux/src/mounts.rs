@@ -12,6 +12,7 @@ use nix::errno::Errno;
 use nix::fcntl::{OFlag, OpenHow, ResolveFlag, openat, openat2};
 use nix::mount::{MntFlags, MsFlags, mount, umount2};
 use nix::sys::stat::{Mode, fstat, mkdirat};
+use nix::sys::statvfs::{FsFlags, fstatvfs};
 use nix::unistd::{Gid, Uid, fchown, pivot_root};
 
 use crate::KernelError;
@@ -208,6 +209,15 @@ impl PathHandle {
     /// Fails if this is not a directory.
     pub fn enter(&self) -> io::Result<()> {
         Ok(nix::unistd::fchdir(&self.0)?)
+    }
+
+    /// Returns whether this file is on a read-only mount.
+    ///
+    /// # Errors
+    ///
+    /// Fails if `fstatvfs` fails.
+    pub fn is_read_only(&self) -> io::Result<bool> {
+        Ok(fstatvfs(&self.0)?.flags().contains(FsFlags::ST_RDONLY))
     }
 
     /// Returns whether this is a directory.

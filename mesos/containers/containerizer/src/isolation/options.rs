@@ -5,6 +5,8 @@ use std::time::Duration;
 
 use mesos_api::v1::{CapabilityInfo, DeviceWhitelist};
 
+use crate::CsiVolumesHandle;
+
 /// An inclusive range of ports.
 pub type PortRange = (u64, u64);
 
@@ -63,6 +65,8 @@ pub struct IsolationOptions {
     pub network_cni_plugins_dir: Option<String>,
     /// `--docker_volume_plugins_dir`: colon-separated directories of Docker volume plugins.
     pub docker_volume_plugins_dir: String,
+    /// The manager of the plugins in `--csi_plugin_config_dir`, if that flag is set.
+    pub csi_volumes: Option<CsiVolumesHandle>,
     /// `--perf_events`: comma-separated events to sample, named as in `perf list`.
     pub perf_events: Option<String>,
     /// `--perf_interval`: the interval between samples.
@@ -105,6 +109,7 @@ impl Default for IsolationOptions {
             network_cni_plugins_dir: None,
             docker_volume_plugins_dir: "/run/docker/plugins:/etc/docker/plugins:/usr/lib/docker/plugins"
                 .into(),
+            csi_volumes: None,
             perf_events: None,
             perf_interval: Duration::from_secs(60),
             perf_duration: Duration::from_secs(10),

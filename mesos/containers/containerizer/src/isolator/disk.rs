@@ -23,6 +23,11 @@ struct Quota {
 fn quotas(subject: &Subject) -> Vec<Quota> {
     let mut found: Vec<Quota> = Vec::new();
     for resource in subject.record.resources.iter().filter(|resource| resource.name == "disk") {
+        let source = resource.disk.as_ref().and_then(|disk| disk.source.as_ref());
+        // A device has no files to measure, and its size is not available to the sandbox.
+        if source.is_some_and(|source| source.r#type() == source::Type::Block) {
+            continue;
+        }
         let path =
             resource.disk.as_ref().and_then(|disk| disk.volume.as_ref()).map(|volume| &volume.container_path);
         let volume = path.and_then(|path| {

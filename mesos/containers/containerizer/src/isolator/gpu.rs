@@ -96,18 +96,24 @@ impl Gpu {
         // Checkpoint the union first, so that after a crash no GPU that the container can access is
         // considered free.
         subject.directory.write_json(ASSIGNED, &(&had | &*now))?;
-        let rules: Vec<_> = paths(&now).flat_map(|path| DeviceRule::of(&path)).collect();
-        self.devices.grant(subject, &rules)?;
+        self.grant(subject, &now)?;
         Ok(subject.directory.write_json(ASSIGNED, &*now)?)
+    }
+
+    fn grant(&self, subject: &Subject, numbers: &BTreeSet<u32>) -> Result<(), BoxError> {
+        self.devices.grant(subject, ASSIGNED, paths(numbers).flat_map(|path| DeviceRule::of(&path)).collect())
     }
 }
 
 impl Isolator for Gpu {
     fn recover(&self, subjects: &[Subject]) -> Result<(), BoxError> {
+        let mut granted = Ok(());
         for subject in subjects.iter().filter(|subject| subject.id.is_root()) {
-            self.used.insert(&subject.id, subject.directory.read_json(ASSIGNED)?.unwrap_or_default());
+            let numbers = subject.directory.read_json(ASSIGNED)?.unwrap_or_default();
+            // Older agents did not checkpoint the rules, which the next grant would then remove.
+            granted = granted.and(self.grant(subject, &self.used.insert(&subject.id, numbers)));
         }
-        Ok(())
+        granted
     }
 
     /// Runs after `cgroups/devices`, which creates the cgroup. A nested container shares its root's GPUs.

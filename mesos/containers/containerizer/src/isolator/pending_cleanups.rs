@@ -65,6 +65,14 @@ impl<P: Releaser> PendingCleanups<P> {
         Ok(self.state_dir(id).write_json(RESOURCES_FILE, &resources)?)
     }
 
+    /// Returns a container's checkpointed resources.
+    pub(super) fn resources(&self, id: &Id) -> Result<Vec<P::Resource>, BoxError> {
+        if !self.state_dir(id).path().exists() {
+            return Ok(Vec::new());
+        }
+        Ok(self.state_dir(id).read_json(RESOURCES_FILE)?.unwrap_or_default())
+    }
+
     /// Releases the resources of a terminated container.
     pub(super) fn close(&self, subject: &Subject) -> Result<(), BoxError> {
         self.with_lock(&subject.id, || {
@@ -96,9 +104,8 @@ impl<P: Releaser> PendingCleanups<P> {
         if !state_dir.path().exists() {
             return Ok(());
         }
-        let resources: Vec<P::Resource> = state_dir.read_json(RESOURCES_FILE)?.unwrap_or_default();
         let (mut remaining, mut failure) = (Vec::new(), None);
-        for resource in resources.into_iter().rev() {
+        for resource in self.resources(id)?.into_iter().rev() {
             if let Err(problem) = self.releaser.release(id, directory, &resource) {
                 remaining.insert(0, resource);
                 failure = Some(problem);

@@ -9,7 +9,7 @@ use super::BoxError;
 
 /// Returns a secret's value. References are rejected, because a secret resolver must have resolved them
 /// earlier.
-fn resolve(secret: &Secret) -> Result<Vec<u8>, BoxError> {
+pub(super) fn resolve(secret: &Secret) -> Result<Vec<u8>, BoxError> {
     match (secret.r#type(), &secret.value) {
         (secret::Type::Value, Some(value)) => Ok(value.data.to_vec()),
         (secret::Type::Value, None) => Err("the secret has no value".into()),

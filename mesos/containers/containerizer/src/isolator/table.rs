@@ -25,7 +25,7 @@ macro_rules! rows {
 }
 
 /// The isolator table. Filesystem isolators come first, because a mount must exist before anything is mounted
-/// below it.
+/// below it. `volume/csi` publishes devices before `cgroups/devices` allows them.
 pub(crate) const ISOLATORS: &[Row] = rows![
     "filesystem/linux" => Isolator(filesystem::linux::create),
     "filesystem/posix" => Isolator(filesystem::posix::create),
@@ -38,6 +38,7 @@ pub(crate) const ISOLATORS: &[Row] = rows![
     "cgroups/cpu" => Isolator(cgroups::cpu::create),
     "cgroups/mem" => Isolator(cgroups::mem::create),
     "cgroups/pids" => Isolator(cgroups::pids::create),
+    "volume/csi" => Isolator(volumes::csi::create),
     "cgroups/devices" => Isolator(cgroups::devices::create),
     "cgroups/cpuset" => Isolator(cgroups::passthrough::cpuset),
     "cgroups/hugetlb" => Isolator(cgroups::passthrough::hugetlb),

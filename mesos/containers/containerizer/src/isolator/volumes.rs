@@ -1,5 +1,6 @@
 //! Isolators that mount volumes into a container.
 
+pub(super) mod csi;
 pub(super) mod host_path;
 pub(super) mod image;
 pub(super) mod sandbox_path;
@@ -59,7 +60,12 @@ pub(super) fn persistent(owner: &Record, path: &Path) -> Option<(RootedPath, boo
     // Search in reverse, because volumes can be nested.
     owner.volumes.iter().rev().find_map(|volume| {
         let rest = path.strip_prefix(owner.directory.join(&volume.path)).ok()?;
-        Some((RootedPath::new(&volume.directory, rest), owner.is_read_only(volume)))
+        // The volume itself may be a device, which has no paths below it.
+        let place = match rest.as_os_str().is_empty() {
+            true => RootedPath::at(&volume.directory),
+            false => RootedPath::new(&volume.directory, rest),
+        };
+        Some((place, owner.is_read_only(volume)))
     })
 }
 

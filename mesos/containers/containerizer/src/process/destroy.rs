@@ -62,6 +62,7 @@ impl ContainerizerProcess {
     pub(super) fn begin_destroy(&mut self, cx: &mut Context<Self>, id: &Id) {
         let Some(container) = self.containers.get_mut(id) else { return };
         container.timeline.enter(ContainerState::Destroying, cx.now());
+        drop(container.alive.take());
         let destroying = |launch| State::Destroying { stage: Stage::Waiting, launch };
         match std::mem::replace(&mut container.state, destroying(None)) {
             State::Launching(promise) => {

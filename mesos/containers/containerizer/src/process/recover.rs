@@ -153,6 +153,7 @@ impl ContainerizerProcess {
             awaited,
             fetches: false,
             timeline,
+            alive: None,
         };
         self.containers.insert(id.clone(), container);
         if let Some(helper) = helper {

@@ -8,7 +8,6 @@ use std::path::Path;
 
 use mesos_linux::mounts::{Missing, PathHandle, Tree, unmount};
 use mesos_linux::namespaces::{Namespace, with_mounts_of};
-use nix::sys::statvfs::{FsFlags, statvfs};
 
 use super::VolumeChange;
 use crate::ContainerError;
@@ -84,21 +83,20 @@ fn is_command(directory: &ContainerDir, pid: u32) -> io::Result<bool> {
 /// to its resources.
 pub(crate) fn set_modes(subject: &Subject) -> io::Result<()> {
     let Some(mounts) = own_mounts(&subject.directory)? else { return Ok(()) };
-    let is_read_only = |path: &Path| statvfs(path).map(|found| found.flags().contains(FsFlags::ST_RDONLY));
     for volume in &subject.record.volumes {
-        let directory = volume.directory.as_path();
-        let wanted = subject.record.is_read_only(volume) || is_read_only(directory)?;
-        let (source, tree) = (place(directory)?, Tree::of(&place(directory)?)?);
+        let directory = &volume.directory.canonicalize()?;
+        let source = place(directory)?;
+        let wanted = subject.record.is_read_only(volume) || source.is_read_only()?;
+        let tree = Tree::of(&source)?;
         with_mounts_of(&mounts, || {
             // Leave anything else that the container has put at this path.
             let Ok(target) = place(directory) else { return Ok(()) };
             if !target.is_same(&source)? {
                 return Ok(());
             }
-            target.enter()?;
-            match (is_read_only(Path::new("."))?, wanted) {
+            match (target.is_read_only()?, wanted) {
                 (false, true) => tree.isolate_propagation().and_then(|()| tree.attach(&target, true)),
-                (true, false) => unmount(Path::new(".")).map_err(|error| error.cause),
+                (true, false) => unmount_target(&target, directory),
                 _ => Ok(()),
             }
         })?;
@@ -135,8 +133,9 @@ fn place(path: impl AsRef<Path>) -> io::Result<PathHandle> {
 fn attach(mounts: &File, directory: &Path, path: &Path, read_only: bool) -> io::Result<()> {
     let tree = Tree::of(&place(directory)?)?;
     tree.isolate_propagation()?;
+    let missing = if tree.place().is_directory()? { Missing::MakeDirectory } else { Missing::MakeFile };
     with_mounts_of(mounts, || {
-        let target = PathHandle::within(File::open("/")?, path, Missing::MakeDirectory)?;
+        let target = PathHandle::within(File::open("/")?, path, missing)?;
         if target.is_same(tree.place())? { Ok(()) } else { tree.attach(&target, read_only) }
     })
 }
@@ -147,10 +146,22 @@ fn detach(mounts: &File, directory: &Path, path: &Path) -> io::Result<()> {
     let volume = place(directory).ok();
     with_mounts_of(mounts, || {
         let Ok(target) = PathHandle::within(File::open("/")?, path, Missing::Fail) else { return Ok(()) };
-        if volume.map_or_else(|| target.is_directory(), |volume| target.is_same(&volume))? {
-            target.enter()?;
-            unmount(Path::new(".")).map_err(|error| error.cause)?;
+        if volume.map_or(Ok(true), |volume| target.is_same(&volume))? {
+            unmount_target(&target, path)?;
         }
         Ok(())
     })
+}
+
+/// Unmounts `target`, which was opened at `path`. Uses the working directory, because a container's `/proc`
+/// cannot be trusted to resolve a handle.
+fn unmount_target(target: &PathHandle, path: &Path) -> io::Result<()> {
+    let name = match (path.parent(), path.file_name()) {
+        (Some(parent), Some(name)) if !target.is_directory()? => {
+            PathHandle::within(File::open("/")?, parent, Missing::Fail)?.enter()?;
+            Path::new(name)
+        }
+        _ => target.enter().map(|()| Path::new("."))?,
+    };
+    unmount(name).map_err(|error| error.cause)
 }

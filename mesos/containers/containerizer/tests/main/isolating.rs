@@ -1,7 +1,9 @@
 //! Isolation tests against the real kernel. They require root.
 
+mod block_disks;
 mod bounds;
 pub(crate) mod crashes;
+mod csi;
 mod devices;
 mod drivers;
 mod files;
@@ -19,15 +21,19 @@ use std::fs;
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicU32, Ordering};
 
-use mesos_api::v1::{ContainerInfo, Resource, container_info, value};
+use mesos_api::v1::{ContainerId, ContainerInfo, Resource, container_info, value};
 use mesos_containerizer::{Isolation, IsolationOptions};
+use nix::sys::signal::{Signal, kill};
+use nix::unistd::Pid;
 
-use crate::fixture::{Fixture, run_with};
+use crate::fixture::{Fixture, run_with, until};
 
 pub(crate) fn tests() -> Vec<mesos_testing::Test> {
     [
+        block_disks::tests(),
         bounds::tests(),
         crashes::tests(),
+        csi::tests(),
         devices::tests(),
         drivers::tests(),
         files::tests(),
@@ -84,6 +90,22 @@ fn isolated_with<T: Future<Output = Fixture>>(options: IsolationOptions, test: i
     let options =
         IsolationOptions { cgroups_root: (&cgroups.0).into(), launcher: Some("linux".into()), ..options };
     run_with(Isolation::new(options).unwrap(), test);
+}
+
+/// Removes the processes, cgroups and runtime directory of a running container, as a reboot does.
+async fn lose_in_reboot(f: &Fixture, id: &ContainerId) {
+    let pid = |name| fs::read_to_string(f.runtime(id).join(name)).unwrap().trim().parse::<i32>().unwrap();
+    let (helper, command) = (pid("pid"), pid("command_pid"));
+    let cgroups = fs::read_to_string(format!("/proc/{command}/cgroup")).unwrap();
+    for pid in [helper, command] {
+        let _ = kill(Pid::from_raw(pid), Signal::SIGKILL);
+    }
+    for line in cgroups.lines().filter(|line| line.contains("mesos_test_")) {
+        let (controller, path) = line.split_once(':').and_then(|(_, rest)| rest.split_once(':')).unwrap();
+        let path = PathBuf::from(format!("/sys/fs/cgroup/{controller}{path}"));
+        until(|| fs::remove_dir(&path).is_ok()).await;
+    }
+    until(|| fs::remove_dir_all(f.runtime(id)).is_ok()).await;
 }
 
 fn resource(name: &str, value: f64) -> Resource {

@@ -224,3 +224,18 @@ fn hard_memory_limit_only_grows_and_swap_limit_follows() {
         assert_eq!(json!(limits.change(&has)), expected, "{cpus} {mem}");
     }
 }
+
+#[test]
+fn csi_volumes_and_block_disks_are_rejected() {
+    let error = |config: &ContainerConfig| plan("c", config, &options()).unwrap_err();
+    for source in [
+        r#""type":"CSI_VOLUME""#,
+        r#""type":"HOST_PATH","host_path":{"path":"/"},"csi_volume":{"plugin_name":"p"}"#,
+    ] {
+        let error = error(&config(&volume(&format!(r#""source":{{{source}}}"#))));
+        assert!(error.contains("do not support volumes of type CSI_VOLUME"), "{error}");
+    }
+    let disk = Some(from_value(&json!({ "source": { "type": "BLOCK" } })).unwrap());
+    let resources = vec![Resource { disk, ..scalar("disk", 1.0) }];
+    assert!(error(&ContainerConfig { resources, ..config("") }).contains("do not support BLOCK disks"));
+}

@@ -6,12 +6,14 @@ use std::io;
 use std::os::unix::fs::{FileTypeExt, MetadataExt};
 use std::path::Path;
 
+use serde::{Deserialize, Serialize};
+
 use super::bpf::{self, Instruction};
 use super::{Cgroup, Version};
 use crate::KernelError;
 
 /// The type of a device. Each type has its own device numbers.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum DeviceKind {
     /// A block device, such as a disk.
     Block = 1,
@@ -20,7 +22,7 @@ pub enum DeviceKind {
 }
 
 /// The permitted access to a set of devices. It is displayed in the v1 format, such as `c 1:3 rwm`.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DeviceRule {
     /// The device type.
     pub kind: DeviceKind,

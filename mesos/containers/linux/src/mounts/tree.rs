@@ -79,6 +79,15 @@ impl Tree {
         }
     }
 
+    /// Makes the tree writable even if its source is mounted read-only. The source is not affected.
+    ///
+    /// # Errors
+    ///
+    /// Fails on kernels older than Linux 5.12.
+    pub fn make_writable(&self) -> io::Result<()> {
+        Ok(self.set(&Attributes { clear: MOUNT_ATTR_RDONLY, ..Attributes::default() })?)
+    }
+
     pub(crate) fn make_read_only(&self) -> nix::Result<()> {
         self.set(&Attributes { set: MOUNT_ATTR_RDONLY, ..Attributes::default() })
     }

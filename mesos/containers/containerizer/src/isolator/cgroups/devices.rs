@@ -1,15 +1,21 @@
 //! `cgroups/devices`: controls which devices a container may access.
 
+use std::collections::BTreeMap;
 use std::path::Path;
+use std::sync::{Mutex, PoisonError};
 
 use mesos_api::v1::DeviceAccess;
 use mesos_linux::cgroups::DeviceKind::{Block, Character};
 use mesos_linux::cgroups::{Cgroup, DeviceRule, Version};
 
 use super::Controller;
+use crate::devices::{self, Device};
 use crate::isolation::IsolationOptions;
 use crate::isolator::{BoxError, Isolator, Launch, Subject};
 use crate::launch_info::LaunchInfo;
+
+/// The file in a root container's runtime directory that lists the rules added to its cgroup.
+const GRANTS: &str = "device_grants";
 
 /// The devices that every container may access.
 const DEFAULT_RULES: [DeviceRule; 14] = [
@@ -58,10 +64,39 @@ impl Devices {
         Ok(Self { devices: Controller::new(options, "devices", None)?, allowed })
     }
 
-    /// Grants a container these devices in addition to those allowed for all containers, replacing any
-    /// previous grant.
-    pub(crate) fn grant(&self, subject: &Subject, more: &[DeviceRule]) -> Result<(), BoxError> {
-        Ok(self.devices.cgroup(subject).allow_only(&[&self.allowed, more].concat())?)
+    /// Replaces the rules that `holder` adds to a container's cgroup. A root container and its nested
+    /// containers share one cgroup, so the rules of all holders are checkpointed together.
+    pub(crate) fn grant(
+        &self,
+        subject: &Subject,
+        holder: &str,
+        rules: Vec<DeviceRule>,
+    ) -> Result<(), BoxError> {
+        static LOCK: Mutex<()> = Mutex::new(());
+        let cgroup = self.devices.cgroup(subject);
+        if rules.is_empty() && !(subject.root.file(GRANTS).exists() && cgroup.path().exists()) {
+            return Ok(());
+        }
+        let _lock = LOCK.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut grants: BTreeMap<String, Vec<DeviceRule>> =
+            subject.root.read_json(GRANTS)?.unwrap_or_default();
+        grants.insert(holder.to_owned(), rules);
+        grants.retain(|_, rules| !rules.is_empty());
+        subject.root.write_json(GRANTS, &grants)?;
+        let all: Vec<_> = self.allowed.iter().chain(grants.values().flatten()).copied().collect();
+        Ok(cgroup.allow_only(&all)?)
+    }
+
+    /// Replaces the rules for a container's volumes.
+    fn grant_volumes(&self, subject: &Subject, volumes: &[Device]) -> Result<(), BoxError> {
+        if subject.record.debug {
+            return Ok(());
+        }
+        // A regular file needs no rule.
+        let rule = |device: &Device| {
+            Some(DeviceRule { write: !device.read_only, ..DeviceRule::of(&device.path).ok()? })
+        };
+        self.grant(subject, &format!("volumes/{}", subject.id), volumes.iter().filter_map(rule).collect())
     }
 }
 
@@ -84,10 +119,17 @@ impl Isolator for Devices {
         if let Some(cgroup) = self.devices.prepare(launch, info)? {
             cgroup.allow_only(&self.allowed)?;
         }
-        Ok(())
+        self.update(launch.subject)
+    }
+
+    fn update(&self, subject: &Subject) -> Result<(), BoxError> {
+        self.grant_volumes(subject, &devices::of(subject)?)
     }
 
     fn cleanup(&self, subject: &Subject) -> Result<(), BoxError> {
+        if !subject.id.is_root() {
+            self.grant_volumes(subject, &[])?;
+        }
         self.devices.cleanup(subject)
     }
 }

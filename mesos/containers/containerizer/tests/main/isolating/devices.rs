@@ -16,7 +16,11 @@ fixture::tests![only_allowed_devices_are_accessible, gpus_are_assigned_exclusive
 
 /// Creates the given `/dev/nvidiaN` nodes and runs a test with the host's default cgroups version and again
 /// with v2.
-fn in_both_versions(numbers: &[u64], options: IsolationOptions, test: impl AsyncFn(Fixture) -> Fixture) {
+pub(super) fn in_both_versions(
+    numbers: &[u64],
+    options: IsolationOptions,
+    test: impl AsyncFn(Fixture) -> Fixture,
+) {
     if !nix::unistd::geteuid().is_root() {
         return mesos_testing::skip("creating device nodes requires root");
     }
