@@ -6,6 +6,9 @@ use crate::model::{Kind, Message, Model, Presence};
 /// Packages whose messages are sent between processes under their full names.
 const WIRE_PACKAGES: [&str; 2] = ["mesos.internal", "mesos.internal.log"];
 
+/// Extension messages that are sent in the same way.
+const WIRE_MESSAGES: [&str; 2] = ["mesos.ext.v1.ClaimVolumesMessage", "mesos.ext.v1.VolumesClaimedMessage"];
+
 /// The maximum number of fields per message. Validation tracks each with one bit of a `u64`.
 const FIELDS_MAX: usize = 64;
 
@@ -26,7 +29,8 @@ pub(crate) fn generate(model: &Model) -> String {
             path = message.path,
             name = message.name,
         );
-        if message.top_level && WIRE_PACKAGES.contains(&message.package.as_str()) {
+        let is_in_wire_package = message.top_level && WIRE_PACKAGES.contains(&message.package.as_str());
+        if is_in_wire_package || WIRE_MESSAGES.contains(&message.name.as_str()) {
             code += &format!("wire_message!({});\n", message.path);
         }
     }

@@ -9,6 +9,9 @@
 //! duplicate keys. It accepts a single value in place of a list, and flattens nested lists. If a required
 //! field is missing, the error names it.
 //!
+//! A map is written as a list of objects with a `key` and a `value`, as in Mesos 1.5. The reader also accepts
+//! the plain object that later versions use, unless its members are exactly `key` and `value`.
+//!
 //! The functions in this module use the v1 dialect (`agent_id`, `SOURCE_AGENT`). Those in [`v0`] use the
 //! dialect of the endpoints that predate the v1 API (`slave_id`, `SOURCE_SLAVE`).
 //!

@@ -60,3 +60,19 @@ fn json_values_round_trip_in_each_dialect() {
     assert_eq!(v0::from_value(&value), Ok(call.clone()));
     assert_eq!(json::from_value(&json::to_value(&call)), Ok(call));
 }
+
+#[test]
+fn map_is_read_from_an_object_or_from_entries() {
+    use mesos_api::v1::volume::source::csi_volume::StaticProvisioning;
+    let read = |map: &str| {
+        let required = r#""volume_id":"v","volume_capability":{"access_mode":{"mode":"UNKNOWN"}}"#;
+        let text = format!(r#"{{{required},"volume_context":{map}}}"#);
+        mesos_api::json::from_str::<StaticProvisioning>(&text).map(|it| Vec::from_iter(it.volume_context))
+    };
+    for map in [r#"{"a":"b"}"#, r#"[{"key":"a","value":"b"}]"#, r#"{"key":"a","value":"b"}"#] {
+        assert_eq!(read(map).unwrap(), [("a".to_owned(), "b".to_owned())], "{map}");
+    }
+    assert_eq!(read(r#"{"key":"a","value":"b","c":"d"}"#).unwrap().len(), 3);
+    assert_eq!(read("{}").unwrap(), []);
+    assert!(read(r#"{"a":1}"#).unwrap_err().to_string().contains("volume_context.a"));
+}

@@ -4,6 +4,7 @@ mod agents;
 pub(crate) mod explanation;
 mod history;
 mod offers;
+pub(crate) mod storage;
 mod tasks;
 
 use libprocess::Pid;

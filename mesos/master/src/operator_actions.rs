@@ -62,6 +62,14 @@ fn describe(action: &OperatorAction) -> (&'static str, String) {
         Action::Unreserve { agent, resources } => ("UNRESERVE_RESOURCES", on_agent(agent, resources)),
         Action::CreateVolumes { agent, volumes } => ("CREATE_VOLUMES", on_agent(agent, volumes)),
         Action::DestroyVolumes { agent, volumes } => ("DESTROY_VOLUMES", on_agent(agent, volumes)),
+        Action::GrowVolume { agent, grow } => (
+            "GROW_VOLUME",
+            format!("agent {agent}: {} by {}", resource(&grow.volume), resource(&grow.addition)),
+        ),
+        Action::ShrinkVolume { agent, shrink } => (
+            "SHRINK_VOLUME",
+            format!("agent {agent}: {} by {}", resource(&shrink.volume), shrink.subtract.value),
+        ),
         Action::SetQuota { info, .. } => {
             ("SET_QUOTA", format!("role {}: {}", info.role(), summarize(&info.guarantee, resource)))
         }
@@ -80,6 +88,7 @@ fn describe(action: &OperatorAction) -> (&'static str, String) {
         }
         Action::StartMaintenance(ids) => ("START_MAINTENANCE", machines(ids)),
         Action::StopMaintenance(ids) => ("STOP_MAINTENANCE", machines(ids)),
+        Action::ReleaseVolumeOwner(id) => ("RELEASE_OWNER", format!("volume owner {id}")),
     }
 }
 

@@ -81,6 +81,8 @@ async fn dispatch(incoming: Incoming, call: Call) -> Result<Response, Rejection>
         | Type::UnreserveResources
         | Type::CreateVolumes
         | Type::DestroyVolumes
+        | Type::GrowVolume
+        | Type::ShrinkVolume
         | Type::UpdateMaintenanceSchedule
         | Type::StartMaintenance
         | Type::StopMaintenance => writes::operate(incoming, call).await,

@@ -39,6 +39,13 @@ pub(crate) fn install(cx: &mut Context<MasterProcess>) {
     );
     add(
         cx,
+        READWRITE,
+        &["api/ext/v1/storage"],
+        "Handles calls about the owners of CSI volumes (POST).",
+        extension::storage::call,
+    );
+    add(
+        cx,
         SCHEDULER,
         &["api/v1/scheduler"],
         "Handles calls to the v1 scheduler API (POST).",

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use libprocess::{Context, Upid, WireMessage};
+use mesos_api::ext::v1::{ClaimVolumesMessage, VolumesClaimedMessage};
 use mesos_api::internal::{
     AuthenticateMessage, DeactivateFrameworkMessage, ExecutorToFrameworkMessage, ExitedExecutorMessage,
     FrameworkErrorMessage, FrameworkToExecutorMessage, KillTaskMessage, LaunchTasksMessage,
@@ -98,6 +99,14 @@ pub(crate) fn install(cx: &mut Context<MasterProcess>) {
     });
     on(cx, |master, cx, from, message: UpdateOperationStatusMessage| {
         master.agent_message(cx, from, FromAgent::OperationUpdate(message));
+    });
+    cx.install(|master: &mut MasterProcess, cx, from, message: ClaimVolumesMessage| match message.owner {
+        // Confirm support even before recovery, because the registration that follows may be accepted.
+        None => cx.send(from, &VolumesClaimedMessage { request: message.request, denials: Vec::new() }),
+        Some(_) if master.accepts_messages() => {
+            master.agent_message(cx, from, FromAgent::ClaimVolumes(message))
+        }
+        Some(_) => {}
     });
 }
 

@@ -57,10 +57,11 @@ fn entity_tag(asset: &Asset) -> String {
 }
 
 /// The agent endpoints that can be proxied through the master. All are read-only.
-const PROXIED_ENDPOINTS: [&str; 8] = [
+const PROXIED_ENDPOINTS: [&str; 9] = [
     "state",
     "flags",
     "containers",
+    "storage",
     "monitor/statistics",
     "metrics/snapshot",
     "files/browse",

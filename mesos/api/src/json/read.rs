@@ -127,14 +127,14 @@ impl<'a> Reader<'a> {
         })
     }
 
-    /// Reads a map, which is encoded as a list of objects with a key and a value.
-    pub(crate) fn map<K: ReadJson + Ord, V: ReadJson>(
-        &mut self,
-        slot: &mut BTreeMap<K, V>,
-    ) -> Result<(), Failure> {
+    /// Reads a map from an object, or from a list of objects with a key and a value.
+    pub(crate) fn map<V: ReadJson>(&mut self, slot: &mut BTreeMap<String, V>) -> Result<(), Failure> {
         slot.clear();
+        if self.peek()? == b'{' && !self.is_map_entry()? {
+            return self.object(|reader, key| reader.implicit(slot.entry(key.to_owned()).or_default()));
+        }
         self.each(&mut |reader| {
-            let (mut key, mut value) = (K::default(), V::default());
+            let (mut key, mut value) = (String::new(), V::default());
             reader.object(|reader, name| match name {
                 "key" => reader.implicit(&mut key),
                 "value" => reader.implicit(&mut value),
@@ -143,6 +143,22 @@ impl<'a> Reader<'a> {
             slot.insert(key, value);
             Ok(())
         })
+    }
+
+    /// Returns whether the next object has exactly the members `key` and `value`, without consuming it.
+    fn is_map_entry(&mut self) -> Result<bool, Failure> {
+        let start = self.position;
+        let (mut has_key, mut has_value, mut has_other) = (false, false, false);
+        self.object(|reader, name| {
+            match name {
+                "key" => has_key = true,
+                "value" => has_value = true,
+                _ => has_other = true,
+            }
+            reader.skip()
+        })?;
+        self.position = start;
+        Ok(has_key && has_value && !has_other)
     }
 
     pub(crate) fn required_name<E: EnumNames>(

@@ -165,6 +165,10 @@ actions! {
     ViewStandaloneContainer = 40 "VIEW_STANDALONE_CONTAINER" { view_standalone_containers: users }
     /// Remove unused container images.
     PruneImages = 41 "PRUNE_IMAGES" { prune_images: images }
+    /// Grow or shrink a volume of a role.
+    ResizeVolume = 42 "RESIZE_VOLUME" { resize_volumes: roles }
+    /// Delete the CSI volume behind a RAW disk of a role.
+    DestroyRawDisk = 49 "DESTROY_RAW_DISK" { destroy_raw_disks: roles }
     /// Drain an agent by killing all of its tasks.
     DrainAgent = 51 "DRAIN_AGENT" { drain_agents: agents }
     /// Stop scheduling new tasks on an agent.
@@ -215,8 +219,8 @@ mod tests {
             assert_eq!(Action::from_number(action.number()), Some(*action));
         }
         let numbers: BTreeSet<i32> = Action::ALL.iter().map(|action| action.number()).collect();
-        // All actions of Mesos 1.5, plus the supported actions of Mesos 1.9.
-        assert_eq!(numbers, (1..=41).chain(51..=53).collect());
+        // All actions of Mesos 1.5, plus the supported actions of later versions.
+        assert_eq!(numbers, (1..=42).chain([49]).chain(51..=53).collect());
         assert_eq!(Action::from_number(0), None);
     }
 

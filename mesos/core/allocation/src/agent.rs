@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use mesos_api::v1::agent_info::{self, capability::Type as Capability};
 use mesos_api::v1::allocator::InverseOfferStatus;
+use mesos_api::v1::resource::disk_info::source::Type as SourceType;
 use mesos_api::v1::{AgentId, AgentInfo, Attribute, DomainInfo, FrameworkId, Unavailability};
 use mesos_resources::{Quantities, Resource, Resources};
 
@@ -170,8 +171,10 @@ impl Agent {
     pub(crate) fn recover(&mut self, resources: &Resources) {
         let simple = !self.overallocated && self.allocated.contains(resources);
         self.allocated -= resources;
+        // A task's device path must not appear in later offers.
+        let has_device = resources.iter().any(|resource| resource.disk_source() == Some(SourceType::Block));
         // Adding them back would exceed the total, or create an unshared copy of it.
-        if !simple || self.allocated.is_empty() {
+        if !simple || has_device || self.allocated.is_empty() {
             return self.recompute();
         }
         for resource in resources.iter().filter(|resource| !resource.is_shared()) {

@@ -47,6 +47,7 @@ pub struct AgentCapabilities {
     pub hierarchical_role: bool,
     pub reservation_refinement: bool,
     pub resource_provider: bool,
+    pub resize_volume: bool,
     pub agent_operation_feedback: bool,
 }
 
@@ -63,6 +64,7 @@ impl AgentCapabilities {
                 Type::HierarchicalRole => result.hierarchical_role = true,
                 Type::ReservationRefinement => result.reservation_refinement = true,
                 Type::ResourceProvider => result.resource_provider = true,
+                Type::ResizeVolume => result.resize_volume = true,
                 Type::AgentOperationFeedback => result.agent_operation_feedback = true,
             }
         }
@@ -78,6 +80,7 @@ impl AgentCapabilities {
             (self.hierarchical_role, Type::HierarchicalRole),
             (self.reservation_refinement, Type::ReservationRefinement),
             (self.resource_provider, Type::ResourceProvider),
+            (self.resize_volume, Type::ResizeVolume),
             (self.agent_operation_feedback, Type::AgentOperationFeedback),
         ]
         .into_iter()

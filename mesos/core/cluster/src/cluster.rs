@@ -23,6 +23,7 @@ use crate::snapshot::Snapshot;
 use crate::step::Step;
 use crate::support::ids::Ids;
 use crate::tasks::task::Task;
+use crate::volume_owners::ClaimIndex;
 
 /// The master's state machine, which holds all of its state and makes all of its decisions.
 ///
@@ -60,6 +61,7 @@ pub struct Cluster {
     pub(crate) awaited_operations: BTreeMap<FrameworkId, BTreeMap<Vec<u8>, AgentId>>,
     /// Whether those frameworks still have time to resubscribe.
     pub(crate) awaits_frameworks: bool,
+    pub(crate) volume_claims: ClaimIndex,
 }
 
 impl Cluster {
@@ -86,6 +88,7 @@ impl Cluster {
             allocator_calls: BTreeMap::new(),
             awaited_operations: BTreeMap::new(),
             awaits_frameworks: true,
+            volume_claims: ClaimIndex::default(),
             options,
         }
     }
@@ -216,6 +219,7 @@ impl Cluster {
             FromAgent::ExecutorMessage(message) => self.executor_message(from, message, cx),
             FromAgent::ExecutorExited(message) => self.executor_exited(from, message, cx),
             FromAgent::OperationUpdate(message) => self.operation_update(from, message, cx),
+            FromAgent::ClaimVolumes(message) => self.claim_volumes(from, message, cx),
         }
     }
 

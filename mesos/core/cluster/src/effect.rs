@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use mesos_access::{Action, Object, Subject};
+use mesos_api::ext::v1::VolumesClaimedMessage;
 use mesos_api::internal;
 use mesos_api::v1::{AgentId, FrameworkId};
 
@@ -124,6 +125,7 @@ pub enum ToAgent {
     AcknowledgeOperation(internal::AcknowledgeOperationStatusMessage),
     ReconcileOperations(internal::ReconcileOperationsMessage),
     Shutdown(internal::ShutdownMessage),
+    VolumesClaimed(VolumesClaimedMessage),
 }
 
 impl ToAgent {
@@ -149,6 +151,7 @@ impl ToAgent {
             Self::AcknowledgeOperation(m) => wire(m),
             Self::ReconcileOperations(m) => wire(m),
             Self::Shutdown(m) => wire(m),
+            Self::VolumesClaimed(m) => wire(m),
         }
     }
 }

@@ -4,8 +4,9 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use mesos_access::Subject;
-use mesos_api::ext::v1::QuotaConfig;
+use mesos_api::ext::v1::{ClaimVolumesMessage, QuotaConfig};
 use mesos_api::internal;
+use mesos_api::v1::offer::operation::{GrowVolume, ShrinkVolume};
 use mesos_api::v1::quota::QuotaInfo;
 use mesos_api::v1::{
     AgentId, DrainConfig, FrameworkId, OfferId, Resource, WeightInfo, maintenance, scheduler,
@@ -134,6 +135,7 @@ pub enum FromAgent {
     ExecutorMessage(internal::ExecutorToFrameworkMessage),
     ExecutorExited(internal::ExitedExecutorMessage),
     OperationUpdate(internal::UpdateOperationStatusMessage),
+    ClaimVolumes(ClaimVolumesMessage),
 }
 
 /// A timer requested by the model.
@@ -239,6 +241,20 @@ pub enum OperatorAction {
         /// The volumes to destroy.
         volumes: Vec<Resource>,
     },
+    /// GROW_VOLUME.
+    GrowVolume {
+        /// The target agent.
+        agent: AgentId,
+        /// The volume and the space to add.
+        grow: Box<GrowVolume>,
+    },
+    /// SHRINK_VOLUME.
+    ShrinkVolume {
+        /// The target agent.
+        agent: AgentId,
+        /// The volume and the amount to subtract.
+        shrink: Box<ShrinkVolume>,
+    },
     /// SET_QUOTA.
     SetQuota {
         /// The role's guarantee, as built by [`requested`](crate::validation::quota::requested).
@@ -270,4 +286,6 @@ pub enum OperatorAction {
     StartMaintenance(Vec<mesos_api::v1::MachineId>),
     /// STOP_MAINTENANCE.
     StopMaintenance(Vec<mesos_api::v1::MachineId>),
+    /// RELEASE_OWNER, an extension to Mesos that ends the volume claims of the owner with this ID.
+    ReleaseVolumeOwner(String),
 }

@@ -1,6 +1,7 @@
 //! Requests in flight to the authorizer, the registrar and the allocator.
 
 use mesos_access::{Action, Object, Subject};
+use mesos_api::ext::v1::VolumesClaimedMessage;
 use mesos_api::v1::AgentId;
 use mesos_registry::Operation;
 use stout::Time;
@@ -78,6 +79,12 @@ pub(crate) enum Write {
         request: RequestId,
         change: MaintenanceWrite,
     },
+    VolumeClaims {
+        agent: AgentId,
+        response: VolumesClaimedMessage,
+    },
+    /// Claims were released, at an operator's request or because their agent is gone.
+    VolumeRelease(Option<RequestId>),
 }
 
 /// The work to resume when the allocator responds.
@@ -171,6 +178,9 @@ impl Cluster {
             }
             Write::Role { request, change } => self.role_stored(request, change, result, cx),
             Write::Maintenance { request, change } => self.maintenance_stored(request, change, result, cx),
+            // The registry never rejects these operations.
+            Write::VolumeClaims { agent, response } => self.volume_claims_stored(&agent, response, cx),
+            Write::VolumeRelease(request) => request.into_iter().for_each(|it| self.reply(it, Ok(()), cx)),
         }
     }
 

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use imbl::OrdMap;
+use mesos_api::ext::v1::VolumeOwner;
 use mesos_api::v1::{
     AgentId, AgentInfo, FrameworkId, InverseOffer, MachineInfo, OfferId, TaskState, maintenance,
 };
@@ -50,6 +51,8 @@ pub struct Snapshot {
     pub quotas: OrdMap<String, RoleQuota>,
     /// Weights by role. The default weight is 1.
     pub weights: OrdMap<String, f64>,
+    /// The owners of CSI volumes, by ID.
+    pub volume_owners: OrdMap<String, Arc<VolumeOwner>>,
     /// The number of tasks on registered agents in each state.
     pub tasks_by_state: TaskStates,
 }
@@ -102,6 +105,7 @@ impl Snapshot {
             schedules: Vec::new(),
             quotas: OrdMap::new(),
             weights: OrdMap::new(),
+            volume_owners: OrdMap::new(),
             tasks_by_state: TaskStates::default(),
         }
     }

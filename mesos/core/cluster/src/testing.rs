@@ -50,6 +50,7 @@ pub(crate) fn agent(id: &str) -> Agent {
             hierarchical_role: true,
             reservation_refinement: true,
             resource_provider: false,
+            resize_volume: false,
             agent_operation_feedback: false,
         },
         registered_time: Time::EPOCH,
@@ -69,6 +70,7 @@ pub(crate) fn agent(id: &str) -> Agent {
         resource_providers: Default::default(),
         accepting: Default::default(),
         agent_fields: None,
+        destroyed_volumes: Default::default(),
         epoch: 0,
     }
 }

@@ -7,6 +7,7 @@ pub mod call;
 pub mod check;
 pub mod command;
 pub mod container;
+mod csi_volume;
 pub mod executor;
 pub mod framework;
 pub mod group;
@@ -17,6 +18,7 @@ pub mod operation;
 pub mod quota;
 pub mod resource;
 pub mod task;
+pub(crate) mod volume_use;
 
 /// The result of a validation, with an error message on failure.
 pub type ValidationResult = Result<(), String>;

@@ -1,8 +1,8 @@
 //! The master's registry and the operations on it.
 //!
 //! The registry is the master state that must survive a failover: admitted, unreachable and gone agents,
-//! quotas, weights and maintenance. [`Registry`] holds the state and [`Operation`] lists the possible
-//! changes. This crate is independent of how the registry is stored.
+//! quotas, weights, maintenance and volume owners. [`Registry`] holds the state and [`Operation`] lists the
+//! possible changes. This crate is independent of how the registry is stored.
 //!
 //! ```
 //! use mesos_api::v1::{AgentId, AgentInfo};
@@ -26,8 +26,8 @@
 //!
 //! - `registry` holds the contents and their encoding; `agent_list` holds the lists of unreachable and gone
 //!   agents.
-//! - `operation` defines the operations; `agents`, `deactivated`, `maintenance`, `quota` and `weights`
-//!   implement them.
+//! - `operation` defines the operations; `agents`, `deactivated`, `maintenance`, `quota`, `volume_owners`
+//!   and `weights` implement them.
 
 #![forbid(unsafe_code)]
 
@@ -41,6 +41,7 @@ mod quota;
 mod registry;
 #[cfg(test)]
 mod tests;
+mod volume_owners;
 mod weights;
 
 pub use operation::{Operation, OperationError};

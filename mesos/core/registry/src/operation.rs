@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use mesos_api::ext::v1::VolumeOwner;
 use mesos_api::v1::maintenance::Schedule;
 use mesos_api::v1::{AgentId, AgentInfo, DrainInfo, MachineId, MasterInfo, WeightInfo};
 use stout::Time;
@@ -67,6 +68,8 @@ pub enum Operation {
     StartMaintenance(Vec<MachineId>),
     /// Marks the machines as up and removes them from the schedule.
     StopMaintenance(Vec<MachineId>),
+    /// Replaces the given owners of CSI volumes. One that has no claims and is not creating volumes is removed.
+    UpdateVolumeOwners(Vec<Arc<VolumeOwner>>),
 }
 
 /// The reason an operation cannot be applied to the registry.
@@ -119,6 +122,7 @@ impl Registry {
             Operation::UpdateSchedule(schedule) => Ok(self.update_schedule(schedule)),
             Operation::StartMaintenance(machines) => Ok(self.start_maintenance(&machines)),
             Operation::StopMaintenance(machines) => Ok(self.stop_maintenance(&machines)),
+            Operation::UpdateVolumeOwners(owners) => Ok(self.update_volume_owners(owners)),
         }
     }
 }

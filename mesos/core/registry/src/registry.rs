@@ -1,6 +1,8 @@
 //! The registry's contents and their encoding.
 
+use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
+use std::sync::Arc;
 
 use mesos_api::ext::v1 as ext;
 use mesos_api::internal;
@@ -13,9 +15,10 @@ use stout::{Time, WireMessage};
 
 use crate::admitted::Admitted;
 use crate::agent_list::AgentList;
+use crate::volume_owners::StoredOwner;
 
-/// The field numbers of [`ext::Registry`].
-const EXTENSION_FIELDS: RangeInclusive<u32> = 50_001..=50_002;
+/// The field numbers of [`ext::Registry`] and [`ext::RegistryVolumeOwners`].
+const EXTENSION_FIELDS: RangeInclusive<u32> = 50_001..=50_003;
 
 /// The registry of one cluster.
 #[derive(Clone, Debug, Default)]
@@ -31,6 +34,8 @@ pub struct Registry {
     pub(crate) admitted: Admitted,
     pub(crate) unreachable: AgentList,
     pub(crate) gone: AgentList,
+    /// The owners of CSI volumes, by ID.
+    pub(crate) volume_owners: BTreeMap<String, StoredOwner>,
 }
 
 impl Registry {
@@ -61,6 +66,7 @@ impl Registry {
             admitted,
             extension: ext::Registry::default(),
             unknown: Vec::new(),
+            volume_owners: BTreeMap::new(),
             unreachable: unreachable.slaves.into_iter().map(|agent| (agent.id, agent.timestamp)).collect(),
             gone: gone.slaves.into_iter().map(|agent| (agent.id, agent.timestamp)).collect(),
         })
@@ -74,6 +80,8 @@ impl Registry {
     pub fn decode(bytes: &[u8]) -> Result<Registry, String> {
         let mut registry = Registry::from_proto(internal::Registry::decode_wire(bytes)?)?;
         registry.extension = protobuf::decode(bytes).map_err(|error| error.to_string())?;
+        let owners: ext::RegistryVolumeOwners = protobuf::decode(bytes).map_err(|error| error.to_string())?;
+        registry.update_volume_owners(owners.volume_owners.into_iter().map(Arc::new));
         registry.unknown = protobuf::unknown_fields(bytes, |number| {
             (1..=9).contains(&number) || EXTENSION_FIELDS.contains(&number)
         });
@@ -90,6 +98,7 @@ impl Registry {
         self.admitted.encode_into(&mut bytes);
         bytes.extend(self.lost().encode_wire());
         bytes.extend(protobuf::encode(&self.extension));
+        self.volume_owners.values().for_each(|owner| bytes.extend_from_slice(&owner.bytes));
         bytes.extend(&self.unknown);
         bytes
     }

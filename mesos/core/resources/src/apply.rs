@@ -3,9 +3,9 @@
 use mesos_api::v1::offer::{Operation, operation::Type as OperationType};
 use mesos_api::v1::{self, OperationState};
 
-use crate::{Resource, ResourceError, Resources};
+use crate::{Resource, ResourceError, Resources, resize};
 
-/// A conversion of resources into others of the same quantity.
+/// A conversion of resources into others. Only storage operations change the quantity.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Conversion {
     /// The resources that must be present and are removed.
@@ -29,7 +29,7 @@ impl From<(Resources, Resources)> for Conversion {
     }
 }
 
-/// Returns the conversions of a RESERVE, UNRESERVE, CREATE or DESTROY operation.
+/// Returns the conversions of a RESERVE, UNRESERVE, CREATE, DESTROY, GROW_VOLUME or SHRINK_VOLUME operation.
 ///
 /// # Errors
 ///
@@ -53,6 +53,10 @@ pub fn conversions(operation: &Operation) -> Result<Vec<Conversion>, ResourceErr
             let space = volume.without_volume();
             Ok(Conversion { consumed: volume.into(), converted: space.into(), destroys: true })
         }),
+        OperationType::GrowVolume => operation.grow_volume.as_deref().map(resize::grow).into_iter().collect(),
+        OperationType::ShrinkVolume => {
+            operation.shrink_volume.as_deref().map(resize::shrink).into_iter().collect()
+        }
         OperationType::Launch
         | OperationType::LaunchGroup
         | OperationType::CreateVolume
@@ -126,6 +130,8 @@ pub fn operation_provider_id(operation: &Operation) -> Result<Option<String>, Re
         OperationType::Unreserve => operation.unreserve.as_ref().and_then(|it| it.resources.first()),
         OperationType::Create => operation.create.as_ref().and_then(|it| it.volumes.first()),
         OperationType::Destroy => operation.destroy.as_ref().and_then(|it| it.volumes.first()),
+        OperationType::GrowVolume => operation.grow_volume.as_ref().map(|it| &it.volume),
+        OperationType::ShrinkVolume => operation.shrink_volume.as_ref().map(|it| &it.volume),
         OperationType::CreateVolume
         | OperationType::DestroyVolume
         | OperationType::CreateBlock
@@ -162,7 +168,7 @@ impl Resources {
         Ok(result)
     }
 
-    /// Returns the resources that result from a RESERVE, UNRESERVE, CREATE or DESTROY operation.
+    /// Returns the resources that result from an operation that [`conversions`] supports.
     ///
     /// # Errors
     ///

@@ -137,6 +137,12 @@ impl<M: HasResources> HasResources for Option<M> {
     }
 }
 
+impl<M: HasResources> HasResources for Box<M> {
+    fn visit_resources(&mut self, visit: &mut dyn FnMut(&mut v1::Resource)) {
+        (**self).visit_resources(visit);
+    }
+}
+
 macro_rules! holds_resources {
     ($($message:ty: $($field:ident),+;)+) => {$(
         impl HasResources for $message {
@@ -168,10 +174,12 @@ holds_resources! {
     v1::offer::operation::DestroyVolume: volume;
     v1::offer::operation::CreateBlock: source;
     v1::offer::operation::DestroyBlock: block;
+    v1::offer::operation::GrowVolume: volume, addition;
+    v1::offer::operation::ShrinkVolume: volume;
     v1::offer::operation::CreateDisk: source;
     v1::offer::operation::DestroyDisk: source;
     Operation: launch, launch_group, reserve, unreserve, create, destroy, create_volume, destroy_volume,
-        create_block, destroy_block, create_disk, destroy_disk;
+        create_block, destroy_block, grow_volume, shrink_volume, create_disk, destroy_disk;
 }
 
 #[cfg(test)]

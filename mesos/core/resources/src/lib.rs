@@ -33,6 +33,7 @@ mod kind;
 mod name;
 mod parse;
 mod quantities;
+mod resize;
 mod resource;
 mod resources;
 pub mod roles;

@@ -90,6 +90,10 @@ pub fn operation(operation: &mut Operation) -> Result<(), ResourceError> {
         OperationType::DestroyBlock => {
             ("A DESTROY_BLOCK", "destroy_block", operation.destroy_block.is_some())
         }
+        OperationType::GrowVolume => ("A GROW_VOLUME", "grow_volume", operation.grow_volume.is_some()),
+        OperationType::ShrinkVolume => {
+            ("A SHRINK_VOLUME", "shrink_volume", operation.shrink_volume.is_some())
+        }
         OperationType::CreateDisk => ("A CREATE_DISK", "create_disk", operation.create_disk.is_some()),
         OperationType::DestroyDisk => ("A DESTROY_DISK", "destroy_disk", operation.destroy_disk.is_some()),
     };

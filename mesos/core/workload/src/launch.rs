@@ -336,9 +336,9 @@ impl Workload {
             let mut needed = collect(resources).filter(|resource| resource.needs_checkpointing());
             needed.unallocate();
             needed.iter().all(|one| {
-                let one: Resources = std::iter::once(one.clone()).collect();
                 // A volume that is pending destruction is not the one that the master refers to.
-                self.checkpointed.contains(&one) && self.is_retained(&one.persistent_volumes())
+                self.checkpointed.contains(&Resources::from(one.clone()))
+                    && (!one.is_persistent_volume() || self.is_retained(one))
             })
         };
         if !launch.tasks.iter().all(|task| known(&task.resources)) {

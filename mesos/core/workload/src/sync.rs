@@ -38,15 +38,16 @@ pub(crate) struct Change {
     pub(crate) operations: Vec<Vec<u8>>,
 }
 
-/// Returns the volume directories to create and remove in order to go from `current` to `target`.
+/// Returns the volume directories to create and remove in order to go from `current` to `target`. A volume
+/// whose size differs has been resized, and keeps its directory.
 pub fn volume_changes(
     layout: &Layout,
     current: &Resources,
     target: &Resources,
 ) -> (Vec<PathBuf>, Vec<VolumeRemoval>) {
     let (old, new) = (current.persistent_volumes(), target.persistent_volumes());
-    let create = new.iter().filter(|volume| !old.contains(&only(volume)));
-    let gone = old.iter().filter(|volume| !new.contains(&only(volume)));
+    let create = new.iter().filter(|volume| !old.has_volume(volume));
+    let gone = old.iter().filter(|volume| !new.has_volume(volume));
     let remove = gone.filter_map(|volume| {
         let path = layout.volume(volume)?;
         Some(VolumeRemoval { path, keep_root: volume.disk_source() == Some(source::Type::Mount) })
@@ -54,18 +55,15 @@ pub fn volume_changes(
     (create.filter_map(|volume| layout.volume(volume)).collect(), remove.collect())
 }
 
-fn only(resource: &mesos_resources::Resource) -> Resources {
-    std::iter::once(resource.clone()).collect()
-}
-
 impl Workload {
     /// Queues a change. It is merged with the previous one, unless that destroys a volume that this one
-    /// recreates: merging them would be a no-op, and the new volume would keep the old one's data.
+    /// recreates: merging them would be a no-op or a resize, and the new volume would keep the old one's data.
     pub(crate) fn queue_change(&mut self, mut change: Change) {
         if let Some(mut last) = self.changes.pop_back() {
-            let is_recreated =
-                |volume: Resources| !last.target.contains(&volume) && self.is_retained(&volume);
-            if change.target.persistent_volumes().iter().map(only).any(is_recreated) {
+            let is_recreated = |volume: &mesos_resources::Resource| {
+                !last.target.has_volume(volume) && self.is_retained(volume)
+            };
+            if change.target.persistent_volumes().iter().any(is_recreated) {
                 self.changes.push_back(last);
             } else {
                 last.operations.append(&mut change.operations);
@@ -75,9 +73,9 @@ impl Workload {
         self.changes.push_back(change);
     }
 
-    /// Returns whether a volume is committed and no in-progress or queued change destroys it.
-    pub(crate) fn is_retained(&self, volume: &Resources) -> bool {
-        self.checkpointed.contains(volume) && self.targets().all(|target| target.contains(volume))
+    /// Returns whether a volume is committed, with any size, and no in-progress or queued change destroys it.
+    pub(crate) fn is_retained(&self, volume: &mesos_resources::Resource) -> bool {
+        self.checkpointed.has_volume(volume) && self.targets().all(|target| target.has_volume(volume))
     }
 
     /// Returns the targets of the in-progress and queued changes, in order.

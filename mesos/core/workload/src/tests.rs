@@ -10,5 +10,6 @@ mod properties;
 mod providers;
 mod recovery;
 mod reservations;
+mod resize;
 mod termination;
 mod world;

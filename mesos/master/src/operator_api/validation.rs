@@ -5,6 +5,18 @@ use mesos_api::v1::master::call::Type;
 
 /// Checks that a call has the field that its type requires.
 pub(super) fn call(call: &Call) -> Result<(), String> {
+    let without_agent = match call.r#type() {
+        Type::GrowVolume => {
+            call.grow_volume.as_ref().filter(|it| it.agent_id.is_none()).map(|_| "grow_volume")
+        }
+        Type::ShrinkVolume => {
+            call.shrink_volume.as_ref().filter(|it| it.agent_id.is_none()).map(|_| "shrink_volume")
+        }
+        _ => None,
+    };
+    if let Some(field) = without_agent {
+        return Err(format!("Expecting '{field}.agent_id' to be present"));
+    }
     mesos_daemon::check_call!(call, Type,
         none: Unknown GetHealth GetFlags GetVersion GetLoggingLevel GetState GetAgents GetFrameworks
             GetExecutors GetTasks GetOperations GetRoles GetWeights GetMaster Subscribe GetMaintenanceStatus
@@ -18,6 +30,8 @@ pub(super) fn call(call: &Call) -> Result<(), String> {
         UnreserveResources: unreserve_resources,
         CreateVolumes: create_volumes,
         DestroyVolumes: destroy_volumes,
+        GrowVolume: grow_volume,
+        ShrinkVolume: shrink_volume,
         UpdateMaintenanceSchedule: update_maintenance_schedule,
         StartMaintenance: start_maintenance,
         StopMaintenance: stop_maintenance,

@@ -7,6 +7,7 @@ use mesos_access::{Action, Object};
 use mesos_api::v1::DrainConfig;
 use mesos_api::v1::master::Call;
 use mesos_api::v1::master::call::{DrainAgent, SetLoggingLevel};
+use mesos_api::v1::offer::operation::{GrowVolume, ShrinkVolume};
 use mesos_cluster::OperatorAction;
 use mesos_daemon::requests::Audit;
 
@@ -33,6 +34,8 @@ fn action(call: Call) -> Option<(OperatorAction, fn() -> Response)> {
         unreserve_resources,
         create_volumes,
         destroy_volumes,
+        grow_volume,
+        shrink_volume,
         update_maintenance_schedule,
         start_maintenance,
         stop_maintenance,
@@ -83,6 +86,16 @@ fn action(call: Call) -> Option<(OperatorAction, fn() -> Response)> {
                 OperatorAction::DestroyVolumes { agent: call.agent_id, volumes: call.volumes },
                 Response::accepted,
             )
+        }
+        Type::GrowVolume => {
+            let call = grow_volume?;
+            let grow = Box::new(GrowVolume { volume: call.volume, addition: call.addition });
+            (OperatorAction::GrowVolume { agent: call.agent_id?, grow }, Response::accepted)
+        }
+        Type::ShrinkVolume => {
+            let call = shrink_volume?;
+            let shrink = Box::new(ShrinkVolume { volume: call.volume, subtract: call.subtract });
+            (OperatorAction::ShrinkVolume { agent: call.agent_id?, shrink }, Response::accepted)
         }
         Type::UpdateMaintenanceSchedule => {
             let schedule = update_maintenance_schedule?.schedule;

@@ -14,6 +14,7 @@ mod operators;
 mod peer;
 mod quotas;
 mod reads;
+mod storage;
 mod storm;
 mod v0;
 mod webui;

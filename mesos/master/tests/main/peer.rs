@@ -14,7 +14,8 @@ use tokio::sync::mpsc;
 use crate::fixture::{Fixture, TIMEOUT};
 
 /// The messages that agents and drivers receive.
-const MESSAGES: [&str; 21] = [
+const MESSAGES: [&str; 22] = [
+    "mesos.ext.v1.VolumesClaimedMessage",
     "mesos.internal.SlaveRegisteredMessage",
     "mesos.internal.SlaveReregisteredMessage",
     "mesos.internal.RunTaskMessage",

@@ -84,3 +84,51 @@ fn agent_resources_reported_with_an_allocation_role_are_not_offered_twice() {
         cluster.expect(&[("f", "r", agent, "cpus:3")]).tick().expect(&[]);
     }
 }
+
+fn with_cpu(disk: &str) -> String {
+    disk.replacen('[', r#"[{"name":"cpus","type":"SCALAR","scalar":{"value":1}},"#, 1)
+}
+
+/// Returns a provider's 100 MB disk that has an ID, with extra `DiskInfo` fields.
+fn provided(source: &str, more: &str) -> String {
+    format!(
+        r#"[{{"name":"disk","type":"SCALAR","scalar":{{"value":100}},"provider_id":{{"value":"p"}},
+        "disk":{{{more}"source":{{"type":"{source}","id":"v"}}}}}}]"#
+    )
+}
+
+#[test]
+fn destroyed_raw_disk_leaves_the_total_and_the_quota_headroom() {
+    let mut cluster = Cluster::new();
+    let raw = provided("RAW", "");
+    let total = with_cpu(&raw);
+    cluster.framework("f", &["r"]).agent("a1", &total).expect(&[("f", "r", "a1", &total)]);
+    cluster.recover("f", "r", "a1", &resources("cpus:1"), Some(60.0));
+    cluster.quota("r", "disk:100").quota("q", "disk:60");
+    cluster.apply(Input::UpdateAllocation {
+        framework: framework_id("f"),
+        agent: agent_id("a1"),
+        offered: allocated(&raw, "r"),
+        conversions: vec![Conversion::new(allocated(&raw, "r"), Resources::new())],
+    });
+    assert!(
+        *cluster.allocation.total() == crate::support::quantities("cpus:1")
+            && cluster.allocation.allocated().is_empty()
+    );
+    assert!(cluster.allocation.quota("r").unwrap().1.is_empty());
+    cluster.apply(Input::RemoveFramework(framework_id("f"))).framework("g", &["s"]);
+    // Both guarantees are now unmet, so only the remaining 40 MB are offered.
+    cluster.agent("a2", "cpus:1;disk:160").agent("a3", "cpus:1;disk:40").tick();
+    let offered: Resources = cluster.offers().into_iter().map(|offer| offer.3).sum();
+    assert_eq!(offered.disk(), Some(40.0));
+}
+
+#[test]
+fn device_path_of_a_finished_task_is_not_offered() {
+    let mut cluster = Cluster::new();
+    let block = provided("BLOCK", "");
+    cluster.framework("f", &["r"]).agent("a1", &with_cpu(&with_cpu(&block))).offers();
+    let used = provided("BLOCK", r#""volume":{"container_path":"dev","mode":"RW"},"#);
+    let offers = cluster.recover("f", "r", "a1", &resources(&with_cpu(&used)), None).tick().offers();
+    assert_eq!(offers[0].3.filter(|it| it.disk().is_some()).to_protos(), resources(&block).to_protos());
+}

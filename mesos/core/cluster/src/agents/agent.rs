@@ -15,6 +15,7 @@ use crate::capabilities::AgentCapabilities;
 use crate::connection::{AgentPeer, Token};
 use crate::offers::agent_fields::AgentFields;
 use crate::offers::offer::OfferNumber;
+use crate::operations::checkpoint::DestroyedVolumes;
 use crate::operator::drain::Deactivation;
 use crate::support::id_map::{IdMap, IdSet};
 
@@ -115,6 +116,8 @@ pub struct Agent {
     pub(crate) accepting: OrdSet<Token>,
     /// The agent fields shared by this agent's offers, cached from the first offer on.
     pub(crate) agent_fields: Option<Arc<AgentFields>>,
+    /// The destroyed volumes that the agent may still have, if it does not apply operations itself.
+    pub(crate) destroyed_volumes: DestroyedVolumes,
     /// The number of disconnections and reconnections, used to detect stale timers.
     pub(crate) epoch: u64,
 }

@@ -82,7 +82,7 @@ impl Cluster {
         let recovered = self.recover_frameworks(&report.frameworks);
         self.sync_agent_frameworks(&id, &report.frameworks, &recovered, cx);
         if self.agent(&id).is_some_and(|agent| !agent.capabilities.resource_provider) {
-            self.send_checkpoint(&id, cx);
+            self.resend_checkpoint(&id, &report.checkpointed, cx);
         }
     }
 

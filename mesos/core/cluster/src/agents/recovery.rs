@@ -31,6 +31,7 @@ impl Cluster {
             let deactivation = Deactivation { drain: agent.drain_info };
             self.state.deactivated_agents.insert(agent.agent_id.clone(), deactivation);
         }
+        registry.volume_owners().for_each(|owner| self.set_volume_owner(owner));
         let registry = registry.to_upgraded_proto();
         for agent in registry.slaves.unwrap_or_default().slaves {
             let info = agent.info;
@@ -58,6 +59,8 @@ impl Cluster {
         cx.allocate(Allocate::Recover { expected_agents: self.agents_in_registry, quotas });
         let stored: Vec<WeightInfo> = registry.weights.into_iter().map(|weight| weight.info).collect();
         self.recover_weights(stored, cx);
+        // The previous master may have failed between the two writes.
+        self.release_volumes_of_gone_agents(cx);
         cx.info(format!(
             "recovered {} agents from the registry; allowing {} for them to reregister",
             self.agents_in_registry,

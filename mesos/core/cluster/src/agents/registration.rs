@@ -238,6 +238,7 @@ impl Cluster {
             resource_providers: Default::default(),
             accepting: Default::default(),
             agent_fields: None,
+            destroyed_volumes: Default::default(),
             epoch: 0,
         })
     }

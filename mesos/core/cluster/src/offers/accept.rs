@@ -153,14 +153,19 @@ impl Cluster {
                 let tasks = tasks.collect();
                 Some(Planned::LaunchGroup { executor, tasks })
             }
-            Type::Reserve | Type::Unreserve | Type::Create | Type::Destroy => {
-                Some(Planned::Convert { operation: Box::new(operation), auth_count: 0 })
-            }
-            Type::CreateVolume | Type::DestroyVolume | Type::CreateBlock | Type::DestroyBlock => {
-                Some(Planned::Storage(Box::new(operation)))
-            }
-            // CREATE_DISK and DESTROY_DISK have already been converted to their Mesos 1.5 equivalents.
-            Type::CreateDisk | Type::DestroyDisk | Type::Unknown => None,
+            Type::Reserve
+            | Type::Unreserve
+            | Type::Create
+            | Type::Destroy
+            | Type::GrowVolume
+            | Type::ShrinkVolume => Some(Planned::Convert { operation: Box::new(operation), auth_count: 0 }),
+            Type::CreateVolume
+            | Type::DestroyVolume
+            | Type::CreateBlock
+            | Type::DestroyBlock
+            | Type::CreateDisk
+            | Type::DestroyDisk => Some(Planned::Storage { operation: Box::new(operation), auth_count: 0 }),
+            Type::Unknown => None,
         }
     }
 
@@ -182,12 +187,11 @@ impl Cluster {
                         all.push((Action::RunTask, object));
                     }
                 }
-                Planned::Convert { operation, auth_count } => {
+                Planned::Convert { operation, auth_count } | Planned::Storage { operation, auth_count } => {
                     let requested = auth_requests_for(operation);
                     *auth_count = requested.len();
                     all.extend(requested);
                 }
-                Planned::Storage(_) => {}
             }
         }
         all

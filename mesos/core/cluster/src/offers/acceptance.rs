@@ -34,13 +34,16 @@ pub(crate) enum Planned {
         executor: Box<ExecutorInfo>,
         tasks: Vec<PlannedTask>,
     },
-    /// RESERVE, UNRESERVE, CREATE or DESTROY, with its number of authorization requests.
+    /// An operation on reservations or persistent volumes, with its number of authorization requests.
     Convert {
         operation: Box<Operation>,
         auth_count: usize,
     },
-    /// A storage operation.
-    Storage(Box<Operation>),
+    /// A storage operation, with its number of authorization requests.
+    Storage {
+        operation: Box<Operation>,
+        auth_count: usize,
+    },
 }
 
 /// A task that is awaiting authorization.
@@ -67,7 +70,7 @@ impl Acceptance {
     fn tasks(&self) -> impl Iterator<Item = &PlannedTask> {
         self.plan.iter().flat_map(|planned| match planned {
             Planned::Launch(tasks) | Planned::LaunchGroup { tasks, .. } => tasks.as_slice(),
-            Planned::Convert { .. } | Planned::Storage(_) => &[],
+            Planned::Convert { .. } | Planned::Storage { .. } => &[],
         })
     }
 }
@@ -137,7 +140,10 @@ impl Cluster {
                     let allowed = (0..auth_count).fold(true, |all, _| all & results.next().unwrap_or(false));
                     self.convert(&mut remaining, *operation, allowed, cx);
                 }
-                Planned::Storage(operation) => self.start_storage_operation(&mut remaining, *operation, cx),
+                Planned::Storage { operation, auth_count } => {
+                    let allowed = (0..auth_count).fold(true, |all, _| all & results.next().unwrap_or(false));
+                    self.start_storage_operation(&mut remaining, *operation, allowed, cx);
+                }
             }
         }
         self.settle(remaining, &offered, filters, cx);
@@ -180,7 +186,7 @@ impl Cluster {
             }
         }
         for planned in &acceptance.plan {
-            if let Planned::Convert { operation, .. } | Planned::Storage(operation) = planned {
+            if let Planned::Convert { operation, .. } | Planned::Storage { operation, .. } = planned {
                 let named = OperationRef::of(operation);
                 let state = OperationState::OperationDropped;
                 self.drop_operation(&acceptance.framework, &named, state, message, cx);

@@ -1,16 +1,18 @@
-//! RESERVE, UNRESERVE, CREATE and DESTROY, the operations that convert an agent's resources.
+//! The operations that convert an agent's resources immediately: RESERVE, UNRESERVE, CREATE, DESTROY,
+//! GROW_VOLUME and SHRINK_VOLUME.
 
 use std::collections::BTreeSet;
+use std::slice;
 use std::sync::Arc;
 
 use mesos_access::{Action, Object};
-use mesos_api::internal::{ApplyOperationMessage, CheckpointResourcesMessage, ResourceVersionUuid};
+use mesos_api::internal::{ApplyOperationMessage, ResourceVersionUuid};
 use mesos_api::v1::offer::Operation;
 use mesos_api::v1::offer::operation::Type;
 use mesos_api::v1::{
     self, AgentId, FrameworkId, OperationState, OperationStatus, Resource, ResourceProviderId, Uuid,
 };
-use mesos_resources::{Resources, conversions, format, operation_provider_id};
+use mesos_resources::{Resources, consumed, conversions, format, operation_provider_id};
 
 use crate::cluster::Cluster;
 use crate::effect::ToAgent;
@@ -18,16 +20,23 @@ use crate::offers::acceptance::Remaining;
 use crate::operations::feedback::{OperationRef, check_id};
 use crate::step::Step;
 use crate::validation;
-use crate::validation::operation::Requester;
+use crate::validation::operation::{Requester, resized};
 
-/// Returns the authorization requests for an operation, at least one for each of the four types. Its
+/// Returns the authorization requests for an operation, at least one if its type requires authorization. Its
 /// resources must be in the post-reservation-refinement format.
 pub(crate) fn auth_requests_for(operation: &Operation) -> Vec<(Action, Object)> {
     let (action, resources) = match operation.r#type() {
-        Type::Reserve => (Action::ReserveResources, operation.reserve.as_ref().map(|it| &it.resources)),
-        Type::Unreserve => (Action::UnreserveResources, operation.unreserve.as_ref().map(|it| &it.resources)),
-        Type::Create => (Action::CreateVolume, operation.create.as_ref().map(|it| &it.volumes)),
-        Type::Destroy => (Action::DestroyVolume, operation.destroy.as_ref().map(|it| &it.volumes)),
+        Type::Reserve => (Action::ReserveResources, operation.reserve.as_ref().map(|it| &it.resources[..])),
+        Type::Unreserve => {
+            (Action::UnreserveResources, operation.unreserve.as_ref().map(|it| &it.resources[..]))
+        }
+        Type::Create => (Action::CreateVolume, operation.create.as_ref().map(|it| &it.volumes[..])),
+        Type::Destroy => (Action::DestroyVolume, operation.destroy.as_ref().map(|it| &it.volumes[..])),
+        Type::GrowVolume | Type::ShrinkVolume => {
+            (Action::ResizeVolume, resized(operation).map(slice::from_ref))
+        }
+        // DESTROY_DISK of any other disk has been converted to its Mesos 1.5 equivalent.
+        Type::DestroyDisk => (Action::DestroyRawDisk, consumed(operation).map(slice::from_ref)),
         _ => return Vec::new(),
     };
     let mut names = BTreeSet::new();
@@ -35,7 +44,10 @@ pub(crate) fn auth_requests_for(operation: &Operation) -> Vec<(Action, Object)> 
     for resource in resources.into_iter().flatten() {
         let name = match action {
             // Only one reservation can be pushed at a time, and the earlier ones are already authorized.
-            Action::ReserveResources | Action::CreateVolume => Some(reservation_role(resource)),
+            Action::ReserveResources
+            | Action::CreateVolume
+            | Action::ResizeVolume
+            | Action::DestroyRawDisk => Some(reservation_role(resource)),
             Action::UnreserveResources => {
                 resource.reservations.last().and_then(|reservation| reservation.principal.clone())
             }
@@ -67,11 +79,12 @@ fn purpose(r#type: Type) -> &'static str {
         Type::Unreserve => "unreserve resources",
         Type::Create => "create persistent volumes",
         Type::Destroy => "destroy persistent volumes",
+        Type::GrowVolume | Type::ShrinkVolume => "resize persistent volumes",
         _ => "apply operations",
     }
 }
 
-/// Validates one of the four operations, using the rules for the framework or operator that requested it.
+/// Validates an operation, using the rules for the framework or operator that requested it.
 pub(crate) fn check(
     operation: &Operation,
     requester: Requester<'_>,
@@ -90,6 +103,7 @@ pub(crate) fn check(
         Operation { destroy: Some(destroy), .. } if operation.r#type() == Type::Destroy => {
             validation::operation::destroy(destroy, agent)
         }
+        _ if resized(operation).is_some() => validation::operation::resize(operation, agent),
         _ => Err("The operation does not convert resources".to_owned()),
     }
 }
@@ -123,6 +137,7 @@ impl Cluster {
         }
         let agent = self.agent(&remaining.agent).ok_or("the agent has been removed")?;
         check(&operation, Requester::Framework(framework), agent)?;
+        validation::volume_use::unused(&operation, agent, &self.state)?;
         check_id(framework, agent, &operation)?;
         let conversions = conversions(&operation).map_err(|error| error.to_string())?;
         let mut after = remaining.resources.clone();
@@ -180,8 +195,7 @@ impl Cluster {
         format::unallocate_all(&mut unallocated);
         let total = agent.total.apply(&unallocated).map_err(|error| error.to_string())?;
         if !agent.capabilities.resource_provider {
-            self.set_total(id, total);
-            self.send_checkpoint(id, cx);
+            self.checkpoint_total(id, total, cx);
             return Ok(());
         }
         self.send_operation(framework, id, operation, cx)?;
@@ -241,20 +255,6 @@ impl Cluster {
             agent.checkpointed = total.filter(|resource| resource.needs_checkpointing());
             agent.total = total;
         }
-    }
-
-    /// Sends the resources to checkpoint to an agent that cannot apply operations itself.
-    pub(crate) fn send_checkpoint(&self, id: &AgentId, cx: &mut Step<'_>) {
-        let (Some(agent), Some(to)) = (self.agent(id), self.connected_agent(id)) else { return };
-        let mut resources = agent.checkpointed.to_protos();
-        if !agent.capabilities.reservation_refinement && format::downgrade_all(&mut resources).is_err() {
-            cx.warn(format!(
-                "not sending refined reservations to agent {id}: it lacks the RESERVATION_REFINEMENT \
-                 capability"
-            ));
-            return;
-        }
-        cx.send(to, ToAgent::CheckpointResources(CheckpointResourcesMessage { resources }));
     }
 
     /// Tracks an operation in its agent and its framework.

@@ -23,36 +23,39 @@ pub(crate) fn used_by(operation: &Operation) -> Resources {
 }
 
 /// Converts CREATE_DISK and DESTROY_DISK to their Mesos 1.5 equivalents, which all agents and resource
-/// providers support.
+/// providers support. CREATE_DISK with a target profile and DESTROY_DISK of a RAW disk have none, and are left
+/// unchanged.
 pub(crate) fn convert_to_legacy_type(operation: &mut Operation) -> Result<(), String> {
     match operation.r#type() {
         Type::CreateDisk => {
-            let create = operation.create_disk.take().unwrap_or_default();
-            if create.target_profile.is_some() {
-                return Err("'create_disk.target_profile' is not supported".to_owned());
+            let target = operation.create_disk.as_ref().map(|create| create.target_type());
+            if !matches!(target, Some(SourceType::Mount | SourceType::Block)) {
+                return Err("'create_disk.target_type' must be MOUNT or BLOCK".to_owned());
             }
-            match create.target_type() {
-                target @ SourceType::Mount => {
-                    let mut volume = CreateVolume { source: create.source, ..CreateVolume::default() };
-                    volume.set_target_type(target);
-                    operation.create_volume = Some(volume);
-                    operation.set_type(Type::CreateVolume);
-                }
-                SourceType::Block => {
-                    operation.create_block = Some(CreateBlock { source: create.source });
-                    operation.set_type(Type::CreateBlock);
-                }
-                _ => return Err("'create_disk.target_type' must be MOUNT or BLOCK".to_owned()),
+            let Some(create) = operation.create_disk.take_if(|create| create.target_profile.is_none()) else {
+                return Ok(());
+            };
+            if target == Some(SourceType::Block) {
+                operation.create_block = Some(CreateBlock { source: create.source });
+                operation.set_type(Type::CreateBlock);
+            } else {
+                let mut volume = CreateVolume { source: create.source, ..CreateVolume::default() };
+                volume.set_target_type(SourceType::Mount);
+                operation.create_volume = Some(volume);
+                operation.set_type(Type::CreateVolume);
             }
         }
         Type::DestroyDisk => {
-            let disk = operation.destroy_disk.take().unwrap_or_default().source;
-            let source = disk.disk.as_ref().and_then(|disk| disk.source.as_ref());
-            if source.is_some_and(|source| source.r#type() == SourceType::Block) {
-                operation.destroy_block = Some(DestroyBlock { block: disk });
+            let source =
+                consumed(operation).and_then(|disk| Some(disk.disk.as_ref()?.source.as_ref()?.r#type()));
+            let Some(destroy) = operation.destroy_disk.take_if(|_| source != Some(SourceType::Raw)) else {
+                return Ok(());
+            };
+            if source == Some(SourceType::Block) {
+                operation.destroy_block = Some(DestroyBlock { block: destroy.source });
                 operation.set_type(Type::DestroyBlock);
             } else {
-                operation.destroy_volume = Some(DestroyVolume { volume: disk });
+                operation.destroy_volume = Some(DestroyVolume { volume: destroy.source });
                 operation.set_type(Type::DestroyVolume);
             }
         }
@@ -67,10 +70,11 @@ impl Cluster {
         &mut self,
         remaining: &mut Remaining,
         operation: Operation,
+        allowed: bool,
         cx: &mut Step<'_>,
     ) {
         let named = OperationRef::of(&operation);
-        if let Err(error) = self.try_start_storage_operation(remaining, operation, cx) {
+        if let Err(error) = self.try_start_storage_operation(remaining, operation, allowed, cx) {
             self.drop_operation(&remaining.framework, &named, OperationState::OperationError, &error, cx);
         }
     }
@@ -79,6 +83,7 @@ impl Cluster {
         &mut self,
         remaining: &mut Remaining,
         operation: Operation,
+        allowed: bool,
         cx: &mut Step<'_>,
     ) -> Result<(), String> {
         let agent = self.agent(&remaining.agent).ok_or("the agent has been removed")?;
@@ -90,6 +95,18 @@ impl Cluster {
         }
         validation::operation::storage(&operation)?;
         let framework = self.framework(&remaining.framework).ok_or("the framework has been removed")?;
+        if !allowed {
+            return Err(format!("Not authorized to destroy RAW disks as '{}'", framework.info.principal()));
+        }
+        // No capability announces these operations, but exactly the agents that have both of these know them.
+        let knows_disk_operations =
+            agent.capabilities.resize_volume && agent.capabilities.agent_operation_feedback;
+        if matches!(operation.r#type(), Type::CreateDisk | Type::DestroyDisk) && !knows_disk_operations {
+            return Err(format!(
+                "Agent {} supports neither 'target_profile' nor destroying RAW disks; upgrade the agent",
+                agent.id
+            ));
+        }
         check_id(framework, agent, &operation)?;
         let used = used_by(&operation);
         if !remaining.resources.contains(&used) {

@@ -92,7 +92,9 @@ impl Cluster {
                 };
                 vec![(Action::TeardownFramework, object)]
             }
-            OperatorAction::MarkAgentGone(_) => vec![(Action::MarkAgentGone, Object::any())],
+            OperatorAction::MarkAgentGone(_) | OperatorAction::ReleaseVolumeOwner(_) => {
+                vec![(Action::MarkAgentGone, Object::any())]
+            }
             OperatorAction::DrainAgent { config, .. } => {
                 Self::check_drain(config)?;
                 vec![(Action::DrainAgent, Object::any())]
@@ -130,7 +132,9 @@ impl Cluster {
             OperatorAction::Reserve { .. }
             | OperatorAction::Unreserve { .. }
             | OperatorAction::CreateVolumes { .. }
-            | OperatorAction::DestroyVolumes { .. } => return Err(invalid(NO_AGENT.to_owned())),
+            | OperatorAction::DestroyVolumes { .. }
+            | OperatorAction::GrowVolume { .. }
+            | OperatorAction::ShrinkVolume { .. } => return Err(invalid(NO_AGENT.to_owned())),
         })
     }
 
@@ -165,11 +169,14 @@ impl Cluster {
             }
             OperatorAction::StartMaintenance(machines) => self.start_maintenance(request, machines, cx),
             OperatorAction::StopMaintenance(machines) => self.stop_maintenance(request, machines, cx),
+            OperatorAction::ReleaseVolumeOwner(id) => self.release_volume_owner(request, &id, cx),
             // These are authorized separately, as operator operations.
             OperatorAction::Reserve { .. }
             | OperatorAction::Unreserve { .. }
             | OperatorAction::CreateVolumes { .. }
-            | OperatorAction::DestroyVolumes { .. } => {}
+            | OperatorAction::DestroyVolumes { .. }
+            | OperatorAction::GrowVolume { .. }
+            | OperatorAction::ShrinkVolume { .. } => {}
         }
     }
 
@@ -241,6 +248,7 @@ impl Cluster {
         // Apache Mesos does not record this in memory for unregistered agents until the next failover.
         self.state.gone_agents.insert(id.clone(), when);
         self.state.recovered_agents.remove(id);
+        self.release_volumes_of_gone_agents(cx);
         if self.state.unreachable_agents.remove(id).is_some() {
             let end = (TaskState::TaskGoneByOperator, Reason::AgentRemovedByOperator);
             self.complete_unreachable_tasks(id, end, MARKED_GONE, cx);

@@ -1,4 +1,4 @@
-//! RESERVE_RESOURCES, UNRESERVE_RESOURCES, CREATE_VOLUMES and DESTROY_VOLUMES.
+//! RESERVE_RESOURCES, UNRESERVE_RESOURCES, CREATE_VOLUMES, DESTROY_VOLUMES, GROW_VOLUME and SHRINK_VOLUME.
 
 use mesos_access::{Action, Object, Subject};
 use mesos_allocation::Input as Allocate;
@@ -16,6 +16,7 @@ use crate::operator::actions::NO_AGENT;
 use crate::pending::PendingAllocatorCall;
 use crate::step::Step;
 use crate::validation::operation::Requester;
+use crate::validation::volume_use;
 
 /// An operator's operation on an agent's unallocated resources.
 #[derive(Debug)]
@@ -42,12 +43,22 @@ fn operation_of(action: OperatorAction) -> Result<(AgentId, Operation), Operator
         OperatorAction::DestroyVolumes { agent, volumes } => {
             (agent, Operation { destroy: Some(Destroy { volumes }), ..of(Type::Destroy) })
         }
+        OperatorAction::GrowVolume { agent, grow } => {
+            (agent, Operation { grow_volume: Some(grow), ..of(Type::GrowVolume) })
+        }
+        OperatorAction::ShrinkVolume { agent, shrink } => {
+            (agent, Operation { shrink_volume: Some(shrink), ..of(Type::ShrinkVolume) })
+        }
         other => return Err(other),
     })
 }
 
+fn invalid(operation: &Operation, agent: &AgentId, error: &str) -> String {
+    format!("Invalid {} operation on agent {agent}: {error}", operation.r#type().as_str_name())
+}
+
 impl Cluster {
-    /// Runs the initial validation of one of the four resource operations. Any other action is returned as
+    /// Runs the initial validation of a resource operation. Any other action is returned as
     /// the outer `Err`.
     pub(crate) fn operator_operation(
         &self,
@@ -73,10 +84,14 @@ impl Cluster {
     ) -> Result<AuthRequests, String> {
         let Some(agent) = self.agent(agent) else { return Err(NO_AGENT.to_owned()) };
         validate::operation(operation).map_err(|error| error.to_string())?;
-        check(operation, Requester::Operator(subject.principal.as_deref()), agent).map_err(|error| {
-            format!("Invalid {} operation on agent {}: {error}", operation.r#type().as_str_name(), agent.id)
-        })?;
+        check(operation, Requester::Operator(subject.principal.as_deref()), agent)
+            .map_err(|error| invalid(operation, &agent.id, &error))?;
         Ok(auth_requests_for(operation))
+    }
+
+    fn check_volumes_unused(&self, id: &AgentId, operation: &Operation) -> Result<(), String> {
+        let agent = self.agent(id).ok_or(NO_AGENT)?;
+        volume_use::unused(operation, agent, &self.state).map_err(|error| invalid(operation, id, &error))
     }
 
     pub(crate) fn operator_operation_authorized(
@@ -90,8 +105,9 @@ impl Cluster {
             self.reply(request, Err(OperatorError::Forbidden), cx);
             return;
         }
-        if !self.state.agents.contains_key(&operation.agent) {
-            self.reply(request, Err(OperatorError::Invalid(NO_AGENT.to_owned())), cx);
+        // The error names tasks, so this check follows authorization.
+        if let Err(error) = self.check_volumes_unused(&operation.agent, &operation.operation) {
+            self.reply(request, Err(OperatorError::Invalid(error)), cx);
             return;
         }
         if let Err(error) = self.rescind_for_operation(&operation, cx) {
@@ -147,7 +163,15 @@ impl Cluster {
         cx: &mut Step<'_>,
     ) {
         let OperatorOperation { request, agent, operation } = operation;
-        let result = result.and_then(|()| self.apply_to_agent(None, &agent, *operation, cx));
+        let result = match result {
+            Ok(()) => self.apply_to_agent(None, &agent, *operation, cx),
+            // A task may have taken a volume since it was checked.
+            Err(error) => {
+                let in_use =
+                    self.agent(&agent).and_then(|it| volume_use::unused(&operation, it, &self.state).err());
+                Err(in_use.unwrap_or(error))
+            }
+        };
         self.reply(request, result.map_err(OperatorError::Conflict), cx);
     }
 }

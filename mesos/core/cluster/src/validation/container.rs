@@ -4,6 +4,7 @@ use mesos_api::v1::volume::source::Type as SourceType;
 use mesos_api::v1::{ContainerInfo, Volume};
 
 use super::ValidationResult;
+use super::csi_volume::csi_volume;
 
 /// Validates a container's volumes.
 ///
@@ -34,8 +35,13 @@ pub fn volume(volume: &Volume) -> ValidationResult {
         SourceType::HostPath => ("host_path", "HOST_PATH", source.host_path.is_some()),
         SourceType::SandboxPath => ("sandbox_path", "SANDBOX_PATH", source.sandbox_path.is_some()),
         SourceType::Secret => ("secret", "SECRET", source.secret.is_some()),
+        SourceType::CsiVolume => ("csi_volume", "CSI_VOLUME", source.csi_volume.is_some()),
     };
-    if present { Ok(()) } else { Err(format!("'source.{field}' is not set for {name} volume")) }
+    match &source.csi_volume {
+        _ if !present => Err(format!("'source.{field}' is not set for {name} volume")),
+        Some(csi) if source.r#type() == SourceType::CsiVolume => csi_volume(csi, volume.mode()),
+        _ => Ok(()),
+    }
 }
 
 #[cfg(test)]
@@ -62,9 +68,13 @@ mod tests {
             ..Source::default()
         };
         assert_eq!(volume(&of(fine.clone())), Ok(()));
-        for r#type in
-            [SourceType::DockerVolume, SourceType::HostPath, SourceType::Secret, SourceType::Unknown]
-        {
+        for r#type in [
+            SourceType::DockerVolume,
+            SourceType::HostPath,
+            SourceType::Secret,
+            SourceType::CsiVolume,
+            SourceType::Unknown,
+        ] {
             assert!(volume(&of(Source { r#type: Some(r#type as i32), ..fine.clone() })).is_err());
         }
     }

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use mesos_api::v1::offer::Operation;
 use mesos_api::v1::offer::operation::{Create, Destroy, Reserve, Type, Unreserve};
 use mesos_api::v1::resource::disk_info::source::Type as SourceType;
-use mesos_resources::{Resource, Resources, consumed, roles};
+use mesos_resources::{Resource, Resources, consumed, conversions, roles};
 
 use super::{ValidationResult, resource, with_context};
 use crate::agents::agent::Agent;
@@ -41,6 +41,14 @@ impl Requester<'_> {
 fn of_one_provider(protos: &[mesos_api::v1::Resource]) -> Result<Resources, String> {
     let resources = resource::resources(protos).map_err(|error| format!("Invalid resources: {error}"))?;
     with_context(resource::one_provider(&resources), "Invalid resources")?;
+    if resources
+        .iter()
+        .any(|it| !it.is_persistent_volume() && it.disk().is_some_and(|disk| disk.volume.is_some()))
+    {
+        return Err(
+            "Invalid resources: only a task or executor may set 'disk.volume' on a BLOCK disk".to_owned()
+        );
+    }
     if resources.is_empty() {
         return Err("Invalid resources: no resources specified".to_owned());
     }
@@ -64,7 +72,7 @@ fn fits_agent(item: &Resource, agent: AgentCapabilities, what: &str, done: &str)
     Ok(())
 }
 
-/// Validates a CREATE_VOLUME, DESTROY_VOLUME, CREATE_BLOCK or DESTROY_BLOCK operation.
+/// Validates a storage operation. CREATE_DISK and DESTROY_DISK must be those without a Mesos 1.5 equivalent.
 ///
 /// # Errors
 ///
@@ -78,7 +86,7 @@ pub fn storage(operation: &Operation) -> ValidationResult {
             }
             ("source", &[SourceType::Raw][..])
         }
-        Type::CreateBlock => ("source", &[SourceType::Raw][..]),
+        Type::CreateBlock | Type::CreateDisk | Type::DestroyDisk => ("source", &[SourceType::Raw][..]),
         Type::DestroyVolume => ("volume", &[SourceType::Mount, SourceType::Path][..]),
         Type::DestroyBlock => ("block", &[SourceType::Block][..]),
         _ => return Err("The operation is not a storage operation".to_owned()),
@@ -95,7 +103,25 @@ pub fn storage(operation: &Operation) -> ValidationResult {
     if disk.is_persistent_volume() {
         return Err(format!("'{field}' has a persistent volume, which must be destroyed first"));
     }
-    Ok(())
+    if disk.disk().is_some_and(|disk| disk.volume.is_some()) {
+        return Err(format!("'{field}' must not have 'disk.volume' set"));
+    }
+    let source = disk.disk().and_then(|disk| disk.source.as_ref());
+    let (has_id, has_profile) = source.map_or((false, false), |it| (it.id.is_some(), it.profile.is_some()));
+    let target_profile = operation.create_disk.as_ref().map(|create| create.target_profile());
+    match operation.r#type() {
+        Type::CreateDisk if !has_id || has_profile => {
+            Err("'create_disk.target_profile' requires a 'source' that has an ID and no profile".to_owned())
+        }
+        Type::CreateDisk if target_profile == Some("") => {
+            Err("'create_disk.target_profile' must not be empty".to_owned())
+        }
+        Type::DestroyDisk if !has_id => {
+            Err("'destroy_disk.source' is a storage pool; only a RAW disk with an ID can be destroyed"
+                .to_owned())
+        }
+        _ => Ok(()),
+    }
 }
 
 /// Validates a RESERVE operation.
@@ -203,6 +229,12 @@ pub fn create(create: &Create, requester: Requester<'_>, agent: &Agent) -> Valid
     unallocated.unallocate();
     resource::unique_persistence_ids(&(&agent.checkpointed + &unallocated))?;
     for volume in &volumes {
+        if let Some(source @ (SourceType::Block | SourceType::Raw)) = volume.disk_source() {
+            return Err(format!(
+                "Persistent volume {volume} cannot be created on a {} disk, which has no filesystem",
+                source.as_str_name()
+            ));
+        }
         if let Requester::Framework(framework) = requester
             && volume.is_shared()
             && !framework.capabilities.shared_resources
@@ -252,28 +284,35 @@ pub fn destroy(destroy: &Destroy, agent: &Agent) -> ValidationResult {
         if volume.provider_id().is_none() && !agent.checkpointed.contains(&one) {
             return Err("Persistent volumes not found".to_owned());
         }
-        // A volume that is not shared cannot be offered while it is in use.
-        if agent.used.values().any(|used| has(used, volume)) {
-            return Err("Persistent volumes in use".to_owned());
-        }
-        let wanted = agent.pending_tasks.values().flat_map(|tasks| tasks.values()).any(|task| {
-            let executor = task.executor.iter().flat_map(|executor| &executor.resources);
-            task.resources.iter().chain(executor).any(|proto| {
-                Resource::from_proto(proto.clone()).is_ok_and(|wanted| has(&Resources::from(wanted), volume))
-            })
-        });
-        if wanted {
-            return Err("Persistent volume in pending tasks".to_owned());
-        }
     }
     Ok(())
 }
 
-/// Returns whether the allocated resources contain an unallocated volume.
-fn has(resources: &Resources, volume: &Resource) -> bool {
-    let mut same = resources.filter(|item| item.persistence_id() == volume.persistence_id());
-    same.unallocate();
-    same.contains(&Resources::from(volume.clone()))
+/// Returns the volume of a GROW_VOLUME or SHRINK_VOLUME operation.
+pub(crate) fn resized(operation: &Operation) -> Option<&mesos_api::v1::Resource> {
+    match operation.r#type() {
+        Type::GrowVolume => operation.grow_volume.as_ref().map(|it| &it.volume),
+        Type::ShrinkVolume => operation.shrink_volume.as_ref().map(|it| &it.volume),
+        _ => None,
+    }
+}
+
+/// Validates a GROW_VOLUME or SHRINK_VOLUME operation on an agent.
+pub(crate) fn resize(operation: &Operation, agent: &Agent) -> ValidationResult {
+    conversions(operation).map_err(|error| error.to_string())?;
+    let mut volume = of_one_provider(resized(operation).map_or(&[], std::slice::from_ref))?;
+    with_context(resource::persistent_volumes(&volume), "Invalid persistent volume")?;
+    // Such an agent would delete the volume's data and create an empty volume of the new size.
+    if !agent.capabilities.resize_volume {
+        return Err(format!(
+            "Volume {volume} cannot be resized on an agent without RESIZE_VOLUME capability"
+        ));
+    }
+    volume.unallocate();
+    if !agent.checkpointed.contains(&volume) {
+        return Err(format!("Persistent volume {volume} not found"));
+    }
+    Ok(())
 }
 
 #[cfg(test)]

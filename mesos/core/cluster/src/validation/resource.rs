@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use mesos_api::v1::resource::disk_info::source::Type as SourceType;
 use mesos_api::v1::volume::Mode;
 use mesos_api::v1::{self, Resource as Proto};
 use mesos_resources::{Resources, validate};
@@ -47,12 +48,11 @@ fn disks(protos: &[Proto], resources: &Resources) -> ValidationResult {
 
 fn disk(disk: &v1::resource::DiskInfo) -> ValidationResult {
     let Some(persistence) = &disk.persistence else {
-        return if disk.volume.is_some() {
-            Err("Non-persistent volume not supported".to_owned())
-        } else if disk.source.is_none() {
-            Err("DiskInfo is set but empty".to_owned())
-        } else {
-            Ok(())
+        return match (&disk.volume, &disk.source) {
+            (Some(volume), Some(source)) if source.r#type() == SourceType::Block => block_device(volume),
+            (Some(_), _) => Err("Non-persistent volume not supported".to_owned()),
+            (None, None) => Err("DiskInfo is set but empty".to_owned()),
+            (None, Some(_)) => Ok(()),
         };
     };
     match &disk.volume {
@@ -62,6 +62,27 @@ fn disk(disk: &v1::resource::DiskInfo) -> ValidationResult {
         }
         Some(_) => with_context(id::id(&persistence.id), "Invalid persistence ID for persistent volume"),
     }
+}
+
+/// Validates the location of a BLOCK disk's device in the sandbox.
+fn block_device(volume: &v1::Volume) -> ValidationResult {
+    let others = [
+        ("host_path", volume.host_path.is_some()),
+        ("image", volume.image.is_some()),
+        ("source", volume.source.is_some()),
+    ];
+    if let Some((field, _)) = others.into_iter().find(|(_, is_set)| *is_set) {
+        return Err(format!("Expecting 'volume.{field}' to be unset for a BLOCK disk"));
+    }
+    let path = &volume.container_path;
+    let has_name = !matches!(path.rsplit('/').next(), None | Some("" | "."));
+    if !has_name || path.starts_with('/') || path.contains('\0') || path.split('/').any(|part| part == "..") {
+        return Err(format!(
+            "'volume.container_path' of a BLOCK disk must be a relative file path without '..', but is '{}'",
+            path.escape_debug()
+        ));
+    }
+    Ok(())
 }
 
 fn dynamic_reservations(resources: &Resources) -> ValidationResult {

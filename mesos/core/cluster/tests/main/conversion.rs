@@ -13,19 +13,19 @@ use mesos_resources::Resources;
 
 use crate::harness::*;
 
-fn web() -> FrameworkInfo {
+pub(crate) fn web() -> FrameworkInfo {
     FrameworkInfo { role: Some("web".into()), ..plain() }
 }
 
-fn of(r#type: Type) -> Operation {
+pub(crate) fn of(r#type: Type) -> Operation {
     Operation { r#type: Some(r#type as i32), ..Operation::default() }
 }
 
-fn reserved(text: &str) -> Resources {
+pub(crate) fn reserved(text: &str) -> Resources {
     resources(text).push_reservation(&dynamic("web"))
 }
 
-fn reserve(resources: Vec<Resource>) -> Operation {
+pub(crate) fn reserve(resources: Vec<Resource>) -> Operation {
     Operation { reserve: Some(Reserve { resources }), ..of(Type::Reserve) }
 }
 
@@ -33,15 +33,15 @@ fn unreserve(resources: Vec<Resource>) -> Operation {
     Operation { unreserve: Some(Unreserve { resources }), ..of(Type::Unreserve) }
 }
 
-fn create(volumes: Vec<Resource>) -> Operation {
+pub(crate) fn create(volumes: Vec<Resource>) -> Operation {
     Operation { create: Some(Create { volumes }), ..of(Type::Create) }
 }
 
-fn destroy(volumes: Vec<Resource>) -> Operation {
+pub(crate) fn destroy(volumes: Vec<Resource>) -> Operation {
     Operation { destroy: Some(Destroy { volumes }), ..of(Type::Destroy) }
 }
 
-fn volume(id: &str) -> Resource {
+pub(crate) fn volume(id: &str) -> Resource {
     let mut proto = reserved("disk:50").to_protos().remove(0);
     proto.disk = Some(DiskInfo {
         persistence: Some(Persistence { id: id.into(), principal: None }),

@@ -4,6 +4,7 @@
 mod agent_loss;
 mod agents;
 mod conversion;
+mod disks;
 mod drain;
 mod feedback;
 mod groups;
@@ -19,8 +20,10 @@ mod quotas;
 mod reconciliation;
 mod recovery;
 mod reregistration;
+mod resize;
 mod resource_limits;
 mod status_updates;
 mod storage;
 mod storage_invariants;
 mod subscription;
+mod volume_owners;

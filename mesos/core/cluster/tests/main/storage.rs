@@ -49,23 +49,32 @@ pub(crate) struct Storage {
 impl Storage {
     /// Creates a framework, and an agent whose resource provider has a 100 MB pool.
     pub(crate) fn new() -> Self {
-        Self::with(&[Capability::ResourceProvider, Capability::AgentOperationFeedback])
+        Self::with(&[
+            Capability::ResourceProvider,
+            Capability::AgentOperationFeedback,
+            Capability::ResizeVolume,
+        ])
     }
 
     /// Like [`Self::new`], with these agent capabilities in addition to the default ones.
     pub(crate) fn with(capabilities: &[Capability]) -> Self {
+        let mut storage = Self::with_resources(capabilities, "cpus:4;mem:1024");
+        storage.provide(vec![pool(100.0)], Vec::new());
+        storage
+    }
+
+    /// Creates a framework, and an agent with these resources and no resource provider.
+    pub(crate) fn with_resources(capabilities: &[Capability], resources: &str) -> Self {
         let mut world = World::new();
         let link = world.connection();
-        let mut message = register_message(link, "cpus:4;mem:1024");
+        let mut message = register_message(link, resources);
         let capabilities = capabilities.iter().map(|it| agent_info::Capability { r#type: Some(*it as i32) });
         message.agent_capabilities.extend(capabilities);
         message.resource_version_uuid = Some(Uuid { value: vec![9; 16] });
         world.register(peer(link), message);
         let agent = world.cluster.state().agents.keys().next_back().unwrap().clone();
         let (framework, scheduler) = world.framework(plain());
-        let mut storage = Self { world, agent, link, framework, scheduler };
-        storage.provide(vec![pool(100.0)], Vec::new());
-        storage
+        Self { world, agent, link, framework, scheduler }
     }
 
     pub(crate) fn provide(

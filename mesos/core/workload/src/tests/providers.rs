@@ -6,14 +6,14 @@ use mesos_api::internal::{
     AcknowledgeOperationStatusMessage, ApplyOperationMessage, ReconcileOperationsMessage,
     ResourceVersionUuid, reconcile_operations_message as reconcile,
 };
-use mesos_api::v1::offer::operation::{CreateVolume, Type};
+use mesos_api::v1::offer::operation::{CreateVolume, DestroyDisk, Type};
 use mesos_api::v1::resource_provider::call::UpdateOperationStatus;
 use mesos_api::v1::{
     OperationState, OperationStatus, Resource, ResourceProviderId, ResourceProviderInfo, Uuid, offer,
 };
 use mesos_resources::Resources;
 
-use super::world::{World, registered};
+use super::world::{World, framework, registered, task};
 use crate::{Effect, Input, ProviderState, ToProvider};
 
 fn disk(kind: &str, megabytes: u32) -> Resource {
@@ -201,4 +201,51 @@ fn terminal_status_of_a_removed_provider_is_resent_until_acknowledged() {
         status_uuid: Uuid::from([3; 16]),
     }));
     assert_eq!(world.workload.operations().count(), 0);
+}
+
+/// Returns an agent whose provider has a single disk of this kind, and that disk.
+fn with_disk(kind: &str) -> (World, Resource) {
+    let (mut world, mut disk) = (provided(), disk(kind, 40));
+    disk.disk.as_mut().unwrap().source.as_mut().unwrap().id = Some("v".into());
+    let total = Resources::from_protos([disk.clone()]).unwrap();
+    let provider = ProviderState { total, ..(*world.workload.providers()["p"]).clone() };
+    world.apply(Input::Provider(Box::new(provider)));
+    (world, disk)
+}
+
+#[test]
+fn destroyed_raw_disk_leaves_the_total() {
+    let (mut world, source) = with_disk("RAW");
+    world.apply(Input::ApplyOperation(Box::new(ApplyOperationMessage {
+        operation_info: offer::Operation {
+            r#type: Some(Type::DestroyDisk.into()),
+            destroy_disk: Some(DestroyDisk { source }),
+            ..offer::Operation::default()
+        },
+        operation_uuid: [2; 16].into(),
+        resource_version_uuid: ResourceVersionUuid { resource_provider_id: Some(id()), uuid: [1; 16].into() },
+        framework_id: None,
+    })));
+    assert_eq!(world.summary(), ["to provider p"]);
+    let Input::ProviderStatus(_, mut update) = terminal_status(OperationState::OperationFinished) else {
+        panic!()
+    };
+    update.status.converted_resources.clear();
+    world.apply(Input::ProviderStatus(id(), update));
+    assert_eq!(world.summary(), ["operation OPERATION_FINISHED"]);
+    assert!(disks(&world).is_empty());
+}
+
+#[test]
+fn device_path_of_a_block_disk_reaches_the_container() {
+    let (mut world, mut block) = with_disk("BLOCK");
+    let device = mesos_api::v1::Volume { container_path: "dev".into(), mode: 1, ..Default::default() };
+    block.disk.as_mut().unwrap().volume = Some(device.clone());
+    let mut user = task("t", "e");
+    user.resources.push(block);
+    world.run(framework(false), user);
+    let executor = world.workload.frameworks.values().next().unwrap().executors["e"].allocated();
+    let volumes: Vec<_> = executor.to_protos().into_iter().filter_map(|it| it.disk?.volume).collect();
+    assert_eq!(volumes, [device]);
+    assert!(world.workload.uses_resources_of(&id()));
 }

@@ -12,7 +12,7 @@ use prost_types::field_descriptor_proto::Label;
 use prost_types::{DescriptorProto, FieldDescriptorProto, FileDescriptorSet};
 
 use super::coverage::{on_cluster, routes};
-use calls::{AGENT, AGENT_EXTENSION, BOTH, Call, Effect, MASTER, MASTER_EXTENSION};
+use calls::{AGENT, AGENT_EXTENSION, BOTH, Call, Effect, MASTER, MASTER_EXTENSION, STORAGE};
 
 const HEAD: &str = r#"# Operator API reference
 
@@ -41,6 +41,11 @@ machine-readable form.
 | 503 | The daemon is starting or shutting down, or no leader is elected. Retry later. |
 "#;
 
+const STORAGE_NOTES: &str = "
+Agent calls that make a change also require `provider`, the name of the [storage provider](csi.md), and respond when the change
+is complete. The agent also reports its storage at `GET /storage`.
+";
+
 /// Returns the page.
 ///
 /// # Panics
@@ -54,11 +59,17 @@ pub(super) fn page() -> String {
         ("Master: `/api/ext/v1`", "ext.v1.Call", "ext.v1.Response", MASTER_EXTENSION.to_vec()),
         ("Agent: `/api/v1`", "v1.agent.Call", "v1.agent.Response", [BOTH, AGENT].concat()),
         ("Agent: `/api/ext/v1`", "ext.v1.AgentCall", "ext.v1.AgentResponse", AGENT_EXTENSION.to_vec()),
+        (
+            "Master and agent: `/api/ext/v1/storage`",
+            "ext.v1.StorageCall",
+            "ext.v1.StorageResponse",
+            STORAGE.to_vec(),
+        ),
     ] {
         let [call, response] = [call, response].map(|name| format!(".mesos.{name}"));
         page += &format!("\n## {title}\n\n{}", messages.table(&call, &response, &rows));
     }
-    page + &on_cluster(endpoints)
+    page + STORAGE_NOTES + &on_cluster(endpoints)
 }
 
 /// All message descriptors, by fully qualified name.

@@ -4,7 +4,7 @@ use mesos_api::v1::resource::disk_info::Persistence;
 use mesos_api::v1::resource::reservation_info::Type as ReservationType;
 use mesos_api::v1::resource::{DiskInfo, ReservationInfo};
 use mesos_api::v1::volume::Mode;
-use mesos_api::v1::{FrameworkInfo, Resource as Proto, TaskInfo, Volume};
+use mesos_api::v1::{FrameworkInfo, Resource as Proto, Volume};
 
 use super::*;
 use crate::testing::{agent, framework, resources};
@@ -14,6 +14,7 @@ const ALL: AgentCapabilities = AgentCapabilities {
     hierarchical_role: true,
     reservation_refinement: true,
     resource_provider: false,
+    resize_volume: true,
     agent_operation_feedback: false,
 };
 
@@ -170,17 +171,8 @@ fn destroy_is_validated() {
     let destroy = Destroy { volumes: vec![volume("v", Some("p"))] };
     expect(super::destroy(&destroy, &agent), Some("Persistent volumes not found"));
 
-    let allocated = Resources::from_protos([volume("v", Some("p"))]).unwrap();
-    let mut existing = allocated.clone();
+    let mut existing = Resources::from_protos([volume("v", Some("p"))]).unwrap();
     existing.unallocate();
     agent.checkpointed = existing;
     expect(super::destroy(&destroy, &agent), None);
-
-    let task = TaskInfo { resources: allocated.to_protos(), ..TaskInfo::default() };
-    agent.pending_tasks.entry("g".into()).or_default().insert("t".into(), Arc::new(task));
-    expect(super::destroy(&destroy, &agent), Some("Persistent volume in pending tasks"));
-    agent.pending_tasks.clear();
-
-    agent.used.insert(mesos_api::v1::FrameworkId::from("g"), allocated);
-    expect(super::destroy(&destroy, &agent), Some("Persistent volumes in use"));
 }

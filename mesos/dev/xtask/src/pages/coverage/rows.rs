@@ -7,6 +7,8 @@ pub(super) type Call = (&'static str, &'static str, &'static str);
 pub(super) type Endpoint = (&'static str, &'static str);
 
 const UNKNOWN_AGENT: &str = r#"{"agent_id":{"value":"none"},"resources":[],"volumes":[]}"#;
+const UNKNOWN_VOLUME: &str = r#"{"agent_id":{"value":"none"},"volume":{"name":"disk","type":"SCALAR"},
+    "addition":{"name":"disk","type":"SCALAR"},"subtract":{"value":1}}"#;
 
 pub(super) const MASTER_CALLS: &[Call] = &[
     ("GET_HEALTH", "", "mesos/master master_reports_its_health_version_info_flags_and_metrics"),
@@ -57,6 +59,8 @@ pub(super) const MASTER_CALLS: &[Call] = &[
 
 pub(super) const LATER_MASTER_CALLS: &[Call] = &[
     ("GET_OPERATIONS", "", "mesos/cli reservations_and_volumes_are_created_and_released"),
+    ("GROW_VOLUME", UNKNOWN_VOLUME, "mesos/cli resized_volume_keeps_its_data"),
+    ("SHRINK_VOLUME", UNKNOWN_VOLUME, "mesos/cli resized_volume_keeps_its_data"),
     ("DRAIN_AGENT", UNKNOWN_AGENT, "mesos/cli agent_is_deactivated_drained_reactivated_and_marked_gone"),
     ("DEACTIVATE_AGENT", UNKNOWN_AGENT, "mesos/cli agent_is_deactivated_drained_reactivated_and_marked_gone"),
     ("REACTIVATE_AGENT", UNKNOWN_AGENT, "mesos/cli agent_is_deactivated_drained_reactivated_and_marked_gone"),

@@ -39,6 +39,8 @@ pub(super) const MASTER: &[Call] = &[
     ("UNRESERVE_RESOURCES", Changes, "Releases a reservation; 409 if it is in use."),
     ("CREATE_VOLUMES", Changes, "Creates persistent volumes on reserved disk."),
     ("DESTROY_VOLUMES", Changes, "Destroys persistent volumes and their data."),
+    ("GROW_VOLUME", Changes, "Adds reserved disk to an unused persistent volume, keeping its data."),
+    ("SHRINK_VOLUME", Changes, "Reduces the size of an unused persistent volume, keeping its data."),
     ("GET_MAINTENANCE_STATUS", Reads, "Lists the machines that are down or draining."),
     ("GET_MAINTENANCE_SCHEDULE", Reads, "Returns the maintenance schedule."),
     ("UPDATE_MAINTENANCE_SCHEDULE", Changes, "Replaces the entire maintenance schedule."),
@@ -106,4 +108,19 @@ pub(super) const AGENT: &[Call] = &[
 pub(super) const AGENT_EXTENSION: &[Call] = &[
     ("LIST_IMAGES", Reads, "Lists the [images](images.md) stored on the agent."),
     ("PRUNE_IMAGES", Changes, "Removes unused images and reports the result."),
+];
+
+pub(super) const STORAGE: &[Call] = &[
+    ("GET_STORAGE", Reads, "Agent: returns `storage`, with all providers, pools, volumes and snapshots."),
+    (
+        "CREATE_VOLUME",
+        Changes,
+        "Agent: creates a CSI volume as a role's persistent volume; returns `volume`.",
+    ),
+    ("GROW_VOLUME", Changes, "Agent: expands a CSI volume that no task uses; returns `volume`."),
+    ("DESTROY_VOLUME", Changes, "Agent: deletes an unused CSI volume, with its data and its reservation."),
+    ("CREATE_SNAPSHOT", Changes, "Agent: takes a snapshot of a CSI volume; returns `snapshot`."),
+    ("DESTROY_SNAPSHOT", Changes, "Agent: deletes a snapshot."),
+    ("LIST_OWNERS", Reads, "Master: returns `owners`, the owners of CSI volumes with their claims."),
+    ("RELEASE_OWNER", Changes, "Master: releases the volumes of an owner that will not return."),
 ];
