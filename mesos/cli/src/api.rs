@@ -30,15 +30,37 @@ const MASTER: &str = "master";
 
 /// Error for a 404 response: the requested object does not exist on the daemon.
 #[derive(Debug)]
-pub(crate) struct NotFound(String);
+pub(crate) struct NotFound {
+    daemon: String,
+    /// The daemon's explanation, which may be empty.
+    text: String,
+}
 
 impl std::fmt::Display for NotFound {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "not found on {}", self.0)
+        write!(f, "not found on {}", self.daemon)
     }
 }
 
 impl std::error::Error for NotFound {}
+
+/// A failed request that some callers handle specially, with its message.
+#[derive(Debug)]
+pub(crate) enum RequestError {
+    /// The credentials are missing or invalid.
+    Unauthorized(String),
+    /// The connection failed after the request may have been sent.
+    NoResponse(String),
+}
+
+impl std::fmt::Display for RequestError {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        let (Self::Unauthorized(text) | Self::NoResponse(text)) = self;
+        f.write_str(text)
+    }
+}
+
+impl std::error::Error for RequestError {}
 
 /// A client for the v1 API of one daemon.
 #[derive(Clone)]
@@ -147,6 +169,26 @@ impl Api {
         accept: ContentType,
     ) -> anyhow::Result<Vec<u8>> {
         self.raw_at("/api/ext/v1", call, accept).await
+    }
+
+    /// Sends a call to the storage API of a master or agent.
+    pub(crate) async fn call_storage(&self, call: &ext::StorageCall) -> anyhow::Result<ext::StorageResponse> {
+        self.require_master().await?;
+        let body = self.raw_at("/api/ext/v1/storage", call, ContentType::Protobuf).await;
+        let body = body.map_err(|error| match error.downcast_ref() {
+            Some(NotFound { daemon, text }) if !text.is_empty() => {
+                anyhow::anyhow!("{daemon} returned {}: {text}", StatusCode::NOT_FOUND)
+            }
+            _ => error,
+        })?;
+        let decoded = ContentType::Protobuf.decode(&body);
+        decoded.with_context(|| format!("{} returned an invalid response", self.name()))
+    }
+
+    /// Returns an agent's storage. Fails with [`NotFound`] if the agent has no storage API.
+    pub(crate) async fn storage(&self) -> anyhow::Result<ext::AgentStorage> {
+        let decoded = ContentType::Json.decode(&self.endpoint(Method::GET, "/storage").await?);
+        decoded.with_context(|| format!("{} returned an invalid response", self.name()))
     }
 
     /// Sends an agent call.
@@ -273,7 +315,10 @@ impl Api {
             Ok(Err(error @ ClientError::Connect { .. })) => {
                 Err(cause(error).context(format!("cannot reach {}", self.name())))
             }
-            Ok(Err(error)) => Err(cause(error).context(format!("{} did not respond", self.name()))),
+            Ok(Err(error)) => {
+                Err(cause(error)
+                    .context(RequestError::NoResponse(format!("{} did not respond", self.name()))))
+            }
             Err(_) => bail!("{} did not respond within {} (--timeout)", self.name(), self.timeout_text()),
         }
     }
@@ -290,17 +335,21 @@ impl Api {
         }
         // If the address came from a flag, a 404 more likely means that it points to some other server.
         if status == StatusCode::NOT_FOUND && self.flag.is_empty() {
-            bail!(NotFound(self.name()));
+            let text = self.error_text(response).await.unwrap_or_default();
+            bail!(NotFound { daemon: self.name(), text });
         }
         if status == StatusCode::UNAUTHORIZED {
-            bail!(
+            bail!(RequestError::Unauthorized(format!(
                 "{} requires authentication: pass valid credentials with --principal and --secret",
                 self.name()
-            );
+            )));
         }
-        let text = self.read(response).await?;
-        let text = crate::output::plain(String::from_utf8_lossy(&text).trim());
+        let text = self.error_text(response).await?;
         bail!("{} returned {status}{}{text}", self.name(), if text.is_empty() { "" } else { ": " })
+    }
+
+    async fn error_text(&self, response: ClientResponse) -> anyhow::Result<String> {
+        Ok(crate::output::plain(String::from_utf8_lossy(&self.read(response).await?).trim()))
     }
 
     /// Reads a complete response body.

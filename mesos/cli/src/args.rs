@@ -12,6 +12,8 @@ pub(crate) mod maintenance;
 pub(crate) mod operations;
 mod program;
 mod quota;
+mod run;
+pub(crate) mod volumes;
 mod weights;
 
 use std::time::Duration;
@@ -26,9 +28,12 @@ pub(crate) use crate::args::images::{Images, ListImages, PruneImages};
 pub(crate) use crate::args::login::Login;
 pub(crate) use crate::args::program::{Api, ApiCall, Completion, LogLevels, Man, Resolve, Version};
 pub(crate) use crate::args::quota::{Amounts, Quota, RemoveQuota, SetQuota};
+pub(crate) use crate::args::run::{Run, VolumeMount};
 pub(crate) use crate::args::weights::{SetWeights, Weights};
 use crate::config::Config;
 use crate::leader::Leader;
+
+const DEFAULT_MASTER: &str = "127.0.0.1:5050";
 
 /// A cluster manager: run a command on a temporary cluster, start master and agent daemons, or inspect a
 /// running cluster.
@@ -88,6 +93,9 @@ pub(crate) enum Command {
     /// List pending resource operations, or manage reservations and persistent volumes
     #[command(after_help = examples::OPERATIONS)]
     Operations(operations::Operations),
+    /// List, create, resize, snapshot and destroy storage volumes
+    #[command(after_help = examples::volumes::ALL)]
+    Volumes(volumes::Volumes),
     /// Print the master's full cluster state as JSON
     #[command(after_help = examples::STATE)]
     State(Watched<List>),
@@ -150,7 +158,7 @@ pub(crate) struct RawArgs {
 pub(crate) struct Master {
     /// Address of any master (requests are redirected to the leader), or a ZooKeeper URL:
     /// zk://HOST:PORT,HOST:PORT/PATH
-    #[arg(long, env = "MESOS_MASTER", default_value = "127.0.0.1:5050", value_name = "HOST:PORT")]
+    #[arg(long, env = "MESOS_MASTER", default_value = DEFAULT_MASTER, value_name = "HOST:PORT")]
     #[arg(hide_env_values = true)]
     pub(crate) master: Leader,
     /// Maximum time to wait for a response from a master or agent
@@ -180,68 +188,6 @@ pub(crate) struct ExplainArgs {
     pub(crate) json: bool,
 }
 
-#[derive(Debug, ClapArgs)]
-pub(crate) struct Run {
-    /// Master address or ZooKeeper URL (zk://HOST:PORT,HOST:PORT/PATH) of the cluster to run on. If omitted,
-    /// a temporary cluster is started in this process
-    #[arg(long, value_name = "HOST:PORT")]
-    pub(crate) master: Option<Leader>,
-    /// Maximum time to wait for the master to accept the subscription or respond to a request
-    #[arg(long, default_value = "30secs", value_name = "DURATION", value_parser = duration::parse)]
-    pub(crate) timeout: Duration,
-    #[command(flatten)]
-    pub(crate) login: Login,
-    /// Name of the task
-    #[arg(long, default_value = "run", value_parser = Name::new())]
-    pub(crate) name: String,
-    /// Resources to request for the task, as NAME:VALUE pairs separated by semicolons (mem and disk in MB)
-    #[arg(long, default_value = "cpus:0.1;mem:32", value_name = "RESOURCES", value_parser = resources)]
-    pub(crate) resources: Resources,
-    /// Environment variable to set for the command; can be repeated
-    #[arg(long = "env", value_name = "NAME=VALUE", value_parser = variable)]
-    pub(crate) environment: Vec<(String, String)>,
-    /// URI to fetch into the sandbox before the command runs; can be repeated
-    #[arg(long = "uri", value_name = "URI")]
-    pub(crate) uris: Vec<String>,
-    /// User to run the command as. Defaults to the current user
-    #[arg(long)]
-    pub(crate) user: Option<String>,
-    /// Role to request resources for
-    #[arg(long, default_value = "*")]
-    pub(crate) role: String,
-    /// Time the command is given to exit before it is forcibly killed, such as 10secs
-    #[arg(long, value_name = "DURATION", default_value = "3secs", value_parser = duration::parse)]
-    pub(crate) grace_period: Duration,
-    /// Print only the command's output, warnings and errors
-    #[arg(long, short)]
-    pub(crate) quiet: bool,
-    /// Shell command to run, quoted as a single argument
-    #[arg(required_unless_present = "program", value_name = "COMMAND")]
-    pub(crate) command: Vec<String>,
-    /// Program and arguments to run without a shell
-    #[arg(last = true, value_name = "PROGRAM")]
-    pub(crate) program: Vec<String>,
-}
-
-impl Run {
-    /// Checks that either a single shell command or a program was given.
-    fn check(&self) -> Result<(), String> {
-        match (self.command.as_slice(), self.program.as_slice()) {
-            ([], _) | ([_], []) => Ok(()),
-            (command, []) => Err(format!(
-                "expected the shell command as one argument, got {}: quote it, as in 'mesos run \
-                 \"{words}\"', or put -- before a program and its arguments, as in 'mesos run -- {words}'",
-                command.len(),
-                words = command.join(" "),
-            )),
-            (command, _) => Err(format!(
-                "got both a shell command ('{}') and a program after --: specify only one",
-                command.join(" ")
-            )),
-        }
-    }
-}
-
 impl Args {
     /// Parses the command line. On error, prints a usage message and exits.
     pub(crate) fn read(arguments: Vec<String>) -> Self {
@@ -257,9 +203,9 @@ impl Args {
                 _ => command.error(ErrorKind::ValueValidation, problem),
             }
         })?;
-        let args = Self::from_arg_matches(&config.defaults(command).try_get_matches_from(arguments)?)?;
-        if let Command::Run(run) = &args.command {
-            run.check().map_err(|problem| {
+        let mut args = Self::from_arg_matches(&config.defaults(command).try_get_matches_from(arguments)?)?;
+        if let Command::Run(run) = &mut args.command {
+            run.complete(&config).map_err(|problem| {
                 // `build` gives the subcommand its full name for the usage line.
                 let mut all = Self::command();
                 all.build();
@@ -406,6 +352,7 @@ mod tests {
             ("mesos run echo -- a", "specify only one"),
             ("mesos run echo -n", "-n"),
             ("mesos run --", "COMMAND"),
+            ("mesos run --volume a:x --volume b:x/y true", "'x' and 'x/y' overlap"),
         ] {
             let problem = read(words).err().unwrap_or_default();
             assert!(problem.contains(part), "{words}: {problem}");

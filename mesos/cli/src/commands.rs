@@ -23,6 +23,7 @@ mod quota;
 mod run;
 mod status;
 mod version;
+mod volumes;
 mod weights;
 
 pub(crate) use execute::{ExecuteFlags, execute};
@@ -56,6 +57,7 @@ pub(crate) async fn perform(command: Command, directory: &mut Option<Temporary>)
         Command::Operations(Operations { list: args, .. }) => {
             show(args.watch, || operations::list(&args.what)).await?;
         }
+        Command::Volumes(args) => volumes::volumes(args).await?,
         Command::Tasks(args) => show(args.watch, || list::tasks(&args.what)).await?,
         Command::Roles(args) => show(args.watch, || list::roles(&args.what)).await?,
         Command::Ps(args) => show(args.watch, || ps::ps(&args.what)).await?,

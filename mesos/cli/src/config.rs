@@ -56,6 +56,11 @@ impl Config {
         Ok(config)
     }
 
+    /// Returns the configured master.
+    pub(crate) fn master(&self) -> Option<&str> {
+        self.master.as_deref()
+    }
+
     /// Applies these defaults to every argument that has a matching environment variable. The environment
     /// takes precedence.
     pub(crate) fn defaults(&self, command: Command) -> Command {

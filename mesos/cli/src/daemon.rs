@@ -76,6 +76,7 @@ const LOCAL: (&str, &str) = (
   mesos local                          one agent; the master listens on 127.0.0.1:5050
   mesos local --agents 3 --port 0      three agents; the master's free port is printed
   mesos local --json                   print all addresses as JSON once the cluster is ready
+  mesos local --local_volumes          with storage for 'mesos volumes create'
   mesos run --master 127.0.0.1:5050 'echo hello'
 
 Exit status: 0 after Ctrl-C or SIGTERM, 1 if the cluster fails to start, 2 on an invalid flag.",

@@ -3,8 +3,10 @@
 use std::borrow::Cow;
 use std::io::{self, IsTerminal, Write};
 use std::process::ExitCode;
+use std::time::{Duration, SystemTime};
 
 use mesos_api::ext::v1::Amount;
+use stout::duration::format_approximate;
 
 /// The exit status that a shell reports for a process terminated by SIGPIPE.
 pub(crate) const BROKEN_PIPE: u8 = 128 + 13;
@@ -208,6 +210,15 @@ pub(crate) fn size(bytes: u64) -> String {
     }
     let digits = if unit == 0 || number >= 99.95 { 0 } else { 1 };
     format!("{number:.digits$} {}", UNITS[unit])
+}
+
+/// Formats the time elapsed since a Unix timestamp in seconds.
+pub(crate) fn ago(secs: f64) -> String {
+    let now = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
+    format!(
+        "{} ago",
+        format_approximate(now.saturating_sub(Duration::try_from_secs_f64(secs).unwrap_or_default()))
+    )
 }
 
 /// Placeholder for an empty value.

@@ -9,11 +9,13 @@ mod help;
 mod images;
 mod inspection;
 mod log;
+pub(crate) mod mock_agent;
 mod operations;
 mod output;
 mod quota;
 mod run;
 mod shutdown;
+mod volumes;
 
 use std::path::Path;
 use std::process::Command;

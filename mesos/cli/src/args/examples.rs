@@ -1,5 +1,7 @@
 //! Examples and notes shown at the end of each command's help.
 
+pub(super) mod volumes;
+
 pub(super) const ALL: &str = "Examples:
   mesos run 'echo hello'                     run a command on a temporary cluster
   mesos local --agents 3                     run a local cluster with one master and three agents
@@ -22,6 +24,7 @@ pub(super) const RUN: &str = "Examples:
   mesos run --master 10.0.0.1:5050 'hostname'          run on an existing cluster
   mesos run --resources 'cpus:2;mem:512' --env N=4 'make -j$N'
   mesos run --uri https://example.com/data.tar.gz 'ls data'
+  mesos run --volume data:data 'ls data'               attach a volume; see 'mesos volumes'
   mesos run -q 'cat /etc/hostname' > name              print only the command's output
 
 Without --master, a master and an agent are started in this process with a temporary directory, and
@@ -29,6 +32,11 @@ everything is cleaned up on exit. MESOS_MASTER is ignored. Ctrl-C asks the comma
 it after the grace period; a second Ctrl-C kills it immediately. If the command keeps producing
 output faster than it can be read, a warning on standard error reports how many bytes were lost.
 The executor's own messages appear only in the sandbox: see 'mesos cat TASK stderr'.
+
+A temporary cluster has no volumes, so with --volume the master defaults to MESOS_MASTER, the
+configuration file or 127.0.0.1:5050. The task runs on the agent that has the volumes, in their
+role, once no other task uses them. ':ro' requires the agent's filesystem/linux isolator; without it
+the volume stays writable.
 
 While the master is unavailable, the task keeps running and cannot be killed; trying to kill it
 prints a warning. A master that loses its connection to 'mesos run' kills the task after 10 seconds.

@@ -1,19 +1,16 @@
 //! `mesos images`.
 
-use std::time::{Duration, SystemTime};
-
 use anyhow::{Context as _, anyhow, bail};
 use mesos_api::ContentType;
 use mesos_api::ext::v1::agent_call::{PruneImages, Type};
 use mesos_api::ext::v1::{AgentCall, AgentResponse, StoredImage};
 use mesos_api::v1::image::{self, Docker};
 use mesos_api::v1::{Image, master};
-use stout::duration::format_approximate;
 
 use crate::api::Api;
 use crate::args::{self, ListImages};
 use crate::commands::agent_name::matches_name;
-use crate::output::{self, NONE, line, note, plain, size, table};
+use crate::output::{self, NONE, ago, line, note, plain, size, table};
 
 /// The agents' responses by hostname, and an error if any agent failed to respond.
 struct Responses {
@@ -116,13 +113,4 @@ async fn agents(args: &ListImages) -> anyhow::Result<Vec<(String, Api)>> {
         |agent: &&_| args.agents.is_empty() || args.agents.iter().any(|name| matches_name(agent, name));
     let selected = known.iter().filter(is_selected);
     selected.map(|agent| Ok((agent.agent_info.hostname.clone(), master.agent(agent)?))).collect()
-}
-
-/// Formats the time elapsed since a Unix timestamp in seconds.
-fn ago(secs: f64) -> String {
-    let now = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
-    format!(
-        "{} ago",
-        format_approximate(now.saturating_sub(Duration::try_from_secs_f64(secs).unwrap_or_default()))
-    )
 }

@@ -25,6 +25,20 @@ pub(super) struct Plan {
     pub(super) group: Option<ExecutorInfo>,
 }
 
+/// Volumes to attach to the first task of a plan.
+#[derive(Clone)]
+pub(super) struct Attachments {
+    pub(super) agent: AgentId,
+    /// The volumes' resources, with their container paths and modes.
+    pub(super) resources: Resources,
+}
+
+impl Attachments {
+    fn are_in(&self, offer: &Offer) -> bool {
+        offer.agent_id == self.agent && unallocated(offer).is_some_and(|all| all.contains(&self.resources))
+    }
+}
+
 /// A progress event from the scheduler.
 pub(super) enum LaunchEvent {
     /// No master is accepting the subscription, for the given reason.
@@ -45,13 +59,19 @@ pub(super) enum LaunchEvent {
 
 pub(super) struct Launcher {
     plan: Option<Plan>,
+    attachments: Option<Attachments>,
     events: mpsc::UnboundedSender<LaunchEvent>,
 }
 
 impl Launcher {
     pub(super) fn new(plan: Plan) -> (Self, mpsc::UnboundedReceiver<LaunchEvent>) {
         let (events, receiver) = mpsc::unbounded_channel();
-        (Self { plan: Some(plan), events }, receiver)
+        (Self { plan: Some(plan), attachments: None, events }, receiver)
+    }
+
+    /// Restricts the launch to offers that contain these volumes.
+    pub(super) fn with_attachments(self, attachments: Option<Attachments>) -> Self {
+        Self { attachments, ..self }
     }
 
     fn emit(&self, events: LaunchEvent) {
@@ -71,8 +91,12 @@ impl Scheduler for Launcher {
             return;
         };
         let needed = plan.resources();
-        let on_offer = offers.iter().map(|offer| text(&offer.resources)).collect();
-        let (mut chosen, mut rest) = (None, Vec::new());
+        let (offers, others): (Vec<_>, Vec<_>) = offers
+            .into_iter()
+            .partition(|offer| self.attachments.as_ref().is_none_or(|all| all.are_in(offer)));
+        let on_offer: Vec<_> = offers.iter().map(|offer| text(&offer.resources)).collect();
+        let mut rest: Vec<_> = others.into_iter().map(|offer| offer.id).collect();
+        let mut chosen = None;
         for offer in offers {
             match &chosen {
                 None if plan.fits(&offer) => chosen = Some(offer),
@@ -82,13 +106,15 @@ impl Scheduler for Launcher {
         match chosen {
             Some(offer) => {
                 let agent = offer.agent_id.clone();
-                let operation = plan.operation(&offer);
+                let operation = plan.operation(&offer, self.attachments.as_ref());
                 driver.accept([offer.id], vec![operation], forever());
                 driver.suppress(Vec::new());
                 self.emit(LaunchEvent::Launched(agent));
             }
             None => {
-                self.emit(LaunchEvent::NoFit { needed, offers: on_offer });
+                if !on_offer.is_empty() {
+                    self.emit(LaunchEvent::NoFit { needed, offers: on_offer });
+                }
                 self.plan = Some(plan);
             }
         }
@@ -156,6 +182,12 @@ fn text(resources: &[mesos_api::v1::Resource]) -> String {
     }
 }
 
+fn unallocated(offer: &Offer) -> Option<Resources> {
+    let mut resources = Resources::from_protos(offer.resources.clone()).ok()?;
+    resources.unallocate();
+    Some(resources)
+}
+
 /// Returns a filter that declines resources effectively forever, since nothing else will be launched.
 fn forever() -> Option<Filters> {
     Some(Filters { refuse_seconds: Some(365.0 * 24.0 * 3600.0) })
@@ -179,8 +211,7 @@ impl Plan {
 
     /// Assigns offered resources to each of the [parts](Self::parts), or returns `None` if they do not fit.
     fn place(&self, offer: &Offer) -> Option<Vec<Resources>> {
-        let mut left = Resources::from_protos(offer.resources.clone()).ok()?;
-        left.unallocate();
+        let mut left = unallocated(offer)?;
         self.parts()
             .map(|part| {
                 let wanted = Resources::from_protos(part.clone()).ok()?;
@@ -192,11 +223,14 @@ impl Plan {
     }
 
     /// Builds the operation that launches the plan on an offer that it [fits](Self::fits).
-    fn operation(mut self, offer: &Offer) -> Operation {
+    fn operation(mut self, offer: &Offer, attachments: Option<&Attachments>) -> Operation {
         let mut places = self.place(offer).unwrap_or_default().into_iter();
         for task in &mut self.tasks {
             task.agent_id = offer.agent_id.clone();
             task.resources = places.next().unwrap_or_default().to_protos();
+        }
+        if let (Some(task), Some(attachments)) = (self.tasks.first_mut(), attachments) {
+            task.resources.extend(attachments.resources.to_protos());
         }
         let Some(mut executor) = self.group else {
             return Operation {

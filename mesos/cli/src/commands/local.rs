@@ -39,6 +39,10 @@ stout::flags! {
             /// machine's resources.
             resources: Option<String>,
 
+            /// Give each agent a storage provider on this machine's disk, for 'mesos volumes create'. Without
+            /// --work_dir, the volumes are removed on exit.
+            local_volumes: bool,
+
             /// Print the master and agent addresses as one line of JSON.
             json: bool,
         }
@@ -66,6 +70,7 @@ pub(crate) async fn local(flags: LocalFlags, directory: &mut Option<Temporary>) 
         registration_backoff_factor: options.agent.registration_backoff_factor,
         ..from_environment("mesos agent", &["--master=local:5050", "--work_dir=local"])?
     };
+    options.agent.local_volumes |= flags.local_volumes;
     let cluster = match Cluster::start_unless(options, interrupts.next()).await {
         Err(StartError::Stopped) => return Ok(ExitCode::SUCCESS),
         started => started.context("cannot start the cluster")?,

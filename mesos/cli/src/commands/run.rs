@@ -4,11 +4,13 @@ mod executor_filter;
 mod output;
 mod progress;
 mod task;
+mod volumes;
 
 use std::process::ExitCode;
 use std::time::Duration;
 
 use anyhow::{Context as _, bail};
+use futures::stream::{self, StreamExt as _};
 use libprocess::Node;
 use mesos_api::v1::framework_info::{Capability, capability};
 use mesos_api::v1::{AgentId, FrameworkId, FrameworkInfo, TaskId, TaskInfo, TaskStatus};
@@ -28,6 +30,7 @@ use crate::temporary::Temporary;
 use executor_filter::ExecutorFilter;
 use output::Output;
 use progress::Progress;
+use volumes::Volumes;
 
 /// Time without progress after which a "waiting for" message is printed.
 const WAIT_NOTICE_DELAY: Duration = Duration::from_secs(10);
@@ -97,13 +100,21 @@ pub(super) fn user() -> String {
     user.ok().flatten().map_or_else(|| nix::unistd::geteuid().to_string(), |user| user.name)
 }
 
+/// Finds the leading master and the task's volumes.
+async fn connect(args: &Run, leader: &Leader) -> anyhow::Result<(Address, Api, Option<Volumes>)> {
+    let master = leader.address(args.timeout).await?;
+    let api = Api::new("master", " (--master)", master.clone(), args.timeout).with_credentials(&args.login);
+    let volumes = Volumes::find(&api, args).await?;
+    Ok((master, api, volumes))
+}
+
 async fn follow(args: &Run, leader: &Leader, task: TaskInfo, interrupts: &mut Interrupts) -> Outcome {
     let found = tokio::select! {
-        found = leader.address(args.timeout) => found,
+        found = connect(args, leader) => found,
         () = interrupts.next() => return Outcome { status: Ok(ExitCode::from(INTERRUPTED)), forced: true },
     };
-    let master = match found {
-        Ok(master) => master,
+    let (master, api, volumes) = match found {
+        Ok(found) => found,
         Err(error) => return Outcome { status: Err(error), forced: false },
     };
     let node = match Node::builder().start().await.context("cannot listen on the loopback address") {
@@ -113,7 +124,9 @@ async fn follow(args: &Run, leader: &Leader, task: TaskInfo, interrupts: &mut In
     let task_id = task.task_id.clone();
     let uris = task.command.iter().flat_map(|command| &command.uris).map(|uri| uri.value.clone()).collect();
     let (launcher, events) = Launcher::new(Plan { tasks: vec![task], group: None });
-    let mut info = framework("mesos run", &args.role, &user());
+    let launcher = launcher.with_attachments(volumes.as_ref().map(|it| it.attachments.clone()));
+    let role = volumes.as_ref().map(|it| it.role.as_str()).or(args.role.as_deref());
+    let mut info = framework("mesos run", role.unwrap_or("*"), &user());
     info.failover_timeout = Some(FAILOVER_TIMEOUT.as_secs_f64());
     let mut config = Config::new(leader.for_scheduler(), info);
     config.answer_wait_max = args.timeout;
@@ -124,7 +137,7 @@ async fn follow(args: &Run, leader: &Leader, task: TaskInfo, interrupts: &mut In
         own_cluster: args.master.is_none(),
         timeout: args.timeout,
         grace_period: args.grace_period,
-        api: Api::new("master", " (--master)", master.clone(), args.timeout).with_credentials(&args.login),
+        api,
         master,
         task_id,
         uris,
@@ -136,7 +149,7 @@ async fn follow(args: &Run, leader: &Leader, task: TaskInfo, interrupts: &mut In
         over: None,
         forced: false,
     };
-    let mut status = follower.follow(&running, events, interrupts).await;
+    let mut status = follower.follow(&running, events, volumes.as_ref(), interrupts).await;
     match follower.drain(interrupts).await {
         Some(code) if status.is_ok() => status = Ok(code),
         _ => {}
@@ -179,8 +192,10 @@ impl Follower {
         &mut self,
         running: &Running,
         mut events: mpsc::UnboundedReceiver<LaunchEvent>,
+        volumes: Option<&Volumes>,
         interrupts: &mut Interrupts,
     ) -> anyhow::Result<ExitCode> {
+        let mut volume_waits = std::pin::pin!(stream::iter(volumes).flat_map(Volumes::waits));
         let subscribed_by = tokio::time::Instant::now() + self.timeout;
         loop {
             tokio::select! {
@@ -211,6 +226,9 @@ impl Follower {
                     Some(_) => self.progress.waiting("waiting for an offer that fits the task".to_owned()),
                     None => self.progress.info(&format!("waiting for the master at {}", self.master)),
                 },
+                Some(text) = volume_waits.next(), if self.agent.is_none() && self.framework.is_some() => {
+                    self.progress.waiting(text);
+                }
                 item = events.recv() => match item {
                     Some(item) => if let Some(code) = self.handle_event(item)? {
                         return Ok(code);

@@ -3,7 +3,7 @@
 use super::call;
 use crate::harness::Scratch;
 
-const COMMANDS: [&str; 30] = [
+const COMMANDS: [&str; 31] = [
     "run",
     "local",
     "master",
@@ -18,6 +18,7 @@ const COMMANDS: [&str; 30] = [
     "quota",
     "maintenance",
     "operations",
+    "volumes",
     "log-levels",
     "state",
     "events",
@@ -70,6 +71,7 @@ fn connection_flags_are_the_same_for_all_commands() {
         "tasks",
         "ps",
         "roles",
+        "volumes",
         "state",
         "events",
         "ls",
