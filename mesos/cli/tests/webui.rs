@@ -3,6 +3,7 @@
 //! Screenshots are saved in `target/tmp/webui`.
 
 mod load;
+mod storage;
 
 use std::path::PathBuf;
 
@@ -59,6 +60,7 @@ impl Fixture {
             ("/roles".to_owned(), "web"),
             ("/roles/web".to_owned(), "dominant share of the cluster"),
             ("/offers".to_owned(), "Offers"),
+            ("/storage".to_owned(), "--local_volumes"),
             ("/maintenance".to_owned(), "No maintenance is scheduled"),
             ("/events".to_owned(), "Live"),
             ("/master".to_owned(), "allocation_interval"),
@@ -103,23 +105,26 @@ const FIND_PROBLEMS: &str = r"
     for (const alert of document.querySelectorAll('[role=alert]')) faults.push(alert.innerText);
     return faults;";
 
+/// Checks the current page for problems at each size and in both themes, and saves screenshots.
+#[track_caller]
+fn check_every_viewport(browser: &Browser, page: &str) {
+    for theme in ["light", "dark"] {
+        for (name, width, height) in [("laptop", 1366, 768), ("phone", 390, 844), ("wide", 1920, 1080)] {
+            browser.set_viewport(width, height, theme);
+            assert_eq!(browser.run(FIND_PROBLEMS), json!([]), "{page} on {name}");
+            browser.save_screenshot(&screenshot_dir().join(format!("{page}-{name}-{theme}.png")));
+        }
+    }
+}
+
 #[test]
 fn every_page_renders_at_every_viewport_size() {
     let Some(fixture) = Fixture::start() else { return };
     fixture.browser.open(&format!("http://{}/", fixture.cluster.master()));
-    let sizes = [("laptop", 1366, 768), ("phone", 390, 844), ("wide", 1920, 1080)];
-    let variants = ["light", "dark"].map(|theme| sizes.map(|size| (size, theme))).concat();
     for (number, (path, text)) in fixture.pages().into_iter().enumerate() {
         show(&fixture.browser, &path, text);
-        for &((name, width, height), theme) in &variants {
-            fixture.browser.set_viewport(width, height, theme);
-            let faults = fixture.browser.run(FIND_PROBLEMS);
-            assert_eq!(faults, json!([]), "{path} on {name}");
-            let part = path.trim_matches('/').split(['/', '?']).next().unwrap_or_default();
-            fixture
-                .browser
-                .save_screenshot(&screenshot_dir().join(format!("{number:02}-{part}-{name}-{theme}.png")));
-        }
+        let part = path.trim_matches('/').split(['/', '?']).next().unwrap_or_default();
+        check_every_viewport(&fixture.browser, &format!("{number:02}-{part}"));
     }
     assert_eq!(fixture.browser.console_errors(), Vec::<String>::new());
 }

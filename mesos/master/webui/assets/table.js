@@ -5,6 +5,7 @@ import { h, show } from './dom.js';
 const ROW = 41; // As in style.css.
 const AROUND = 12;
 const WHOLE_MAX = 150; // Up to here all rows are there, so that the browser's own search finds them.
+const collator = new Intl.Collator('en', { numeric: true });
 
 /**
  * A table. Each column is {name, title, cell(row), by(row), end, low}: `by` gives what it is sorted by, `end` puts
@@ -66,7 +67,7 @@ export class Table {
     const by = this.#columns.find((column) => column.name === name)?.by;
     if (!by) return;
     const keyed = this.#rows.map((row) => [by(row), row]);
-    keyed.sort(([a], [b]) => direction * (typeof a === 'string' ? a.localeCompare(b, 'en', { numeric: true }) : (a ?? 0) - (b ?? 0)));
+    keyed.sort(([a], [b]) => direction * (typeof a === 'string' ? collator.compare(a, b) : (a ?? 0) - (b ?? 0)));
     this.#rows = keyed.map(([, row]) => row);
   }
 

@@ -71,6 +71,9 @@ assets! {
     "pages/overview.js": SCRIPT,
     "pages/role.js": SCRIPT,
     "pages/roles.js": SCRIPT,
+    "pages/storage.js": SCRIPT,
+    "pages/storage/model.js": SCRIPT,
+    "pages/storage/views.js": SCRIPT,
     "pages/task.js": SCRIPT,
     "pages/tasks.js": SCRIPT,
     "parts.js": SCRIPT,
@@ -118,14 +121,15 @@ mod tests {
             let later = text.split("import('").skip(1).filter_map(|rest| rest.split('\'').next());
             let imports = fixed.chain(later);
             for import in imports {
-                let directory = asset.path.rsplit_once('/').map_or("", |(directory, _)| directory);
-                let target = match import.strip_prefix("../") {
-                    Some(above) => above.to_owned(),
-                    None => {
-                        let here = import.trim_start_matches("./");
-                        if directory.is_empty() { here.to_owned() } else { format!("{directory}/{here}") }
+                let mut parts: Vec<&str> = asset.path.split('/').collect();
+                parts.pop();
+                for part in import.split('/').filter(|part| *part != ".") {
+                    match part {
+                        ".." => assert!(parts.pop().is_some(), "{} imports {import}", asset.path),
+                        name => parts.push(name),
                     }
-                };
+                }
+                let target = parts.join("/");
                 assert!(find(&target).is_some(), "{} imports {import}, which does not exist", asset.path);
             }
         }
