@@ -56,7 +56,10 @@ impl Identity for Volumes {
         &self,
         _: GetPluginCapabilitiesRequest,
     ) -> Result<GetPluginCapabilitiesResponse, Status> {
-        Ok(Default::default())
+        use plugin_capability::{Service, Type, service};
+        let controller = Service { r#type: service::Type::ControllerService.into() };
+        let capabilities = vec![PluginCapability { r#type: Some(Type::Service(controller)) }];
+        Ok(GetPluginCapabilitiesResponse { capabilities })
     }
 
     async fn probe(&self, _: ProbeRequest) -> Result<ProbeResponse, Status> {

@@ -105,6 +105,18 @@ stout::flags! {
         }
 
         "Resource providers" {
+            /// Offer volumes in directories on this machine, for 'mesos volumes create'. This runs the built-in CSI
+            /// plugin as the provider 'local' with the profile 'local', and enables the RESOURCE_PROVIDER
+            /// capability.
+            local_volumes: bool,
+
+            /// Directory that stores the volumes of --local_volumes. A relative path is under --work_dir.
+            local_volumes_dir: PathBuf = PathBuf::from("csi/local_volumes"),
+
+            /// Directory with one JSON configuration file for each CSI plugin that mounts external volumes.
+            /// Requires the volume/csi isolator.
+            csi_plugin_config_dir: Option<PathBuf>,
+
             /// Directory with one JSON configuration file for each local resource provider. The directory
             /// must exist. Providers can also be added, updated and removed through the operator API.
             resource_provider_config_dir: Option<PathBuf>,
@@ -115,7 +127,7 @@ stout::flags! {
 
             /// Capabilities of the agent, as JSON. MULTI_ROLE, HIERARCHICAL_ROLE and RESERVATION_REFINEMENT
             /// cannot be disabled. RESOURCE_PROVIDER, which resource providers require, is enabled only if
-            /// listed.
+            /// listed or by --local_volumes.
             agent_features: Option<serde_json::Value>,
         }
 

@@ -10,6 +10,7 @@ mod endpoints;
 mod executor_api;
 mod extension;
 mod state_json;
+mod storage;
 mod view;
 
 use std::sync::Arc;
@@ -60,6 +61,10 @@ pub(crate) fn install(cx: &mut Context<AgentProcess>) {
         "Handles calls to the extension API, which is not part of Apache Mesos (POST).",
         extension::call,
     );
+    let help = "Handles calls that list, create, grow, snapshot and destroy CSI volumes (POST).";
+    route(cx, READWRITE, "/api/ext/v1/storage", help, storage::call);
+    let help = "Returns the storage providers, pools, volumes and snapshots as JSON.";
+    route(cx, READONLY, "/storage", help, storage::endpoint);
     for path in ["/state", "/state.json"] {
         route(
             cx,

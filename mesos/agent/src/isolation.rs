@@ -2,7 +2,7 @@
 
 use libprocess::Node;
 use mesos_api::v1::Resource;
-use mesos_containerizer::{Isolation, IsolationOptions, PortRange};
+use mesos_containerizer::{CsiVolumesHandle, Isolation, IsolationOptions, PortRange};
 use mesos_modules::{Extension, Isolator};
 
 use crate::error::{StartError, invalid};
@@ -14,8 +14,9 @@ pub(crate) async fn isolation(
     flags: &AgentFlags,
     resources: &[Resource],
     modules: &[Extension<dyn Isolator>],
+    csi_volumes: Option<CsiVolumesHandle>,
 ) -> Result<Isolation, StartError> {
-    let mut options = options(flags, resources)?;
+    let mut options = IsolationOptions { csi_volumes, ..options(flags, resources)? };
     let is_module = |name: &str| modules.iter().any(|module| module.module == name.trim());
     let others: Vec<&str> = flags.isolation.split(',').filter(|name| !is_module(name)).collect();
     options.isolation = others.join(",");
@@ -71,6 +72,7 @@ fn options(flags: &AgentFlags, resources: &[Resource]) -> Result<IsolationOption
         perf_duration: flags.perf_duration,
         nvidia_gpu_devices: flags.nvidia_gpu_devices.clone(),
         seccomp_profile,
+        csi_volumes: None,
     })
 }
 

@@ -26,11 +26,13 @@
 
 mod access;
 mod agent;
+mod claims;
 mod disk;
 mod docker;
 mod effects;
 mod error;
 mod extensions;
+mod external_volumes;
 mod fetcher;
 pub mod flags;
 mod gc;
@@ -39,6 +41,7 @@ mod http;
 mod images;
 mod isolation;
 mod job_queues;
+mod local_volumes;
 mod logger;
 mod metrics;
 mod oversubscription;

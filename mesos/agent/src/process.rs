@@ -14,7 +14,7 @@ use mesos_daemon::files::Files;
 use mesos_daemon::stream::EventStream;
 use mesos_modules::Extensions;
 use mesos_provisioner::Provisioner;
-use mesos_resource_provider::{DiskProfiles, LocalProviders, Manager};
+use mesos_resource_provider::{DiskProfiles, ExternalVolumes, LocalProviders, Manager};
 use mesos_workload::{Effect, Input, Phase, Workload};
 use rand::rngs::Xoshiro256PlusPlus;
 use stout::Backoff;
@@ -22,14 +22,17 @@ use tokio::sync::watch;
 use tracing::{error, info, warn};
 
 use crate::access::Identity;
+use crate::claims::Claims;
 use crate::flags::AgentFlags;
 use crate::gc::GarbageCollector;
 use crate::job_queues::JobQueues;
+use crate::local_volumes::LocalVolumes;
 use crate::metrics::Metrics;
 use crate::registration::Confirmed;
 use crate::runs::RunJob;
 use crate::task_status::Annotation;
 use crate::updates::{UpdateEvent, Updates};
+use crate::volumes::StorageLayouts;
 
 /// The prefix of an agent's process ID.
 pub(crate) const AGENT_ID_PREFIX: &str = "slave";
@@ -53,8 +56,10 @@ pub(crate) struct Setup {
     /// Whether the agent's configuration changed with this restart. If so, it may register only with a master
     /// that supports agent updates.
     pub(crate) changed: bool,
-    /// The local resource providers, if `--resource_provider_config_dir` is set.
+    /// The local resource providers, if `--resource_provider_config_dir` or `--local_volumes` is set.
     pub(crate) local_providers: Option<LocalProviders>,
+    /// The plugins for external volumes, if `--csi_plugin_config_dir` is set.
+    pub(crate) external_volumes: Option<ExternalVolumes>,
     /// The disk profiles for storage providers.
     pub(crate) profiles: DiskProfiles,
     /// Modules such as hooks, the secret resolver and the resource estimator.
@@ -90,6 +95,10 @@ pub(crate) struct AgentProcess {
     pub(crate) recovered: bool,
     /// The resource provider manager. Set when the actor starts.
     pub(crate) providers: Option<Manager>,
+    /// The built-in CSI plugin, if `--local_volumes` is set.
+    pub(crate) local_volumes: Option<LocalVolumes>,
+    pub(crate) storage_layouts: StorageLayouts,
+    pub(crate) claims: Claims,
     /// Publishes the outcome when the agent exits.
     pub(crate) finished: watch::Sender<Option<Result<(), String>>>,
 }
@@ -140,6 +149,7 @@ impl Process for AgentProcess {
         crate::v0::install(cx);
         crate::http::install(cx);
         self.start_manager(cx);
+        self.start_external_volumes(cx);
         self.start_oversubscription(cx);
         self.updates.report_to(cx.pid());
         self.metrics = Some(Metrics::start(cx.node().metrics(), &cx.pid(), self.setup.started));

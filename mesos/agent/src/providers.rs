@@ -1,29 +1,35 @@
 //! Connects resource providers to the model, relaying messages in both directions.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use libprocess::{Context, Future, Node};
-use mesos_api::v1::{AgentId, ContainerId, CsiPluginContainerInfo, Resource, ResourceProviderId, agent_info};
+use mesos_api::v1::{
+    AgentId, ContainerId, CsiPluginContainerInfo, Resource, ResourceProviderId, ResourceProviderInfo,
+    agent_info,
+};
 use mesos_containerizer::{ContainerConfig, Containerizer};
 use mesos_modules::{Catalogue, Extensions};
 use mesos_resource_provider::{
-    Containers, DiskProfiles, LocalOptions, LocalProviders, Manager, ProfileSource, Report,
+    Containers, DiskProfiles, LocalOptions, LocalProviders, Manager, ProfileSource, Report, storage,
 };
-use mesos_workload::{Input, Layout, ProviderState, ToProvider};
+use mesos_workload::{Input, Layout, ProviderState, ToProvider, Workload};
 use tracing::warn;
 
+use crate::claims::Host;
 use crate::error::{StartError, invalid};
 use crate::flags::{AgentFlags, message};
+use crate::local_volumes::LocalVolumes;
 use crate::process::AgentProcess;
+use crate::volumes::StorageLayouts;
 
 /// The disk profile adaptor that reads profiles from a URI.
 pub(crate) const URI_ADAPTOR: &str = "org_apache_mesos_UriDiskProfileAdaptor";
 
-/// Returns whether `--agent_features` enables the `RESOURCE_PROVIDER` capability.
+/// Returns whether the flags enable the `RESOURCE_PROVIDER` capability.
 pub(crate) fn is_enabled(flags: &AgentFlags) -> Result<bool, StartError> {
     use agent_info::capability::Type;
-    let Some(value) = &flags.agent_features else { return Ok(false) };
+    let Some(value) = &flags.agent_features else { return Ok(flags.local_volumes) };
     let capabilities =
         value.get("capabilities").and_then(serde_json::Value::as_array).cloned().unwrap_or_default();
     let features: Result<Vec<agent_info::Capability>, String> = capabilities.iter().map(message).collect();
@@ -34,12 +40,20 @@ pub(crate) fn is_enabled(flags: &AgentFlags) -> Result<bool, StartError> {
         let text = format!("the {} capability is required", missing.as_str_name());
         return Err(invalid("agent_features")(text));
     }
-    Ok(has(Type::ResourceProvider))
+    Ok(has(Type::ResourceProvider) || flags.local_volumes)
 }
 
 /// Loads the local resource providers. They start once the agent has an ID.
-pub(crate) async fn load(node: &Node, flags: &AgentFlags) -> Result<Option<LocalProviders>, StartError> {
-    let Some(directory) = &flags.resource_provider_config_dir else { return Ok(None) };
+pub(crate) async fn load(
+    node: &Node,
+    flags: &AgentFlags,
+    work_dir: &Path,
+) -> Result<(Option<LocalProviders>, Option<LocalVolumes>), StartError> {
+    let (flag, providers) = match &flags.resource_provider_config_dir {
+        Some(directory) => ("resource_provider_config_dir", LocalProviders::load(node, directory).await),
+        None if flags.local_volumes => ("local_volumes", Ok(LocalProviders::empty(node))),
+        None => return Ok((None, None)),
+    };
     if !is_enabled(flags)? {
         warn!(
             "--resource_provider_config_dir has no effect: --agent_features does not include \
@@ -48,10 +62,36 @@ pub(crate) async fn load(node: &Node, flags: &AgentFlags) -> Result<Option<Local
     } else if flags.access.authenticate_http_readwrite && flags.jwt_secret_key.is_none() {
         let text = "--jwt_secret_key is required with --authenticate_http_readwrite, because local resource \
              providers authenticate with a token";
-        return Err(invalid("resource_provider_config_dir")(text.to_owned()));
+        return Err(invalid(flag)(text.to_owned()));
     }
-    let loaded = LocalProviders::load(node, directory).await;
-    loaded.map(Some).map_err(invalid("resource_provider_config_dir"))
+    let providers = providers.map_err(invalid(flag))?;
+    if !flags.local_volumes {
+        return Ok((Some(providers), None));
+    }
+    let started = LocalVolumes::start(node, work_dir, &flags.local_volumes_dir, &providers).await;
+    Ok((Some(providers), Some(started.map_err(invalid("local_volumes"))?)))
+}
+
+/// Returns the directory in which the local providers checkpoint their state.
+fn meta(layout: &Layout, id: &AgentId) -> PathBuf {
+    layout.agent_meta(&id.value).join("resource_providers")
+}
+
+/// Returns the paths of the providers whose disks recovered containers may be using. They are needed before
+/// those providers subscribe.
+pub(crate) async fn recover_layouts(
+    providers: Option<&LocalProviders>,
+    workload: &Workload,
+) -> StorageLayouts {
+    let Some((providers, id)) = providers.zip(workload.info().id.as_ref()) else {
+        return StorageLayouts::new();
+    };
+    let recovered = providers.recovered(meta(workload.layout(), id)).await;
+    recovered.iter().filter_map(|info| layout_of(workload, info)).collect()
+}
+
+fn layout_of(workload: &Workload, info: &ResourceProviderInfo) -> Option<(String, mesos_csi::Layout)> {
+    Some((info.id.clone()?.value, storage::layout(&workload.options().work_dir, info)?))
 }
 
 /// Returns the disk profiles from the adaptor that the flags select.
@@ -141,6 +181,7 @@ impl AgentProcess {
     fn handle_provider_report(&mut self, cx: &mut Context<Self>, report: Report) {
         let input = match report {
             Report::State(state) => {
+                self.storage_layouts.extend(layout_of(&self.workload, &state.info));
                 let operations = state.operations.into_iter();
                 Input::Provider(Box::new(ProviderState {
                     info: state.info,
@@ -164,23 +205,37 @@ impl AgentProcess {
         if !self.workload.options().resource_providers {
             return;
         }
-        let layout = self.workload.layout().clone();
         let scheme = if cx.node().tls().is_some() { "https" } else { "http" };
         let options = LocalOptions {
             agent: format!("{scheme}://{}/{}", cx.node().address(), cx.upid().id()),
             token: self.setup.identity.provider_token(),
             work_dir: self.workload.options().work_dir.clone(),
-            meta: layout.agent_meta(&id.value).join("resource_providers"),
-            containers: Arc::new(PluginContainers { containerizer: Arc::clone(&self.containerizer), layout }),
+            meta: meta(self.workload.layout(), id),
+            containers: self.plugin_containers(),
             profiles: self.setup.profiles.clone(),
         };
-        cx.node().run(async move { local.start(options).await });
+        let host = Arc::new(Host(cx.pid()));
+        cx.node().run(async move { local.start_with(options, host).await });
     }
 
-    /// Stops the local resource providers and the manager.
-    pub(crate) fn stop_providers(&self, cx: &Context<Self>) {
+    pub(crate) fn plugin_containers(&self) -> Arc<dyn Containers> {
+        let (containerizer, layout) = (Arc::clone(&self.containerizer), self.workload.layout().clone());
+        Arc::new(PluginContainers { containerizer, layout })
+    }
+
+    /// Stops the local resource providers, the built-in plugin, the external volumes and the manager.
+    pub(crate) fn stop_providers(&mut self, cx: &Context<Self>) {
         if let Some(local) = self.setup.local_providers.clone() {
-            cx.node().run(async move { local.stop().await });
+            let built_in = self.local_volumes.take();
+            cx.node().run(async move {
+                local.stop().await;
+                if let Some(built_in) = built_in {
+                    built_in.stop().await;
+                }
+            });
+        }
+        if let Some(volumes) = &self.setup.external_volumes {
+            volumes.stop();
         }
         if let Some(manager) = &self.providers {
             manager.stop();

@@ -41,6 +41,7 @@ impl AgentProcess {
         self.registration.status = RegistrationStatus::NotRequested;
         self.registration.authenticated = self.setup.identity.credential.is_none();
         self.registration.generation += 1;
+        self.claims.is_supported = false;
         self.leader = leader;
         let Some(leader) = &self.leader else {
             info!("no leading master detected");
@@ -85,6 +86,7 @@ impl AgentProcess {
         }
         debug!(master = %leader.pid, "registering");
         cx.link(&leader.pid);
+        self.probe_claims(cx, &leader.pid);
         self.registration.status = RegistrationStatus::Awaited;
         match self.workload.registration(&self.setup.version) {
             mesos_workload::Registration::Register(message) => cx.send(&leader.pid, &*message),
@@ -232,6 +234,7 @@ impl AgentProcess {
                     self.open_registry(cx, &confirmed.id, false);
                 }
                 self.start_local_providers(cx, &confirmed.id);
+                self.send_claims(cx);
             }
             self.expect_ping(cx);
             self.step(cx, Input::Reconcile(confirmed.reconciliations));

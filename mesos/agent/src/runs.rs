@@ -1,19 +1,20 @@
 //! Jobs for an executor run: checkpointing, launching its container and updating its resources. Jobs of one
 //! run execute in order; jobs of different runs execute concurrently.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
 use libprocess::{Context, Future, FutureError};
 use mesos_api::v1::{ContainerId, Resource, TaskId};
-use mesos_containerizer::{ContainerConfig, ContainerError, Launched};
+use mesos_containerizer::{ContainerConfig, ContainerError, Launched, Volume};
 use mesos_workload::{File, Input, Launch, LaunchError, PrepareError, RunKey, Termination};
 
 use tracing::error;
 
 use crate::disk;
 use crate::process::AgentProcess;
-use crate::volumes::volumes;
+use crate::volumes::{devices, volumes};
 
 /// The delay before retrying a failed checkpoint.
 const WRITE_RETRY_WAIT: Duration = Duration::from_secs(5);
@@ -80,7 +81,7 @@ impl AgentProcess {
         let executor = self.workload.executor_in(&run.container.value);
         let now = executor.map_or(resources, |(_, executor)| executor.allocated().to_protos());
         let published = self.publish(cx.node(), &now);
-        let volumes = volumes(self.workload.layout(), &now);
+        let volumes = self.volumes_of(&now);
         let (containerizer, container) = (self.containerizer.clone(), run.container.clone());
         let update = async move {
             published.await.map_err(|error| error.to_string())??;
@@ -103,9 +104,16 @@ impl AgentProcess {
         self.finish_run_job(cx, &key);
     }
 
+    /// Returns the persistent volumes and block devices that a container with these resources gets.
+    fn volumes_of(&self, resources: &[Resource]) -> BTreeSet<Volume> {
+        let mut all = volumes(self.workload.layout(), resources);
+        all.extend(devices(&self.storage_layouts, resources));
+        all
+    }
+
     /// Restricts a container to these resources, including their persistent volumes.
     pub(crate) fn update_container(&self, container: &ContainerId, resources: Vec<Resource>) -> Future<()> {
-        let volumes = volumes(self.workload.layout(), &resources);
+        let volumes = self.volumes_of(&resources);
         self.containerizer.update(container, resources, volumes)
     }
 
@@ -129,7 +137,7 @@ impl AgentProcess {
         });
         let mut config = ContainerConfig {
             user,
-            volumes: volumes(self.workload.layout(), &resources),
+            volumes: self.volumes_of(&resources),
             resources,
             environment,
             pid_checkpoint: pid_file,

@@ -10,7 +10,7 @@ use libprocess::{Logging, Node, Pid, Upid};
 use mesos_access::{Action, Object};
 use mesos_api::v1::Resource;
 use mesos_auth::Authorizer;
-use mesos_containerizer::{Containerizer, Helper, Logs};
+use mesos_containerizer::{Containerizer, CsiVolumesHandle, Helper, Logs};
 use mesos_coordination::{LeaderCallback, MasterDetector};
 use mesos_daemon::files::{Access, Files};
 use mesos_daemon::logging::{self, Verbosity};
@@ -29,7 +29,7 @@ use crate::gc::{GarbageCollector, GcOptions};
 use crate::process::{AGENT_ID_PREFIX, AgentProcess, Registration, Setup};
 use crate::recovery::{self, Recovery};
 use crate::updates::Updates;
-use crate::{docker, fetcher, images, isolation, logger, providers};
+use crate::{docker, external_volumes, fetcher, images, isolation, logger, providers};
 
 /// Components and settings of an agent that do not come from its flags.
 #[derive(Clone, Default)]
@@ -89,11 +89,13 @@ pub(crate) async fn spawn(
     let identity = crate::access::guard(node, &flags, &extensions.access)?;
 
     let info = options::agent_info(node, &flags)?;
+    let external_volumes = external_volumes::load(node, &flags, &options.work_dir).await?;
     let (containerizer, provisioner) = match parts.containerizer {
         Some(containerizer) => (containerizer, None),
         None => {
             let helper = parts.container_helper.unwrap_or_default();
-            start_containerizer(node, &flags, &info.resources, helper, &catalogue, &extensions).await?
+            let csi = external_volumes.as_ref().map(|volumes| external_volumes::for_isolator(node, volumes));
+            start_containerizer(node, &flags, &info.resources, helper, &catalogue, &extensions, csi).await?
         }
     };
     let containerizer = docker::compose(node, &flags, &options, parts.docker_executor, containerizer).await?;
@@ -124,7 +126,8 @@ pub(crate) async fn spawn(
     attach_files(&files, &flags, work_dir);
     let gc = gc_options(&flags, work_dir, &files);
 
-    let local_providers = providers::load(node, &flags).await?;
+    let (local_providers, local_volumes) = providers::load(node, &flags, work_dir).await?;
+    let storage_layouts = providers::recover_layouts(local_providers.as_ref(), &workload).await;
     let profiles = providers::profiles(node, &flags, &catalogue, &extensions)?;
     let (finished_sender, finished) = watch::channel(None);
     let setup = Setup {
@@ -139,6 +142,7 @@ pub(crate) async fn spawn(
         started: node.now(),
         changed,
         local_providers,
+        external_volumes,
         profiles,
         extensions,
     };
@@ -163,6 +167,9 @@ pub(crate) async fn spawn(
         statistics: VecDeque::new(),
         recovered: false,
         providers: None,
+        local_volumes,
+        storage_layouts,
+        claims: Default::default(),
         finished: finished_sender,
     };
     Ok((node.spawn_as(&id, process)?, finished))
@@ -193,9 +200,11 @@ async fn start_containerizer(
     helper: Helper,
     catalogue: &Catalogue,
     extensions: &Extensions,
+    csi_volumes: Option<CsiVolumesHandle>,
 ) -> Result<(Arc<dyn Containerizer>, Option<Provisioner>), StartError> {
     let mut options = mesos_containerizer::Options::new(&flags.runtime_dir);
-    options.isolation = isolation::isolation(node, flags, resources, &extensions.isolators).await?;
+    options.isolation =
+        isolation::isolation(node, flags, resources, &extensions.isolators, csi_volumes).await?;
     let provisioner = images::start(node, flags, &helper, &options.isolation).await?;
     options.provisioner = provisioner.clone();
     options.helper = helper;

@@ -29,12 +29,16 @@
 //! assert_eq!(protobuf::decode(&protobuf::encode(&call)), Ok(call));
 //! ```
 //!
+//! Messages gain fields, and enums gain values, as features of later Mesos versions are added. Build messages with
+//! `..Default::default()`, as above, and give a `match` on an enum a wildcard arm.
+//!
 //! Messages that processes exchange by name implement [`stout::WireMessage`]. Message streams are framed with
 //! [`recordio`].
 
 #![forbid(unsafe_code)]
 
 mod budget;
+mod disk;
 mod generated;
 mod ids;
 pub mod json;

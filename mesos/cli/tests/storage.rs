@@ -2,6 +2,7 @@
 
 mod crashes;
 mod removal;
+mod resize;
 
 use std::path::PathBuf;
 use std::process::Command;

@@ -102,7 +102,7 @@ pub(crate) fn install(cx: &mut Context<MasterProcess>) {
     });
     cx.install(|master: &mut MasterProcess, cx, from, message: ClaimVolumesMessage| match message.owner {
         // Confirm support even before recovery, because the registration that follows may be accepted.
-        None => cx.send(from, &VolumesClaimedMessage { request: message.request, denials: Vec::new() }),
+        None => cx.send(from, &VolumesClaimedMessage { request: message.request, ..Default::default() }),
         Some(_) if master.accepts_messages() => {
             master.agent_message(cx, from, FromAgent::ClaimVolumes(message))
         }

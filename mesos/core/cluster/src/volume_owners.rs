@@ -125,10 +125,12 @@ impl Cluster {
         if let Some(other) = former.filter(|id| **id != agent && self.connected_agent(id).is_some()) {
             let reason =
                 format!("owner ID {} is in use by agent {other}, which is still connected", owner.id);
-            cx.warn(format!("denying volume claims of agent {agent}: {reason}"));
-            let volume_ids = wanted.into_iter().map(|claim| claim.volume_id).collect();
-            let denials = vec![Denial { volume_ids, reason, temporary: Some(true) }];
-            let response = VolumesClaimedMessage { request: message.request, denials };
+            cx.warn(format!("rejecting volume claims of agent {agent}: {reason}"));
+            let response = VolumesClaimedMessage {
+                request: message.request,
+                denials: Vec::new(),
+                rejection: Some(reason),
+            };
             return cx.send(from, ToAgent::VolumesClaimed(response));
         }
         let Decision { granted, denials, revoked } = self.decide(&agent, &owner, wanted);
@@ -142,7 +144,7 @@ impl Cluster {
             former.claims.retain(|claim| !volumes.contains(&claim.volume_id));
             changed.push(Arc::new(former));
         }
-        let response = VolumesClaimedMessage { request: message.request, denials };
+        let response = VolumesClaimedMessage { request: message.request, denials, rejection: None };
         self.store_volume_owners(changed, Write::VolumeClaims { agent, response }, cx);
     }
 

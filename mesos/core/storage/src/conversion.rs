@@ -12,7 +12,7 @@ use mesos_api::v1::resource::disk_info::Source;
 use mesos_api::v1::resource::disk_info::source::{Mount, Path, Type};
 use mesos_resources::{Resource, Resources};
 
-use crate::disks::{ReportedVolume, bytes, labels};
+use crate::disks::{ReportedVolume, bytes, context, labels};
 use crate::profiles::Mapping;
 
 /// The work that an operation requires.
@@ -33,6 +33,8 @@ pub struct Create {
     pub source: v1::Resource,
     /// The target disk type.
     pub target: Type,
+    /// The profile of the converted disk.
+    pub profile: Option<String>,
     /// The access type and access mode of the volume.
     pub capability: VolumeCapability,
     /// The parameters to pass to the plugin.
@@ -46,18 +48,23 @@ pub struct Create {
 pub enum VolumeSpec {
     /// A pre-existing volume.
     Existing(ReportedVolume),
-    /// A new volume of this size in bytes.
-    New(u64),
+    /// A new volume.
+    New {
+        /// The size in bytes.
+        bytes: u64,
+        /// The ID of the snapshot to copy the contents from.
+        snapshot: Option<String>,
+    },
 }
 
-/// A plan to convert a disk back to RAW.
+/// A plan to convert a disk back to RAW, or to delete the volume of a RAW disk.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Destroy {
     /// The disk to convert.
     pub source: v1::Resource,
     /// The CSI volume ID.
     pub id: String,
-    /// Whether the volume is deleted and its capacity returned to the pool. Pre-existing volumes are kept.
+    /// Whether the volume is deleted. A pre-existing volume without a profile is kept when it becomes RAW.
     pub is_deleted: bool,
 }
 
@@ -76,13 +83,26 @@ pub fn plan(operation: &Operation, profiles: &Mapping) -> Result<Plan, String> {
         OperationType::CreateVolume => {
             let create = operation.create_volume.as_ref().ok_or_else(missing)?;
             match create.target_type() {
-                target @ (Type::Mount | Type::Path) => plan_create(&create.source, target, profiles),
+                target @ (Type::Mount | Type::Path) => plan_create(&create.source, target, None, profiles),
                 other => Err(format!("invalid target type {}: expected MOUNT or PATH", other.as_str_name())),
             }
         }
         OperationType::CreateBlock => {
             let create = operation.create_block.as_ref().ok_or_else(missing)?;
-            plan_create(&create.source, Type::Block, profiles)
+            plan_create(&create.source, Type::Block, None, profiles)
+        }
+        OperationType::CreateDisk => {
+            let create = operation.create_disk.as_ref().ok_or_else(missing)?;
+            match create.target_type() {
+                target @ (Type::Mount | Type::Block) => {
+                    plan_create(&create.source, target, create.target_profile.as_deref(), profiles)
+                }
+                other => Err(format!("invalid target type {}: expected MOUNT or BLOCK", other.as_str_name())),
+            }
+        }
+        OperationType::DestroyDisk => {
+            let destroy = operation.destroy_disk.as_ref().ok_or_else(missing)?;
+            plan_destroy(&destroy.source, &[Type::Mount, Type::Block, Type::Raw])
         }
         OperationType::DestroyVolume => {
             let destroy = operation.destroy_volume.as_ref().ok_or_else(missing)?;
@@ -101,27 +121,29 @@ fn source_of(resource: &v1::Resource) -> Result<&Source, String> {
     source.ok_or_else(|| format!("resource '{}' is not a disk with a source", resource.name))
 }
 
-fn plan_create(resource: &v1::Resource, target: Type, profiles: &Mapping) -> Result<Plan, String> {
+pub(crate) fn plan_create(
+    resource: &v1::Resource,
+    target: Type,
+    target_profile: Option<&str>,
+    profiles: &Mapping,
+) -> Result<Plan, String> {
     let source = source_of(resource)?;
     if source.r#type() != Type::Raw {
         return Err(format!("invalid disk type {}: expected RAW", source.r#type().as_str_name()));
     }
     let size = Resource::from_proto(resource.clone()).map_err(|error| error.to_string())?;
     let size = bytes(size.scalar().unwrap_or_default());
-    let profile = match &source.profile {
-        None => None,
-        Some(name) => {
-            let profile = profiles.get(name);
-            Some(profile.ok_or_else(|| format!("unknown disk profile '{name}'"))?)
-        }
-    };
-    let volume = match (&source.id, profile) {
+    if source.profile.is_some() && target_profile.is_some() {
+        return Err("'target_profile' must not be set for a disk that has a profile".to_owned());
+    }
+    let name = source.profile.as_deref().or(target_profile);
+    let profile = name.map(|name| profiles.get(name).ok_or_else(|| format!("unknown disk profile '{name}'")));
+    let profile = profile.transpose()?;
+    let volume = match (&source.id, &source.profile) {
         (Some(id), _) => {
-            let context = source.metadata.iter().flat_map(|metadata| &metadata.labels);
-            let context = context.map(|label| (label.key.clone(), label.value.clone().unwrap_or_default()));
-            VolumeSpec::Existing(ReportedVolume { id: id.clone(), bytes: size, context: context.collect() })
+            VolumeSpec::Existing(ReportedVolume { id: id.clone(), bytes: size, context: context(source) })
         }
-        (None, Some(_)) => VolumeSpec::New(size),
+        (None, Some(_)) => VolumeSpec::New { bytes: size, snapshot: None },
         (None, None) => return Err("the disk has neither a profile nor a volume ID".to_owned()),
     };
     let (capability, parameters) = match profile {
@@ -130,13 +152,14 @@ fn plan_create(resource: &v1::Resource, target: Type, profiles: &Mapping) -> Res
     };
     let is_block = matches!(capability.access_type, Some(AccessType::Block(_)));
     if is_block != (target == Type::Block) {
-        let profile = source.profile.as_deref().unwrap_or_default();
+        let profile = name.unwrap_or_default();
         return Err(format!(
             "disks with profile '{profile}' cannot be converted to {}",
             target.as_str_name()
         ));
     }
-    Ok(Plan::Create(Box::new(Create { source: resource.clone(), target, capability, parameters, volume })))
+    let (source, profile) = (resource.clone(), name.map(str::to_owned));
+    Ok(Plan::Create(Box::new(Create { source, target, profile, capability, parameters, volume })))
 }
 
 /// Returns the default capability for a volume without a profile.
@@ -163,7 +186,8 @@ fn plan_destroy(resource: &v1::Resource, types: &[Type]) -> Result<Plan, String>
         return Err("the disk contains a persistent volume: destroy the persistent volume first".to_owned());
     }
     let id = source.id.clone().ok_or("the disk has no volume ID")?;
-    let destroy = Destroy { source: resource.clone(), id, is_deleted: source.profile.is_some() };
+    let is_deleted = source.profile.is_some() || source.r#type() == Type::Raw;
+    let destroy = Destroy { source: resource.clone(), id, is_deleted };
     Ok(Plan::Destroy(Box::new(destroy)))
 }
 
@@ -176,6 +200,7 @@ impl Create {
         if let Some(source) = resource.disk.as_mut().and_then(|disk| disk.source.as_mut()) {
             source.set_type(self.target);
             source.id = Some(volume.id.clone());
+            source.profile.clone_from(&self.profile);
             if let Some(metadata) = labels(&volume.context) {
                 source.metadata = Some(metadata);
             }
@@ -190,18 +215,19 @@ impl Create {
 }
 
 impl Destroy {
-    /// Returns the RAW disk that remains after the volume has been deleted or released.
+    /// Returns the RAW disk that remains after the volume has been deleted or released. Nothing remains of a
+    /// deleted volume that has no profile, because its capacity belongs to no known pool.
     #[must_use]
-    pub fn destroyed(&self) -> v1::Resource {
+    pub fn destroyed(&self) -> Option<v1::Resource> {
         let mut resource = self.source.clone();
-        if let Some(source) = resource.disk.as_mut().and_then(|disk| disk.source.as_mut()) {
-            source.set_type(Type::Raw);
-            (source.mount, source.path) = (None, None);
-            if self.is_deleted {
-                (source.id, source.metadata) = (None, None);
-            }
+        let source = resource.disk.as_mut()?.source.as_mut()?;
+        source.set_type(Type::Raw);
+        (source.mount, source.path) = (None, None);
+        if self.is_deleted {
+            source.profile.as_ref()?;
+            (source.id, source.metadata) = (None, None);
         }
-        resource
+        Some(resource)
     }
 }
 
@@ -213,7 +239,7 @@ pub fn origin(disk: &Resource, profiles: &Mapping) -> Option<Box<Create>> {
     let mut raw = v1::Resource { disk: None, shared: None, ..disk.to_proto() };
     raw.disk.get_or_insert_default().source =
         source.map(|it| Source { r#type: Type::Raw.into(), mount: None, path: None, ..it });
-    match plan_create(&raw, target, profiles) {
+    match plan_create(&raw, target, None, profiles) {
         Ok(Plan::Create(create)) => Some(create),
         _ => None,
     }
@@ -226,18 +252,23 @@ pub fn profiles_of(resources: &Resources) -> BTreeSet<String> {
     resources.iter().filter_map(|resource| source(resource)?.profile).collect()
 }
 
-/// Returns a provider's total resources after converting one disk into another.
+/// Returns a provider's total resources after converting one disk into another, or into nothing.
 ///
 /// # Errors
 ///
 /// Fails if `total` does not contain `from`.
-pub fn replace(total: &Resources, from: &v1::Resource, to: &v1::Resource) -> Result<Resources, String> {
+pub fn replace(
+    total: &Resources,
+    from: &v1::Resource,
+    to: Option<&v1::Resource>,
+) -> Result<Resources, String> {
     let read = |resource: &v1::Resource| {
         let resource = Resource::from_proto(resource.clone()).map_err(|error| error.to_string())?;
         // The provider does not track allocations.
         Ok::<Resources, String>(resource.unallocated().into())
     };
-    let conversion = mesos_resources::Conversion::new(read(from)?, read(to)?);
+    let conversion =
+        mesos_resources::Conversion::new(read(from)?, to.map(read).transpose()?.unwrap_or_default());
     total.convert(&conversion).map_err(|error| error.to_string())
 }
 
@@ -288,9 +319,9 @@ mod tests {
         let Ok(Plan::Create(plan_create)) = plan(&create(piece.clone(), Type::Mount), &profiles()) else {
             panic!()
         };
-        assert_eq!(plan_create.volume, VolumeSpec::New(10 << 20));
+        assert_eq!(plan_create.volume, VolumeSpec::New { bytes: 10 << 20, snapshot: None });
         let mounted = plan_create.created(&volume("new"), "csi/mounts/new");
-        let after = replace(&total, &piece, &mounted).unwrap();
+        let after = replace(&total, &piece, Some(&mounted)).unwrap();
         assert_eq!(after.disk(), Some(100.0));
         let source = mounted.disk.as_ref().and_then(|disk| disk.source.as_ref()).unwrap();
         assert_eq!(
@@ -299,8 +330,8 @@ mod tests {
         );
         let Ok(Plan::Destroy(plan_destroy)) = plan(&destroy(mounted.clone()), &profiles()) else { panic!() };
         assert_eq!((plan_destroy.id.as_str(), plan_destroy.is_deleted), ("new", true));
-        assert_eq!(replace(&after, &mounted, &plan_destroy.destroyed()), Ok(total));
-        assert!(replace(&Resources::new(), &mounted, &piece).is_err());
+        assert_eq!(replace(&after, &mounted, plan_destroy.destroyed().as_ref()), Ok(total));
+        assert!(replace(&Resources::new(), &mounted, Some(&piece)).is_err());
     }
 
     #[test]
@@ -313,7 +344,31 @@ mod tests {
         let made = plan_create.created(&volume("old"), "root");
         let Ok(Plan::Destroy(plan_destroy)) = plan(&destroy(made), &profiles()) else { panic!() };
         assert!(!plan_destroy.is_deleted);
-        assert_eq!(plan_destroy.destroyed(), there);
+        assert_eq!(plan_destroy.destroyed(), Some(there));
+    }
+
+    #[test]
+    fn preexisting_volume_is_deleted_as_a_raw_disk_or_after_it_gets_a_profile() {
+        let source = owner().volume(&volume("old"));
+        let destroy_disk = |source| {
+            let destroy_disk = Some(operation::DestroyDisk { source });
+            let r#type = Some(OperationType::DestroyDisk.into());
+            match plan(&Operation { r#type, destroy_disk, ..Operation::default() }, &profiles()) {
+                Ok(Plan::Destroy(destroy)) => (destroy.is_deleted, destroy.destroyed()),
+                other => panic!("{other:?}"),
+            }
+        };
+        assert_eq!(destroy_disk(source.clone()), (true, None));
+        let Ok(Plan::Create(create)) = plan_create(&source, Type::Mount, Some("fs"), &profiles()) else {
+            panic!()
+        };
+        let pool = owner().pool("fs", Scalar::from_f64(10.0));
+        assert_eq!(destroy_disk(create.created(&volume("old"), "root")), (true, Some(pool.clone())));
+        assert!(
+            plan_create(&pool, Type::Mount, Some("fs"), &profiles())
+                .unwrap_err()
+                .contains("'target_profile'")
+        );
     }
 
     #[test]

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use mesos_api::ext::v1::StorageVolume;
 use mesos_api::v1::resource::disk_info::Source;
 use mesos_api::v1::resource::disk_info::source::Type;
 use mesos_api::v1::resource::{DiskInfo, ReservationInfo};
@@ -12,15 +13,19 @@ use mesos_resources::{Resource, Resources, Scalar};
 /// The maximum number of volumes per provider.
 pub const VOLUMES_MAX: usize = 10_000;
 
+/// The reservation label that names a disk which cannot hold a persistent volume.
+pub const NAME_LABEL: &str = "mesos.volume";
+
+/// The size at which a volume is offered if the plugin does not know its size.
+const UNKNOWN_SIZE_BYTES: u64 = 1 << 20;
+
 /// The storage pools and volumes that a plugin currently reports.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Inventory {
     /// The available capacity in bytes, by profile. Profiles that were not queried are absent.
     pub pools: BTreeMap<String, u64>,
-    /// The existing volumes, or `None` if the plugin does not list volumes or was not queried.
+    /// The existing volumes that the provider may offer, or `None` if they were not listed.
     pub volumes: Option<Vec<ReportedVolume>>,
-    /// Whether an invalid response was discarded, in which case the plugin must be queried again.
-    pub is_incomplete: bool,
 }
 
 /// A volume reported by a plugin.
@@ -28,7 +33,7 @@ pub struct Inventory {
 pub struct ReportedVolume {
     /// The CSI volume ID.
     pub id: String,
-    /// The capacity in bytes.
+    /// The capacity in bytes, or 0 if it is unknown.
     pub bytes: u64,
     /// The CSI volume context.
     pub context: BTreeMap<String, String>,
@@ -47,6 +52,52 @@ pub struct Owner {
 #[must_use]
 pub fn volume_id(disk: &Resource) -> Option<&str> {
     disk.disk()?.source.as_ref()?.id.as_deref()
+}
+
+/// Returns the profile of a disk or storage pool.
+#[must_use]
+pub fn profile(disk: &Resource) -> Option<&str> {
+    disk.disk()?.source.as_ref()?.profile.as_deref()
+}
+
+/// Returns the name by which an operator refers to a volume.
+#[must_use]
+pub fn volume_name(disk: &Resource) -> Option<&str> {
+    disk.persistence_id().or_else(|| {
+        let labels = &disk.reservations().last()?.labels.as_ref()?.labels;
+        labels.iter().find(|label| label.key == NAME_LABEL)?.value.as_deref()
+    })
+}
+
+/// Returns the size of a disk in bytes.
+#[must_use]
+pub fn size(disk: &Resource) -> u64 {
+    bytes(disk.scalar().unwrap_or_default())
+}
+
+/// Describes a volume for the storage API, without its users and errors.
+#[must_use]
+pub fn describe(disk: &Resource) -> StorageVolume {
+    let principal = match disk.disk().and_then(|disk| disk.persistence.as_ref()) {
+        Some(persistence) => persistence.principal.clone(),
+        None => disk.reservations().last().and_then(|reservation| reservation.principal.clone()),
+    };
+    StorageVolume {
+        name: volume_name(disk).map(str::to_owned),
+        id: volume_id(disk).map(str::to_owned),
+        r#type: disk.disk_source().map(Into::into),
+        profile: profile(disk).map(str::to_owned),
+        role: disk.reservation_role().map(str::to_owned),
+        bytes: Some(size(disk)),
+        principal,
+        ..StorageVolume::default()
+    }
+}
+
+/// Returns the volume context that a disk carries as its metadata.
+pub(crate) fn context(source: &Source) -> BTreeMap<String, String> {
+    let labels = source.metadata.iter().flat_map(|metadata| &metadata.labels);
+    labels.map(|label| (label.key.clone(), label.value.clone().unwrap_or_default())).collect()
 }
 
 /// Converts bytes to megabytes, rounding down to a thousandth so that capacity is never overstated.
@@ -93,11 +144,12 @@ impl Owner {
             metadata: labels(&volume.context),
             ..Source::default()
         };
-        self.disk(megabytes(volume.bytes), source)
+        let size = Some(megabytes(volume.bytes)).filter(|size| !size.is_zero());
+        self.disk(size.unwrap_or_else(|| megabytes(UNKNOWN_SIZE_BYTES)), source)
     }
 
     /// Returns whether a disk is unchanged since the provider first offered it.
-    fn is_unmodified(&self, resource: &Resource) -> bool {
+    pub(crate) fn is_unmodified(&self, resource: &Resource) -> bool {
         let raw = resource.disk_source() == Some(Type::Raw);
         raw && resource.reservations() == self.reservations.as_slice() && resource.persistence_id().is_none()
     }
@@ -106,29 +158,32 @@ impl Owner {
     /// report.
     ///
     /// Disks that frameworks have reserved or converted are kept even if the plugin does not report them,
-    /// because they may contain data. All other disks follow the plugin's report.
+    /// because they may contain data. So are the `pinned` disks, which pending work needs. All other disks
+    /// follow the plugin's report.
     #[must_use]
-    pub fn reconcile(&self, previous: &Resources, inventory: &Inventory) -> Resources {
-        let mut total = Resources::new();
-        let listed: BTreeSet<&str> =
-            inventory.volumes.iter().flatten().map(|volume| volume.id.as_str()).collect();
-        let mut seen = BTreeSet::new();
-        let mut taken: BTreeMap<&str, Scalar> = BTreeMap::new();
+    pub fn reconcile(&self, previous: &Resources, inventory: &Inventory, pinned: &Resources) -> Resources {
+        let mut listed: BTreeMap<&str, &ReportedVolume> =
+            inventory.volumes.iter().flatten().map(|volume| (volume.id.as_str(), volume)).collect();
+        let pinned_ids: BTreeSet<&str> = pinned.iter().filter_map(volume_id).collect();
+        let mut reserved: BTreeMap<&str, Scalar> = BTreeMap::new();
+        let mut kept = Vec::new();
         for resource in previous {
-            let source = resource.disk().and_then(|disk| disk.source.as_ref());
-            let (id, profile) = (
-                source.and_then(|source| source.id.as_deref()),
-                source.and_then(|source| source.profile.as_deref()),
-            );
-            let is_kept = match (id, profile) {
+            let is_kept = match (volume_id(resource), profile(resource)) {
                 (Some(id), _) => {
-                    seen.insert(id);
-                    !self.is_unmodified(resource) || inventory.volumes.is_none() || listed.contains(id)
+                    let is_fixed = !self.is_unmodified(resource)
+                        || inventory.volumes.is_none()
+                        || pinned_ids.contains(id);
+                    let is_kept =
+                        is_fixed || listed.get(id).is_some_and(|volume| is_current(resource, volume));
+                    if is_kept {
+                        listed.remove(id);
+                    }
+                    is_kept
                 }
                 (None, Some(profile)) if inventory.pools.contains_key(profile) => {
                     let is_kept = !self.is_unmodified(resource);
                     if is_kept {
-                        *taken.entry(profile).or_default() += resource.scalar().unwrap_or_default();
+                        *reserved.entry(profile).or_default() += resource.scalar().unwrap_or_default();
                     }
                     is_kept
                 }
@@ -136,21 +191,34 @@ impl Owner {
                 (None, _) => true,
             };
             if is_kept {
-                total.insert(resource.clone());
+                kept.push(resource.clone());
             }
         }
-        let pools = inventory.pools.iter().map(|(profile, bytes)| {
+        let pools = inventory.pools.iter().map(|(name, bytes)| {
             // The plugin's available capacity includes the capacity that frameworks have reserved.
-            let reserved = taken.get(profile.as_str()).copied().unwrap_or_default();
-            self.pool(profile, megabytes(*bytes) - reserved)
+            let available = megabytes(*bytes) - reserved.get(name.as_str()).copied().unwrap_or_default();
+            self.pool(name, available.max(self.unreserved_capacity(pinned, name)))
         });
-        let new = inventory.volumes.iter().flatten().filter(|volume| !seen.contains(volume.id.as_str()));
-        let resources = pools.chain(new.map(|volume| self.volume(volume)));
+        let new = pools.chain(listed.into_values().map(|volume| self.volume(volume)));
         // Empty disks are dropped. The others are always valid, because their reservations were validated
         // earlier.
-        total.extend(resources.filter_map(|resource| Resource::from_proto(resource).ok()));
-        total
+        kept.into_iter().chain(new.filter_map(|resource| Resource::from_proto(resource).ok())).collect()
     }
+
+    /// Returns the part of a profile's pool that has only the default reservations.
+    pub(crate) fn unreserved_capacity(&self, resources: &Resources, name: &str) -> Scalar {
+        let is_pool = |disk: &&Resource| {
+            volume_id(disk).is_none() && profile(disk) == Some(name) && self.is_unmodified(disk)
+        };
+        resources.iter().find(is_pool).and_then(Resource::scalar).unwrap_or_default()
+    }
+}
+
+/// Returns whether a RAW disk still matches its volume.
+fn is_current(disk: &Resource, volume: &ReportedVolume) -> bool {
+    let source = disk.disk().and_then(|disk| disk.source.as_ref());
+    (volume.bytes == 0 || disk.scalar() == Some(megabytes(volume.bytes)))
+        && source.is_some_and(|source| source.metadata == labels(&volume.context))
 }
 
 /// Converts a volume context to labels for frameworks.
@@ -169,6 +237,10 @@ mod tests {
         Owner { id: ResourceProviderId { value: "p".into() }, reservations: Vec::new() }
     }
 
+    fn reconcile(previous: &Resources, inventory: &Inventory) -> Resources {
+        owner().reconcile(previous, inventory, &Resources::new())
+    }
+
     fn inventory(pools: &[(&str, u64)], volumes: &[(&str, u64)]) -> Inventory {
         let volume = |(id, bytes): &(&str, u64)| ReportedVolume {
             id: (*id).to_owned(),
@@ -176,7 +248,7 @@ mod tests {
             context: BTreeMap::new(),
         };
         let pools = pools.iter().map(|(profile, bytes)| ((*profile).to_owned(), *bytes)).collect();
-        Inventory { pools, volumes: Some(volumes.iter().map(volume).collect()), is_incomplete: false }
+        Inventory { pools, volumes: Some(volumes.iter().map(volume).collect()) }
     }
 
     fn sizes(resources: &Resources) -> Vec<(String, f64)> {
@@ -213,41 +285,55 @@ mod tests {
 
     #[test]
     fn pools_and_volumes_are_raw_disks() {
-        let total = owner()
-            .reconcile(&Resources::new(), &inventory(&[("a", 2048 * MB), ("b", 0)], &[("v", 512 * MB)]));
+        let total =
+            reconcile(&Resources::new(), &inventory(&[("a", 2048 * MB), ("b", 0)], &[("v", 512 * MB)]));
         assert_eq!(sizes(&total), [("a".to_owned(), 2048.0), ("v".to_owned(), 512.0)]);
         assert!(
             total.iter().all(|disk| disk.disk_source() == Some(Type::Raw) && disk.provider_id() == Some("p"))
         );
         // Reconciliation is idempotent.
-        assert_eq!(owner().reconcile(&total, &inventory(&[("a", 2048 * MB)], &[("v", 512 * MB)])), total);
+        assert_eq!(reconcile(&total, &inventory(&[("a", 2048 * MB)], &[("v", 512 * MB)])), total);
     }
 
     #[test]
     fn reserved_disks_survive_reconciliation() {
         let owner = owner();
         let mut previous =
-            owner.reconcile(&Resources::new(), &inventory(&[("a", 100 * MB)], &[("v", MB), ("w", MB)]));
+            reconcile(&Resources::new(), &inventory(&[("a", 100 * MB)], &[("v", MB), ("w", MB)]));
         let volume = ReportedVolume { id: "v".into(), bytes: MB, context: BTreeMap::new() };
         previous.remove(&Resource::from_proto(owner.volume(&volume)).unwrap());
         previous.insert(reserve(owner.volume(&volume)));
         previous.remove(&Resource::from_proto(owner.pool("a", Scalar::from_f64(30.0))).unwrap());
         previous.insert(reserve(owner.pool("a", Scalar::from_f64(30.0))));
         // The plugin has lost both volumes, and reports a new volume and less capacity.
-        let total = owner.reconcile(&previous, &inventory(&[("a", 80 * MB)], &[("x", MB)]));
+        let total = reconcile(&previous, &inventory(&[("a", 80 * MB)], &[("x", MB)]));
         let expected = [("a", 50.0), ("a reserved", 30.0), ("v reserved", 1.0), ("x", 1.0)];
         assert_eq!(sizes(&total), expected.map(|(name, size)| (name.to_owned(), size)));
         // The available capacity is less than the reserved amount.
-        let total = owner.reconcile(&previous, &inventory(&[("a", 10 * MB)], &[]));
+        let total = reconcile(&previous, &inventory(&[("a", 10 * MB)], &[]));
         assert_eq!(sizes(&total), [("a reserved".to_owned(), 30.0), ("v reserved".to_owned(), 1.0)]);
     }
 
     #[test]
     fn unqueried_pools_and_volumes_are_kept() {
-        let owner = owner();
-        let previous = owner.reconcile(&Resources::new(), &inventory(&[("a", 100 * MB)], &[("v", MB)]));
+        let previous = reconcile(&Resources::new(), &inventory(&[("a", 100 * MB)], &[("v", MB)]));
         let only_b = Inventory { pools: [("b".to_owned(), MB)].into(), ..Inventory::default() };
         let expected = [("a", 100.0), ("b", 1.0), ("v", 1.0)].map(|(name, size)| (name.to_owned(), size));
-        assert_eq!(sizes(&owner.reconcile(&previous, &only_b)), expected);
+        assert_eq!(sizes(&reconcile(&previous, &only_b)), expected);
+    }
+
+    #[test]
+    fn idle_volume_follows_its_reported_size_unless_that_is_unknown() {
+        let mut total = Resources::new();
+        for (reported, offered) in [(0, 1.0), (5 * MB, 5.0), (0, 5.0), (8 * MB, 8.0)] {
+            total = reconcile(&total, &inventory(&[], &[("v", reported)]));
+            assert_eq!(sizes(&total), [("v".to_owned(), offered)]);
+        }
+    }
+
+    #[test]
+    fn pinned_disks_survive_reconciliation() {
+        let pinned = reconcile(&Resources::new(), &inventory(&[("a", 30 * MB)], &[("v", MB)]));
+        assert_eq!(owner().reconcile(&pinned, &inventory(&[("a", 10 * MB)], &[]), &pinned), pinned);
     }
 }

@@ -9,7 +9,7 @@
 //! - [`disks`] converts a plugin's pools and volumes to resources, preserving those that frameworks have
 //!   changed.
 //! - [`conversion`] plans the plugin calls and the resource conversion for an operation.
-//! - [`provider`] orders checkpoints, plugin calls and status updates.
+//! - [`provider`] orders checkpoints, ownership claims, plugin calls and status updates.
 //!
 //! This crate performs no I/O and does not read the clock.
 

@@ -67,35 +67,46 @@ impl Profile {
 ///
 /// Returns a message that names the invalid profile and the cause.
 pub fn parse(text: &str) -> Result<Mapping, String> {
-    let value: Value = serde_json::from_str(text)
+    parse_each(text)?.into_iter().map(|(name, profile)| Ok((name, profile?))).collect()
+}
+
+fn parse_each(text: &str) -> Result<BTreeMap<String, Result<Profile, String>>, String> {
+    let value: Value = serde_json::from_str(text.trim_start_matches('\u{feff}'))
         .map_err(|error| format!("failed to parse disk profiles as JSON: {error}"))?;
     let all = value.as_object().ok_or("invalid disk profiles: expected a JSON object")?;
-    let Some(matrix) = field(all, "profile_matrix") else { return Ok(Mapping::new()) };
+    let Some(matrix) = field(all, "profile_matrix") else { return Ok(BTreeMap::new()) };
     let matrix = matrix.as_object().ok_or("'profile_matrix' must be an object")?;
     let profile = |(name, manifest): (&String, &Value)| {
         let manifest = manifest.as_object().ok_or("expected an object".to_owned()).and_then(read_profile);
-        Ok((name.clone(), manifest.map_err(|error| format!("invalid disk profile '{name}': {error}"))?))
+        (name.clone(), manifest.map_err(|error| format!("invalid disk profile '{name}': {error}")))
     };
-    matrix.iter().map(profile).collect()
+    Ok(matrix.iter().map(profile).collect())
 }
 
-/// Checks that newly read profiles are compatible with the known ones. Profiles cannot be changed or removed,
-/// because existing disks may have been created from them.
-///
-/// # Errors
-///
-/// Fails if a known profile is missing or has changed. The caller must then ignore the entire update.
-pub fn check_update(known: &Mapping, new: &Mapping) -> Result<(), String> {
-    known.iter().try_for_each(|(name, profile)| match new.get(name) {
-        Some(same) if same == profile => Ok(()),
-        Some(_) => Err(format!(
-            "disk profile '{name}' has changed; profiles are immutable because existing disks may use \
-                 them"
-        )),
-        None => Err(format!(
-            "disk profile '{name}' is missing; profiles cannot be removed because they may be in use"
-        )),
-    })
+/// Adds the new profiles in `text` to the known ones, and returns the problems found. A problem with one
+/// profile does not affect the others. Known profiles never change, because existing disks may use them.
+pub fn update(known: &mut Mapping, text: &str) -> Vec<String> {
+    let parsed = match parse_each(text) {
+        Ok(parsed) => parsed,
+        Err(problem) => return vec![problem],
+    };
+    let missing = known.keys().filter(|name| !parsed.contains_key(*name));
+    let mut problems: Vec<_> = missing
+        .map(|name| {
+            format!("disk profile '{name}' is missing; profiles cannot be removed because they may be in use")
+        })
+        .collect();
+    for (name, profile) in parsed {
+        match (profile, known.get(&name)) {
+            (Err(problem), _) => problems.push(problem),
+            (Ok(profile), None) => drop(known.insert(name, profile)),
+            (Ok(profile), Some(same)) if profile == *same => {}
+            (Ok(_), Some(_)) => problems.push(format!(
+                "disk profile '{name}' has changed; profiles are immutable because existing disks may use them"
+            )),
+        }
+    }
+    problems
 }
 
 /// Looks up a field by its `.proto` name or by its camel-case JSON name.
@@ -260,13 +271,16 @@ mod tests {
     }
 
     #[test]
-    fn profiles_can_be_added_but_not_changed_or_removed() {
-        let known: Mapping = [("a".to_owned(), manifest(MOUNT).unwrap())].into();
-        let mut new = known.clone();
-        new.insert("b".into(), manifest(MOUNT).unwrap());
-        assert_eq!(check_update(&known, &new), Ok(()));
-        assert!(check_update(&new, &known).unwrap_err().contains("'b' is missing"));
-        new.insert("a".into(), manifest(&format!(r#"{MOUNT},"create_parameters":{{"a":"b"}}"#)).unwrap());
-        assert!(check_update(&known, &new).unwrap_err().contains("'a' has changed"));
+    fn profiles_are_added_despite_problems_with_others() {
+        let file = |profiles: &str| format!("\u{feff}{{\"profile_matrix\":{{{profiles}}}}}\r\n");
+        let mut known = Mapping::new();
+        assert_eq!(update(&mut known, &file(&format!(r#""a":{{{MOUNT}}},"b":{{{MOUNT}}}"#))), [""; 0]);
+        let before = known["a"].clone();
+        let changed = format!(r#""a":{{{MOUNT},"create_parameters":{{"a":"b"}}}},"c":{{}},"d":{{{MOUNT}}}"#);
+        let problems = update(&mut known, &file(&changed)).join("\n");
+        for expected in ["'b' is missing", "'a' has changed", "'c': 'volume_capabilities' is required"] {
+            assert!(problems.contains(expected), "{problems}");
+        }
+        assert_eq!((known.keys().cloned().collect::<String>(), &known["a"]), ("abd".to_owned(), &before));
     }
 }

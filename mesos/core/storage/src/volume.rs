@@ -36,6 +36,8 @@ pub struct Volume {
 pub enum Goal {
     /// Published on the node and ready for a container.
     Published,
+    /// Neither staged nor published on the node, but possibly still attached to it by the controller.
+    Unmounted,
     /// Not published to any node, so that it can be deleted.
     Created,
 }
@@ -130,6 +132,19 @@ impl Volume {
         self.record.state() == State::Published
     }
 
+    /// Returns whether the volume may count against the node's limit of attached volumes.
+    #[must_use]
+    pub fn is_attached(&self) -> bool {
+        self.record.state() != State::Created
+    }
+
+    /// Returns the goals to reach, in order, before a container or a wipe can use the volume. A plugin may not
+    /// notice that a mount has vanished, so it has to undo its steps on the node before it repeats them.
+    #[must_use]
+    pub fn goals_before_use(is_mount_lost: bool) -> &'static [Goal] {
+        if is_mount_lost { &[Goal::Unmounted, Goal::Published] } else { &[Goal::Published] }
+    }
+
     /// Returns the volume capability.
     #[must_use]
     pub fn capability(&self) -> Option<&VolumeCapability> {
@@ -166,15 +181,19 @@ impl Volume {
             NodeUnpublish, NodeUnstage, Published, Unknown, VolReady,
         };
         match (goal, self.record.state()) {
-            (Goal::Published, Published) | (Goal::Created, Created | Unknown) => None,
+            (Goal::Published, Published)
+            | (Goal::Created, Created | Unknown)
+            | (Goal::Unmounted, Created | Unknown | ControllerPublish | ControllerUnpublish | NodeReady) => {
+                None
+            }
             (Goal::Published, Created | ControllerPublish | Unknown) => Some(Action::ControllerPublish),
             (Goal::Published, NodeReady | NodeStage) => Some(Action::NodeStage),
             (Goal::Published, VolReady | NodePublish) => Some(Action::NodePublish),
             // The volume was staged or published before a reboot.
             (Goal::Created, NodeReady) if !self.record.boot_id.is_empty() => Some(Action::NodeUnpublish),
             // An interrupted teardown step is completed before the volume is set up again.
-            (_, NodeUnpublish) | (Goal::Created, Published | NodePublish) => Some(Action::NodeUnpublish),
-            (_, NodeUnstage) | (Goal::Created, VolReady | NodeStage) => Some(Action::NodeUnstage),
+            (_, NodeUnpublish | Published | NodePublish) => Some(Action::NodeUnpublish),
+            (_, NodeUnstage | VolReady | NodeStage) => Some(Action::NodeUnstage),
             (_, ControllerUnpublish) | (Goal::Created, NodeReady | ControllerPublish) => {
                 Some(Action::ControllerUnpublish)
             }
@@ -240,6 +259,15 @@ mod tests {
         assert_eq!(walk(&mut volume, Goal::Created, ALL), [NodeUnpublish, NodeUnstage, ControllerUnpublish]);
         assert_eq!(walk(&mut volume, Goal::Published, Steps::default()), [NodePublish]);
         assert_eq!(walk(&mut volume, Goal::Created, Steps::default()), [NodeUnpublish]);
+    }
+
+    #[test]
+    fn unmounted_volume_stays_attached() {
+        let mut volume = volume();
+        walk(&mut volume, Goal::Published, ALL);
+        assert_eq!(walk(&mut volume, Goal::Unmounted, ALL), [Action::NodeUnpublish, Action::NodeUnstage]);
+        assert!(volume.is_attached());
+        assert_eq!(walk(&mut volume, Goal::Published, ALL), [Action::NodeStage, Action::NodePublish]);
     }
 
     #[test]

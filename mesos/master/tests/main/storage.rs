@@ -19,7 +19,7 @@ async fn volume_owners_are_listed_and_released() {
     for (request, owner) in [(1, None), (2, Some(mesos_api::json::from_value(&owner).unwrap()))] {
         agent.send(ClaimVolumesMessage { request, owner });
         let response: VolumesClaimedMessage = agent.expect().await;
-        assert_eq!(response, VolumesClaimedMessage { request, denials: Vec::new() });
+        assert_eq!(response, VolumesClaimedMessage { request, denials: Vec::new(), rejection: None });
     }
     (owner["agent_id"], owner["hostname"]) = (json!({"value": id}), json!("host1"));
     let list = json!({"type": "LIST_OWNERS"});

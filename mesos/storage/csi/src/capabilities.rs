@@ -41,13 +41,8 @@ impl Capabilities {
     ///
     /// Fails if the call to the plugin fails.
     pub async fn of_controller(controller: &Plugin) -> Result<Self, CallError> {
-        let response = controller.call(ControllerGetCapabilitiesRequest::default()).await?;
-        let has = |wanted: ControllerRpc| {
-            response.capabilities.iter().any(|capability| match &capability.r#type {
-                Some(controller_service_capability::Type::Rpc(rpc)) => rpc.r#type() == wanted,
-                None => false,
-            })
-        };
+        let rpcs = controller_rpcs(controller).await?;
+        let has = |wanted| rpcs.contains(&wanted);
         let info = controller.info();
         Ok(Self {
             name: info.name.clone(),
@@ -58,6 +53,14 @@ impl Capabilities {
             get_capacity: has(ControllerRpc::GetCapacity),
             ..Self::default()
         })
+    }
+
+    /// Returns the capabilities of a plugin that has no controller service, before those of its node service
+    /// are [added](Self::and_node).
+    #[must_use]
+    pub fn without_controller(plugin: &Plugin) -> Self {
+        let info = plugin.info();
+        Self { name: info.name.clone(), vendor_version: info.vendor_version.clone(), ..Self::default() }
     }
 
     /// Adds the capabilities of the node service, which may run in a separate process of the same plugin.
@@ -74,17 +77,7 @@ impl Capabilities {
                 "CSI controller and node services report different plugin names or versions"
             );
         }
-        // CSI 0.1 has this call but defines no node capabilities.
-        if node_service.version() != Version::V0_1 {
-            let response = node_service.call(NodeGetCapabilitiesRequest::default()).await?;
-            self.stage_unstage_volume =
-                response.capabilities.iter().any(|capability| match &capability.r#type {
-                    Some(node_service_capability::Type::Rpc(rpc)) => {
-                        rpc.r#type() == NodeRpc::StageUnstageVolume
-                    }
-                    None => false,
-                });
-        }
+        self.stage_unstage_volume = node_rpcs(node_service).await?.contains(&NodeRpc::StageUnstageVolume);
         let constrained = node_service.has_accessibility_constraints();
         if self.publish_unpublish_volume || constrained {
             let node = node_service.call(NodeGetInfoRequest::default()).await?;
@@ -93,4 +86,22 @@ impl Capabilities {
         }
         Ok(self)
     }
+}
+
+/// Returns the optional calls that a controller service supports.
+pub(crate) async fn controller_rpcs(controller: &Plugin) -> Result<Vec<ControllerRpc>, CallError> {
+    let response = controller.call(ControllerGetCapabilitiesRequest::default()).await?;
+    let rpcs = response.capabilities.into_iter().filter_map(|capability| capability.r#type);
+    Ok(rpcs.map(|controller_service_capability::Type::Rpc(rpc)| rpc.r#type()).collect())
+}
+
+/// Returns the optional calls that a node service supports.
+pub(crate) async fn node_rpcs(node_service: &Plugin) -> Result<Vec<NodeRpc>, CallError> {
+    // CSI 0.1 has this call but defines no node capabilities.
+    if node_service.version() == Version::V0_1 {
+        return Ok(Vec::new());
+    }
+    let response = node_service.call(NodeGetCapabilitiesRequest::default()).await?;
+    let rpcs = response.capabilities.into_iter().filter_map(|capability| capability.r#type);
+    Ok(rpcs.map(|node_service_capability::Type::Rpc(rpc)| rpc.r#type()).collect())
 }

@@ -57,6 +57,7 @@
 mod calls;
 mod capabilities;
 mod error;
+mod features;
 mod legacy;
 mod metrics;
 mod plugin;
@@ -69,6 +70,7 @@ mod wire;
 pub use calls::Call;
 pub use capabilities::Capabilities;
 pub use error::{CallError, ConnectError};
+pub use features::Features;
 pub use metrics::Metrics;
 pub use plugin::{Plugin, PluginOptions};
 pub use response::ValidateResponse;
@@ -77,7 +79,10 @@ pub use response::ValidateResponse;
 pub use response::ValidateResponse as Answer;
 pub use retry::Retry;
 pub use tonic::async_trait;
-pub use volumes::{Layout, MOUNT_TIMEOUT, VolumeInfo, Volumes, VolumesError, VolumesOptions, boot_id};
+pub use volumes::{
+    Host, Layout, MOUNT_TIMEOUT, PublishOptions, Secrets, VolumeInfo, Volumes, VolumesError, VolumesOptions,
+    boot_id,
+};
 pub use wire::{Service, Version};
 
 #[deprecated(note = "use `MOUNT_TIMEOUT`")]

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use libprocess::Node;
 use libprocess_grpc::{CallOptions, Channel, Code, Runtime, Status};
+use mesos_api::csi::v1::plugin_capability::{Type as CapabilityType, service, volume_expansion};
 use mesos_api::csi::{v0_1, v1};
 use tracing::{debug, info};
 
@@ -135,9 +136,25 @@ impl Plugin {
     /// Returns whether the plugin's volumes are accessible from only some nodes.
     #[must_use]
     pub fn has_accessibility_constraints(&self) -> bool {
-        use v1::plugin_capability::{Type, service};
+        self.has_service(service::Type::VolumeAccessibilityConstraints)
+    }
+
+    /// Returns whether the plugin has a controller service. If it has none, no controller call may be made.
+    #[must_use]
+    pub fn has_controller_service(&self) -> bool {
+        self.has_service(service::Type::ControllerService)
+    }
+
+    fn has_service(&self, wanted: service::Type) -> bool {
+        self.identity.capabilities.iter().any(|capability| {
+            matches!(&capability.r#type, Some(CapabilityType::Service(it)) if it.r#type() == wanted)
+        })
+    }
+
+    /// Returns whether the plugin can expand a volume that is published.
+    pub(crate) fn expands_online(&self) -> bool {
         self.identity.capabilities.iter().any(|capability| match &capability.r#type {
-            Some(Type::Service(it)) => it.r#type() == service::Type::VolumeAccessibilityConstraints,
+            Some(CapabilityType::VolumeExpansion(it)) => it.r#type() == volume_expansion::Type::Online,
             _ => false,
         })
     }
@@ -189,6 +206,21 @@ impl Plugin {
     ///
     /// See [`call`](Self::call).
     pub async fn call_with<C: Call>(&self, call: C, retry: Retry) -> Result<C::Response, CallError> {
+        self.call_checked(call, retry, ValidateResponse::check).await
+    }
+
+    /// Returns the policy that [`call`](Self::call) uses.
+    pub(crate) fn retry(&self) -> Retry {
+        self.options.retry
+    }
+
+    /// Makes a call whose response is validated by `check`.
+    pub(crate) async fn call_checked<C: Call>(
+        &self,
+        call: C,
+        retry: Retry,
+        check: fn(&C::Response) -> Result<(), String>,
+    ) -> Result<C::Response, CallError> {
         let mut tries = 0;
         loop {
             tries += 1;
@@ -203,7 +235,7 @@ impl Plugin {
             }
             let status = match response {
                 Ok(response) => {
-                    let checked = response.check();
+                    let checked = check(&response);
                     counted.end(checked.is_ok());
                     return match checked {
                         Ok(()) => Ok(response),

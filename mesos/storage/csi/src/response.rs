@@ -115,7 +115,7 @@ impl ValidateResponse for v1::NodeGetInfoResponse {
     }
 }
 
-fn volume(volume: Option<&v1::Volume>) -> Result<(), String> {
+pub(crate) fn volume(volume: Option<&v1::Volume>) -> Result<(), String> {
     let volume = volume.ok_or("'volume' is missing")?;
     text("volume.volume_id", &volume.volume_id)?;
     size("volume.capacity_bytes", volume.capacity_bytes)?;

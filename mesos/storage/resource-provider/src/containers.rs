@@ -55,7 +55,7 @@ pub(crate) struct PluginContainer {
 
 impl PluginContainer {
     /// Returns the configured value of an environment variable.
-    pub(crate) fn variable(&self, name: &str) -> Option<&str> {
+    fn variable(&self, name: &str) -> Option<&str> {
         let variables = &self.info.command.as_ref()?.environment.as_ref()?.variables;
         variables.iter().find(|variable| variable.name == name)?.value.as_deref()
     }

@@ -81,16 +81,24 @@ impl<P: Provider> Driver<P> {
 
     /// Responds to [`Provider::publish`], reporting whether the resources are ready for containers.
     pub fn published(&self, uuid: Uuid, ready: bool) {
-        let status = if ready { Status::Ok } else { Status::Failed }.into();
-        let update = UpdatePublishResourcesStatus { uuid, status };
-        self.call(Call {
-            update_publish_resources_status: Some(update),
-            ..of(Type::UpdatePublishResourcesStatus)
-        });
+        self.send_publish_status(uuid, if ready { Status::Ok } else { Status::Failed }, None);
+    }
+
+    /// Responds to [`Provider::publish`] with a failure. The reason appears in the status of the tasks that
+    /// cannot start.
+    pub fn publish_failed(&self, uuid: Uuid, reason: &str) {
+        self.send_publish_status(uuid, Status::Failed, Some(reason.to_owned()));
+    }
+
+    fn send_publish_status(&self, uuid: Uuid, status: Status, reason: Option<String>) {
+        let update = UpdatePublishResourcesStatus { uuid, status: status.into() };
+        let call =
+            Call { update_publish_resources_status: Some(update), ..of(Type::UpdatePublishResourcesStatus) };
+        self.pid.tell(move |process, _cx| process.send(call, reason));
     }
 
     fn call(&self, call: Call) {
-        self.pid.tell(move |process, _cx| process.send(call));
+        self.pid.tell(move |process, _cx| process.send(call, None));
     }
 
     /// Queues `f` to run on the provider, after the work that is already queued.
@@ -151,7 +159,8 @@ pub(crate) struct ProviderProcess<P> {
 
 /// An active subscription.
 struct Link {
-    calls: mpsc::UnboundedSender<Call>,
+    /// The calls to send, each with its error message if it reports a failure.
+    calls: mpsc::UnboundedSender<(Call, Option<String>)>,
     /// Dropping this stops the event reader, which closes the connection.
     _reading: oneshot::Sender<()>,
 }
@@ -165,11 +174,11 @@ impl<P: Provider> Process for ProviderProcess<P> {
 }
 
 impl<P: Provider> ProviderProcess<P> {
-    fn send(&mut self, call: Call) {
+    fn send(&mut self, call: Call, reason: Option<String>) {
         if let Some(link) = &self.link {
             let resource_provider_id = self.config.info.id.clone();
             // Sending fails only if the connection is lost, which is reported separately.
-            let _ = link.calls.send(Call { resource_provider_id, ..call });
+            let _ = link.calls.send((Call { resource_provider_id, ..call }, reason));
         }
     }
 

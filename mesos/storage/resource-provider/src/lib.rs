@@ -6,6 +6,7 @@
 //!   gives it a [`Driver`].
 //! - [`storage`] is the provider for CSI storage, and [`LocalProviders`] runs the providers in an agent's
 //!   configuration.
+//! - [`ExternalVolumes`] publishes existing CSI volumes for containers, without offering them as resources.
 //!
 //! ```no_run
 //! use libprocess::Node;
@@ -42,14 +43,19 @@
 
 mod containers;
 mod driver;
+mod external;
+mod host;
 mod local;
 mod manager;
 mod profiles;
 mod provider;
+mod services;
 pub mod storage;
 
 pub use containers::Containers;
 pub use driver::{Config, Driver, start};
+pub use external::{ExternalOptions, ExternalVolumes};
+pub use host::StorageHost;
 pub use local::{ConfigError, LocalOptions, LocalProviders};
 pub use manager::{Manager, ProviderState, RemovalError, Report};
 pub use profiles::{DiskProfiles, ProfileSource};

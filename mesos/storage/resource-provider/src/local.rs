@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
-use std::time::Duration;
 use std::{fs, io};
 
 use libprocess::Node;
@@ -11,14 +10,13 @@ use libprocess::sync::Mutex;
 use mesos_api::v1::ResourceProviderInfo;
 use tracing::{error, info};
 
-use crate::storage::{self, StorageOptions, StorageProvider};
-use crate::{Containers, DiskProfiles};
+use crate::host::storage_error;
+use crate::services::PROBE_TIMEOUT;
+use crate::storage::{self, StorageApi, StorageOptions, StorageProvider};
+use crate::{Containers, DiskProfiles, StorageHost};
 
 /// The size limit for a provider's configuration file.
 const FILE_BYTES_MAX: u64 = 1 << 20;
-
-/// How long a plugin may leave probes unanswered before it is considered hung.
-const PLUGIN_PROBE_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Options shared by all local providers of an agent.
 #[derive(Clone)]
@@ -41,7 +39,8 @@ pub struct LocalOptions {
 #[derive(Clone)]
 pub struct LocalProviders {
     node: Node,
-    directory: PathBuf,
+    /// The directory of the configuration files, if there is one.
+    directory: Option<PathBuf>,
     table: Mutex<Table>,
 }
 
@@ -51,12 +50,32 @@ struct Table {
     known: BTreeMap<(String, String), Entry>,
     /// Set once providers are allowed to run.
     options: Option<LocalOptions>,
+    host: Option<Arc<dyn StorageHost>>,
 }
 
 struct Entry {
     info: ResourceProviderInfo,
-    path: PathBuf,
+    origin: Origin,
     running: Option<StorageProvider>,
+}
+
+enum Origin {
+    /// A configuration file.
+    File(PathBuf),
+    /// The agent's flags. Such a provider has its own profiles.
+    BuiltIn(DiskProfiles),
+}
+
+impl Entry {
+    fn path(&self) -> Result<&Path, ConfigError> {
+        match &self.origin {
+            Origin::File(path) => Ok(path),
+            Origin::BuiltIn(_) => Err(ConfigError::Invalid(format!(
+                "provider '{}' is configured by the agent's flags",
+                self.info.name
+            ))),
+        }
+    }
 }
 
 /// An error from changing the provider configuration.
@@ -85,6 +104,9 @@ pub enum ConfigError {
     /// The configuration file could not be written or removed.
     #[error("failed to update the resource provider configuration: {0}")]
     Disk(String),
+    /// The configuration or the change is invalid.
+    #[error("invalid resource provider configuration: {0}")]
+    Invalid(String),
 }
 
 fn key(info: &ResourceProviderInfo) -> (String, String) {
@@ -101,17 +123,95 @@ impl LocalProviders {
         let from = directory.to_owned();
         let read = node.run_blocking(move || read(&from)).await.map_err(|error| error.to_string())?;
         let known = read.map_err(|error| format!("failed to read '{}': {error}", directory.display()))?;
-        let table = Table { known, options: None };
-        Ok(Self { node: node.clone(), directory: directory.to_owned(), table: Mutex::new(table) })
+        let table = Table { known, ..Table::default() };
+        Ok(Self { node: node.clone(), directory: Some(directory.to_owned()), table: Mutex::new(table) })
+    }
+
+    /// Returns a set of providers without a configuration directory, to which only built-in ones can be added.
+    #[must_use]
+    pub fn empty(node: &Node) -> Self {
+        Self { node: node.clone(), directory: None, table: Mutex::new(Table::default()) }
+    }
+
+    /// Adds a provider that has no configuration file and uses its own profiles. Call this before
+    /// [`start`](Self::start).
+    ///
+    /// # Errors
+    ///
+    /// Fails if a provider with the same type and name exists.
+    pub async fn add_built_in(
+        &self,
+        info: ResourceProviderInfo,
+        profiles: DiskProfiles,
+    ) -> Result<(), ConfigError> {
+        let mut table = self.table.lock().await.map_err(shutting_down)?;
+        let (kind, name) = key(&info);
+        if table.known.contains_key(&key(&info)) {
+            return Err(ConfigError::Exists { kind, name });
+        }
+        table.known.insert((kind, name), Entry { info, origin: Origin::BuiltIn(profiles), running: None });
+        Ok(())
     }
 
     /// Starts the providers. Call this once the agent has an ID; later calls have no effect.
     pub async fn start(&self, options: LocalOptions) {
+        self.start_all(options, None).await;
+    }
+
+    /// Like [`start`](Self::start), but the providers claim their volumes through `host`.
+    pub async fn start_with(&self, options: LocalOptions, host: Arc<dyn StorageHost>) {
+        self.start_all(options, Some(host)).await;
+    }
+
+    async fn start_all(&self, options: LocalOptions, host: Option<Arc<dyn StorageHost>>) {
         let Ok(mut table) = self.table.lock().await else { return };
         if table.options.is_none() {
-            table.options = Some(options.clone());
-            for entry in table.known.values_mut() {
-                entry.running = launch(&self.node, &options, &entry.info);
+            (table.options, table.host) = (Some(options), host);
+            table
+                .known
+                .keys()
+                .cloned()
+                .collect::<Vec<_>>()
+                .iter()
+                .for_each(|key| table.launch(&self.node, key));
+        }
+    }
+
+    /// Returns the storage API of each configured provider, whether or not it is running.
+    pub async fn storage(&self) -> Vec<StorageApi> {
+        let Ok(table) = self.table.lock().await else { return Vec::new() };
+        let api = |entry: &Entry| match &entry.running {
+            Some(running) => running.api(),
+            None => {
+                let error =
+                    Self::check(&entry.info).err().map(|it| storage_error(&self.node, it.to_string()));
+                StorageApi::stopped(&entry.info.name, error)
+            }
+        };
+        table.known.values().map(api).collect()
+    }
+
+    /// Returns the configured providers that have run before, with their IDs. `meta` is
+    /// [`LocalOptions::meta`].
+    pub async fn recovered(&self, meta: PathBuf) -> Vec<ResourceProviderInfo> {
+        let Ok(table) = self.table.lock().await else { return Vec::new() };
+        let infos: Vec<_> = table.known.values().map(|entry| entry.info.clone()).collect();
+        let with_id =
+            move |info| Some(ResourceProviderInfo { id: Some(storage::stored_id(&meta, &info)?), ..info });
+        self.node.run_blocking(|| infos.into_iter().filter_map(with_id).collect()).await.unwrap_or_default()
+    }
+
+    /// Checks that a provider with this configuration can be started.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the type is unknown or a field is invalid.
+    pub fn check(info: &ResourceProviderInfo) -> Result<(), ConfigError> {
+        check_id(info)?;
+        match info.r#type.as_str() {
+            storage::TYPE => storage::check(info).map_err(ConfigError::Invalid),
+            other => {
+                Err(ConfigError::Invalid(format!("'type' is '{other}', but must be '{}'", storage::TYPE)))
             }
         }
     }
@@ -145,10 +245,11 @@ impl LocalProviders {
         }
         let name = format!("{}.{}.{}.json", info.r#type, info.name, uuid::Uuid::new_v4());
         // Prevent the type and name from escaping the directory.
-        let path = self.directory.join(name.replace('/', "_"));
+        let path = self.directory()?.join(name.replace('/', "_"));
         self.write(&path, &info).await?;
-        let running = table.options.as_ref().and_then(|options| launch(&self.node, options, &info));
-        table.known.insert(key(&info), Entry { info, path, running });
+        let key = key(&info);
+        table.known.insert(key.clone(), Entry { info, origin: Origin::File(path), running: None });
+        table.launch(&self.node, &key);
         Ok(())
     }
 
@@ -160,18 +261,18 @@ impl LocalProviders {
     pub async fn update(&self, info: ResourceProviderInfo) -> Result<(), ConfigError> {
         check_id(&info)?;
         let mut table = self.table.lock().await.map_err(shutting_down)?;
-        let options = table.options.clone();
         let (kind, name) = key(&info);
         let entry = table.known.get_mut(&key(&info)).ok_or(ConfigError::Missing { kind, name })?;
         if is_same(&entry.info, &info) {
             return Ok(());
         }
-        self.write(&entry.path, &info).await?;
+        self.write(entry.path()?, &info).await?;
         if let Some(running) = entry.running.take() {
             running.stop().await;
         }
-        entry.running = options.and_then(|options| launch(&self.node, &options, &info));
+        let key = key(&info);
         entry.info = info;
+        table.launch(&self.node, &key);
         Ok(())
     }
 
@@ -190,7 +291,7 @@ impl LocalProviders {
         let mut table = self.table.lock().await.map_err(shutting_down)?;
         let key = (kind.to_owned(), name.to_owned());
         let Some(entry) = table.known.get_mut(&key) else { return Ok(()) };
-        let path = entry.path.clone();
+        let path = entry.path()?.to_owned();
         let removed =
             self.node.run_blocking(move || stout::fs::remove_file(path)).await.map_err(shutting_down)?;
         removed.map_err(|error| ConfigError::Disk(error.to_string()))?;
@@ -201,10 +302,16 @@ impl LocalProviders {
         Ok(())
     }
 
+    fn directory(&self) -> Result<&Path, ConfigError> {
+        let missing =
+            || ConfigError::Disk("the agent was started without --resource_provider_config_dir".to_owned());
+        self.directory.as_deref().ok_or_else(missing)
+    }
+
     /// Writes to a staging directory and then renames the file, so that readers never see a partial file.
     async fn write(&self, path: &Path, info: &ResourceProviderInfo) -> Result<(), ConfigError> {
         let (path, text) = (path.to_owned(), mesos_api::json::to_string(info));
-        let staging = self.directory.join(".staging");
+        let staging = self.directory()?.join(".staging");
         let work = move || {
             fs::create_dir_all(&staging)?;
             let new = staging.join(path.file_name().unwrap_or_default());
@@ -231,29 +338,30 @@ fn check_id(info: &ResourceProviderInfo) -> Result<(), ConfigError> {
     if info.id.is_some() { Err(ConfigError::HasId) } else { Ok(()) }
 }
 
-/// Starts a provider if its type is known and its configuration is valid.
-fn launch(node: &Node, options: &LocalOptions, info: &ResourceProviderInfo) -> Option<StorageProvider> {
-    let known = match info.r#type.as_str() {
-        storage::TYPE => storage::check(info),
-        other => Err(format!("unknown resource provider type '{other}'")),
-    };
-    if let Err(reason) = known {
-        error!(name = %info.name, reason, "failed to start resource provider");
-        return None;
+impl Table {
+    /// Starts a provider if providers may run and its configuration is valid.
+    fn launch(&mut self, node: &Node, key: &(String, String)) {
+        let (Some(options), Some(entry)) = (self.options.clone(), self.known.get_mut(key)) else { return };
+        let info = &entry.info;
+        if let Err(reason) = LocalProviders::check(info) {
+            return error!(name = %info.name, %reason, "failed to start resource provider");
+        }
+        info!(name = %info.name, r#type = %info.r#type, "starting resource provider");
+        let options = StorageOptions {
+            info: info.clone(),
+            agent: options.agent,
+            token: options.token,
+            work_dir: options.work_dir,
+            meta: options.meta,
+            containers: options.containers,
+            profiles: match &entry.origin {
+                Origin::BuiltIn(profiles) => profiles.clone(),
+                Origin::File(_) => options.profiles,
+            },
+            patience: PROBE_TIMEOUT,
+        };
+        entry.running = Some(StorageProvider::launch(node, options, self.host.clone()));
     }
-    info!(name = %info.name, r#type = %info.r#type, "starting resource provider");
-    let options = options.clone();
-    let options = StorageOptions {
-        info: info.clone(),
-        agent: options.agent,
-        token: options.token,
-        work_dir: options.work_dir,
-        meta: options.meta,
-        containers: options.containers,
-        profiles: options.profiles,
-        patience: PLUGIN_PROBE_TIMEOUT,
-    };
-    Some(StorageProvider::start(node, options))
 }
 
 fn read(directory: &Path) -> io::Result<BTreeMap<(String, String), Entry>> {
@@ -265,8 +373,10 @@ fn read(directory: &Path) -> io::Result<BTreeMap<(String, String), Entry>> {
     for path in paths {
         let text = stout::fs::read_text(&path, FILE_BYTES_MAX).map_err(|error| error.to_string());
         let info = text.and_then(|text| {
-            let info: ResourceProviderInfo =
-                mesos_api::json::from_slice(text.as_bytes()).map_err(|error| error.to_string())?;
+            let text = text.trim_start_matches('\u{feff}');
+            let mut info: ResourceProviderInfo =
+                mesos_api::json::from_str(text).map_err(|error| error.to_string())?;
+            storage::parse_later_fields(&mut info, &serde_json::from_str(text).unwrap_or_default())?;
             check_id(&info).map_err(|error| error.to_string())?;
             match known.contains_key(&key(&info)) {
                 true => Err(format!("duplicate configuration for '{}' of type '{}'", info.name, info.r#type)),
@@ -274,7 +384,9 @@ fn read(directory: &Path) -> io::Result<BTreeMap<(String, String), Entry>> {
             }
         });
         match info {
-            Ok(info) => drop(known.insert(key(&info), Entry { info, path, running: None })),
+            Ok(info) => {
+                drop(known.insert(key(&info), Entry { info, origin: Origin::File(path), running: None }))
+            }
             Err(reason) => {
                 error!(path = %path.display(), reason, "ignoring invalid resource provider configuration file")
             }

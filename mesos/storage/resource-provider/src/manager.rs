@@ -15,6 +15,7 @@ use mesos_api::v1::resource_provider::{Call, Event, event};
 use mesos_api::v1::{Operation, Resource, ResourceProviderId, ResourceProviderInfo, Uuid};
 use mesos_daemon::media::{acceptable, decode_call};
 use mesos_resources::Resources;
+use percent_encoding::percent_decode_str;
 
 use process::ManagerProcess;
 use registry::Registry;
@@ -22,6 +23,9 @@ pub use registry::RemovalError;
 
 /// The header that associates a call with its subscription.
 pub(crate) const STREAM_ID: &str = "Mesos-Stream-Id";
+
+/// The header with the percent-encoded reason for a failed publish request, for which the call has no field.
+pub(crate) const ERROR_MESSAGE: &str = "mesos-error-message";
 
 /// A notification from the manager to the agent.
 #[derive(Debug, Clone, PartialEq)]
@@ -141,7 +145,10 @@ impl Manager {
         let stream_id = request.header(STREAM_ID).map(str::to_owned);
         let shutting_down = |_| Response::service_unavailable("The agent is shutting down");
         if call.r#type() != Type::Subscribe {
-            let taken = self.pid.ask(move |manager, _cx| manager.call(call, stream_id.as_deref()));
+            let reason = request
+                .header(ERROR_MESSAGE)
+                .map(|it| percent_decode_str(it).decode_utf8_lossy().into_owned());
+            let taken = self.pid.ask(move |manager, _cx| manager.call(call, stream_id.as_deref(), reason));
             return taken.await.map_err(shutting_down)?;
         }
         let media = acceptable(&request)?;

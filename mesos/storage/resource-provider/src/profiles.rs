@@ -9,7 +9,7 @@ use libprocess::Node;
 use libprocess::http::{Client, HeaderMap, Method};
 use mesos_modules::wire::GetProfilesRequest;
 use mesos_modules::{DiskProfileAdaptor, Request};
-use mesos_storage::profiles::{Mapping, check_update, parse};
+use mesos_storage::profiles::{Mapping, parse, update};
 use tokio::sync::watch;
 use tracing::{info, warn};
 
@@ -110,8 +110,17 @@ impl DiskProfiles {
         Self { known: watch::channel(Arc::default()).1 }
     }
 
-    /// Fetches profiles in the background, polling if the source has an interval. An update that removes or
-    /// changes a known profile is ignored entirely.
+    /// Returns a set of profiles that never changes, given in the format of a profile file.
+    ///
+    /// # Errors
+    ///
+    /// Returns a message that names the invalid profile and field.
+    pub fn fixed(json: &str) -> Result<Self, String> {
+        Ok(Self { known: watch::channel(Arc::new(parse(json)?)).1 })
+    }
+
+    /// Fetches profiles in the background, polling if the source has an interval. Known profiles are never changed
+    /// or removed, and an invalid profile is skipped.
     #[must_use]
     pub fn fetch(node: &Node, source: ProfileSource) -> Self {
         let (sender, known) = watch::channel(Arc::default());
@@ -120,8 +129,8 @@ impl DiskProfiles {
             let client = Client::new();
             // Poll until every handle has been dropped.
             while !sender.is_closed() {
-                match read(&on, &client, &source.location).await.and_then(|text| parse(&text)) {
-                    Ok(new) => apply_update(&sender, new),
+                match read(&on, &client, &source.location).await {
+                    Ok(text) => apply_update(&sender, &text),
                     Err(reason) => warn!(source = ?source.location, reason, "failed to read disk profiles"),
                 }
                 let Some(interval) = source.poll_interval else { break };
@@ -150,19 +159,16 @@ impl DiskProfiles {
     }
 }
 
-fn apply_update(sender: &watch::Sender<Arc<Mapping>>, new: Mapping) {
-    sender.send_if_modified(|known| {
-        if let Err(reason) = check_update(known, &new) {
-            warn!(reason, "ignoring incompatible disk profile update");
-            return false;
-        }
-        let grew = new.len() > known.len();
-        if grew {
-            info!(profiles = new.len(), "loaded new disk profiles");
-            *known = Arc::new(new);
-        }
-        grew
-    });
+fn apply_update(sender: &watch::Sender<Arc<Mapping>>, text: &str) {
+    let mut known = Mapping::clone(&sender.borrow());
+    let count = known.len();
+    for reason in update(&mut known, text) {
+        warn!(reason, "ignoring part of a disk profile update");
+    }
+    if known.len() > count {
+        info!(profiles = known.len(), "updated disk profiles");
+        sender.send_replace(Arc::new(known));
+    }
 }
 
 async fn read(node: &Node, client: &Client, location: &Location) -> Result<String, String> {

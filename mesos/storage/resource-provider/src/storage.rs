@@ -5,40 +5,43 @@
 //! operations that convert them into usable disks, and publishes volumes for containers. Each action is
 //! checkpointed before it is taken, so work resumes after an agent restart and no volume is created twice.
 
+mod config;
 mod jobs;
 mod process;
-mod services;
 mod state;
 
-use std::path::PathBuf;
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use libprocess::Node;
-use mesos_api::v1::csi_plugin_container_info::Service as ContainerService;
-use mesos_api::v1::{ContainerId, CsiPluginContainerInfo, CsiPluginInfo, ResourceProviderInfo};
-use mesos_csi::Volumes;
+use libprocess::{Future, Node, Promise};
+use mesos_api::ext::v1::{self as ext, StorageCall, StorageError, StorageResponse};
+use mesos_api::v1::{ResourceProviderId, ResourceProviderInfo};
+use mesos_csi::{Layout, Volumes};
 use mesos_storage::conversion::profiles_of;
 use mesos_storage::disks::Owner;
-use mesos_storage::provider::{Input, Model};
-use stout::Backoff;
+use mesos_storage::profiles::Mapping;
+use mesos_storage::provider::Model;
+pub use mesos_storage::provider::RequestError;
 use tokio::sync::watch;
 use tracing::{info, warn};
 
 use crate::driver::{self, Config};
-use crate::manager::validate_type_and_name;
-use crate::{Containers, DiskProfiles};
+use crate::host::{Claimant, storage_error};
+use crate::services::{PluginSpec, START_BACKOFF, Services};
+use crate::{Containers, DiskProfiles, Driver, StorageHost};
+pub use config::{check, parse_later_fields};
+use jobs::Jobs;
 use process::StorageProcess;
-use services::Services;
 use state::StateDirectory;
 
 /// The type of this provider.
 pub const TYPE: &str = "org.apache.mesos.rp.local.storage";
 
-/// The initial delay before retrying a provider that failed to start.
-const START_WAIT: Duration = Duration::from_secs(10);
-const START_WAIT_MAX: Duration = Duration::from_mins(10);
+/// How long a starting provider waits for the profiles that its disks use. They are usually still loading.
+const PROFILES_WAIT: Duration = Duration::from_secs(5);
 
 /// The configuration of a storage provider.
 #[derive(Clone)]
@@ -66,46 +69,119 @@ pub struct StorageOptions {
 pub struct StorageProvider {
     stop: watch::Sender<bool>,
     stopped: watch::Receiver<()>,
+    api: StorageApi,
 }
 
-/// Validates the configuration of a storage provider.
-///
-/// # Errors
-///
-/// Returns a message that names the invalid field.
-pub fn check(info: &ResourceProviderInfo) -> Result<(), String> {
-    validate_type_and_name(&info.r#type, &info.name)?;
-    let plugin = &info.storage.as_ref().ok_or("'storage' is required")?.plugin;
-    validate_type_and_name(&plugin.r#type, &plugin.name)
-        .map_err(|error| format!("storage.plugin: {error}"))?;
-    for service in [ContainerService::ControllerService, ContainerService::NodeService] {
-        if container_of(plugin, service).is_none() {
-            let name = service.as_str_name();
-            return Err(format!("no container in 'storage.plugin.containers' provides {name}"));
-        }
+/// A handle for the storage API's calls to one provider. Clones refer to the same provider.
+#[derive(Clone)]
+pub struct StorageApi {
+    name: String,
+    current: watch::Sender<Current>,
+}
+
+/// The provider's current run.
+#[derive(Default)]
+struct Current {
+    driver: Option<Driver<StorageProcess>>,
+    /// The reason that the last run failed.
+    error: Option<StorageError>,
+}
+
+impl std::fmt::Debug for StorageApi {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_struct("StorageApi").field("name", &self.name).finish_non_exhaustive()
     }
-    Ok(())
 }
 
-fn container_of(plugin: &CsiPluginInfo, service: ContainerService) -> Option<&CsiPluginContainerInfo> {
-    plugin.containers.iter().find(|container| container.services().any(|offered| offered == service))
+impl StorageApi {
+    /// Returns a handle for a provider that is not running.
+    pub(crate) fn stopped(name: &str, error: Option<StorageError>) -> Self {
+        Self { name: name.to_owned(), current: watch::Sender::new(Current { driver: None, error }) }
+    }
+
+    /// Returns the name of the provider.
+    #[must_use]
+    pub fn name(&self) -> &str {
+        &self.name
+    }
+
+    /// Returns the provider's pools, volumes, snapshots and errors, without the volumes' users.
+    pub async fn status(&self) -> ext::StorageProvider {
+        let (promise, status) = Promise::pair();
+        self.tell(|process, _| promise.set(process.status()));
+        let status = status
+            .await
+            .unwrap_or_else(|_| ext::StorageProvider { ready: Some(false), ..Default::default() });
+        let last_error = status.last_error.or_else(|| self.current.borrow().error.clone());
+        ext::StorageProvider { name: self.name.clone(), last_error, ..status }
+    }
+
+    /// Makes an operator's call and waits until it is complete. It continues if the future is dropped.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the call is invalid, conflicts with the provider's state, or fails in the plugin.
+    pub async fn call(
+        &self,
+        call: StorageCall,
+        principal: Option<String>,
+    ) -> Result<StorageResponse, RequestError> {
+        let (promise, response) = Promise::pair();
+        let name = &self.name;
+        if !self.tell(|process, driver| process.request(driver, call, principal, promise)) {
+            let current = self.current.borrow();
+            let reason = current.error.as_ref().map_or("it is starting", |error| &error.message);
+            return Err(RequestError::Unavailable(format!(
+                "storage provider '{name}' is not running: {reason}"
+            )));
+        }
+        let stopped =
+            |_| format!("storage provider '{name}' stopped; it completes the call when it restarts");
+        response.await.map_err(stopped).map_err(RequestError::Unavailable)?
+    }
+
+    /// Queues `f` on the provider. Returns whether it is running.
+    fn tell(&self, f: impl FnOnce(&mut StorageProcess, &Driver<StorageProcess>) + Send + 'static) -> bool {
+        let driver = self.current.borrow().driver.clone();
+        driver.map(|driver| driver.tell(f)).is_some()
+    }
 }
 
 impl StorageProvider {
     /// Starts a provider. It keeps retrying if its plugin fails to start.
+    ///
+    /// It assumes that no other agent can reach its storage, and never detaches an idle volume. An agent uses
+    /// [`start_with`](Self::start_with) instead.
     #[must_use]
     pub fn start(node: &Node, options: StorageOptions) -> Self {
+        Self::launch(node, options, None)
+    }
+
+    /// Starts a provider that claims its volumes through `host`.
+    #[must_use]
+    pub fn start_with(node: &Node, options: StorageOptions, host: Arc<dyn StorageHost>) -> Self {
+        Self::launch(node, options, Some(host))
+    }
+
+    pub(crate) fn launch(node: &Node, options: StorageOptions, host: Option<Arc<dyn StorageHost>>) -> Self {
         let (stop, mut stopping) = watch::channel(false);
         let (alive, stopped) = watch::channel(());
-        let on = node.clone();
+        let api = StorageApi::stopped(&options.info.name, None);
+        let supervisor = Supervisor { node: node.clone(), options, host, current: api.current.clone() };
         node.run(async move {
             tokio::select! {
-                () = supervise(&on, &options) => {}
+                () = supervisor.supervise() => {}
                 _ = stopping.wait_for(|stop| *stop) => {}
             }
             drop(alive);
         });
-        Self { stop, stopped }
+        Self { stop, stopped, api }
+    }
+
+    /// Returns the handle for the storage API.
+    #[must_use]
+    pub fn api(&self) -> StorageApi {
+        self.api.clone()
     }
 
     /// Stops the provider. Its plugin keeps running, and its volumes are left unchanged.
@@ -115,170 +191,164 @@ impl StorageProvider {
     }
 }
 
-/// Runs a provider and restarts it whenever it fails.
-async fn supervise(node: &Node, options: &StorageOptions) {
-    let mut backoff = Backoff::new(START_WAIT, START_WAIT_MAX);
-    loop {
-        let reason = match run(node, options, backoff.current()).await {
-            Ok(reason) => {
-                info!(name = %options.info.name, reason, "restarting storage provider");
-                continue;
-            }
-            Err(reason) => reason,
-        };
-        let wait = backoff.advance();
-        warn!(name = %options.info.name, reason, ?wait, "storage provider failed; retrying");
-        let _ = node.clock().sleep(wait).await;
-    }
+/// The task that runs a provider and restarts it whenever it fails.
+struct Supervisor {
+    node: Node,
+    options: StorageOptions,
+    host: Option<Arc<dyn StorageHost>>,
+    current: watch::Sender<Current>,
 }
 
 /// A guard that stops the driver and the volume manager when the provider stops.
-struct Running {
+struct Running<'a> {
     volumes: Volumes,
-    driver: crate::Driver<StorageProcess>,
+    driver: Driver<StorageProcess>,
+    current: &'a watch::Sender<Current>,
 }
 
-impl Drop for Running {
+impl Drop for Running<'_> {
     fn drop(&mut self) {
+        self.current.send_modify(|current| current.driver = None);
         self.driver.stop();
         self.volumes.stop();
     }
 }
 
-/// Starts the plugin and runs the provider. Returns the reason for an immediate restart, or an error if the
-/// provider cannot continue.
-async fn run(node: &Node, options: &StorageOptions, start_max: Duration) -> Result<&'static str, String> {
-    check(&options.info)?;
-    let info = &options.info;
-    let plugin = info.storage.as_ref().map(|storage| storage.plugin.clone()).unwrap_or_default();
-    let services = Box::pin(Services::start(node, options, &plugin, start_max)).await?;
+impl Supervisor {
+    async fn supervise(&self) {
+        let (mut backoff, name) = (START_BACKOFF, &self.options.info.name);
+        loop {
+            let reason = match Box::pin(self.run(backoff.current())).await {
+                Ok(reason) => {
+                    info!(%name, reason, "restarting storage provider");
+                    continue;
+                }
+                Err(reason) => reason,
+            };
+            let wait = backoff.advance();
+            warn!(%name, reason, ?wait, "storage provider failed; retrying");
+            self.current.send_modify(|current| current.error = Some(storage_error(&self.node, reason)));
+            let _ = self.node.clock().sleep(wait).await;
+        }
+    }
 
-    let directory = StateDirectory::new(options.meta.join(&info.r#type).join(&info.name));
-    let (id, stored) = {
-        let directory = directory.clone();
-        node.run_blocking(move || directory.read()).await.map_err(|error| error.to_string())??
-    };
-    let mut profiles = options.profiles.clone();
-    let needed = profiles_of(stored.total());
-    while let Some(missing) = needed.iter().find(|name| !profiles.known().contains_key(*name)) {
-        info!(profile = missing, "waiting for a disk profile that existing disks use");
-        profiles.changed().await;
+    fn plugin_spec(&self) -> Result<PluginSpec, String> {
+        let StorageOptions { info, work_dir, containers, patience, .. } = &self.options;
+        check(info)?;
+        Ok(PluginSpec {
+            plugin: info.storage.as_ref().map(|storage| storage.plugin.clone()).unwrap_or_default(),
+            layout: layout(work_dir, info).ok_or("the provider has no plugin")?,
+            work_dir: work_dir.clone(),
+            containers: Arc::clone(containers),
+            container_prefix: container_id_prefix(info),
+            metrics_prefix: format!("resource_providers/{}.{}", info.r#type, info.name),
+            probe_timeout: *patience,
+        })
     }
-    let volumes = Volumes::start(node, services.volumes.clone()).await.map_err(|error| error.to_string())?;
-    jobs::register(&volumes, stored.total(), &profiles.known());
 
-    let owner = Owner { id: id.clone().unwrap_or_default(), reservations: info.default_reservations.clone() };
-    let seed = uuid::Uuid::new_v4().as_u128();
-    let model = Model::new(owner, stored, own_profiles(&profiles, info, &plugin), seed);
-    let work_dir = options.work_dir.clone();
-    let is_id_rejected = Arc::new(AtomicBool::new(false));
-    let process = StorageProcess {
-        model,
-        volumes: volumes.clone(),
-        directory: directory.clone(),
-        tail: None,
-        work_dir,
-        is_id_rejected: Arc::clone(&is_id_rejected),
-    };
-    let mut config = Config::new(&options.agent, ResourceProviderInfo { id, ..info.clone() });
-    config.token.clone_from(&options.token);
-    let running = Running { volumes, driver: driver::start(node, config, process) };
-    tokio::select! {
-        () = services.supervise() => return Ok("the plugin's capabilities changed"),
-        () = forward_profiles(profiles, info, &plugin, &running.driver) => {}
-        () = running.driver.ended() => {}
+    /// Starts the plugin and runs the provider. Returns the reason for an immediate restart, or an error if the
+    /// provider cannot continue.
+    async fn run(&self, start_max: Duration) -> Result<&'static str, String> {
+        let Self { node, options: options @ StorageOptions { info, .. }, host, .. } = self;
+        let spec = self.plugin_spec()?;
+        let services = Box::pin(Services::start(node, &spec, start_max)).await?;
+        let own = options.work_dir.join("csi/.providers").join(format!("{}.{}", info.r#type, info.name));
+        let claimant = Claimant::open(node, &own, &info.name, services.backend(), host.clone()).await?;
+        let directory = StateDirectory::new(state_root(&options.meta, info), &own);
+        let (id, stored) = {
+            let directory = directory.clone();
+            node.run_blocking(move || directory.read()).await.map_err(|error| error.to_string())??
+        };
+        let mut profiles = options.profiles.clone();
+        self.wait_for_profiles(&mut profiles, profiles_of(stored.total())).await;
+        let users = host.clone();
+        let is_in_use = move |id: &str| match &users {
+            Some(host) => host.users(id).then(|users| !users.is_empty()),
+            None => Future::ready(true),
+        };
+        let volumes = services.start_volumes(services.features.clone(), is_in_use).await?;
+
+        let owner =
+            Owner { id: id.clone().unwrap_or_default(), reservations: info.default_reservations.clone() };
+        let (settings, seed) = (config::settings(&spec.plugin)?, uuid::Uuid::new_v4().as_u128());
+        let model = Model::new(owner, settings, stored, self.own_profiles(&profiles), seed);
+        let jobs = Jobs::new(volumes.clone(), options.work_dir.clone(), host.clone());
+        jobs.register(model.total(), &profiles.known());
+        let is_id_rejected = Arc::new(AtomicBool::new(false));
+        let process =
+            StorageProcess::new(model, jobs, claimant, directory.clone(), Arc::clone(&is_id_rejected));
+        let mut config = Config::new(&options.agent, ResourceProviderInfo { id, ..info.clone() });
+        config.token.clone_from(&options.token);
+        let running =
+            Running { volumes, driver: driver::start(node, config, process), current: &self.current };
+        self.current.send_modify(|current| current.driver = Some(running.driver.clone()));
+        tokio::select! {
+            () = services.supervise() => return Ok("the plugin's capabilities changed"),
+            () = self.forward_profiles(profiles, &running.driver) => {}
+            () = running.driver.ended() => {}
+        }
+        if is_id_rejected.load(Ordering::SeqCst) {
+            let forgotten =
+                node.run_blocking(move || directory.forget()).await.map_err(|error| error.to_string())?;
+            return forgotten
+                .map(|()| "the provider was marked gone and needs a new ID")
+                .map_err(|error| error.to_string());
+        }
+        Err("the provider stopped unexpectedly".to_owned())
     }
-    if is_id_rejected.load(Ordering::SeqCst) {
-        let forgotten =
-            node.run_blocking(move || directory.forget()).await.map_err(|error| error.to_string())?;
-        return forgotten
-            .map(|()| "the provider was marked gone and needs a new ID")
-            .map_err(|error| error.to_string());
+
+    /// Waits briefly for profiles. One that stays missing affects only the disks that use it.
+    async fn wait_for_profiles(&self, profiles: &mut DiskProfiles, mut needed: BTreeSet<String>) {
+        let deadline = self.node.clock().sleep(PROFILES_WAIT);
+        let mut deadline = std::pin::pin!(deadline);
+        loop {
+            needed.retain(|name| !profiles.known().contains_key(name));
+            if needed.is_empty() {
+                return;
+            }
+            tokio::select! {
+                _ = profiles.changed() => {}
+                _ = &mut deadline => return warn!(profiles = ?needed, "existing disks use disk profiles that are unknown"),
+            }
+        }
     }
-    Err("the provider stopped unexpectedly".to_owned())
+
+    /// Forwards profile updates to the provider.
+    async fn forward_profiles(&self, mut profiles: DiskProfiles, driver: &Driver<StorageProcess>) {
+        loop {
+            profiles.changed().await;
+            let (all, own) = (profiles.known(), self.own_profiles(&profiles));
+            driver.tell(move |process, driver| process.profiles_changed(driver, &all, own));
+        }
+    }
+
+    /// Returns the profiles that apply to this provider.
+    fn own_profiles(&self, profiles: &DiskProfiles) -> Mapping {
+        let (info, known) = (&self.options.info, profiles.known());
+        let plugin = info.storage.as_ref().map_or("", |storage| &storage.plugin.r#type);
+        let own = known.iter().filter(|(_, profile)| profile.is_for((&info.r#type, &info.name), plugin));
+        own.map(|(name, profile)| (name.clone(), profile.clone())).collect()
+    }
 }
 
-/// Forwards profile updates to the provider.
-async fn forward_profiles(
-    mut profiles: DiskProfiles,
-    info: &ResourceProviderInfo,
-    plugin: &CsiPluginInfo,
-    driver: &crate::Driver<StorageProcess>,
-) {
-    loop {
-        profiles.changed().await;
-        let known = own_profiles(&profiles, info, plugin);
-        driver.tell(move |process, driver| process.step(driver, Input::Profiles(known)));
-    }
+fn state_root(meta: &Path, info: &ResourceProviderInfo) -> PathBuf {
+    meta.join(&info.r#type).join(&info.name)
 }
 
-/// Returns the profiles that apply to this provider.
-fn own_profiles(
-    profiles: &DiskProfiles,
-    info: &ResourceProviderInfo,
-    plugin: &CsiPluginInfo,
-) -> mesos_storage::profiles::Mapping {
-    let known = profiles.known();
-    let own = known.iter().filter(|(_, profile)| profile.is_for((&info.r#type, &info.name), &plugin.r#type));
-    own.map(|(name, profile)| (name.clone(), profile.clone())).collect()
+/// Returns the ID under which a provider last ran. This function blocks.
+pub(crate) fn stored_id(meta: &Path, info: &ResourceProviderInfo) -> Option<ResourceProviderId> {
+    state::latest_id(&state_root(meta, info)).ok().flatten()
+}
+
+/// Returns the paths of a storage provider's volumes, or `None` for a provider of another type.
+#[must_use]
+pub fn layout(work_dir: &Path, info: &ResourceProviderInfo) -> Option<Layout> {
+    let plugin = &info.storage.as_ref().filter(|_| info.r#type == TYPE)?.plugin;
+    Some(Layout::new(work_dir.join("csi").join(&plugin.r#type).join(&plugin.name)))
 }
 
 /// Returns the ID prefix of a provider's containers. The provider must not touch any other container.
 #[must_use]
 pub fn container_id_prefix(info: &ResourceProviderInfo) -> String {
     format!("{}-{}--", info.r#type.replace('.', "-"), info.name)
-}
-
-fn container_id(
-    info: &ResourceProviderInfo,
-    plugin: &CsiPluginInfo,
-    container: &CsiPluginContainerInfo,
-) -> ContainerId {
-    let services: Vec<&str> = container.services().map(|service| service.as_str_name()).collect();
-    let value = format!(
-        "{}{}-{}--{}",
-        container_id_prefix(info),
-        plugin.r#type.replace('.', "-"),
-        plugin.name,
-        services.join("-")
-    );
-    ContainerId { value, parent: None }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn info(json: &str) -> ResourceProviderInfo {
-        mesos_api::json::from_slice(json.as_bytes()).unwrap()
-    }
-
-    const GOOD: &str = r#"{"type":"org.apache.mesos.rp.local.storage","name":"test","storage":{"plugin":{
-        "type":"org.apache.mesos.csi.test","name":"local","containers":[
-        {"services":["CONTROLLER_SERVICE","NODE_SERVICE"]}]}}}"#;
-
-    #[test]
-    fn containers_are_named_after_provider_plugin_and_services() {
-        let info = info(GOOD);
-        check(&info).unwrap();
-        let plugin = &info.storage.as_ref().unwrap().plugin;
-        let id = container_id(&info, plugin, &plugin.containers[0]);
-        let expected = "org-apache-mesos-rp-local-storage-test--org-apache-mesos-csi-test-local--\
-                        CONTROLLER_SERVICE-NODE_SERVICE";
-        assert_eq!(id.value, expected);
-    }
-
-    #[test]
-    fn configuration_error_names_the_invalid_field() {
-        let rows = [
-            (r#""name":"test""#, r#""name":"te-st""#, "'te-st'"),
-            (r#""name":"local""#, r#""name":"""#, "storage.plugin: "),
-            (r#","NODE_SERVICE""#, "", "no container in 'storage.plugin.containers' provides NODE_SERVICE"),
-        ];
-        for (from, to, expected) in rows {
-            let error = check(&info(&GOOD.replace(from, to))).unwrap_err();
-            assert!(error.contains(expected), "{error}");
-        }
-        assert_eq!(check(&info(r#"{"type":"a","name":"b"}"#)), Err("'storage' is required".to_owned()));
-    }
 }

@@ -14,10 +14,10 @@ use mesos_api::v1::agent::response::{
     get_resource_providers,
 };
 use mesos_api::v1::agent::{Call, Response as Message};
-use mesos_api::v1::{Flag, Metric};
+use mesos_api::v1::{Flag, Metric, ResourceProviderInfo};
 use mesos_daemon::endpoint;
 use mesos_daemon::version::version_info;
-use mesos_resource_provider::{ConfigError, RemovalError};
+use mesos_resource_provider::{ConfigError, LocalProviders, RemovalError, storage};
 use mesos_workload::ProviderState;
 
 use super::Incoming;
@@ -115,17 +115,22 @@ pub(super) async fn resource_provider_config(
     call: Call,
 ) -> Result<Response, ErrorResponse> {
     common::allowed(&incoming.view, &incoming.request, Action::ModifyResourceProviderConfig).await?;
-    let Some(providers) = &incoming.view.setup.local_providers else {
+    let setup = &incoming.view.setup;
+    let Some(providers) =
+        setup.local_providers.as_ref().filter(|_| setup.flags.resource_provider_config_dir.is_some())
+    else {
         let text = "Resource provider configurations cannot be modified: the agent was started without \
              --resource_provider_config_dir";
         return Err(Response::internal_server_error(text));
     };
     let changed = match call.r#type() {
         CallType::AddResourceProviderConfig => {
-            providers.add(call.add_resource_provider_config.unwrap_or_default().info).await
+            let info = call.add_resource_provider_config.unwrap_or_default().info;
+            providers.add(checked(&incoming, "add", info)?).await
         }
         CallType::UpdateResourceProviderConfig => {
-            providers.update(call.update_resource_provider_config.unwrap_or_default().info).await
+            let info = call.update_resource_provider_config.unwrap_or_default().info;
+            providers.update(checked(&incoming, "update", info)?).await
         }
         _ => {
             let remove = call.remove_resource_provider_config.unwrap_or_default();
@@ -139,11 +144,25 @@ pub(super) async fn resource_provider_config(
     };
     match changed {
         Ok(()) => Ok(Response::ok()),
-        Err(error @ ConfigError::HasId) => Err(Response::bad_request(error.to_string())),
+        Err(error @ (ConfigError::HasId | ConfigError::Invalid(_))) => {
+            Err(Response::bad_request(error.to_string()))
+        }
         Err(error @ ConfigError::Exists { .. }) => Err(Response::conflict(error.to_string())),
         Err(error @ ConfigError::Missing { .. }) => Err(Response::not_found().with_text(error.to_string())),
         Err(error) => Err(Response::internal_server_error(error.to_string())),
     }
+}
+
+/// Validates the configuration in an `add` or `update` call.
+fn checked(
+    incoming: &Incoming,
+    verb: &str,
+    mut info: ResourceProviderInfo,
+) -> Result<ResourceProviderInfo, ErrorResponse> {
+    let call: serde_json::Value = serde_json::from_slice(&incoming.request.body).unwrap_or_default();
+    let json = &call[format!("{verb}_resource_provider_config")]["info"];
+    storage::parse_later_fields(&mut info, json).map_err(Response::bad_request)?;
+    LocalProviders::check(&info).map(|()| info).map_err(|error| Response::bad_request(error.to_string()))
 }
 
 /// Permanently removes a disconnected resource provider.

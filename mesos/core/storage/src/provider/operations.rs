@@ -94,9 +94,9 @@ impl Operations {
         which.into_iter().map(|known| &*known.operation)
     }
 
-    /// Returns the UUIDs of the pending operations.
-    pub(super) fn pending(&self) -> impl Iterator<Item = Vec<u8>> {
-        self.in_order(|known| known.operation.statuses.is_empty()).map(|it| it.uuid.value.clone())
+    /// Returns the pending operations, in arrival order.
+    pub(super) fn pending(&self) -> impl Iterator<Item = &Operation> {
+        self.in_order(|known| known.operation.statuses.is_empty())
     }
 
     /// Returns the UUIDs of the terminal operations, whose status must be sent.
@@ -139,7 +139,10 @@ mod tests {
             let apply = ApplyOperation { operation_uuid: [uuid; 16].into(), ..ApplyOperation::default() };
             operations.put(pending(apply), true);
         }
-        assert_eq!(operations.pending().collect::<Vec<_>>(), [[2; 16], [1; 16]]);
+        assert_eq!(
+            operations.pending().map(|it| it.uuid.value.clone()).collect::<Vec<_>>(),
+            [[2; 16], [1; 16]]
+        );
         assert_eq!(operations.update(&[1; 16]), None);
         operations.end(&[1; 16], Outcome::Finished(Vec::new()), [7; 16].into());
         assert!(!operations.acknowledge(&[1; 16], &[9; 16].into()) && operations.update(&[1; 16]).is_some());

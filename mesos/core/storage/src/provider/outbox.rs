@@ -56,7 +56,7 @@ impl Outbox {
             self.changes_since_snapshot += operations.len();
             let write = if take(&mut self.needs_snapshot) || self.changes_since_snapshot > CHANGES_MAX {
                 self.changes_since_snapshot = 0;
-                Write::Snapshot(id.clone(), stored.record())
+                Write::Snapshot(id.clone(), stored.record(), stored.extension.clone())
             } else {
                 Write::Append(ResourceProviderState { operations, resources: Vec::new() })
             };

@@ -4,10 +4,9 @@ use std::collections::BTreeSet;
 
 use mesos_api::v1::OperationState;
 use mesos_resources::Resources;
-use mesos_storage::disks::volume_id;
-use mesos_storage::provider::Stored;
+use mesos_storage::disks::{size, volume_id};
 
-use crate::plugin::{MEGABYTES, OLD};
+use crate::plugin::OLD;
 use crate::world::World;
 
 #[derive(Default)]
@@ -16,6 +15,10 @@ pub(crate) struct Findings {
     leaks: usize,
     /// The number of volumes that were created more than once.
     duplicates: usize,
+    /// The number of volumes that had two owners.
+    shared: usize,
+    /// The number of times that data was lost.
+    losses: usize,
     faults: Vec<String>,
 }
 
@@ -27,18 +30,23 @@ impl Findings {
     pub(crate) fn add(&mut self, run: &str, other: Self) {
         self.leaks += other.leaks;
         self.duplicates += other.duplicates;
+        self.shared += other.shared;
+        self.losses += other.losses;
         self.faults.extend(other.faults.first().map(|fault| format!("{run}: {fault}")));
     }
 
     pub(crate) fn conclude(self, tried: &str) {
-        println!("{tried}, leaks {}, doubles {}", self.leaks, self.duplicates);
+        let Self { leaks, duplicates, shared, losses, .. } = self;
+        println!(
+            "{tried}, leaks {leaks}, duplicates {duplicates}, with two owners {shared}, losses {losses}"
+        );
         assert!(self.faults.is_empty(), "{} runs failed:\n{}", self.faults.len(), self.faults.join("\n"));
     }
 }
 
 impl World {
     pub(crate) fn check(&self, has_ended: bool) -> Findings {
-        let disks = Stored::replay(self.journal.clone()).unwrap().total().clone();
+        let disks = self.provider.disks();
         let mut found = self.check_volumes(&disks);
         found.expect(has_ended, || {
             format!("the run did not terminate; the framework is waiting for {:?}", self.framework.open)
@@ -75,14 +83,25 @@ impl World {
 
     fn check_volumes(&self, disks: &Resources) -> Findings {
         let held: BTreeSet<_> = self.plugin.volumes.values().map(|it| it.id.as_str()).collect();
-        let is_used = |id| disks.iter().any(|it| it.is_reserved() && volume_id(it) == Some(id));
+        let second = self.second.as_ref().map(|second| second.provider.disks()).unwrap_or_default();
+        let is_used =
+            |id| disks.iter().chain(&second).any(|it| it.is_reserved() && volume_id(it) == Some(id));
         let leaks = held.iter().filter(|id| **id != OLD && !is_used(**id)).count();
         let duplicates = self.plugin.made.len() - self.plugin.made.iter().collect::<BTreeSet<_>>().len();
-        let mut found = Findings { leaks, duplicates, faults: Vec::new() };
+        let [own, others] =
+            [disks, &second].map(|it| it.iter().filter_map(volume_id).collect::<BTreeSet<_>>());
+        let mut shared: BTreeSet<&str> = &own & &others;
+        shared.extend(self.offered_twice.iter().map(String::as_str));
+        let losses = self.plugin.data_lost.len();
+        let mut found = Findings { leaks, duplicates, shared: shared.len(), losses, faults: Vec::new() };
         found.expect(leaks + duplicates == 0, || format!("{leaks} volumes leaked, {duplicates} duplicated"));
-        let is_same =
-            held == disks.iter().filter_map(volume_id).collect() && disks.disk() == Some(MEGABYTES as f64);
-        found.expect(is_same, || format!("the plugin has {held:?}, but the provider has {disks}"));
+        found.expect(shared.is_empty(), || format!("{shared:?} had two owners"));
+        let pools: u64 = disks.iter().filter(|it| volume_id(it).is_none()).map(size).sum();
+        found.expect(held == &own | &others && pools == self.plugin.available(), || {
+            format!("the plugin has {held:?}, but the providers have {disks} and {second}")
+        });
+        let is_pending = self.second.as_ref().is_some_and(|second| second.provider.has_pending_calls());
+        found.expect(!is_pending, || "an operator's call did not complete".to_owned());
         found.expect(self.plugin.data_lost.is_empty(), || {
             format!("the data in {:?} was lost", self.plugin.data_lost)
         });

@@ -1,16 +1,15 @@
 //! Simulated actors that turn the effects of each model into messages.
 
-use mesos_api::resource_provider::ResourceProviderState;
 use mesos_api::v1::resource_provider::call::UpdateState;
 use mesos_api::v1::scheduler::Call;
 use mesos_api::v1::{AgentId, AgentInfo, MasterInfo, OperationState, ResourceProviderInfo};
-use mesos_cluster::{self as master, Cluster, FromAgent, ToAgent};
+use mesos_cluster::{self as master, Cluster, ConnectionId, FromAgent, ToAgent};
 use mesos_resources::Resources;
-use mesos_storage::disks::Owner;
-use mesos_storage::profiles::{Mapping, Profile};
-use mesos_storage::provider::{self, Model, Stored, Write};
-use mesos_workload::{self as agent, ProviderState, ToProvider, Workload};
+use mesos_storage::provider::{self, Write};
+use mesos_workload::{self as agent, Phase, ProviderState, ToProvider, Workload};
 
+use crate::provider::Provider;
+use crate::second_agent::SecondEvent;
 use crate::world::{Event, Queue, World};
 
 pub(crate) const PROVIDER: &str = "provider";
@@ -36,16 +35,10 @@ pub(crate) fn agent(id: Option<AgentId>, seed: [u8; 32]) -> Workload {
     agent
 }
 
-pub(crate) fn provider(journal: &[ResourceProviderState], seed: u128) -> Model {
-    let owner = Owner { id: PROVIDER.into(), reservations: Vec::new() };
-    Model::new(owner, Stored::replay(journal.to_vec()).unwrap(), profiles(&["fs"]), seed)
-}
-
-pub(crate) fn profiles(names: &[&str]) -> Mapping {
-    names
-        .iter()
-        .map(|name| ((*name).to_owned(), Profile::new(Default::default(), Default::default())))
-        .collect()
+/// Returns the message with a provider's latest claims.
+pub(crate) fn claim_event(provider: &Provider, from: ConnectionId) -> Option<Event> {
+    let message = Box::new(FromAgent::ClaimVolumes(provider.claim.clone()?));
+    Some(Event::Master(master::Input::Agent { from, message }))
 }
 
 /// Returns the agent input for a provider's state update.
@@ -77,9 +70,14 @@ impl World {
             }
             Event::Write(write) => self.write(write),
             Event::Call(call) => {
-                let response = self.plugin.respond(&call, &self.framework.released);
-                self.send(Queue::Plugin, Event::Response(call, response));
+                if let Some(response) = self.plugin.respond(&call, &self.framework.released) {
+                    self.send(Queue::Plugin, Event::Response(call, response));
+                }
             }
+            Event::Claimed(response) => {
+                self.provider.claimed(response).into_iter().for_each(|input| self.apply_to_provider(input));
+            }
+            Event::Second(event) => self.deliver_to_second(event),
         }
     }
 
@@ -101,6 +99,9 @@ impl World {
                     self.send(Queue::MasterToFramework, Event::Framework(*event));
                 }
                 Effect::Agent { to, message } if to == self.agent_link => self.send_to_agent(*message),
+                Effect::Agent { to, message } if self.second.as_ref().is_some_and(|it| it.link == to) => {
+                    self.send(Queue::MasterToSecond, Event::Second(SecondEvent::FromMaster(*message)));
+                }
                 Effect::Allocate(input) => self.allocate(input),
                 Effect::Registry { token, operation } => {
                     let result = self.registry.apply(operation).map(drop).map_err(|error| error.to_string());
@@ -134,6 +135,7 @@ impl World {
             ToAgent::ApplyOperation(it) => agent::Input::ApplyOperation(it),
             ToAgent::AcknowledgeOperation(it) => agent::Input::AcknowledgeOperation(it),
             ToAgent::ReconcileOperations(it) => agent::Input::ReconcileOperations(it),
+            ToAgent::VolumesClaimed(it) => return self.send(Queue::MasterToAgent, Event::Claimed(it)),
             ToAgent::UpdateFramework(_) => return,
             other => panic!("the agent does not expect {other:?}"),
         };
@@ -143,6 +145,7 @@ impl World {
     pub(crate) fn apply_to_agent(&mut self, input: agent::Input) {
         use agent::{Effect, Input};
         let mut effects = Vec::new();
+        let is_registration = matches!(input, Input::Registered(_));
         self.agent.apply(input, self.now, &mut effects);
         let from = self.agent_link;
         let from_agent = |message| Event::Master(master::Input::Agent { from, message: Box::new(message) });
@@ -172,18 +175,31 @@ impl World {
                 _ => {}
             }
         }
+        if is_registration {
+            self.send_claims();
+        }
+    }
+
+    fn send_claims(&mut self) {
+        let event =
+            claim_event(&self.provider, self.agent_link).filter(|_| self.agent.phase() == Phase::Running);
+        event.into_iter().for_each(|event| self.send(Queue::AgentToMaster, event));
     }
 
     pub(crate) fn apply_to_provider(&mut self, input: provider::Input) {
         use provider::{Effect, Input};
         self.provider_link.1 |= matches!(input, Input::Subscribed(_));
-        for effect in self.provider.apply(input) {
+        for effect in self.provider.model.apply(input) {
             match effect {
                 Effect::State(_) | Effect::Status(_) if !self.provider_link.1 => {}
                 Effect::State(state) => {
+                    self.provider.offered.clear();
+                    self.provider.offer(&state.resources);
+                    self.state_updates += 1;
                     self.send(Queue::ProviderToAgent, Event::Agent(provided(PROVIDER, state)))
                 }
                 Effect::Status(it) => {
+                    self.provider.offer(&it.status.converted_resources);
                     self.send(
                         Queue::ProviderToAgent,
                         Event::Agent(agent::Input::ProviderStatus(PROVIDER.into(), it)),
@@ -193,22 +209,24 @@ impl World {
                 Effect::After(_, timer) => {
                     self.timers.push((Queue::InProvider, Event::Provider(Input::Timer(timer))))
                 }
+                Effect::Claim { claims, creating } => {
+                    self.provider.set_claims(claims, creating);
+                    self.send_claims();
+                }
+                Effect::RefusePublish(..) | Effect::Warn(_) => {}
                 call => self.send(Queue::Plugin, Event::Call(call)),
             }
         }
     }
 
     fn write(&mut self, write: Write) {
-        if let Write::Snapshot(..) = write {
-            self.journal.clear();
-        }
-        let (Write::Snapshot(_, record) | Write::Append(record)) = write;
-        let finished = record
+        let finished = self
+            .provider
+            .write(write)
             .operations
             .iter()
             .filter(|it| it.latest_status.state() == OperationState::OperationFinished);
         self.finished.extend(finished.map(|it| it.info.id.clone().unwrap().value));
-        self.journal.push(record);
         self.send(Queue::InProvider, Event::Provider(provider::Input::Written));
     }
 }

@@ -5,15 +5,19 @@
 
 use mesos_allocation::Allocation;
 use mesos_api::v1::resource_provider::call::UpdateState;
+use mesos_api::v1::resource_provider::event::PublishResources;
 use mesos_cluster::{
-    self as master, AgentPeer, FromAgent, ReportReader, SchedulerEvent, SchedulerPeer, Subscribe,
+    self as master, AgentPeer, ConnectionId, FromAgent, ReportReader, SchedulerEvent, SchedulerPeer,
+    Subscribe,
 };
 use mesos_storage::provider;
-use mesos_workload::{self as agent, Registration};
+use mesos_workload::{self as agent, Registration, Workload};
 use rand::RngExt;
 use rand::rngs::StdRng;
 
 use crate::components::{self, PROVIDER};
+use crate::plugin::BROKEN;
+use crate::provider::profiles;
 use crate::world::{Event, Queue, World};
 
 #[derive(Debug, Clone, Copy)]
@@ -28,9 +32,17 @@ pub(crate) enum Fault {
     MessagesAreLost,
     MessagesAreDuplicated,
     PluginRefuses,
-    /// This and the next variant are not faults, but their effects race with operations in flight.
+    /// The plugin's calls in flight take until the next timers fire.
+    PluginStalls,
+    TimersFireEarly,
+    MountsVanish,
+    SecondAgentRestarts,
+    SecondAgentIsAway,
+    /// This and the following variants are not faults, but their effects race with operations in flight.
     OtherProviderUpdates,
     ProfileIsAdded,
+    TaskStarts,
+    OperatorCalls,
 }
 
 use Fault::*;
@@ -39,10 +51,13 @@ impl Fault {
     pub(crate) const CRASHES: [Fault; 4] = [MasterCrashes, AgentCrashes, ProviderCrashes, PluginCrashes];
 
     pub(crate) fn random(random: &mut StdRng) -> Self {
-        let kinds: [&[Fault]; 5] = [
+        let kinds: [&[Fault]; 8] = [
             &Self::CRASHES,
             &[FrameworkDisconnects, AgentDisconnects, ProviderDisconnects],
             &[PluginRefuses, OtherProviderUpdates, ProfileIsAdded],
+            &[PluginStalls, TimersFireEarly, SecondAgentRestarts, SecondAgentIsAway],
+            &[MountsVanish, TaskStarts],
+            &[OperatorCalls],
             &[MessagesAreLost],
             &[MessagesAreDuplicated],
         ];
@@ -73,6 +88,18 @@ fn is_request(event: &Event) -> bool {
     )
 }
 
+/// Returns an agent's registration or reregistration.
+pub(crate) fn registration(agent: &Workload, connection: ConnectionId, ip: &str) -> master::Input {
+    let peer = AgentPeer { connection, pid: format!("slave(1)@{ip}:5051"), ip: ip.into() };
+    match agent.registration("1.5.0") {
+        Registration::Register(message) => master::Input::RegisterAgent { peer, principal: None, message },
+        Registration::Reregister(message) => {
+            let report = ReportReader::default().read(&mesos_api::protobuf::encode(&*message).into());
+            master::Input::ReregisterAgent { peer, principal: None, report: report.map(Box::new) }
+        }
+    }
+}
+
 impl World {
     pub(crate) fn inject(&mut self, fault: Fault) {
         if self.is_traced {
@@ -85,17 +112,20 @@ impl World {
                 self.allocator = Allocation::new(Default::default());
                 self.apply_to_master(master::Input::Recovered(Box::new(self.registry.clone())));
                 self.reconnect_agent();
+                let is_away = self.random.random();
+                self.reconnect_second_agent(is_away);
                 self.reconnect_framework();
             }
             AgentCrashes => {
                 self.clear([Queue::InAgent]);
+                self.provider.claim = None;
                 self.agent = components::agent(self.agent.info().id.clone(), self.random.random());
                 self.reconnect_agent();
                 self.inject(ProviderCrashes);
             }
             ProviderCrashes => {
                 self.clear([Queue::InProvider, Queue::Plugin]);
-                self.provider = components::provider(&self.journal, self.random.random());
+                self.provider.restart(self.random.random());
                 self.reconnect_provider();
             }
             PluginCrashes => {
@@ -127,12 +157,26 @@ impl World {
                 self.apply_to_agent(components::provided("other", state));
             }
             ProfileIsAdded => {
-                self.apply_to_provider(provider::Input::Profiles(components::profiles(&["fs", "full"])))
+                self.apply_to_provider(provider::Input::Profiles(profiles(&["fs", "full", BROKEN])))
+            }
+            PluginStalls => {
+                let calls = self.queues.remove(&Queue::Plugin).unwrap_or_default();
+                self.timers.extend(calls.into_iter().map(|call| (Queue::Plugin, call)));
+            }
+            TimersFireEarly => self.fire_timers(),
+            MountsVanish => self.plugin.mounts.vanish(),
+            SecondAgentRestarts => self.restart_second_agent(false),
+            SecondAgentIsAway => self.restart_second_agent(true),
+            OperatorCalls => self.call_second_agent(),
+            TaskStarts => {
+                let resources = self.agent.total_with_providers().persistent_volumes().to_protos();
+                let publish = provider::Input::Publish(PublishResources { resources, ..Default::default() });
+                self.send(Queue::AgentToProvider, Event::Provider(publish));
             }
         }
     }
 
-    fn clear<const N: usize>(&mut self, queues: [Queue; N]) {
+    pub(crate) fn clear<const N: usize>(&mut self, queues: [Queue; N]) {
         self.queues.retain(|queue, _| !queues.contains(queue));
         self.timers.retain(|(queue, _)| !queues.contains(queue));
     }
@@ -152,20 +196,7 @@ impl World {
         self.apply_to_agent(agent::Input::Disconnected);
         self.clear([Queue::AgentToMaster, Queue::MasterToAgent]);
         self.agent_link.0 += 1;
-        let peer = AgentPeer {
-            connection: self.agent_link,
-            pid: "slave(1)@10.0.0.1:5051".into(),
-            ip: "10.0.0.1".into(),
-        };
-        let input = match self.agent.registration("1.5.0") {
-            Registration::Register(message) => {
-                master::Input::RegisterAgent { peer, principal: None, message }
-            }
-            Registration::Reregister(message) => {
-                let report = ReportReader::default().read(&mesos_api::protobuf::encode(&*message).into());
-                master::Input::ReregisterAgent { peer, principal: None, report: report.map(Box::new) }
-            }
-        };
+        let input = registration(&self.agent, self.agent_link, "10.0.0.1");
         self.send(Queue::AgentToMaster, Event::Master(input));
     }
 

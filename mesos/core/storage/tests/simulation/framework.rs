@@ -29,6 +29,9 @@ pub(crate) struct Framework {
     pub(crate) ends: BTreeMap<String, BTreeSet<OperationState>>,
     /// The volumes whose data the framework no longer needs.
     pub(crate) released: BTreeSet<String>,
+    /// The volume that the framework keeps: the first one that it is offered.
+    kept: Option<String>,
+    /// The last offer with a provider's resources.
     pub(crate) last_offer: Resources,
 }
 
@@ -90,7 +93,9 @@ impl Framework {
     }
 
     fn accept(&mut self, offer: &Offer) -> Call {
-        self.last_offer = offer.resources.clone();
+        if offer.resources.iter().any(|it| it.provider_id().is_some()) {
+            self.last_offer = offer.resources.clone();
+        }
         let disks = offer.resources.iter().filter(|it| it.provider_id().is_some());
         let mut operations: Vec<_> = disks.flat_map(|disk| self.next_for(disk)).collect();
         for operation in &mut operations {
@@ -120,7 +125,8 @@ impl Framework {
                 info.volume = Some(from_str(r#"{"container_path":"data","mode":"RW"}"#).unwrap());
                 vec![operation(Type::Create, changed)]
             }
-            None | Some("v1") => Vec::new(),
+            None => Vec::new(),
+            Some(id) if self.kept.get_or_insert_with(|| id.to_owned()) == id => Vec::new(),
             Some(id) => {
                 self.released.insert(id.to_owned());
                 (info.persistence, info.volume) = (None, None);

@@ -1,5 +1,5 @@
 //! A simulation of a framework, a plugin, and the master, allocator, agent and storage provider models, with
-//! faults injected between any two steps.
+//! faults injected between any two steps. In the seeded runs, a second agent's provider shares the storage system.
 //!
 //! A step is a message, a provider write, a plugin call, or the response to one of these. At the end, every
 //! component must agree with the plugin's state. `MESOS_TEST_SEED=N` runs a single seed and prints its steps.
@@ -8,7 +8,10 @@ mod checks;
 mod components;
 mod faults;
 mod framework;
+mod mounts;
 mod plugin;
+mod provider;
+mod second_agent;
 mod world;
 
 use std::ops::Range;
@@ -44,10 +47,11 @@ fn run_seeds(seeds: Range<u64>) {
     let mut all = Findings::default();
     for seed in seeds.clone() {
         let mut world = World::new(seed, 5);
+        world.add_second_agent();
         world.is_traced = only.is_some();
         let fault_interval = world.random.random_range(4..40);
         let found = world.run(|world| {
-            let is_due = world.steps < 400 && world.random.random_ratio(1, fault_interval);
+            let is_due = world.steps < 700 && world.random.random_ratio(1, fault_interval);
             is_due.then(|| Fault::random(&mut world.random))
         });
         all.add(&format!("MESOS_TEST_SEED={seed}"), found);

@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::time::Duration;
 
 use mesos_allocation::Allocation;
-use mesos_api::resource_provider::ResourceProviderState;
+use mesos_api::ext::v1::VolumesClaimedMessage;
 use mesos_cluster::{Cluster, ConnectionId, Registry, SchedulerEvent};
-use mesos_storage::provider::{self, Model};
+use mesos_storage::provider::{self, Timer};
 use mesos_workload::Workload;
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
@@ -17,11 +17,13 @@ use crate::components;
 use crate::faults::Fault;
 use crate::framework::Framework;
 use crate::plugin::Plugin;
+use crate::provider::Provider;
+use crate::second_agent::{SecondAgent, SecondEvent};
 
 /// The step limit, after which a run is considered not to terminate.
-const STEPS_MAX: usize = 3000;
+const STEPS_MAX: usize = 6000;
 
-/// An event queue. All queues except the plugin's preserve order.
+/// An event queue. All queues except the plugins' preserve order.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Queue {
     FrameworkToMaster,
@@ -34,6 +36,10 @@ pub(crate) enum Queue {
     InAgent,
     InProvider,
     Plugin,
+    SecondToMaster,
+    MasterToSecond,
+    InSecond,
+    SecondPlugin,
 }
 
 /// An event to deliver to a component.
@@ -49,6 +55,16 @@ pub(crate) enum Event {
     Call(provider::Effect),
     /// A plugin response, with the call to retry if the response is lost.
     Response(provider::Effect, provider::Input),
+    Claimed(VolumesClaimedMessage),
+    Second(SecondEvent),
+}
+
+impl Event {
+    /// Returns whether this is a timer of the periodic refresh, which never stops.
+    fn is_periodic(&self) -> bool {
+        let (Self::Provider(input) | Self::Second(SecondEvent::Provider(input))) = self else { return false };
+        matches!(input, provider::Input::Timer(Timer::Refresh(_) | Timer::RoundTimeout(_)))
+    }
 }
 
 pub(crate) struct World {
@@ -68,11 +84,15 @@ pub(crate) struct World {
     pub(crate) registry: Registry,
     pub(crate) agent: Workload,
     pub(crate) agent_link: ConnectionId,
-    pub(crate) provider: Model,
+    pub(crate) provider: Provider,
     /// Whether the agent has accepted the provider's connection, and whether the provider has received the
     /// confirmation.
     pub(crate) provider_link: (bool, bool),
-    pub(crate) journal: Vec<ResourceProviderState>,
+    pub(crate) second: Option<SecondAgent>,
+    /// The number of state updates that the providers have sent.
+    pub(crate) state_updates: usize,
+    /// The volumes that both providers offered at the same time.
+    pub(crate) offered_twice: BTreeSet<String>,
     /// The operations that the journal has ever recorded as finished.
     pub(crate) finished: BTreeSet<String>,
     pub(crate) plugin: Plugin,
@@ -97,9 +117,11 @@ impl World {
             registry: Registry::new(),
             agent: components::agent(None, random.random()),
             agent_link: ConnectionId(1 << 32),
-            provider: components::provider(&[], random.random()),
+            provider: Provider::new(components::PROVIDER, random.random()),
             provider_link: (false, false),
-            journal: Vec::new(),
+            second: None,
+            state_updates: 0,
+            offered_twice: BTreeSet::new(),
             finished: BTreeSet::new(),
             plugin: Plugin::new(),
             random,
@@ -123,23 +145,28 @@ impl World {
                 self.inject(fault);
                 quiet_rounds = 0;
             }
-            let asked = self.framework.asked;
+            let activity = (self.framework.asked, self.state_updates);
             if !self.step() {
-                let is_quiet = self.timers.is_empty() && self.framework.open.is_empty();
+                let is_quiet =
+                    self.timers.iter().all(|(_, it)| it.is_periodic()) && self.framework.open.is_empty();
                 quiet_rounds = if is_quiet { quiet_rounds + 1 } else { 0 };
                 self.pass_time();
-            } else if self.framework.asked != asked {
+            } else if (self.framework.asked, self.state_updates) != activity {
                 quiet_rounds = 0;
             }
         }
         self.check(quiet_rounds == 3)
     }
 
-    fn pass_time(&mut self) {
-        self.now += Duration::from_secs(10);
+    pub(crate) fn fire_timers(&mut self) {
         for (queue, event) in std::mem::take(&mut self.timers) {
             self.send(queue, event);
         }
+    }
+
+    fn pass_time(&mut self) {
+        self.now += Duration::from_secs(10);
+        self.fire_timers();
         self.allocate(mesos_allocation::Input::Tick);
         let calls = self.framework.reconcile();
         self.call_master(calls);
@@ -153,12 +180,19 @@ impl World {
             return false;
         }
         let (queue, events) = busy.swap_remove(self.random.random_range(0..busy.len()));
-        let at = if *queue == Queue::Plugin { self.random.random_range(0..events.len()) } else { 0 };
+        let at = if matches!(queue, Queue::Plugin | Queue::SecondPlugin) {
+            self.random.random_range(0..events.len())
+        } else {
+            0
+        };
         let event = events.remove(at).expect("the lane is not empty");
         if self.is_traced {
             println!("{} {event:?}", self.steps);
         }
         self.deliver(event);
+        if let Some(second) = &self.second {
+            self.offered_twice.extend(self.provider.offered.intersection(&second.provider.offered).cloned());
+        }
         true
     }
 }

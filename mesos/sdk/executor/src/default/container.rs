@@ -28,11 +28,11 @@ pub(super) fn command(task: &TaskInfo, ip: &str) -> Option<CommandInfo> {
     Some(command)
 }
 
-/// Returns the task's `ContainerInfo`, with its persistent volumes mapped to the executor's, because only the
-/// executor's container can hold resources.
+/// Returns the task's `ContainerInfo`, with its persistent volumes and block devices mapped to the executor's,
+/// because only the executor's container can hold resources.
 pub(super) fn container(task: &TaskInfo) -> Option<ContainerInfo> {
-    let volumes = task.resources.iter().filter_map(|resource| resource.disk.as_ref()?.volume.as_ref());
-    let volumes: Vec<Volume> = volumes.map(of_parent).collect();
+    let volumes = task.resources.iter().filter_map(Resource::sandbox_volume);
+    let volumes: Vec<Volume> = volumes.map(|volume| of_parent(&volume)).collect();
     if volumes.is_empty() {
         return task.container.clone();
     }

@@ -11,17 +11,31 @@ use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_decode_str, utf8_perc
 /// The characters that are percent-encoded in directory names.
 const ENCODED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'_').remove(b'.').remove(b'~');
 
+/// The length limit for a file name. A longer encoded ID is split into nested directories.
+const NAME_BYTES_MAX: usize = 255;
+
+/// The suffix of a directory whose name is only the beginning of an encoded ID. No encoded ID contains it.
+const CONTINUED: char = '+';
+
 /// The paths of a plugin's volume records and mount points, under `csi/TYPE/NAME` in the agent's work
 /// directory.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Layout {
     root: PathBuf,
+    mounts: PathBuf,
 }
 
 impl Layout {
     /// Creates a layout under `root`.
     pub fn new(root: impl Into<PathBuf>) -> Self {
-        Self { root: root.into() }
+        let root = root.into();
+        Self { mounts: root.join("mounts"), root }
+    }
+
+    /// Returns this layout with the target paths under another directory.
+    #[must_use]
+    pub fn with_mounts(self, mounts: impl Into<PathBuf>) -> Self {
+        Self { mounts: mounts.into(), ..self }
     }
 
     /// Returns the root directory.
@@ -33,13 +47,13 @@ impl Layout {
     /// Returns the parent directory of all target paths. The plugin must be able to mount under it.
     #[must_use]
     pub fn mounts(&self) -> PathBuf {
-        self.root.join("mounts")
+        self.mounts.clone()
     }
 
     /// Returns the target path of a volume.
     #[must_use]
     pub fn target(&self, id: &str) -> PathBuf {
-        self.mounts().join(encode(id))
+        self.mounts.join(Self::directory_of(id))
     }
 
     /// Returns the parent directory of all staging paths. The plugin must be able to mount under it.
@@ -51,11 +65,35 @@ impl Layout {
     /// Returns the staging path of a volume.
     #[must_use]
     pub fn staging(&self, id: &str) -> PathBuf {
-        self.stages().join(encode(id))
+        self.stages().join(Self::directory_of(id))
+    }
+
+    /// Returns the relative path that stands for a volume ID. It cannot escape its parent.
+    #[must_use]
+    pub fn directory_of(id: &str) -> PathBuf {
+        let encoded = encode(id);
+        let (mut path, mut rest) = (PathBuf::new(), encoded.as_str());
+        while rest.len() > NAME_BYTES_MAX {
+            // Leave enough that the last part is never `.` or `..`. An encoded ID is ASCII.
+            let (part, after) = rest.split_at(NAME_BYTES_MAX / 2);
+            path.push(format!("{part}{CONTINUED}"));
+            rest = after;
+        }
+        path.join(rest)
     }
 
     fn record(&self, id: &str) -> PathBuf {
-        self.root.join("volumes").join(encode(id)).join("volume.state")
+        self.root.join("volumes").join(Self::directory_of(id)).join("volume.state")
+    }
+
+    /// Returns the file that records which of a volume's paths were mount points when it was published.
+    pub(super) fn mount_record(&self, id: &str) -> PathBuf {
+        self.record(id).with_file_name("volume.mounts")
+    }
+
+    /// Returns the directory for files that were written to a volume's path while nothing was mounted there.
+    pub(super) fn lost_and_found(&self, id: &str) -> PathBuf {
+        self.root.join("lost+found").join(Self::directory_of(id))
     }
 
     pub(super) fn write(&self, id: &str, record: &VolumeState) -> Result<(), String> {
@@ -82,15 +120,9 @@ impl Layout {
     pub(super) fn read(&self, boot_id: &str) -> Result<Vec<(String, Volume)>, String> {
         let directory = self.root.join("volumes");
         let to_error = |error: io::Error| format!("failed to read '{}': {error}", directory.display());
-        let entries = match fs::read_dir(&directory) {
-            Err(error) if error.kind() == ErrorKind::NotFound => return Ok(Vec::new()),
-            entries => entries.map_err(to_error)?,
-        };
         let mut volumes = Vec::new();
-        for entry in entries {
-            let name = entry.map_err(to_error)?.file_name();
-            let id = name.to_str().and_then(|name| percent_decode_str(name).decode_utf8().ok());
-            let Some(id) = id.map(|id| id.into_owned()) else { continue };
+        for name in encoded_ids(&directory).map_err(to_error)? {
+            let Ok(id) = percent_decode_str(&name).decode_utf8().map(|id| id.into_owned()) else { continue };
             let path = self.record(&id);
             let Some(bytes) = stout::fs::read_if_exists(&path).map_err(to_error)? else { continue };
             let record: Result<VolumeState, _> = mesos_api::protobuf::decode(&bytes);
@@ -102,6 +134,25 @@ impl Layout {
         }
         Ok(volumes)
     }
+}
+
+/// Returns the encoded IDs of the volumes that have a directory under this one.
+fn encoded_ids(directory: &Path) -> io::Result<Vec<String>> {
+    let entries = match fs::read_dir(directory) {
+        Err(error) if error.kind() == ErrorKind::NotFound => return Ok(Vec::new()),
+        entries => entries?,
+    };
+    let mut ids = Vec::new();
+    for entry in entries {
+        let Ok(name) = entry?.file_name().into_string() else { continue };
+        match name.strip_suffix(CONTINUED) {
+            Some(start) => {
+                ids.extend(encoded_ids(&directory.join(&name))?.iter().map(|rest| format!("{start}{rest}")))
+            }
+            None => ids.push(name),
+        }
+    }
+    Ok(ids)
 }
 
 /// Encodes a volume ID as a directory name that cannot escape its parent.
@@ -141,6 +192,16 @@ mod tests {
             assert_eq!(encode(id), name);
             assert_eq!(percent_decode_str(name).decode_utf8().unwrap(), id);
         }
+    }
+
+    #[test]
+    fn id_that_is_too_long_for_a_file_name_is_stored() {
+        let directory = tempfile::tempdir().unwrap();
+        let (layout, id) = (Layout::new(directory.path()), "/".repeat(256));
+        let volume = Volume::created(Default::default(), Default::default(), Default::default());
+        layout.write(&id, volume.record()).unwrap();
+        assert_eq!(layout.read("boot"), Ok(vec![(id, volume)]));
+        assert_eq!(Layout::directory_of(&"a".repeat(255)).components().count(), 1);
     }
 
     #[test]

@@ -15,14 +15,17 @@ pub(super) struct VolumesProcess {
     volumes: BTreeMap<String, Entry>,
     /// The IDs of the volumes that were most recently reported to exist.
     protected: BTreeSet<String>,
+    /// The volumes that are or may be attached to this node, least recently published first.
+    attached: Vec<String>,
 }
 
 impl Process for VolumesProcess {}
 
 impl VolumesProcess {
     pub(super) fn new(volumes: Vec<(String, Volume)>) -> Self {
+        let attached = volumes.iter().filter(|(_, it)| it.is_attached()).map(|(id, _)| id.clone()).collect();
         let volumes = volumes.into_iter().map(|(id, volume)| (id, Mutex::new(Some(volume)))).collect();
-        Self { volumes, protected: BTreeSet::new() }
+        Self { volumes, protected: BTreeSet::new(), attached }
     }
 
     pub(super) fn protect(&mut self, ids: BTreeSet<String>) {
@@ -44,6 +47,22 @@ impl VolumesProcess {
     /// Adds a volume. If the same volume is added concurrently, the first call wins.
     pub(super) fn add(&mut self, id: String, volume: Volume) {
         self.volumes.entry(id).or_insert_with(|| Mutex::new(Some(volume)));
+    }
+
+    /// Counts a volume as attached, unless that would exceed the limit.
+    pub(super) fn attach(&mut self, id: String, limit: Option<usize>) -> bool {
+        let was_attached = self.attached.extract_if(.., |other| *other == id).count() > 0;
+        let fits = was_attached || limit.is_none_or(|limit| self.attached.len() < limit);
+        self.attached.extend(fits.then_some(id));
+        fits
+    }
+
+    pub(super) fn detach(&mut self, id: &str) {
+        self.attached.retain(|other| other != id);
+    }
+
+    pub(super) fn attached(&self) -> Vec<(String, Entry)> {
+        self.attached.iter().filter_map(|id| Some((id.clone(), self.find(id)?))).collect()
     }
 
     pub(super) fn forget(&mut self, id: &str) {

@@ -2,5 +2,6 @@
 
 mod broken;
 mod foreign;
+mod specification;
 mod volumes;
 mod world;

@@ -7,7 +7,7 @@ use mesos_csi::VolumesError;
 use crate::world::{Fault, World, fast_retries, mount, volumes};
 
 #[tokio::test]
-async fn volume_is_published_once_and_unpublished_before_deletion() {
+async fn volume_is_staged_once_and_unpublished_before_deletion() {
     let world = World::new().await;
     let volumes = world.volumes().await;
     let volume = volumes.create("a", 100, &mount(), &Default::default()).await.unwrap();
@@ -17,7 +17,7 @@ async fn volume_is_published_once_and_unpublished_before_deletion() {
     assert!(target.is_dir() && target.ends_with("mounts/id%20of%20a"), "{}", target.display());
     assert_eq!(world.script.calls(), ["ControllerPublishVolume", "NodeStageVolume", "NodePublishVolume"]);
     assert_eq!(volumes.publish(&volume.id).await.unwrap(), target);
-    assert_eq!(world.script.calls(), [""; 0]);
+    assert_eq!(world.script.calls(), ["NodePublishVolume"]);
     volumes.delete(&volume.id, true).await.unwrap();
     let back = ["NodeUnpublishVolume", "NodeUnstageVolume", "ControllerUnpublishVolume", "DeleteVolume"];
     assert_eq!(world.script.calls(), back);
@@ -73,7 +73,7 @@ async fn create_is_idempotent() {
     world.script.calls();
     // The volume's state is unchanged.
     volumes.publish(&first.id).await.unwrap();
-    assert_eq!(world.script.calls(), [""; 0]);
+    assert_eq!(world.script.calls(), ["NodePublishVolume"]);
     world.end().await;
 }
 

@@ -7,12 +7,13 @@ use libprocess::http::{Client, ClientResponse, HeaderMap, Method, StatusCode, he
 use mesos_api::ContentType;
 use mesos_api::recordio::Decoder;
 use mesos_api::v1::resource_provider::{Call, Event};
+use percent_encoding::{CONTROLS, utf8_percent_encode};
 use tokio::sync::mpsc;
 use tokio::time::timeout;
 use tracing::warn;
 
 use super::Config;
-use crate::manager::STREAM_ID;
+use crate::manager::{ERROR_MESSAGE, STREAM_ID};
 
 /// The response timeout.
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(30);
@@ -22,6 +23,9 @@ const EVENT_BYTES_MAX: usize = 64 << 20;
 
 /// The limit on the size of an error response body.
 const ERROR_BODY_BYTES_MAX: usize = 64 << 10;
+
+/// The length at which the reason for a failed publish request is cut.
+const MESSAGE_CHARS_MAX: usize = 2048;
 
 /// A connection to an agent.
 pub(super) struct Connection {
@@ -86,14 +90,20 @@ impl Connection {
     pub(super) async fn call_in_order(
         self,
         stream_id: String,
-        mut calls: mpsc::UnboundedReceiver<Call>,
+        mut calls: mpsc::UnboundedReceiver<(Call, Option<String>)>,
     ) -> Result<(), String> {
         let mut headers = self.headers.clone();
         if let Ok(value) = header::HeaderValue::from_str(&stream_id) {
             headers.insert("mesos-stream-id", value);
         }
-        while let Some(call) = calls.recv().await {
-            let response = self.post(headers.clone(), &call).await?;
+        while let Some((call, reason)) = calls.recv().await {
+            let mut headers = headers.clone();
+            if let Some(Ok(value)) =
+                reason.map(|reason| header::HeaderValue::from_str(&encode_message(&reason)))
+            {
+                headers.insert(ERROR_MESSAGE, value);
+            }
+            let response = self.post(headers, &call).await?;
             if response.status == StatusCode::ACCEPTED {
                 // Drain the body so that the connection can be reused.
                 let _ = timeout(RESPONSE_TIMEOUT, response.bytes(ERROR_BODY_BYTES_MAX)).await;
@@ -104,6 +114,13 @@ impl Connection {
         }
         Ok(())
     }
+}
+
+/// Percent-encodes the beginning of an error message for a header.
+fn encode_message(message: &str) -> String {
+    const ENCODED: &percent_encoding::AsciiSet = &CONTROLS.add(b'%');
+    let start: String = message.chars().take(MESSAGE_CHARS_MAX).collect();
+    utf8_percent_encode(start.trim(), ENCODED).to_string()
 }
 
 async fn error_message(response: ClientResponse) -> String {

@@ -96,7 +96,12 @@ impl ManagerProcess {
     }
 
     /// Handles any call except `SUBSCRIBE`.
-    pub(super) fn call(&mut self, call: Call, stream_id: Option<&str>) -> Result<Response, Response> {
+    pub(super) fn call(
+        &mut self,
+        call: Call,
+        stream_id: Option<&str>,
+        reason: Option<String>,
+    ) -> Result<Response, Response> {
         let kind = call.r#type();
         if kind == Type::Unknown {
             return Err(Response::not_implemented("Unknown call type"));
@@ -124,7 +129,7 @@ impl ManagerProcess {
                 (self.report)(Report::Status(id, update));
             }
             Type::UpdatePublishResourcesStatus => {
-                provider.published(call.update_publish_resources_status.unwrap_or_default());
+                provider.published(call.update_publish_resources_status.unwrap_or_default(), reason);
             }
             Type::Subscribe | Type::Unknown => {}
         }
@@ -179,14 +184,17 @@ impl Connected {
         })
     }
 
-    fn published(&mut self, update: UpdatePublishResourcesStatus) {
+    fn published(&mut self, update: UpdatePublishResourcesStatus, reason: Option<String>) {
         let Some(promise) = self.publishing.remove(&update.uuid.value) else {
             warn!(name = %self.info.name, "ignoring publish status for an unknown request");
             return;
         };
         promise.set(match update.status() {
             call::update_publish_resources_status::Status::Ok => Ok(()),
-            _ => Err(format!("resource provider '{}' failed to publish the resources", self.info.name)),
+            _ => {
+                let reason = reason.map(|reason| format!(": {reason}")).unwrap_or_default();
+                Err(format!("resource provider '{}' failed to publish the resources{reason}", self.info.name))
+            }
         });
     }
 

@@ -1,125 +1,178 @@
 //! Execution of the provider's jobs and queries through its plugin.
 
 use std::collections::BTreeSet;
-use std::path::Path;
+use std::path::PathBuf;
+use std::sync::{Arc, Mutex, PoisonError};
 
+use futures::future::join_all;
 use mesos_api::v1::resource::disk_info::source::Type as SourceType;
 use mesos_api::v1::{Resource, Uuid};
-use mesos_csi::{CallError, VolumeInfo, Volumes, VolumesError};
+use mesos_csi::{VolumeInfo, Volumes, VolumesError};
 use mesos_resources::Resources;
 use mesos_storage::conversion::{Create, VolumeSpec, origin};
-use mesos_storage::disks::{Inventory, ReportedVolume, volume_id};
+use mesos_storage::disks::{ReportedVolume, volume_id};
 use mesos_storage::profiles::Mapping;
-use mesos_storage::provider::{CreatedVolume, Job};
+use mesos_storage::provider::{CreatedVolume, Job, JobOutput, Query, QueryOutput};
 use mesos_storage::volume::Volume;
 use tracing::warn;
 
-pub(super) async fn perform(
-    volumes: &Volumes,
-    work_dir: &Path,
-    operation: &Uuid,
-    job: Job,
-) -> Result<Option<CreatedVolume>, VolumesError> {
-    match job {
-        Job::Create(create) => {
-            let name = uuid::Uuid::from_slice(&operation.value).map(|uuid| uuid.to_string());
-            let volume = create_or_adopt(volumes, &name.unwrap_or_default(), &create).await?;
-            let target = volumes.target(&volume.id);
-            let root = format!("./{}", target.strip_prefix(work_dir).unwrap_or(&target).display());
-            return Ok(Some(CreatedVolume { volume, root }));
+use crate::StorageHost;
+
+/// A failure to publish, with the ID of the volume if it concerns one.
+pub(super) type PublishError = (Option<String>, String);
+
+/// The executor of a provider's jobs. Clones share the same state.
+#[derive(Clone)]
+pub(super) struct Jobs {
+    pub(super) volumes: Volumes,
+    work_dir: PathBuf,
+    host: Option<Arc<dyn StorageHost>>,
+    /// The warnings that were logged, so that periodic queries do not repeat them.
+    warned: Arc<Mutex<BTreeSet<String>>>,
+}
+
+impl Jobs {
+    pub(super) fn new(volumes: Volumes, work_dir: PathBuf, host: Option<Arc<dyn StorageHost>>) -> Self {
+        Self { volumes, work_dir, host, warned: Arc::default() }
+    }
+
+    /// Runs the job of the operation or call with this UUID.
+    pub(super) async fn perform(&self, uuid: &Uuid, job: &Job) -> Result<JobOutput, String> {
+        if let (Job::Delete(id) | Job::Expand(id, _), Some(host)) = (job, &self.host) {
+            let users = host.users(id).await.map_err(|error| error.to_string())?;
+            if !users.is_empty() {
+                return Err(format!("volume '{id}' is in use by {}", users.join(", ")));
+            }
         }
-        Job::Destroy(destroy) => volumes.delete(&destroy.id, destroy.is_deleted).await?,
-        Job::Wipe(all) => {
-            for (id, directory) in all {
-                volumes.wipe(&id, directory.as_deref()).await?;
+        let name = uuid::Uuid::from_slice(&uuid.value).map(|uuid| uuid.to_string()).unwrap_or_default();
+        self.call_plugin(&name, job).await.map_err(|error| error.to_string())
+    }
+
+    async fn call_plugin(&self, name: &str, job: &Job) -> Result<JobOutput, VolumesError> {
+        let volumes = &self.volumes;
+        match job {
+            Job::Create(create) => {
+                let volume = self.create_or_adopt(name, create).await?;
+                let target = volumes.target(&volume.id);
+                let root = format!("./{}", target.strip_prefix(&self.work_dir).unwrap_or(&target).display());
+                return Ok(JobOutput::Volume(CreatedVolume { volume, root }));
+            }
+            Job::CreateSnapshot(id) => {
+                let snapshot = volumes.create_snapshot(id, name).await?;
+                let time = snapshot.creation_time.unwrap_or_default();
+                let created_secs = time.seconds as f64 + f64::from(time.nanos) / 1e9;
+                return Ok(JobOutput::Snapshot { id: snapshot.snapshot_id, created_secs });
+            }
+            Job::Destroy(destroy) => volumes.delete(&destroy.id, destroy.is_deleted).await?,
+            Job::Delete(id) => volumes.delete(id, true).await?,
+            Job::Expand(id, bytes) => volumes.expand(id, *bytes).await?,
+            Job::DeleteSnapshot(id) => volumes.delete_snapshot(id).await?,
+            Job::Wipe(all) => {
+                for (id, directory) in all {
+                    volumes.wipe(id, directory.as_deref()).await?;
+                }
+            }
+        }
+        Ok(JobOutput::Done)
+    }
+
+    /// Creates a new volume, or validates and adopts an existing one.
+    async fn create_or_adopt(&self, name: &str, create: &Create) -> Result<ReportedVolume, VolumesError> {
+        let Create { capability, parameters, .. } = create;
+        match &create.volume {
+            VolumeSpec::New { bytes, snapshot } => self
+                .volumes
+                .create_from(snapshot.as_deref(), name, *bytes, capability, parameters)
+                .await
+                .map(of_plugin),
+            VolumeSpec::Existing(there) => {
+                let info = VolumeInfo {
+                    id: there.id.clone(),
+                    capacity: there.bytes,
+                    context: there.context.clone(),
+                };
+                self.volumes.adopt(&info, capability, parameters).await.map(|()| there.clone())
             }
         }
     }
-    Ok(None)
-}
 
-/// Registers the volumes of existing disks. A volume that no container has used yet has no state record, so
-/// its disk resource is the only trace of it.
-pub(super) fn register(volumes: &Volumes, disks: &Resources, profiles: &Mapping) {
-    volumes.protect(disks.iter().filter_map(volume_id).map(str::to_owned).collect());
-    for create in disks.iter().filter_map(|disk| origin(disk, profiles)) {
-        if let VolumeSpec::Existing(there) = create.volume {
-            volumes.register(&there.id, Volume::created(create.capability, there.context, create.parameters));
+    /// Registers the volumes of existing disks. A volume that no container has used yet has no state record, so
+    /// its disk resource is the only trace of it.
+    pub(super) fn register(&self, disks: &Resources, profiles: &Mapping) {
+        self.volumes.protect(disks.iter().filter_map(volume_id).map(str::to_owned).collect());
+        for create in disks.iter().filter_map(|disk| origin(disk, profiles)) {
+            if let VolumeSpec::Existing(there) = create.volume {
+                self.volumes.register(
+                    &there.id,
+                    Volume::created(create.capability, there.context, create.parameters),
+                );
+            }
+        }
+    }
+
+    /// Publishes the volumes of these disks concurrently, and returns their IDs.
+    pub(super) async fn publish(&self, disks: &[Resource]) -> Result<BTreeSet<String>, PublishError> {
+        let ids: BTreeSet<_> = disks.iter().map(volume_of).collect::<Result<_, _>>()?;
+        let publish = async |id: &String| {
+            let failed = |error| (Some(id.clone()), format!("failed to publish volume '{id}': {error}"));
+            self.volumes.publish(id).await.map(drop).map_err(failed)
+        };
+        join_all(ids.iter().map(publish)).await.into_iter().collect::<Result<(), _>>()?;
+        Ok(ids)
+    }
+
+    pub(super) async fn query(&self, query: &Query) -> Result<QueryOutput, VolumesError> {
+        let Query::Capacity(name, profile) = query else {
+            let Some(listed) = self.volumes.try_list().await? else { return Ok(QueryOutput::Unsupported) };
+            if let Some(volume) = listed.iter().find(|volume| volume.capacity == 0) {
+                self.warn_once(format!(
+                    "volumes of unknown size, such as '{}', are offered as 1 MB",
+                    volume.id
+                ));
+            }
+            return Ok(QueryOutput::Volumes(listed.into_iter().map(of_plugin).collect()));
+        };
+        Ok(match self.volumes.try_capacity(&profile.capability, &profile.parameters).await? {
+            Some(bytes) => QueryOutput::Capacity(bytes),
+            None if self.volumes.capabilities().create_delete_volume => {
+                self.warn_once(format!(
+                    "the plugin lacks GET_CAPACITY, so profile '{name}' is offered with MESOS_CSI_CAPACITY (1TB by default)"
+                ));
+                QueryOutput::Unsupported
+            }
+            None => {
+                self.warn_once(format!(
+                    "the plugin lacks CREATE_DELETE_VOLUME, so profile '{name}' is not offered"
+                ));
+                QueryOutput::Capacity(0)
+            }
+        })
+    }
+
+    fn warn_once(&self, text: String) {
+        let mut warned = self.warned.lock().unwrap_or_else(PoisonError::into_inner);
+        if !warned.contains(&text) {
+            warn!(
+                plugin = self.volumes.capabilities().name,
+                "{}",
+                text.replace(char::is_control, "\u{fffd}")
+            );
+            warned.insert(text);
         }
     }
 }
 
-pub(super) async fn publish(volumes: &Volumes, disks: &[Resource]) -> Result<(), String> {
-    let ids = disks.iter().map(volume_of).collect::<Result<BTreeSet<_>, _>>()?;
-    for id in ids {
-        volumes.publish(&id).await.map_err(|error| error.to_string())?;
-    }
-    Ok(())
-}
-
 /// Returns the ID of the volume that backs a usable disk.
-fn volume_of(resource: &Resource) -> Result<String, String> {
+fn volume_of(resource: &Resource) -> Result<String, PublishError> {
     let source = resource.disk.as_ref().and_then(|disk| disk.source.as_ref());
     let usable = source
         .filter(|source| matches!(source.r#type(), SourceType::Mount | SourceType::Path | SourceType::Block));
     let id = usable.and_then(|source| source.id.clone());
-    id.ok_or_else(|| "a RAW disk cannot be used by a container: create a volume from it first".to_owned())
-}
-
-/// Queries the plugin's capacity and, optionally, its volumes.
-pub(super) async fn query(
-    volumes: &Volumes,
-    profiles: &Mapping,
-    with_volumes: bool,
-) -> Result<Inventory, VolumesError> {
-    let mut inventory = Inventory::default();
-    if with_volumes && volumes.capabilities().list_volumes {
-        let listed = ignore_invalid(volumes.list().await, &mut inventory)?;
-        inventory.volumes = listed.map(|listed| listed.into_iter().map(of_plugin).collect());
-    }
-    for (name, profile) in profiles {
-        let available = volumes.capacity(&profile.capability, &profile.parameters).await;
-        let available = ignore_invalid(available, &mut inventory)?;
-        inventory.pools.insert(name.clone(), available.unwrap_or(0));
-    }
-    Ok(inventory)
-}
-
-/// Treats an invalid response as absent. A plugin may keep returning one, such as a negative capacity, and
-/// that must not block its other disks.
-fn ignore_invalid<T>(
-    response: Result<T, VolumesError>,
-    inventory: &mut Inventory,
-) -> Result<Option<T>, VolumesError> {
-    match response {
-        Err(VolumesError::Call(error @ CallError::Answer { .. })) => {
-            warn!(%error, "ignoring invalid plugin response; will query again later");
-            inventory.is_incomplete = true;
-            Ok(None)
-        }
-        response => response.map(Some),
-    }
+    id.ok_or_else(|| {
+        (None, "a RAW disk cannot be used by a container: create a volume from it first".to_owned())
+    })
 }
 
 fn of_plugin(info: VolumeInfo) -> ReportedVolume {
     ReportedVolume { id: info.id, bytes: info.capacity, context: info.context }
-}
-
-/// Creates a new volume, or validates and adopts an existing one.
-async fn create_or_adopt(
-    volumes: &Volumes,
-    name: &str,
-    create: &Create,
-) -> Result<ReportedVolume, VolumesError> {
-    match &create.volume {
-        VolumeSpec::New(bytes) => {
-            volumes.create(name, *bytes, &create.capability, &create.parameters).await.map(of_plugin)
-        }
-        VolumeSpec::Existing(there) => {
-            let info =
-                VolumeInfo { id: there.id.clone(), capacity: there.bytes, context: there.context.clone() };
-            let adopted = volumes.adopt(&info, &create.capability, &create.parameters).await;
-            adopted.map(|()| there.clone())
-        }
-    }
 }

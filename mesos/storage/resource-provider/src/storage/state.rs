@@ -7,10 +7,12 @@ use std::os::unix::fs::{FileExt, symlink};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use mesos_api::ext::v1::StorageProviderExtension;
 use mesos_api::protobuf::{decode, encode};
 use mesos_api::resource_provider::ResourceProviderState;
 use mesos_api::v1::ResourceProviderId;
 use mesos_storage::provider::{Stored, Write};
+use tracing::warn;
 
 const JOURNAL: &str = "resource_provider.journal";
 
@@ -22,6 +24,9 @@ const SNAPSHOT: &str = "resource_provider.state";
 #[derive(Debug, Clone)]
 pub(super) struct StateDirectory {
     root: PathBuf,
+    /// A directory outside that of the agent ID, with a hard link to the journal. An agent with a new ID
+    /// inherits its volumes from there.
+    shared: PathBuf,
 }
 
 /// The position of the next record. A failed write is retried at the same offset.
@@ -32,39 +37,36 @@ pub(super) struct Tail {
 }
 
 impl StateDirectory {
-    pub(super) fn new(root: PathBuf) -> Self {
-        Self { root }
+    pub(super) fn new(root: PathBuf, shared: &Path) -> Self {
+        Self { root, shared: shared.to_owned() }
     }
 
-    /// Reads the provider's ID and recovers its state.
+    /// Reads the provider's ID and recovers its state. Without an ID, the state is that of the provider under
+    /// the previous agent ID, if there was one.
     pub(super) fn read(&self) -> Result<(Option<ResourceProviderId>, Stored), String> {
-        let latest = self.root.join("latest");
-        let id = match fs::read_link(&latest) {
-            Ok(target) => target.file_name().map(|name| name.to_string_lossy().into_owned()),
-            Err(error) if error.kind() == ErrorKind::NotFound => None,
-            Err(error) => return Err(format!("failed to read '{}': {error}", latest.display())),
-        };
-        let Some(value) = id else { return Ok((None, Stored::default())) };
-        let directory = self.root.join(&value);
-        let stored = records(&directory).and_then(Stored::replay);
-        let stored = stored.map_err(|error| format!("{}: {error}", directory.display()))?;
-        Ok((Some(ResourceProviderId { value }), stored))
+        let id = latest_id(&self.root)?;
+        let directory = id.as_ref().map_or_else(|| self.shared.clone(), |id| self.root.join(&id.value));
+        let stored = records(&directory).and_then(|(records, extension)| Stored::replay(records, extension));
+        Ok((id, stored.map_err(|error| format!("{}: {error}", directory.display()))?))
     }
 
-    /// Discards the provider's ID and state by removing the `latest` link. The old journal is kept for
-    /// inspection.
+    /// Discards the provider's ID and state by removing the links to its journal, which is kept for inspection.
     pub(super) fn forget(&self) -> io::Result<()> {
+        stout::fs::remove_file(self.shared.join(JOURNAL))?;
         stout::fs::remove_file(self.root.join("latest"))
     }
 
     pub(super) fn write(&self, tail: Option<&Tail>, write: &Write) -> io::Result<Tail> {
         match write {
-            Write::Snapshot(id, record) => self.begin(id, &frame(record)),
+            // Concatenated protobuf messages decode as one, and a reader ignores the fields that it does not know.
+            Write::Snapshot(id, record, extension) => {
+                self.begin(id, &frame(&[encode(record), encode(extension)].concat()))
+            }
             Write::Append(record) => {
                 let Tail { file, offset } = tail.ok_or_else(|| {
                     io::Error::other("cannot append to the journal before a snapshot is written")
                 })?;
-                let bytes = frame(record);
+                let bytes = frame(&encode(record));
                 file.write_all_at(&bytes, *offset)?;
                 file.sync_data()?;
                 Ok(Tail { file: Arc::clone(file), offset: offset + bytes.len() as u64 })
@@ -85,8 +87,32 @@ impl StateDirectory {
             fs::rename(&new, &latest)?;
             stout::fs::sync_dir(&self.root)?;
         }
+        self.link(&directory.join(JOURNAL))?;
         let file = File::options().write(true).open(directory.join(JOURNAL))?;
         Ok(Tail { file: Arc::new(file), offset: bytes.len() as u64 })
+    }
+
+    fn link(&self, journal: &Path) -> io::Result<()> {
+        let (new, link) = (self.shared.join("journal.new"), self.shared.join(JOURNAL));
+        stout::fs::remove_file(&new)?;
+        match fs::hard_link(journal, &new) {
+            Ok(()) => fs::rename(&new, &link)?,
+            Err(error) => {
+                warn!(%error, link = %link.display(), "failed to link the journal; reservations will not survive a change of the agent ID");
+                stout::fs::remove_file(&link)?;
+            }
+        }
+        stout::fs::sync_dir(&self.shared)
+    }
+}
+
+/// Returns the provider ID that the `latest` link in a state directory points to.
+pub(super) fn latest_id(root: &Path) -> Result<Option<ResourceProviderId>, String> {
+    let latest = root.join("latest");
+    match fs::read_link(&latest) {
+        Ok(target) => Ok(target.file_name().map(|name| name.to_string_lossy().as_ref().into())),
+        Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
+        Err(error) => Err(format!("failed to read '{}': {error}", latest.display())),
     }
 }
 
@@ -95,9 +121,8 @@ fn checksum(record: &[u8]) -> [u8; 4] {
     (!crc32fast::hash(record)).to_le_bytes()
 }
 
-fn frame(record: &ResourceProviderState) -> Vec<u8> {
-    let record = encode(record);
-    [&(record.len() as u64).to_le_bytes()[..], &checksum(&record), &record].concat()
+fn frame(record: &[u8]) -> Vec<u8> {
+    [&(record.len() as u64).to_le_bytes()[..], &checksum(record), record].concat()
 }
 
 /// Splits off the first record and returns it with the remaining bytes, or `None` if it is incomplete or
@@ -109,11 +134,13 @@ fn unframe(bytes: &[u8]) -> Option<(&[u8], &[u8])> {
     rest.split_at_checked(length).filter(|(record, _)| checksum(record) == *sum)
 }
 
-fn records(directory: &Path) -> Result<Vec<ResourceProviderState>, String> {
+fn records(directory: &Path) -> Result<(Vec<ResourceProviderState>, StorageProviderExtension), String> {
     let read = |name| stout::fs::read_if_exists(directory.join(name)).map_err(|error| error.to_string());
+    let extension = |first: &[u8]| decode(first).map_err(|error| error.to_string());
     let decode = |bytes: &[u8]| decode::<ResourceProviderState>(bytes).map_err(|error| error.to_string());
     let Some(journal) = read(JOURNAL)? else {
-        return read(SNAPSHOT)?.iter().map(|bytes| decode(bytes)).collect();
+        let records = read(SNAPSHOT)?.iter().map(|bytes| decode(bytes)).collect::<Result<_, _>>()?;
+        return Ok((records, StorageProviderExtension::default()));
     };
     let (mut records, mut rest) = (Vec::new(), journal.as_slice());
     while let Some((record, after)) = unframe(rest) {
@@ -125,7 +152,7 @@ fn records(directory: &Path) -> Result<Vec<ResourceProviderState>, String> {
     if records.is_empty() || (1..rest.len()).any(|at| unframe(&rest[at..]).is_some()) {
         return Err(format!("{JOURNAL} is corrupt at byte {}", journal.len() - rest.len()));
     }
-    Ok(records)
+    Ok((records, extension(unframe(&journal).unwrap_or_default().0)?))
 }
 
 #[cfg(test)]
@@ -142,10 +169,10 @@ mod tests {
     #[test]
     fn state_is_found_by_the_latest_id() {
         let directory = tempfile::tempdir().unwrap();
-        let state = StateDirectory::new(directory.path().join("type/name"));
+        let state = StateDirectory::new(directory.path().join("type/name"), directory.path());
         assert_eq!(state.read().unwrap().0, None);
         for id in ["first", "second"] {
-            state.write(None, &Write::Snapshot(id.into(), record())).unwrap();
+            state.write(None, &Write::Snapshot(id.into(), record(), Default::default())).unwrap();
             let (found, stored) = state.read().unwrap();
             assert_eq!((found, stored.total().disk()), (Some(id.into()), Some(5.0)));
         }
@@ -154,13 +181,13 @@ mod tests {
     #[test]
     fn truncated_last_record_is_ignored_and_earlier_corruption_is_reported() {
         let directory = tempfile::tempdir().unwrap();
-        let (one, path) = (frame(&record()), directory.path());
+        let (one, path) = (frame(&encode(&record())), directory.path());
         fs::write(path.join(SNAPSHOT), encode(&record())).unwrap();
-        assert_eq!(records(path), Ok(vec![record()]));
+        assert_eq!(records(path).unwrap().0, [record()]);
         let count = |bytes: &[u8]| {
             stout::fs::remove_file(path.join(JOURNAL)).unwrap();
             fs::write(path.join(JOURNAL), bytes).unwrap();
-            records(path).map(|records| records.len())
+            records(path).map(|(records, _)| records.len())
         };
         assert_eq!(count(&[one.repeat(2), vec![0; 64]].concat()), Ok(2));
         for at in 0..one.len() {

@@ -1,0 +1,76 @@
+//! `--local_volumes`: the built-in CSI plugin, run inside the agent.
+
+use std::fs::{self, File};
+use std::io;
+use std::os::fd::AsRawFd;
+use std::os::unix::fs::PermissionsExt;
+use std::path::{Path, PathBuf};
+
+use libprocess::Node;
+use mesos_csi_plugin::{LocalPlugin, Options, PublishBy};
+use mesos_resource_provider::{DiskProfiles, LocalProviders, storage};
+use serde_json::json;
+
+use crate::flags::message;
+
+/// The name of the provider, its plugin and its profile.
+const NAME: &str = "local";
+
+/// The longest Unix socket path that all systems support.
+const SOCKET_PATH_MAX: usize = 100;
+
+/// The running plugin.
+pub(crate) struct LocalVolumes {
+    plugin: LocalPlugin,
+    /// The socket's directory. A path that is too long for a socket is reached through this descriptor.
+    _sockets: File,
+}
+
+impl LocalVolumes {
+    /// Starts the plugin with its volumes in `root`, and adds its provider.
+    pub(crate) async fn start(
+        node: &Node,
+        work_dir: &Path,
+        root: &Path,
+        providers: &LocalProviders,
+    ) -> Result<Self, String> {
+        // Links need no privileges, and leave nothing mounted when a temporary cluster ends.
+        let options = Options { publish_by: PublishBy::Link, ..Options::new(work_dir.join(root), NAME) };
+        let (root, sockets) = (options.root.clone(), work_dir.join("csi/.endpoints").join(NAME));
+        let prepared =
+            node.run_blocking(move || prepare(&root, &sockets)).await.map_err(|error| error.to_string())?;
+        let (sockets, socket) = prepared.map_err(|error| error.to_string())?;
+        let plugin = LocalPlugin::start(node, options, &socket).await.map_err(|error| error.to_string())?;
+
+        let variables = json!([
+            { "name": "CSI_ENDPOINT", "value": format!("unix://{}", socket.display()) },
+            { "name": "MESOS_CSI_BACKEND", "value": "local" },
+        ]);
+        let command = json!({ "environment": { "variables": variables } });
+        let containers = json!([{ "services": ["CONTROLLER_SERVICE", "NODE_SERVICE"], "command": command }]);
+        let info = json!({ "type": "org.apache.mesos.csi.built_in", "name": NAME, "containers": containers });
+        let info = message(&json!({ "type": storage::TYPE, "name": NAME, "storage": { "plugin": info } }))?;
+        let capability = json!({ "mount": {}, "access_mode": { "mode": "SINGLE_NODE_WRITER" } });
+        let profiles = json!({ "profile_matrix": { NAME: { "volume_capabilities": capability } } });
+        let added = providers.add_built_in(info, DiskProfiles::fixed(&profiles.to_string())?).await;
+        added.map(|()| Self { plugin, _sockets: sockets }).map_err(|error| error.to_string())
+    }
+
+    pub(crate) async fn stop(self) {
+        self.plugin.stop().await;
+    }
+}
+
+/// Creates the directories. Returns the socket's directory and the path to bind.
+fn prepare(root: &Path, sockets: &Path) -> io::Result<(File, PathBuf)> {
+    stout::fs::create_dir_durable(root)?;
+    stout::fs::create_dir_durable(sockets)?;
+    // Restrict access to the plugin to the agent's user.
+    fs::set_permissions(sockets, fs::Permissions::from_mode(0o700))?;
+    let (directory, socket) = (File::open(sockets)?, sockets.join("csi.sock"));
+    if socket.as_os_str().len() <= SOCKET_PATH_MAX {
+        return Ok((directory, socket));
+    }
+    let socket = PathBuf::from(format!("/proc/self/fd/{}/csi.sock", directory.as_raw_fd()));
+    Ok((directory, socket))
+}

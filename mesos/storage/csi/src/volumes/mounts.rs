@@ -1,0 +1,166 @@
+//! Verification that a published volume is still mounted.
+//!
+//! A mount can vanish without a reboot, for example when a FUSE daemon is killed. Its path then leads to the
+//! agent's own disk, and a plugin that trusts its own records does not notice. The paths that were mount points
+//! or links after a volume was published are therefore recorded, and must still be before each use. All
+//! functions block.
+
+use std::fs;
+use std::io::{self, ErrorKind};
+use std::os::unix::fs::MetadataExt;
+use std::path::{Path, PathBuf};
+
+use rustix::fs::{AtFlags, CWD, StatxAttributes, StatxFlags, statfs, statx};
+use rustix::io::Errno;
+use rustix::mount::{UnmountFlags, unmount};
+use tracing::warn;
+
+use super::Layout;
+
+/// What is at a staging or target path.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Found {
+    /// A mount point, a symbolic link or a device.
+    Mounted,
+    /// A directory or file on the agent's own disk.
+    Plain,
+    Missing,
+    /// A mount or link that cannot be accessed.
+    Broken(Errno),
+}
+
+fn inspect(path: &Path) -> Found {
+    let own = match fs::symlink_metadata(path) {
+        Err(error) if error.kind() == ErrorKind::NotFound => return Found::Missing,
+        Err(error) => return Found::Broken(Errno::from_io_error(&error).unwrap_or(Errno::IO)),
+        Ok(own) => own,
+    };
+    // The kernel may answer `stat` from its cache, but passes `statfs` to the file system.
+    if let Err(errno) = statfs(path) {
+        return Found::Broken(errno);
+    }
+    let is_mount_root = statx(CWD, path, AtFlags::SYMLINK_NOFOLLOW, StatxFlags::empty())
+        .is_ok_and(|found| found.stx_attributes.contains(StatxAttributes::MOUNT_ROOT));
+    // Kernels before 5.8 do not report mount roots.
+    let parent = path.parent().and_then(|parent| parent.metadata().ok());
+    let is_other_device = parent.is_some_and(|parent| own.is_dir() && parent.dev() != own.dev());
+    match is_mount_root || is_other_device || !(own.is_dir() || own.is_file()) {
+        true => Found::Mounted,
+        false => Found::Plain,
+    }
+}
+
+/// The result of checking a volume whose record says that it is published.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) enum Health {
+    /// The target is mounted as it was when the volume was published.
+    Mounted,
+    /// The plugin publishes without mounting, so there is nothing to verify.
+    Unverifiable,
+    /// The volume must be published from scratch, for this reason.
+    Lost(String),
+}
+
+/// The paths of one volume.
+pub(super) struct Mounts {
+    target: PathBuf,
+    staging: PathBuf,
+    record: PathBuf,
+    lost_and_found: PathBuf,
+}
+
+impl Mounts {
+    pub(super) fn new(layout: &Layout, id: &str) -> Self {
+        let (record, lost_and_found) = (layout.mount_record(id), layout.lost_and_found(id));
+        Self { target: layout.target(id), staging: layout.staging(id), record, lost_and_found }
+    }
+
+    fn paths(&self) -> [(&'static str, &Path); 2] {
+        [("target", &self.target), ("staging", &self.staging)]
+    }
+
+    /// Returns the names of the paths that were mounted, or `None` if that was never recorded.
+    fn recorded(&self) -> Option<String> {
+        fs::read_to_string(&self.record).ok()
+    }
+
+    fn problem(&self, recorded: &str) -> Option<String> {
+        self.paths().into_iter().find_map(|(name, path)| match inspect(path) {
+            Found::Broken(errno) => Some(format!("'{}' is not accessible: {errno}", path.display())),
+            Found::Missing if name == "target" => Some(format!("'{}' does not exist", path.display())),
+            Found::Missing | Found::Plain if recorded.contains(name) => {
+                Some(format!("'{}' is no longer mounted", path.display()))
+            }
+            _ => None,
+        })
+    }
+
+    pub(super) fn health(&self) -> Health {
+        let recorded = self.recorded();
+        match (self.problem(recorded.as_deref().unwrap_or_default()), inspect(&self.target)) {
+            (Some(problem), _) => Health::Lost(problem),
+            (None, Found::Mounted) => Health::Mounted,
+            // Without a record, an empty directory may be all that is left of a mount.
+            _ if recorded.is_none() && is_empty_directory(&self.target) => {
+                Health::Lost(format!("nothing is mounted at '{}'", self.target.display()))
+            }
+            _ => Health::Unverifiable,
+        }
+    }
+
+    /// Checks a volume that the plugin has just published, and records its mounts.
+    pub(super) fn verify(&self) -> Result<(), String> {
+        let recorded = self.recorded();
+        if let Some(problem) = self.problem(recorded.as_deref().unwrap_or_default()) {
+            return Err(format!("the plugin reports that the volume is published, but {problem}"));
+        }
+        let mounted = self.paths().into_iter().filter(|(_, path)| inspect(path) == Found::Mounted);
+        let now: String = mounted.flat_map(|(name, _)| [name, "\n"]).collect();
+        if recorded.as_ref() == Some(&now) {
+            return Ok(());
+        }
+        if now.is_empty() {
+            warn!(
+                target = %self.target.display(),
+                "the CSI plugin published a volume without a mount that the agent can see; its data may be on the agent's own disk"
+            );
+        }
+        let written = stout::fs::write_atomic(&self.record, now.as_bytes());
+        written.map_err(|error| format!("failed to write '{}': {error}", self.record.display()))
+    }
+
+    /// Prepares lost mounts for unpublishing, which many plugins cannot do otherwise. A mount whose FUSE daemon
+    /// has exited is detached, and files that were written in place of a mount are moved aside.
+    pub(super) fn clear_remains(&self) -> Result<(), String> {
+        let recorded = self.recorded().unwrap_or_default();
+        for (name, path) in self.paths() {
+            let is_disconnected =
+                || matches!(inspect(path), Found::Broken(Errno::NOTCONN | Errno::CONNABORTED));
+            // Mounts can be stacked. Without the privilege to unmount, this is left to the plugin.
+            while is_disconnected() && unmount(path, UnmountFlags::DETACH | UnmountFlags::NOFOLLOW).is_ok() {}
+            if recorded.contains(name)
+                && inspect(path) == Found::Plain
+                && path.is_dir()
+                && !is_empty_directory(path)
+            {
+                let moved = self.move_aside(path);
+                let to =
+                    moved.map_err(|error| format!("failed to move '{}' aside: {error}", path.display()))?;
+                warn!(from = %path.display(), to = %to.display(), "moved files that were written while a volume was not mounted");
+            }
+        }
+        Ok(())
+    }
+
+    fn move_aside(&self, path: &Path) -> io::Result<PathBuf> {
+        fs::create_dir_all(&self.lost_and_found)?;
+        let to = self.lost_and_found.join(format!("{:08x}", rand::random::<u32>()));
+        fs::rename(path, &to)?;
+        fs::create_dir(path)?;
+        Ok(to)
+    }
+}
+
+fn is_empty_directory(path: &Path) -> bool {
+    fs::read_dir(path).is_ok_and(|mut entries| entries.next().is_none())
+}

@@ -1,0 +1,379 @@
+//! One plugin for external volumes, and the containers that use each of its volumes.
+//!
+//! A volume is checkpointed, then claimed, then published, and these steps are undone in reverse order. The
+//! claim therefore covers the whole time during which the volume may be published, also across restarts.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, PoisonError, Weak};
+use std::time::Duration;
+
+use libprocess::Node;
+use libprocess::sync::{Mutex, MutexGuard};
+use mesos_api::ext::v1::external_volumes::Volume;
+use mesos_api::ext::v1::storage_volume::User;
+use mesos_api::ext::v1::volume_claim::Access;
+use mesos_api::ext::v1::{
+    CsiPluginConfig, ExternalVolumes, StorageError, StorageProvider, StorageVolume, VolumeClaim,
+};
+use mesos_csi::{Layout, Volumes};
+use stout::Backoff;
+use tokio::sync::watch;
+use tracing::{info, warn};
+
+use super::request::Request;
+use super::{ExternalOptions, Lifecycle, config};
+use crate::host::{Claimant, NO_CLAIMS, storage_error};
+use crate::services::{PROBE_TIMEOUT, PluginSpec, START_BACKOFF, Services};
+
+/// The checkpoint of a plugin's volumes. It is JSON so that an operator can read it.
+const CHECKPOINT: &str = "volumes.json";
+
+/// How long a container waits for its plugin to start, and for another user to give up its volume. A task that
+/// moves between agents is reported as terminal before its volume is unpublished.
+const WAIT: Duration = Duration::from_secs(20);
+const POLL: Backoff = Backoff::new(Duration::from_millis(100), Duration::from_secs(1));
+
+/// The delays between attempts to unpublish a volume.
+const CLEANUP_BACKOFF: Backoff = Backoff::new(Duration::from_secs(1), Duration::from_mins(1));
+
+pub(super) struct ExternalPlugin {
+    node: Node,
+    config: CsiPluginConfig,
+    layout: Layout,
+    /// The volumes that may be claimed or published, by ID.
+    volumes: Mutex<BTreeMap<String, Volume>>,
+    /// The locks that serialize publishing and unpublishing, by volume ID.
+    locks: std::sync::Mutex<BTreeMap<String, Weak<Mutex<()>>>>,
+    /// The volumes whose claims the master has granted. Locked while a request is in flight.
+    granted: Mutex<BTreeSet<String>>,
+    state: watch::Sender<State>,
+    lifecycle: watch::Receiver<Lifecycle>,
+}
+
+#[derive(Default)]
+struct State {
+    connection: Option<Connection>,
+    last_error: Option<StorageError>,
+}
+
+/// A running plugin.
+#[derive(Clone)]
+struct Connection {
+    volumes: Volumes,
+    claimant: Claimant,
+}
+
+/// A guard that disconnects from a plugin.
+struct Connected<'a>(&'a ExternalPlugin);
+
+impl Drop for Connected<'_> {
+    fn drop(&mut self) {
+        self.0.state.send_modify(|state| state.connection.take().iter().for_each(|it| it.volumes.stop()));
+    }
+}
+
+impl ExternalPlugin {
+    /// Reads the plugin's checkpoint, and runs the plugin once it is allowed to.
+    pub(super) async fn open(
+        node: &Node,
+        work_dir: &Path,
+        config: CsiPluginConfig,
+        lifecycle: watch::Receiver<Lifecycle>,
+    ) -> Result<Arc<Self>, String> {
+        let mut layout = Layout::new(config::root(work_dir, &config.r#type).ok_or("'type' is invalid")?);
+        if let Some(root) = &config.target_path_root {
+            layout =
+                layout.with_mounts(Path::new(root).join(&config.r#type).join(config.name()).join("mounts"));
+        }
+        let path = layout.root().join(CHECKPOINT);
+        let stored =
+            node.run_blocking(move || read_checkpoint(&path)).await.map_err(|error| error.to_string())??;
+        let unused: Vec<_> = stored
+            .values()
+            .filter(|it| it.containers.is_empty())
+            .map(|it| it.claim.volume_id.clone())
+            .collect();
+        let this = Arc::new(Self {
+            node: node.clone(),
+            config,
+            layout,
+            volumes: Mutex::new(stored),
+            locks: std::sync::Mutex::default(),
+            granted: Mutex::new(BTreeSet::new()),
+            state: watch::Sender::default(),
+            lifecycle,
+        });
+        unused.into_iter().for_each(|id| this.spawn(Arc::clone(&this).clean_up(id)));
+        this.spawn(Arc::clone(&this).supervise(work_dir.to_owned()));
+        Ok(this)
+    }
+
+    /// Runs background work until the agent stops.
+    fn spawn(&self, work: impl Future<Output = ()> + Send + 'static) {
+        let mut lifecycle = self.lifecycle.clone();
+        self.node.run(async move {
+            tokio::select! {
+                () = work => {}
+                () = async { drop(lifecycle.wait_for(|it| matches!(it, Lifecycle::Stopped)).await) } => {}
+            }
+        });
+    }
+
+    async fn supervise(self: Arc<Self>, work_dir: PathBuf) {
+        let mut lifecycle = self.lifecycle.clone();
+        let started = lifecycle.wait_for(|it| !matches!(it, Lifecycle::Loaded)).await.map(|it| it.clone());
+        let Ok(Lifecycle::Started(options)) = started else { return };
+        let spec = PluginSpec {
+            plugin: config::plugin_info(&self.config),
+            layout: self.layout.clone(),
+            work_dir,
+            containers: Arc::clone(&options.containers),
+            container_prefix: "mesos-internal-csi-".to_owned(),
+            metrics_prefix: format!("csi_plugins/{}", self.config.r#type),
+            probe_timeout: PROBE_TIMEOUT,
+        };
+        let mut backoff = START_BACKOFF;
+        loop {
+            if let Err(reason) = Box::pin(self.run(&spec, &options, backoff.current())).await {
+                self.report(format!("failed to start the plugin: {reason}"));
+                let _ = self.node.clock().sleep(backoff.advance()).await;
+            }
+        }
+    }
+
+    /// Runs the plugin until its capabilities change.
+    async fn run(
+        &self,
+        spec: &PluginSpec,
+        options: &ExternalOptions,
+        start_max: Duration,
+    ) -> Result<(), String> {
+        let services = Box::pin(Services::start(&self.node, spec, start_max)).await?;
+        let (root, name) = (self.layout.root(), &self.config.r#type);
+        let claimant =
+            Claimant::open(&self.node, root, name, services.backend(), options.host.clone()).await?;
+        let mut features = services.features.clone();
+        features.target_path_exists = self.config.target_path_exists();
+        let table = self.volumes.clone();
+        let is_in_use = move |id: &str| {
+            let id = id.to_owned();
+            table.lock().then(move |table| table.get(&id).is_some_and(|volume| !volume.containers.is_empty()))
+        };
+        let connection = Connection { volumes: services.start_volumes(features, is_in_use).await?, claimant };
+        self.state.send_modify(|state| state.connection = Some(connection.clone()));
+        let _connected = Connected(self);
+        // The agent may have stopped before it could give up a claim.
+        let restore_claims = async {
+            drop(self.claim(&connection).await);
+            std::future::pending::<()>().await;
+        };
+        tokio::select! {
+            () = services.supervise() => Ok(()),
+            () = restore_claims => Ok(()),
+        }
+    }
+
+    fn report(&self, message: String) {
+        warn!(plugin = self.config.r#type, message, "external volume failure");
+        self.state.send_modify(|state| state.last_error = Some(storage_error(&self.node, message)));
+    }
+
+    async fn connection(&self) -> Result<Connection, String> {
+        let mut state = self.state.subscribe();
+        let connected = async { state.wait_for(|it| it.connection.is_some()).await.ok()?.connection.clone() };
+        self.node.clock().timeout(WAIT, connected).await.flatten().ok_or_else(|| {
+            let state = self.state.borrow();
+            let reason = state.last_error.as_ref().map_or("it has not responded yet", |error| &error.message);
+            format!("the plugin is not running: {reason}")
+        })
+    }
+
+    async fn lock(&self, id: &str) -> Result<(Arc<Mutex<()>>, MutexGuard<()>), String> {
+        let lock = {
+            let mut locks = self.locks.lock().unwrap_or_else(PoisonError::into_inner);
+            locks.retain(|_, lock| lock.strong_count() > 0);
+            let lock = locks.get(id).and_then(Weak::upgrade).unwrap_or_else(|| Arc::new(Mutex::new(())));
+            locks.insert(id.to_owned(), Arc::downgrade(&lock));
+            lock
+        };
+        let guard = lock.lock().await.map_err(|error| error.to_string())?;
+        Ok((lock, guard))
+    }
+
+    async fn find(&self, id: &str) -> Result<Option<Volume>, String> {
+        Ok(self.volumes.lock().await.map_err(|error| error.to_string())?.get(id).cloned())
+    }
+
+    /// Changes the table of volumes, which takes effect once it is checkpointed.
+    async fn change(&self, change: impl FnOnce(&mut BTreeMap<String, Volume>)) -> Result<(), String> {
+        let mut table = self.volumes.lock().await.map_err(|error| error.to_string())?;
+        let mut changed = table.clone();
+        change(&mut changed);
+        if changed != *table {
+            let text =
+                mesos_api::json::to_string(&ExternalVolumes { volumes: changed.values().cloned().collect() });
+            let path = self.layout.root().join(CHECKPOINT);
+            let written =
+                self.node.run_blocking(move || stout::fs::write_atomic(path, text.as_bytes())).await;
+            written
+                .map_err(|error| error.to_string())?
+                .map_err(|error| format!("failed to checkpoint: {error}"))?;
+            *table = changed;
+        }
+        Ok(())
+    }
+
+    /// Sends the claims for all volumes in the table. Returns the reason for each denied one.
+    async fn claim(&self, connection: &Connection) -> Result<BTreeMap<String, String>, String> {
+        let mut granted = self.granted.lock().await.map_err(|error| error.to_string())?;
+        let table = self.volumes.lock().await.map_err(|error| error.to_string())?.clone();
+        granted.retain(|id| table.contains_key(id));
+        let claims: Vec<VolumeClaim> = table.values().map(|volume| volume.claim.clone()).collect();
+        let denied: BTreeMap<_, _> = match connection.claimant.claim(claims.clone(), false).await {
+            Some(denials) => denials
+                .iter()
+                .flat_map(|it| it.volume_ids.iter().map(|id| (id.clone(), it.reason.clone())))
+                .collect(),
+            None => {
+                let restricted = claims.into_iter().filter(|claim| claim.access() != Access::Shared);
+                restricted.map(|claim| (claim.volume_id, NO_CLAIMS.to_owned())).collect()
+            }
+        };
+        *granted = table.into_keys().filter(|id| !denied.contains_key(id)).collect();
+        Ok(denied)
+    }
+
+    pub(super) async fn publish(&self, request: &Request) -> Result<PathBuf, String> {
+        let published = async {
+            let (deadline, mut poll) = (self.node.now() + WAIT, POLL);
+            loop {
+                match self.try_publish(request).await? {
+                    Ok(path) => return Ok(path),
+                    Err(conflict) if self.node.now() >= deadline => return Err(format!("it is {conflict}")),
+                    Err(_) => drop(self.node.clock().sleep(poll.advance()).await),
+                }
+            }
+        };
+        let id = &request.volume.id;
+        published
+            .await
+            .inspect_err(|reason| self.report(format!("failed to publish volume '{id}': {reason}")))
+    }
+
+    /// Publishes a volume. The inner error is a conflict with another user, which may pass.
+    async fn try_publish(&self, request: &Request) -> Result<Result<PathBuf, String>, String> {
+        let Request { container, volume: info, capability, access, options, .. } = request;
+        let (connection, id) = (self.connection().await?, &info.id);
+        let _lock = self.lock(id).await?;
+        let mut options = options.clone();
+        match self.find(id).await? {
+            // Its last user may have had other arguments.
+            Some(unused) if unused.containers.is_empty() => self.unpublish(&connection, id).await?,
+            Some(published) => match request.check_sharing(&published) {
+                Ok(()) => options.read_only = published.read_only(),
+                Err(conflict) => return Ok(Err(conflict)),
+            },
+            None => {}
+        }
+        let claim = VolumeClaim { volume_id: id.clone(), access: Some((*access).into()) };
+        let new = Volume { claim, containers: Vec::new(), read_only: Some(options.read_only) };
+        let is_first = self.find(id).await?.is_none();
+        self.change(|table| {
+            // Checked under the table's lock, so that a release either prevents this or undoes it.
+            if !request.is_canceled() {
+                let containers = &mut table.entry(id.clone()).or_insert(new).containers;
+                containers.retain(|other| other != container);
+                containers.push(container.clone());
+            }
+        })
+        .await?;
+        if request.is_canceled() {
+            return Err("the container has terminated".to_owned());
+        }
+        if is_first || !self.granted.try_lock().is_some_and(|granted| granted.contains(id)) {
+            let denied = self.node.clock().timeout(WAIT, self.claim(&connection)).await;
+            if let Some(reason) = denied.ok_or("the master did not respond to the agent's claim")??.remove(id)
+            {
+                if is_first {
+                    self.change(|table| drop(table.remove(id))).await?;
+                }
+                return Ok(Err(reason));
+            }
+        }
+        let volumes = &connection.volumes;
+        let parameters = BTreeMap::new();
+        volumes.register(
+            id,
+            mesos_storage::volume::Volume::created(capability.clone(), info.context.clone(), parameters),
+        );
+        let published = async {
+            // For a registered volume, this only compares the access types.
+            volumes.adopt(info, capability, &BTreeMap::new()).await?;
+            volumes.publish_with(id, &options).await
+        };
+        published.await.map(Ok).map_err(|error| error.to_string())
+    }
+
+    pub(super) async fn release(self: Arc<Self>, container: &str, id: &str) -> Result<(), String> {
+        let remove = |volume: &mut Volume| volume.containers.retain(|other| other != container);
+        self.change(|table| table.get_mut(id).into_iter().for_each(remove)).await?;
+        self.spawn(Arc::clone(&self).clean_up(id.to_owned()));
+        Ok(())
+    }
+
+    /// Unpublishes a volume and gives up its claim, retrying for as long as no container uses it.
+    async fn clean_up(self: Arc<Self>, id: String) {
+        let attempt = async || {
+            let lock = self.lock(&id).await?;
+            if self.find(&id).await?.is_none_or(|volume| !volume.containers.is_empty()) {
+                return Ok(());
+            }
+            let connection = self.connection().await?;
+            self.unpublish(&connection, &id).await?;
+            drop(lock);
+            self.claim(&connection).await.map(drop)
+        };
+        let mut backoff = CLEANUP_BACKOFF;
+        while let Err(reason) = attempt().await {
+            self.report(format!("failed to unpublish volume '{id}', will retry: {reason}"));
+            let _ = self.node.clock().sleep(backoff.advance()).await;
+        }
+    }
+
+    async fn unpublish(&self, connection: &Connection, id: &str) -> Result<(), String> {
+        connection.volumes.delete(id, false).await.map_err(|error| error.to_string())?;
+        info!(plugin = self.config.r#type, volume = id, "unpublished an external volume");
+        self.change(|table| drop(table.remove(id))).await
+    }
+
+    pub(super) async fn status(&self) -> StorageProvider {
+        let table = self.volumes.lock().await.map(|table| table.clone()).unwrap_or_default();
+        let user = |container| User { container_id: Some(container), ..User::default() };
+        let volume = |(id, volume): (String, Volume)| StorageVolume {
+            id: Some(id),
+            busy: Some(volume.containers.is_empty()),
+            users: volume.containers.into_iter().map(user).collect(),
+            ..StorageVolume::default()
+        };
+        let state = self.state.borrow();
+        let capabilities = state.connection.as_ref().map(|connection| connection.volumes.capabilities());
+        StorageProvider {
+            name: self.config.r#type.clone(),
+            ready: Some(capabilities.is_some()),
+            plugin: capabilities.map(|it| it.name.clone()),
+            plugin_version: capabilities.map(|it| it.vendor_version.clone()),
+            volumes: table.into_iter().map(volume).collect(),
+            last_error: state.last_error.clone(),
+            ..StorageProvider::default()
+        }
+    }
+}
+
+fn read_checkpoint(path: &Path) -> Result<BTreeMap<String, Volume>, String> {
+    let failed = |error: String| format!("failed to read '{}': {error}", path.display());
+    let bytes = stout::fs::read_if_exists(path).map_err(|error| failed(error.to_string()))?;
+    let stored = bytes.map(|bytes| mesos_api::json::from_slice::<ExternalVolumes>(&bytes)).transpose();
+    let stored = stored.map_err(|error| failed(error.to_string()))?.unwrap_or_default();
+    Ok(stored.volumes.into_iter().map(|volume| (volume.claim.volume_id.clone(), volume)).collect())
+}
