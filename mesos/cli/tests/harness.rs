@@ -10,6 +10,7 @@ mod framework;
 mod http;
 mod python;
 mod scratch;
+mod shell;
 mod tasks;
 mod terminal;
 mod wait;
@@ -28,6 +29,7 @@ pub(crate) use framework::Framework;
 pub(crate) use http::{Connection, Response, get, get_json, post, post_json, request, request_bytes};
 pub(crate) use python::{descriptors, interpreter, python, transcript};
 pub(crate) use scratch::{Scratch, processes_of, resident_bytes};
+pub(crate) use shell::Shell;
 pub(crate) use tasks::{
     command_task, executor_resources, executor_task, framework_info, launch, launch_group, offer_cpus,
     resources, task_id,

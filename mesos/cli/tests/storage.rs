@@ -1,8 +1,13 @@
 //! Tests of CSI volumes, from the agent's configuration to a task that writes to them.
 
 mod crashes;
+mod devices;
+mod external;
+mod lost_mounts;
+mod ownership;
 mod removal;
 mod resize;
+mod store;
 
 use std::path::PathBuf;
 use std::process::Command;
@@ -11,12 +16,27 @@ use std::time::Instant;
 use serde_json::{Value, json};
 
 use crate::harness::{
-    Cluster, Daemon, Framework, TIMEOUT, command_task, descriptors, framework_info, get_json, interpreter,
-    launch, post_json, task_id, until,
+    Cluster, Daemon, Framework, Scratch, TIMEOUT, command_task, descriptors, framework_info, get_json,
+    interpreter, launch, post_json, task_id, until,
 };
 
 const FEATURES: &str = r#"--agent_features={"capabilities":[{"type":"MULTI_ROLE"},{"type":"HIERARCHICAL_ROLE"},
     {"type":"RESERVATION_REFINEMENT"},{"type":"RESOURCE_PROVIDER"}]}"#;
+
+/// Returns the flags of an agent that reads its providers from `directory`, and has the profile "fs".
+fn provider_flags(scratch: &Scratch, directory: &str) -> [String; 4] {
+    std::fs::create_dir_all(scratch.join(directory)).unwrap();
+    let capability = json!({ "mount": {}, "access_mode": { "mode": "SINGLE_NODE_WRITER" } });
+    let profiles = json!({ "profile_matrix": { "fs": { "volume_capabilities": capability } } });
+    let parameters = json!([{ "key": "uri", "value": scratch.file("profiles.json", &profiles.to_string()) }]);
+    let module = json!({ "name": "org_apache_mesos_UriDiskProfileAdaptor", "parameters": parameters });
+    [
+        FEATURES.to_owned(),
+        format!("--resource_provider_config_dir={}", scratch.join(directory)),
+        "--disk_profile_adaptor=org_apache_mesos_UriDiskProfileAdaptor".to_owned(),
+        format!("--modules={}", json!({ "libraries": [{ "modules": [module] }] })),
+    ]
+}
 
 /// An agent whose provider has 100 MB for the profile "fs", and a framework in the role "storage".
 struct Storage {
@@ -34,19 +54,7 @@ impl Storage {
     /// Adds an agent, with the extra flags `more`, to a cluster that has none yet.
     fn on(mut cluster: Cluster, more: &[&str]) -> Self {
         let root = cluster.scratch.join("storage");
-        let path = |name: &str| cluster.scratch.join(name);
-        std::fs::create_dir_all(path("providers")).unwrap();
-        let capability = json!({ "mount": {}, "access_mode": { "mode": "SINGLE_NODE_WRITER" } });
-        let profiles = json!({ "profile_matrix": { "fs": { "volume_capabilities": capability } } });
-        std::fs::write(path("profiles.json"), profiles.to_string()).unwrap();
-        let parameters = json!([{ "key": "uri", "value": path("profiles.json") }]);
-        let module = json!({ "name": "org_apache_mesos_UriDiskProfileAdaptor", "parameters": parameters });
-        let flags = [
-            FEATURES.to_owned(),
-            format!("--resource_provider_config_dir={}", path("providers")),
-            "--disk_profile_adaptor=org_apache_mesos_UriDiskProfileAdaptor".to_owned(),
-            format!("--modules={}", json!({ "libraries": [{ "modules": [module] }] })),
-        ];
+        let flags = provider_flags(&cluster.scratch, "providers");
         cluster.add_agent(&flags.iter().map(String::as_str).chain(more.iter().copied()).collect::<Vec<_>>());
         cluster.until_agents(1);
         let mut info = framework_info("storage");

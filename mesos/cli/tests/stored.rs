@@ -1,5 +1,7 @@
-//! Tests that data stored by earlier releases is read without loss. `stored/generate.py` writes each fixture
+//! Tests that data stored by earlier releases is read without loss. The scripts in `stored/` write each fixture
 //! with that release's binary.
+
+mod storage;
 
 use std::fs;
 use std::os::unix::fs::symlink;
@@ -31,17 +33,22 @@ fn unpack(archive: &str) -> Scratch {
     let done =
         finish(Command::new("tar").args(["-xzf", archive, "--no-same-owner", "-C"]).arg(scratch.path()));
     assert_eq!(done.code, Some(0), "{done:?}");
-    relocate_links(scratch.path(), scratch.path());
+    relocate(scratch.path(), scratch.path());
     scratch
 }
 
-fn relocate_links(directory: &Path, root: &Path) {
+/// Rewrites the absolute paths in links and JSON files.
+fn relocate(directory: &Path, root: &Path) {
     for path in fs::read_dir(directory).unwrap().map(|entry| entry.unwrap().path()) {
         if let Ok(target) = fs::read_link(&path) {
+            let Ok(relative) = target.strip_prefix(WRITTEN_IN) else { continue };
             fs::remove_file(&path).unwrap();
-            symlink(root.join(target.strip_prefix(WRITTEN_IN).unwrap()), &path).unwrap();
+            symlink(root.join(relative), &path).unwrap();
         } else if path.is_dir() {
-            relocate_links(&path, root);
+            relocate(&path, root);
+        } else if path.extension().is_some_and(|extension| extension == "json") {
+            let text = fs::read_to_string(&path).unwrap();
+            fs::write(&path, text.replace(WRITTEN_IN, root.to_str().unwrap())).unwrap();
         }
     }
 }

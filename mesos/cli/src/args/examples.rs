@@ -35,8 +35,7 @@ The executor's own messages appear only in the sandbox: see 'mesos cat TASK stde
 
 A temporary cluster has no volumes, so with --volume the master defaults to MESOS_MASTER, the
 configuration file or 127.0.0.1:5050. The task runs on the agent that has the volumes, in their
-role, once no other task uses them. ':ro' requires the agent's filesystem/linux isolator; without it
-the volume stays writable.
+role, once no other task uses them. ':ro' requires the agent's filesystem/linux isolator.
 
 While the master is unavailable, the task keeps running and cannot be killed; trying to kill it
 prints a warning. A master that loses its connection to 'mesos run' kills the task after 10 seconds.

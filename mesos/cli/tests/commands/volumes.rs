@@ -2,68 +2,12 @@
 
 mod simulated;
 
-use std::process::Command;
-
 use mesos_testing::free_port;
-use serde_json::{Value, json};
+use serde_json::json;
 
-use crate::harness::{Cluster, Daemon, Finished, Scratch, finish, get_json, mesos, until};
+use crate::harness::{Cluster, Daemon, Scratch, Shell, get_json, until};
 
 const MB: u64 = 1 << 20;
-
-/// Runs commands that find their master through the environment.
-struct Shell<'a> {
-    scratch: &'a Scratch,
-    master: &'a str,
-}
-
-impl<'a> Shell<'a> {
-    fn of(cluster: &'a Cluster) -> Self {
-        Self { scratch: &cluster.scratch, master: cluster.master() }
-    }
-
-    /// Builds a command from words separated by spaces. A final argument may be in single quotes.
-    fn command(&self, line: &str) -> Command {
-        let (words, quoted) =
-            line.split_once(" '").map_or((line, None), |(words, rest)| (words, rest.strip_suffix('\'')));
-        let mut command = mesos(self.scratch);
-        command.env("MESOS_MASTER", self.master).args(words.split(' ')).args(quoted);
-        command
-    }
-
-    #[track_caller]
-    fn exits(&self, line: &str, code: i32) -> Finished {
-        let done = finish(&mut self.command(line));
-        assert_eq!(done.code, Some(code), "{line}: {done:?}");
-        done
-    }
-
-    #[track_caller]
-    fn output(&self, line: &str) -> String {
-        self.exits(line, 0).stdout
-    }
-
-    #[track_caller]
-    fn json(&self, line: &str) -> Value {
-        serde_json::from_str(&self.output(&format!("{line} --json"))).expect("JSON")
-    }
-
-    /// Returns the rows of a table without its header, with single spaces between the cells.
-    #[track_caller]
-    fn rows(&self, line: &str) -> Vec<String> {
-        self.output(line)
-            .lines()
-            .skip(1)
-            .map(|row| row.split_whitespace().collect::<Vec<_>>().join(" "))
-            .collect()
-    }
-
-    #[track_caller]
-    fn fails(&self, line: &str, part: &str) {
-        let done = self.exits(line, 1);
-        assert!(done.stderr.contains(part), "{line}: expected '{part}' in: {}", done.stderr);
-    }
-}
 
 #[test]
 fn volume_is_created_during_startup_then_grown_restored_and_destroyed() {
@@ -141,6 +85,7 @@ fn volume_in_use_names_its_task_and_bad_requests_change_nothing() {
         ("volumes inspect data --role web", "unknown volume 'data'"),
         ("volumes destroy --snapshot none", "unknown snapshot 'none'"),
         ("volumes release nobody", "unknown volume owner 'nobody'"),
+        ("run --volume data:data:ro true", "--isolation=filesystem/linux"),
         ("run --volume data:data --role web true", "reserved for role 'db'"),
     ] {
         shell.fails(line, part);

@@ -2,9 +2,10 @@
 
 use std::time::Duration;
 
-use anyhow::bail;
+use anyhow::{Context as _, bail};
 use futures::stream::{self, Stream, StreamExt as _};
 use mesos_api::ext::v1::StorageVolume;
+use mesos_api::v1::agent::{Call, call};
 use mesos_api::v1::master::response::get_agents::Agent;
 use mesos_api::v1::volume::Mode;
 use mesos_api::v1::{Resource, Volume};
@@ -38,7 +39,11 @@ impl Volumes {
             agent: agent.agent_info.id.clone().unwrap_or_default(),
             resources: Resources::from_protos(resources)?,
         };
-        Ok(Some(Self { role, attachments, agent: master.agent(agent)? }))
+        let agent = master.agent(agent)?;
+        if args.volumes.iter().any(|mount| mount.read_only) {
+            require_read_only_mounts(&agent).await?;
+        }
+        Ok(Some(Self { role, attachments, agent }))
     }
 
     /// Yields a message periodically while another task uses one of the volumes.
@@ -61,6 +66,17 @@ impl Volumes {
             Some(format!("waiting for volume '{name}', which is in use by {}", describe_users(&used.users)))
         })
     }
+}
+
+/// Fails unless the agent mounts volumes. Otherwise it links them, and a link cannot be read-only.
+async fn require_read_only_mounts(agent: &Api) -> anyhow::Result<()> {
+    let call = Call { r#type: Some(call::Type::GetFlags.into()), ..Call::default() };
+    let response = agent.call_agent(&call).await.context("failed to check that the agent supports ':ro'")?;
+    let flags = response.get_flags.unwrap_or_default().flags;
+    if !flags.iter().any(|flag| flag.name == "isolation" && flag.value().contains("filesystem/linux")) {
+        bail!("':ro' requires an agent with --isolation=filesystem/linux");
+    }
+    Ok(())
 }
 
 /// The agent, role and volume resources to launch a task with.

@@ -117,6 +117,23 @@ fn operation_status_is_resent_until_acknowledged() {
     assert!(storage.accept(again).is_some());
 }
 
+/// The provider may not resend the status, if it has received an earlier acknowledgement.
+#[test]
+fn status_acknowledged_while_its_agent_is_disconnected_is_resent_when_it_returns() {
+    let mut storage = Storage::new();
+    let apply = storage.accept(create_named("o")).unwrap();
+    storage.finish(&apply);
+    let mut message = storage.world.reregistration_of(&storage.agent);
+    message.resource_version_uuid = Some([9; 16].into());
+    storage.world.apply(Input::AgentDisconnected(storage.link));
+    storage.acknowledge("o", [3; 16]);
+    assert_eq!((storage.sent().len(), storage.operations()), (1, 1));
+    storage.world.reregister(peer(storage.link), message);
+    assert_eq!(states(&storage.sent()), [OperationState::OperationFinished; 2]);
+    storage.acknowledge("o", [3; 16]);
+    assert_eq!(storage.operations(), 0);
+}
+
 #[test]
 fn operation_without_an_id_produces_no_feedback() {
     let mut storage = Storage::new();

@@ -156,7 +156,7 @@ impl Model {
         let free = self.owner.unreserved_capacity(&(self.projected_total() - &self.pinned()), name);
         let free = free.min(self.owner.unreserved_capacity(&self.stored.total, name));
         if size > free {
-            let (size, free) = (Bytes(bytes(size)), Bytes(bytes(free)));
+            let (size, free) = (Bytes(bytes(size)), Bytes(bytes(free) >> 20 << 20));
             return Err(Conflict(format!(
                 "{size} is needed, but profile '{name}' has only {free} available"
             )));

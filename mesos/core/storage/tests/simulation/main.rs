@@ -66,13 +66,6 @@ fn components_converge_after_lost_and_duplicated_messages() {
     run_seeds(0..30);
 }
 
-/// With these seeds, the agent is disconnected when an acknowledgement arrives for a terminal status that the
-/// provider no longer resends.
-#[test]
-fn no_operation_leaks_with_regression_seeds() {
-    [3919, 4713].into_iter().for_each(|seed| run_seeds(seed..seed + 1));
-}
-
 #[test]
 #[ignore = "takes minutes unless MESOS_TEST_SEEDS is set below 10,000"]
 fn all_agree_with_many_seeds() {

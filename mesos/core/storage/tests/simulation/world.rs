@@ -191,7 +191,10 @@ impl World {
         }
         self.deliver(event);
         if let Some(second) = &self.second {
-            self.offered_twice.extend(self.provider.offered.intersection(&second.provider.offered).cloned());
+            // A volume that was deleted after it was listed is offered until the next refresh.
+            let exists = |id: &&String| self.plugin.volumes.values().any(|volume| volume.id == **id);
+            let both = self.provider.offered.intersection(&second.provider.offered);
+            self.offered_twice.extend(both.filter(exists).cloned());
         }
         true
     }
