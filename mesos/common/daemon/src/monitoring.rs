@@ -361,6 +361,21 @@ pub const METRICS: &[Described] = &[
         "mesos_csi_calls_total",
         "Number of completed calls to a resource provider's CSI plugin, by result.",
     ),
+    counter(
+        "csi_plugins/{plugin}/csi_plugin/container_terminations",
+        "mesos_external_csi_plugin_terminations_total",
+        "Number of times the container of a CSI plugin for external volumes has terminated.",
+    ),
+    gauge(
+        "csi_plugins/{plugin}/csi_plugin/rpcs/{call}/pending",
+        "mesos_external_csi_pending_calls",
+        "Number of in-flight calls to a CSI plugin for external volumes.",
+    ),
+    counter(
+        "csi_plugins/{plugin}/csi_plugin/rpcs/{call}/{result}",
+        "mesos_external_csi_calls_total",
+        "Number of completed calls to a CSI plugin for external volumes, by result.",
+    ),
     // The machine.
     gauge("system/cpus_total", "mesos_system_cpus", "Number of CPUs on the host."),
     gauge("system/load_{time}", "mesos_system_load", "Load average of the host."),
