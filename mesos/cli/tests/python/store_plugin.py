@@ -2,9 +2,10 @@
 
 Usage: store_plugin.py link|fuse NODE SOCKET DIRECTORY DESCRIPTORS
 
-It publishes a volume as a link, or as an rclone mount whose process ID it writes to DIRECTORY/rclone.pid. Like many
-plugins, it trusts its own record of what is published, and lets any number of nodes use a volume.
-DIRECTORY/published has a file VOLUME@NODE for each such record. A call fails with the text of DIRECTORY/CALL.error.
+It publishes a volume as a link, or as an rclone mount whose process ID it writes to DIRECTORY/rclone.pid.
+Like many plugins, it trusts its own record of what is published, and lets any number of nodes use a volume.
+DIRECTORY/published has a file VOLUME@NODE for each such record. A call fails with the text of
+DIRECTORY/CALL.error, if that exists.
 """
 
 import os
@@ -40,7 +41,14 @@ def publish(request):
         target.symlink_to(volumes / request.volume_id)
     else:
         target.mkdir(exist_ok=True)
-        command = ["rclone", "mount", "--config=", "--vfs-cache-mode=off", volumes / request.volume_id, target]
+        command = [
+            "rclone",
+            "mount",
+            "--config=",
+            "--vfs-cache-mode=off",
+            volumes / request.volume_id,
+            target,
+        ]
         rclone = subprocess.Popen(command)
         while not os.path.ismount(target) and rclone.poll() is None:
             time.sleep(0.02)
@@ -74,7 +82,9 @@ CALLS = {
 
 
 def handler(method):
-    request, response = (message_factory.GetMessageClass(kind) for kind in (method.input_type, method.output_type))
+    request, response = (
+        message_factory.GetMessageClass(kind) for kind in (method.input_type, method.output_type)
+    )
 
     def respond(message, context):
         error = root / f"{method.name}.error"

@@ -3,8 +3,8 @@
 
 Usage: generate_storage.py BINARY ARCHIVE.tar.gz
 
-The archive holds `master` (the registry), `agent` (a work directory), `plugin` (the volumes of `mesos csi-plugin`) and the
-agent's configuration. `storage.rs` has the values that they must yield.
+The archive holds `master` (the registry), `agent` (a work directory), `plugin` (the volumes of
+`mesos csi-plugin`) and the agent's configuration. `storage.rs` has the values that they must yield.
 """
 
 import json
@@ -35,14 +35,19 @@ class Framework:
 
     def accept(self, offer: Json, *operations: tuple[str, Json]) -> None:
         typed = [{"type": kind, kind.lower(): body} for kind, body in operations]
-        self.send("ACCEPT", {"offer_ids": [offer["id"]], "operations": typed, "filters": {"refuse_seconds": 0}})
+        self.send(
+            "ACCEPT", {"offer_ids": [offer["id"]], "operations": typed, "filters": {"refuse_seconds": 0}}
+        )
 
     def disk(self, kind: str, megabytes: int) -> tuple[Json, Json]:
         """Returns the next offer with a disk of this type and size, and that disk."""
         while True:
             offer = next(event for event in self.events if event["type"] == "OFFERS")["offers"]["offers"][0]
             for disk in offer["resources"]:
-                if disk.get("disk", {}).get("source", {}).get("type") == kind and disk["scalar"]["value"] == megabytes:
+                if (
+                    disk.get("disk", {}).get("source", {}).get("type") == kind
+                    and disk["scalar"]["value"] == megabytes
+                ):
                     return offer, disk
             self.accept(offer)
 
@@ -64,7 +69,10 @@ def fill() -> None:
         "name": "writer",
         "task_id": {"value": "writer"},
         "agent_id": offer["agent_id"],
-        "resources": [volume, *(resource for resource in offer["resources"] if resource["name"] in ("cpus", "mem"))],
+        "resources": [
+            volume,
+            *(resource for resource in offer["resources"] if resource["name"] in ("cpus", "mem")),
+        ],
         "command": {"value": "echo precious > data/file"},
     }
     framework.accept(offer, ("CREATE", {"volumes": [volume]}), ("LAUNCH", {"task_infos": [task]}))

@@ -125,7 +125,7 @@ fn status_acknowledged_while_its_agent_is_disconnected_is_resent_when_it_returns
     storage.finish(&apply);
     let mut message = storage.world.reregistration_of(&storage.agent);
     message.resource_version_uuid = Some([9; 16].into());
-    storage.world.apply(Input::AgentDisconnected(storage.link));
+    storage.world.input(Input::AgentDisconnected(storage.link));
     storage.acknowledge("o", [3; 16]);
     assert_eq!((storage.sent().len(), storage.operations()), (1, 1));
     storage.world.reregister(peer(storage.link), message);

@@ -59,9 +59,9 @@ impl Plugin {
         }
     }
 
-    fn use_path(&mut self, id: &String) {
+    fn use_path(&mut self, id: &str) {
         if !self.mounts.publish(id) {
-            self.data_lost.push(id.clone());
+            self.data_lost.push(id.to_owned());
         }
     }
 
