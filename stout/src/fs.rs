@@ -302,6 +302,24 @@ mod tests {
     }
 
     #[test]
+    #[cfg(target_os = "linux")]
+    fn read_only_directories_are_removed_by_their_owner() {
+        use std::os::unix::fs::PermissionsExt;
+        // This applies to the test's thread only, and has no effect unless that runs as root.
+        nix::unistd::setfsuid(65534.into());
+        let dir = tempfile::tempdir().unwrap();
+        let top = dir.path().join("top");
+        fs::create_dir_all(top.join("a/b")).unwrap();
+        fs::write(top.join("a/b/file"), "").unwrap();
+        for (path, mode) in [("a/b", 0o000), ("a", 0o555), ("", 0o555)] {
+            fs::set_permissions(top.join(path), fs::Permissions::from_mode(mode)).unwrap();
+        }
+        remove_dir(&top).unwrap();
+        assert!(!top.exists());
+        nix::unistd::setfsuid(nix::unistd::geteuid());
+    }
+
+    #[test]
     fn text_over_the_size_limit_is_rejected() {
         let dir = tempfile::tempdir().unwrap();
         let path = dir.path().join("text");

@@ -186,15 +186,19 @@ fn provider_is_configured_while_the_agent_runs() {
     other["attributes"] = json!([{ "name": "a", "type": "TEXT", "text": { "value": "b" } }]);
     let mut with_id = info.clone();
     with_id["id"] = json!({ "value": "x" });
+    let mut nowhere = info.clone();
+    nowhere["storage"]["plugin"]["containers"][0]["command"] =
+        json!({ "environment": { "variables": [{ "name": "CSI_ENDPOINT", "value": "foo" }] } });
     let add = "ADD_RESOURCE_PROVIDER_CONFIG";
     let statuses = [
         storage.configure("UPDATE_RESOURCE_PROVIDER_CONFIG", json!({ "info": info })),
         storage.configure(add, json!({ "info": with_id })),
+        storage.configure(add, json!({ "info": nowhere })),
         storage.configure(add, json!({ "info": info })),
         storage.configure(add, json!({ "info": info })),
         storage.configure(add, json!({ "info": other })),
     ];
-    assert_eq!(statuses, [404, 400, 200, 200, 409]);
+    assert_eq!(statuses, [404, 400, 400, 200, 200, 409]);
     let providers = until("the provider to subscribe", || {
         let call = json!({ "type": "GET_RESOURCE_PROVIDERS" });
         let response = post_json(storage.cluster.agent(0), "/api/v1", &call).json();

@@ -8,7 +8,7 @@ use std::path::Path;
 use nix::dir::{Dir, Type};
 use nix::errno::Errno;
 use nix::fcntl::{AtFlags, OFlag, open, openat, renameat};
-use nix::sys::stat::{Mode, SFlag, fstatat};
+use nix::sys::stat::{FchmodatFlags, Mode, SFlag, fchmodat, fstatat};
 use nix::unistd::{UnlinkatFlags, unlinkat};
 
 const DIRECTORY: OFlag = OFlag::O_DIRECTORY.union(OFlag::O_NOFOLLOW).union(OFlag::O_CLOEXEC);
@@ -23,6 +23,7 @@ const DEPTH_MAX: usize = 8;
 /// file limit. Directories below `DEPTH_MAX` are therefore moved to the top and removed in a later pass.
 pub(crate) fn empty_dir(path: &Path) -> io::Result<()> {
     let top = open(path, OFlag::O_DIRECTORY | OFlag::O_CLOEXEC, Mode::empty())?;
+    grant_access(&top, c".");
     let mut names = 0_u64;
     while clear(&top, 0, &top, &mut names)? {}
     Ok(())
@@ -40,12 +41,23 @@ fn clear(directory: &OwnedFd, depth: usize, top: &OwnedFd, names: &mut u64) -> n
             Err(Errno::ENOTEMPTY | Errno::EEXIST) => {}
             Err(error) => return Err(error),
         }
+        grant_access(directory, name);
         if depth == DEPTH_MAX {
             return move_to_top(directory, name, top, names);
         }
         clear(&openat(directory, name, DIRECTORY, Mode::empty())?, depth + 1, top, names)?;
         remove(directory, name, UnlinkatFlags::RemoveDir)
     })
+}
+
+/// Gives a directory's owner the permissions that removing its entries requires. A failure is left for the
+/// removal to report.
+fn grant_access(parent: &OwnedFd, name: &CStr) {
+    let Ok(found) = fstatat(parent, name, AtFlags::AT_SYMLINK_NOFOLLOW) else { return };
+    let mode = Mode::from_bits_truncate(found.st_mode);
+    if !mode.contains(Mode::S_IRWXU) {
+        let _ = fchmodat(parent, name, mode | Mode::S_IRWXU, FchmodatFlags::NoFollowSymlink);
+    }
 }
 
 /// Calls `run` with each entry's name and whether it is a directory. Returns whether there were any entries.

@@ -204,8 +204,8 @@ impl Store {
     fn remove(&self, kind: Kind, id: &str) -> Result<(), Status> {
         let path = self.directory(kind, id).join("record.json");
         stout::fs::remove_file(&path).map_err(|error| failed("remove", &path, &error))?;
-        self.discard(kind, id);
-        Ok(())
+        let directory = self.directory(kind, id);
+        stout::fs::remove_dir(&directory).map_err(|error| failed("remove", &directory, &error))
     }
 
     fn discard(&self, kind: Kind, id: &str) {

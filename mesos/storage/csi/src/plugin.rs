@@ -261,7 +261,9 @@ impl Plugin {
 }
 
 fn failed<C: Call>(status: &Status, tries: u32) -> CallError {
-    CallError::Status { call: C::NAME, code: status.code(), message: status.message().to_owned(), tries }
+    // Plugins often include the output of a program.
+    let message = status.message().split_whitespace().collect::<Vec<_>>().join(" ");
+    CallError::Status { call: C::NAME, code: status.code(), message, tries }
 }
 
 /// Waits for the plugin to listen and returns the newest CSI version that it implements, or `None` if it

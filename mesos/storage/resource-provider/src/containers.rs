@@ -53,20 +53,16 @@ pub(crate) struct PluginContainer {
     pub(crate) shared: Vec<PathBuf>,
 }
 
+/// Returns the endpoint of an externally managed plugin: one whose configuration has an endpoint but nothing
+/// to launch.
+pub(crate) fn external_endpoint(info: &CsiPluginContainerInfo) -> Option<&str> {
+    let command =
+        info.command.as_ref().filter(|command| command.value.is_none() && info.container.is_none())?;
+    let variables = &command.environment.as_ref()?.variables;
+    variables.iter().find(|variable| variable.name == "CSI_ENDPOINT")?.value.as_deref()
+}
+
 impl PluginContainer {
-    /// Returns the configured value of an environment variable.
-    fn variable(&self, name: &str) -> Option<&str> {
-        let variables = &self.info.command.as_ref()?.environment.as_ref()?.variables;
-        variables.iter().find(|variable| variable.name == name)?.value.as_deref()
-    }
-
-    /// Returns the endpoint of an externally managed plugin: one whose configuration has an endpoint but
-    /// nothing to launch.
-    pub(crate) fn external_endpoint(&self) -> Option<&str> {
-        let has_program = self.info.command.as_ref()?.value.is_some() || self.info.container.is_some();
-        self.variable("CSI_ENDPOINT").filter(|_| !has_program)
-    }
-
     fn record(&self) -> PathBuf {
         self.directory.join("container.info")
     }
@@ -151,7 +147,7 @@ impl PluginContainer {
     /// Launches the container, or reuses a running one with the same configuration, and returns the plugin's
     /// endpoint.
     pub(crate) async fn start(&self, node: &Node, containers: &dyn Containers) -> Result<String, String> {
-        if let Some(endpoint) = self.external_endpoint() {
+        if let Some(endpoint) = external_endpoint(&self.info) {
             // An earlier configuration may have had a command.
             containers.destroy(&self.id).await.map_err(|error| error.to_string())?;
             return Ok(endpoint.to_owned());

@@ -16,7 +16,7 @@ use stout::Backoff;
 use tracing::warn;
 
 use crate::Containers;
-use crate::containers::{PluginContainer, recorded};
+use crate::containers::{PluginContainer, external_endpoint, recorded};
 
 /// How long a plugin may leave probes unanswered before it is considered hung.
 pub(crate) const PROBE_TIMEOUT: Duration = Duration::from_secs(30);
@@ -72,6 +72,10 @@ pub(crate) fn check_containers(plugin: &CsiPluginInfo, field: &str) -> Result<()
     for container in &plugin.containers {
         let resources = mesos_resources::Resources::from_protos(container.resources.iter().cloned());
         resources.map_err(|error| format!("'{field}.resources' is invalid: {error}"))?;
+        if let Some(endpoint) = external_endpoint(container) {
+            let channel = libprocess_grpc::Channel::new(endpoint);
+            channel.map_err(|error| format!("CSI_ENDPOINT in '{field}' is invalid: {error}"))?;
+        }
     }
     match variable(plugin, BACKEND_VARIABLE) {
         Some("") => Err(format!("{BACKEND_VARIABLE} in '{field}' must not be empty")),
@@ -231,7 +235,7 @@ impl<'a> Services<'a> {
     }
 
     async fn supervise_container(&self, ConnectedService { container, endpoint, plugin }: &ConnectedService) {
-        if container.external_endpoint().is_some() {
+        if external_endpoint(&container.info).is_some() {
             return std::future::pending().await;
         }
         let (containers, id) = (&*self.spec.containers, &container.id);

@@ -30,8 +30,9 @@ pub(in crate::args) const CREATE: &str = "Examples:
   mesos volumes create copy --from-snapshot monday
 
 The volume is reserved for the role, and the master lists it by the time the command returns. The
-name must not be in use on any agent. If the cluster is still starting, the command waits for up to
-10 seconds for the master, an agent and a storage pool.";
+command fails if any agent has a volume of that name; only concurrent commands on different agents
+can create duplicates. If the cluster is still starting, it waits for up to 10 seconds each for an
+agent and a storage pool.";
 
 pub(in crate::args) const INSPECT: &str = "Examples:
   mesos volumes inspect data

@@ -54,6 +54,11 @@ pub(super) fn volume<'a>(
     let found = inventory.volumes(scope).filter(|it| it.item.name() == name || it.item.id() == name);
     match found.collect::<Vec<_>>()[..] {
         [one] => Ok(one),
+        [] if scope.agent.is_some() || scope.role.is_some() || scope.provider.is_some() => {
+            bail!(
+                "unknown volume '{name}' for this --agent, --role or --provider: run 'mesos volumes' to list all"
+            )
+        }
         [] => bail!("unknown volume '{name}': run 'mesos volumes' to list volumes"),
         ref several => {
             let describe = |it: &Located<'_, StorageVolume>| {

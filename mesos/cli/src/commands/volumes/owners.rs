@@ -11,7 +11,7 @@ use super::{cell, report};
 use crate::api::Api;
 use crate::args::volumes::{ListVolumes, Release, Scope};
 use crate::commands::agent_name::{agents, matches_name};
-use crate::output::{plain, table};
+use crate::output::{note, plain, table};
 
 async fn owners(master: &Api) -> anyhow::Result<Vec<VolumeOwner>> {
     let call = StorageCall { r#type: Some(Type::ListOwners as i32), ..StorageCall::default() };
@@ -64,6 +64,12 @@ pub(super) async fn release(args: &Release) -> anyhow::Result<()> {
         ..StorageCall::default()
     };
     master.call_storage(&call).await.with_context(|| format!("cannot release owner '{}'", args.owner))?;
+    let known = agents(&master).await.unwrap_or_default();
+    if known.iter().any(|agent| agent.agent_info.id == owner.agent_id && agent.active) {
+        note(
+            "warning: the owner's agent is running, and will claim the volumes again unless another does first",
+        );
+    }
     let volumes: String =
         owner.claims.iter().map(|claim| format!("\n  {}", plain(&claim.volume_id))).collect();
     let text = format!(

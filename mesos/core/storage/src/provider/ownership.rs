@@ -3,7 +3,8 @@
 //! Other agents may list the same volumes. The provider therefore offers a listed volume only once the master
 //! has granted an idle claim, and works on a volume only once it has an exclusive claim. A new volume is
 //! visible to others before its ID is known here, so the provider creates one only while the master knows that
-//! it is creating volumes and grants no new idle claims.
+//! it is creating volumes and grants no new idle claims. That does not hold off external users, so even a
+//! new volume needs its claim before it is used.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -49,10 +50,6 @@ struct ClaimRequest {
 }
 
 impl Ownership {
-    pub(super) fn created(&mut self, id: &str) {
-        self.exclusive.insert(id.to_owned());
-    }
-
     /// Returns whether a listing is waiting for the master's response.
     pub(super) fn has_listing(&self) -> bool {
         self.in_flight.as_ref().is_some_and(|request| request.listing.is_some())

@@ -252,6 +252,15 @@ fn volume_is_created_under_the_creating_flag_which_ends_with_its_claim() {
 }
 
 #[test]
+fn new_volume_is_not_published_if_an_external_user_has_claimed_it_first() {
+    let mut fixture = Fixture::started();
+    fixture.create("a", "v");
+    fixture.foreign = vec!["v"];
+    fixture.publish(fixture.disk("v"));
+    assert!(matches!(&fixture.others[..], [Effect::RefusePublish(_, reason)] if reason.contains("taken")));
+}
+
+#[test]
 fn idle_volume_that_another_owner_has_taken_is_not_deleted() {
     let mut fixture = Fixture::new(&["fs"]);
     fixture.listed = vec!["v", "w"];

@@ -240,18 +240,16 @@ impl Model {
         }
     }
 
-    fn created(&mut self, create: &Create, output: JobOutput) -> Result<v1::Resource, String> {
+    fn created(&self, create: &Create, output: JobOutput) -> Result<v1::Resource, String> {
         let JobOutput::Volume(made) = output else {
             return Err("the plugin did not return a volume".to_owned());
         };
         let id = made.volume.id.as_str();
-        if matches!(create.volume, VolumeSpec::New { .. }) {
-            if self.stored.total.iter().any(|other| volume_id(other) == Some(id)) {
-                return Err(format!(
-                    "the plugin returned ID '{id}' for a new volume, but that ID is already in use"
-                ));
-            }
-            self.ownership.created(id);
+        let is_new = matches!(create.volume, VolumeSpec::New { .. });
+        if is_new && self.stored.total.iter().any(|other| volume_id(other) == Some(id)) {
+            return Err(format!(
+                "the plugin returned ID '{id}' for a new volume, but that ID is already in use"
+            ));
         }
         Ok(create.created(&made.volume, &made.root))
     }

@@ -74,7 +74,14 @@ impl Volumes {
             volume_content_source: snapshot.map(source),
             accessibility_requirements: self.options.capabilities.topology.as_ref().map(topology),
         };
-        let volume = self.call_until_known(request).await?.volume.unwrap_or_default();
+        let created = self.call_until_known(request).await.map_err(|error| match error.code() {
+            // Without its ID, such a volume cannot be deleted.
+            Some(Code::Unknown | Code::Internal) => {
+                with_note(error, &format!("if the storage system now has a volume named '{name}', delete it"))
+            }
+            _ => error,
+        });
+        let volume = created?.volume.unwrap_or_default();
         let is_accessible = self.is_accessible(&volume);
         let info = VolumeInfo::from(volume);
         let reason = if info.capacity != 0 && info.capacity < bytes {
@@ -105,8 +112,10 @@ impl Volumes {
         let mut backoff = Backoff::new(Retry::UNLIMITED.wait, Retry::UNLIMITED.wait_max);
         // Whether an earlier attempt may have taken effect. Rejected credentials then say nothing about it.
         let (mut is_unknown, mut ambiguous_tries) = (false, 0);
+        let mut attempts = 0;
         loop {
-            let error = match self.secrets().await {
+            attempts += 1;
+            let mut error = match self.secrets().await {
                 Ok(secrets) => {
                     match self.options.controller.call_with(request(secrets), Retry::NEVER).await {
                         Ok(response) => return Ok(response),
@@ -115,6 +124,9 @@ impl Volumes {
                 }
                 Err(error) => error,
             };
+            if let VolumesError::Call(CallError::Status { tries, .. }) = &mut error {
+                *tries = attempts;
+            }
             is_unknown = match (error.code(), &error) {
                 (Some(Code::Unavailable | Code::DeadlineExceeded | Code::Aborted | Code::Cancelled), _) => {
                     true
@@ -259,7 +271,8 @@ impl Volumes {
             volume_capability,
             ..NodeExpandVolumeRequest::default()
         };
-        Ok(self.options.node_service.call(request).await.map(drop)?)
+        let note = "the volume may have grown, but not its file system; repeat the request to complete it";
+        self.options.node_service.call(request).await.map(drop).map_err(|error| with_note(error.into(), note))
     }
 
     /// Takes a snapshot of a volume and waits until it is ready to use. The call is idempotent: the same name
@@ -322,6 +335,14 @@ impl Volumes {
         };
         self.options.controller.call(request).await.is_err_and(|error| error.code() == Some(Code::NotFound))
     }
+}
+
+/// Appends advice to the plugin's error message.
+fn with_note(mut error: VolumesError, note: &str) -> VolumesError {
+    if let VolumesError::Call(CallError::Status { message, .. }) = &mut error {
+        *message = format!("{message} ({note})");
+    }
+    error
 }
 
 fn require(has: bool, capability: &'static str) -> Result<(), VolumesError> {

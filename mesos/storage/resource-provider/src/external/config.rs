@@ -16,6 +16,9 @@ const FILE_BYTES_MAX: u64 = 1 << 20;
 /// The length limit for a plugin's type and for its name. Both are part of its container IDs.
 const NAME_BYTES_MAX: usize = 80;
 
+const FIELDS: [&str; 6] =
+    ["type", "name", "containers", "endpoints", "target_path_root", "target_path_exists"];
+
 /// Reads all files that are not hidden. Returns the valid configurations and the problems with the others.
 pub(super) fn read_all(directory: &Path) -> Result<(Vec<CsiPluginConfig>, Vec<String>), String> {
     let entries =
@@ -46,8 +49,12 @@ pub(super) fn read_all(directory: &Path) -> Result<(Vec<CsiPluginConfig>, Vec<St
 }
 
 fn parse(text: &str) -> Result<CsiPluginConfig, String> {
-    let config: CsiPluginConfig =
-        mesos_api::json::from_str(text.trim_start_matches('\u{feff}')).map_err(|error| error.to_string())?;
+    let text = text.trim_start_matches('\u{feff}');
+    let config: CsiPluginConfig = mesos_api::json::from_str(text).map_err(|error| error.to_string())?;
+    let fields: serde_json::Map<_, _> = serde_json::from_str(text).map_err(|error| error.to_string())?;
+    if let Some(unknown) = fields.keys().find(|field| !FIELDS.contains(&field.as_str())) {
+        return Err(format!("unknown field '{unknown}': expected one of {}", FIELDS.join(", ")));
+    }
     for (field, value) in [("type", config.r#type.as_str()), ("name", config.name())] {
         if !is_name(value) {
             return Err(format!(
@@ -119,7 +126,8 @@ mod tests {
             (r#""type":"nfs.csi.k8s.io","#, "", "type"),
             ("NODE_", "CONTROLLER_", "in 'endpoints' provides NODE_SERVICE"),
             ("/run", "run", "'endpoints.endpoint'"),
-            ("endpoints", "other", "exactly one of"),
+            ("endpoints", "other", "unknown field 'other'"),
+            ("]}", r#"],"containers":[{}]}"#, "exactly one of"),
             ("]}", r#"],"target_path_root":"mnt"}"#, "'target_path_root'"),
         ];
         for (from, to, expected) in rows {

@@ -123,7 +123,7 @@ async fn create_volume() {
             ],
             when: "create",
             calls: "Create Create Create",
-            result: "the plugin's message",
+            result: "attempt 3: the plugin's message (if the storage system now has a volume named 'a'",
             ..ROW
         },
         Row {
