@@ -60,6 +60,9 @@
 //! - A file: a value of `file:///path` is replaced by the file's contents, except for flags that are
 //!   themselves paths. JSON flags and flags with the `file` option also accept a plain absolute path.
 //!
+//! A leading byte order mark and a trailing carriage return are removed from every value, unless it is the
+//! path of an existing file.
+//!
 //! # Flag options
 //!
 //! - `required`: the flag must be set.
@@ -72,6 +75,7 @@
 mod check;
 mod given;
 mod help;
+mod ignored;
 mod nearest;
 mod parser;
 mod spec;
@@ -83,6 +87,7 @@ mod tests;
 pub use check::{at_least, one_of, within};
 pub use given::Given;
 pub use help::{docs_table, help};
+pub use ignored::{IgnoredFlag, ignored_table};
 pub use nearest::nearest;
 pub use parser::{FlagsError, Parsed, Parser};
 pub use spec::{Flag, FlagSpec};

@@ -93,7 +93,7 @@ pub fn read_if_exists(path: impl AsRef<Path>) -> io::Result<Option<Vec<u8>>> {
     }
 }
 
-/// Reads a whole file as text, up to a limit of `size_max` bytes.
+/// Reads a whole file as text, up to a limit of `size_max` bytes. A byte order mark is not part of the text.
 ///
 /// # Errors
 ///
@@ -101,15 +101,22 @@ pub fn read_if_exists(path: impl AsRef<Path>) -> io::Result<Option<Vec<u8>>> {
 pub fn read_text(path: impl AsRef<Path>, size_max: u64) -> io::Result<String> {
     let path = path.as_ref();
     let read = || {
-        let mut text = String::new();
-        File::open(path)?.take(size_max.saturating_add(1)).read_to_string(&mut text)?;
-        if text.len() as u64 > size_max {
+        let mut bytes = Vec::new();
+        File::open(path)?.take(size_max.saturating_add(1)).read_to_end(&mut bytes)?;
+        if bytes.len() as u64 > size_max {
             return Err(io::Error::new(
                 io::ErrorKind::FileTooLarge,
                 format!("the file is larger than {size_max} bytes"),
             ));
         }
-        Ok(text)
+        let problem = match bytes.starts_with(b"\xff\xfe") || bytes.starts_with(b"\xfe\xff") {
+            true => "the file is UTF-16; save it as UTF-8",
+            false => "the file is not valid UTF-8",
+        };
+        if bytes.starts_with("\u{feff}".as_bytes()) {
+            bytes.drain(..3);
+        }
+        String::from_utf8(bytes).map_err(|_| io::Error::new(io::ErrorKind::InvalidData, problem))
     };
     read().map_err(with_context("read", path))
 }
@@ -317,6 +324,16 @@ mod tests {
         remove_dir(&top).unwrap();
         assert!(!top.exists());
         nix::unistd::setfsuid(nix::unistd::geteuid());
+    }
+
+    #[test]
+    fn byte_order_mark_is_skipped_and_utf_16_is_named() {
+        let dir = tempfile::tempdir().unwrap();
+        let path = dir.path().join("text");
+        fs::write(&path, "\u{feff}a").unwrap();
+        assert_eq!(read_text(&path, 9).unwrap(), "a");
+        fs::write(&path, b"\xff\xfea\0").unwrap();
+        assert!(read_text(&path, 9).unwrap_err().to_string().contains("UTF-16"));
     }
 
     #[test]

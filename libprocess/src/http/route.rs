@@ -98,7 +98,8 @@ impl Route {
         self
     }
 
-    /// Like [`Route::stream_body`], but only for requests whose `Content-Type` is exactly `media`. Other
+    /// Like [`Route::stream_body`], but only for requests whose `Content-Type` is `media`, in any letter
+    /// case and with any parameters. Other
     /// requests reach the handler with their complete body.
     pub fn stream_body_of(mut self, media: &'static str) -> Self {
         self.streamed_media = Some(media);

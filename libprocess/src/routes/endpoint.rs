@@ -39,7 +39,9 @@ impl Endpoint {
 
     /// Returns the body policy for a request.
     pub(crate) fn body_policy(&self, request: &Request) -> BodyPolicy {
-        let streamed = |media: &str| request.header("content-type") == Some(media);
+        let sent = request.header("content-type").unwrap_or_default();
+        let name = sent.split(';').next().unwrap_or_default().trim();
+        let streamed = |media: &str| sent == media || name.eq_ignore_ascii_case(media);
         BodyPolicy {
             bytes_max: self.route.body_bytes_max,
             streams: self.route.streams_body && self.route.streamed_media.is_none_or(streamed),

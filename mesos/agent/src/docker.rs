@@ -30,6 +30,9 @@ pub(crate) async fn compose(
         timeout: flags.docker_timeout,
         pull_timeout: flags.docker_pull_timeout,
         stop_timeout: flags.docker_stop_timeout,
+        default_dns: crate::flags::dns::parse(&flags.default_container_dns)
+            .map_err(invalid("default_container_dns"))?
+            .docker,
         remove_delay: flags.docker_remove_delay,
         kill_orphans: flags.docker_kill_orphans,
         credentials: flags.docker_config.clone(),

@@ -1,5 +1,8 @@
 //! Command-line flags of the agent.
 
+pub(crate) mod dns;
+mod ignored;
+
 use std::path::PathBuf;
 use std::time::Duration;
 
@@ -11,6 +14,8 @@ use mesos_modules::ModuleFlags;
 use mesos_provisioner::Backend;
 use stout::Bytes;
 use stout::flags::{at_least, one_of, within};
+
+pub use ignored::IGNORED_FLAGS;
 
 /// The maximum value of `--executor_reregistration_timeout`.
 pub const REREGISTRATION_TIMEOUT_MAX: Duration = Duration::from_secs(15);
@@ -24,7 +29,7 @@ stout::flags! {
         use modules: ModuleFlags;
 
         "Network" {
-            /// Port to listen on.
+            /// Port to listen on. If unset, LIBPROCESS_PORT applies unless it is 0.
             port: u16 = 5051,
         }
 
@@ -164,6 +169,12 @@ stout::flags! {
             /// Default ContainerInfo for executors that do not specify one, as JSON.
             default_container_info: Option<serde_json::Value>,
 
+            /// Default DNS settings for containers on CNI and Docker networks, as JSON. Settings from a CNI plugin
+            /// or from Docker parameters take precedence. For example: {"mesos": [{"network_mode": "CNI", "dns":
+            /// {"nameservers": ["10.0.0.2"]}}]}
+            #[flag(check(|value| dns::parse(value).map(drop)))]
+            default_container_dns: Option<serde_json::Value>,
+
             /// Time to wait for a new executor to register with the agent.
             executor_registration_timeout: Duration = Duration::from_secs(60),
 
@@ -223,9 +234,9 @@ stout::flags! {
         }
 
         "Images" {
-            /// Container image types to enable. The only value is docker, which also covers OCI images. If
-            /// unset, image support is disabled.
-            #[flag(check(one_of(&["docker"])))]
+            /// Comma-separated container image types to enable. The type docker also covers OCI images; appc is
+            /// ignored with a warning. If unset, image support is disabled.
+            #[flag(check(image_providers))]
             image_providers: String,
 
             /// Backend that assembles a root file system from image layers: overlay, copy, or bind. If unset,
@@ -426,6 +437,10 @@ stout::flags! {
             /// Restrict the network/ports isolator to the agent's ports resource, so that containers may
             /// listen on any port outside that range.
             check_agent_port_range_only: bool,
+
+            /// Restrict the network/ports isolator to these ports, such as [31000-32000]. Cannot be combined with
+            /// --check_agent_port_range_only.
+            container_ports_isolated_range: Option<String>,
         }
     }
 }
@@ -453,6 +468,12 @@ fn below_hierarchy(path: &String) -> Result<(), String> {
     }
 }
 
+#[allow(clippy::ptr_arg)] // a validator takes the flag's own type
+fn image_providers(names: &String) -> Result<(), String> {
+    let mut names = names.split(',').map(|name| name.trim().to_lowercase());
+    names.try_for_each(|name| one_of(&["docker", "appc"])(&name))
+}
+
 fn registries(value: &Option<serde_json::Value>) -> Result<(), String> {
     value.iter().try_for_each(|value| Registries::from_json(value).map(drop))
 }
@@ -471,6 +492,10 @@ fn object_of_strings(value: &Option<serde_json::Value>) -> Result<(), String> {
 }
 
 impl AgentFlags {
+    pub(crate) fn has_image_provider(&self, name: &str) -> bool {
+        self.image_providers.split(',').any(|listed| listed.trim().eq_ignore_ascii_case(name))
+    }
+
     /// Checks that exactly one of `--master` and `--standalone` is set.
     ///
     /// # Errors
@@ -566,7 +591,7 @@ mod tests {
             &["--cgroups_root=/mesos"],
             &["--executor_reregistration_retry_interval=2secs"],
             &["--executor_environment_variables={\"A\":1}"],
-            &["--image_providers=appc"],
+            &["--image_providers=docker,rkt"],
             &["--image_provisioner_backend=zfs"],
             &["--docker_registry=hdfs://h/images"],
             &["--docker_registries={\"r\":{\"mirror\":[]}}"],

@@ -9,14 +9,17 @@ use mesos_provisioner::{Options, Provisioner, Puller};
 use crate::error::{StartError, invalid};
 use crate::flags::AgentFlags;
 
-/// Starts the image provisioner, or returns `None` if `--image_providers` is unset.
+/// Starts the image provisioner, or returns `None` unless `--image_providers` includes docker.
 pub(crate) async fn start(
     node: &Node,
     flags: &AgentFlags,
     helper: &Helper,
     isolation: &Isolation,
 ) -> Result<Option<Provisioner>, StartError> {
-    if flags.image_providers.is_empty() {
+    if flags.has_image_provider("appc") {
+        tracing::warn!("ignoring appc in --image_providers: tasks with Appc images will fail");
+    }
+    if !flags.has_image_provider("docker") {
         return Ok(None);
     }
     let isolators = isolation.isolators();

@@ -4,9 +4,10 @@ use libprocess::Node;
 use mesos_api::v1::Resource;
 use mesos_containerizer::{CsiVolumesHandle, Isolation, IsolationOptions, PortRange};
 use mesos_modules::{Extension, Isolator};
+use mesos_resources::Resources;
 
 use crate::error::{StartError, invalid};
-use crate::flags::{AgentFlags, message};
+use crate::flags::{AgentFlags, dns, message};
 
 /// Initializes the isolators named by `--isolation`.
 pub(crate) async fn isolation(
@@ -63,7 +64,10 @@ fn options(flags: &AgentFlags, resources: &[Resource]) -> Result<IsolationOption
         xfs_project_range: flags.xfs_project_range.clone(),
         disallow_sharing_agent_pid_namespace: flags.disallow_sharing_agent_pid_namespace,
         container_ports_watch_interval: flags.container_ports_watch_interval,
-        agent_ports: flags.check_agent_port_range_only.then(|| ports(resources)),
+        agent_ports: isolated_ports(flags, resources).map_err(invalid("container_ports_isolated_range"))?,
+        default_dns: dns::parse(&flags.default_container_dns)
+            .map_err(invalid("default_container_dns"))?
+            .mesos,
         network_cni_config_dir: flags.network_cni_config_dir.clone(),
         network_cni_plugins_dir: flags.network_cni_plugins_dir.clone(),
         docker_volume_plugins_dir: flags.docker_volume_plugins_dir.clone(),
@@ -74,6 +78,19 @@ fn options(flags: &AgentFlags, resources: &[Resource]) -> Result<IsolationOption
         seccomp_profile,
         csi_volumes: None,
     })
+}
+
+/// Returns the ports that the network/ports isolator checks, or `None` for all.
+fn isolated_ports(flags: &AgentFlags, resources: &[Resource]) -> Result<Option<Vec<PortRange>>, String> {
+    let Some(range) = &flags.container_ports_isolated_range else {
+        return Ok(flags.check_agent_port_range_only.then(|| ports(resources)));
+    };
+    if flags.check_agent_port_range_only {
+        return Err("cannot be combined with --check_agent_port_range_only".to_owned());
+    }
+    let parsed = Resources::parse(&format!("ports:{range}"), "*").map(|parsed| ports(&parsed.to_protos()));
+    let ranges = parsed.ok().filter(|ranges| !ranges.is_empty());
+    ranges.map(Some).ok_or_else(|| "expected port ranges, such as [31000-32000]".to_owned())
 }
 
 fn ports(resources: &[Resource]) -> Vec<PortRange> {

@@ -61,7 +61,7 @@ mod volumes;
 
 pub use agent::{Agent, AgentFailed};
 pub use error::StartError;
-pub use flags::AgentFlags;
+pub use flags::{AgentFlags, IGNORED_FLAGS};
 pub use mesos_containerizer::Helper;
 pub use mesos_workload::Program;
 pub use start::Parts;

@@ -32,17 +32,19 @@ pub enum BodyError {
     Protobuf(#[from] DecodeError),
 }
 
+/// Returns whether a Content-Type header value names a media type, ignoring letter case and parameters.
+#[must_use]
+pub fn is_type(header: &str, media_type: &str) -> bool {
+    header.split(';').next().is_some_and(|name| name.trim().eq_ignore_ascii_case(media_type))
+}
+
 impl ContentType {
     /// Parses a Content-Type header value. Returns `None` for any other media type.
     ///
-    /// As in Mesos, the match is exact: it is case-sensitive and allows no parameters such as a charset.
+    /// Unlike in Mesos, letter case and parameters such as a charset are ignored.
     #[must_use]
     pub fn from_name(name: &str) -> Option<Self> {
-        match name {
-            JSON => Some(Self::Json),
-            PROTOBUF => Some(Self::Protobuf),
-            _ => None,
-        }
+        [Self::Json, Self::Protobuf].into_iter().find(|content_type| is_type(name, content_type.name()))
     }
 
     /// Returns the value for a Content-Type header.
@@ -88,11 +90,14 @@ mod tests {
     use crate::v1::TaskId;
 
     #[test]
-    fn content_type_must_match_exactly() {
+    fn content_type_ignores_case_and_parameters() {
         for content_type in [ContentType::Json, ContentType::Protobuf] {
             assert_eq!(ContentType::from_name(content_type.name()), Some(content_type));
         }
-        for other in ["application/json; charset=utf-8", "Application/JSON", "", RECORDIO] {
+        for json in ["application/json; charset=utf-8", "Application/JSON", "application/json ;"] {
+            assert_eq!(ContentType::from_name(json), Some(ContentType::Json), "{json}");
+        }
+        for other in ["application/jsonl", "text/plain; application/json", "", RECORDIO] {
             assert_eq!(ContentType::from_name(other), None, "{other}");
         }
     }

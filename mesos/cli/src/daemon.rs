@@ -1,5 +1,6 @@
 //! Commands that use Mesos-style flags instead of clap: `master`, `agent`, `local` and `execute`.
 
+use std::convert::identity;
 use std::future::Future;
 use std::net::SocketAddr;
 use std::process::ExitCode;
@@ -8,7 +9,7 @@ use anyhow::Context as _;
 use mesos_agent::{Agent, AgentFlags, Parts};
 use mesos_daemon::logging;
 use mesos_master::{Components, Master};
-use stout::flags::{Flags, Parsed, Parser};
+use stout::flags::{Flags, IgnoredFlag, Parsed, Parser};
 
 use crate::commands::{execute, local};
 use crate::interrupt::Interrupts;
@@ -23,14 +24,16 @@ pub(crate) fn dispatch(arguments: &[String]) -> Option<ExitCode> {
         [] => return None,
     };
     match command.as_str() {
-        "master" => Some(with_flags("mesos master", MASTER, rest, master)),
-        "agent" => Some(with_flags("mesos agent", AGENT, rest, agent)),
+        "master" => {
+            Some(with_flags("mesos master", MASTER, rest, daemon(mesos_master::IGNORED_FLAGS), master))
+        }
+        "agent" => Some(with_flags("mesos agent", AGENT, rest, daemon(mesos_agent::IGNORED_FLAGS), agent)),
         "local" => {
             // Dropped last, after the runtime, so that nothing writes to the directory during its removal.
             let mut directory = None;
-            Some(with_flags("mesos local", LOCAL, rest, |flags| local(flags, &mut directory)))
+            Some(with_flags("mesos local", LOCAL, rest, identity, |flags| local(flags, &mut directory)))
         }
-        "execute" => Some(with_flags("mesos execute", EXECUTE, rest, execute)),
+        "execute" => Some(with_flags("mesos execute", EXECUTE, rest, identity, execute)),
         _ => None,
     }
 }
@@ -42,7 +45,8 @@ pub(crate) const USAGE: u8 = 2;
 const MASTER: (&str, &str) = (
     "Run a master, which offers the resources of its agents to frameworks. Ctrl-C stops it.",
     "Every flag can also be set in the environment: --work_dir is MESOS_WORK_DIR. The command line
-takes precedence.
+takes precedence. The other flags of Apache Mesos are ignored with a warning, or rejected with the
+reason; the manual lists them.
 
 Examples:
   mesos master --work_dir=/var/lib/mesos                    listen on port 5050 on all interfaces
@@ -57,7 +61,8 @@ const AGENT: (&str, &str) = (
      its tasks running, to be recovered when it restarts with the same work directory. SIGUSR1 also stops \
      the tasks.",
     "Every flag can also be set in the environment: --work_dir is MESOS_WORK_DIR. The command line
-takes precedence.
+takes precedence. The other flags of Apache Mesos are ignored with a warning, or rejected with the
+reason; the manual lists them.
 
 Examples:
   mesos agent --master=10.0.0.1:5050 --work_dir=/var/lib/mesos-agent
@@ -95,17 +100,34 @@ Exit status: 0 if every task finished, 1 if any did not or could not be launched
 flag, 130 after Ctrl-C before the launch or after a second Ctrl-C.",
 );
 
+/// Makes a parser accept the remaining flags of Apache Mesos, and the address variables of libprocess.
+fn daemon(ignored: &[IgnoredFlag]) -> impl FnOnce(Parser) -> Parser {
+    move |parser| {
+        let parser = parser
+            .ignoring(ignored.iter().copied())
+            .fallback("LIBPROCESS_IP", "ip", &["ip_discovery_command"])
+            .fallback("LIBPROCESS_ADVERTISE_IP", "advertise_ip", &[])
+            .fallback("LIBPROCESS_ADVERTISE_PORT", "advertise_port", &[]);
+        // A daemon that runs as a task inherits the value 0 from its agent.
+        match std::env::var_os("LIBPROCESS_PORT").is_some_and(|port| port == "0") {
+            true => parser,
+            false => parser.fallback("LIBPROCESS_PORT", "port", &[]),
+        }
+    }
+}
+
 /// Parses flags from the arguments and the environment, then calls `run` with them.
 fn with_flags<F: Flags, R>(
     program: &str,
     (about, examples): (&str, &str),
     arguments: &[String],
+    configure: impl FnOnce(Parser) -> Parser,
     run: impl FnOnce(F) -> R,
 ) -> ExitCode
 where
     R: Future<Output = anyhow::Result<ExitCode>>,
 {
-    let parser = Parser::new(program, about).environment("MESOS_");
+    let parser = configure(Parser::new(program, about).environment("MESOS_"));
     match parser.parse::<F>(arguments.iter().cloned()) {
         Ok(Parsed::Help(help)) => {
             let text = format!("{}\n\n{examples}", help.trim_end());

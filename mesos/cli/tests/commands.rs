@@ -14,6 +14,7 @@ mod operations;
 mod output;
 mod quota;
 mod run;
+mod settings;
 mod shutdown;
 mod volumes;
 

@@ -1,5 +1,6 @@
 //! The master's command-line flags.
 
+mod ignored;
 mod parse;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -13,6 +14,8 @@ use mesos_daemon::flags::{AccessFlags, LoggingFlags, NetworkFlags};
 use mesos_modules::ListedFlags;
 use stout::flags::{at_least, within};
 
+pub use ignored::IGNORED_FLAGS;
+
 stout::flags! {
     /// The master's configuration.
     pub struct Flags {
@@ -22,7 +25,7 @@ stout::flags! {
         use modules: ListedFlags;
 
         "Master" {
-            /// Port to listen on.
+            /// Port to listen on. If unset, LIBPROCESS_PORT applies unless it is 0.
             port: u16 = 5050,
 
             /// Human-readable name of the cluster, shown in the web UI.
@@ -102,6 +105,10 @@ stout::flags! {
             /// Fault domain of the master, as JSON.
             #[flag(check(|json| parse::given(json.as_ref(), parse::domain)))]
             domain: Option<serde_json::Value>,
+
+            /// Maximum number of executors per agent. An agent that has this many is not offered. As in Mesos,
+            /// command tasks do not count, and outstanding offers remain valid.
+            max_executors_per_agent: Option<usize>,
 
             /// Reject agents that do not have a fault domain.
             require_agent_domain: bool,
@@ -218,6 +225,7 @@ impl Flags {
                 .and_then(|rate| parse::rate(rate).ok()),
             agent_ping_timeout: self.agent_ping_timeout,
             max_agent_ping_timeouts: self.max_agent_ping_timeouts,
+            max_executors_per_agent: self.max_executors_per_agent,
             require_agent_domain: self.require_agent_domain,
             weights: self
                 .weights()

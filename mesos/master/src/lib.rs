@@ -75,5 +75,5 @@ mod whitelist;
 
 pub use components::{Components, StartAllocator};
 pub use election::Election;
-pub use flags::Flags;
+pub use flags::{Flags, IGNORED_FLAGS};
 pub use master::{Master, StartError};

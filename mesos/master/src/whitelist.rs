@@ -55,10 +55,7 @@ impl Whitelist {
 
 /// Reads the hostnames in the file, one per line.
 fn read(path: &std::path::Path) -> std::io::Result<BTreeSet<String>> {
-    if std::fs::metadata(path)?.len() > BYTES_MAX {
-        return Err(std::io::Error::other(format!("file is larger than {BYTES_MAX} bytes")));
-    }
-    let text = std::fs::read_to_string(path)?;
+    let text = stout::fs::read_text(path, BYTES_MAX)?;
     Ok(text.lines().map(str::trim).filter(|host| !host.is_empty()).map(str::to_owned).collect())
 }
 

@@ -46,10 +46,17 @@ impl Given {
 }
 
 fn read<T: FlagValue>(flag: &Flag<T>, text: &str) -> Result<T, String> {
-    let text = content(text, flag.spec.file)?;
-    let value = T::from_text(&text)?;
+    let text = content(without_artifacts(text), flag.spec.file)?;
+    let value = T::from_text(&text).or_else(|_| T::from_text(text.trim()))?;
     flag.checks.iter().try_for_each(|check| check(&value))?;
     Ok(value)
+}
+
+/// Removes what an editor adds to the file that a script takes a value from. An existing path is kept as it is,
+/// because it may hold data.
+fn without_artifacts(text: &str) -> &str {
+    let clean = text.trim_start_matches('\u{feff}').trim_end_matches('\r');
+    if clean.len() < text.len() && Path::new(text).exists() { text } else { clean }
 }
 
 /// Returns `text`, or the contents of the file that it names, without trailing whitespace.

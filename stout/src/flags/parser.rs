@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use super::given::Text;
-use super::{FlagSpec, Flags, Given, help, nearest};
+use super::{FlagSpec, Flags, Given, IgnoredFlag, help, nearest};
 
 /// A flag parser for one program.
 #[derive(Clone, Debug)]
@@ -13,6 +13,16 @@ pub struct Parser {
     about: String,
     environment: Vec<(String, String)>,
     prefix: String,
+    ignored: Vec<IgnoredFlag>,
+    fallbacks: Vec<Fallback>,
+}
+
+/// See [`Parser::fallback`].
+#[derive(Clone, Debug)]
+struct Fallback {
+    variable: &'static str,
+    flag: &'static str,
+    alternatives: &'static [&'static str],
 }
 
 /// The result of parsing: the action that the user requested.
@@ -66,6 +76,8 @@ impl Parser {
             about: about.into(),
             environment: Vec::new(),
             prefix: String::new(),
+            ignored: Vec::new(),
+            fallbacks: Vec::new(),
         }
     }
 
@@ -88,6 +100,24 @@ impl Parser {
         self
     }
 
+    /// Also accepts these flags, which have no effect.
+    pub fn ignoring(mut self, flags: impl IntoIterator<Item = IgnoredFlag>) -> Parser {
+        self.ignored.extend(flags);
+        self
+    }
+
+    /// Reads `flag` from an environment variable without the prefix, unless the variable is empty or the flag or
+    /// one of its `alternatives` is set.
+    pub fn fallback(
+        mut self,
+        variable: &'static str,
+        flag: &'static str,
+        alternatives: &'static [&'static str],
+    ) -> Parser {
+        self.fallbacks.push(Fallback { variable, flag, alternatives });
+        self
+    }
+
     /// Parses flags from `arguments`, which exclude the program name, and from the environment.
     ///
     /// # Errors
@@ -98,19 +128,25 @@ impl Parser {
         arguments: impl IntoIterator<Item = impl Into<String>>,
     ) -> Result<Parsed<F>, FlagsError> {
         let specs = F::specs();
-        let names = Names::new(&specs);
-        let arguments: Vec<String> = arguments.into_iter().map(Into::into).collect();
+        let ignored: Vec<_> = self.ignored.iter().map(IgnoredFlag::spec).collect();
+        let names = Names::new(specs.iter().chain(&ignored));
+        let mut arguments: Vec<String> = arguments.into_iter().map(Into::into).collect();
         if arguments.iter().any(|argument| argument == "--help" || argument == "-h") {
             return Ok(Parsed::Help(help(&self.program, &self.about, &specs)));
         }
-        if arguments.iter().any(|argument| argument == "--version") && names.get("version").is_none() {
-            return Ok(Parsed::Version);
+        if names.get("version").is_none() {
+            if arguments.iter().any(|argument| argument == "--version" || argument == "--version=true") {
+                return Ok(Parsed::Version);
+            }
+            arguments.retain(|argument| argument != "--version=false" && argument != "--no-version");
         }
         let mut collector = Collector::default();
         collector.read_arguments(&names, arguments);
         let from_command_line = std::mem::take(&mut collector.given.texts);
         collector.read_environment(&names, &self.prefix, &self.environment);
         collector.given.texts.extend(from_command_line);
+        self.fallbacks.iter().for_each(|fallback| collector.read_fallback(fallback, &self.environment));
+        self.ignored.iter().for_each(|flag| collector.check_ignored(flag));
         let flags = F::read(&mut collector.given);
         if collector.given.problems.is_empty() {
             return Ok(Parsed::Flags { flags, warnings: collector.warnings });
@@ -123,7 +159,7 @@ impl Parser {
 struct Names<'a>(BTreeMap<&'static str, &'a FlagSpec>);
 
 impl<'a> Names<'a> {
-    fn new(specs: &'a [FlagSpec]) -> Names<'a> {
+    fn new(specs: impl Iterator<Item = &'a FlagSpec>) -> Names<'a> {
         let mut names = BTreeMap::new();
         for spec in specs {
             for name in spec.names() {
@@ -205,6 +241,23 @@ impl Collector {
             let Some(spec) = names.get(&name) else { continue };
             let value = if spec.boolean && value.is_empty() { "true" } else { value };
             self.add(spec, &name, Text { value: value.to_owned(), via: variable.clone() });
+        }
+    }
+
+    fn read_fallback(&mut self, fallback: &Fallback, variables: &[(String, String)]) {
+        let found =
+            variables.iter().find(|(name, value)| name == fallback.variable && !value.trim().is_empty());
+        let has_alternative = fallback.alternatives.iter().any(|flag| self.given.texts.contains_key(flag));
+        if let Some((via, value)) = found.filter(|_| !has_alternative).cloned() {
+            self.given.texts.entry(fallback.flag).or_insert(Text { value, via });
+        }
+    }
+
+    fn check_ignored(&mut self, flag: &IgnoredFlag) {
+        match self.given.texts.remove(flag.name()).map(|text| flag.check(&text)) {
+            Some(Ok(warning)) => self.warnings.push(warning),
+            Some(Err(problem)) => self.problem(problem),
+            None => {}
         }
     }
 

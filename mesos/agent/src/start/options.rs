@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::ffi::OsString;
+use std::net::IpAddr;
 
 use libprocess::{Node, Upid};
 use mesos_api::v1::{AgentInfo, ContainerInfo, DomainInfo};
@@ -10,6 +11,8 @@ use mesos_workload::{Options, Program, attributes};
 use crate::error::{StartError, invalid};
 use crate::flags::{AgentFlags, message};
 use crate::{host_resources, providers};
+
+const LIBPROCESS_IP: &str = "LIBPROCESS_IP";
 
 pub(super) fn options(
     flags: &AgentFlags,
@@ -27,6 +30,15 @@ pub(super) fn options(
         .map_err(invalid("default_container_info"))?;
     // Paths that are passed to other processes or compared must not depend on the working directory.
     let work_dir = flags.work_dir.canonicalize().unwrap_or_else(|_| flags.work_dir.clone());
+    let mut environment = flags.executor_environment_variables.as_ref().map(strings);
+    let mut inherited_environment = inherited(std::env::vars_os(), secure);
+    // Otherwise an executor that links libprocess looks up the host's name, which may not resolve.
+    if let Some(ip) = listen_ip(flags, upid) {
+        inherited_environment.insert(LIBPROCESS_IP.to_owned(), ip.to_string());
+        if let Some(variables) = &mut environment {
+            variables.entry(LIBPROCESS_IP.to_owned()).or_insert_with(|| ip.to_string());
+        }
+    }
     Ok(Options {
         launcher_dir: flags.launcher_dir.clone(),
         command_executor: command_executor.unwrap_or_else(|| program("mesos-executor")),
@@ -37,8 +49,8 @@ pub(super) fn options(
         reregistration_retry_interval: flags.executor_reregistration_retry_interval,
         shutdown_grace_period: flags.executor_shutdown_grace_period,
         recovery_timeout: flags.recovery_timeout,
-        environment: flags.executor_environment_variables.as_ref().map(strings),
-        inherited_environment: inherited(std::env::vars_os(), secure),
+        environment,
+        inherited_environment,
         http_command_executor: flags.http_command_executor,
         switch_user: flags.switch_user,
         sandbox_directory: flags.sandbox_directory.clone(),
@@ -49,6 +61,12 @@ pub(super) fn options(
         resource_providers: providers::is_enabled(flags)?,
         ..Options::new(work_dir, &upid.address().to_string())
     })
+}
+
+/// Returns the address that the agent was told to listen on. An advertised one may belong to another machine.
+fn listen_ip(flags: &AgentFlags, upid: &Upid) -> Option<IpAddr> {
+    let is_discovered = flags.network.ip_discovery_command.is_some() && flags.network.advertise_ip.is_none();
+    flags.network.ip.or(is_discovered.then(|| upid.address().ip()))
 }
 
 fn strings(value: &serde_json::Value) -> BTreeMap<String, String> {
@@ -63,7 +81,7 @@ fn inherited(
 ) -> BTreeMap<String, String> {
     let own = |name: &str| name.starts_with("MESOS_") || name.starts_with("LIBPROCESS_");
     // Executors need the same network and TLS settings to reach the agent.
-    let shared = |name: &str| name == "LIBPROCESS_IP" || secure && name.starts_with("LIBPROCESS_SSL_");
+    let shared = |name: &str| name == LIBPROCESS_IP || secure && name.starts_with("LIBPROCESS_SSL_");
     // Variables that are not valid UTF-8 cannot be passed to executors.
     let texts =
         variables.filter_map(|(name, value)| Some((name.into_string().ok()?, value.into_string().ok()?)));

@@ -62,7 +62,7 @@ fn executor_calls_are_checked_in_order() {
             (Method::GET, vec![], String::new(), 405),
             (Method::POST, vec![], "{}".into(), 400),
             (Method::POST, vec![("content-type", "text/plain")], "{}".into(), 415),
-            (Method::POST, vec![("content-type", "application/json; charset=utf-8")], "{}".into(), 415),
+            (Method::POST, vec![("content-type", "application/json; charset=utf-8")], "{}".into(), 400),
             (Method::POST, vec![JSON], "{".into(), 400),
             (Method::POST, vec![("content-type", "application/x-protobuf")], "garbage".into(), 400),
             (Method::POST, vec![JSON], r#"{"type":"UPDATE"}"#.into(), 400),

@@ -29,7 +29,7 @@ pub(super) async fn call(args: ApiCall) -> anyhow::Result<()> {
         Some("-") => {
             let mut text = String::new();
             std::io::stdin().read_to_string(&mut text).context("failed to read standard input")?;
-            text
+            text.trim_start_matches('\u{feff}').to_owned()
         }
         content => content.unwrap_or_default().to_owned(),
     };

@@ -9,7 +9,7 @@ use anyhow::{Context as _, bail};
 use mesos_agent::AgentFlags;
 use mesos_local::{Cluster, Options, StartError};
 use serde_json::json;
-use stout::flags::{Flags, Parsed, Parser, at_least};
+use stout::flags::{Flags, IgnoredFlag, Parsed, Parser, at_least};
 
 use crate::interrupt::Interrupts;
 use crate::output::line;
@@ -65,10 +65,16 @@ pub(crate) async fn local(flags: LocalFlags, directory: &mut Option<Temporary>) 
     options.ip = flags.ip;
     options.port = flags.port;
     options.agent_resources.clone_from(&flags.resources);
-    options.master = from_environment("mesos master", &[])?;
+    // MESOS_HOOKS configures the agents.
+    let ignored = mesos_master::IGNORED_FLAGS.iter().copied().filter(|flag| flag.name() != "hooks");
+    options.master = from_environment("mesos master", &[], ignored)?;
     options.agent = AgentFlags {
         registration_backoff_factor: options.agent.registration_backoff_factor,
-        ..from_environment("mesos agent", &["--master=local:5050", "--work_dir=local"])?
+        ..from_environment(
+            "mesos agent",
+            &["--master=local:5050", "--work_dir=local"],
+            mesos_agent::IGNORED_FLAGS.iter().copied(),
+        )?
     };
     options.agent.local_volumes |= flags.local_volumes;
     let cluster = match Cluster::start_unless(options, interrupts.next()).await {
@@ -106,10 +112,17 @@ fn announce(flags: &LocalFlags, cluster: &Cluster) -> anyhow::Result<()> {
 }
 
 /// Parses a daemon's flags from the environment and the `given` arguments.
-fn from_environment<F: Flags>(program: &str, given: &[&str]) -> anyhow::Result<F> {
-    let parser = Parser::new(program, "").environment("MESOS_");
+fn from_environment<F: Flags>(
+    program: &str,
+    given: &[&str],
+    ignored: impl Iterator<Item = IgnoredFlag>,
+) -> anyhow::Result<F> {
+    let parser = Parser::new(program, "").environment("MESOS_").ignoring(ignored);
     match parser.parse::<F>(given.iter().copied()) {
-        Ok(Parsed::Flags { flags, .. }) => Ok(flags),
+        Ok(Parsed::Flags { flags, warnings }) => {
+            warnings.iter().for_each(|warning| crate::output::note(&format!("warning: {warning}")));
+            Ok(flags)
+        }
         Ok(_) => bail!("unexpected help or version request in the environment"),
         Err(error) => bail!("invalid {program} flags in the environment: {}", error.problems().join("; ")),
     }

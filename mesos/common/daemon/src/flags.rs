@@ -55,16 +55,18 @@ stout::flags! {
     /// the defaults differ.
     pub struct NetworkFlags {
         "Network" {
-            /// IP address to listen on. Defaults to all interfaces.
+            /// IP address to listen on. Defaults to LIBPROCESS_IP, or to all interfaces.
             ip: Option<IpAddr>,
 
             /// Shell command that prints the IP address to listen on. Cannot be combined with '--ip'.
             ip_discovery_command: Option<String>,
 
-            /// IP address to advertise to peers, if it differs from the listen address.
+            /// IP address to advertise to peers, if it differs from the listen address. Defaults to
+            /// LIBPROCESS_ADVERTISE_IP.
             advertise_ip: Option<IpAddr>,
 
-            /// Port to advertise to peers, if it differs from the listen port.
+            /// Port to advertise to peers, if it differs from the listen port. Defaults to
+            /// LIBPROCESS_ADVERTISE_PORT.
             advertise_port: Option<u16>,
 
             /// HTTP endpoints to disable, as JSON: {"disabled_endpoints": {"paths": ["/files/browse"]}}.
@@ -72,6 +74,7 @@ stout::flags! {
             firewall_rules: Option<serde_json::Value>,
 
             /// Hostname to advertise to peers. If unset, it is looked up from the IP address.
+            #[flag(check(hostname))]
             hostname: Option<String>,
 
             /// Look up the hostname if '--hostname' is not set. If disabled, the IP address is used as the
@@ -123,6 +126,13 @@ pub(crate) fn disabled_endpoints(rules: Option<&serde_json::Value>) -> Result<Ve
     // Several endpoints also have a legacy `.json` alias.
     let names = paths.iter().map(|path| path.trim_end_matches('/').trim_end_matches(".json"));
     Ok(names.flat_map(|name| [name.to_owned(), format!("{name}.json")]).collect())
+}
+
+fn hostname(name: &Option<String>) -> Result<(), String> {
+    match name.as_ref().is_some_and(|name| name.is_empty() || name.contains(char::is_whitespace)) {
+        true => Err("a hostname must not be empty or contain whitespace".to_owned()),
+        false => Ok(()),
+    }
 }
 
 fn acls(json: &Option<serde_json::Value>) -> Result<(), String> {

@@ -76,7 +76,7 @@ mod tests {
         };
         check(None, "{}", Err(400));
         check(Some("text/plain"), "{}", Err(415));
-        check(Some("application/json; charset=utf-8"), "{}", Err(415));
+        check(Some("Application/JSON; charset=utf-8"), "{", Err(400));
         check(Some("application/json"), "{", Err(400));
         check(Some("application/json"), r#"{"type":"REVIVE"}"#, Ok(call::Type::Revive));
         check(Some("application/x-protobuf"), "\x10\x05", Ok(call::Type::Revive));

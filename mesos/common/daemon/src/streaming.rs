@@ -105,7 +105,7 @@ fn request_form(request: &Request) -> Result<Form, Response> {
         return Err(Response::bad_request("Expecting 'Content-Type' to be present"));
     };
     let message = request.headers.get(MESSAGE_CONTENT_TYPE);
-    if name.as_bytes() != RECORDIO.as_bytes() {
+    if !name.to_str().is_ok_and(|name| mesos_api::media::is_type(name, RECORDIO)) {
         let content_type = name.to_str().ok().and_then(ContentType::from_name).ok_or_else(|| {
             let text = format!("Expecting 'Content-Type' of {JSON} or {PROTOBUF} or {RECORDIO}");
             Response::unsupported_media_type(text)

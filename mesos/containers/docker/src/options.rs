@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::time::Duration;
 
+use mesos_api::internal::container_dns_info::DockerInfo;
 use mesos_containerizer::Helper;
 use mesos_images::Credentials;
 
@@ -21,6 +22,8 @@ pub struct Options {
     pub pull_timeout: Duration,
     /// `--docker_stop_timeout`: grace period before a container that is being destroyed is killed.
     pub stop_timeout: Duration,
+    /// `--default_container_dns`: DNS settings for containers without DNS parameters.
+    pub default_dns: Vec<DockerInfo>,
     /// `--docker_remove_delay`: how long to keep a container after it exits.
     pub remove_delay: Duration,
     /// `--docker_kill_orphans`: whether to kill containers of a previous agent that were not recovered.

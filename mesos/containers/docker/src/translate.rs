@@ -72,6 +72,7 @@ pub(crate) fn plan(id: &str, config: &ContainerConfig, options: &Options) -> Res
     volumes::add(&mut body, info, config, &options.sandbox_directory)?;
     network::add(&mut body, info, docker, &config.resources)?;
     parameters::add(&mut body, &docker.parameters)?;
+    network::add_default_dns(&mut body, docker.network(), &options.default_dns);
     // Set last, so that no parameter can hide the container from its agent.
     body["Labels"][OWNER_LABEL] = json!(options.work_dir.to_string_lossy());
     if !config.image_is_for_task {

@@ -33,6 +33,8 @@ pub struct Options {
     pub roles: Option<BTreeSet<String>>,
     /// `--root_submissions`: whether frameworks may run as root.
     pub root_submissions: bool,
+    /// `--max_executors_per_agent`.
+    pub max_executors_per_agent: Option<usize>,
     /// `--agent_reregister_timeout`.
     pub agent_reregister_timeout: Duration,
     /// `--recovery_agent_removal_limit`, as a fraction between 0 and 1.
@@ -68,6 +70,7 @@ impl Options {
             max_unreachable_tasks_per_framework: 1000,
             roles: None,
             root_submissions: true,
+            max_executors_per_agent: None,
             agent_reregister_timeout: Duration::from_secs(600),
             recovery_agent_removal_limit: 1.0,
             agent_removal_rate: None,

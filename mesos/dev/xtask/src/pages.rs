@@ -13,8 +13,18 @@ use crate::workspace::root;
 /// Returns the workspace-relative path and the content of each generated page.
 pub fn pages() -> Vec<(&'static str, String)> {
     vec![
-        ("mesos/docs/master-flags.md", flags("Master", &stout::flags::docs_table::<mesos_master::Flags>())),
-        ("mesos/docs/agent-flags.md", flags("Agent", &stout::flags::docs_table::<mesos_agent::AgentFlags>())),
+        (
+            "mesos/docs/master-flags.md",
+            flags("Master", &stout::flags::docs_table::<mesos_master::Flags>(), mesos_master::IGNORED_FLAGS),
+        ),
+        (
+            "mesos/docs/agent-flags.md",
+            flags(
+                "Agent",
+                &stout::flags::docs_table::<mesos_agent::AgentFlags>(),
+                mesos_agent::IGNORED_FLAGS,
+            ),
+        ),
         ("mesos/docs/agent-reconfiguration.md", reconfiguration::page()),
         ("mesos/docs/monitoring.md", monitoring::page()),
         ("mesos/docs/api-coverage.md", coverage::page()),
@@ -22,13 +32,16 @@ pub fn pages() -> Vec<(&'static str, String)> {
     ]
 }
 
-fn flags(title: &str, table: &str) -> String {
+fn flags(title: &str, table: &str, ignored: &[stout::flags::IgnoredFlag]) -> String {
     let daemon = title.to_lowercase();
     format!(
         "# {title} flags\n\nThis page is generated from the code. `mesos {daemon} --help` lists the same flags.\n\n\
          Set a flag with `--name=value` or with the environment variable `MESOS_NAME`. To read its value from a file, use \
-         `--name=file:///path`. The command line takes precedence over the environment.\n\n{}\n",
-        table.trim_end()
+         `--name=file:///path`. The command line takes precedence over the environment.\n\n{}\n\n\
+         ## Flags without effect\n\nThese flags of Mesos 1.5 and 1.11 are not in the help. An accepted value causes one warning. \
+         With any other value, the {daemon} exits with status 2.\n\n{}",
+        table.trim_end(),
+        stout::flags::ignored_table(ignored)
     )
 }
 

@@ -373,7 +373,7 @@ fn read(directory: &Path) -> io::Result<BTreeMap<(String, String), Entry>> {
     for path in paths {
         let text = stout::fs::read_text(&path, FILE_BYTES_MAX).map_err(|error| error.to_string());
         let info = text.and_then(|text| {
-            let text = text.trim_start_matches('\u{feff}');
+            let text = text.as_str();
             let mut info: ResourceProviderInfo =
                 mesos_api::json::from_str(text).map_err(|error| error.to_string())?;
             storage::parse_later_fields(&mut info, &serde_json::from_str(text).unwrap_or_default())?;

@@ -299,7 +299,7 @@ fn read_secrets(file: &Path) -> Result<Secrets, String> {
     let text = stout::fs::read_text(file, SECRETS_BYTES_MAX)
         .map_err(|error| format!("{SECRETS_VARIABLE}: {error}"))?;
     // Discard the parser's error, which may quote a secret.
-    serde_json::from_str(text.trim_start_matches('\u{feff}')).map_err(|_| {
+    serde_json::from_str(&text).map_err(|_| {
         format!("invalid {SECRETS_VARIABLE} file '{}': expected a JSON object of strings", file.display())
     })
 }

@@ -34,8 +34,13 @@ pub(super) fn resolve(options: &IsolationOptions) -> Result<Vec<&'static str>, S
             continue;
         }
         let row = ISOLATORS.iter().find(|row| row.name == name).ok_or_else(|| unknown(name))?;
-        if let Creation::Unsupported(reason) = row.creation {
-            return Err(format!("'{name}' is not supported: {reason}"));
+        match row.creation {
+            Creation::Isolator(_) => {}
+            Creation::Unsupported(reason) => return Err(format!("'{name}' is not supported: {reason}")),
+            Creation::Ignored(reason) => {
+                tracing::warn!("ignoring {name} in --isolation: {reason}");
+                continue;
+            }
         }
         if !chosen.insert(row.name) {
             return Err(format!("'{name}' is listed more than once"));
@@ -129,7 +134,6 @@ mod tests {
             ("posix/cpu,nonsense", "unknown isolator 'nonsense': expected one of filesystem/linux,"),
             ("", "unknown isolator ''"),
             ("network/port_mapping", "'network/port_mapping' is not supported"),
-            ("appc/runtime", "'appc/runtime' is not supported"),
         ] {
             let error = resolve(flag).unwrap_err();
             assert!(error.contains(text), "{flag}: {error}");

@@ -63,6 +63,8 @@ pub struct IsolationOptions {
     pub network_cni_config_dir: Option<PathBuf>,
     /// `--network_cni_plugins_dir`: colon-separated directories of CNI plugins.
     pub network_cni_plugins_dir: Option<String>,
+    /// `--default_container_dns`: DNS settings for CNI networks whose plugins provide none.
+    pub default_dns: Vec<mesos_api::internal::container_dns_info::MesosInfo>,
     /// `--docker_volume_plugins_dir`: colon-separated directories of Docker volume plugins.
     pub docker_volume_plugins_dir: String,
     /// The manager of the plugins in `--csi_plugin_config_dir`, if that flag is set.
@@ -107,6 +109,7 @@ impl Default for IsolationOptions {
             agent_ports: None,
             network_cni_config_dir: None,
             network_cni_plugins_dir: None,
+            default_dns: Vec::new(),
             docker_volume_plugins_dir: "/run/docker/plugins:/etc/docker/plugins:/usr/lib/docker/plugins"
                 .into(),
             csi_volumes: None,

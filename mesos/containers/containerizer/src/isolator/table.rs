@@ -16,9 +16,11 @@ pub(crate) enum Creation {
     Isolator(Create),
     /// An unsupported isolator, with the reason.
     Unsupported(&'static str),
+    /// An isolator that would have nothing to do, with the reason.
+    Ignored(&'static str),
 }
 
-use Creation::{Isolator, Unsupported};
+use Creation::{Ignored, Isolator, Unsupported};
 
 macro_rules! rows {
     ($($name:literal => $creation:expr),* $(,)?) => { &[$(Row { name: $name, creation: $creation }),*] };
@@ -62,5 +64,5 @@ pub(crate) const ISOLATORS: &[Row] = rows![
     "network/cni" => Isolator(network::cni::create),
     "network/ports" => Isolator(network::ports::create),
     "network/port_mapping" => Unsupported("use network/cni for per-container networks with port mappings"),
-    "appc/runtime" => Unsupported("Appc has been discontinued; use Docker or OCI images"),
+    "appc/runtime" => Ignored("Appc images are not supported"),
 ];

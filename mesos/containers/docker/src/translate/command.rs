@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use mesos_api::v1::CommandInfo;
+use mesos_api::v1::container_info::docker_info::Network;
 use mesos_api::v1::environment::{Variable, variable};
 use mesos_containerizer::ContainerConfig;
 use serde_json::{Value, json};
@@ -64,6 +65,13 @@ pub(super) fn environment(
             false => !is_base || is_agent_variable || options.executor_environment.is_some(),
         }
     });
+    // The agent's address does not exist on another network.
+    let docker = config.container.as_ref().and_then(|container| container.docker.as_ref());
+    if docker.is_some_and(|docker| docker.network() != Network::Host)
+        && variables.get("LIBPROCESS_IP") == options.inherited_environment.get("LIBPROCESS_IP")
+    {
+        variables.remove("LIBPROCESS_IP");
+    }
     variables.insert("MESOS_SANDBOX".to_owned(), options.sandbox_directory.display().to_string());
     variables.insert("MESOS_CONTAINER_NAME".to_owned(), name.to_owned());
     with_command_variables(variables, &config.command)

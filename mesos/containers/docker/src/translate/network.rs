@@ -2,6 +2,7 @@
 
 use std::net::IpAddr;
 
+use mesos_api::internal::container_dns_info::{self, docker_info::NetworkMode};
 use mesos_api::v1::container_info::DockerInfo;
 use mesos_api::v1::container_info::docker_info::{Network, PortMapping};
 use mesos_api::v1::{ContainerInfo, NetworkInfo, Resource};
@@ -32,6 +33,27 @@ pub(super) fn add(
     };
     body["HostConfig"]["NetworkMode"] = json!(mode);
     docker.port_mappings.iter().try_for_each(|mapping| publish(body, mapping, resources))
+}
+
+/// Applies the entry for the container's network, or else the one without a name, unless parameters set DNS.
+pub(super) fn add_default_dns(
+    body: &mut Value,
+    network: Network,
+    defaults: &[container_dns_info::DockerInfo],
+) {
+    let host = &mut body["HostConfig"];
+    let of_mode = |mode| defaults.iter().filter(move |entry| entry.network_mode() == mode);
+    let named = |name: &str| of_mode(NetworkMode::User).find(|entry| entry.network_name() == name);
+    let entry = match network {
+        Network::Bridge => of_mode(NetworkMode::Bridge).next(),
+        Network::User => host["NetworkMode"].as_str().and_then(named).or_else(|| named("")),
+        Network::Host | Network::None => None,
+    };
+    let Some(container_dns_info::DockerInfo { dns, .. }) = entry else { return };
+    let fields = [("Dns", &dns.nameservers), ("DnsSearch", &dns.search), ("DnsOptions", &dns.options)];
+    if fields.iter().all(|(field, _)| host[field].is_null()) {
+        fields.into_iter().for_each(|(field, values)| host[field] = json!(values));
+    }
 }
 
 fn request_addresses(body: &mut Value, network: &NetworkInfo) -> Result<(), String> {

@@ -239,3 +239,39 @@ fn csi_volumes_and_block_disks_are_rejected() {
     let resources = vec![Resource { disk, ..scalar("disk", 1.0) }];
     assert!(error(&ContainerConfig { resources, ..config("") }).contains("do not support BLOCK disks"));
 }
+
+#[test]
+fn default_dns_applies_by_network_unless_parameters_set_dns() {
+    let entry = |mode: &str, name: &str, server: &str| {
+        from_value(&json!({ "network_mode": mode, "network_name": name, "dns": { "nameservers": [server] } }))
+            .unwrap()
+    };
+    let default_dns =
+        vec![entry("USER", "", "any"), entry("USER", "a", "named"), entry("BRIDGE", "", "bridge")];
+    let options = Options { default_dns, ..options() };
+    for (fields, expected) in [
+        (r#""docker":{"network":"BRIDGE"}"#, json!(["bridge"])),
+        (r#""docker":{"network":"USER"},"network_infos":[{"name":"a"}]"#, json!(["named"])),
+        (r#""docker":{"network":"USER"},"network_infos":[{"name":"b"}]"#, json!(["any"])),
+        (r#""docker":{"network":"HOST"}"#, Value::Null),
+        (r#""docker":{"network":"BRIDGE","parameters":[{"key":"dns-search","value":"x"}]}"#, Value::Null),
+    ] {
+        assert_eq!(
+            plan("c", &config(fields), &options).unwrap().body["HostConfig"]["Dns"],
+            expected,
+            "{fields}"
+        );
+    }
+}
+
+#[test]
+fn executor_gets_the_agents_address_only_on_the_host_network() {
+    let mut options = options();
+    options.inherited_environment.insert("LIBPROCESS_IP".into(), "10.0.0.1".into());
+    for (network, expected) in [("HOST", true), ("BRIDGE", false)] {
+        let mut config = config(&format!(r#""docker":{{"network":"{network}"}}"#));
+        config.environment = options.inherited_environment.clone();
+        let variables = plan("c", &config, &options).unwrap().body["Env"].to_string();
+        assert_eq!(variables.contains("LIBPROCESS_IP=10.0.0.1"), expected, "{variables}");
+    }
+}

@@ -32,6 +32,11 @@ impl Cluster {
         for (role, agents) in given {
             let role = Arc::from(role);
             for given in agents {
+                if self.is_at_executor_limit(&given.0) {
+                    // Without the default filter, the allocator would offer the resources again at once.
+                    self.recover_resources(framework, &given.0, given.1, Some(Filters::default()), cx);
+                    continue;
+                }
                 // The allocator may not know yet that the framework or the agent is inactive.
                 match if capabilities.is_some() { self.make_offer(&shared, &role, given) } else { Err(given) }
                 {
@@ -49,6 +54,13 @@ impl Cluster {
         }
         let event = SchedulerEvent::Offers { offers: made, capabilities };
         cx.notify(self.connected_framework(framework), event);
+    }
+
+    fn is_at_executor_limit(&self, agent: &AgentId) -> bool {
+        self.options.max_executors_per_agent.is_some_and(|limit| {
+            let frameworks = self.agent(agent).into_iter().flat_map(|agent| agent.executors.values());
+            frameworks.flat_map(|executors| executors.keys()).count() >= limit
+        })
     }
 
     /// Creates an offer and records it everywhere except in the framework. Returns the resources as an error

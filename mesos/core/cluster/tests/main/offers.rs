@@ -37,6 +37,17 @@ fn offer_identifies_its_framework_and_agent() {
 }
 
 #[test]
+fn agent_at_the_executor_limit_is_not_offered() {
+    let mut world = World::with(|options| options.max_executors_per_agent = Some(1));
+    let (agent, _) = world.agent("cpus:4;mem:1024");
+    let (id, connection) = world.framework(plain());
+    let offer = world.one_offer(&id);
+    world.accept(connection, &id, &[offer.id], vec![launch(vec![executor_task("t", &agent, "e")])]);
+    assert_eq!(world.offer(&id, "*"), []);
+    world.check();
+}
+
+#[test]
 fn offer_lists_the_frameworks_executors_on_the_agent() {
     let mut world = World::new();
     let (agent, _) = world.agent("cpus:4;mem:1024");

@@ -49,7 +49,6 @@ pub(super) fn read_all(directory: &Path) -> Result<(Vec<CsiPluginConfig>, Vec<St
 }
 
 fn parse(text: &str) -> Result<CsiPluginConfig, String> {
-    let text = text.trim_start_matches('\u{feff}');
     let config: CsiPluginConfig = mesos_api::json::from_str(text).map_err(|error| error.to_string())?;
     let fields: serde_json::Map<_, _> = serde_json::from_str(text).map_err(|error| error.to_string())?;
     if let Some(unknown) = fields.keys().find(|field| !FIELDS.contains(&field.as_str())) {
@@ -120,7 +119,7 @@ mod tests {
 
     #[test]
     fn configuration_error_names_the_invalid_field() {
-        assert_eq!(parse(&format!("\u{feff}{GOOD}\r\n")).unwrap().name(), "default");
+        assert_eq!(parse(&format!("{GOOD}\r\n")).unwrap().name(), "default");
         let rows = [
             ("nfs.csi.k8s.io", "../up", "'type' must be"),
             (r#""type":"nfs.csi.k8s.io","#, "", "type"),
@@ -139,7 +138,9 @@ mod tests {
     #[test]
     fn invalid_and_duplicate_files_do_not_affect_the_others() {
         let directory = tempfile::tempdir().unwrap();
-        for (name, text) in [("a.json", GOOD), ("b.json", GOOD), ("c.json", "{"), (".a.json.swp", "{")] {
+        for (name, text) in
+            [("a.json", &*format!("\u{feff}{GOOD}")), ("b.json", GOOD), ("c.json", "{"), (".a.json.swp", "{")]
+        {
             fs::write(directory.path().join(name), text).unwrap();
         }
         let (configs, problems) = read_all(directory.path()).unwrap();

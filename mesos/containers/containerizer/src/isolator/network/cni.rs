@@ -3,10 +3,12 @@
 
 mod config;
 mod plugin;
+mod resolver;
 
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use mesos_api::internal::container_dns_info::MesosInfo;
 use mesos_api::v1::network_info::{IpAddress, PortMapping, Protocol};
 use mesos_api::v1::{ContainerStatus, NetworkInfo};
 use mesos_linux::mounts::unmount;
@@ -36,6 +38,7 @@ const RESOLVER: &str = "resolv.conf";
 struct Cni {
     pending_cleanups: PendingCleanups<Plugins>,
     config_dir: PathBuf,
+    default_dns: Vec<MesosInfo>,
 }
 
 /// A network that a container has joined.
@@ -45,6 +48,9 @@ struct Joined {
     network: Network,
     interface: String,
     mappings: Value,
+    /// The container's `NetworkInfo`. It is null in the checkpoints of earlier versions.
+    #[serde(default)]
+    info: Value,
     result: Value,
 }
 
@@ -58,12 +64,15 @@ pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Bo
         return Err("--network_cni_config_dir and --network_cni_plugins_dir are required".into());
     };
     let plugins = Plugins::new(plugins_dir)?;
-    for network in config::read(config_dir)? {
+    let (networks, skipped) = config::read(config_dir)?;
+    skipped.iter().for_each(|problem| tracing::warn!("skipping {problem}"));
+    for network in networks {
         plugins.check(&network)?;
     }
     Ok(Box::new(Cni {
         pending_cleanups: PendingCleanups::new(options, "cni", plugins),
         config_dir: config_dir.clone(),
+        default_dns: options.default_dns.clone(),
     }))
 }
 
@@ -78,14 +87,15 @@ impl Cni {
         let namespace = directory.file(NAMESPACE);
         self.pending_cleanups.open(launch.subject)?;
         create_persistent_network(&namespace)?;
-        let networks = config::read(&self.config_dir)?;
+        let (networks, skipped) = config::read(&self.config_dir)?;
         let mut joined = Vec::new();
         for (index, info) in named.iter().enumerate() {
             let name = info.name();
             let network = networks.iter().find(|network| network.name == name).ok_or_else(|| {
                 let known: Vec<&str> = networks.iter().map(|network| network.name.as_str()).collect();
+                let skipped: String = skipped.iter().flat_map(|problem| ["; skipped ", problem]).collect();
                 format!(
-                    "unknown network '{name}' in {}: expected one of {}",
+                    "unknown network '{name}' in {}: expected one of {}{skipped}",
                     self.config_dir.display(),
                     known.join(", ")
                 )
@@ -95,6 +105,7 @@ impl Cni {
                 network: network.clone(),
                 interface: format!("eth{index}"),
                 mappings,
+                info: mesos_api::json::to_value(*info),
                 result: Value::Null,
             };
             // Checkpoint first, so that the container is detached even after a failure or crash.
@@ -121,7 +132,8 @@ impl Cni {
         let addresses = joined.iter().flat_map(|joined| addresses(&joined.result));
         let lines = addresses.map(|(_, address)| format!("{address} {hostname}\n")).collect::<String>();
         let hosts = format!("127.0.0.1 localhost\n::1 localhost ip6-localhost ip6-loopback\n{lines}");
-        let resolver = resolver(joined).map(|text| (RESOLVER, text));
+        let dns: Vec<_> = joined.iter().map(|it| (it.network.name.as_str(), &it.result["dns"])).collect();
+        let resolver = resolver::contents(&dns, &self.default_dns).map(|text| (RESOLVER, text));
         for (name, text) in [(HOSTS, hosts), (HOSTNAME, hostname)].into_iter().chain(resolver) {
             directory.write(name, &text)?;
             let mode = std::os::unix::fs::PermissionsExt::from_mode(0o644);
@@ -163,6 +175,7 @@ fn call(container: &str, namespace: &Path, joined: &Joined) -> Call {
         namespace: namespace.to_owned(),
         interface: joined.interface.clone(),
         mappings: joined.mappings.clone(),
+        info: joined.info.clone(),
     }
 }
 
@@ -182,23 +195,6 @@ fn addresses(result: &Value) -> Vec<(Protocol, String)> {
     new.chain(old).filter_map(address).collect()
 }
 
-/// Returns the contents of `resolv.conf`, if any network provides name servers.
-fn resolver(joined: &[Joined]) -> Option<String> {
-    let list = |key: &str| -> Vec<&str> {
-        let values = joined.iter().filter_map(|joined| joined.result["dns"][key].as_array());
-        values.flatten().filter_map(Value::as_str).collect()
-    };
-    let (servers, search) = (list("nameservers"), list("search"));
-    if servers.is_empty() {
-        return None;
-    }
-    let mut text: String = servers.iter().map(|server| format!("nameserver {server}\n")).collect();
-    if !search.is_empty() {
-        text.push_str(&format!("search {}\n", search.join(" ")));
-    }
-    Some(text)
-}
-
 impl Isolator for Cni {
     fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), BoxError> {
         let infos = launch.config.container.iter().flat_map(|container| &container.network_infos);
@@ -212,6 +208,8 @@ impl Isolator for Cni {
         }
         if has_network(launch.subject) {
             info.enter.push((Namespace::Network, launch.subject.root.file(NAMESPACE)));
+            // The agent's address does not exist in this namespace.
+            info.environment.insert("LIBPROCESS_IP".to_owned(), "0.0.0.0".to_owned());
             mount_network_files(&launch.subject.root, info)?;
         }
         Ok(())
@@ -225,8 +223,9 @@ impl Isolator for Cni {
                 protocol: Some(protocol as i32),
                 ip_address: Some(address),
             });
+            let requested = mesos_api::json::from_value(&joined.info).unwrap_or_default();
             let name = Some(joined.network.name.clone());
-            NetworkInfo { name, ip_addresses: ip_addresses.collect(), ..Default::default() }
+            NetworkInfo { name, ip_addresses: ip_addresses.collect(), ..requested }
         }));
         Ok(())
     }
@@ -252,19 +251,9 @@ mod tests {
     #[test]
     fn addresses_are_found_in_results_of_all_versions() {
         let new = json!({"ips": [{"address": "10.1.0.2/16"}, {"address": "fd00::2/64"}], "dns": {}});
-        let old =
-            json!({"ip4": {"ip": "10.2.0.2/16"}, "dns": {"nameservers": ["10.2.0.1"], "search": ["a", "b"]}});
+        let old = json!({"ip4": {"ip": "10.2.0.2/16"}});
         let expected = [(Protocol::IPv4, "10.1.0.2".to_owned()), (Protocol::IPv6, "fd00::2".to_owned())];
         assert_eq!(addresses(&new), expected);
         assert_eq!(addresses(&old), [(Protocol::IPv4, "10.2.0.2".to_owned())]);
-        let network = Network { name: "n".into(), version: "0.3.1".into(), plugins: Vec::new() };
-        let joined = |result| Joined {
-            network: network.clone(),
-            interface: "eth0".into(),
-            mappings: json!([]),
-            result,
-        };
-        assert_eq!(resolver(&[joined(new)]), None);
-        assert_eq!(resolver(&[joined(old)]).unwrap(), "nameserver 10.2.0.1\nsearch a b\n");
     }
 }

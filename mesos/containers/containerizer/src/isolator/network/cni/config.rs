@@ -61,32 +61,49 @@ fn port_mapper(description: &Value) -> Result<Value, String> {
     Ok(plugin)
 }
 
-/// Reads all network configurations in a directory.
-pub(super) fn read(directory: &Path) -> Result<Vec<Network>, BoxError> {
+/// Reads all network configurations in a directory. Also returns the problem with each file that it skipped,
+/// because the directory often holds other files of plugins, and backups.
+pub(super) fn read(directory: &Path) -> Result<(Vec<Network>, Vec<String>), BoxError> {
     let failed =
         |error: &dyn std::fmt::Display| format!("--network_cni_config_dir {}: {error}", directory.display());
-    let mut networks: Vec<Network> = Vec::new();
+    let (mut networks, mut skipped) = (Vec::<Network>::new(), Vec::new());
     let entries = std::fs::read_dir(directory).map_err(|error| failed(&error))?;
     let mut paths: Vec<_> =
         entries.flatten().map(|entry| entry.path()).filter(|path| path.is_file()).collect();
     paths.sort();
     for path in paths {
-        let wrong = |problem: String| format!("invalid network configuration {}: {problem}", path.display());
-        let text = stout::fs::read_text(&path, SIZE_MAX).map_err(|error| wrong(error.to_string()))?;
-        let network = Network::parse(&text).map_err(wrong)?;
-        if networks.iter().any(|other| other.name == network.name) {
-            return Err(
-                wrong(format!("network '{}' is already defined in another file", network.name)).into()
-            );
-        }
-        networks.push(network);
+        let text = stout::fs::read_text(&path, SIZE_MAX).map_err(|error| error.to_string());
+        let problem = match text.and_then(|text| Network::parse(&text)) {
+            Ok(network) if networks.iter().all(|other| other.name != network.name) => {
+                networks.push(network);
+                continue;
+            }
+            Ok(network) => format!("network '{}' is already defined in another file", network.name),
+            Err(problem) => problem,
+        };
+        skipped.push(format!("invalid network configuration {}: {problem}", path.display()));
     }
-    Ok(networks)
+    Ok((networks, skipped))
 }
 
 #[cfg(test)]
 mod tests {
     use super::Network;
+
+    #[test]
+    fn other_files_and_backups_are_skipped() {
+        let directory = tempfile::tempdir().unwrap();
+        let good = r#"{"name":"a","type":"bridge"}"#;
+        for (name, text) in [("a.conf", good), ("a.conf~", good), ("kubeconfig", "kind: Config")] {
+            std::fs::write(directory.path().join(name), text).unwrap();
+        }
+        let (networks, skipped) = super::read(directory.path()).unwrap();
+        assert_eq!(networks.len(), 1);
+        assert!(
+            matches!(&skipped[..], [a, b] if a.contains("a.conf~") && b.contains("kubeconfig")),
+            "{skipped:?}"
+        );
+    }
 
     #[test]
     fn single_plugin_and_plugin_list_both_parse() {

@@ -36,6 +36,8 @@ pub(super) struct Call {
     pub(super) namespace: PathBuf,
     pub(super) interface: String,
     pub(super) mappings: Value,
+    /// The container's `NetworkInfo`, or null if it is unknown.
+    pub(super) info: Value,
 }
 
 impl Plugins {
@@ -102,6 +104,11 @@ impl Plugins {
         let mut config = plugin.clone();
         config["name"] = json!(network.name);
         config["cniVersion"] = json!(network.version);
+        if !call.info.is_null() {
+            let mut args = config["args"].as_object().cloned().unwrap_or_default();
+            args.insert("org.apache.mesos".to_owned(), json!({ "network_info": call.info }));
+            config["args"] = args.into();
+        }
         if !previous.is_null() {
             config["prevResult"] = previous.clone();
         }

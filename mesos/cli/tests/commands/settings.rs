@@ -1,0 +1,82 @@
+//! Tests of settings that were written for Apache Mesos, or saved by other editors.
+
+use std::fs;
+use std::process::Command;
+
+use mesos_testing::free_port;
+use stout::flags::{Flags, IgnoredFlag, Parser};
+
+use crate::harness::{Cluster, Daemon, Scratch, Shell, finish, get, get_json, mesos, until};
+
+/// Each flag of Mesos 1.5 and 1.11, with its daemon and a typical value.
+const MESOS_FLAGS: &str = include_str!("mesos-flags.tsv");
+
+/// Returns whether a daemon rejects a flag's value as unsupported. Panics if it does not know the flag.
+fn is_unsupported<F: Flags>(ignored: &[IgnoredFlag], flag: &str) -> bool {
+    let parsed = Parser::new("mesos", "").ignoring(ignored.iter().copied()).parse::<F>([format!("--{flag}")]);
+    let error = parsed.err().map(|error| error.to_string()).unwrap_or_default();
+    assert!(!error.contains("unknown flag"), "{error}");
+    error.contains("does not support the value")
+}
+
+#[test]
+fn every_flag_of_mesos_is_known() {
+    let rows = MESOS_FLAGS.lines().map(|row| row.split_once('\t').unwrap());
+    let unsupported = rows.filter(|(daemon, flag)| match *daemon {
+        "master" => is_unsupported::<mesos_master::Flags>(mesos_master::IGNORED_FLAGS, flag),
+        _ => is_unsupported::<mesos_agent::AgentFlags>(mesos_agent::IGNORED_FLAGS, flag),
+    });
+    let names: Vec<_> = unsupported.map(|(_, flag)| flag.split('=').next().unwrap()).collect();
+    let expected = "master_contender master_detector default_container_shm_size docker_mesos_image \
+                    host_path_volume_force_creation master_detector volume_gid_range";
+    assert_eq!(names.join(" "), expected);
+}
+
+#[test]
+fn master_reads_libprocess_variables_and_files_with_a_byte_order_mark() {
+    let (scratch, port) = (Scratch::new(), free_port());
+    let mut command = mesos(&scratch);
+    let weights = format!("--weights=file://{}", scratch.file("weights", "\u{feff}dev=2\r\n"));
+    command.args(["master", "--registry=in_memory\r", "--user_sorter=drf", &weights]);
+    command.env("LIBPROCESS_IP", "127.0.0.1").env("LIBPROCESS_PORT", port.to_string());
+    command.env("LIBPROCESS_ADVERTISE_PORT", "80").env("MESOS_WEBUI_DIR", "/usr/share/mesos/webui");
+    let master = Daemon::spawn(&scratch, "master", command);
+    let address = format!("127.0.0.1:{port}");
+    until("the master to lead", || {
+        std::net::TcpStream::connect(&address).ok()?;
+        (get(&address, "/weights").status == 200).then_some(())
+    });
+    assert_eq!(get_json(&address, "/state")["pid"], "master@127.0.0.1:80");
+    assert_eq!(get_json(&address, "/weights")[0]["role"], "dev");
+    assert!(std::net::TcpStream::connect(("127.0.0.2", port)).is_err());
+    assert_eq!(master.log().matches("has no effect").count(), 2, "{}", master.log());
+}
+
+#[test]
+fn executors_get_the_agents_address() {
+    let flags = [
+        "--executor_environment_variables={}",
+        "--isolation=posix/cpu,appc/runtime",
+        "--image_providers=APPC",
+    ];
+    let cluster = Cluster::separate(1, &[], &flags);
+    let line = format!("run --master {} 'echo $LIBPROCESS_IP'", cluster.master());
+    assert_eq!(Shell::of(&cluster).output(&line), "127.0.0.1\n");
+}
+
+#[test]
+fn package_wrapper_reads_files_with_a_byte_order_mark_and_crlf() {
+    let scratch = Scratch::new();
+    for directory in ["default", "mesos-agent/attributes"] {
+        fs::create_dir_all(scratch.join(directory)).unwrap();
+    }
+    scratch.file("default/mesos-agent", "\u{feff}MESOS_PORT=7 \r\n\r\nMASTER=\"m:1\"\r\n");
+    scratch.file("mesos-agent/hostname", "\u{feff}h \r\n");
+    scratch.file("mesos-agent/attributes/rack", "\u{feff}r1\r\n");
+    let script = include_str!("../../../packaging/start").replace("/etc/", &scratch.join(""));
+    let script = script.replace("exec /usr/bin/mesos", r#"echo "$MESOS_PORT" "$MESOS_MASTER""#);
+    let done = finish(
+        Command::new("sh").args([&scratch.file("start", &script), "agent"]).env_remove("MESOS_MASTER"),
+    );
+    assert_eq!(done.stdout, "7 m:1 agent --hostname=h --attributes=rack:r1\n", "{done:?}");
+}
