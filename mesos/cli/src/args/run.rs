@@ -68,6 +68,13 @@ impl Run {
             let master = from_environment.as_deref().or(config.master()).unwrap_or(DEFAULT_MASTER);
             self.master = Some(master.parse().map_err(|problem| format!("MESOS_MASTER: {problem}"))?);
         }
+        if self.master.is_none() && (std::env::var_os("MESOS_MASTER").is_some() || config.master().is_some())
+        {
+            crate::output::note(
+                "warning: running on a temporary cluster on this machine; pass --master to use the master in \
+                 MESOS_MASTER or the configuration file",
+            );
+        }
         Ok(())
     }
 

@@ -1,12 +1,15 @@
 //! `mesos quota`.
 
+use std::collections::BTreeSet;
+
 use mesos_api::ContentType;
 use mesos_api::ext::v1::call::{Type, UpdateQuota};
 use mesos_api::ext::v1::{Amount, Call, QuotaConfig};
 
 use crate::api::Api;
 use crate::args::{Amounts, List, RemoveQuota, SetQuota};
-use crate::output::{self, amounts, plain, table};
+use crate::commands::agent_name::agents;
+use crate::output::{self, amounts, note, plain, table};
 
 pub(super) async fn list(args: &List) -> anyhow::Result<Vec<u8>> {
     text(&Api::master(&args.master).await?, args.json, |_| true).await
@@ -23,8 +26,39 @@ pub(super) async fn set(args: SetQuota) -> anyhow::Result<()> {
         ..QuotaConfig::default()
     };
     let api = Api::master(&args.list.master).await?;
-    update(&api, args.roles.iter().map(config).collect(), args.force).await?;
+    let new: Vec<_> = args.roles.iter().map(config).collect();
+    // The principal may be allowed to set quotas but not to read them or the agents.
+    let removed = removed_limits(&configs(&api).await.unwrap_or_default(), &new);
+    update(&api, new.clone(), args.force).await?;
+    let agents = agents(&api).await.unwrap_or_default();
+    let is_unknown = |name: &&str| {
+        !agents.is_empty()
+            && !agents.iter().flat_map(|agent| &agent.total_resources).any(|it| it.name == *name)
+    };
+    let named = new.iter().flat_map(|config| config.guarantees.iter().chain(&config.limits));
+    let unknown: BTreeSet<_> =
+        named.filter(|it| it.value > 0.0).map(|it| it.name.as_str()).filter(is_unknown).collect();
+    let unknown = unknown.into_iter().map(|name| format!("no agent has a resource named '{}'", plain(name)));
+    removed.into_iter().chain(unknown).for_each(|warning| note(&format!("warning: {warning}")));
     output::print(&text(&api, args.list.json, |role| args.roles.iter().any(|set| set == role)).await?)
+}
+
+/// Describes the limits that the new quotas omit, and therefore remove.
+fn removed_limits(old: &[QuotaConfig], new: &[QuotaConfig]) -> Vec<String> {
+    let describe = |new: &QuotaConfig| {
+        let old = old.iter().find(|old| old.role == new.role)?;
+        let mut limits = if old.guarantee_is_limit() { old.guarantees.clone() } else { old.limits.clone() };
+        limits.retain(|limit| new.limits.iter().all(|kept| kept.name != limit.name));
+        let (role, removed) = (plain(&new.role), amounts(&limits));
+        (!limits.is_empty())
+            .then(|| format!("removed the limit {removed} of role '{role}'; add it to --limit to keep it"))
+    };
+    new.iter().filter_map(describe).collect()
+}
+
+async fn configs(api: &Api) -> anyhow::Result<Vec<QuotaConfig>> {
+    let call = Call { r#type: Some(Type::GetQuota as i32), ..Call::default() };
+    Ok(api.call_extension(&call).await?.get_quota.unwrap_or_default().quota_configs)
 }
 
 pub(super) async fn remove(args: RemoveQuota) -> anyhow::Result<()> {
@@ -45,7 +79,7 @@ async fn text(api: &Api, json: bool, wanted: impl Fn(&str) -> bool) -> anyhow::R
     if json {
         return Ok([api.raw_extension(&call, ContentType::Json).await?, b"\n".to_vec()].concat());
     }
-    let configs = api.call_extension(&call).await?.get_quota.unwrap_or_default().quota_configs;
+    let configs = configs(api).await?;
     let rows: Vec<_> = configs.iter().filter(|config| wanted(&config.role)).map(row).collect();
     Ok(table(["ROLE", "GUARANTEE", "LIMIT", "SET BY"], &rows).into_bytes())
 }

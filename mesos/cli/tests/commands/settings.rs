@@ -80,3 +80,14 @@ fn package_wrapper_reads_files_with_a_byte_order_mark_and_crlf() {
     );
     assert_eq!(done.stdout, "7 m:1 agent --hostname=h --attributes=rack:r1\n", "{done:?}");
 }
+
+#[test]
+fn commands_warn_of_what_they_remove_or_ignore() {
+    let cluster = Cluster::separate(1, &[], &[]);
+    let shell = Shell::of(&cluster);
+    assert_eq!(shell.exits("quota set web --guarantee cpus:1 --limit cpus:2;gpus:0", 0).stderr, "");
+    let warnings = shell.exits("quota set web --limit cpu:2;gpus:0", 0).stderr;
+    assert!(warnings.contains("removed the limit cpus:2 of role 'web'"), "{warnings}");
+    assert!(warnings.contains("no agent has a resource named 'cpu'"), "{warnings}");
+    assert!(shell.exits("run true", 0).stderr.contains("pass --master"));
+}

@@ -1,17 +1,17 @@
-//! Archive extraction. The format is detected from the file name, and entries cannot escape the destination
-//! directory.
+//! Archive extraction. The format is detected from the file name and the compression from the content. Entries
+//! cannot escape the destination directory.
 
+mod compression;
 mod destination;
 mod tarball;
 mod zip_archive;
 
 use std::ffi::OsStr;
 use std::fs::File;
-use std::io::{self, BufReader, Read};
+use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 
-use flate2::read::MultiGzDecoder;
-
+use compression::decompress;
 use destination::Destination;
 
 /// An error that prevented or interrupted the extraction of an archive.
@@ -61,36 +61,27 @@ impl Default for ArchiveLimits {
 /// The format of an archive, as indicated by its file name.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Kind {
-    Tar(Compression),
+    Tar,
     /// A single compressed file.
-    Single(Compression),
+    Single,
     Zip,
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Compression {
-    None,
-    Gzip,
-    Bzip2,
-    Xz,
-    Zstd,
 }
 
 /// File name suffixes in the order in which they are tried, so that `.tar.gz` precedes `.gz`.
 const SUFFIXES: &[(&str, Kind)] = &[
-    (".tar", Kind::Tar(Compression::None)),
-    (".tgz", Kind::Tar(Compression::Gzip)),
-    (".tar.gz", Kind::Tar(Compression::Gzip)),
-    (".tbz2", Kind::Tar(Compression::Bzip2)),
-    (".tar.bz2", Kind::Tar(Compression::Bzip2)),
-    (".txz", Kind::Tar(Compression::Xz)),
-    (".tar.xz", Kind::Tar(Compression::Xz)),
-    (".tzst", Kind::Tar(Compression::Zstd)),
-    (".tar.zst", Kind::Tar(Compression::Zstd)),
-    (".gz", Kind::Single(Compression::Gzip)),
-    (".bz2", Kind::Single(Compression::Bzip2)),
-    (".xz", Kind::Single(Compression::Xz)),
-    (".zst", Kind::Single(Compression::Zstd)),
+    (".tar", Kind::Tar),
+    (".tgz", Kind::Tar),
+    (".tar.gz", Kind::Tar),
+    (".tbz2", Kind::Tar),
+    (".tar.bz2", Kind::Tar),
+    (".txz", Kind::Tar),
+    (".tar.xz", Kind::Tar),
+    (".tzst", Kind::Tar),
+    (".tar.zst", Kind::Tar),
+    (".gz", Kind::Single),
+    (".bz2", Kind::Single),
+    (".xz", Kind::Single),
+    (".zst", Kind::Single),
     (".zip", Kind::Zip),
 ];
 
@@ -119,10 +110,24 @@ pub(crate) fn extract(
     };
     let mut destination = Destination::new(directory, limits);
     match kind {
-        Kind::Tar(compression) => tarball::unpack(&mut *decompress(compression, open()?)?, &mut destination),
-        Kind::Single(compression) => {
+        Kind::Tar => {
+            let mut content = decompress(open()?).map_err(corrupt)?.unwrap_or_else(|plain| Box::new(plain));
+            tarball::unpack(&mut *content, &mut destination)?;
+            // The compression's checksum follows the end of the archive.
+            match io::copy(&mut content.take(limits.bytes_max.saturating_add(1)), &mut io::sink())
+                .map_err(corrupt)?
+            {
+                rest if rest > limits.bytes_max => {
+                    Err(ArchiveError::TooLarge(format!("{} bytes", limits.bytes_max)))
+                }
+                _ => Ok(()),
+            }
+        }
+        Kind::Single => {
             let name = archive.file_stem().unwrap_or(OsStr::new("data"));
-            let mut content = decompress(compression, open()?)?;
+            let content = decompress(open()?).map_err(corrupt)?;
+            let mut content =
+                content.map_err(|_| ArchiveError::Corrupt("the file is not compressed".to_owned()))?;
             destination.file(name.as_encoded_bytes(), &mut content, 0o644, None)
         }
         Kind::Zip => zip_archive::unpack(open()?, &mut destination),
@@ -136,17 +141,8 @@ pub(crate) fn place(directory: &Path, file: &Path) -> Result<PathBuf, ArchiveErr
     Destination::new(directory, ArchiveLimits::default()).clear_path(file.as_os_str().as_encoded_bytes())
 }
 
-fn decompress(compression: Compression, file: File) -> Result<Box<dyn Read>, ArchiveError> {
-    let file = BufReader::new(file);
-    Ok(match compression {
-        Compression::None => Box::new(file),
-        Compression::Gzip => Box::new(MultiGzDecoder::new(file)),
-        Compression::Bzip2 => Box::new(bzip2::read::MultiBzDecoder::new(file)),
-        Compression::Xz => Box::new(liblzma::read::XzDecoder::new_multi_decoder(file)),
-        Compression::Zstd => Box::new(
-            zstd::Decoder::with_buffer(file).map_err(|error| ArchiveError::Corrupt(error.to_string()))?,
-        ),
-    })
+fn corrupt(error: io::Error) -> ArchiveError {
+    ArchiveError::Corrupt(error.to_string())
 }
 
 #[cfg(test)]

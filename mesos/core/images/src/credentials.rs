@@ -93,6 +93,10 @@ impl Credentials {
         };
         let mut logins = BTreeMap::new();
         for (url, entry) in entries {
+            // A web login also stores its OAuth tokens, which are not for the registry.
+            if url.ends_with("/access-token") || url.ends_with("/refresh-token") {
+                continue;
+            }
             let host = host(&url);
             if let Some(login) = entry.login().map_err(|()| InvalidCredentials::Auth(host.clone()))? {
                 logins.insert(host, login);
@@ -161,6 +165,7 @@ mod tests {
         let new = json!({
             "auths": {
                 "https://index.docker.io/v1/": {"auth": auth},
+                "https://index.docker.io/v1/refresh-token": {"auth": STANDARD.encode("me:token")},
                 "r:5000": {"username": "you", "password": "c"},
                 "token": {"registrytoken": "t"},
                 "helper": {},

@@ -198,6 +198,12 @@ mod tests {
     use super::*;
 
     #[test]
+    fn default_registry_needs_no_dot_or_port() {
+        let name = ImageName::parse("app", &"https://myregistry".parse().unwrap()).unwrap();
+        assert_eq!((name.registry(), name.repository()), ("myregistry", "app"));
+    }
+
+    #[test]
     fn omitted_name_components_get_defaults() {
         let digest = format!("sha256:{}", "a".repeat(64));
         let by_digest = format!("busybox@{digest}");

@@ -38,7 +38,8 @@ impl From<&Config> for RuntimeConfig {
         let text = |text: &Option<String>| text.clone().filter(|text| !text.is_empty());
         let list = |list: &Option<Vec<String>>| list.clone().unwrap_or_default();
         Self {
-            entrypoint: list(&config.entrypoint),
+            // A Dockerfile resets its base image's entrypoint with `ENTRYPOINT [""]`.
+            entrypoint: config.entrypoint.clone().filter(|words| *words != [""]).unwrap_or_default(),
             cmd: list(&config.cmd),
             env: list(&config.env),
             working_dir: text(&config.working_dir),
@@ -120,6 +121,14 @@ mod tests {
         let run = config.command(&command);
         let shown = run.map(|run| format!("{}: {}", run.value.unwrap(), run.arguments.join(" ")));
         assert_eq!(shown, expected.map(str::to_owned), "{image:?} {container:?}");
+    }
+
+    #[test]
+    fn entrypoint_of_one_empty_word_is_none() {
+        let config: Config = serde_json::from_str(r#"{"Entrypoint": [""], "Cmd": ["echo"]}"#).unwrap();
+        let command =
+            RuntimeConfig::from(&config).command(&CommandInfo { shell: Some(false), ..Default::default() });
+        assert_eq!(command.unwrap().value(), "echo");
     }
 
     #[test]

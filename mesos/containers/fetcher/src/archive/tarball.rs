@@ -5,8 +5,8 @@ use std::time::{Duration, SystemTime};
 
 use tar::{Archive, Entry, EntryType};
 
-use super::ArchiveError;
 use super::destination::{Destination, rejected};
+use super::{ArchiveError, corrupt};
 
 pub(super) fn unpack(stream: &mut dyn Read, destination: &mut Destination) -> Result<(), ArchiveError> {
     let mut archive = Archive::new(stream);
@@ -41,8 +41,4 @@ fn unpack_entry<R: Read>(mut entry: Entry<'_, R>, destination: &mut Destination)
         }
         _ => Err(rejected(&name, "unknown entry type")),
     }
-}
-
-fn corrupt(error: std::io::Error) -> ArchiveError {
-    ArchiveError::Corrupt(error.to_string())
 }

@@ -101,12 +101,12 @@ fn check_sample(place: &TestDirectory) {
 #[test]
 fn format_is_detected_from_the_suffix() {
     for (name, expected) in [
-        ("a.tar", Some(Kind::Tar(Compression::None))),
-        ("a.tar.gz", Some(Kind::Tar(Compression::Gzip))),
-        ("a.tgz", Some(Kind::Tar(Compression::Gzip))),
-        ("a.tbz2", Some(Kind::Tar(Compression::Bzip2))),
-        ("a.tar.xz", Some(Kind::Tar(Compression::Xz))),
-        ("a.gz", Some(Kind::Single(Compression::Gzip))),
+        ("a.tar", Some(Kind::Tar)),
+        ("a.tar.gz", Some(Kind::Tar)),
+        ("a.tgz", Some(Kind::Tar)),
+        ("a.tbz2", Some(Kind::Tar)),
+        ("a.tar.xz", Some(Kind::Tar)),
+        ("a.gz", Some(Kind::Single)),
         ("a.zip", Some(Kind::Zip)),
         ("a.TAR", None),
         ("a.jar", None),
@@ -128,6 +128,42 @@ fn compressed(plain: &[u8]) -> [(&'static str, Vec<u8>); 4] {
         ("xz", liblzma::encode_all(plain, 1).unwrap()),
         ("zst", zstd::encode_all(plain, 1).unwrap()),
     ]
+}
+
+#[test]
+fn compression_is_detected_from_the_content() {
+    for (_, content) in compressed(&sample()).into_iter().chain([("", sample())]) {
+        for name in ["a.tar", "a.tgz", "a.tar.xz"] {
+            let place = TestDirectory::new();
+            place.extract(name, &content).unwrap();
+            check_sample(&place);
+        }
+    }
+    let place = TestDirectory::new();
+    place.extract("a.tar", &tarball(&[Entry::File(b"BZh".into(), "plain")])).unwrap();
+    assert_eq!(place.read("BZh"), "plain");
+}
+
+#[test]
+fn checksum_after_the_last_entry_is_verified_as_gzip_does() {
+    let plain = sample();
+    let gzip = |part: &[u8]| compressed(part)[0].1.clone();
+    let whole = gzip(&plain);
+    let mut wrong_checksum = whole.clone();
+    wrong_checksum[whole.len() - 8] ^= 1;
+    for (content, is_valid) in [
+        ([gzip(&plain[..700]), gzip(&plain[700..])].concat(), true),
+        ([whole.clone(), vec![0; 512]].concat(), true),
+        (whole[..whole.len() - 4].to_vec(), false),
+        (wrong_checksum, false),
+    ] {
+        let place = TestDirectory::new();
+        assert_eq!(place.extract("a.tgz", &content).is_ok(), is_valid);
+        let file = place.outer.path().join("a.tgz");
+        fs::write(&file, content).unwrap();
+        let checked = std::process::Command::new("gzip").arg("-t").arg(file).output().unwrap();
+        assert_eq!(checked.status.success(), is_valid);
+    }
 }
 
 #[test]
@@ -252,9 +288,7 @@ fn archive_over_the_limits_is_an_error() {
     File::create(&archive).unwrap().write_all(&sample()).unwrap();
     let check = |entries_max, bytes_max, text: &str| {
         let limits = ArchiveLimits { entries_max, bytes_max };
-        let error = extract(Kind::Tar(Compression::None), &archive, &place.directory, limits)
-            .unwrap_err()
-            .to_string();
+        let error = extract(Kind::Tar, &archive, &place.directory, limits).unwrap_err().to_string();
         assert_eq!(error, format!("the archive exceeds the limit of {text}"));
     };
     check(3, 1000, "3 entries");
