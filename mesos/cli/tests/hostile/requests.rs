@@ -143,13 +143,14 @@ fn wrong_media_types_and_methods_get_distinct_statuses() {
             assert_eq!((response.status, response.header("allow")), (405, Some("POST")), "{method} {path}");
         }
         assert_eq!(request(&address, "POST", path, &[], body).status, 400, "{path}");
-        for content_type in ["text/plain", "application/json; charset=utf-8", "Application/JSON", ""] {
+        for content_type in ["text/plain", "application/jsonl", ""] {
             let expected = if content_type.is_empty() { [400, 415] } else { [415, 415] };
             let status = post(&address, path, content_type, body).status;
             assert!(expected.contains(&status), "{path} {content_type:?}: {status}");
         }
     }
     for address in [cluster.master(), cluster.agent(0)] {
+        assert_eq!(post(address, "/api/v1", "Application/JSON; charset=utf-8", body).status, 200);
         let check = |accept: &str, expected: u16| {
             let headers = [("Content-Type", JSON), ("Accept", accept)];
             let response = request(address, "POST", "/api/v1", &headers, body);

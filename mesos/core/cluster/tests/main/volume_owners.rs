@@ -177,7 +177,9 @@ fn claims_outlive_their_agent_and_pass_to_its_successor() {
 fn two_connected_agents_cannot_share_an_owner_id() {
     let (mut world, a, copy) = two_agents();
     assert!(world.claim(&a, "a", Exclusive));
-    assert!(world.request(&copy, owner("a", &[("v", Exclusive)])).unwrap()[0].temporary());
+    world.request(&copy, owner("a", &[("v", Exclusive)]));
+    let is_rejection = |message| matches!(message, ToAgent::VolumesClaimed(it) if it.rejection.is_some());
+    assert!(world.messages(copy.1).into_iter().any(is_rejection));
     world.request(&copy, owner("a", &[]));
     assert_eq!(world.claims("a"), [("v", Exclusive)]);
     world.input(Input::AgentDisconnected(a.1));
