@@ -22,7 +22,9 @@ pub(crate) async fn load(
     let Some(directory) = &flags.csi_plugin_config_dir else { return Ok(None) };
     let invalid = invalid("csi_plugin_config_dir");
     if !flags.isolation.split(',').any(|name| name.trim() == "volume/csi") {
-        return Err(invalid("volume/csi is required: add it to --isolation".to_owned()));
+        tracing::warn!(
+            "tasks cannot use the plugins in --csi_plugin_config_dir: add volume/csi to --isolation"
+        );
     }
     ExternalVolumes::load(node, directory, work_dir).await.map(Some).map_err(invalid)
 }

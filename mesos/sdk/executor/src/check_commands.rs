@@ -34,7 +34,7 @@ impl Processes {
     async fn run_process(&self, command: &CommandInfo, timeout: Option<Duration>) -> Outcome {
         let mut variables = self.environment.clone();
         variables.extend(tasks::environment(command));
-        let (child, ended) = match Child::start(command, &variables, &self.directory, Stdio::null()) {
+        let (child, ended) = match Child::start(command, &variables, &self.directory, Stdio::null) {
             Ok(started) => started,
             Err(problem) => return Outcome::Failed(problem),
         };

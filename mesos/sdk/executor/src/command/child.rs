@@ -39,15 +39,22 @@ impl Child {
         info: &CommandInfo,
         environment: &BTreeMap<String, String>,
         directory: &Path,
-        stdout: Stdio,
+        stdout: fn() -> Stdio,
     ) -> Result<(Self, impl Future<Output = i32> + Send + use<>), String> {
-        let mut command = match std::env::var(LAUNCHER) {
+        let command = match std::env::var(LAUNCHER) {
             Ok(launcher) => in_image(&launcher, info, environment),
             Err(_) => on_machine(info, environment)?,
         };
         let program = command.as_std().get_program().to_string_lossy().into_owned();
-        command.current_dir(directory).process_group(0).stdin(Stdio::null()).stdout(stdout);
-        let spawned = command.spawn();
+        let spawn = |mut command: Command| {
+            command.current_dir(directory).process_group(0).stdin(Stdio::null()).stdout(stdout()).spawn()
+        };
+        let spawned = match spawn(command) {
+            Err(error) if error.raw_os_error() == Some(Errno::ENOEXEC as i32) => {
+                spawn(on_machine(&through_shell(info), environment)?)
+            }
+            spawned => spawned,
+        };
         let mut child =
             spawned.map_err(|error| format!("Failed to exec '{program}': {}", described(&error)))?;
         let pid = child.id().unwrap_or_default();
@@ -102,6 +109,13 @@ fn on_machine(info: &CommandInfo, environment: &BTreeMap<String, String>) -> Res
     Ok(command)
 }
 
+/// Wraps a program so that the shell runs it, as `execvp` does for a script without a `#!` line.
+fn through_shell(info: &CommandInfo) -> CommandInfo {
+    let words = ["sh", "-c", r#"exec "$0" "$@""#, info.value()].map(str::to_owned);
+    let arguments = words.into_iter().chain(info.arguments.iter().skip(1).cloned()).collect();
+    CommandInfo { shell: Some(false), value: Some("/bin/sh".to_owned()), arguments, ..CommandInfo::default() }
+}
+
 /// Builds the launcher command. The launcher runs as root, so the task's variables are passed as data and not
 /// added to its environment.
 fn in_image(launcher: &str, info: &CommandInfo, environment: &BTreeMap<String, String>) -> Command {
@@ -139,7 +153,7 @@ mod tests {
         let directory = tempfile::tempdir().unwrap();
         let environment = [("A".to_owned(), "b".to_owned())].into();
         let script = "test \"$A\" = b && echo x > file; exit 3";
-        let (_, ended) = Child::start(&shell(script), &environment, directory.path(), Stdio::null()).unwrap();
+        let (_, ended) = Child::start(&shell(script), &environment, directory.path(), Stdio::null).unwrap();
         assert_eq!(ended.await, 3 << 8);
         assert!(directory.path().join("file").exists());
     }
@@ -149,7 +163,7 @@ mod tests {
         let directory = tempfile::tempdir().unwrap();
         let script = "sleep 600 & (setsid sleep 600; true) & echo > ready; wait; wait";
         let (child, ended) =
-            Child::start(&shell(script), &BTreeMap::new(), directory.path(), Stdio::null()).unwrap();
+            Child::start(&shell(script), &BTreeMap::new(), directory.path(), Stdio::null).unwrap();
         let below = || {
             let below = proc::process_tree(&proc::snapshot().unwrap(), child.pid(), &[]);
             below.into_iter().filter(|pid| proc::stat(*pid).is_ok_and(|stat| stat.is_some())).count()
@@ -169,10 +183,20 @@ mod tests {
     }
 
     #[tokio::test]
+    async fn script_without_an_interpreter_line_runs_with_its_arguments() {
+        let directory = tempfile::tempdir().unwrap();
+        let start = |info| Child::start(&info, &BTreeMap::new(), directory.path(), Stdio::null).unwrap().1;
+        // Another thread's child could inherit a file that this process writes, which would make it busy.
+        assert_eq!(start(shell("echo 'exit $1' > script; chmod +x script")).await, 0);
+        let arguments = vec!["script".to_owned(), "7".to_owned()];
+        assert_eq!(start(CommandInfo { shell: Some(false), arguments, ..shell("./script") }).await, 7 << 8);
+    }
+
+    #[tokio::test]
     async fn start_failure_reports_the_cause() {
         let directory = tempfile::tempdir().unwrap();
         let start = |info: CommandInfo| {
-            Child::start(&info, &BTreeMap::new(), directory.path(), Stdio::null()).err().unwrap()
+            Child::start(&info, &BTreeMap::new(), directory.path(), Stdio::null).err().unwrap()
         };
         let nope = CommandInfo { shell: Some(false), ..shell("./nope") };
         assert_eq!(start(nope), "Failed to exec './nope': No such file or directory");

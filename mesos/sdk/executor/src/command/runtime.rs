@@ -71,7 +71,7 @@ impl Runtime for ChildRuntime {
     ) -> BoxFuture<'static, Result<Started, String>> {
         let command = task.command.clone().unwrap_or_default();
         let environment = tasks::environment(&command);
-        let started = Child::start(&command, &environment, &self.sandbox, Stdio::inherit());
+        let started = Child::start(&command, &environment, &self.sandbox, Stdio::inherit);
         let runner = Processes { environment, directory: self.sandbox.clone() };
         let started = started.map(|(child, ended)| Started {
             name: format!("process {}", child.pid()),
