@@ -68,12 +68,12 @@ stout::flags! {
             #[flag(check(one_of(&["crammd5"])))]
             authenticatee: String = String::from("crammd5"),
 
-            /// Maximum random delay before retrying authentication with the master. The maximum doubles along
-            /// with the authentication timeout, up to 1 minute.
+            /// Maximum random delay before retrying authentication with the master. The maximum doubles with
+            /// each retry, up to 1 minute.
             authentication_backoff_factor: Duration = Duration::from_secs(1),
 
-            /// Timeout of the first attempt to authenticate with the master. The timeout doubles with each
-            /// retry, up to --authentication_timeout_max.
+            /// Timeout of the first attempt to authenticate with the master. The timeout doubles whenever it
+            /// expires, up to --authentication_timeout_max.
             #[flag(check(at_least(Duration::from_millis(1))))]
             authentication_timeout_min: Duration = Duration::from_secs(5),
 

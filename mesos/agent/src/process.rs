@@ -19,7 +19,7 @@ use mesos_workload::{Effect, Input, Phase, Workload};
 use rand::rngs::Xoshiro256PlusPlus;
 use stout::Backoff;
 use tokio::sync::watch;
-use tracing::{error, info, warn};
+use tracing::{error, info};
 
 use crate::access::Identity;
 use crate::claims::Claims;
@@ -114,6 +114,9 @@ pub(crate) struct Registration {
     pub(crate) authenticated: bool,
     /// Incremented whenever registration restarts, so that results of earlier rounds are ignored.
     pub(crate) generation: u64,
+    /// Whether the link to the master has broken since the latest request. The master may have confirmed that
+    /// request before it exited.
+    pub(crate) link_broken: bool,
     /// The timer for the next registration or authentication attempt.
     pub(crate) timer: Option<Timer>,
     /// The upper limits of the random delays between attempts.
@@ -168,11 +171,9 @@ impl Process for AgentProcess {
     }
 
     fn exited(&mut self, cx: &mut Context<Self>, pid: &Upid) {
-        let is_leader = self.leader.as_ref().is_some_and(|leader| leader.pid == *pid);
-        // An unregistered agent is already retrying with backoff.
-        if is_leader && self.workload.phase() == Phase::Running {
-            warn!(master = %pid, "lost the connection to the master");
-            self.detected(cx, self.leader.clone());
+        if self.leader.as_ref().is_some_and(|leader| leader.pid == *pid) {
+            self.registration.link_broken = true;
+            self.reregister_if_link_broken(cx);
         }
     }
 

@@ -15,8 +15,8 @@ use rand::RngExt;
 use stout::Backoff;
 use tracing::{debug, error, info, warn};
 
-use crate::disk;
 use crate::process::{AgentProcess, RegistrationStatus};
+use crate::{AgentFlags, disk};
 
 /// The maximum delay between registration attempts.
 const REGISTRATION_WAIT_MAX: Duration = Duration::from_secs(60);
@@ -81,11 +81,12 @@ impl AgentProcess {
             return;
         }
         if !self.registration.authenticated {
-            self.authenticate(cx, &leader.pid, self.setup.flags.authentication_timeout_min);
+            self.authenticate(cx, &leader.pid, AuthenticationBackoff::new(&self.setup.flags));
             return;
         }
         debug!(master = %leader.pid, "registering");
         cx.link(&leader.pid);
+        self.registration.link_broken = false;
         self.probe_claims(cx, &leader.pid);
         self.registration.status = RegistrationStatus::Awaited;
         match self.workload.registration(&self.setup.version) {
@@ -97,45 +98,38 @@ impl AgentProcess {
     }
 
     /// Authenticates with the master, retrying until it responds.
-    fn authenticate(&mut self, cx: &mut Context<Self>, master: &Upid, timeout: Duration) {
+    fn authenticate(&mut self, cx: &mut Context<Self>, master: &Upid, mut backoff: AuthenticationBackoff) {
         let Some(credential) = self.setup.identity.credential.clone() else { return };
         debug!(%master, principal = credential.principal, "authenticating");
         let (clock, generation, master) = (cx.node().clock(), self.registration.generation, master.clone());
         let outcome = cram_md5::authenticate(cx.node(), &master, cx.upid(), credential);
-        let outcome = outcome.after(clock, timeout, |late| {
+        let outcome = outcome.then(Some).after(clock, backoff.timeout.current(), |late| {
             late.discard();
-            Future::failed("timed out waiting for the master")
+            Future::ready(None)
         });
         cx.run(outcome, move |agent, cx, outcome| {
             if agent.registration.generation != generation {
                 return;
             }
-            match outcome {
-                Ok(true) => {
+            let error = match outcome {
+                Ok(Some(true)) => {
                     info!(%master, "authenticated with the master");
                     agent.registration.authenticated = true;
-                    agent.register(cx);
+                    return agent.register(cx);
                 }
-                Ok(false) => agent.exit(
-                    cx,
-                    format!("authentication failed: master {master} rejected the credential in --credential"),
-                ),
-                Err(error) => {
-                    let flags = &agent.setup.flags;
-                    let longest = flags
-                        .authentication_backoff_factor
-                        .mul_f64(timeout.as_secs_f64() / flags.authentication_timeout_min.as_secs_f64());
-                    let next =
-                        Backoff::new(timeout, flags.authentication_timeout_max.max(timeout)).after(timeout);
-                    let wait = longest.min(REGISTRATION_WAIT_MAX).mul_f64(agent.rng.random());
-                    warn!(%master, %error, ?wait, "failed to authenticate; retrying");
-                    let again = move |agent: &mut Self, cx: &mut Context<Self>| {
-                        agent.registration.timer = None;
-                        agent.authenticate(cx, &master, next);
-                    };
-                    agent.registration.timer = Some(cx.delay(wait, again));
+                Ok(Some(false)) => {
+                    let reason = format!("master {master} rejected the credential in --credential");
+                    return agent.exit(cx, format!("authentication failed: {reason}"));
                 }
-            }
+                Ok(None) => format!("no response within {:?}", backoff.timeout.advance()),
+                Err(error) => error.to_string(),
+            };
+            let wait = backoff.delay.advance().mul_f64(agent.rng.random());
+            warn!(%master, %error, ?wait, "failed to authenticate; retrying");
+            agent.registration.timer = Some(cx.delay(wait, move |agent, cx| {
+                agent.registration.timer = None;
+                agent.authenticate(cx, &master, backoff);
+            }));
         });
     }
 
@@ -240,6 +234,15 @@ impl AgentProcess {
             self.step(cx, Input::Reconcile(confirmed.reconciliations));
         }
         waiting.into_iter().for_each(|input| self.step(cx, input));
+        self.reregister_if_link_broken(cx);
+    }
+
+    /// Does nothing on an unregistered agent, which is already retrying with backoff.
+    pub(crate) fn reregister_if_link_broken(&mut self, cx: &mut Context<Self>) {
+        if self.registration.link_broken && self.workload.phase() == Phase::Running {
+            warn!("lost the connection to the master");
+            self.detected(cx, self.leader.clone());
+        }
     }
 
     /// Restarts the ping timer. If it fires, the agent reregisters.
@@ -273,6 +276,24 @@ impl AgentProcess {
             warn!(master = %from, %reason, "shutting down at the master's request");
             self.updates.pause();
             self.step(cx, Input::Shutdown);
+        }
+    }
+}
+
+/// The limits of the next attempt to authenticate.
+struct AuthenticationBackoff {
+    /// Grows only when an attempt times out: a refused connection does not show that the master is slow.
+    timeout: Backoff,
+    /// The upper limit of the random delay after any failure.
+    delay: Backoff,
+}
+
+impl AuthenticationBackoff {
+    fn new(flags: &AgentFlags) -> Self {
+        let first = flags.authentication_timeout_min;
+        Self {
+            timeout: Backoff::new(first, flags.authentication_timeout_max.max(first)),
+            delay: Backoff::new(flags.authentication_backoff_factor, REGISTRATION_WAIT_MAX),
         }
     }
 }

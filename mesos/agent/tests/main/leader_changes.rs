@@ -2,16 +2,17 @@
 
 use std::time::Duration;
 
-use libprocess::Upid;
+use libprocess::{Node, Upid};
 use mesos_api::internal::{PingSlaveMessage, SlaveRegisteredMessage};
 use mesos_api::v1::MasterInfo;
 
 use crate::fixture::{Fixture, run, tests, until};
-use crate::master::Received;
+use crate::master::{Master, Received};
 
 tests![
     new_leader_replaces_an_id_that_is_being_checkpointed,
     new_leader_replaces_an_id_checkpointed_after_the_leader_change,
+    agent_reregisters_if_the_master_exits_while_the_id_is_being_checkpointed,
 ];
 
 fn leader(fixture: &Fixture, id: &str) -> MasterInfo {
@@ -74,5 +75,29 @@ fn new_leader_replaces_an_id_checkpointed_after_the_leader_change() {
         let id = if matches!(fixture.master.next().await, (_, Received::Register(_))) { "S1" } else { "S0" };
         fixture.master.send(agent.upid(), registered(id));
         assert_reregisters_as(&mut fixture, agent.upid(), id).await;
+    });
+}
+
+fn agent_reregisters_if_the_master_exits_while_the_id_is_being_checkpointed() {
+    run(|mut fixture| async move {
+        let (agent, detector) = fixture.follower(fixture.flags()).await;
+        let obstacle = fixture.work_dir().join("meta/slaves/S0/slave.info");
+        std::fs::create_dir_all(&obstacle).unwrap();
+        detector.appoint(Some(leader(&fixture, "first")));
+        assign_id(&mut fixture, agent.upid(), "S0").await;
+
+        let address = fixture.master_node.address();
+        fixture.master_node.shutdown().await;
+        fixture.master_node = loop {
+            match Node::builder().delegate("master").bind(address).start().await {
+                Ok(node) => break node,
+                Err(_) => tokio::time::sleep(Duration::from_millis(10)).await,
+            }
+        };
+        fixture.master = Master::start(&fixture.master_node);
+        std::fs::remove_dir(&obstacle).unwrap();
+        // The test times out before the ping timeout would make the agent reregister.
+        let (_, received) = fixture.master.next().await;
+        assert!(matches!(received, Received::Reregister(_)), "{received:?}");
     });
 }
