@@ -41,6 +41,17 @@ pub enum StartError {
         /// The symlink to the previous agent's checkpoint directory.
         latest: PathBuf,
     },
+    /// Containers of an Apache Mesos agent are running.
+    #[error(
+        "containers of an Apache Mesos agent are still running (processes {pids:?}), and this agent cannot \
+         recover them. They were left untouched. To drain the machine, start the Apache Mesos agent again and \
+         send it SIGUSR1, or run 'mesos maintenance start HOSTNAME'. To abandon the tasks, kill these processes \
+         and their descendants"
+    )]
+    NotDrained {
+        /// The first process of each container.
+        pids: Vec<u32>,
+    },
     /// The agent's process cannot be spawned.
     #[error("failed to start the agent: {0}")]
     Spawn(#[from] libprocess::SpawnError),

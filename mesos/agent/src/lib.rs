@@ -26,6 +26,7 @@
 
 mod access;
 mod agent;
+mod apache;
 mod claims;
 mod disk;
 mod docker;

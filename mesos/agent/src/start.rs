@@ -79,6 +79,7 @@ pub(crate) async fn spawn(
         None => mesos_coordination::detector(node, &flags.master, flags.zk_session_timeout).await?,
     };
     create_directories(node, &flags).await?;
+    crate::apache::require_drained(node, &flags).await?;
     let programs = [parts.command_executor, parts.default_executor];
     let options = options::options(&flags, &upid, programs, node.tls().is_some())?;
     let catalogue = Catalogue::read(&flags.modules.listed, &BUILT_IN).map_err(of_modules)?;

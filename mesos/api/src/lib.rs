@@ -46,6 +46,7 @@ pub mod media;
 mod message;
 mod path;
 pub mod protobuf;
+pub mod redact;
 
 pub use generated::docker;
 pub use generated::mesos::{ext, internal, resource_provider, v0, v1};

@@ -12,7 +12,7 @@ use mesos_api::media::RECORDIO;
 use mesos_api::v1::master::response::get_agents::Agent;
 use mesos_api::v1::{agent, master};
 use mesos_api::{ContentType, Message};
-use tokio::time::timeout;
+use tokio::time::{Instant, sleep, timeout};
 
 use crate::address::Address;
 use crate::args::{Login, Master};
@@ -25,6 +25,12 @@ const EVENT_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// Maximum number of redirects to follow between masters.
 const REDIRECTS_MAX: usize = 3;
+
+/// The delay between requests while no master is ready to lead.
+const RETRY_DELAY: Duration = Duration::from_millis(250);
+
+/// The bodies of 503 responses that precede any processing of the request.
+const NOT_READY: [&str; 2] = ["No leader elected", "Master has not finished recovery"];
 
 const MASTER: &str = "master";
 
@@ -51,11 +57,18 @@ pub(crate) enum RequestError {
     Unauthorized(String),
     /// The connection failed after the request may have been sent.
     NoResponse(String),
+    /// The connection could not be established.
+    Unreachable(String),
+    /// The request was not processed, because the leader is unknown, unreachable or recovering.
+    NoLeader(String),
 }
 
 impl std::fmt::Display for RequestError {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        let (Self::Unauthorized(text) | Self::NoResponse(text)) = self;
+        let (Self::Unauthorized(text)
+        | Self::NoResponse(text)
+        | Self::Unreachable(text)
+        | Self::NoLeader(text)) = self;
         f.write_str(text)
     }
 }
@@ -222,8 +235,8 @@ impl Api {
         Ok((Self { response_timeout: master.response_timeout.max(EVENT_TIMEOUT), ..master }, events))
     }
 
-    /// Posts a call, following redirects to the leading master. Returns the daemon that handled it and the
-    /// response.
+    /// Posts a call, following redirects to the leading master. Retries until the timeout while
+    /// there is none. Returns the daemon that handled the call and the response.
     async fn post(
         &self,
         path: &str,
@@ -235,9 +248,43 @@ impl Api {
         headers.insert(header::CONTENT_TYPE, protobuf);
         headers.insert(header::ACCEPT, header::HeaderValue::from_static(accept.name()));
         let body = ContentType::Protobuf.encode(call);
+        let deadline = Instant::now() + self.response_timeout;
+        let mut note_at = Some(Instant::now() + Duration::from_secs(1));
+        loop {
+            match self.post_once(path, &headers, &body).await {
+                Err(error)
+                    if matches!(error.downcast_ref(), Some(RequestError::NoLeader(_)))
+                        && Instant::now() + RETRY_DELAY < deadline =>
+                {
+                    if note_at.take_if(|at| *at <= Instant::now()).is_some() {
+                        crate::output::note(&format!(
+                            "waiting up to {} for a leading master",
+                            self.timeout_text()
+                        ));
+                    }
+                    sleep(RETRY_DELAY).await;
+                }
+                result => return result,
+            }
+        }
+    }
+
+    async fn post_once(
+        &self,
+        path: &str,
+        headers: &HeaderMap,
+        body: &[u8],
+    ) -> anyhow::Result<(Self, ClientResponse)> {
         let mut daemon = self.clone();
-        for _ in 0..=REDIRECTS_MAX {
-            let response = daemon.request(Method::POST, path, headers.clone(), body.clone()).await?;
+        for redirects in 0..=REDIRECTS_MAX {
+            let response = daemon.request(Method::POST, path, headers.clone(), body.to_vec()).await;
+            // The others redirect to a crashed leader until its ZooKeeper session expires.
+            let response = response.map_err(|error| match error.downcast_ref() {
+                Some(RequestError::Unreachable(_)) if redirects > 0 => {
+                    RequestError::NoLeader(format!("{error:#}")).into()
+                }
+                _ => error,
+            })?;
             if response.status == StatusCode::TEMPORARY_REDIRECT {
                 let leader = response.header("location").and_then(|to| daemon.address.redirected(to));
                 let Some(leader) = leader else {
@@ -313,7 +360,7 @@ impl Api {
         match timeout(self.response_timeout, self.client.request(method, &url, headers, body)).await {
             Ok(Ok(response)) => Ok(response),
             Ok(Err(error @ ClientError::Connect { .. })) => {
-                Err(cause(error).context(format!("cannot reach {}", self.name())))
+                Err(cause(error).context(RequestError::Unreachable(format!("cannot reach {}", self.name()))))
             }
             Ok(Err(error)) => {
                 Err(cause(error)
@@ -339,13 +386,19 @@ impl Api {
             bail!(NotFound { daemon: self.name(), text });
         }
         if status == StatusCode::UNAUTHORIZED {
-            bail!(RequestError::Unauthorized(format!(
-                "{} requires authentication: pass valid credentials with --principal and --secret",
-                self.name()
-            )));
+            let problem = match self.authorization {
+                Some(_) => "rejected the credentials: check --principal and --secret",
+                None => "requires authentication: pass credentials with --principal and --secret",
+            };
+            bail!(RequestError::Unauthorized(format!("{} {problem}", self.name())));
         }
         let text = self.error_text(response).await?;
-        bail!("{} returned {status}{}{text}", self.name(), if text.is_empty() { "" } else { ": " })
+        let message =
+            format!("{} returned {status}{}{text}", self.name(), if text.is_empty() { "" } else { ": " });
+        if status == StatusCode::SERVICE_UNAVAILABLE && NOT_READY.contains(&text.as_str()) {
+            bail!(RequestError::NoLeader(message));
+        }
+        bail!(message)
     }
 
     async fn error_text(&self, response: ClientResponse) -> anyhow::Result<String> {

@@ -5,8 +5,8 @@ use std::time::{Duration, Instant};
 use serde_json::{Value, json};
 
 use crate::harness::{
-    Cluster, Events, Framework, command_task, executor_resources, framework_info, get_json, launch,
-    launch_group, post_json, until,
+    Cluster, Events, Framework, command_task, executor_resources, executor_task, framework_info, get_json,
+    launch, launch_group, post_json, until,
 };
 
 fn states(statuses: &[Value]) -> Vec<&str> {
@@ -41,6 +41,64 @@ fn offer_is_rescinded_after_its_timeout() {
     framework.launch(&offer, &[command_task("late", &offer, "true")]);
     assert_eq!(framework.update_of("late")["reason"], "REASON_INVALID_OFFERS");
     framework.offer();
+}
+
+#[test]
+fn mesos_6933_grace_period_of_a_task_in_a_group_covers_the_children_of_its_shell() {
+    let isolations = ["--isolation=posix/cpu", "--isolation=filesystem/linux,namespaces/pid"];
+    for isolation in isolations.iter().take(if nix::unistd::geteuid().is_root() { 2 } else { 1 }) {
+        let cluster = Cluster::separate(1, &[], &[isolation]);
+        let mut framework = Framework::subscribe(cluster.master(), framework_info("grace"));
+        for (id, exit, seconds) in [("exits", "exit", 1000), ("stays", "true", 1)] {
+            let [ready, done] = ["ready", "done"].map(|name| cluster.scratch.join(&format!("{id}-{name}")));
+            let script = format!(
+                "trap \"sleep 0.2; touch {done}; {exit}\" TERM; touch {ready}; while :; do sleep 0.05; done"
+            );
+            let offer = framework.offer_of(1.0);
+            let mut task = command_task(id, &offer, &format!("sh -c '{script}'; true"));
+            task["kill_policy"] = json!({ "grace_period": { "nanoseconds": seconds * 1_000_000_000_u64 } });
+            framework.accept(&offer, &[launch_group(&framework.id, id, executor_resources(), &[task])]);
+            framework.updates_to(id, "TASK_RUNNING");
+            until("the signal handler", || std::fs::metadata(&ready).ok());
+            framework.kill(id);
+            assert_eq!(states(&framework.updates_to_end(id)), ["TASK_KILLED"]);
+            assert!(id == "stays" || std::fs::exists(done).unwrap(), "{isolation}");
+        }
+    }
+}
+
+#[test]
+fn command_task_with_a_terminal_is_its_foreground_process() {
+    let cluster = Cluster::local(1);
+    let mut framework = Framework::subscribe(cluster.master(), framework_info("terminal"));
+    let offer = framework.offer();
+    // A background process that changes the settings is stopped.
+    let mut task = command_task("task", &offer, "test -t 0 && stty -echo");
+    task["container"] = json!({ "type": "MESOS", "tty_info": {} });
+    framework.launch(&offer, &[task]);
+    assert_eq!(states(&framework.updates_to_end("task")).pop(), Some("TASK_FINISHED"));
+}
+
+#[test]
+fn credentials_in_a_uri_are_in_no_status_log_or_endpoint() {
+    let mut cluster = Cluster::separate(1, &[], &[]);
+    let mut framework = Framework::subscribe(cluster.master(), framework_info("credentials"));
+    let uri = |path| json!([{ "value": format!("http://me:hunter2@{}/{path}", cluster.master()) }]);
+    let offer = framework.offer();
+    let mut failing = command_task("failing", &offer, "true");
+    failing["command"]["uris"] = uri("missing");
+    let mut running = executor_task("running", &offer, "own", "sleep 1000");
+    running["executor"]["command"]["uris"] = uri("version");
+    framework.launch(&offer, &[running, failing]);
+    let mut texts = vec![json!(framework.updates_to_end("failing")).to_string()];
+    for daemon in [cluster.master(), cluster.agent(0)] {
+        texts.push(post_json(daemon, "/api/v1", &json!({ "type": "GET_STATE" })).text().to_owned());
+    }
+    texts.push(get_json(cluster.master(), "/state").to_string());
+    assert!(texts.iter().all(|text| text.contains("http://***@")), "{texts:?}");
+    texts.extend(["/state", "/containers"].map(|path| get_json(cluster.agent(0), path).to_string()));
+    texts.extend([cluster.daemon().log(), cluster.agent_daemon(0).log()]);
+    assert_eq!(texts.iter().find(|text| text.contains("hunter2")), None);
 }
 
 #[test]

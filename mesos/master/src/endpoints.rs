@@ -32,16 +32,16 @@ pub(crate) async fn summary(master: Pid<MasterProcess>, request: Request) -> Res
 
 pub(crate) async fn agents(master: Pid<MasterProcess>, request: Request) -> Result<Response, Rejection> {
     uncached_response(master, request, |request, view, visibility| {
-        let selection = Selection::of(&request.query, None);
-        state_json::to_vec(&Agents { view, visibility, only: request.query.get("slave_id"), selection })
+        let selection = Selection::of(&request.query, None)?;
+        Ok(state_json::to_vec(&Agents { view, visibility, only: request.query.get("slave_id"), selection }))
     })
     .await
 }
 
 pub(crate) async fn frameworks(master: Pid<MasterProcess>, request: Request) -> Result<Response, Rejection> {
     uncached_response(master, request, |request, view, visibility| {
-        let selection = Selection::of(&request.query, None);
-        state_json::frameworks_document(view, visibility, request.query.get("framework_id"), &selection)
+        let selection = Selection::of(&request.query, None)?;
+        Ok(state_json::frameworks_document(view, visibility, request.query.get("framework_id"), &selection))
     })
     .await
 }
@@ -49,21 +49,25 @@ pub(crate) async fn frameworks(master: Pid<MasterProcess>, request: Request) -> 
 pub(crate) async fn tasks(master: Pid<MasterProcess>, request: Request) -> Result<Response, Rejection> {
     uncached_response(master, request, |request, view, visibility| {
         let query = &request.query;
-        state_json::to_vec(&Tasks {
+        Ok(state_json::to_vec(&Tasks {
             view,
             visibility,
             framework: query.get("framework_id"),
             task: query.get("task_id"),
-            order: if query.get("order") == Some("asc") { Order::Ascending } else { Order::Descending },
-            selection: Selection::of(query, Some(TASKS_MAX)),
-        })
+            order: match query.get("order") {
+                Some("asc") => Order::Ascending,
+                None | Some("" | "des" | "desc") => Order::Descending,
+                Some(_) => return Err("Invalid 'order': expected asc or desc".to_owned()),
+            },
+            selection: Selection::of(query, Some(TASKS_MAX))?,
+        }))
     })
     .await
 }
 
 pub(crate) async fn roles(master: Pid<MasterProcess>, request: Request) -> Result<Response, Rejection> {
     uncached_response(master, request, |_, view, visibility| {
-        state_json::to_vec(&Roles::new(view, visibility))
+        Ok(state_json::to_vec(&Roles::new(view, visibility)))
     })
     .await
 }
@@ -84,19 +88,19 @@ async fn cached_response(
     Ok(tagged(response, tag))
 }
 
-/// Responds with a document rendered for this request only.
+/// Responds with a document rendered for this request only, or with 400 if the query is invalid.
 async fn uncached_response(
     master: Pid<MasterProcess>,
     request: Request,
-    document: impl FnOnce(&Request, &View, &Visibility) -> Vec<u8> + Send + 'static,
+    document: impl FnOnce(&Request, &View, &Visibility) -> Result<Vec<u8>, String> + Send + 'static,
 ) -> Result<Response, Rejection> {
     let ReadRequest { view, visibility, tag } = ReadRequest::admit(&master, &request, None).await?;
     let renderer = view.identity.renderer.clone();
-    let work = move || {
-        let json = document(&request, &view, &visibility);
-        Response::jsonp(json, request.query.get("jsonp"))
+    let work = move || match document(&request, &view, &visibility) {
+        Ok(json) => tagged(Response::jsonp(json, request.query.get("jsonp")), tag),
+        Err(problem) => Response::bad_request(problem),
     };
-    Ok(tagged(gate::work(&renderer, work).await?, tag))
+    gate::work(&renderer, work).await
 }
 
 /// An admitted read request: the view and the client's visibility.

@@ -1,6 +1,6 @@
 //! Tests of agents that are killed during a task launch.
 
-use mesos_agent::{AgentFlags, Helper};
+use mesos_agent::{AgentFlags, Helper, StartError};
 use mesos_api::v1::{TaskState, task_status::Reason};
 use mesos_testing::HeldLaunch;
 
@@ -9,7 +9,8 @@ use crate::recovery::reregistered;
 
 tests![
     task_interrupted_by_an_agent_crash_is_reported_as_never_run,
-    launch_failure_message_starts_with_the_cause
+    launch_failure_message_starts_with_the_cause,
+    agent_does_not_start_beside_running_containers_of_apache_mesos,
 ];
 
 /// The point in the launch at which the agent is killed.
@@ -89,4 +90,27 @@ fn launch_failure_message_starts_with_the_cause() {
         }
         agent.stop().await;
     });
+}
+
+fn agent_does_not_start_beside_running_containers_of_apache_mesos() {
+    for file in [
+        "run/containers/c/pid",
+        "work/meta/slaves/latest/frameworks/F/executors/e/runs/latest/pids/forked.pid",
+    ] {
+        run(|fixture| async move {
+            let mut executor = std::process::Command::new("sleep").arg("60").spawn().unwrap();
+            let file = fixture.directory.path().join(file);
+            std::fs::create_dir_all(file.parent().unwrap()).unwrap();
+            std::fs::write(&file, executor.id().to_string()).unwrap();
+            let Err(StartError::NotDrained { pids }) = fixture.try_agent(fixture.flags()).await else {
+                panic!("{file:?} was not noticed")
+            };
+            assert_eq!((pids, executor.try_wait().unwrap()), (vec![executor.id()], None));
+            // A file that is older than the process names an earlier one.
+            std::fs::File::open(&file).unwrap().set_modified(std::time::UNIX_EPOCH).unwrap();
+            assert!(!matches!(fixture.try_agent(fixture.flags()).await, Err(StartError::NotDrained { .. })));
+            executor.kill().unwrap();
+            executor.wait().unwrap();
+        });
+    }
 }

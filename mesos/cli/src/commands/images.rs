@@ -103,6 +103,10 @@ async fn query_agents(args: &ListImages, call: &AgentCall) -> anyhow::Result<Res
 
 /// Returns the hostname and a client for each selected agent.
 async fn agents(args: &ListImages) -> anyhow::Result<Vec<(String, Api)>> {
+    if let Some(address) = &args.direct.0 {
+        let agent = Api::new("agent", " (--agent)", address.clone(), args.list.master.timeout);
+        return Ok(vec![(address.to_string(), agent.with_credentials(&args.list.master.login))]);
+    }
     let master = Api::master(&args.list.master).await?;
     let response = master.call_master(master::call::Type::GetAgents).await?;
     let known = response.get_agents.unwrap_or_default().agents;

@@ -5,7 +5,7 @@ use std::net::{TcpListener, TcpStream};
 use std::thread;
 
 use super::call;
-use crate::harness::{Finished, Scratch};
+use crate::harness::{Cluster, Finished, Scratch};
 
 /// Starts a server that calls `serve` for each connection until the tests exit, and returns its address.
 fn server(serve: impl Fn(TcpStream, &str) + Send + 'static) -> String {
@@ -44,6 +44,30 @@ fn check(done: &Finished, parts: &[&str]) {
         assert!(done.stderr.contains(part), "{part}: {}", done.stderr);
     }
     assert!(!done.stderr.contains('\x1b') && !done.stderr.contains("panicked"), "{}", done.stderr);
+}
+
+#[test]
+fn command_waits_for_a_leader() {
+    let cluster = Cluster::local(1);
+    let response = |status: &str, body: &str| {
+        format!("HTTP/1.1 {status}\r\nConnection: close\r\nContent-Length: {}\r\n\r\n{body}", body.len())
+    };
+    let redirect = |to: &str| response(&format!("307 Temporary Redirect\r\nLocation: //{to}/api/v1"), "");
+    let responses = [
+        response("200 OK", ""),
+        response("503 Service Unavailable", "No leader elected"),
+        redirect(&format!("127.0.0.1:{}", mesos_testing::free_port())),
+        response("503 Service Unavailable", "Master has not finished recovery"),
+        redirect(cluster.master()),
+    ];
+    let responses = std::sync::Mutex::new(responses.into_iter());
+    let address = server(move |mut stream, _| {
+        let _ = stream.read(&mut [0; 65536]);
+        let _ = stream.write_all(responses.lock().unwrap().next().unwrap_or_default().as_bytes());
+        let _ = stream.read_to_end(&mut Vec::new());
+    });
+    let done = call(&cluster.scratch, &["agents", "--json", "--master", &address]);
+    assert!(done.code == Some(0) && done.stdout.contains("GET_AGENTS"), "{done:?}");
 }
 
 /// The error names the flag, the address and the cause.

@@ -31,6 +31,8 @@ fn tasks_run_in_images_that_can_be_listed_and_pruned() {
         &[&task[..], &["--name=command", "--env={\"A\":\"b\"}", &format!("--command={script}")]].concat(),
     );
     assert_eq!(done.code, Some(0), "{}\n{}", done.stdout, done.stderr);
+    let direct = call(&cluster.scratch, &["images", "list", "--agent", cluster.agent(0)]);
+    assert!(direct.stdout.contains("test:1") && direct.stdout.contains(cluster.agent(0)), "{direct:?}");
     let numbers = get_json(cluster.agent(0), "/metrics/snapshot");
     for name in [
         "filesystem/containers_new_rootfs",

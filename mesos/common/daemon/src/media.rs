@@ -4,29 +4,87 @@
 //! request. The agent's streaming formats (`application/recordio`) are handled separately.
 
 use libprocess::http::{Request, Response};
-use mesos_api::Message;
 use mesos_api::media::{ContentType, JSON, PROTOBUF};
+use mesos_api::protobuf::{self, Value};
+use mesos_api::{Message, ext, v1};
+
+/// A call of one of the APIs.
+pub trait ApiCall: Message {
+    /// Returns whether the call has a known type. Decoding drops an unknown one.
+    fn has_type(&self) -> bool;
+}
+
+macro_rules! api_calls {
+    ($($call:ty),*) => {$(
+        impl ApiCall for $call {
+            fn has_type(&self) -> bool {
+                self.r#type.is_some()
+            }
+        }
+    )*};
+}
+
+api_calls!(
+    v1::master::Call,
+    v1::agent::Call,
+    v1::scheduler::Call,
+    v1::executor::Call,
+    v1::resource_provider::Call,
+    ext::v1::Call,
+    ext::v1::AgentCall,
+    ext::v1::StorageCall
+);
+
+/// Rejects a call whose type was dropped when it was decoded from `body`.
+///
+/// # Errors
+///
+/// Returns a 400 response that names the type.
+pub fn check_type(call: &impl ApiCall, content_type: ContentType, body: &[u8]) -> Result<(), Response> {
+    match (!call.has_type()).then(|| sent_type(content_type, body)).flatten() {
+        Some(name) => Err(Response::bad_request(format!("Unknown call type {name:.100}"))),
+        None => Ok(()),
+    }
+}
+
+fn sent_type(content_type: ContentType, body: &[u8]) -> Option<String> {
+    #[derive(serde::Deserialize)]
+    struct Typed {
+        r#type: String,
+    }
+    match content_type {
+        ContentType::Json => {
+            serde_json::from_slice(body).ok().map(|call: Typed| format!("{:?}", call.r#type))
+        }
+        // The type is the only number at the top level of a call.
+        ContentType::Protobuf => protobuf::fields(body).find_map(|field| match field.value {
+            Value::Varint(number) => Some(number.to_string()),
+            _ => None,
+        }),
+    }
+}
 
 /// Decodes the call in a request body.
 ///
 /// # Errors
 ///
 /// Returns a 400 response if Content-Type is missing, 415 if it is neither JSON nor protobuf, and 400 if the
-/// body is malformed or lacks a required field, which the response names.
-pub fn decode_call<M: Message>(request: &Request) -> Result<M, Response> {
+/// body is malformed, has an unknown type or lacks a required field, which the response names.
+pub fn decode_call<M: ApiCall>(request: &Request) -> Result<M, Response> {
     let Some(name) = request.headers.get("Content-Type") else {
         return Err(Response::bad_request("Expecting 'Content-Type' to be present"));
     };
     let content_type = name.to_str().ok().and_then(ContentType::from_name).ok_or_else(|| {
         Response::unsupported_media_type(format!("Expecting 'Content-Type' of {JSON} or {PROTOBUF}"))
     })?;
-    content_type.decode(&request.body).map_err(|error| {
+    let call = content_type.decode(&request.body).map_err(|error| {
         let form = match content_type {
             ContentType::Json => "JSON",
             ContentType::Protobuf => "protobuf",
         };
         Response::bad_request(format!("Failed to parse the body as a call in {form}: {error}"))
-    })
+    })?;
+    check_type(&call, content_type, &request.body).map(|()| call)
 }
 
 /// Returns the response media type that the client accepts, preferring JSON.
@@ -81,6 +139,19 @@ mod tests {
         check(Some("application/json"), r#"{"type":"REVIVE"}"#, Ok(call::Type::Revive));
         check(Some("application/x-protobuf"), "\x10\x05", Ok(call::Type::Revive));
         check(Some("application/x-protobuf"), "garbage", Err(400));
+    }
+
+    #[test]
+    fn unknown_type_is_named() {
+        for (content_type, body, name) in
+            [(JSON, r#"{"type":"REVIVEE"}"#, r#""REVIVEE""#), (PROTOBUF, "\x10\x63", "99")]
+        {
+            let refused = decode_call::<Call>(&request(Some(content_type), body)).unwrap_err();
+            assert_eq!(
+                (refused.status.as_u16(), text(&refused)),
+                (400, &*format!("Unknown call type {name}"))
+            );
+        }
     }
 
     #[test]

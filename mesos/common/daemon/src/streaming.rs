@@ -11,6 +11,8 @@ use libprocess::http::{BodyReader, Request, Response, accepts_in};
 use mesos_api::media::{ContentType, JSON, PROTOBUF, RECORDIO};
 use mesos_api::{Message, recordio};
 
+use crate::media::{ApiCall, check_type};
+
 const MESSAGE_CONTENT_TYPE: &str = "Message-Content-Type";
 const MESSAGE_ACCEPT: &str = "Message-Accept";
 
@@ -50,9 +52,12 @@ impl Media {
     /// # Errors
     ///
     /// Returns a 400 response if the body is malformed or ends before its first record.
-    pub async fn read_call<M: Message>(&self, request: &Request) -> Result<(M, Option<Records>), Response> {
+    pub async fn read_call<M: ApiCall>(&self, request: &Request) -> Result<(M, Option<Records>), Response> {
         match self.request {
-            Form::Message(content_type) => Ok((decode(content_type, &request.body)?, None)),
+            Form::Message(content_type) => {
+                let call = decode(content_type, &request.body)?;
+                check_type(&call, content_type, &request.body).map(|()| (call, None))
+            }
             Form::Records(content_type) => {
                 let mut records = Records::new(request, content_type);
                 let first = records.next().await?;

@@ -2,6 +2,7 @@
 
 mod names;
 mod options;
+mod requirements;
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -123,6 +124,11 @@ impl Isolation {
 
     pub(crate) fn has_modules(&self) -> bool {
         self.0.isolators.iter().any(|(name, _)| *name == MODULE)
+    }
+
+    /// Returns a field of `container` that would have no effect, and the isolator that it needs.
+    pub(crate) fn missing_for(&self, container: &v1::ContainerInfo) -> Option<(&'static str, &'static str)> {
+        requirements::of(container).find(|(_, isolator)| !self.0.names.contains(isolator))
     }
 
     /// Returns the isolators that apply to a container.

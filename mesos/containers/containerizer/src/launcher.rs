@@ -185,6 +185,7 @@ fn spec(
         isolation,
         task,
         stand_in: plan.subject.record.stand_in,
+        waits_for_orphans: !plan.id.is_root() && plan.config.class != ContainerClass::Debug,
     })
 }
 
@@ -301,7 +302,7 @@ fn checkpoint(plan: &Plan, process: Identity) -> Result<(), ContainerError> {
 }
 
 /// Rejects configurations that this containerizer does not support.
-pub(crate) fn check(id: &Id, config: &ContainerConfig, has_images: bool) -> Result<(), ContainerError> {
+pub(crate) fn check(id: &Id, config: &ContainerConfig, options: &Options) -> Result<(), ContainerError> {
     let reject = |what: &str| Err(ContainerError::Unsupported { id: id.to_string(), what: what.into() });
     let mesos = config.container.as_ref().and_then(|container| container.mesos.as_ref());
     let has_image = mesos.is_some_and(|mesos| mesos.image.is_some());
@@ -320,8 +321,11 @@ pub(crate) fn check(id: &Id, config: &ContainerConfig, has_images: bool) -> Resu
             return reject("a debug container shares its parent's mounts and cannot have its own volumes");
         }
         let wants_images = has_image || container.volumes.iter().any(|volume| volume.image.is_some());
-        if wants_images && !has_images {
+        if wants_images && options.provisioner.is_none() {
             return reject("container images require an agent with --image_providers=docker");
+        }
+        if let Some((field, isolator)) = options.isolation.missing_for(container) {
+            return reject(&format!("{field} requires an agent with {isolator} in --isolation"));
         }
     }
     let can_limit =

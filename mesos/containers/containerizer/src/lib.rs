@@ -41,6 +41,7 @@
 
 #![forbid(unsafe_code)]
 
+mod apache;
 mod config;
 mod containerizer;
 mod csi_volumes;
@@ -67,6 +68,7 @@ mod usage;
 mod volumes;
 mod watch;
 
+pub use apache::apache_mesos_processes;
 pub use config::{ContainerClass, ContainerConfig, Helper, Options, StandaloneSandboxes};
 pub use containerizer::{ContainerSummary, Containerizer, start};
 pub use csi_volumes::{CsiVolumes, CsiVolumesHandle};

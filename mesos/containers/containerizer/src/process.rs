@@ -183,7 +183,7 @@ impl ContainerizerProcess {
             let what = "a container with this ID has terminated and has not been removed".to_owned();
             return Err(ContainerError::Unsupported { id: id.to_string(), what });
         }
-        launcher::check(&id, &config, self.options.provisioner.is_some())?;
+        launcher::check(&id, &config, &self.options)?;
         let parent = match id.parent() {
             None => None,
             Some(parent) => match self.containers.get(&parent) {
@@ -477,13 +477,17 @@ impl ContainerizerProcess {
     }
 }
 
-/// Sends a signal to a helper's command. Returns `false` if the command is not running.
+/// Sends a signal to a helper's command, or else to the orphans that the helper waits for. Returns `false` if
+/// neither is running.
 fn kill_command(directory: &ContainerDir, helper: Identity, signal: Signal) -> bool {
     let Ok(Some(command)) = directory.read_number::<u32>(ContainerDir::COMMAND_PID) else { return false };
     // The pid may have been reused, so check that the process is the helper's child.
     match proc::stat(command) {
         Ok(Some(stat)) if stat.ppid == helper.pid && !stat.has_exited() => {
             kill(Pid::from_raw(command as i32), signal).is_ok()
+        }
+        _ if Identity::of(helper.pid) == Some(helper) => {
+            proc::signal_process_tree(helper.pid, &[], signal).is_ok_and(|signaled| signaled.sent > 0)
         }
         Ok(_) | Err(_) => false,
     }

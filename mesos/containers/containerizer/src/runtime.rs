@@ -196,11 +196,17 @@ impl ContainerDir {
         }
     }
 
+    /// Apache Mesos writes a `pid` file too, but no start time, and no JSON in `config`.
+    pub(crate) fn is_from_apache_mesos(&self) -> bool {
+        let has_record = matches!(self.read_json::<Record>(Self::CONFIG), Ok(Some(_)));
+        self.file(Self::PID).exists() && !self.file(Self::START_TIME).exists() && !has_record
+    }
+
     pub(crate) fn progress(&self) -> io::Result<Progress> {
         let text = self.read(Self::STATUS)?;
         Ok(match text.as_deref().map(str::trim).map(str::parse) {
             // Older helpers wrote no initial status, but did write the command's pid.
-            None if self.file(Self::COMMAND_PID).exists() => Progress::Begun,
+            None if self.file(Self::COMMAND_PID).exists() || self.is_from_apache_mesos() => Progress::Begun,
             None => Progress::NotBegun,
             Some(Ok(status)) => Progress::Exited(status),
             Some(Err(_)) => Progress::Begun,

@@ -145,9 +145,10 @@ impl Engine {
         timeout: Duration,
     ) -> EngineResult<()> {
         let credentials = match login {
-            None => json!({}),
+            None | Some(Login::Helper { .. }) => json!({}),
             Some(Login::Password { user, password }) => json!({ "username": user, "password": password }),
             Some(Login::Token(token)) => json!({ "registrytoken": token }),
+            Some(Login::IdentityToken(token)) => json!({ "identitytoken": token }),
         };
         let request = Request::new(Method::POST, "/images/create")
             .query("fromImage", image)

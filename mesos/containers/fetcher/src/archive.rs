@@ -1,7 +1,6 @@
 //! Archive extraction. The format is detected from the file name and the compression from the content. Entries
 //! cannot escape the destination directory.
 
-mod compression;
 mod destination;
 mod tarball;
 mod zip_archive;
@@ -11,8 +10,8 @@ use std::fs::File;
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 
-use compression::decompress;
-use destination::Destination;
+use destination::{Attributes, Destination};
+use mesos_archive::Decompressor;
 
 /// An error that prevented or interrupted the extraction of an archive.
 #[derive(Debug, thiserror::Error)]
@@ -94,7 +93,7 @@ impl Kind {
 
 /// Extracts `archive` into `directory`.
 ///
-/// Nothing is written outside `directory`. An entry is rejected if its path is absolute, contains `..` or
+/// Nothing is written outside `directory`. A leading `/` is removed. An entry is rejected if its path contains `..` or
 /// passes through a symbolic link that points outside the directory, or if it is a device node. Symbolic
 /// links themselves are extracted regardless of their target. The setuid, setgid and sticky bits are cleared,
 /// and ownership is not restored.
@@ -111,8 +110,8 @@ pub(crate) fn extract(
     let mut destination = Destination::new(directory, limits);
     match kind {
         Kind::Tar => {
-            let mut content = decompress(open()?).map_err(corrupt)?.unwrap_or_else(|plain| Box::new(plain));
-            tarball::unpack(&mut *content, &mut destination)?;
+            let mut content = Decompressor::new(open()?).map_err(corrupt)?;
+            tarball::unpack(&mut content, &mut destination)?;
             // The compression's checksum follows the end of the archive.
             match io::copy(&mut content.take(limits.bytes_max.saturating_add(1)), &mut io::sink())
                 .map_err(corrupt)?
@@ -125,10 +124,15 @@ pub(crate) fn extract(
         }
         Kind::Single => {
             let name = archive.file_stem().unwrap_or(OsStr::new("data"));
-            let content = decompress(open()?).map_err(corrupt)?;
-            let mut content =
-                content.map_err(|_| ArchiveError::Corrupt("the file is not compressed".to_owned()))?;
-            destination.file(name.as_encoded_bytes(), &mut content, 0o644, None)
+            let mut content = Decompressor::new(open()?).map_err(corrupt)?;
+            if !content.is_compressed() {
+                return Err(ArchiveError::Corrupt("the file is not compressed".to_owned()));
+            }
+            destination.file(
+                name.as_encoded_bytes(),
+                &mut content,
+                Attributes { mode: 0o644, modified: None },
+            )
         }
         Kind::Zip => zip_archive::unpack(open()?, &mut destination),
     }?;
@@ -145,5 +149,7 @@ fn corrupt(error: io::Error) -> ArchiveError {
     ArchiveError::Corrupt(error.to_string())
 }
 
+#[cfg(test)]
+mod comparison_tests;
 #[cfg(test)]
 mod tests;

@@ -1,122 +1,169 @@
-//! HTTP and HTTPS downloads.
+//! Downloads over HTTP and FTP, with the behavior of curl.
+
+mod connector;
+mod ftp;
+mod http;
+mod proxy;
 
 use std::error::Error;
 use std::os::unix::fs::OpenOptionsExt;
 use std::path::Path;
 use std::time::Duration;
 
-use libprocess::http::{Client, ClientError, ClientResponse, HeaderMap, Method};
-use percent_encoding::{AsciiSet, CONTROLS, percent_encode};
-use tokio::fs::File;
+use bytes::Bytes;
+use http_body_util::BodyExt;
+use hyper::body::Incoming;
+use hyper::header::LOCATION;
+use percent_encoding::{CONTROLS, percent_decode_str, percent_encode};
 use tokio::io::AsyncWriteExt;
 use tokio::time::{Instant, timeout};
+use url::Url;
 
-use crate::FetchError;
 use crate::item::Item;
-use crate::redirect;
+use crate::{FetchError, FetchPlan};
+use connector::Connector;
+pub use proxy::Proxies;
 
-const REDIRECTS_MAX: usize = 10;
+/// The schemes that can be downloaded, and that a redirect can lead to.
+pub(crate) const SCHEMES: [&str; 4] = ["http", "https", "ftp", "ftps"];
 
-/// Characters to percent-encode in a request, in addition to all non-ASCII bytes. Excludes `%` to avoid
-/// double encoding.
-const ENCODED: &AsciiSet = &CONTROLS.add(b' ').add(b'"').add(b'<').add(b'>').add(b'`');
+const REDIRECTS_MAX: usize = 50;
 
-/// Downloads a URL to a new file. Follows up to ten redirects and requires a final status of 200.
+/// Downloads a URL to a new file.
 pub(crate) async fn download(
     item: &Item,
-    client: &Client,
-    url: &str,
+    url: &Url,
     path: &Path,
-    stall_timeout: Duration,
+    plan: &FetchPlan,
 ) -> Result<(), FetchError> {
-    let transfer = Transfer { item, path, stall_timeout };
-    let response = transfer.request(client, url).await?;
-    transfer.receive(response).await
+    let transfer = Transfer { item, path, plan };
+    let body = transfer.open(url).await?;
+    transfer.receive(body).await
 }
 
-fn encoded(url: &[u8]) -> String {
-    percent_encode(url, ENCODED).to_string()
+/// The decoded user name and password of a URL.
+struct Login {
+    user: Vec<u8>,
+    password: Vec<u8>,
+}
+
+impl Login {
+    fn of(url: &Url) -> Option<Self> {
+        let decode = |text| percent_decode_str(text).collect();
+        (!url.username().is_empty() || url.password().is_some()).then(|| Self {
+            user: decode(url.username()),
+            password: decode(url.password().unwrap_or_default()),
+        })
+    }
+}
+
+enum Body {
+    Http(Incoming),
+    Ftp(Box<ftp::Retrieval>),
+}
+
+impl Body {
+    async fn chunk(&mut self) -> Result<Option<Bytes>, String> {
+        match self {
+            Self::Http(body) => {
+                let frame = body.frame().await.transpose().map_err(|error| describe(&error))?;
+                Ok(frame.map(|frame| frame.into_data().unwrap_or_default()))
+            }
+            Self::Ftp(retrieval) => retrieval.chunk().await,
+        }
+    }
 }
 
 struct Transfer<'a> {
     item: &'a Item,
     path: &'a Path,
-    stall_timeout: Duration,
+    plan: &'a FetchPlan,
 }
 
 impl Transfer<'_> {
-    /// Sends the request, follows redirects and returns the final response.
-    async fn request(&self, client: &Client, url: &str) -> Result<ClientResponse, FetchError> {
-        let mut url = encoded(url.split('#').next().unwrap_or(url).as_bytes());
+    /// Requests the file and follows redirects.
+    async fn open(&self, first: &Url) -> Result<Body, FetchError> {
+        let connector = Connector::new(&self.plan.options);
+        let mut url = first.clone();
         for _ in 0..=REDIRECTS_MAX {
-            let request = client.request(Method::GET, &url, HeaderMap::new(), "");
-            let response = timeout(self.stall_timeout, request)
-                .await
-                .map_err(|_| self.stalled())?
-                .map_err(|error| self.failed(&error))?;
-            let code = response.status.as_u16();
-            match (code, response.headers.get("location").map(|location| encoded(location.as_bytes()))) {
-                (200, _) => return Ok(response),
-                (301 | 302 | 303 | 307 | 308, Some(location)) => {
-                    url = redirect::resolve(&url, &location).ok_or_else(|| {
-                        self.problem(format!(
-                            "the server redirected to '{location}', which is not an HTTP URL"
-                        ))
-                    })?;
-                }
-                _ => return Err(FetchError::Status { uri: self.item.uri.clone(), code }),
+            // Credentials follow a redirect only to the same server.
+            let login =
+                Login::of(&url).or_else(|| Login::of(first).filter(|_| url.origin() == first.origin()));
+            let proxy = self.plan.proxies.select(&url).map_err(|cause| self.problem(cause))?;
+            let is_http = match url.scheme() {
+                "ftp" => proxy.as_ref().is_some_and(proxy::Proxy::is_http),
+                scheme => scheme != "ftps",
+            };
+            if !is_http {
+                let retrieval =
+                    self.step(ftp::Retrieval::start(&connector, &url, login, proxy.as_ref())).await?;
+                return Ok(Body::Ftp(Box::new(retrieval)));
             }
+            let response = self.step(http::get(&connector, &url, login, proxy.as_ref())).await?;
+            url = match (response.status().as_u16(), response.headers().get(LOCATION)) {
+                (200, _) => return Ok(Body::Http(response.into_body())),
+                (300..400, Some(location)) => {
+                    redirect(&url, location.as_bytes()).map_err(|cause| self.problem(cause))?
+                }
+                (code, _) => return Err(FetchError::Status { uri: self.item.uri.clone(), code }),
+            };
         }
         Err(self.problem(format!("the server redirected more than {REDIRECTS_MAX} times")))
     }
 
-    async fn receive(&self, mut response: ClientResponse) -> Result<(), FetchError> {
+    async fn receive(&self, mut body: Body) -> Result<(), FetchError> {
         let mut options = std::fs::OpenOptions::new();
         options.write(true).create_new(true).mode(0o644);
         let options = tokio::fs::OpenOptions::from(options);
         let mut file = options.open(self.path).await.map_err(|cause| self.write_error(cause))?;
-        let mut rate = RateMonitor::new(self.stall_timeout, Instant::now());
-        loop {
-            let chunk = timeout(self.stall_timeout, response.chunk()).await.map_err(|_| self.stalled())?;
-            let Some(chunk) = chunk else { return self.finish(file).await };
-            let chunk = chunk.map_err(|error| self.failed(&error))?;
+        let mut rate = RateMonitor::new(self.plan.options.stall_timeout, Instant::now());
+        while let Some(chunk) = self.step(body.chunk()).await? {
             if rate.is_too_slow(chunk.len(), Instant::now()) {
                 return Err(self.stalled());
             }
             file.write_all(&chunk).await.map_err(|cause| self.write_error(cause))?;
         }
-    }
-
-    async fn finish(&self, mut file: File) -> Result<(), FetchError> {
         file.flush().await.map_err(|cause| self.write_error(cause))
     }
 
+    /// Runs one step of the download under the stall timeout.
+    async fn step<T>(&self, step: impl Future<Output = Result<T, String>>) -> Result<T, FetchError> {
+        let result = timeout(self.plan.options.stall_timeout, step).await.map_err(|_| self.stalled())?;
+        result.map_err(|cause| self.problem(cause))
+    }
+
     fn stalled(&self) -> FetchError {
-        FetchError::Stalled { uri: self.item.uri.clone(), timeout: self.stall_timeout }
+        FetchError::Stalled { uri: self.item.uri.clone(), timeout: self.plan.options.stall_timeout }
     }
 
     fn problem(&self, cause: String) -> FetchError {
         FetchError::Download { uri: self.item.uri.clone(), cause }
     }
 
-    /// Joins the whole error chain into one line, since the root cause is usually the useful part.
-    fn failed(&self, error: &ClientError) -> FetchError {
-        let mut text = error.to_string();
-        let mut source = error.source();
-        while let Some(cause) = source {
-            let cause_text = cause.to_string();
-            if !text.contains(&cause_text) {
-                text.push_str(": ");
-                text.push_str(&cause_text);
-            }
-            source = cause.source();
-        }
-        self.problem(text)
-    }
-
     fn write_error(&self, cause: std::io::Error) -> FetchError {
         FetchError::Write { uri: self.item.uri.clone(), path: self.path.to_owned(), cause }
     }
+}
+
+/// Resolves a `Location` header against the URL of its request.
+fn redirect(base: &Url, location: &[u8]) -> Result<Url, String> {
+    let location = percent_encode(location, CONTROLS).to_string();
+    let url = base.join(&location).ok().filter(|url| SCHEMES.contains(&url.scheme()) && !location.is_empty());
+    url.ok_or_else(|| {
+        let location = mesos_api::redact::uri(&location);
+        format!("the server redirected to '{location}', which is not an HTTP or FTP URL")
+    })
+}
+
+/// Joins the whole error chain into one line, since the root cause is usually the useful part.
+fn describe(error: &dyn Error) -> String {
+    let mut text = error.to_string();
+    for cause in std::iter::successors(error.source(), |&cause| cause.source()).map(ToString::to_string) {
+        if !text.contains(&cause) {
+            text = format!("{text}: {cause}");
+        }
+    }
+    text
 }
 
 /// Detects a server that sends just enough data to avoid the stall timeout.
@@ -147,6 +194,26 @@ impl RateMonitor {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn location_is_resolved_against_the_request_url() {
+        let base = "http://h:81/a/b/c.tgz?q=1".parse().unwrap();
+        for (location, expected) in [
+            ("https://other/x", Some("https://other/x")),
+            ("//other/x", Some("http://other/x")),
+            ("/x/y z?é", Some("http://h:81/x/y%20z?%C3%A9")),
+            ("x", Some("http://h:81/a/b/x")),
+            ("../x?u=/..", Some("http://h:81/a/x?u=/..")),
+            ("./../../../x", Some("http://h:81/x")),
+            ("?v=2", Some("http://h:81/a/b/c.tgz?v=2")),
+            ("ftp://other/x", Some("ftp://other/x")),
+            ("file:///etc/passwd", None),
+            ("", None),
+        ] {
+            let url = redirect(&base, location.as_bytes()).ok();
+            assert_eq!(url.as_ref().map(Url::as_str), expected, "{location}");
+        }
+    }
 
     #[test]
     fn less_than_a_byte_a_second_over_a_whole_window_is_too_slow() {

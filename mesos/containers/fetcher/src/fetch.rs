@@ -5,13 +5,12 @@ use std::io;
 use std::os::unix::fs::{MetadataExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 
-use libprocess::http::Client;
 use mesos_api::v1::command_info::Uri;
 
 use crate::archive::{self, ArchiveError, ArchiveLimits, Kind};
 use crate::cache::CacheResponse;
 use crate::item::{Item, PostAction, Source};
-use crate::{CacheLink, FetchError, FetchOptions, download, hadoop, local};
+use crate::{CacheLink, FetchError, FetchOptions, Proxies, download, hadoop, local};
 
 /// The URIs to fetch and their destination.
 #[derive(Debug, Clone, PartialEq)]
@@ -24,16 +23,20 @@ pub struct FetchPlan {
     pub options: FetchOptions,
     /// Extraction limits for each archive.
     pub limits: ArchiveLimits,
+    /// The proxies for downloads.
+    pub proxies: Proxies,
 }
 
 impl FetchPlan {
-    /// Creates a plan that fetches `uris` into `sandbox` with default options and limits.
+    /// Creates a plan that fetches `uris` into `sandbox` with default options and limits, and with the proxies
+    /// of this process.
     pub fn new(uris: Vec<Uri>, sandbox: impl Into<PathBuf>) -> Self {
         Self {
             uris,
             sandbox: sandbox.into(),
             options: FetchOptions::default(),
             limits: ArchiveLimits::default(),
+            proxies: Proxies::from_environment(),
         }
     }
 }
@@ -65,7 +68,7 @@ pub async fn fetch(
 ) -> Result<(), FetchError> {
     let home = plan.options.frameworks_home.as_deref();
     let items: Vec<Item> = plan.uris.iter().map(|uri| Item::new(uri, home)).collect::<Result<_, _>>()?;
-    let mut sources = Sources { plan, client: plan.options.client(), cache };
+    let mut sources = Sources { plan, cache };
     for item in &items {
         progress(&format!("Fetching '{}'", item.uri));
         let path = place(item, &plan.sandbox)?;
@@ -93,7 +96,6 @@ pub fn needs_hadoop(uris: &[Uri]) -> bool {
 /// Obtains files from the cache or from their source.
 struct Sources<'a> {
     plan: &'a FetchPlan,
-    client: Client,
     cache: Option<CacheLink>,
 }
 
@@ -101,10 +103,8 @@ impl Sources<'_> {
     /// Fetches the file to `path`. Returns a suffix for the progress line that describes how the cache was
     /// used.
     async fn obtain(&mut self, item: &Item, path: &Path) -> Result<&'static str, FetchError> {
-        if !item.wants_cache {
-            return self.transfer(item, path).await.map(|()| "");
-        }
-        let (uri, to) = (item.uri.clone(), path.to_owned());
+        let Some(uri) = item.cache_key.clone() else { return self.transfer(item, path).await.map(|()| "") };
+        let to = path.to_owned();
         let response = self.with_cache(move |cache| cache.lookup(&uri, &to)).await;
         if response == Some(CacheResponse::Present) && verify(item, path).await.is_ok() {
             return Ok(" from the cache");
@@ -133,9 +133,7 @@ impl Sources<'_> {
         let options = &self.plan.options;
         match &item.source {
             Source::Local(from) => local::copy(item, from, path).await,
-            Source::Web(url) => {
-                download::download(item, &self.client, url, path, options.stall_timeout).await
-            }
+            Source::Web(url) => download::download(item, url, path, self.plan).await,
             Source::Hadoop(url) => hadoop::copy(item, url, path, options).await,
         }?;
         verify(item, path).await
@@ -186,7 +184,7 @@ async fn post_process(item: &Item, path: &Path, plan: &FetchPlan) -> Result<&'st
             })?;
             // As in Mesos, a cached archive is not kept in the sandbox. Compare inodes, since an extracted
             // entry may have replaced it.
-            if item.wants_cache && inode() == before {
+            if item.cache_key.is_some() && inode() == before {
                 let _ = fs::remove_file(path);
             }
             Ok(" and extracted it")

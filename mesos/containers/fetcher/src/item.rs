@@ -2,18 +2,21 @@
 
 use std::path::{Component, Path, PathBuf};
 
+use mesos_api::redact;
 use mesos_api::v1::command_info::Uri;
+use url::Url;
 
 use crate::FetchError;
 use crate::checksum::Checksum;
+use crate::download::SCHEMES;
 
 /// The source of a URI's content.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Source {
     /// A local file.
     Local(PathBuf),
-    /// An HTTP or HTTPS URL.
-    Web(String),
+    /// An HTTP or FTP URL.
+    Web(Url),
     /// Any other URI, which is passed to the Hadoop client.
     Hadoop(String),
 }
@@ -29,19 +32,22 @@ pub(crate) enum PostAction {
 /// One URI to fetch.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Item {
+    /// The URI without its credentials, for messages.
     pub(crate) uri: String,
     pub(crate) source: Source,
     /// A relative path that stays inside the sandbox.
     pub(crate) output: PathBuf,
     pub(crate) action: PostAction,
     pub(crate) checksum: Option<Checksum>,
-    pub(crate) wants_cache: bool,
+    /// The whole URI, if the file is to be cached. Other credentials must not find the same file.
+    pub(crate) cache_key: Option<String>,
 }
 
 impl Item {
     pub(crate) fn new(uri: &Uri, frameworks_home: Option<&Path>) -> Result<Self, FetchError> {
         let value = uri.value.trim_start();
-        let invalid = |problem: String| FetchError::Invalid { uri: uri.value.clone(), problem };
+        let invalid =
+            |problem: String| FetchError::Invalid { uri: redact::uri(&uri.value).into_owned(), problem };
         if value.is_empty() {
             return Err(invalid("the URI is empty".into()));
         }
@@ -63,7 +69,8 @@ impl Item {
         } else {
             PostAction::Keep
         };
-        Ok(Self { uri: value.to_owned(), source, output, action, checksum, wants_cache: uri.cache() })
+        let cache_key = uri.cache().then(|| value.to_owned());
+        Ok(Self { uri: redact::uri(value).into_owned(), source, output, action, checksum, cache_key })
     }
 }
 
@@ -84,15 +91,12 @@ fn source(uri: &str, frameworks_home: Option<&Path>) -> Result<Source, String> {
             }
             Ok(Source::Local(PathBuf::from(path)))
         }
-        "http" | "https" => match rest.split_once('/') {
+        scheme if SCHEMES.contains(&scheme) => match rest.split_once('/') {
             Some((authority, path)) if !authority.is_empty() && !path.is_empty() => {
-                Ok(Source::Web(uri.to_owned()))
+                Url::parse(uri).map(Source::Web).map_err(|error| format!("invalid URL: {error}"))
             }
             _ => Err("the URI has no path".into()),
         },
-        "ftp" | "ftps" => {
-            Err(format!("the scheme '{scheme}' is not supported; serve the file over HTTP or HTTPS"))
-        }
         // Exclude URIs that the client could parse as an option.
         _ if scheme.starts_with(|c: char| c.is_ascii_alphabetic()) => Ok(Source::Hadoop(uri.to_owned())),
         _ => Err(format!("invalid scheme '{scheme}'")),
@@ -158,7 +162,7 @@ mod tests {
     #[test]
     fn uri_resolves_to_a_source_and_a_file_name() {
         let local = |path: &str| Source::Local(PathBuf::from(path));
-        let web = |uri: &str| Source::Web(uri.into());
+        let web = |uri: &str| Source::Web(uri.parse().unwrap());
         check("/a/b.tgz", Ok((local("/a/b.tgz"), "b.tgz")));
         check("  /a/b", Ok((local("/a/b"), "b")));
         check("file:///a/b", Ok((local("/a/b"), "b")));
@@ -178,7 +182,7 @@ mod tests {
         check("http://h", Err("no path"));
         check("http://h/", Err("no path"));
         check("http://h/a/", Err("has no file name"));
-        check("ftp://h/a", Err("'ftp' is not supported"));
+        check("ftp://h:x/a", Err("invalid port"));
         check("-D://h/a", Err("invalid scheme"));
         check("/a#sha256=abc", Err("64 hexadecimal digits"));
         check("/a/it's", Err("character '\\''"));

@@ -1,7 +1,7 @@
 //! Fetches a task's URIs and extracts archives.
 //!
 //! [`fetch()`] processes the URIs of a command in order. It copies local files (`/path`, `file:///path`, or a
-//! path relative to `--frameworks_home`), downloads `http` and `https` URIs, and passes other schemes to the
+//! path relative to `--frameworks_home`), downloads HTTP and FTP URIs, and passes other schemes to the
 //! Hadoop client. If a URI ends in `#sha256=` or `#sha512=` and a digest, the file is verified against that
 //! digest. Files named like archives are extracted into the sandbox unless the URI disables extraction.
 //!
@@ -43,10 +43,10 @@ mod hadoop;
 mod item;
 mod local;
 mod options;
-mod redirect;
 
 pub use archive::{ArchiveError, ArchiveLimits};
 pub use cache::{Cache, CacheLink};
+pub use download::Proxies;
 pub use error::FetchError;
 pub use fetch::{FetchPlan, fetch, needs_hadoop, validate};
 pub use options::FetchOptions;

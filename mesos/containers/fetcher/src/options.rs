@@ -3,7 +3,6 @@
 use std::path::PathBuf;
 use std::time::Duration;
 
-use libprocess::http::Client;
 use serde::{Deserialize, Serialize};
 
 /// Settings that apply to all URIs on an agent.
@@ -33,16 +32,6 @@ impl Default for FetchOptions {
             verify_tls: true,
             hadoop_home: None,
             hadoop_timeout: Duration::from_mins(30),
-        }
-    }
-}
-
-impl FetchOptions {
-    pub(crate) fn client(&self) -> Client {
-        match &self.ca_file {
-            _ if !self.verify_tls => Client::builder().trust_anyone().build(),
-            Some(file) => Client::builder().trust(file).build(),
-            None => Client::new(),
         }
     }
 }

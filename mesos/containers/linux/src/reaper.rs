@@ -33,12 +33,38 @@ pub fn reap(command: Option<Pid>) -> Reaped {
     }
 }
 
-/// Reaps children on `SIGCHLD` and forwards any other signal to `command`. Returns the command's wait status
-/// if it was reaped.
-pub fn handle_signal(command: Pid, signal: Signal) -> Option<i32> {
-    if signal == Signal::SIGCHLD {
-        return reap(Some(command)).status;
+/// The state of a supervised command.
+#[derive(Debug)]
+pub struct Reaper {
+    command: Pid,
+    signal_orphans: Option<fn(Signal)>,
+    /// The command's wait status, while its orphans are waited for.
+    status: Option<i32>,
+}
+
+impl Reaper {
+    /// Supervises `command`. With `signal_orphans`, a `SIGTERM` that kills the command is passed on to the
+    /// processes that it leaves, and they are waited for. A shell does neither for its children.
+    #[must_use]
+    pub fn new(command: Pid, signal_orphans: Option<fn(Signal)>) -> Self {
+        Self { command, signal_orphans, status: None }
     }
-    let _ = kill(command, signal);
-    None
+
+    /// Reaps children on `SIGCHLD` and forwards any other signal. Returns the command's wait status once there
+    /// is nothing more to wait for.
+    pub fn handle_signal(&mut self, signal: Signal) -> Option<i32> {
+        match (signal, self.status, self.signal_orphans) {
+            (Signal::SIGCHLD, Some(status), _) => return reap(None).none_left.then_some(status),
+            (Signal::SIGCHLD, None, signal_orphans) => {
+                let Reaped { status, none_left } = reap(Some(self.command));
+                let passes_on = status == Some(Signal::SIGTERM as i32) && !none_left;
+                let Some(signal_orphans) = signal_orphans.filter(|_| passes_on) else { return status };
+                self.status = status;
+                signal_orphans(Signal::SIGTERM);
+            }
+            (_, Some(_), Some(signal_orphans)) => signal_orphans(signal),
+            _ => _ = kill(self.command, signal),
+        }
+        None
+    }
 }

@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 use stout::flags::FlagValue;
 
 use crate::attributes::Attributes;
-use crate::mounts;
+use crate::{mounts, stack};
 
 /// The value of `--image_provisioner_backend`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -101,6 +101,7 @@ impl Backend {
     /// Assembles a root file system from `layers`, topmost first.
     pub(crate) fn provision(self, layers: &[PathBuf], rootfs: &Rootfs) -> io::Result<()> {
         fs::create_dir_all(&rootfs.path)?;
+        let layers = stack::visible(layers);
         match self {
             Backend::Overlay => {
                 let (upper, work) = (rootfs.path.with_extension("upper"), rootfs.path.with_extension("work"));

@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use mesos_linux::mounts::{PathHandle, Tree, below, unmount};
 use nix::errno::Errno;
 use nix::mount::{MsFlags, mount};
+use nix::sched::{CloneFlags, unshare};
 
 /// The kernel limits mount options to one page.
 const OPTIONS_LENGTH_MAX: usize = 4095;
@@ -24,7 +25,7 @@ pub(crate) fn overlay(lower: &[PathBuf], upper: &Path, work: &Path, target: &Pat
     // killed.
     let places = lower.iter().map(|path| place(path)).collect::<io::Result<Vec<_>>>()?;
     let (upper, work) = (place(upper)?, place(work)?);
-    let name = |place: &PathHandle| place.path().display().to_string();
+    let name = |place: &PathHandle| place.path().file_name().unwrap_or_default().display().to_string();
     let names: Vec<String> = places.iter().map(name).collect();
     let options = format!("lowerdir={},upperdir={},workdir={}", names.join(":"), name(&upper), name(&work));
     if options.len() + VOLATILE.len() > OPTIONS_LENGTH_MAX {
@@ -33,13 +34,23 @@ pub(crate) fn overlay(lower: &[PathBuf], upper: &Path, work: &Path, target: &Pat
             format!("too many layers for an overlay mount: {}", lower.len()),
         ));
     }
+    let target = std::path::absolute(target)?;
     let with =
-        |options: &str| mount(Some("overlay"), target, Some("overlay"), MsFlags::empty(), Some(options));
-    match with(&format!("{options}{VOLATILE}")) {
-        // `volatile` is not supported before Linux 5.10.
-        Err(Errno::EINVAL) => Ok(with(&options)?),
-        mounted => Ok(mounted?),
-    }
+        |options: &str| mount(Some("overlay"), &target, Some("overlay"), MsFlags::empty(), Some(options));
+    // The descriptors' numbers are relative paths for a thread that has its own working directory.
+    let in_descriptor_directory = || {
+        unshare(CloneFlags::CLONE_FS)?;
+        nix::unistd::chdir("/proc/self/fd")?;
+        match with(&format!("{options}{VOLATILE}")) {
+            // `volatile` is not supported before Linux 5.10.
+            Err(Errno::EINVAL) => with(&options),
+            mounted => mounted,
+        }
+    };
+    std::thread::scope(|scope| {
+        let thread = std::thread::Builder::new().spawn_scoped(scope, in_descriptor_directory)?;
+        Ok(thread.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))?)
+    })
 }
 
 fn place(path: &Path) -> io::Result<PathHandle> {

@@ -20,7 +20,7 @@ use std::ffi::OsString;
 use std::io::{self, BufRead, Write};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
-use std::sync::mpsc;
+use std::sync::{Arc, mpsc};
 use std::thread;
 use std::time::Duration;
 
@@ -53,7 +53,7 @@ pub(crate) struct Request {
 /// The source of an image.
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) enum Origin {
-    /// Registry endpoints to try in order.
+    /// Registry endpoints and logins to try in order.
     Registry(Vec<(Endpoint, Option<Login>)>),
     Directory(PathBuf),
 }
@@ -87,8 +87,8 @@ struct Image {
 
 /// The location of an image's layer archives.
 enum Archives {
-    /// In a registry.
-    Remote(Box<registry::Server>),
+    /// In the first of these registries that delivers them.
+    Remote(Arc<[registry::Server]>),
     /// In local files, one section per layer.
     Local(Vec<Section>),
 }
@@ -148,7 +148,7 @@ fn pull(request: &Request, agent: &mpsc::Receiver<String>) -> Result<Pulled, Str
     let (image, archives) = match &request.origin {
         Origin::Registry(servers) => {
             let found = runtime.block_on(registry::find(request, servers))?;
-            (found.0, Archives::Remote(Box::new(found.1)))
+            (found.0, Archives::Remote(found.1))
         }
         Origin::Directory(directory) => {
             let found = local::find(directory, &request.image, &request.platform)?;
@@ -163,9 +163,9 @@ fn pull(request: &Request, agent: &mpsc::Receiver<String>) -> Result<Pulled, Str
     let store = Store::at(&request.store);
     let staging = Staging::of(&store, request.staging.clone());
     let unpacked = match archives {
-        Archives::Remote(server) => {
+        Archives::Remote(servers) => {
             let missing: Vec<&Layer> = image.layers.iter().filter(|layer| !store.has(&layer.id)).collect();
-            let mut downloads = download::start(&runtime, request, &server, &staging, &missing)?;
+            let mut downloads = download::start(&runtime, request, &servers, &staging, &missing)?;
             unpack_all(request, &image.layers, &store, &staging, |_, layer| {
                 Section::whole(runtime.block_on(downloads.wait(&layer.blob.digest))?)
             })

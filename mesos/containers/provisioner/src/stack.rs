@@ -5,10 +5,13 @@
 
 use std::fs::{self, Metadata};
 use std::io;
-use std::os::unix::fs::{FileTypeExt, MetadataExt};
+use std::os::unix::fs::{FileTypeExt, MetadataExt, symlink};
 use std::path::{Component, Path, PathBuf};
 
 use nix::sys::stat::{Mode, SFlag, mknod};
+use nix::unistd::mkfifo;
+
+use crate::attributes::Attributes;
 
 /// The attributes that mark a directory as opaque. Root uses the first. Other users can set it only on file
 /// systems of their own namespace, so they use the second.
@@ -42,13 +45,33 @@ pub(crate) fn found(path: &Path) -> io::Result<Option<Metadata>> {
     }
 }
 
+/// Copies a regular file, symlink or FIFO with its attributes.
+pub(crate) fn copy_node(from: &Path, metadata: &Metadata, to: &Path) -> io::Result<()> {
+    if metadata.is_symlink() {
+        symlink(fs::read_link(from)?, to)?;
+    } else if metadata.file_type().is_fifo() {
+        mkfifo(to, Mode::S_IRUSR)?;
+    } else {
+        fs::copy(from, to)?;
+    }
+    let attributes = Attributes::of(from, metadata)?;
+    attributes.apply(to, metadata.is_symlink())?;
+    attributes.apply_time(to)
+}
+
+/// Returns `layers`, topmost first, down to the first whose root is opaque. overlayfs ignores that attribute on
+/// a root.
+pub(crate) fn visible(layers: &[PathBuf]) -> &[PathBuf] {
+    layers.split_inclusive(|layer| is_opaque(layer)).next().unwrap_or_default()
+}
+
 /// Looks up `path` in `layers`, topmost first, and returns its location and metadata. The path is relative to
 /// the layers, and symlinks are not followed.
 pub(crate) fn find(layers: &[PathBuf], path: &Path) -> io::Result<Option<(PathBuf, Metadata)>> {
     for layer in layers {
         let mut at = layer.clone();
         let mut parts = path.components().filter(|part| matches!(part, Component::Normal(_))).peekable();
-        let mut hides_others = false;
+        let mut hides_others = is_opaque(layer);
         while let Some(part) = parts.next() {
             at.push(part);
             let Some(metadata) = found(&at)? else { break };

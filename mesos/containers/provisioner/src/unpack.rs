@@ -9,22 +9,18 @@ mod resolver;
 #[cfg(test)]
 mod tests;
 
-use std::io::{self, BufRead, BufReader, Read};
+use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 
-use flate2::bufread::MultiGzDecoder;
+use mesos_archive::{Decompressor, TarReader};
 use mesos_images::Digest;
 use mesos_images::digest::Hasher;
 use serde::{Deserialize, Serialize};
-use tar::Archive;
 
 use crate::attributes::Attributes;
 use layer::Layer;
 
-const BUFFER_SIZE: usize = 64 * 1024;
-
-const GZIP: &[u8] = &[0x1f, 0x8b];
-const ZSTD: &[u8] = &[0x28, 0xb5, 0x2f, 0xfd];
+const BUFFER_SIZE: u64 = 64 * 1024;
 
 /// An error unpacking a layer.
 #[derive(Debug, thiserror::Error)]
@@ -34,7 +30,7 @@ pub(crate) enum UnpackError {
     #[error("rejected layer entry '{entry}': {problem}")]
     Rejected { entry: String, problem: &'static str },
     /// The layer is not an archive, or is truncated.
-    #[error("a layer is corrupt or not in tar, gzip or zstd format: {0}")]
+    #[error("a layer is corrupt or not a tar archive: {0}")]
     Corrupt(io::Error),
     /// A file could not be written.
     #[error("failed to write {}: {cause}", path.display())]
@@ -71,8 +67,8 @@ impl Budget {
         }
     }
 
-    fn take_bytes(&mut self, count: usize) -> Result<(), UnpackError> {
-        self.bytes = self.bytes.saturating_add(count as u64);
+    fn take_bytes(&mut self, count: u64) -> Result<(), UnpackError> {
+        self.bytes = self.bytes.saturating_add(count);
         match self.bytes > self.bytes_max {
             true => Err(UnpackError::TooLarge(format!("{} bytes", self.bytes_max))),
             false => Ok(()),
@@ -100,21 +96,21 @@ pub(crate) fn unpack(
         None => Ok(Attributes { mode: 0o755, ..Attributes::default() }),
     };
     root.and_then(|root| root.apply(directory, false)).map_err(resolver::write_error(directory))?;
-    let mut content = Hashed { inner: decompress(compressed)?, hasher };
+    let mut content = Hashed { inner: Decompressor::new(compressed).map_err(UnpackError::Corrupt)?, hasher };
     let mut layer = Layer::new(directory, below, budget);
-    let mut archive = Archive::new(&mut content);
-    for entry in archive.entries().map_err(UnpackError::Corrupt)? {
-        layer.add(entry.map_err(UnpackError::Corrupt)?)?;
+    let mut archive = TarReader::new(&mut content as &mut dyn Read);
+    while let Some(entry) = archive.next_entry().map_err(UnpackError::Corrupt)? {
+        layer.add(&entry, &mut archive)?;
     }
     let bytes = layer.finish()?;
     // Data after the last entry is part of the digest, and counts toward the size limit.
     loop {
-        let mut rest = (&mut content).take(BUFFER_SIZE as u64);
+        let mut rest = (&mut content).take(BUFFER_SIZE);
         let count = io::copy(&mut rest, &mut io::sink()).map_err(UnpackError::Corrupt)?;
         if count == 0 {
             break;
         }
-        budget.take_bytes(count as usize)?;
+        budget.take_bytes(count)?;
     }
     let found = content.hasher.finish();
     match expected {
@@ -125,20 +121,9 @@ pub(crate) fn unpack(
     }
 }
 
-fn decompress<'a>(compressed: impl Read + 'a) -> Result<Box<dyn Read + 'a>, UnpackError> {
-    let mut compressed = BufReader::with_capacity(BUFFER_SIZE, compressed);
-    let start = compressed.fill_buf().map_err(UnpackError::Corrupt)?;
-    let (gzip, zstd) = (start.starts_with(GZIP), start.starts_with(ZSTD));
-    Ok(match (gzip, zstd) {
-        (true, _) => Box::new(MultiGzDecoder::new(compressed)),
-        (_, true) => Box::new(zstd::Decoder::with_buffer(compressed).map_err(UnpackError::Corrupt)?),
-        _ => Box::new(compressed),
-    })
-}
-
 /// A reader that computes the digest of the data that it reads.
 struct Hashed<'a> {
-    inner: Box<dyn Read + 'a>,
+    inner: Decompressor<'a>,
     hasher: Hasher,
 }
 

@@ -8,7 +8,7 @@ use base64::engine::general_purpose::STANDARD;
 use serde::{Deserialize, Serialize};
 use stout::flags::{FilePolicy, FlagValue};
 
-use crate::name::canonical_host;
+use crate::name::{DOCKER_HUB, canonical_host};
 
 /// The credentials for one registry.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -22,6 +22,15 @@ pub enum Login {
     },
     /// A bearer token that is sent to the registry unchanged.
     Token(String),
+    /// An OAuth refresh token, which the registry's token service exchanges for a bearer token.
+    IdentityToken(String),
+    /// A Docker credential helper, which prints one of the other forms.
+    Helper {
+        /// The name of the program, without the prefix `docker-credential-`.
+        name: String,
+        /// The key under which the helper stores the credentials.
+        server: String,
+    },
 }
 
 impl fmt::Debug for Login {
@@ -29,6 +38,8 @@ impl fmt::Debug for Login {
         match self {
             Login::Password { user, .. } => write!(f, "Password({user:?}, ...)"),
             Login::Token(_) => write!(f, "Token(...)"),
+            Login::IdentityToken(_) => write!(f, "IdentityToken(...)"),
+            Login::Helper { name, .. } => write!(f, "Helper({name:?})"),
         }
     }
 }
@@ -36,7 +47,12 @@ impl fmt::Debug for Login {
 /// Credentials by registry, in the format of Docker's `config.json`. Used for `--docker_config` and for an
 /// image's pull secret.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Default)]
-pub struct Credentials(BTreeMap<String, Login>);
+pub struct Credentials {
+    logins: BTreeMap<String, Login>,
+    /// The credential helpers of individual registries. An empty name selects none.
+    helpers: BTreeMap<String, String>,
+    default_helper: String,
+}
 
 /// An error parsing credentials. It reports the location of the problem but never the content, which may be
 /// secret.
@@ -53,11 +69,18 @@ pub enum InvalidCredentials {
     /// A registry's `auth` field is not base64-encoded `user:password`.
     #[error("invalid 'auth' for registry '{0}': expected base64-encoded user:password")]
     Auth(String),
+    /// The name of a credential helper is a path.
+    #[error("invalid credential helper '{0}': expected the name that follows 'docker-credential-'")]
+    Helper(String),
 }
 
 #[derive(Deserialize)]
 struct Config {
     auths: Option<BTreeMap<String, Entry>>,
+    #[serde(rename = "credHelpers")]
+    helpers: Option<BTreeMap<String, String>>,
+    #[serde(rename = "credsStore")]
+    default_helper: Option<String>,
     /// The older format lists the registries at the top level.
     #[serde(flatten)]
     rest: BTreeMap<String, serde_json::Value>,
@@ -70,6 +93,7 @@ struct Entry {
     username: Option<String>,
     password: Option<String>,
     registrytoken: Option<String>,
+    identitytoken: Option<String>,
 }
 
 impl Credentials {
@@ -83,7 +107,7 @@ impl Credentials {
             line: error.line(),
             column: error.column(),
         };
-        let config: Config = serde_json::from_str(text).map_err(invalid)?;
+        let config: Config = serde_json::from_str(text.trim_start_matches('\u{feff}')).map_err(invalid)?;
         let entries = match config.auths {
             Some(auths) => auths,
             None => {
@@ -102,12 +126,35 @@ impl Credentials {
                 logins.insert(host, login);
             }
         }
-        Ok(Self(logins))
+        let helpers: BTreeMap<_, _> =
+            config.helpers.into_iter().flatten().map(|(url, name)| (host(&url), name)).collect();
+        let default_helper = config.default_helper.unwrap_or_default();
+        if let Some(path) = helpers.values().chain([&default_helper]).find(|name| name.contains(['/', '\\']))
+        {
+            return Err(InvalidCredentials::Helper(path.clone()));
+        }
+        Ok(Self { logins, helpers, default_helper })
     }
 
     /// Returns the credentials for the registry at `host`.
     pub fn login(&self, host: &str) -> Option<&Login> {
-        self.0.get(&canonical_host(host))
+        self.logins.get(&canonical_host(host))
+    }
+
+    /// Returns the logins to try at `host`, in order, where `self` is the agent's configuration. `None` is
+    /// anonymous access.
+    ///
+    /// The helpers in a task's configuration are not used: they would run with the agent's privileges.
+    pub fn logins_to_try(&self, host: &str, task: Option<&Self>) -> Vec<Option<Login>> {
+        let host = canonical_host(host);
+        let name = self.helpers.get(&host).unwrap_or(&self.default_helper).clone();
+        let server = if host == DOCKER_HUB { "https://index.docker.io/v1/".to_owned() } else { host.clone() };
+        let helper = (!name.is_empty()).then_some(Login::Helper { name, server });
+        let own = task.and_then(|task| task.login(&host)).cloned();
+        let mut logins: Vec<_> = own.into_iter().chain(helper).map(Some).collect();
+        logins.push(self.login(&host).cloned());
+        logins.dedup();
+        logins
     }
 }
 
@@ -121,7 +168,7 @@ impl FlagValue for Credentials {
 
     /// Redacts the value, because flags are widely visible.
     fn to_text(&self) -> Option<String> {
-        (!self.0.is_empty()).then(|| "(hidden)".to_owned())
+        (*self != Self::default()).then(|| "(hidden)".to_owned())
     }
 }
 
@@ -130,6 +177,9 @@ impl Entry {
         let full = |text: Option<String>| text.filter(|text| !text.is_empty());
         if let Some(token) = full(self.registrytoken) {
             return Ok(Some(Login::Token(token)));
+        }
+        if let Some(token) = full(self.identitytoken) {
+            return Ok(Some(Login::IdentityToken(token)));
         }
         if let Some(auth) = full(self.auth) {
             let decoded = STANDARD.decode(auth.trim()).ok().and_then(|bytes| String::from_utf8(bytes).ok());
@@ -184,6 +234,32 @@ mod tests {
     }
 
     #[test]
+    fn task_login_precedes_the_agent_helper_and_the_agent_login() {
+        let parse = |config: serde_json::Value| Credentials::parse(&config.to_string());
+        let agent = json!({
+            "auths": {"a": {"auth": STANDARD.encode("me:"), "identitytoken": "t"}},
+            "credHelpers": {"b": "ecr", "c": ""},
+            "credsStore": "pass",
+        });
+        let task = json!({"auths": {"a": {"username": "you", "password": "p"}}, "credsStore": "other"});
+        let (agent, task) = (parse(agent).unwrap(), parse(task).unwrap());
+        let helper =
+            |name: &str, server: &str| Some(Login::Helper { name: name.into(), server: server.into() });
+        for (host, expected) in [
+            (
+                "a",
+                vec![Some(password("you", "p")), helper("pass", "a"), Some(Login::IdentityToken("t".into()))],
+            ),
+            ("b", vec![helper("ecr", "b"), None]),
+            ("c", vec![None]),
+            ("docker.io", vec![helper("pass", "https://index.docker.io/v1/"), None]),
+        ] {
+            assert_eq!(agent.logins_to_try(host, Some(&task)), expected, "{host}");
+        }
+        assert_eq!(parse(json!({"credsStore": "../x"})), Err(InvalidCredentials::Helper("../x".into())));
+    }
+
+    #[test]
     fn secrets_are_neither_in_errors_nor_in_logs() {
         let secret = "hunter2";
         let wrong = json!({"auths": {"r": {"auth": secret}}}).to_string();
@@ -193,7 +269,10 @@ mod tests {
             assert!(!format!("{error} {error:?}").contains(secret), "{error}");
         }
         let login = password("me", secret);
-        let shown = Credentials([("r".to_owned(), login.clone())].into()).to_text().unwrap();
+        let shown =
+            Credentials { logins: [("r".to_owned(), login.clone())].into(), ..Credentials::default() }
+                .to_text()
+                .unwrap();
         assert!(!shown.contains(secret));
         assert!(!format!("{login:?} {:?}", Login::Token(secret.into())).contains(secret));
     }

@@ -1,7 +1,7 @@
 //! Registry endpoints and their settings.
 
 use std::collections::BTreeMap;
-use std::net::{IpAddr, SocketAddr};
+use std::net::IpAddr;
 use std::path::PathBuf;
 
 use serde::{Deserialize, Serialize};
@@ -90,17 +90,17 @@ impl Registries {
             Source::Registry { host: named, plain_http } if *named == host => Some(*plain_http),
             _ => None,
         };
-        // A loopback registry needs no TLS and rarely has a certificate.
-        let usual = || known.ca_file.is_none() && is_loopback(&host);
+        // As in Mesos, the port decides. A loopback registry needs no TLS and rarely has a certificate.
+        let is_local = is_loopback(&host) && !host.ends_with(":443");
+        let usual = || known.ca_file.is_none() && (is_local || host.ends_with(":80"));
         let plain_http = known.plain_http.or(by_source.filter(|plain| *plain)).unwrap_or_else(usual);
         Endpoint { plain_http, ca_file: known.ca_file, host }
     }
 }
 
 fn is_loopback(host: &str) -> bool {
-    let name = host.rsplit_once(':').map_or(host, |(name, _)| name);
-    let address = host.parse::<SocketAddr>().map(|address| address.ip()).or_else(|_| name.parse::<IpAddr>());
-    name == "localhost" || address.is_ok_and(|address| address.is_loopback())
+    let name = host.rsplit_once(':').filter(|_| !host.ends_with(']')).map_or(host, |(name, _)| name);
+    name == "localhost" || name.trim_matches(['[', ']']).parse().is_ok_and(|ip: IpAddr| ip.is_loopback())
 }
 
 #[cfg(test)]
@@ -126,6 +126,11 @@ mod tests {
             ("localhost:5000", true),
             ("127.0.0.1:5000", true),
             ("[::1]:5000", true),
+            ("[::1]", true),
+            ("[fd00::80]", false),
+            ("far:80", true),
+            ("far:8080", false),
+            ("localhost:443", false),
             ("127.0.0.1:1", false),
             ("127.0.0.1:2", false),
         ] {

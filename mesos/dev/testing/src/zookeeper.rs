@@ -31,11 +31,12 @@ const WRAPPER: &str = r#""$@" >server.log 2>&1 & echo $!; read -r _; kill -9 $!;
 pub struct ZooKeeper {
     servers: Vec<Server>,
     /// Outlives the servers.
-    _directory: TempDir,
+    directory: TempDir,
 }
 
 #[derive(Debug)]
 struct Server {
+    number: usize,
     address: SocketAddrV4,
     pid: Pid,
     wrapper: Child,
@@ -68,7 +69,7 @@ impl ZooKeeper {
             tempfile::Builder::new().prefix("zookeeper-").tempdir().expect("a temporary directory");
         let ports: Vec<[u16; 3]> = (0..count).map(|_| [(); 3].map(|()| crate::free_port())).collect();
         let servers = (0..count).map(|number| Server::start(directory.path(), ip, &ports, number)).collect();
-        let ensemble = Self { servers, _directory: directory };
+        let ensemble = Self { servers, directory };
         ensemble.servers.iter().for_each(Server::until_serving);
         Some(ensemble)
     }
@@ -110,6 +111,20 @@ impl ZooKeeper {
         self.servers.iter().for_each(Server::until_serving);
     }
 
+    /// Kills and restarts one server after another, waiting each time until all are serving again.
+    ///
+    /// # Panics
+    ///
+    /// Panics if the servers do not start serving in time.
+    pub fn restart_each(&mut self) {
+        for _ in 0..self.servers.len() {
+            let Server { number, address, .. } = self.servers[0];
+            drop(self.servers.remove(0));
+            self.servers.push(Server::launch(self.directory.path(), number, address));
+            self.servers.iter().for_each(Server::until_serving);
+        }
+    }
+
     /// Sends a signal, such as SIGSTOP, to all servers.
     ///
     /// # Panics
@@ -138,6 +153,11 @@ impl Server {
         }
         fs::write(own.join("zoo.cfg"), config).expect("a file");
         fs::write(own.join("myid"), number.to_string()).expect("a file");
+        Self::launch(directory, number, SocketAddrV4::new(ip, port))
+    }
+
+    fn launch(directory: &Path, number: usize, address: SocketAddrV4) -> Self {
+        let own = directory.join(number.to_string());
         let mut wrapper = Command::new("sh")
             .args(["-c", WRAPPER, "sh", "java", "-Xmx192m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"])
             .args(["-Dorg.slf4j.simpleLogger.defaultLogLevel=warn", "-cp", &CLASSES.join(":")])
@@ -152,7 +172,7 @@ impl Server {
         let output = wrapper.stdout.take().expect("a pipe");
         BufReader::new(output).read_line(&mut pid).expect("failed to read the process ID");
         let pid = Pid::from_raw(pid.trim().parse().expect("a process id"));
-        Self { address: SocketAddrV4::new(ip, port), pid, pipe: wrapper.stdin.take(), wrapper }
+        Self { number, address, pid, pipe: wrapper.stdin.take(), wrapper }
     }
 
     fn until_serving(&self) {

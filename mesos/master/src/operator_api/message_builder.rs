@@ -163,6 +163,9 @@ impl ListItem for (&AgentId, &Arc<ExecutorInfo>) {
 
     fn message(&self) -> Cow<'_, get_executors::Executor> {
         let (agent, info) = self;
-        Cow::Owned(get_executors::Executor { executor_info: (***info).clone(), agent_id: (*agent).clone() })
+        Cow::Owned(get_executors::Executor {
+            executor_info: mesos_api::redact::executor(info),
+            agent_id: (*agent).clone(),
+        })
     }
 }

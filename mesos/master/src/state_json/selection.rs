@@ -16,18 +16,19 @@ pub(crate) struct Selection<'a> {
 }
 
 impl<'a> Selection<'a> {
-    /// Parses the `offset`, `limit` and `fields` query parameters. An invalid number is ignored, and a
-    /// negative limit means unlimited.
-    pub(crate) fn of(query: &'a Query, default_limit: Option<usize>) -> Self {
-        let number = |name| match query.get(name)?.parse::<isize>() {
-            Err(error) if *error.kind() == IntErrorKind::PosOverflow => Some(isize::MAX),
-            number => number.ok(),
+    /// Parses the `offset`, `limit` and `fields` query parameters. A negative limit means unlimited, and an
+    /// empty number counts as absent.
+    pub(crate) fn of(query: &'a Query, default_limit: Option<usize>) -> Result<Self, String> {
+        let number = |name| match query.get(name).filter(|text| !text.is_empty()).map(str::parse::<isize>) {
+            Some(Err(error)) if *error.kind() == IntErrorKind::PosOverflow => Ok(Some(isize::MAX)),
+            number => number.transpose().map_err(|_| format!("Invalid '{name}': expected an integer")),
         };
-        Self {
-            offset: number("offset").and_then(|offset| usize::try_from(offset).ok()).unwrap_or(0),
-            limit: number("limit").map_or(default_limit, |limit| usize::try_from(limit).ok()),
+        let offset = usize::try_from(number("offset")?.unwrap_or(0));
+        Ok(Self {
+            offset: offset.map_err(|_| "Invalid 'offset': it cannot be negative")?,
+            limit: number("limit")?.map_or(default_limit, |limit| usize::try_from(limit).ok()),
             fields: query.get("fields").map(|names| names.split(',').map(str::trim).collect()),
-        }
+        })
     }
 
     /// Returns the requested page of `list`.
@@ -84,15 +85,21 @@ mod tests {
     fn query_selects_page_and_fields() {
         let check = |query: &str, page: &[u32], object: serde_json::Value| {
             let request = Request::get(&format!("/slaves{query}"));
-            let selection = Selection::of(&request.query, Some(3));
+            let selection = Selection::of(&request.query, Some(3)).unwrap();
             assert_eq!(selection.page(1..=4).collect::<Vec<_>>(), page, "{query}");
             let picked = serde_json::to_value(selection.pick(json!({"id": 1, "pid": 2})));
             assert_eq!(picked.unwrap(), object, "{query}");
         };
         check("", &[1, 2, 3], json!({"id": 1, "pid": 2}));
         check("?offset=1&limit=2", &[2, 3], json!({"id": 1, "pid": 2}));
-        check("?offset=x&limit=-1&fields=pid,%20none", &[1, 2, 3, 4], json!({"pid": 2}));
+        check("?offset=&limit=-1&fields=pid,%20none", &[1, 2, 3, 4], json!({"pid": 2}));
         check("?offset=9&fields=", &[], json!({}));
         check("?offset=18446744073709551616&fields=", &[], json!({}));
+        for query in ["limit=x", "limit=1.5", "offset=-1", "offset=1%201"] {
+            assert!(
+                Selection::of(&Request::get(&format!("/slaves?{query}")).query, None).is_err(),
+                "{query}"
+            );
+        }
     }
 }

@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
-use std::process::Stdio;
 use std::time::Duration;
 
 use futures::future::BoxFuture;
@@ -12,7 +11,7 @@ use nix::sys::signal::Signal;
 use uuid::Uuid;
 
 use crate::CallError;
-use crate::command::Child;
+use crate::command::{Child, Streams};
 use crate::nested::Containers;
 use crate::tasks;
 
@@ -34,7 +33,7 @@ impl Processes {
     async fn run_process(&self, command: &CommandInfo, timeout: Option<Duration>) -> Outcome {
         let mut variables = self.environment.clone();
         variables.extend(tasks::environment(command));
-        let (child, ended) = match Child::start(command, &variables, &self.directory, Stdio::null) {
+        let (child, ended) = match Child::start(command, &variables, &self.directory, Streams::None) {
             Ok(started) => started,
             Err(problem) => return Outcome::Failed(problem),
         };

@@ -11,7 +11,7 @@ mod runtime;
 use std::ffi::OsString;
 use std::process::ExitCode;
 
-pub(crate) use child::Child;
+pub(crate) use child::{Child, Streams};
 pub use executor::CommandExecutor;
 pub use runtime::{Runtime, SendSignal, Started};
 

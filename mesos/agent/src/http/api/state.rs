@@ -68,8 +68,9 @@ fn frameworks(view: &View, visibility: &Visibility) -> GetFrameworks {
 }
 
 fn executors(view: &View, visibility: &Visibility) -> GetExecutors {
-    let shown =
-        |executor: &Executor| response::get_executors::Executor { executor_info: executor.info.clone() };
+    let shown = |executor: &Executor| response::get_executors::Executor {
+        executor_info: mesos_api::redact::executor(&executor.info),
+    };
     let mut all = GetExecutors::default();
     for framework in view.frameworks().filter(|framework| visibility.framework(framework)) {
         let visible = |executor: &&std::sync::Arc<Executor>| visibility.executor(executor, framework);

@@ -40,7 +40,7 @@ impl ExecutorFilter {
             format!("Started task {task} as process "),
             format!("The task did not exit within {grace_period:?}: killing it"),
         ];
-        for uri in uris {
+        for uri in uris.iter().map(|uri| mesos_api::redact::uri(uri)) {
             lines.extend([format!("Fetching '{uri}'"), format!("Fetched '{uri}' to ")]);
         }
         Self { lines, held: Vec::new() }

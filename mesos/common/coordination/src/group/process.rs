@@ -15,6 +15,9 @@ use crate::url::ZooKeeperUrl;
 /// Timeout for closing the session when leaving the group.
 const CLOSE_TIMEOUT: Duration = Duration::from_secs(2);
 
+/// The number of heartbeats that a session with members sends per session timeout.
+const HEARTBEATS: u32 = 20;
+
 type StateCallback = Box<dyn FnMut(GroupState) + Send>;
 
 pub(crate) struct GroupProcess {
@@ -23,6 +26,8 @@ pub(crate) struct GroupProcess {
     session: Session,
     /// Incremented for each session, so that late results from an earlier one can be ignored.
     generation: u64,
+    /// The number of the latest heartbeat that ZooKeeper responded to in this session.
+    confirmed_heartbeat: u64,
     backoff: Backoff,
     memberships: Vec<Membership>,
     watchers: Vec<StateCallback>,
@@ -83,6 +88,7 @@ impl GroupProcess {
             session_timeout,
             session: Session::Opening,
             generation: 0,
+            confirmed_heartbeat: 0,
             backoff: Backoff::new(Duration::from_secs(2), Duration::from_secs(60)),
             memberships: Vec::new(),
             watchers: Vec::new(),
@@ -95,7 +101,14 @@ impl GroupProcess {
             return (membership.notify)(MembershipState::Failed(error.clone()));
         }
         self.memberships.push(membership);
-        self.create_member(cx, self.memberships.len() - 1);
+        if self.memberships.len() == 1 {
+            // The first member needs a session with other settings.
+            self.generation += 1;
+            self.session = Session::Opening;
+            self.connect(cx);
+        } else {
+            self.create_member(cx, self.memberships.len() - 1);
+        }
     }
 
     pub(super) fn watch(&mut self, cx: &mut Context<Self>, mut notify: StateCallback) {
@@ -144,7 +157,8 @@ impl GroupProcess {
 
     fn connect(&mut self, cx: &mut Context<Self>) {
         let generation = self.generation;
-        let connected = session::connect(self.url.clone(), self.session_timeout);
+        let connected =
+            session::connect(self.url.clone(), self.session_timeout, !self.memberships.is_empty());
         cx.run(connected, move |group, cx, connected| match connected {
             // Dropping the client closes the stale session.
             _ if group.generation != generation => {}
@@ -159,10 +173,40 @@ impl GroupProcess {
         let generation = self.generation;
         let expired = session::expired(&client, cx.node().clock().clone());
         cx.run(expired, move |group, cx, reason| group.end(cx, generation, SessionError::Transient(reason)));
+        let timeout = client.session_timeout();
         self.session = Session::Open { client, since: cx.now() };
+        if !self.memberships.is_empty() {
+            self.confirmed_heartbeat = 0;
+            self.send_heartbeat(cx, 1, timeout);
+        }
         (0..self.memberships.len()).for_each(|index| self.create_member(cx, index));
         self.find_name(cx);
         self.list_members(cx);
+    }
+
+    /// A session lasts at least `timeout` after a confirmed heartbeat was sent. Unless a later one is confirmed,
+    /// this gives the session up a tenth of that earlier, so that a leader stops before another is elected.
+    fn send_heartbeat(&mut self, cx: &mut Context<Self>, number: u64, timeout: Duration) {
+        let generation = self.generation;
+        cx.delay(timeout - timeout / 10, move |group, cx| {
+            if group.confirmed_heartbeat <= number {
+                group.end(cx, generation, SessionError::Transient(session::TIMED_OUT.to_owned()));
+            }
+        });
+        self.run_in_session(
+            cx,
+            |_, client| session::heartbeat(client),
+            move |group, cx, is_confirmed| {
+                if is_confirmed {
+                    group.confirmed_heartbeat = number;
+                }
+                cx.delay(timeout / HEARTBEATS, move |group, cx| {
+                    if group.generation == generation {
+                        group.send_heartbeat(cx, number + 1, timeout);
+                    }
+                });
+            },
+        );
     }
 
     /// Handles the end of a session or a failed connection attempt.
@@ -184,7 +228,12 @@ impl GroupProcess {
                     self.backoff.reset();
                     self.connect(cx);
                 } else {
-                    cx.delay(self.backoff.advance(), Self::connect);
+                    let generation = self.generation;
+                    cx.delay(self.backoff.advance(), move |group, cx| {
+                        if group.generation == generation {
+                            group.connect(cx);
+                        }
+                    });
                 }
             }
             SessionError::Permanent(reason) => {

@@ -33,8 +33,22 @@ impl SessionError {
     }
 }
 
-/// Opens a session.
-pub(super) async fn connect(url: ZooKeeperUrl, timeout: Duration) -> Result<Client, SessionError> {
+/// Repeats a list of servers so that the client retries often throughout a session timeout.
+///
+/// The client doubles its delay after each pass through the list, without a limit, so it would sleep through
+/// most of a session. Within a pass, the delay grows by only 50 ms per entry.
+fn repeated(servers: &str, timeout: Duration) -> String {
+    let entries = usize::try_from(timeout.as_millis() / 25).unwrap_or(usize::MAX).isqrt().clamp(10, 100);
+    vec![servers; entries.div_ceil(servers.split(',').count())].join(",")
+}
+
+/// Opens a session. A session with members detects and repairs a broken connection sooner, which puts more
+/// load on the servers.
+pub(super) async fn connect(
+    url: ZooKeeperUrl,
+    timeout: Duration,
+    has_members: bool,
+) -> Result<Client, SessionError> {
     // The oldest supported protocol version is sufficient, and newer servers accept it too.
     let connector = Client::connector().with_server_version(3, 4, 0).with_session_timeout(timeout);
     let connector = match url.credentials() {
@@ -42,7 +56,12 @@ pub(super) async fn connect(url: ZooKeeperUrl, timeout: Duration) -> Result<Clie
         None => connector,
     };
     let servers = url.servers();
-    let connected = connector.connect(&servers).await;
+    let connected = if has_members {
+        let silence_max = (timeout / 5).max(Duration::from_secs(2)).min(timeout * 2 / 5);
+        connector.with_connection_timeout(silence_max).connect(&repeated(&servers, timeout)).await
+    } else {
+        connector.connect(&servers).await
+    };
     connected.map_err(|error| match error {
         Error::Timeout | Error::NoHosts | Error::ConnectionLoss => {
             let wait = stout::duration::format(timeout);
@@ -54,14 +73,18 @@ pub(super) async fn connect(url: ZooKeeperUrl, timeout: Duration) -> Result<Clie
     })
 }
 
-/// Completes when the session has ended, or may have expired because the connection has been down for too
-/// long.
-///
-/// The client declares a silent connection broken after two fifths of the session timeout. Another half of
-/// the timeout is allowed for reconnecting to a server. The remainder is a safety margin: a leader must
-/// notice the loss before another master can be elected.
+/// The reason for abandoning a session that may have expired.
+pub(super) const TIMED_OUT: &str = "timed out reconnecting to ZooKeeper";
+
+/// Returns whether the ensemble's leader, which expires sessions, responded. A server that is cut off from it
+/// would still respond to a read.
+pub(super) async fn heartbeat(client: Client) -> Result<bool, SessionError> {
+    Ok(client.sync("/").await.is_ok())
+}
+
+/// Completes when the session has ended, or when the connection has been down for a session timeout.
 pub(super) fn expired(client: &Client, clock: Clock) -> impl Future<Output = String> + Send + use<> {
-    let grace = client.session_timeout() / 2;
+    let grace = client.session_timeout();
     let mut states = client.state_watcher();
     async move {
         let mut state = states.peek_state();
@@ -69,7 +92,7 @@ pub(super) fn expired(client: &Client, clock: Clock) -> impl Future<Output = Str
             state = match state {
                 SessionState::Disconnected => match clock.timeout(grace, states.changed()).await {
                     Some(state) => state,
-                    None => return "timed out reconnecting to ZooKeeper".to_owned(),
+                    None => return TIMED_OUT.to_owned(),
                 },
                 SessionState::Expired => return "the ZooKeeper session expired".to_owned(),
                 state if state.is_terminated() => {
@@ -115,7 +138,10 @@ async fn make_group(client: &Client, url: &ZooKeeperUrl) -> Result<Vec<Acl>, Err
     let creator = url.credentials().map(|_| Acls::creator_all());
     let acls: Vec<Acl> =
         everybody.iter().chain(creator.iter().flat_map(|acls| acls.iter())).cloned().collect();
-    client.mkdir(url.path(), &CreateMode::Persistent.with_acls(Acls::new(&acls))).await?;
+    // Creating an existing node fails if its parent is read-only.
+    if retry_read(|| client.check_stat(url.path())).await?.is_none() {
+        client.mkdir(url.path(), &CreateMode::Persistent.with_acls(Acls::new(&acls))).await?;
+    }
     Ok(acls)
 }
 

@@ -18,6 +18,8 @@ pub(crate) enum Mode {
     Silent,
     /// Sends garbage to the client instead.
     Garbage,
+    /// Closes connections, as servers do while they elect their leader.
+    Closed,
 }
 
 /// A proxy for a ZooKeeper server.
@@ -36,6 +38,9 @@ impl Proxy {
         let (mode, modes) = watch::channel(Mode::Forward);
         tokio::spawn(async move {
             while let Ok((client, _)) = listener.accept().await {
+                if *modes.borrow() == Mode::Closed {
+                    continue;
+                }
                 let server = TcpStream::connect(server).await.unwrap();
                 tokio::spawn(forward(client, server, modes.clone()));
             }
@@ -73,6 +78,7 @@ async fn forward(mut client: TcpStream, mut server: TcpStream, modes: watch::Rec
             // A close is not forwarded either.
             Mode::Silent if bytes.is_empty() => return std::future::pending().await,
             Mode::Silent => Ok(()),
+            Mode::Closed => return,
             Mode::Garbage if bytes.is_empty() => return,
             Mode::Garbage => {
                 client.write_all(b"HTTP/1.1 400 Bad Request\r\n\r\n\x00\x00\x00\x08\xff\xff\xff\xff").await

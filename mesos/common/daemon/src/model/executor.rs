@@ -53,7 +53,7 @@ impl Serialize for CommandInfo<'_> {
         if let Some(environment) = &command.environment {
             map.serialize_entry("environment", &Proto(environment))?;
         }
-        let uri = |uri: &v1::command_info::Uri| json!({ "value": uri.value, "executable": uri.executable() });
+        let uri = |uri: &v1::command_info::Uri| json!({ "value": mesos_api::redact::uri(&uri.value), "executable": uri.executable() });
         let uris: Vec<_> = command.uris.iter().map(uri).collect();
         map.serialize_entry("uris", &uris)?;
         map.end()

@@ -74,7 +74,11 @@ fn run(directory: &ContainerDir, spec: &Spec, report: &File) -> Result<Infallibl
     let user = spec.user.as_deref().filter(|_| spec.task.is_none() && !spec.stand_in);
     let user = user.map(|name| Ok::<_, String>((name, identity(name)?))).transpose()?;
     confine::enter(isolation)?;
-    let stdin = if isolation.children == Children::New { reaper::split(report, stdin)? } else { stdin };
+    let stdin = if isolation.children == Children::New {
+        reaper::split(report, stdin, spec.waits_for_orphans)?
+    } else {
+        stdin
+    };
     become_command(spec, &command, user, stdin, report)
 }
 

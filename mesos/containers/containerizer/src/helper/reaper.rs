@@ -6,8 +6,8 @@ use std::fs::File;
 use std::io::Write;
 
 use mesos_linux::process::{Forked, exit, fork};
-use mesos_linux::reaper::handle_signal;
-use nix::sys::signal::SigSet;
+use mesos_linux::reaper::Reaper;
+use nix::sys::signal::{SigSet, Signal, kill};
 use nix::unistd::Pid;
 
 use super::EXITED;
@@ -16,21 +16,22 @@ use super::supervisor::block_signals;
 
 /// Forks, and returns only in the child. The parent closes `stdin`, so that its writer notices when the command stops
 /// reading, and stays behind as process 1.
-pub(super) fn split(report: &File, stdin: Stdin) -> Result<Stdin, String> {
+pub(super) fn split(report: &File, stdin: Stdin, waits_for_orphans: bool) -> Result<Stdin, String> {
     let signals = block_signals().map_err(|error| format!("failed to block signals: {}", error.desc()))?;
     match fork().map_err(|error| format!("failed to fork the command from process 1: {error}"))? {
         Forked::Child => Ok(stdin),
         Forked::Parent(command) => {
             drop(stdin);
-            wait_for(command, &signals, report)
+            let signal_all: fn(Signal) = |signal| _ = kill(Pid::from_raw(-1), signal);
+            wait_for(Reaper::new(command, waits_for_orphans.then_some(signal_all)), &signals, report)
         }
     }
 }
 
-/// Forwards signals and reaps orphans until `command` exits, then reports its wait status.
-fn wait_for(command: Pid, signals: &SigSet, mut report: &File) -> ! {
+/// Forwards signals and reaps orphans until the command has terminated, then reports its wait status.
+fn wait_for(mut reaper: Reaper, signals: &SigSet, mut report: &File) -> ! {
     let status = loop {
-        if let Some(status) = signals.wait().ok().and_then(|signal| handle_signal(command, signal)) {
+        if let Some(status) = signals.wait().ok().and_then(|signal| reaper.handle_signal(signal)) {
             break status;
         }
     };

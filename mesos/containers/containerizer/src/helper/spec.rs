@@ -52,6 +52,9 @@ pub(crate) struct Spec {
     /// Whether the command is a proxy process for an external runtime, and so keeps the agent's privileges.
     #[serde(default)]
     pub(crate) stand_in: bool,
+    /// Whether processes that outlive a command killed by `SIGTERM` get that signal too, and time to exit.
+    #[serde(default)]
+    pub(crate) waits_for_orphans: bool,
 }
 
 impl Spec {

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use mesos_linux::namespaces::start_in;
 use mesos_linux::process::{Forked, exit, fork, reset_signal_actions};
 use mesos_linux::program::Sealed;
-use mesos_linux::reaper::{handle_signal, reap};
+use mesos_linux::reaper::{Reaper, reap};
 use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
 use nix::sys::prctl;
 use nix::sys::signal::{SigSet, Signal};
@@ -87,7 +87,10 @@ fn run(directory: &ContainerDir) -> Result<(), String> {
 
     output.begin(started.stdout, started.stderr);
     let mut report = Report::new(started.report, output.take_stdin());
-    let status = event_loop(started.pid, &signals, &mut report, &mut output);
+    let signal_orphans: fn(Signal) =
+        |signal| drop(proc::signal_process_tree(std::process::id(), &[], signal));
+    let reaper = Reaper::new(started.pid, spec.waits_for_orphans.then_some(signal_orphans));
+    let status = event_loop(reaper, &signals, &mut report, &mut output);
     let outcome = report.outcome();
     if let Some(problem) = outcome.problem {
         let _ = directory.write(ContainerDir::MESSAGE, &problem);
@@ -179,7 +182,7 @@ fn start(directory: &ContainerDir, spec: &Spec, owner: Owner) -> io::Result<Star
 }
 
 /// Runs the supervisor's event loop while the command runs, and returns the init stage's wait status.
-fn event_loop(command: Pid, signals: &SignalFd, report: &mut Report, output: &mut Output) -> i32 {
+fn event_loop(mut reaper: Reaper, signals: &SignalFd, report: &mut Report, output: &mut Output) -> i32 {
     let mut exited: Option<(i32, Instant)> = None;
     loop {
         let timeout = match exited {
@@ -209,7 +212,7 @@ fn event_loop(command: Pid, signals: &SignalFd, report: &mut Report, output: &mu
             // After the command exits, its pid may be reused.
             && exited.is_none()
         {
-            exited = handle_signal(command, signal).map(|status| (status, Instant::now()));
+            exited = reaper.handle_signal(signal).map(|status| (status, Instant::now()));
         }
     }
 }

@@ -27,6 +27,8 @@ pub(super) struct Container {
     /// The container's main process, if it is visible from this pid namespace.
     pub(super) process: Option<ContainerProcess>,
     stand_in: ProxyProcess,
+    /// Whether to remove the container as soon as it has exited.
+    removes: bool,
 }
 
 impl Container {
@@ -38,9 +40,13 @@ impl Container {
     ) -> Result<(Arc<Self>, Output), BoxError> {
         let (engine, name) = (plan.engine.clone(), plan.name.clone());
         prepare_host_paths(plan, &mut body, &stand_in)?;
+        let has_terminal = body["Tty"] == true;
+        // The engine would remove the container before its exit status can be read.
+        let removes = body["HostConfig"].as_object_mut().and_then(|host| host.remove("AutoRemove"))
+            == Some(true.into());
         engine.create(&name, body).await?;
         // Attach before starting so that no output is lost, regardless of the engine's log driver.
-        let output = output::copy(engine.attach(&name).await?);
+        let output = output::copy(engine.attach(&name).await?, has_terminal);
         let _held = stand_in.hold_updates()?;
         engine.start(&name).await?;
         let inspected = engine.inspect(&name).await?;
@@ -48,7 +54,7 @@ impl Container {
         let process = inspected["State"]["Pid"]
             .as_i64()
             .and_then(|pid| ContainerProcess::find(pid, inspected["Id"].as_str()?));
-        Ok((Arc::new(Self { engine, name, inspected, process, stand_in }), output))
+        Ok((Arc::new(Self { engine, name, inspected, process, stand_in, removes }), output))
     }
 
     /// Returns the exit code once the container has exited and its output has been written.
@@ -66,6 +72,11 @@ impl Container {
         {
             eprintln!("Failed to notify the agent that the container ran out of memory: {error}");
         }
+        if self.removes
+            && let Err(error) = self.engine.remove(&self.name).await
+        {
+            eprintln!("Failed to remove the container: {error}");
+        }
         Ok(code)
     }
 
@@ -81,7 +92,7 @@ impl Container {
                 && !self.has_exited()
                 && let Ok(attached) = self.engine.attach(&self.name).await
             {
-                *output = output::copy(attached);
+                *output = output::copy(attached, self.inspected["Config"]["Tty"] == true);
             }
         }
     }

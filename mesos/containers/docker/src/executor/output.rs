@@ -7,22 +7,31 @@ use tokio::task::JoinHandle;
 
 use crate::engine::Attached;
 
-/// The stream number of stderr in a frame header.
+/// The stream numbers in a frame header.
+const STDOUT: u8 = 1;
 const STDERR: u8 = 2;
 
 /// Completes once the container or the engine has exited and all output has been written.
 pub(super) type Output = JoinHandle<()>;
 
-pub(super) fn copy(attached: Attached) -> Output {
+/// The output of a container with a terminal is one stream without frames.
+pub(super) fn copy(attached: Attached, has_terminal: bool) -> Output {
     tokio::spawn(async move {
         let mut attached = BufReader::with_capacity(32 << 10, attached);
+        if has_terminal {
+            let _ = copy_bytes(&mut attached, STDOUT, usize::MAX).await;
+        }
         while copy_frame(&mut attached).await.is_ok() {}
     })
 }
 
 async fn copy_frame(attached: &mut BufReader<Attached>) -> io::Result<()> {
     let [stream, ..] = attached.read_u32().await?.to_be_bytes();
-    let mut left = attached.read_u32().await? as usize;
+    let length = attached.read_u32().await? as usize;
+    copy_bytes(attached, stream, length).await
+}
+
+async fn copy_bytes(attached: &mut BufReader<Attached>, stream: u8, mut left: usize) -> io::Result<()> {
     while left > 0 {
         let buffered = attached.fill_buf().await?;
         let piece = buffered.get(..left).unwrap_or(buffered);

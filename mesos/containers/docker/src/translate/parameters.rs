@@ -1,85 +1,151 @@
 //! Maps `parameters`, which are `docker run` options, to the corresponding fields of the Docker Engine API.
 
+mod values;
+
 use mesos_api::v1::Parameter;
 use serde_json::{Value, json};
 
 use super::push;
-use Form::{Device, Entry, Flag, Item, Number, Size, Text, Ulimit};
+use Form::{Entry, ExposedPorts, List, One, PublishedPorts};
+use values::{
+    Parsed, cpus, device, device_rate, device_weight, duration, flag, gpus, health_command, mount,
+    no_health_check, number, restart_policy, size, text, ulimit,
+};
 
 /// How a parameter's value is parsed and stored.
 #[derive(Clone, Copy)]
 enum Form {
-    Text,
-    Flag,
-    Number,
-    Size,
-    /// A string appended to a list.
-    Item,
+    /// A value that replaces the field.
+    One(fn(&str) -> Parsed),
+    /// An item appended to a list.
+    List(fn(&str) -> Parsed),
     /// An entry added to a map. The character separates the key from the value.
     Entry(char),
-    Ulimit,
-    Device,
+    ExposedPorts,
+    PublishedPorts,
 }
 
-/// The supported parameters, each with its path in the request body. `*` stands for the container's network.
-/// Options that would take the container out of the agent's control (`name`, `restart`, `rm`) or let it
-/// exceed its resources (`memory`, `cpus`, `publish`) are deliberately omitted.
+/// The options that have a field in the request body, each with its path. `*` stands for the container's network.
 const KNOWN: &[(&str, &str, Form)] = &[
-    ("add-host", "HostConfig.ExtraHosts", Item),
-    ("cap-add", "HostConfig.CapAdd", Item),
-    ("cap-drop", "HostConfig.CapDrop", Item),
-    ("cgroup-parent", "HostConfig.CgroupParent", Text),
-    ("cpuset-cpus", "HostConfig.CpusetCpus", Text),
-    ("cpuset-mems", "HostConfig.CpusetMems", Text),
-    ("device", "HostConfig.Devices", Device),
-    ("dns", "HostConfig.Dns", Item),
-    ("dns-opt", "HostConfig.DnsOptions", Item),
-    ("dns-option", "HostConfig.DnsOptions", Item),
-    ("dns-search", "HostConfig.DnsSearch", Item),
-    ("entrypoint", "Entrypoint", Item),
-    ("env", "Env", Item),
-    ("group-add", "HostConfig.GroupAdd", Item),
-    ("hostname", "Hostname", Text),
-    ("init", "HostConfig.Init", Flag),
-    ("ipc", "HostConfig.IpcMode", Text),
+    ("add-host", "HostConfig.ExtraHosts", List(text)),
+    ("annotation", "HostConfig.Annotations", Entry('=')),
+    ("blkio-weight", "HostConfig.BlkioWeight", One(number)),
+    ("blkio-weight-device", "HostConfig.BlkioWeightDevice", List(device_weight)),
+    ("cap-add", "HostConfig.CapAdd", List(text)),
+    ("cap-drop", "HostConfig.CapDrop", List(text)),
+    ("cgroup-parent", "HostConfig.CgroupParent", One(text)),
+    ("cgroupns", "HostConfig.CgroupnsMode", One(text)),
+    ("cpu-count", "HostConfig.CpuCount", One(number)),
+    ("cpu-percent", "HostConfig.CpuPercent", One(number)),
+    ("cpu-period", "HostConfig.CpuPeriod", One(number)),
+    ("cpu-quota", "HostConfig.CpuQuota", One(number)),
+    ("cpu-rt-period", "HostConfig.CpuRealtimePeriod", One(number)),
+    ("cpu-rt-runtime", "HostConfig.CpuRealtimeRuntime", One(number)),
+    ("cpu-shares", "HostConfig.CpuShares", One(number)),
+    ("cpus", "HostConfig.NanoCpus", One(cpus)),
+    ("cpuset-cpus", "HostConfig.CpusetCpus", One(text)),
+    ("cpuset-mems", "HostConfig.CpusetMems", One(text)),
+    ("device", "HostConfig.Devices", List(device)),
+    ("device-cgroup-rule", "HostConfig.DeviceCgroupRules", List(text)),
+    ("device-read-bps", "HostConfig.BlkioDeviceReadBps", List(device_rate)),
+    ("device-read-iops", "HostConfig.BlkioDeviceReadIOps", List(device_rate)),
+    ("device-write-bps", "HostConfig.BlkioDeviceWriteBps", List(device_rate)),
+    ("device-write-iops", "HostConfig.BlkioDeviceWriteIOps", List(device_rate)),
+    ("dns", "HostConfig.Dns", List(text)),
+    ("dns-opt", "HostConfig.DnsOptions", List(text)),
+    ("dns-option", "HostConfig.DnsOptions", List(text)),
+    ("dns-search", "HostConfig.DnsSearch", List(text)),
+    ("domainname", "Domainname", One(text)),
+    ("entrypoint", "Entrypoint", List(text)),
+    ("env", "Env", List(text)),
+    ("expose", "", ExposedPorts),
+    ("gpus", "HostConfig.DeviceRequests", List(gpus)),
+    ("group-add", "HostConfig.GroupAdd", List(text)),
+    ("health-cmd", "Healthcheck.Test", One(health_command)),
+    ("health-interval", "Healthcheck.Interval", One(duration)),
+    ("health-retries", "Healthcheck.Retries", One(number)),
+    ("health-start-interval", "Healthcheck.StartInterval", One(duration)),
+    ("health-start-period", "Healthcheck.StartPeriod", One(duration)),
+    ("health-timeout", "Healthcheck.Timeout", One(duration)),
+    ("hostname", "Hostname", One(text)),
+    ("init", "HostConfig.Init", One(flag)),
+    ("interactive", "OpenStdin", One(flag)),
+    ("io-maxbandwidth", "HostConfig.IOMaximumBandwidth", One(size)),
+    ("io-maxiops", "HostConfig.IOMaximumIOps", One(number)),
+    ("ip", "NetworkingConfig.EndpointsConfig.*.IPAMConfig.IPv4Address", One(text)),
+    ("ip6", "NetworkingConfig.EndpointsConfig.*.IPAMConfig.IPv6Address", One(text)),
+    ("ipc", "HostConfig.IpcMode", One(text)),
+    ("isolation", "HostConfig.Isolation", One(text)),
+    ("kernel-memory", "HostConfig.KernelMemory", One(size)),
     ("label", "Labels", Entry('=')),
-    ("log-driver", "HostConfig.LogConfig.Type", Text),
+    ("link", "HostConfig.Links", List(text)),
+    ("link-local-ip", "NetworkingConfig.EndpointsConfig.*.IPAMConfig.LinkLocalIPs", List(text)),
+    ("log-driver", "HostConfig.LogConfig.Type", One(text)),
     ("log-opt", "HostConfig.LogConfig.Config", Entry('=')),
-    ("memory-swap", "HostConfig.MemorySwap", Size),
-    ("memory-swappiness", "HostConfig.MemorySwappiness", Number),
-    ("net-alias", "NetworkingConfig.EndpointsConfig.*.Aliases", Item),
-    ("network-alias", "NetworkingConfig.EndpointsConfig.*.Aliases", Item),
-    ("oom-score-adj", "HostConfig.OomScoreAdj", Number),
-    ("pid", "HostConfig.PidMode", Text),
-    ("pids-limit", "HostConfig.PidsLimit", Number),
-    ("read-only", "HostConfig.ReadonlyRootfs", Flag),
-    ("runtime", "HostConfig.Runtime", Text),
-    ("security-opt", "HostConfig.SecurityOpt", Item),
-    ("shm-size", "HostConfig.ShmSize", Size),
-    ("stop-signal", "StopSignal", Text),
+    ("mac-address", "MacAddress", One(text)),
+    ("mac-address", "NetworkingConfig.EndpointsConfig.*.MacAddress", One(text)),
+    ("memory", "HostConfig.Memory", One(size)),
+    ("memory-reservation", "HostConfig.MemoryReservation", One(size)),
+    ("memory-swap", "HostConfig.MemorySwap", One(size)),
+    ("memory-swappiness", "HostConfig.MemorySwappiness", One(number)),
+    ("mount", "HostConfig.Mounts", List(mount)),
+    ("net", "HostConfig.NetworkMode", One(text)),
+    ("net-alias", "NetworkingConfig.EndpointsConfig.*.Aliases", List(text)),
+    ("network", "HostConfig.NetworkMode", One(text)),
+    ("network-alias", "NetworkingConfig.EndpointsConfig.*.Aliases", List(text)),
+    ("no-healthcheck", "Healthcheck.Test", One(no_health_check)),
+    ("oom-kill-disable", "HostConfig.OomKillDisable", One(flag)),
+    ("oom-score-adj", "HostConfig.OomScoreAdj", One(number)),
+    ("pid", "HostConfig.PidMode", One(text)),
+    ("pids-limit", "HostConfig.PidsLimit", One(number)),
+    ("privileged", "HostConfig.Privileged", One(flag)),
+    ("publish", "", PublishedPorts),
+    ("publish-all", "HostConfig.PublishAllPorts", One(flag)),
+    ("read-only", "HostConfig.ReadonlyRootfs", One(flag)),
+    ("restart", "HostConfig.RestartPolicy", One(restart_policy)),
+    ("rm", "HostConfig.AutoRemove", One(flag)),
+    ("runtime", "HostConfig.Runtime", One(text)),
+    ("security-opt", "HostConfig.SecurityOpt", List(text)),
+    ("shm-size", "HostConfig.ShmSize", One(size)),
+    ("stop-signal", "StopSignal", One(text)),
+    ("stop-timeout", "StopTimeout", One(number)),
+    ("storage-opt", "HostConfig.StorageOpt", Entry('=')),
     ("sysctl", "HostConfig.Sysctls", Entry('=')),
     ("tmpfs", "HostConfig.Tmpfs", Entry(':')),
-    ("ulimit", "HostConfig.Ulimits", Ulimit),
-    ("user", "User", Text),
-    ("uts", "HostConfig.UTSMode", Text),
-    ("volume", "HostConfig.Binds", Item),
-    ("volume-driver", "HostConfig.VolumeDriver", Text),
-    ("volumes-from", "HostConfig.VolumesFrom", Item),
-    ("workdir", "WorkingDir", Text),
+    ("tty", "Tty", One(flag)),
+    ("ulimit", "HostConfig.Ulimits", List(ulimit)),
+    ("user", "User", One(text)),
+    ("userns", "HostConfig.UsernsMode", One(text)),
+    ("uts", "HostConfig.UTSMode", One(text)),
+    ("volume", "HostConfig.Binds", List(text)),
+    ("volume-driver", "HostConfig.VolumeDriver", One(text)),
+    ("volumes-from", "HostConfig.VolumesFrom", List(text)),
+    ("workdir", "WorkingDir", One(text)),
 ];
 
 pub(super) fn add(body: &mut Value, parameters: &[Parameter]) -> Result<(), String> {
-    let network = body["HostConfig"]["NetworkMode"].as_str().unwrap_or_default().to_owned();
+    let last = |keys: &[&str]| parameters.iter().rfind(|parameter| keys.contains(&parameter.key.as_str()));
+    let network = last(&["net", "network"]).map(|parameter| parameter.value.as_str());
+    let network = network.or(body["HostConfig"]["NetworkMode"].as_str()).unwrap_or_default().to_owned();
     for Parameter { key, value } in parameters {
-        let Some((_, path, form)) = KNOWN.iter().find(|(name, ..)| name == key) else {
-            let known: Vec<_> = KNOWN.iter().map(|(name, ..)| *name).collect();
-            return Err(format!("parameter '{key}' is not supported; expected one of {}", known.join(", ")));
-        };
-        let names = path.split('.').map(|name| if name == "*" { &network } else { name });
-        let place = names.fold(&mut *body, |place, name| &mut place[name]);
-        put(place, *form, value).map_err(|expected| {
-            format!("invalid value '{value}' for parameter '{key}': expected {expected}")
-        })?;
+        let mut rows = KNOWN.iter().filter(|(name, ..)| name == key).peekable();
+        if rows.peek().is_none() {
+            return Err(format!(
+                "parameter '{key}' is not supported: expected an option of 'docker run' that configures the \
+                 container, without dashes"
+            ));
+        }
+        for (_, path, form) in rows {
+            let names = path.split_terminator('.').map(|name| if name == "*" { &network } else { name });
+            let place = names.fold(&mut *body, |place, name| &mut place[name]);
+            put(place, *form, value).map_err(|expected| {
+                format!("invalid value '{value}' for parameter '{key}': expected {expected}")
+            })?;
+        }
+    }
+    // The engine rejects a reservation above the limit.
+    if last(&["memory"]).is_some() && last(&["memory-reservation"]).is_none() {
+        body["HostConfig"]["MemoryReservation"] = Value::Null;
     }
     Ok(())
 }
@@ -87,43 +153,22 @@ pub(super) fn add(body: &mut Value, parameters: &[Parameter]) -> Result<(), Stri
 /// Parses `text` and stores it in `place`. The error describes the expected format.
 fn put(place: &mut Value, form: Form, text: &str) -> Result<(), &'static str> {
     match form {
-        Text => *place = json!(text),
-        Flag => *place = json!(text.is_empty() || text.parse().map_err(|_| "true or false")?),
-        Number => *place = json!(text.parse::<i64>().map_err(|_| "a number")?),
-        Size => *place = json!(size(text).ok_or("a size such as 64m")?),
-        Item => push(place, json!(text)),
+        One(parse) => *place = parse(text)?,
+        List(parse) => push(place, parse(text)?),
         Entry(between) => {
             let (name, value) = text.split_once(between).unwrap_or((text, ""));
             place[name] = json!(value);
         }
-        Ulimit => push(place, ulimit(text).ok_or("NAME=SOFT[:HARD]")?),
-        Device => push(place, device(text).ok_or("PATH[:PATH][:rwm]")?),
+        ExposedPorts | PublishedPorts => {
+            for (port, binding) in values::ports(text).ok_or("[[IP:]HOST_PORT:]PORT[/PROTOCOL]")? {
+                place["ExposedPorts"][&port] = json!({});
+                if matches!(form, PublishedPorts) {
+                    push(&mut place["HostConfig"]["PortBindings"][&port], binding);
+                }
+            }
+        }
     }
     Ok(())
-}
-
-fn size(text: &str) -> Option<i64> {
-    let (number, unit) = text.split_at(text.find(char::is_alphabetic).unwrap_or(text.len()));
-    let unit = unit.to_lowercase();
-    let power = ["", "k", "m", "g", "t"].iter().position(|known| *known == unit.trim_end_matches('b'))?;
-    number.parse::<i64>().ok()?.checked_mul(1 << (10 * power))
-}
-
-fn ulimit(text: &str) -> Option<Value> {
-    let (name, limits) = text.split_once('=')?;
-    let (soft, hard) = limits.split_once(':').unwrap_or((limits, limits));
-    Some(json!({ "Name": name, "Soft": soft.parse::<i64>().ok()?, "Hard": hard.parse::<i64>().ok()? }))
-}
-
-fn device(text: &str) -> Option<Value> {
-    let (outside, inside, rights) = match text.split(':').collect::<Vec<_>>()[..] {
-        [path] => (path, path, "rwm"),
-        [outside, inside] if inside.starts_with('/') => (outside, inside, "rwm"),
-        [path, rights] => (path, path, rights),
-        [outside, inside, rights] => (outside, inside, rights),
-        _ => return None,
-    };
-    Some(json!({ "PathOnHost": outside, "PathInContainer": inside, "CgroupPermissions": rights }))
 }
 
 #[cfg(test)]
@@ -132,20 +177,83 @@ mod tests {
 
     use super::*;
 
+    /// Options of `docker run` that configure the client, and `name`, which the agent must choose.
+    const REJECTED: &str = "attach cidfile detach detach-keys disable-content-trust env-file help label-file name \
+                            platform pull quiet sig-proxy use-api-socket";
+
+    fn body(key: &str, value: &str) -> Result<Value, String> {
+        let mut body = json!({});
+        add(&mut body, &[Parameter { key: key.into(), value: value.into() }])
+            .map(|()| super::super::without_nulls(body))
+    }
+
     /// The engine ignores unknown fields, so each is checked against the model of its API.
     #[test]
-    fn every_parameter_maps_to_an_api_field_and_is_documented() {
-        for (key, _, form) in KNOWN {
-            let value = match form {
-                Flag => "true",
-                Number | Size => "1",
-                _ => "a=1",
+    fn every_parameter_maps_to_an_api_field() {
+        // Only older versions of the API have the fields of these two.
+        for (key, ..) in KNOWN.iter().filter(|(key, ..)| !["kernel-memory", "mac-address"].contains(key)) {
+            let samples = ["1", "1s", "/a:1", "a=1", "target=/a", "no", "private", "default"];
+            let is_modeled = |body: Value| {
+                serde_json::from_value::<ContainerCreateBody>(body.clone())
+                    .is_ok_and(|typed| json!(typed) == body)
             };
-            let mut body = json!({});
-            add(&mut body, &[Parameter { key: (*key).into(), value: value.into() }]).unwrap();
-            let typed: ContainerCreateBody = serde_json::from_value(body.clone()).unwrap();
-            assert_eq!(json!(typed), body, "{key}");
-            assert!(include_str!("../../../../docs/docker.md").contains(&format!("`{key}`")), "{key}");
+            assert!(samples.iter().any(|value| body(key, value).is_ok_and(is_modeled)), "{key}");
+        }
+    }
+
+    #[test]
+    fn every_option_of_docker_run_is_supported_or_documented() {
+        let Ok(help) = std::process::Command::new("docker").args(["run", "--help"]).output() else {
+            return mesos_testing::skip("needs docker");
+        };
+        let help = String::from_utf8_lossy(&help.stdout);
+        let lines = help.lines().map(str::trim_start).filter(|line| line.starts_with('-'));
+        let options: Vec<_> = lines.filter_map(|line| line.split_once("--")?.1.split(' ').next()).collect();
+        assert!(options.contains(&"cpu-quota"), "{help}");
+        for option in options.into_iter().filter(|option| KNOWN.iter().all(|(key, ..)| key != option)) {
+            assert!(REJECTED.split(' ').any(|rejected| rejected == option), "{option}");
+        }
+        for option in REJECTED.split(' ').filter(|option| *option != "help") {
+            assert!(include_str!("../../../../docs/docker.md").contains(&format!("`{option}`")), "{option}");
+        }
+    }
+
+    #[test]
+    fn values_have_the_syntax_of_docker_run() {
+        let binding = |ip: &str, port: &str| json!([{"HostIp": ip, "HostPort": port}]);
+        let mount = json!({"Type": "volume", "Source": "v", "Target": "/t", "ReadOnly": true,
+            "VolumeOptions": {"DriverConfig": {"Options": {"o": "a=1,b"}}}});
+        for (key, value, pointer, expected) in [
+            ("memory", "1.5GiB", "/HostConfig/Memory", json!(3 << 29)),
+            ("cpus", "0.25", "/HostConfig/NanoCpus", json!(250_000_000)),
+            ("tty", "T", "/Tty", json!(true)),
+            ("health-interval", "1m0.5s", "/Healthcheck/Interval", json!(60_500_000_000_u64)),
+            ("health-cmd", "a b", "/Healthcheck/Test", json!(["CMD-SHELL", "a b"])),
+            ("restart", "on-failure:3", "/HostConfig/RestartPolicy/MaximumRetryCount", json!(3)),
+            ("device-read-bps", "/dev/a:1kb", "/HostConfig/BlkioDeviceReadBps/0/Rate", json!(1024)),
+            ("expose", "80-81/udp", "/ExposedPorts", json!({"80/udp": {}, "81/udp": {}})),
+            ("publish", "80", "/HostConfig/PortBindings/80~1tcp", binding("", "")),
+            ("publish", "[::1]:90-91:80-81", "/HostConfig/PortBindings/81~1tcp", binding("::1", "91")),
+            (
+                "publish",
+                "10.0.0.1:90-99:80",
+                "/HostConfig/PortBindings/80~1tcp",
+                binding("10.0.0.1", "90-99"),
+            ),
+            ("mount", r#"src=v,dst=/t,ro,"volume-opt=o=a=1,b""#, "/HostConfig/Mounts/0", mount),
+            ("gpus", "all", "/HostConfig/DeviceRequests/0/Count", json!(-1)),
+            ("gpus", r#""device=0,2""#, "/HostConfig/DeviceRequests/0/DeviceIDs", json!(["0", "2"])),
+        ] {
+            assert_eq!(body(key, value).unwrap().pointer(pointer), Some(&expected), "{key}={value}");
+        }
+        for (key, value) in [
+            ("publish", "90-92:80-81"),
+            ("expose", "0"),
+            ("mount", "src=v"),
+            ("cpus", "-1"),
+            ("health-timeout", "5"),
+        ] {
+            assert!(body(key, value).unwrap_err().contains("expected"), "{key}={value}");
         }
     }
 }

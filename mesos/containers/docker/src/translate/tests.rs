@@ -157,7 +157,7 @@ fn invalid_or_unsupported_fields_are_named_in_the_error() {
         (&mapping("BRIDGE", 22, 80, "tcp"), "port 22 in"),
         (&mapping("BRIDGE", 31000, 65536, "tcp"), "'65536/tcp'"),
         (&mapping("BRIDGE", 31000, 80, "http"), "'80/http'"),
-        (&parameter("restart", "always"), "'restart' is not supported; expected one of add-host, "),
+        (&parameter("name", "mine"), "'name' is not supported: expected an option of"),
         (&parameter("init", "yes"), "'yes' for parameter 'init': expected true or false"),
         (&parameter("shm-size", "99999999999t"), "expected a size"),
         (&parameter("shm-size", "1ü"), "expected a size"),

@@ -8,9 +8,38 @@ use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt, PermissionsExt, symlink};
 use std::path::{Component, Path, PathBuf};
 use std::time::SystemTime;
 
+use mesos_archive::CopyError;
+use nix::fcntl::AT_FDCWD;
+use nix::sys::stat::{Mode, UtimensatFlags, utimensat};
+use nix::sys::time::TimeSpec;
+
 use super::{ArchiveError, ArchiveLimits};
 
 const COPY_BUFFER_SIZE: usize = 64 * 1024;
+
+/// The metadata that is restored from an archive.
+#[derive(Clone, Copy)]
+pub(super) struct Attributes {
+    pub(super) mode: u32,
+    pub(super) modified: Option<SystemTime>,
+}
+
+impl Attributes {
+    fn apply(self, path: &Path) -> Result<(), ArchiveError> {
+        fs::set_permissions(path, Permissions::from_mode(self.mode & 0o777)).map_err(write_error(path))?;
+        self.apply_time(path)
+    }
+
+    fn apply_time(self, path: &Path) -> Result<(), ArchiveError> {
+        let Some(modified) = self.modified else { return Ok(()) };
+        let time = match modified.duration_since(SystemTime::UNIX_EPOCH) {
+            Ok(after) => TimeSpec::from(after),
+            Err(before) => TimeSpec::new(-before.duration().as_secs().cast_signed().max(0), 0),
+        };
+        utimensat(AT_FDCWD, path, &TimeSpec::UTIME_OMIT, &time, UtimensatFlags::NoFollowSymlink)
+            .map_err(|error| write_error(path)(error.into()))
+    }
+}
 
 /// Creates archive entries, confined to one directory.
 pub(super) struct Destination {
@@ -18,60 +47,82 @@ pub(super) struct Destination {
     limits: ArchiveLimits,
     entries: u64,
     bytes: u64,
-    /// Directory modes. They are applied last, because entries cannot be created in a read-only directory.
-    modes: Vec<(PathBuf, u32)>,
+    /// Directory attributes are applied last: creating an entry changes the time, and needs write access.
+    directories: Vec<(Vec<u8>, Attributes)>,
 }
 
 impl Destination {
     /// Uses `directory` as given, without resolving it, so that a path relative to the working directory
     /// still refers to the same directory if its absolute path is replaced.
     pub(super) fn new(directory: &Path, limits: ArchiveLimits) -> Self {
-        Self { root: directory.to_owned(), limits, entries: 0, bytes: 0, modes: Vec::new() }
+        Self { root: directory.to_owned(), limits, entries: 0, bytes: 0, directories: Vec::new() }
     }
 
-    pub(super) fn directory(&mut self, name: &[u8], mode: Option<u32>) -> Result<(), ArchiveError> {
+    pub(super) fn directory(&mut self, name: &[u8], attributes: Attributes) -> Result<(), ArchiveError> {
         self.count()?;
         let Some(path) = self.place(name)? else { return Ok(()) };
         if !path.is_dir() {
             remove_file(&path)?;
             DirBuilder::new().mode(0o755).create(&path).map_err(write_error(&path))?;
         }
-        if let Some(mode) = mode {
-            self.modes.push((path, mode & 0o777));
-        }
+        self.directories.push((name.to_vec(), attributes));
         Ok(())
     }
 
+    /// Creates a file from a stream of unknown length.
     pub(super) fn file(
         &mut self,
         name: &[u8],
         content: &mut dyn Read,
-        mode: u32,
-        modified: Option<SystemTime>,
+        attributes: Attributes,
     ) -> Result<(), ArchiveError> {
-        self.count()?;
-        let path = self.clear_path(name)?;
-        let mut file = OpenOptions::new()
-            .write(true)
-            .create_new(true)
-            .mode(0o600)
-            .open(&path)
-            .map_err(write_error(&path))?;
+        let (mut file, path) = self.create(name)?;
         self.copy(content, &mut file, &path)?;
-        file.set_permissions(Permissions::from_mode(mode & 0o777)).map_err(write_error(&path))?;
-        if let Some(modified) = modified {
-            file.set_modified(modified).map_err(write_error(&path))?;
-        }
-        Ok(())
+        attributes.apply(&path)
     }
 
-    pub(super) fn symlink(&mut self, name: &[u8], target: &[u8]) -> Result<(), ArchiveError> {
+    /// Creates a file whose size was passed to [`Self::count_bytes`].
+    pub(super) fn counted_file(
+        &mut self,
+        name: &[u8],
+        write: impl FnOnce(&mut File) -> Result<(), CopyError>,
+        attributes: Attributes,
+    ) -> Result<(), ArchiveError> {
+        let (mut file, path) = self.create(name)?;
+        write(&mut file).map_err(|error| match error {
+            CopyError::Read(cause) => super::corrupt(cause),
+            CopyError::Write(cause) => write_error(&path)(cause),
+        })?;
+        attributes.apply(&path)
+    }
+
+    fn create(&mut self, name: &[u8]) -> Result<(File, PathBuf), ArchiveError> {
+        self.count()?;
+        let path = self.clear_path(name)?;
+        let file = OpenOptions::new().write(true).create_new(true).mode(0o600).open(&path);
+        Ok((file.map_err(write_error(&path))?, path))
+    }
+
+    pub(super) fn fifo(&mut self, name: &[u8], attributes: Attributes) -> Result<(), ArchiveError> {
+        self.count()?;
+        let path = self.clear_path(name)?;
+        nix::unistd::mkfifo(&path, Mode::S_IRUSR).map_err(|error| write_error(&path)(error.into()))?;
+        attributes.apply(&path)
+    }
+
+    pub(super) fn symlink(
+        &mut self,
+        name: &[u8],
+        target: &[u8],
+        attributes: Attributes,
+    ) -> Result<(), ArchiveError> {
         self.count()?;
         if target.is_empty() || target.contains(&0) {
             return Err(rejected(name, "the link target is empty or invalid"));
         }
         let path = self.clear_path(name)?;
-        symlink(OsStr::from_bytes(target), &path).map_err(write_error(&path))
+        symlink(OsStr::from_bytes(target), &path).map_err(write_error(&path))?;
+        attributes.apply_time(&path)
     }
 
     /// Creates a hard link to a previously extracted entry.
@@ -90,12 +141,14 @@ impl Destination {
         fs::hard_link(&target, &path).map_err(write_error(&path))
     }
 
-    /// Applies the directory modes, deepest first.
+    /// Applies the directory attributes, deepest first.
     pub(super) fn finish(mut self) -> Result<(), ArchiveError> {
-        while let Some((path, mode)) = self.modes.pop() {
-            // A later entry may have replaced the directory.
-            if path.symlink_metadata().is_ok_and(|found| found.is_dir()) {
-                fs::set_permissions(&path, Permissions::from_mode(mode)).map_err(write_error(&path))?;
+        while let Some((name, attributes)) = self.directories.pop() {
+            // A later entry may have replaced the directory, or a symbolic link on the way to it.
+            if let Ok(Some(path)) = self.place(&name)
+                && path.symlink_metadata().is_ok_and(|found| found.is_dir())
+            {
+                attributes.apply(&path)?;
             }
         }
         Ok(())
@@ -119,12 +172,9 @@ impl Destination {
         let mut named = false;
         while let Some(component) = components.next() {
             match component {
-                Component::CurDir => continue,
+                Component::CurDir | Component::RootDir | Component::Prefix(_) => continue,
                 Component::Normal(part) => path.push(part),
                 Component::ParentDir => return Err(rejected(name, "the path contains '..'")),
-                Component::RootDir | Component::Prefix(_) => {
-                    return Err(rejected(name, "the path is absolute"));
-                }
             }
             named = true;
             if components.peek().is_some() {
@@ -163,13 +213,18 @@ impl Destination {
                 Err(error) if error.kind() == io::ErrorKind::Interrupted => continue,
                 Err(error) => return Err(ArchiveError::Corrupt(error.to_string())),
             };
-            self.bytes = self.bytes.saturating_add(count as u64);
-            if self.bytes > self.limits.bytes_max {
-                return Err(ArchiveError::TooLarge(format!("{} bytes", self.limits.bytes_max)));
-            }
+            self.count_bytes(count as u64)?;
             let read = buffer.get(..count).unwrap_or_default();
             file.write_all(read).map_err(write_error(path))?;
         }
+    }
+
+    pub(super) fn count_bytes(&mut self, count: u64) -> Result<(), ArchiveError> {
+        self.bytes = self.bytes.saturating_add(count);
+        if self.bytes > self.limits.bytes_max {
+            return Err(ArchiveError::TooLarge(format!("{} bytes", self.limits.bytes_max)));
+        }
+        Ok(())
     }
 
     fn count(&mut self) -> Result<(), ArchiveError> {

@@ -1,6 +1,6 @@
 use std::fs::{self, File};
 use std::io::Write;
-use std::os::unix::fs::{PermissionsExt, symlink};
+use std::os::unix::fs::{MetadataExt, PermissionsExt, symlink};
 
 use proptest::prelude::*;
 use tempfile::TempDir;
@@ -234,7 +234,6 @@ fn unsafe_entries_are_rejected_by_name() {
     for (entries, problem) in [
         (vec![Entry::File(b"../x".into(), "x")], "contains '..'"),
         (vec![Entry::File(b"a/../../x".into(), "x")], "contains '..'"),
-        (vec![Entry::File(b"/tmp/x".into(), "x")], "absolute"),
         (vec![Entry::Symlink(b"d".into(), b"..".into()), Entry::File(b"d/x".into(), "x")], "symbolic link"),
         (vec![Entry::Symlink(b"d".into(), b"/tmp".into()), Entry::Directory(b"d/x".into())], "symbolic link"),
         (vec![Entry::HardLink(b"x".into(), b"../secret".into())], "contains '..'"),
@@ -249,6 +248,31 @@ fn unsafe_entries_are_rejected_by_name() {
     let place = TestDirectory::new();
     let error = place.extract("a.zip", &zip_of(&[("../x", "x")])).unwrap_err().to_string();
     assert!(error.contains("contains '..'"), "{error}");
+}
+
+#[test]
+fn leading_slash_is_removed() {
+    let place = TestDirectory::new();
+    place
+        .extract(
+            "a.tar",
+            &tarball(&[Entry::File(b"/a/x".into(), "1"), Entry::HardLink(b"y".into(), b"/a/x".into())]),
+        )
+        .unwrap();
+    place.extract("a.zip", &zip_of(&[("/z", "2")])).unwrap();
+    assert_eq!(["a/x", "y", "z"].map(|name| place.read(name)), ["1", "1", "2"]);
+}
+
+#[test]
+fn directory_attributes_do_not_follow_a_replaced_symlink() {
+    let place = TestDirectory::new();
+    let victim = place.outer.path().join("victim");
+    fs::create_dir(&victim).unwrap();
+    let link = |target: &[u8]| Entry::Symlink(b"l".into(), target.into());
+    place
+        .extract("a.tar", &tarball(&[link(b"."), Entry::Directory(b"l/victim".into()), link(b"..")]))
+        .unwrap();
+    assert_ne!(victim.metadata().unwrap().mtime(), 1_000_000_000);
 }
 
 #[test]

@@ -1,5 +1,7 @@
 mod cached;
+mod ftp;
 mod hadoop;
+mod proxies;
 
 use std::io::{Read, Write};
 use std::net::{SocketAddr, TcpListener, TcpStream};
@@ -17,6 +19,11 @@ const SHA512_OF_ABC: &str = "ddaf35a193617abacc417349ae20413112e6fa4e89a97ea20a9
 
 /// Starts a mock HTTP server that calls the handler with the path of each request.
 fn serve(handler: impl Fn(&str, &mut TcpStream) + Send + Sync + 'static) -> SocketAddr {
+    serve_heads(move |head, stream| handler(head.split(' ').nth(1).unwrap_or_default(), stream))
+}
+
+/// Starts a mock HTTP server that calls the handler with the head of each request.
+fn serve_heads(handler: impl Fn(&str, &mut TcpStream) + Send + Sync + 'static) -> SocketAddr {
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
     let address = listener.local_addr().unwrap();
     let handler = std::sync::Arc::new(handler);
@@ -30,9 +37,7 @@ fn serve(handler: impl Fn(&str, &mut TcpStream) + Send + Sync + 'static) -> Sock
                 while !head.ends_with(b"\r\n\r\n") && stream.read(&mut byte).is_ok_and(|count| count > 0) {
                     head.push(byte[0]);
                 }
-                let head = String::from_utf8_lossy(&head).into_owned();
-                let path = head.split(' ').nth(1).unwrap_or_default().to_owned();
-                handler(&path, &mut stream);
+                handler(&String::from_utf8_lossy(&head), &mut stream);
             });
         }
     });
@@ -54,7 +59,7 @@ impl Sandbox {
     }
 
     fn plan(&self, uris: Vec<Uri>) -> FetchPlan {
-        FetchPlan::new(uris, self.0.path())
+        FetchPlan { proxies: Proxies::default(), ..FetchPlan::new(uris, self.0.path()) }
     }
 
     async fn fetch(&self, uris: Vec<Uri>) -> Result<(), String> {
@@ -165,15 +170,15 @@ async fn download_follows_redirects_and_extracts() {
 async fn bad_status_or_redirect_is_reported() {
     let address = serve(|path, stream| match path {
         "/loop" => respond_with(stream, "302 Found", "Location: /loop\r\n", b""),
-        "/ftp" => respond_with(stream, "302 Found", "Location: ftp://h/x\r\n", b""),
+        "/file" => respond_with(stream, "302 Found", "Location: file:///x\r\n", b""),
         "/204" => respond_with(stream, "204 No Content", "", b""),
         _ => respond_with(stream, "404 Not Found", "", b"no"),
     });
     for (path, text) in [
         ("missing", "the server responded with status 404, expected 200"),
         ("204", "the server responded with status 204, expected 200"),
-        ("loop", "the server redirected more than 10 times"),
-        ("ftp", "the server redirected to 'ftp://h/x', which is not an HTTP URL"),
+        ("loop", "the server redirected more than 50 times"),
+        ("file", "the server redirected to 'file:///x', which is not an HTTP or FTP URL"),
     ] {
         let uri = uri(format!("http://{address}/{path}"));
         let expected = format!("failed to fetch '{}': {text}", uri.value);
@@ -220,8 +225,8 @@ async fn stalled_download_times_out() {
 #[tokio::test]
 async fn nothing_is_fetched_when_one_uri_is_invalid() {
     let sandbox = Sandbox::new();
-    let error = sandbox.fetch(vec![uri("/etc/hosts"), uri("ftp://h/x")]).await.unwrap_err();
-    assert!(error.contains("'ftp'"), "{error}");
+    let error = sandbox.fetch(vec![uri("/etc/hosts"), uri("ftp://h")]).await.unwrap_err();
+    assert!(error.contains("no path"), "{error}");
     assert_eq!(fs::read_dir(sandbox.0.path()).unwrap().count(), 0);
 }
 
@@ -260,4 +265,31 @@ async fn file_is_kept_only_if_its_checksum_matches() {
         assert_eq!(sandbox.read("abc"), "abc");
         assert!(!sandbox.0.path().join("abd").exists());
     }
+}
+
+#[tokio::test]
+async fn credentials_go_only_to_their_server_and_are_never_shown() {
+    let echo = |head: &str, stream: &mut TcpStream| {
+        let login = head.lines().find_map(|line| line.strip_prefix("Authorization: "));
+        respond_with(stream, "200 OK", "", login.unwrap_or("none").as_bytes());
+    };
+    let other = serve_heads(echo);
+    let address = serve_heads(move |head, stream| {
+        let own = stream.local_addr().unwrap();
+        match head.split(' ').nth(1).unwrap() {
+            "/same" => respond_with(stream, "302 Found", &format!("Location: http://{own}/direct\r\n"), b""),
+            "/other" => respond_with(stream, "302 Found", &format!("Location: http://{other}/x\r\n"), b""),
+            "/direct" => echo(head, stream),
+            _ => respond_with(stream, "404 Not Found", "", b""),
+        }
+    });
+    let sandbox = Sandbox::new();
+    let uris = ["direct", "same", "other", "missing"]
+        .map(|name| uri(format!("http://me:s%40cret@{address}/{name}")));
+    let mut log = String::new();
+    let error = fetch(&sandbox.plan(uris.into()), None, |line| log.push_str(line)).await.unwrap_err();
+    let basic = "Basic bWU6c0BjcmV0";
+    assert_eq!(["direct", "same", "other"].map(|name| sandbox.read(name)), [basic, basic, "none"]);
+    assert!(error.to_string().starts_with(&format!("failed to fetch 'http://***@{address}/missing'")));
+    assert!(!format!("{log} {error:?}").contains("cret"), "{log}");
 }

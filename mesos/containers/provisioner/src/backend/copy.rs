@@ -3,14 +3,11 @@
 use std::collections::HashMap;
 use std::fs;
 use std::io;
-use std::os::unix::fs::{FileTypeExt, MetadataExt, symlink};
+use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
-use nix::sys::stat::Mode;
-use nix::unistd::mkfifo;
-
 use crate::attributes::Attributes;
-use crate::stack::{found, is_opaque, is_whiteout};
+use crate::stack::{copy_node, found, is_opaque, is_whiteout};
 
 /// Copies a layer on top of the lower layers that are already in `target`.
 pub(super) fn copy(layer: &Path, target: &Path) -> io::Result<()> {
@@ -62,22 +59,10 @@ fn copy_entry(from: &Path, to: &Path, linked: &mut HashMap<(u64, u64), PathBuf>)
         fs::hard_link(first, to)?;
         return Ok(false);
     }
-    let kind = metadata.file_type();
-    if kind.is_symlink() {
-        symlink(fs::read_link(from)?, to)?;
-    } else if kind.is_fifo() {
-        mkfifo(to, Mode::S_IRUSR)?;
-    } else if kind.is_file() {
-        fs::copy(from, to)?;
-    } else {
-        return Ok(false);
-    }
+    copy_node(from, &metadata, to)?;
     if several {
         linked.insert(identity, to.to_owned());
     }
-    let attributes = Attributes::of(from, &metadata)?;
-    attributes.apply(to, kind.is_symlink())?;
-    attributes.apply_time(to)?;
     Ok(false)
 }
 

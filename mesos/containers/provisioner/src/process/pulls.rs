@@ -87,11 +87,11 @@ impl ProvisionerProcess {
             Source::Directory(directory) => return Origin::Directory(directory.clone()),
             source => self.options.registries.endpoints(key.name.registry(), source),
         };
-        let login = |host: &str| {
-            let own = key.credentials.as_ref().and_then(|credentials| credentials.login(host));
-            own.or_else(|| self.options.credentials.login(host)).cloned()
-        };
-        Origin::Registry(servers.into_iter().map(|server| (server.clone(), login(&server.host))).collect())
+        let attempts = servers.into_iter().flat_map(|server| {
+            let logins = self.options.credentials.logins_to_try(&server.host, key.credentials.as_ref());
+            logins.into_iter().map(move |login| (server.clone(), login))
+        });
+        Origin::Registry(attempts.collect())
     }
 
     /// Protects a pull's layers from pruning. Resolves once no concurrent prune can remove them.

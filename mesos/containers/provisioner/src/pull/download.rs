@@ -17,7 +17,7 @@ use tokio::sync::Semaphore;
 use tokio::task::JoinHandle;
 use tokio::time::{Instant, sleep, timeout};
 
-use super::registry::{Server, chain};
+use super::registry::{Client, RequestError, Server, chain};
 use super::{Request, sanitize};
 use crate::store::Staging;
 
@@ -43,7 +43,7 @@ pub(super) struct Downloads {
 pub(super) fn start(
     runtime: &tokio::runtime::Runtime,
     request: &Request,
-    server: &Server,
+    servers: &Arc<[Server]>,
     staging: &Staging,
     layers: &[&Layer],
 ) -> Result<Downloads, String> {
@@ -56,7 +56,7 @@ pub(super) fn start(
         let path =
             staging.blob(&blob.digest).map_err(|error| format!("failed to prepare the download: {error}"))?;
         let download = Download {
-            server: server.clone(),
+            servers: Arc::clone(servers),
             blob: blob.clone(),
             path,
             stall_timeout: request.stall_timeout,
@@ -84,7 +84,7 @@ impl Downloads {
 }
 
 struct Download {
-    server: Server,
+    servers: Arc<[Server]>,
     blob: Blob,
     path: PathBuf,
     stall_timeout: Duration,
@@ -129,15 +129,20 @@ impl Progress {
     }
 }
 
-/// The reason that a download attempt failed.
-enum AttemptError {
-    /// A retry may succeed.
-    Transient(String),
-    Permanent(String),
-}
-
 impl Download {
+    /// Downloads the blob from the first server that delivers it.
     async fn run(self) -> Result<PathBuf, String> {
+        let mut problems = Vec::new();
+        for server in self.servers.iter() {
+            match async { self.run_at(server.client().await?).await }.await {
+                Ok(()) => return Ok(self.path),
+                Err(problem) => server.report(&problem, &mut problems),
+            }
+        }
+        Err(problems.join("; "))
+    }
+
+    async fn run_at(&self, client: &Client) -> Result<(), String> {
         let digest = self.blob.digest.clone();
         let write_error = |error: std::io::Error| format!("failed to write the download: {error}");
         let mut progress = Progress::begin(&self.path, &digest).map_err(write_error)?;
@@ -149,9 +154,9 @@ impl Download {
         let (mut attempts, mut reached) = (0, progress.length);
         loop {
             let whole = self.blob.size.is_some_and(|size| progress.length == size);
-            let outcome = if whole { Ok(()) } else { self.receive(&mut progress).await };
+            let outcome = if whole { Ok(()) } else { self.receive(client, &mut progress).await };
             match outcome {
-                Ok(()) if progress.hasher.clone().finish() == digest => return Ok(self.path),
+                Ok(()) if progress.hasher.clone().finish() == digest => return Ok(()),
                 // The resumed content may have been corrupt or from a malicious registry, so start over.
                 Ok(()) if resumed => {
                     progress.reset(&digest).map_err(write_error)?;
@@ -162,8 +167,8 @@ impl Download {
                     let found = progress.hasher.finish();
                     return Err(format!("digest mismatch: expected {digest}, got {found}"));
                 }
-                Err(AttemptError::Permanent(problem)) => return Err(problem),
-                Err(AttemptError::Transient(problem)) => {
+                Err(RequestError::Permanent(problem)) => return Err(problem),
+                Err(RequestError::Transient(problem)) => {
                     if progress.length >= reached + PROGRESS {
                         (attempts, reached) = (0, progress.length);
                     }
@@ -178,17 +183,16 @@ impl Download {
     }
 
     /// Downloads the remaining bytes. Returns `Ok` once the registry has sent its whole response.
-    async fn receive(&self, progress: &mut Progress) -> Result<(), AttemptError> {
+    async fn receive(&self, client: &Client, progress: &mut Progress) -> Result<(), RequestError> {
         let stalled = || {
             let wait = stout::duration::format(self.stall_timeout);
-            AttemptError::Permanent(format!("the download stalled for {wait}"))
+            RequestError::Permanent(format!("the download stalled for {wait}"))
         };
         let write_error =
-            |error: std::io::Error| AttemptError::Permanent(format!("failed to write the download: {error}"));
+            |error: std::io::Error| RequestError::Permanent(format!("failed to write the download: {error}"));
         let path = format!("blobs/{}", self.blob.digest);
         let range = (progress.length > 0).then(|| (RANGE, format!("bytes={}-", progress.length)));
-        let response = timeout(self.stall_timeout, self.server.client.get(&path, range)).await;
-        let mut response = response.map_err(|_| stalled())?.map_err(AttemptError::Transient)?;
+        let mut response = client.get(&path, range).await?;
         if response.status() != StatusCode::PARTIAL_CONTENT && progress.length > 0 {
             progress.reset(&self.blob.digest).map_err(write_error)?;
         }
@@ -198,12 +202,12 @@ impl Download {
             && progress.length.saturating_add(rest) != size
         {
             let sent = progress.length.saturating_add(rest);
-            return Err(AttemptError::Permanent(format!(
+            return Err(RequestError::Permanent(format!(
                 "size mismatch: the manifest specifies {size} bytes, but the registry reports {sent}"
             )));
         }
         if size.is_some_and(|size| size > self.size_max) {
-            return Err(AttemptError::Permanent(format!(
+            return Err(RequestError::Permanent(format!(
                 "the layer exceeds the limit of {} bytes",
                 self.size_max
             )));
@@ -216,17 +220,17 @@ impl Download {
             let chunk = match chunk {
                 None if complete || size.is_none() => return Ok(()),
                 None => {
-                    return Err(AttemptError::Transient(
+                    return Err(RequestError::Transient(
                         "the connection closed before the layer was complete".to_owned(),
                     ));
                 }
                 Some(Err(_)) if complete => return Ok(()),
-                Some(Err(error)) => return Err(AttemptError::Transient(chain(&error))),
+                Some(Err(error)) => return Err(RequestError::Transient(chain(&error))),
                 Some(Ok(chunk)) => chunk,
             };
             let length = progress.length.saturating_add(chunk.len() as u64);
             if length > size.unwrap_or(self.size_max) {
-                return Err(AttemptError::Permanent(sanitize(
+                return Err(RequestError::Permanent(sanitize(
                     "the registry sent more data than expected for the layer",
                 )));
             }

@@ -1,8 +1,11 @@
 //! Resolution of an image against registries.
 
 mod client;
+mod helper;
+mod retry;
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use mesos_images::layers::stack;
 use mesos_images::manifest::{
@@ -10,75 +13,93 @@ use mesos_images::manifest::{
 };
 use mesos_images::{Digest, Endpoint, Login};
 use reqwest::header::ACCEPT;
-use tokio::time::timeout;
+use tokio::sync::OnceCell;
 
-use self::client::{Client, read};
+pub(super) use self::client::{Client, RequestError};
 use super::{Image, Request, sanitize};
 
-/// A registry that has the image.
-#[derive(Clone)]
+/// The maximum number of manifests and indexes that are fetched for one image.
+const DOCUMENTS_MAX: usize = 32;
+
+/// A repository at a registry or mirror, with one login.
 pub(super) struct Server {
-    pub(super) client: Arc<Client>,
+    endpoint: Endpoint,
+    login: Option<Login>,
+    repository: String,
+    stall_timeout: Duration,
+    client: OnceCell<Result<Client, String>>,
 }
 
-/// Tries `servers` in order, and returns the resolved image and the first server that has it.
+impl Server {
+    /// Connects on first use.
+    pub(super) async fn client(&self) -> Result<&Client, String> {
+        let connect =
+            || Client::connect(&self.endpoint, &self.repository, self.login.clone(), self.stall_timeout);
+        self.client.get_or_init(connect).await.as_ref().map_err(Clone::clone)
+    }
+
+    /// Adds a failure of this server to `problems`, unless another login had the same one.
+    pub(super) fn report(&self, problem: &str, problems: &mut Vec<String>) {
+        problems.push(format!("{}: {problem}", self.endpoint.host));
+        problems.dedup();
+    }
+}
+
+/// Tries `servers` in order. Returns the resolved image, and the servers from the first that has it onward.
 pub(super) async fn find(
     request: &Request,
     servers: &[(Endpoint, Option<Login>)],
-) -> Result<(Image, Server), String> {
+) -> Result<(Image, Arc<[Server]>), String> {
+    let mut servers = servers.iter().cloned().map(|(endpoint, login)| Server {
+        endpoint,
+        login,
+        repository: request.image.repository().to_owned(),
+        stall_timeout: request.stall_timeout,
+        client: OnceCell::new(),
+    });
     let mut problems = Vec::new();
-    for (endpoint, login) in servers {
-        let found = async {
-            let client = Client::connect(endpoint, request.image.repository(), login.clone());
-            let client =
-                timeout(request.stall_timeout, client).await.map_err(|_| timeout_error(request))??;
-            let server = Server { client: Arc::new(client) };
-            Ok::<_, String>((server.find(request).await?, server))
-        };
-        match found.await {
-            Ok(found) => return Ok(found),
-            Err(problem) => problems.push(format!("{}: {problem}", endpoint.host)),
+    while let Some(server) = servers.next() {
+        match async { server.client().await?.resolve(request).await }.await {
+            Ok(image) => return Ok((image, std::iter::once(server).chain(servers).collect())),
+            Err(problem) => server.report(&problem, &mut problems),
         }
     }
     Err(problems.join("; "))
 }
 
-impl Server {
-    async fn find(&self, request: &Request) -> Result<Image, String> {
-        let wait = request.stall_timeout;
-        let wanted = request
-            .image
-            .digest()
-            .map(str::parse::<Digest>)
-            .transpose()
-            .map_err(|error| error.to_string())?;
-        let found = timeout(wait, self.document(request.image.tag(), wanted))
-            .await
-            .map_err(|_| timeout_error(request))?;
-        let (mut document, mut digest) = found?;
-        if let Document::Index(entries) = document {
-            let entry = for_platform(&entries, &request.platform).map_err(|error| error.to_string())?;
-            digest = entry.blob.digest.clone();
-            let found = timeout(wait, self.document(None, Some(digest.clone())))
-                .await
-                .map_err(|_| timeout_error(request))?;
-            document = found?.0;
+impl Client {
+    /// Searches depth first through the indexes for the manifest of this platform.
+    async fn resolve(&self, request: &Request) -> Result<Image, String> {
+        let wanted = request.image.digest().map(str::parse::<Digest>).transpose();
+        let mut candidates = vec![wanted.map_err(|error| error.to_string())?];
+        let mut mismatch = String::new();
+        for _ in 0..DOCUMENTS_MAX {
+            let Some(wanted) = candidates.pop() else { return Err(mismatch) };
+            let (document, digest) = self.document(request.image.tag(), wanted).await?;
+            let (layers, runtime) = match document {
+                Document::Index(entries) => {
+                    match for_platform(&entries, &request.platform) {
+                        Ok(entry) => candidates.push(Some(entry.blob.digest.clone())),
+                        Err(error) => {
+                            mismatch = error.to_string();
+                            let unspecified =
+                                entries.into_iter().rev().filter(|entry| entry.platform.is_none());
+                            candidates.extend(unspecified.map(|entry| Some(entry.blob.digest)));
+                        }
+                    }
+                    continue;
+                }
+                Document::Legacy(image) => (stack(image.layers, None)?, image.runtime),
+                Document::Image(image) => {
+                    let config = self.configuration(&image.config).await?;
+                    let config = Configuration::parse(&config, &request.platform)
+                        .map_err(|error| error.to_string())?;
+                    (stack(image.layers, Some(&config.contents))?, config.runtime)
+                }
+            };
+            return Ok(Image { digest: Some(digest), layers, runtime });
         }
-        match document {
-            Document::Index(_) => Err("nested image indexes are not supported".to_owned()),
-            Document::Legacy(image) => {
-                Ok(Image { digest: Some(digest), layers: stack(image.layers, None)?, runtime: image.runtime })
-            }
-            Document::Image(image) => {
-                let config = timeout(wait, self.configuration(&image.config))
-                    .await
-                    .map_err(|_| timeout_error(request))??;
-                let config =
-                    Configuration::parse(&config, &request.platform).map_err(|error| error.to_string())?;
-                let layers = stack(image.layers, Some(&config.contents))?;
-                Ok(Image { digest: Some(digest), layers, runtime: config.runtime })
-            }
-        }
+        Err(format!("the image has more than {DOCUMENTS_MAX} nested indexes"))
     }
 
     /// Fetches the manifest by digest if one is given, or else by tag. Returns it with its digest.
@@ -89,10 +110,10 @@ impl Server {
     ) -> Result<(Document, Digest), String> {
         let reference = wanted.as_ref().map(Digest::as_str).or(tag).unwrap_or("latest");
         let accept = Some((ACCEPT, MEDIA_TYPES.join(", ")));
-        let response = self.client.get(&format!("manifests/{reference}"), accept).await?;
+        let response = self.get(&format!("manifests/{reference}"), accept).await?;
         let announced = response.headers().get("docker-content-digest");
         let announced = announced.and_then(|digest| digest.to_str().ok()?.parse::<Digest>().ok());
-        let bytes = read(response, "the manifest").await?;
+        let bytes = self.read(response, "the manifest").await?;
         let document = Document::parse(&bytes).map_err(|error| error.to_string())?;
         // The digest of a signed schema 1 manifest excludes the signatures.
         let signed =
@@ -117,7 +138,7 @@ impl Server {
         if blob.size.is_some_and(|size| size > DOCUMENT_BYTES_MAX) {
             return Err(format!("{WHAT} exceeds the limit of {DOCUMENT_BYTES_MAX} bytes"));
         }
-        let bytes = read(self.client.get(&format!("blobs/{}", blob.digest), None).await?, WHAT).await?;
+        let bytes = self.read(self.get(&format!("blobs/{}", blob.digest), None).await?, WHAT).await?;
         if !has_digest(&bytes, &blob.digest) {
             return Err(format!("digest mismatch for {WHAT}: expected {}", blob.digest));
         }
@@ -129,10 +150,6 @@ fn has_digest(bytes: &[u8], digest: &Digest) -> bool {
     let mut hasher = digest.hasher();
     hasher.update(bytes);
     hasher.finish() == *digest
-}
-
-fn timeout_error(request: &Request) -> String {
-    format!("the registry did not respond within {}", stout::duration::format(request.stall_timeout))
 }
 
 /// Joins the whole error chain into one line, since the root cause is usually the useful part.

@@ -44,8 +44,9 @@ impl Resolver<'_> {
                 // Absolute paths are relative to the image's root.
                 Component::RootDir | Component::CurDir => {}
                 Component::Normal(part) => parts.push_back(part),
+                Component::ParentDir if !parts.is_empty() => drop(parts.pop_back()),
                 Component::ParentDir | Component::Prefix(_) => {
-                    return Err(rejected(entry, "the path contains '..'"));
+                    return Err(rejected(entry, "the path contains '..' and leaves the image"));
                 }
             }
         }
@@ -106,6 +107,18 @@ impl Resolver<'_> {
         Ok(at)
     }
 
+    /// Returns what is now at a path that an earlier entry created, unless a later entry has replaced one of
+    /// its parents, possibly by a symlink.
+    pub(super) fn own(&self, path: &Path) -> Result<Option<fs::Metadata>, UnpackError> {
+        let parents: Vec<_> = path.ancestors().skip(1).take_while(|at| at.starts_with(&self.root)).collect();
+        for parent in parents.into_iter().rev() {
+            if !found(parent).map_err(write_error(parent))?.is_some_and(|here| here.is_dir()) {
+                return Ok(None);
+            }
+        }
+        found(path).map_err(write_error(path))
+    }
+
     /// Looks up `path`, whose parent exists in this layer, in the lower layers. Returns `None` if this layer
     /// hides it.
     pub(super) fn lower(&self, path: &Path, hidden: bool) -> io::Result<Option<(PathBuf, fs::Metadata)>> {
@@ -116,19 +129,19 @@ impl Resolver<'_> {
         find(self.below, path)
     }
 
-    /// Creates a directory. If it replaces a whiteout, it is made opaque so that the lower layers' contents
+    /// Creates a directory. If it replaces a whiteout or a file, it is made opaque so that the lower layers' contents
     /// stay hidden.
     pub(super) fn make_directory(
         &self,
         path: &Path,
-        over_whiteout: bool,
+        replaces: bool,
         attributes: Option<Attributes>,
     ) -> io::Result<()> {
-        if over_whiteout {
+        if replaces {
             fs::remove_file(path)?;
         }
         fs::create_dir(path)?;
-        if over_whiteout {
+        if replaces {
             make_opaque(path)?;
         }
         let attributes = attributes.unwrap_or(Attributes { mode: 0o755, ..Attributes::default() });

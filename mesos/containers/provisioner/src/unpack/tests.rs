@@ -1,11 +1,13 @@
 use std::fs;
 use std::os::unix::fs::{FileTypeExt, MetadataExt, PermissionsExt};
+use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use proptest::prelude::*;
 use tar::{Builder, Header};
 use tempfile::TempDir;
 
 use super::*;
+use crate::backend::{Backend, Rootfs};
 use crate::stack::{find, is_opaque, is_whiteout};
 
 /// Appends an entry without validating its name.
@@ -257,6 +259,77 @@ fn layer_is_unpacked_on_top_of_lower_layers() {
     assert_eq!(layers.top("tmp").metadata().unwrap().mode() & 0o7777, 0o1777);
     assert_eq!(layers.seen("g").as_deref(), Some("1"));
     assert_eq!(layers.top("g").metadata().unwrap().nlink(), 2);
+}
+
+/// Lists what a container sees, as `path` for directories, `path=content` and `path->target`.
+fn listing(root: &Path, directory: &Path, entries: &mut Vec<String>) {
+    for entry in fs::read_dir(directory).unwrap() {
+        let path = entry.unwrap().path();
+        let (name, metadata) = (path.strip_prefix(root).unwrap().display(), path.symlink_metadata());
+        match metadata.unwrap_or_else(|error| panic!("{name}: {error}")).file_type() {
+            kind if kind.is_dir() => {
+                entries.push(name.to_string());
+                listing(root, &path, entries);
+            }
+            kind if kind.is_symlink() => {
+                entries.push(format!("{name}->{}", path.read_link().unwrap().display()))
+            }
+            _ => entries.push(format!("{name}={}", fs::read_to_string(&path).unwrap())),
+        }
+    }
+}
+
+fn assert_rootfs(layers: &Layers, expected: &str) {
+    for backend in [Backend::Overlay, Backend::Copy] {
+        let (directory, mut entries) = (tempfile::tempdir().unwrap(), Vec::new());
+        let rootfs = Rootfs::named(&directory.path().join("own"));
+        backend.provision(&layers.paths, &rootfs).unwrap();
+        let listed = catch_unwind(AssertUnwindSafe(|| listing(&rootfs.path, &rootfs.path, &mut entries)));
+        crate::mounts::unmount_all(directory.path()).unwrap();
+        entries.sort();
+        assert_eq!((entries.join(" ").as_str(), listed.is_ok()), (expected, true), "{backend}");
+    }
+}
+
+#[test]
+fn rare_layer_forms_give_the_same_files_in_each_backend_as_root() {
+    if !is_root() {
+        return;
+    }
+    let opaque = (File, "d/.wh..wh..opq", "");
+    let forms: [(&[_], &str); 12] = [
+        (&[(File, ".wh..wh..opq", ""), (File, "d/n", "2")], "d d/n=2"),
+        (&[(File, "d/.wh.a", ""), opaque], "d l->d"),
+        (&[opaque, (File, "d/.wh.a", "")], "d l->d"),
+        (&[(File, "d/n", "2"), opaque], "d d/n=2 l->d"),
+        (&[(File, "d/.wh.a", ""), (File, ".wh.d", "")], "d l->d"),
+        (&[(File, "d/a", "2"), (File, "d/.wh.a", "")], "d d/a=2 l->d"),
+        (&[(File, "d", "2"), (Directory, "d", "")], "d l->d"),
+        (&[(Device, "d/a", ""), (HardLink, "l", "d/a")], "d"),
+        (&[(HardLink, "h", "l")], "d d/a=1 h->d l->d"),
+        (&[(File, "o/", ""), (File, "o/x", "2")], "d d/a=1 l->d o o/x=2"),
+        (&[(File, "x/../d/a", "2")], "d d/a=2 l->d"),
+        (&[(File, ".wh..wh.plnk/1", "2"), (HardLink, "d/a", ".wh..wh.plnk/1")], "d d/a=2 l->d"),
+    ];
+    for (entries, expected) in forms {
+        let mut layers = Layers::new();
+        for entries in [&[(File, "d/a", "1"), (Link, "l", "d")], entries, &[]] {
+            layers.add(entries).unwrap();
+        }
+        assert_rootfs(&layers, expected);
+    }
+}
+
+#[test]
+fn maximum_number_of_layers_can_be_mounted_as_root() {
+    if !is_root() {
+        return;
+    }
+    let mut layers = Layers::new();
+    for number in 1..=256 {
+        layers.add(&[(File, if number == 1 { "base" } else { "top" }, &number.to_string())]).unwrap();
+    }
+    assert_rootfs(&layers, "base=1 top=256");
 }
 
 fn any_entry() -> impl Strategy<Value = (EntryKind, String, String)> {

@@ -34,20 +34,19 @@ fixture::tests![
     oversized_partial_download_is_discarded,
     decompression_bomb_hits_the_limit,
     layer_with_path_traversal_is_rejected,
-    nested_index_is_rejected,
 ];
 
 /// The relevant parts of an HTTP request.
-struct Request {
-    path: String,
+pub(crate) struct Request {
+    pub(crate) path: String,
     /// The start offset from the `Range` header.
     offset: usize,
-    /// The request head, in lowercase.
-    head: String,
+    /// The request head and body, in lowercase.
+    pub(crate) head: String,
 }
 
 /// Starts a mock server that passes each request to the handler until the test process exits.
-fn serve(respond: impl Fn(&Request, &mut TcpStream) + Send + Sync + 'static) -> SocketAddr {
+pub(crate) fn serve(respond: impl Fn(&Request, &mut TcpStream) + Send + Sync + 'static) -> SocketAddr {
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
     let address = listener.local_addr().unwrap();
     let respond = Arc::new(respond);
@@ -60,7 +59,10 @@ fn serve(respond: impl Fn(&Request, &mut TcpStream) + Send + Sync + 'static) -> 
                 while !head.ends_with(b"\r\n\r\n") && stream.read(&mut byte).is_ok_and(|count| count > 0) {
                     head.push(byte[0]);
                 }
-                let head = String::from_utf8_lossy(&head).to_lowercase();
+                let mut head = String::from_utf8_lossy(&head).to_lowercase();
+                let length =
+                    head.lines().find_map(|line| line.strip_prefix("content-length: ")?.parse().ok());
+                let _ = (&mut stream).take(length.unwrap_or(0)).read_to_string(&mut head);
                 let path = head.split(' ').nth(1).unwrap_or_default().to_owned();
                 let range = head.split("range: bytes=").nth(1).and_then(|range| range.split('-').next());
                 let offset = range.and_then(|offset| offset.parse().ok()).unwrap_or(0);
@@ -72,13 +74,13 @@ fn serve(respond: impl Fn(&Request, &mut TcpStream) + Send + Sync + 'static) -> 
 }
 
 /// Sends a response, ignoring errors because the client may have disconnected.
-fn send(stream: &mut TcpStream, status: &str, headers: &str, body: &[u8]) {
+pub(crate) fn send(stream: &mut TcpStream, status: &str, headers: &str, body: &[u8]) {
     let length = body.len();
     let head = format!("HTTP/1.1 {status}\r\nContent-Length: {length}\r\nConnection: close\r\n{headers}\r\n");
     let _ = stream.write_all(head.as_bytes()).and_then(|()| stream.write_all(body));
 }
 
-fn ok(stream: &mut TcpStream, body: &[u8]) {
+pub(crate) fn ok(stream: &mut TcpStream, body: &[u8]) {
     send(stream, "200 OK", "", body);
 }
 
@@ -92,10 +94,10 @@ fn endless(stream: &mut TcpStream) {
 
 /// An image with one layer.
 #[derive(Clone)]
-struct Fake {
-    manifest: Vec<u8>,
+pub(crate) struct Fake {
+    pub(crate) manifest: Vec<u8>,
     config: Vec<u8>,
-    layer: Vec<u8>,
+    pub(crate) layer: Vec<u8>,
 }
 
 impl Fake {
@@ -116,12 +118,17 @@ impl Fake {
         Self { manifest: manifest.to_string().into_bytes(), config, layer: compressed }
     }
 
-    fn of(content: &[u8]) -> Self {
+    pub(crate) fn of(content: &[u8]) -> Self {
         Self::new(content, content.to_vec(), content.len())
     }
 
     /// Responds like a well-behaved registry, but delegates layer requests to `layer`.
-    fn respond(&self, request: &Request, stream: &mut TcpStream, layer: impl FnOnce(&mut TcpStream)) {
+    pub(crate) fn respond(
+        &self,
+        request: &Request,
+        stream: &mut TcpStream,
+        layer: impl FnOnce(&mut TcpStream),
+    ) {
         if request.path == "/v2/" {
             ok(stream, b"{}");
         } else if request.path.contains("/manifests/") {
@@ -134,7 +141,7 @@ impl Fake {
     }
 }
 
-fn file(name: &str, size: usize) -> Vec<u8> {
+pub(crate) fn file(name: &str, size: usize) -> Vec<u8> {
     let mut archive = Builder::new(Vec::new());
     let mut header = Header::new_ustar();
     header.as_old_mut().name[..name.len()].copy_from_slice(name.as_bytes());
@@ -149,7 +156,7 @@ fn file(name: &str, size: usize) -> Vec<u8> {
 }
 
 /// Asserts the outcome of a pull, and that it leaves no temporary files.
-fn check(address: SocketAddr, change: impl FnOnce(&mut Options), expected: Result<(), &str>) {
+pub(crate) fn check(address: SocketAddr, change: impl FnOnce(&mut Options), expected: Result<(), &str>) {
     run(change, |f| async {
         let provisioned = f.provision("c", &format!("{address}/evil:1")).await;
         match (provisioned, expected) {
@@ -443,28 +450,4 @@ fn layer_with_path_traversal_is_rejected() {
     let address =
         serve(move |request, stream| fake.respond(request, stream, |stream| ok(stream, &fake.layer)));
     check(address, |_| (), Err("rejected layer entry '../../../../../evil': the path contains '..'"));
-}
-
-fn nested_index_is_rejected() {
-    let request_count = Arc::new(AtomicUsize::new(0));
-    let count = Arc::clone(&request_count);
-    let index = |digest: Digest, size: usize| {
-        let platform =
-            json!({"os": "linux", "architecture": mesos_images::Platform::of_this_program().architecture});
-        let kind = "application/vnd.oci.image.index.v1+json";
-        let entry = json!({"mediaType": kind, "digest": digest, "size": size, "platform": platform});
-        json!({"schemaVersion": 2, "manifests": [entry]}).to_string().into_bytes()
-    };
-    let inner = index(Digest::of(b"x"), 1);
-    let outer = index(Digest::of(&inner), inner.len());
-    let address = serve(move |request, stream| {
-        count.fetch_add(1, Ordering::Relaxed);
-        match request.path.as_str() {
-            "/v2/" => ok(stream, b"{}"),
-            path if path.ends_with("/manifests/1") => ok(stream, &outer),
-            _ => ok(stream, &inner),
-        }
-    });
-    check(address, |_| (), Err("nested image indexes are not supported"));
-    assert!(request_count.load(Ordering::Relaxed) < 10);
 }

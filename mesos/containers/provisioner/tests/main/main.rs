@@ -7,11 +7,12 @@ mod fixture;
 mod hostile;
 mod prune;
 mod pull;
+mod registries;
 
 use std::process::ExitCode;
 
 fn main() -> ExitCode {
     mesos_testing::main(mesos_provisioner::pull_main, || {
-        [pull::tests(), hostile::tests(), prune::tests()].concat()
+        [pull::tests(), hostile::tests(), prune::tests(), registries::tests()].concat()
     })
 }

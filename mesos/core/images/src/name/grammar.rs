@@ -43,13 +43,15 @@ pub(super) fn parse(text: &str) -> Result<Reference<'_>, &'static str> {
 }
 
 fn is_host(text: &str) -> bool {
-    let (host, port) = text.split_once(':').unwrap_or((text, "0"));
+    let (host, port) = text.rsplit_once(':').filter(|_| !text.ends_with(']')).unwrap_or((text, "0"));
+    let ipv6 = host.strip_prefix('[').and_then(|host| host.strip_suffix(']'));
     let is_label = |label: &str| {
         !label.is_empty()
             && label.trim_matches('-') == label
             && label.chars().all(|c| c.is_ascii_alphanumeric() || c == '-')
     };
-    host.split('.').all(is_label) && !port.is_empty() && port.chars().all(|c| c.is_ascii_digit())
+    let is_ipv6 = ipv6.is_some_and(|address| address.parse::<std::net::Ipv6Addr>().is_ok());
+    (is_ipv6 || host.split('.').all(is_label)) && !port.is_empty() && port.chars().all(|c| c.is_ascii_digit())
 }
 
 fn is_path_component(text: &str) -> bool {
@@ -87,6 +89,8 @@ mod tests {
             "a__b",
             "a---b/0",
             "r:5000/a",
+            "[::1]:5000/a",
+            "[fd00::1]/a",
             "R-1.example/a/b",
             "a_b.com/c",
             &"a".repeat(255),

@@ -1,7 +1,6 @@
 //! Runtimes in which the command executor runs its task.
 
 use std::path::PathBuf;
-use std::process::Stdio;
 use std::time::Duration;
 
 use futures::FutureExt;
@@ -11,7 +10,7 @@ use mesos_api::v1::task_status::Reason;
 use mesos_checks::Checks;
 use nix::sys::signal::Signal;
 
-use super::Child;
+use super::{Child, Streams};
 use crate::check_commands::Processes;
 use crate::tasks;
 
@@ -71,14 +70,16 @@ impl Runtime for ChildRuntime {
     ) -> BoxFuture<'static, Result<Started, String>> {
         let command = task.command.clone().unwrap_or_default();
         let environment = tasks::environment(&command);
-        let started = Child::start(&command, &environment, &self.sandbox, Stdio::inherit);
+        let has_terminal = task.container.as_ref().is_some_and(|container| container.tty_info.is_some());
+        let streams = if has_terminal { Streams::Terminal } else { Streams::Output };
+        let started = Child::start(&command, &environment, &self.sandbox, streams);
         let runner = Processes { environment, directory: self.sandbox.clone() };
         let started = started.map(|(child, ended)| Started {
             name: format!("process {}", child.pid()),
             data: None,
             checks: Checks::new(task.check.as_ref(), task.health_check.as_ref(), runner),
             ended: ended.map(Ok).boxed(),
-            signal: Box::new(move |signal| send(child, signal).boxed()),
+            signal: Box::new(move |signal| send(child.clone(), signal).boxed()),
         });
         std::future::ready(started).boxed()
     }

@@ -86,6 +86,10 @@ fn set_limits(cgroup: &Cgroup, limit: u64, swap: bool) -> Result<(), KernelError
         Version::V2 => ["memory.low", "memory.max"],
     };
     cgroup.write(soft, limit)?;
+    if cgroup.version() == Version::V2 {
+        // A cgroup has no more protection than its parent, which holds only containers.
+        cgroup.write("../memory.low", "max")?;
+    }
     let now = cgroup.read_number(hard)?;
     let with_swap = || match cgroup.version() {
         _ if !swap => Ok(()),
@@ -289,8 +293,10 @@ mod tests {
     fn hard_limit_is_raised_and_never_lowered() {
         let directory = tempfile::tempdir().unwrap();
         let hierarchy = Hierarchy { version: Version::V2, path: directory.path().to_owned() };
-        let cgroup = Cgroup::new(&hierarchy, Path::new(""));
-        let write = |name: &str, text: &str| std::fs::write(directory.path().join(name), text).unwrap();
+        let cgroup = Cgroup::new(&hierarchy, Path::new("container"));
+        std::fs::create_dir(cgroup.path()).unwrap();
+        let write = |name: &str, text: &str| std::fs::write(cgroup.path().join(name), text).unwrap();
+        write("../memory.low", "0");
         write("memory.low", "0");
         write("memory.max", "max");
         for (limit, hard) in [(64 << 20, 64 << 20), (32 << 20, 64 << 20), (96 << 20, 96 << 20)] {
@@ -303,5 +309,6 @@ mod tests {
             assert_eq!(cgroup.read_number("memory.low").unwrap(), limit);
             assert_eq!(cgroup.read_number("memory.max").unwrap(), hard);
         }
+        assert_eq!(std::fs::read_to_string(directory.path().join("memory.low")).unwrap(), "max");
     }
 }

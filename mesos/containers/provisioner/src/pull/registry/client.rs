@@ -1,27 +1,50 @@
 //! Authenticated GET requests to one repository of a registry, following the OCI distribution specification.
 
 use std::sync::{Mutex, PoisonError};
+use std::time::{Duration, SystemTime};
 
 use http_auth::ChallengeParser;
 use mesos_images::manifest::DOCUMENT_BYTES_MAX;
 use mesos_images::name::DOCKER_HUB;
 use mesos_images::{Endpoint, Login};
-use reqwest::header::{HeaderName, WWW_AUTHENTICATE};
+use reqwest::header::{CONTENT_TYPE, HeaderName, RETRY_AFTER, WWW_AUTHENTICATE};
 use reqwest::{Certificate, RequestBuilder, Response, StatusCode, Url};
 use serde_json::Value;
+use tokio::time::{sleep, timeout};
 
-use super::chain;
+use super::{chain, helper, retry};
 use crate::pull::sanitize;
 
 const USER_AGENT: &str = concat!("mesos/", env!("CARGO_PKG_VERSION"));
 
-/// A registry client. It has no timeouts, because callers apply their own and report which step stalled.
+/// The reason that a request failed.
+pub(in crate::pull) enum RequestError {
+    /// The connection failed, so a retry may succeed.
+    Transient(String),
+    Permanent(String),
+}
+
+impl From<String> for RequestError {
+    fn from(problem: String) -> Self {
+        Self::Permanent(problem)
+    }
+}
+
+impl From<RequestError> for String {
+    fn from(error: RequestError) -> Self {
+        let (RequestError::Transient(problem) | RequestError::Permanent(problem)) = error;
+        problem
+    }
+}
+
+/// A registry client.
 pub(in crate::pull) struct Client {
     http: reqwest::Client,
     /// Ends in `/v2/`.
     base: Url,
     repository: String,
     login: Option<Login>,
+    stall_timeout: Duration,
     /// The result of the last challenge, which is sent with each request.
     authorization: Mutex<Option<Login>>,
 }
@@ -31,8 +54,13 @@ impl Client {
     pub(super) async fn connect(
         endpoint: &Endpoint,
         repository: &str,
-        login: Option<Login>,
+        mut login: Option<Login>,
+        stall_timeout: Duration,
     ) -> Result<Self, String> {
+        if let Some(Login::Helper { name, server }) = &login {
+            let response = timeout(stall_timeout, helper::login(name, server)).await;
+            login = Some(response.map_err(|_| format!("docker-credential-{name} timed out"))??);
+        }
         let scheme = if endpoint.plain_http { "http" } else { "https" };
         let host = if endpoint.host == DOCKER_HUB { "registry-1.docker.io" } else { &endpoint.host };
         let base = Url::parse(&format!("{scheme}://{host}/v2/")).map_err(|error| chain(&error))?;
@@ -40,10 +68,16 @@ impl Client {
         let http = http.build().map_err(|error| chain(&error))?;
         let token = login.clone().filter(|login| matches!(login, Login::Token(_)));
         let has_token = token.is_some();
-        let client =
-            Self { http, base, repository: repository.to_owned(), login, authorization: Mutex::new(token) };
+        let client = Self {
+            http,
+            base,
+            repository: repository.to_owned(),
+            login,
+            stall_timeout,
+            authorization: Mutex::new(token),
+        };
         if !has_token {
-            client.handle_challenge(&send(client.http.get(client.base.clone()), None).await?).await?;
+            client.handle_challenge(&client.send(client.http.get(client.base.clone()), None).await?).await?;
         }
         Ok(client)
     }
@@ -53,14 +87,14 @@ impl Client {
         &self,
         path: &str,
         header: Option<(HeaderName, String)>,
-    ) -> Result<Response, String> {
+    ) -> Result<Response, RequestError> {
         let attempt = || async {
             let mut request = self.http.get(format!("{}{}/{path}", self.base, self.repository));
             if let Some((name, value)) = &header {
                 request = request.header(name, value);
             }
             let authorization = self.authorization.lock().unwrap_or_else(PoisonError::into_inner).clone();
-            send(request, authorization.as_ref()).await
+            self.send(request, authorization.as_ref()).await
         };
         let mut response = attempt().await?;
         // The token may have expired. A redirect target, such as a CDN, must not be able to request the
@@ -73,45 +107,115 @@ impl Client {
         }
         match response.status() {
             StatusCode::OK | StatusCode::PARTIAL_CONTENT => Ok(response),
-            status => Err(describe_failure(status, &read(response, "the error").await.unwrap_or_default())),
+            status => {
+                Err(describe_failure(status, &self.read(response, "the error").await.unwrap_or_default())
+                    .into())
+            }
         }
     }
 
     /// Obtains the authorization that a response's challenge requires. Returns whether there is a new one to
     /// try.
-    async fn handle_challenge(&self, response: &Response) -> Result<bool, String> {
+    async fn handle_challenge(&self, response: &Response) -> Result<bool, RequestError> {
         let headers = response.headers().get_all(WWW_AUTHENTICATE);
         let bearer = headers.iter().find_map(|header| TokenService::parse(header.to_str().ok()?));
         let authorization = match (bearer, &self.login) {
             (_, Some(Login::Token(_))) => return Ok(false),
             (Some(service), _) => Login::Token(self.fetch_token(service).await?),
-            (None, Some(password)) if headers.iter().next().is_some() => password.clone(),
+            (None, Some(password @ Login::Password { .. })) if headers.iter().next().is_some() => {
+                password.clone()
+            }
             (None, _) => return Ok(false),
         };
         *self.authorization.lock().unwrap_or_else(PoisonError::into_inner) = Some(authorization);
         Ok(true)
     }
 
-    async fn fetch_token(&self, TokenService { realm, service }: TokenService) -> Result<String, String> {
+    async fn fetch_token(
+        &self,
+        TokenService { realm, service, scope }: TokenService,
+    ) -> Result<String, RequestError> {
         let mut url = Url::parse(&realm)
             .map_err(|error| format!("invalid token service URL '{}': {error}", sanitize(&realm)))?;
-        url.query_pairs_mut()
-            .append_pair("scope", &format!("repository:{}:pull", self.repository))
-            .extend_pairs(service.map(|service| ("service", service)));
-        let response = send(self.http.get(url), self.login.as_ref()).await?;
-        let (status, body) = (response.status(), read(response, "the token").await?);
+        let own_scope = format!("repository:{}:pull", self.repository);
+        // A registry that maps repositories to other names requests their scope.
+        let mut scopes: Vec<_> = scope.iter().flat_map(|scope| scope.split_whitespace()).collect();
+        scopes.retain(|scope| *scope != own_scope);
+        scopes.insert(0, &own_scope);
+        let service = service.map(|service| ("service", service));
+        let request = if let Some(Login::IdentityToken(token)) = &self.login {
+            let fields = [("grant_type", "refresh_token"), ("refresh_token", token), ("client_id", "mesos")];
+            let form = url::form_urlencoded::Serializer::new(String::new())
+                .extend_pairs(fields)
+                .append_pair("scope", &scopes.join(" "))
+                .extend_pairs(service)
+                .finish();
+            self.http.post(url).header(CONTENT_TYPE, "application/x-www-form-urlencoded").body(form)
+        } else {
+            url.query_pairs_mut()
+                .extend_pairs(scopes.iter().map(|scope| ("scope", scope)))
+                .extend_pairs(service);
+            self.http.get(url)
+        };
+        let response = self.send(request, self.login.as_ref()).await?;
+        let (status, body) = (response.status(), self.read(response, "the token").await?);
         if status != StatusCode::OK {
             return Err(format!(
                 "failed to obtain a registry token (check the image name, and the credentials if the \
                  registry requires any): {}",
                 sanitize(&String::from_utf8_lossy(&body))
-            ));
+            )
+            .into());
         }
         let body: Value = serde_json::from_slice(&body).unwrap_or_default();
         let token = ["token", "access_token"]
             .into_iter()
             .find_map(|key| body[key].as_str().filter(|token| !token.is_empty()));
-        token.map(str::to_owned).ok_or_else(|| "the token service's response contains no token".to_owned())
+        Ok(token.ok_or_else(|| "the token service's response contains no token".to_owned())?.to_owned())
+    }
+
+    /// Sends a request, and repeats it while the server is busy.
+    async fn send(&self, request: RequestBuilder, login: Option<&Login>) -> Result<Response, RequestError> {
+        let mut request = match login {
+            Some(Login::Password { user, password }) => request.basic_auth(user, Some(password)),
+            Some(Login::Token(token)) => request.bearer_auth(token),
+            Some(Login::IdentityToken(_) | Login::Helper { .. }) | None => request,
+        };
+        let mut attempts = 0;
+        loop {
+            let copy = request.try_clone();
+            let response = self.in_time(request.send()).await?;
+            // A redirect target's URL can contain a signature.
+            let response = response.map_err(|error| RequestError::Transient(chain(&error.without_url())))?;
+            attempts += 1;
+            let retry_after = response.headers().get(RETRY_AFTER).and_then(|value| value.to_str().ok());
+            let delay = retry::delay(response.status(), retry_after, attempts, SystemTime::now());
+            let Some((delay, copy)) = delay.zip(copy) else { return Ok(response) };
+            sleep(delay).await;
+            request = copy;
+        }
+    }
+
+    /// Reads a body of at most [`DOCUMENT_BYTES_MAX`] bytes. `what` names the body in the error.
+    pub(super) async fn read(&self, mut response: Response, what: &str) -> Result<Vec<u8>, String> {
+        let read = async {
+            let mut bytes = Vec::new();
+            while let Some(chunk) = response.chunk().await.map_err(|error| chain(&error))? {
+                bytes.extend_from_slice(&chunk);
+                if bytes.len() as u64 > DOCUMENT_BYTES_MAX {
+                    return Err(format!("{what} exceeds the limit of {DOCUMENT_BYTES_MAX} bytes"));
+                }
+            }
+            Ok(bytes)
+        };
+        self.in_time(read).await?
+    }
+
+    async fn in_time<T>(&self, step: impl Future<Output = T>) -> Result<T, String> {
+        let limit = self.stall_timeout;
+        timeout(limit, step)
+            .await
+            .map_err(|_| format!("the registry did not respond within {}", stout::duration::format(limit)))
     }
 }
 
@@ -120,6 +224,7 @@ impl Client {
 struct TokenService {
     realm: String,
     service: Option<String>,
+    scope: Option<String>,
 }
 
 impl TokenService {
@@ -130,29 +235,8 @@ impl TokenService {
             let found = bearer.params.iter().find(|(key, _)| key.eq_ignore_ascii_case(name));
             found.map(|(_, value)| value.to_unescaped())
         };
-        Some(Self { realm: parameter("realm")?, service: parameter("service") })
+        Some(Self { realm: parameter("realm")?, service: parameter("service"), scope: parameter("scope") })
     }
-}
-
-async fn send(request: RequestBuilder, login: Option<&Login>) -> Result<Response, String> {
-    let request = match login {
-        None => request,
-        Some(Login::Password { user, password }) => request.basic_auth(user, Some(password)),
-        Some(Login::Token(token)) => request.bearer_auth(token),
-    };
-    request.send().await.map_err(|error| chain(&error))
-}
-
-/// Reads a body of at most [`DOCUMENT_BYTES_MAX`] bytes. `what` names the body in the error.
-pub(super) async fn read(mut response: Response, what: &str) -> Result<Vec<u8>, String> {
-    let mut bytes = Vec::new();
-    while let Some(chunk) = response.chunk().await.map_err(|error| chain(&error))? {
-        bytes.extend_from_slice(&chunk);
-        if bytes.len() as u64 > DOCUMENT_BYTES_MAX {
-            return Err(format!("{what} exceeds the limit of {DOCUMENT_BYTES_MAX} bytes"));
-        }
-    }
-    Ok(bytes)
 }
 
 fn describe_failure(status: StatusCode, body: &[u8]) -> String {
@@ -203,6 +287,7 @@ mod tests {
             let service = |service: Option<&str>| TokenService {
                 realm: "https://a/token".to_owned(),
                 service: service.map(str::to_owned),
+                scope: header.contains("scope").then(|| "repository:x:pull,push".to_owned()),
             };
             assert_eq!(TokenService::parse(header), expected.map(service), "{header}");
         }

@@ -1,0 +1,57 @@
+//! Removal of the credentials in URIs, for messages, logs and endpoints.
+
+use std::borrow::Cow;
+
+use crate::v1::ExecutorInfo;
+
+/// Replaces the user name and password in a URI with `***`.
+///
+/// ```
+/// assert_eq!(mesos_api::redact::uri("https://me:secret@example.org/a"), "https://***@example.org/a");
+/// ```
+#[must_use]
+pub fn uri(uri: &str) -> Cow<'_, str> {
+    let Some((scheme, rest)) = uri.split_once("://") else { return uri.into() };
+    let authority = rest.split(['/', '?', '#']).next().unwrap_or(rest);
+    let host = authority.rsplit('@').next().unwrap_or(authority);
+    let is_port = |text: &str| text.parse::<u16>().is_ok();
+    // A password with an unescaped '/' looks like an invalid port.
+    let is_cut = !host.starts_with('[') && host.split_once(':').is_some_and(|(_, port)| !is_port(port));
+    let end = if is_cut { rest.rfind('@') } else { authority.rfind('@') };
+    // A name without a password is a token on the web, but a container in some Hadoop schemes.
+    let is_web = ["http", "https", "ftp", "ftps"].iter().any(|web| web.eq_ignore_ascii_case(scheme.trim()));
+    match end.map(|end| rest.split_at(end)) {
+        Some((login, rest)) if is_web || login.contains(':') => format!("{scheme}://***{rest}").into(),
+        _ => uri.into(),
+    }
+}
+
+/// Returns a copy of `executor` without the credentials in the URIs of its command.
+#[must_use]
+pub fn executor(executor: &ExecutorInfo) -> ExecutorInfo {
+    let mut executor = executor.clone();
+    for each in executor.command.iter_mut().flat_map(|command| &mut command.uris) {
+        each.value = uri(&each.value).into_owned();
+    }
+    executor
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn only_credentials_are_replaced() {
+        for (uri, expected) in [
+            ("http://me:p%40ss@h:81/a", Some("http://***@h:81/a")),
+            ("HTTPS://token@h/a@b", Some("HTTPS://***@h/a@b")),
+            ("ftp://me:p@ss@[::1]/a", Some("ftp://***@[::1]/a")),
+            ("s3n://key:se/cr+et@bucket/a", Some("s3n://***@bucket/a")),
+            ("http://me:pa#ss@h/a", Some("http://***@h/a")),
+            ("abfs://container@account/a", None),
+            ("http://h:81/a@b", None),
+            ("http://[::1]/a@b", None),
+            ("/a:b@c", None),
+        ] {
+            assert_eq!(super::uri(uri), expected.unwrap_or(uri));
+        }
+    }
+}

@@ -1,0 +1,140 @@
+//! Connections to servers: direct, or through an HTTP or SOCKS proxy, and with or without TLS.
+
+use std::net::IpAddr;
+
+use hyper_openssl::client::legacy::HttpsLayer;
+use hyper_util::client::legacy::connect::proxy::{SocksV4, SocksV5};
+use hyper_util::client::legacy::connect::{Connected, Connection, HttpConnector};
+use hyper_util::rt::TokioIo;
+use openssl::ssl::{SslConnector, SslConnectorBuilder, SslMethod, SslVerifyMode};
+use tokio::io::{AsyncRead, AsyncWrite};
+use tokio::net::TcpStream;
+use tokio::sync::OnceCell;
+use tower::{Layer, Service, service_fn};
+use url::Url;
+
+use super::proxy::Proxy;
+use super::{Login, describe, http};
+use crate::FetchOptions;
+
+pub(super) trait Duplex: AsyncRead + AsyncWrite + Send + Unpin {}
+
+impl<T: AsyncRead + AsyncWrite + Send + Unpin> Duplex for T {}
+
+pub(super) type Stream = Box<dyn Duplex>;
+
+impl Connection for Stream {
+    fn connected(&self) -> Connected {
+        Connected::new()
+    }
+}
+
+/// Opens the connections of one download.
+pub(super) struct Connector<'a> {
+    options: &'a FetchOptions,
+    /// Created on first use, because loading the system's certificates is slow.
+    tls: OnceCell<HttpsLayer>,
+}
+
+impl<'a> Connector<'a> {
+    pub(super) fn new(options: &'a FetchOptions) -> Self {
+        Self { options, tls: OnceCell::new() }
+    }
+
+    /// Connects to a server. Also returns its address, unless the connection goes through a proxy.
+    pub(super) async fn connect(
+        &self,
+        host: &str,
+        port: u16,
+        proxy: Option<&Proxy>,
+    ) -> Result<(Stream, Option<IpAddr>), String> {
+        let stream: Stream = match proxy {
+            None => {
+                let stream = tcp(host, port).await?;
+                let address = stream.peer_addr().ok().map(|address| address.ip());
+                return Ok((Box::new(stream), address));
+            }
+            Some(proxy) if proxy.is_http() => {
+                http::tunnel(self.connect_to_proxy(proxy).await?, proxy, &format!("{host}:{port}")).await?
+            }
+            Some(proxy) => Box::new(socks(proxy, host, port).await?),
+        };
+        Ok((stream, None))
+    }
+
+    pub(super) async fn connect_to_proxy(&self, proxy: &Proxy) -> Result<Stream, String> {
+        let with_context = |error| format!("proxy: {error}");
+        let stream = Box::new(tcp(host(&proxy.url), proxy.port).await.map_err(with_context)?);
+        match proxy.url.scheme() {
+            "https" => self.secure(stream, host(&proxy.url)).await.map_err(with_context),
+            _ => Ok(stream),
+        }
+    }
+
+    /// Performs the TLS handshake with `host`. It resumes the previous session with that host, as FTP servers
+    /// require of data connections.
+    pub(super) async fn secure(&self, stream: Stream, host: &str) -> Result<Stream, String> {
+        let create = || async {
+            HttpsLayer::with_connector(tls_settings(self.options)?).map_err(|error| error.to_string())
+        };
+        let mut stream = Some(TokioIo::new(stream));
+        let transport = service_fn(|_| std::future::ready(stream.take().ok_or("the connection is in use")));
+        let mut connector = self.tls.get_or_try_init(create).await?.layer(transport);
+        let uri = format!("https://{host}").parse().map_err(|_| format!("invalid host '{host}'"))?;
+        let secured = connector
+            .call(uri)
+            .await
+            .map_err(|error| format!("TLS handshake failed: {}", describe(&*error)))?;
+        Ok(Box::new(TokioIo::new(secured)))
+    }
+}
+
+pub(super) fn host(url: &Url) -> &str {
+    url.host_str().unwrap_or_default()
+}
+
+fn tls_settings(options: &FetchOptions) -> Result<SslConnectorBuilder, String> {
+    let mut builder = SslConnector::builder(SslMethod::tls_client()).map_err(|error| error.to_string())?;
+    if !options.verify_tls {
+        builder.set_verify(SslVerifyMode::NONE);
+        return Ok(builder);
+    }
+    // A bundled OpenSSL does not know where the system keeps its certificates. Some systems have none.
+    if let Some(file) = openssl_probe::probe().cert_file {
+        let _ = builder.set_ca_file(file);
+    }
+    if let Some(file) = &options.ca_file {
+        builder.set_ca_file(file).map_err(|error| format!("failed to load {}: {error}", file.display()))?;
+    }
+    Ok(builder)
+}
+
+fn address_uri(host: &str, port: u16) -> Result<hyper::Uri, String> {
+    format!("http://{host}:{port}").parse().map_err(|_| format!("invalid host '{host}'"))
+}
+
+async fn tcp(host: &str, port: u16) -> Result<TcpStream, String> {
+    let stream = HttpConnector::new().call(address_uri(host, port)?).await;
+    stream
+        .map(TokioIo::into_inner)
+        .map_err(|error| format!("cannot connect to {host}:{port}: {}", describe(&error)))
+}
+
+async fn socks(proxy: &Proxy, target_host: &str, port: u16) -> Result<TcpStream, String> {
+    let (address, target) = (address_uri(host(&proxy.url), proxy.port)?, address_uri(target_host, port)?);
+    let resolves_locally = matches!(proxy.url.scheme(), "socks4" | "socks5");
+    let stream = if proxy.url.scheme().starts_with("socks4") {
+        let mut connector = SocksV4::new(address, HttpConnector::new()).local_dns(resolves_locally);
+        connector.call(target).await.map_err(|error| describe(&error))
+    } else {
+        let mut connector = SocksV5::new(address, HttpConnector::new()).local_dns(resolves_locally);
+        if let Some(Login { user, password }) = Login::of(&proxy.url) {
+            let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
+            connector = connector.with_auth(text(&user), text(&password));
+        }
+        connector.call(target).await.map_err(|error| describe(&error))
+    };
+    stream
+        .map(TokioIo::into_inner)
+        .map_err(|error| format!("proxy {}:{}: {error}", host(&proxy.url), proxy.port))
+}
