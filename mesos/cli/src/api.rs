@@ -16,6 +16,7 @@ use tokio::time::{Instant, sleep, timeout};
 
 use crate::address::Address;
 use crate::args::{Login, Master};
+use crate::leader::Leader;
 
 /// Maximum size of a response body.
 const RESPONSE_BYTES_MAX: usize = 1 << 30;
@@ -81,6 +82,8 @@ pub(crate) struct Api {
     client: Client,
     /// The `Authorization` header, if credentials were given.
     authorization: Option<header::HeaderValue>,
+    /// Whether the credentials have a principal but no secret.
+    lacks_secret: bool,
     address: Address,
     /// The kind of daemon and the flag that selects it, for error messages.
     role: &'static str,
@@ -89,10 +92,24 @@ pub(crate) struct Api {
 }
 
 impl Api {
-    /// Creates a client for the master given on the command line.
+    /// Creates a client for the master given on the command line. ZooKeeper lists a crashed leader until its
+    /// session expires, so an unreachable one is looked up again until the timeout.
     pub(crate) async fn master(master: &Master) -> anyhow::Result<Self> {
-        let address = master.master.address(master.timeout).await?;
-        Ok(Self::new(MASTER, " (--master)", address, master.timeout).with_credentials(&master.login))
+        let find = || async {
+            let address = master.master.address(master.timeout).await?;
+            anyhow::Ok(
+                Self::new(MASTER, " (--master)", address, master.timeout).with_credentials(&master.login),
+            )
+        };
+        if matches!(master.master, Leader::At(_)) {
+            return find().await;
+        }
+        retry_without_leader(master.timeout, || async {
+            let api = find().await?;
+            api.require_master().await.map_err(unreachable_leader)?;
+            Ok(api)
+        })
+        .await
     }
 
     /// Creates a client with a request and read timeout. `flag` is appended to the address in error messages.
@@ -105,6 +122,7 @@ impl Api {
         Self {
             client: Client::builder().tls_from_environment().build(),
             authorization: None,
+            lacks_secret: false,
             address,
             role,
             flag,
@@ -114,8 +132,10 @@ impl Api {
 
     /// Returns this client with the credentials from `login`.
     pub(crate) fn with_credentials(self, login: &Login) -> Self {
-        let authorization = login.credential().map(|one| basic_authorization(&one.principal, &one.secret));
-        Self { authorization, ..self }
+        let credential = login.credential();
+        let lacks_secret = credential.as_ref().is_some_and(|one| one.secret.is_empty());
+        let authorization = credential.map(|one| basic_authorization(&one.principal, &one.secret));
+        Self { authorization, lacks_secret, ..self }
     }
 
     /// Creates a client for an agent listed by this master.
@@ -248,25 +268,7 @@ impl Api {
         headers.insert(header::CONTENT_TYPE, protobuf);
         headers.insert(header::ACCEPT, header::HeaderValue::from_static(accept.name()));
         let body = ContentType::Protobuf.encode(call);
-        let deadline = Instant::now() + self.response_timeout;
-        let mut note_at = Some(Instant::now() + Duration::from_secs(1));
-        loop {
-            match self.post_once(path, &headers, &body).await {
-                Err(error)
-                    if matches!(error.downcast_ref(), Some(RequestError::NoLeader(_)))
-                        && Instant::now() + RETRY_DELAY < deadline =>
-                {
-                    if note_at.take_if(|at| *at <= Instant::now()).is_some() {
-                        crate::output::note(&format!(
-                            "waiting up to {} for a leading master",
-                            self.timeout_text()
-                        ));
-                    }
-                    sleep(RETRY_DELAY).await;
-                }
-                result => return result,
-            }
-        }
+        retry_without_leader(self.response_timeout, || self.post_once(path, &headers, &body)).await
     }
 
     async fn post_once(
@@ -279,12 +281,7 @@ impl Api {
         for redirects in 0..=REDIRECTS_MAX {
             let response = daemon.request(Method::POST, path, headers.clone(), body.to_vec()).await;
             // The others redirect to a crashed leader until its ZooKeeper session expires.
-            let response = response.map_err(|error| match error.downcast_ref() {
-                Some(RequestError::Unreachable(_)) if redirects > 0 => {
-                    RequestError::NoLeader(format!("{error:#}")).into()
-                }
-                _ => error,
-            })?;
+            let response = if redirects > 0 { response.map_err(unreachable_leader) } else { response }?;
             if response.status == StatusCode::TEMPORARY_REDIRECT {
                 let leader = response.header("location").and_then(|to| daemon.address.redirected(to));
                 let Some(leader) = leader else {
@@ -387,6 +384,7 @@ impl Api {
         }
         if status == StatusCode::UNAUTHORIZED {
             let problem = match self.authorization {
+                Some(_) if self.lacks_secret => "requires a secret: pass --secret or set MESOS_SECRET",
                 Some(_) => "rejected the credentials: check --principal and --secret",
                 None => "requires authentication: pass credentials with --principal and --secret",
             };
@@ -423,6 +421,38 @@ impl Api {
 
     fn timeout_text(&self) -> String {
         stout::duration::format(self.response_timeout)
+    }
+}
+
+/// Repeats `attempt` for up to `limit` while it fails with [`RequestError::NoLeader`].
+async fn retry_without_leader<T, F>(limit: Duration, attempt: impl Fn() -> F) -> anyhow::Result<T>
+where
+    F: Future<Output = anyhow::Result<T>>,
+{
+    let deadline = Instant::now() + limit;
+    let mut note_at = Some(Instant::now() + Duration::from_secs(1));
+    loop {
+        match attempt().await {
+            Err(error)
+                if matches!(error.downcast_ref(), Some(RequestError::NoLeader(_)))
+                    && Instant::now() + RETRY_DELAY < deadline =>
+            {
+                if note_at.take_if(|at| *at <= Instant::now()).is_some() {
+                    let limit = stout::duration::format(limit);
+                    crate::output::note(&format!("waiting up to {limit} for a leading master"));
+                }
+                sleep(RETRY_DELAY).await;
+            }
+            result => return result,
+        }
+    }
+}
+
+/// Converts a failure to connect to the leader into [`RequestError::NoLeader`].
+fn unreachable_leader(error: anyhow::Error) -> anyhow::Error {
+    match error.downcast_ref() {
+        Some(RequestError::Unreachable(_)) => RequestError::NoLeader(format!("{error:#}")).into(),
+        _ => error,
     }
 }
 

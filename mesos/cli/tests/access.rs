@@ -92,6 +92,9 @@ fn authenticated_user_runs_authorized_tasks_and_others_get_an_explanation() {
 
     let nobody = finish(mesos(&cluster.scratch).args(["tasks", "--master", &cluster.master]));
     assert!(nobody.code == Some(1) && nobody.stderr.contains("--principal and --secret"), "{nobody:?}");
+    let secretless =
+        finish(mesos(&cluster.scratch).args(["tasks", "--master", &cluster.master, "--principal", "a"]));
+    assert!(secretless.stderr.contains("requires a secret"), "{secretless:?}");
     let wrong = cluster.call(&["run", "--master", &cluster.master, "--secret", "x", "true"]);
     assert!(wrong.code == Some(1) && wrong.stderr.contains("401"), "{wrong:?}");
     assert_eq!(get(&cluster.agent, "/state").status, 401);

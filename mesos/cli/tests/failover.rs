@@ -80,6 +80,11 @@ impl Masters {
         let daemons = daemons.collect();
         let masters = Self { daemons, arguments, agents, addresses, url, scratch, _zookeeper: zookeeper };
         masters.until_leader();
+        // Two replicas are enough to lead, but the third must have joined before one of them can fail.
+        for address in &masters.addresses {
+            let is_recovered = || get_json(address, "/metrics/snapshot")["registrar/log/recovered"] == 1.0;
+            until("a replica to vote", || is_recovered().then_some(()));
+        }
         Some(masters)
     }
 
@@ -325,6 +330,16 @@ const GAP_MAX: Duration = Duration::from_secs(3);
 /// Reads a number from an environment variable.
 fn env_number(variable: &str) -> Option<u64> {
     std::env::var(variable).ok().map(|number| number.parse().expect(variable))
+}
+
+#[test]
+fn command_waits_for_the_successor_of_a_killed_leader() {
+    let Some(mut masters) = Masters::start_with("/failover/command", 0, "6secs") else { return };
+    let leader = masters.until_leader();
+    masters.daemons[leader].kill();
+    let listed =
+        finish(mesos(&masters.scratch).args(["agents", "--master", &masters.url, "--timeout", "50secs"]));
+    assert_eq!(listed.code, Some(0), "{listed:?}");
 }
 
 /// `.ci/kill-leaders` runs this with more kills and checks the failover time.

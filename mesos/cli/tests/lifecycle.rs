@@ -68,6 +68,24 @@ fn mesos_6933_grace_period_of_a_task_in_a_group_covers_the_children_of_its_shell
 }
 
 #[test]
+fn grace_period_of_a_command_task_covers_its_daemonized_processes() {
+    let cluster = Cluster::separate(1, &[], &[]);
+    let mut framework = Framework::subscribe(cluster.master(), framework_info("daemon"));
+    let [orphaned, ready, done] = ["orphaned", "ready", "done"].map(|name| cluster.scratch.join(name));
+    let script =
+        format!("trap \"sleep 0.2; touch {done}; exit\" TERM; touch {ready}; while :; do sleep 0.05; done");
+    let offer = framework.offer();
+    let mut task =
+        command_task("task", &offer, &format!("(setsid sh -c '{script}' &); touch {orphaned}; sleep 1000"));
+    task["kill_policy"] = json!({ "grace_period": { "nanoseconds": 1_000_000_000_000_u64 } });
+    framework.launch(&offer, &[task]);
+    until("the daemon", || std::fs::metadata(&ready).and(std::fs::metadata(&orphaned)).ok());
+    framework.kill("task");
+    assert_eq!(states(&framework.updates_to_end("task")).pop(), Some("TASK_KILLED"));
+    assert!(std::fs::exists(done).unwrap());
+}
+
+#[test]
 fn command_task_with_a_terminal_is_its_foreground_process() {
     let cluster = Cluster::local(1);
     let mut framework = Framework::subscribe(cluster.master(), framework_info("terminal"));
@@ -95,7 +113,7 @@ fn credentials_in_a_uri_are_in_no_status_log_or_endpoint() {
         texts.push(post_json(daemon, "/api/v1", &json!({ "type": "GET_STATE" })).text().to_owned());
     }
     texts.push(get_json(cluster.master(), "/state").to_string());
-    assert!(texts.iter().all(|text| text.contains("http://***@")), "{texts:?}");
+    assert!(texts.iter().all(|text| text.contains("***@")), "{texts:?}");
     texts.extend(["/state", "/containers"].map(|path| get_json(cluster.agent(0), path).to_string()));
     texts.extend([cluster.daemon().log(), cluster.agent_daemon(0).log()]);
     assert_eq!(texts.iter().find(|text| text.contains("hunter2")), None);

@@ -28,7 +28,7 @@ pub(super) async fn set(args: SetQuota) -> anyhow::Result<()> {
     let api = Api::master(&args.list.master).await?;
     let new: Vec<_> = args.roles.iter().map(config).collect();
     // The principal may be allowed to set quotas but not to read them or the agents.
-    let removed = removed_limits(&configs(&api).await.unwrap_or_default(), &new);
+    let removed = removed_amounts(&configs(&api).await.unwrap_or_default(), &new);
     update(&api, new.clone(), args.force).await?;
     let agents = agents(&api).await.unwrap_or_default();
     let is_unknown = |name: &&str| {
@@ -43,17 +43,26 @@ pub(super) async fn set(args: SetQuota) -> anyhow::Result<()> {
     output::print(&text(&api, args.list.json, |role| args.roles.iter().any(|set| set == role)).await?)
 }
 
-/// Describes the limits that the new quotas omit, and therefore remove.
-fn removed_limits(old: &[QuotaConfig], new: &[QuotaConfig]) -> Vec<String> {
-    let describe = |new: &QuotaConfig| {
-        let old = old.iter().find(|old| old.role == new.role)?;
-        let mut limits = if old.guarantee_is_limit() { old.guarantees.clone() } else { old.limits.clone() };
-        limits.retain(|limit| new.limits.iter().all(|kept| kept.name != limit.name));
-        let (role, removed) = (plain(&new.role), amounts(&limits));
-        (!limits.is_empty())
-            .then(|| format!("removed the limit {removed} of role '{role}'; add it to --limit to keep it"))
-    };
-    new.iter().filter_map(describe).collect()
+/// Describes the limits and guarantees that the new quotas omit, and therefore remove.
+fn removed_amounts(old: &[QuotaConfig], new: &[QuotaConfig]) -> Vec<String> {
+    let mut warnings = Vec::new();
+    for new in new {
+        let Some(old) = old.iter().find(|old| old.role == new.role) else { continue };
+        let limits = if old.guarantee_is_limit() { &old.guarantees } else { &old.limits };
+        for (kind, old, kept) in
+            [("limit", limits, &new.limits), ("guarantee", &old.guarantees, &new.guarantees)]
+        {
+            let mut removed = old.clone();
+            removed.retain(|amount| kept.iter().all(|kept| kept.name != amount.name));
+            if !removed.is_empty() {
+                let (role, removed) = (plain(&new.role), amounts(&removed));
+                warnings.push(format!(
+                    "removed the {kind} {removed} of role '{role}'; add it to --{kind} to keep it"
+                ));
+            }
+        }
+    }
+    warnings
 }
 
 async fn configs(api: &Api) -> anyhow::Result<Vec<QuotaConfig>> {

@@ -6,7 +6,7 @@ use std::process::Command;
 use mesos_testing::free_port;
 use stout::flags::{Flags, IgnoredFlag, Parser};
 
-use crate::harness::{Cluster, Daemon, Scratch, Shell, finish, get, get_json, mesos, until};
+use crate::harness::{Cluster, Daemon, Scratch, Shell, get, get_json, mesos, until};
 
 /// Each flag of Mesos 1.5 and 1.11, with its daemon and a typical value.
 const MESOS_FLAGS: &str = include_str!("mesos-flags.tsv");
@@ -64,21 +64,59 @@ fn executors_get_the_agents_address() {
     assert_eq!(Shell::of(&cluster).output(&line), "127.0.0.1\n");
 }
 
-#[test]
-fn package_wrapper_reads_files_with_a_byte_order_mark_and_crlf() {
+/// Runs the package's wrapper for an agent with `files` in place of `/etc`. It prints the port, the master and the flags.
+fn run_wrapper(files: &[(&str, &[u8])]) -> std::process::Output {
     let scratch = Scratch::new();
-    for directory in ["default", "mesos-agent/attributes"] {
-        fs::create_dir_all(scratch.join(directory)).unwrap();
+    for (name, content) in files {
+        let path = scratch.join(name);
+        fs::create_dir_all(std::path::Path::new(&path).parent().unwrap()).unwrap();
+        fs::write(path, content).unwrap();
     }
-    scratch.file("default/mesos-agent", "\u{feff}MESOS_PORT=7 \r\n\r\nMASTER=\"m:1\"\r\n");
-    scratch.file("mesos-agent/hostname", "\u{feff}h \r\n");
-    scratch.file("mesos-agent/attributes/rack", "\u{feff}r1\r\n");
     let script = include_str!("../../../packaging/start").replace("/etc/", &scratch.join(""));
     let script = script.replace("exec /usr/bin/mesos", r#"echo "$MESOS_PORT" "$MESOS_MASTER""#);
-    let done = finish(
-        Command::new("sh").args([&scratch.file("start", &script), "agent"]).env_remove("MESOS_MASTER"),
-    );
-    assert_eq!(done.stdout, "7 m:1 agent --hostname=h --attributes=rack:r1\n", "{done:?}");
+    Command::new("sh")
+        .args([&scratch.file("start", &script), "agent"])
+        .env_remove("MESOS_MASTER")
+        .output()
+        .unwrap()
+}
+
+#[test]
+fn package_wrapper_reads_files_with_a_byte_order_mark_and_any_line_ending() {
+    for settings in ["\u{feff}MESOS_PORT=7 \r\n\r\nMASTER=\"m:1\"\r\n", "# a\rMESOS_PORT=7\rMASTER=m:1\r"] {
+        let output = run_wrapper(&[
+            ("default/mesos-agent", settings.as_bytes()),
+            ("mesos-agent/hostname", "\u{feff}h \r\n".as_bytes()),
+            ("mesos-agent/attributes/rack", "\u{feff}r1\r\n".as_bytes()),
+        ]);
+        assert_eq!(output.stdout, b"7 m:1 agent --hostname=h --attributes=rack:r1\n", "{output:?}");
+    }
+}
+
+#[test]
+fn package_wrapper_merges_the_old_and_new_agent_directories() {
+    let output = run_wrapper(&[
+        ("mesos/zk", b" \n"),
+        ("mesos-slave/hostname", b"old"),
+        ("mesos-slave/?strict", b""),
+        ("mesos-slave/attributes/rack", b"r1"),
+        ("mesos-slave/attributes/zone", b"old"),
+        ("mesos-agent/hostname", b"new"),
+        ("mesos-agent/?no-strict", b""),
+        ("mesos-agent/attributes/zone", b"new"),
+    ]);
+    let expected = " 127.0.0.1:5050 agent --no-strict --hostname=new --attributes=rack:r1;zone:new\n";
+    assert_eq!(String::from_utf8_lossy(&output.stdout), expected, "{output:?}");
+}
+
+#[test]
+fn package_wrapper_rejects_utf16() {
+    for name in ["default/mesos", "mesos-agent/hostname", "mesos-agent/attributes/rack"] {
+        let output = run_wrapper(&[(name, b"\xff\xfea\0")]);
+        let message = String::from_utf8_lossy(&output.stderr);
+        assert!(message.contains(name) && message.contains("UTF-16"), "{output:?}");
+        assert_eq!((output.status.code(), output.stdout.len()), (Some(2), 0));
+    }
 }
 
 #[test]
@@ -88,6 +126,7 @@ fn commands_warn_of_what_they_remove_or_ignore() {
     assert_eq!(shell.exits("quota set web --guarantee cpus:1 --limit cpus:2;gpus:0", 0).stderr, "");
     let warnings = shell.exits("quota set web --limit cpu:2;gpus:0", 0).stderr;
     assert!(warnings.contains("removed the limit cpus:2 of role 'web'"), "{warnings}");
+    assert!(warnings.contains("removed the guarantee cpus:1 of role 'web'"), "{warnings}");
     assert!(warnings.contains("no agent has a resource named 'cpu'"), "{warnings}");
     assert!(shell.exits("run true", 0).stderr.contains("pass --master"));
 }

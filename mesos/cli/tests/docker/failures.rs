@@ -88,14 +88,14 @@ fn unresponsive_engine_blocks_only_docker_containers() {
     let offer = framework.offer_of(1.0);
     let [command, mut pulling, mut odd] = ["command", "pulling", "odd"].map(|id| task(id, &offer, "true"));
     pulling["container"]["docker"]["force_pull_image"] = json!(true);
-    odd["container"]["docker"]["parameters"] = json!([{ "key": "rm", "value": "" }]);
+    odd["container"]["docker"]["parameters"] = json!([{ "key": "detach", "value": "" }]);
     let mut custom = executor_task("custom", &offer, "own", "true");
     custom["executor"]["container"] = command["container"].clone();
     framework.launch(&offer, &[command, pulling, odd, custom, command_task("plain", &offer, "true")]);
 
     expect_terminal(&mut framework, "plain", "TASK_FINISHED", "Command exited");
     for (id, words) in
-        [("command", "no response within 200ms"), ("custom", "no response within 200ms"), ("odd", "'rm'")]
+        [("command", "no response within 200ms"), ("custom", "no response within 200ms"), ("odd", "'detach'")]
     {
         assert_eq!(
             expect_terminal(&mut framework, id, "TASK_FAILED", words)["reason"],

@@ -98,7 +98,11 @@ impl Credentials {
         }
         let listed = serde_json::from_str::<Listed>(text).map_err(|error| {
             let (line, column) = (error.line(), error.column());
-            format!("line {line}, column {column}: expecting {{\"credentials\": [{{\"principal\": ..., \"secret\": ...}}]}}")
+            // Other messages of the parser can quote a secret.
+            let text = error.to_string();
+            let key = text.strip_prefix("unknown field `").and_then(|rest| rest.split_once('`'));
+            let unknown = key.map(|(key, _)| format!("unknown key '{key}', ")).unwrap_or_default();
+            format!("line {line}, column {column}: {unknown}expecting {{\"credentials\": [{{\"principal\": ..., \"secret\": ...}}]}}")
         })?;
         Ok(Self(listed.credentials))
     }

@@ -1,11 +1,14 @@
 //! Fetching through the Hadoop client.
 
 use std::env;
+use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 use std::process::Stdio;
+use std::time::Duration;
 
 use nix::sys::signal::{Signal, killpg};
 use nix::unistd::Pid;
+use tokio::io::{AsyncBufReadExt, AsyncRead, BufReader};
 use tokio::process::{Child, Command};
 use tokio::time::timeout;
 
@@ -16,7 +19,7 @@ use crate::{FetchError, FetchOptions};
 /// user can read the client's environment.
 const HIDDEN_PREFIXES: [&str; 2] = ["MESOS_", "LIBPROCESS_"];
 
-/// Copies a file or directory with the Hadoop client, which inherits this process's stderr.
+/// Copies a file or directory with the Hadoop client, and forwards its stderr to that of this process.
 pub(crate) async fn copy(
     item: &Item,
     url: &str,
@@ -31,12 +34,35 @@ pub(crate) async fn copy(
     let mut client = command(&program, url, path).spawn().map(Client).map_err(|error| {
         failed(format!("is required for this scheme but failed to start (see --hadoop_home): {error}"))
     })?;
-    match timeout(options.hadoop_timeout, client.0.wait()).await {
+    let errors =
+        client.0.stderr.take().map(|errors| tokio::spawn(forward(errors, url.to_owned(), io::stderr())));
+    let ended = timeout(options.hadoop_timeout, client.0.wait()).await;
+    drop(client);
+    if let Some(errors) = errors {
+        // A process that the client left behind can hold the pipe open.
+        let _ = timeout(Duration::from_secs(1), errors).await;
+    }
+    match ended {
         Ok(Ok(status)) if !status.success() => Err(failed(format!("failed with {status}; see stderr"))),
         Ok(Ok(_)) if !path.exists() => Err(failed("did not copy anything".into())),
         Ok(Ok(_)) => Ok(()),
         Ok(Err(error)) => Err(failed(format!("could not be waited for: {error}"))),
         Err(_) => Err(failed(format!("timed out after {:?}", options.hadoop_timeout))),
+    }
+}
+
+/// Copies the client's messages without the credentials of `url`, which it repeats in errors.
+async fn forward(errors: impl AsyncRead + Unpin, url: String, mut output: impl Write) {
+    let redacted = mesos_api::redact::uri(&url);
+    let login =
+        redacted.split_once("***").and_then(|(scheme, rest)| url.strip_prefix(scheme)?.strip_suffix(rest));
+    let mut lines = BufReader::new(errors).split(b'\n');
+    while let Ok(Some(line)) = lines.next_segment().await {
+        let line = String::from_utf8_lossy(&line);
+        let line = login
+            .filter(|login| !login.is_empty())
+            .map_or(line.to_string(), |login| line.replace(login, "***"));
+        let _ = writeln!(output, "{line}");
     }
 }
 
@@ -49,7 +75,7 @@ fn program(options: &FetchOptions) -> PathBuf {
 fn command(program: &Path, url: &str, path: &Path) -> Command {
     let mut command = Command::new(program);
     command.args(["fs", "-copyToLocal", url]).arg(path);
-    command.stdin(Stdio::null()).stdout(Stdio::null()).process_group(0);
+    command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::piped()).process_group(0);
     for (name, _) in env::vars_os() {
         if HIDDEN_PREFIXES.iter().any(|prefix| name.as_encoded_bytes().starts_with(prefix.as_bytes())) {
             command.env_remove(name);
@@ -67,5 +93,16 @@ impl Drop for Client {
         if let Some(id) = self.0.id() {
             let _ = killpg(Pid::from_raw(id.cast_signed()), Signal::SIGKILL);
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #[tokio::test]
+    async fn forwarded_messages_have_no_credentials() {
+        let mut output = Vec::new();
+        super::forward(&b"`s3a://k:s/t@b/a': No such file\nk"[..], "s3a://k:s/t@b/a".into(), &mut output)
+            .await;
+        assert_eq!(output, b"`s3a://***@b/a': No such file\nk\n");
     }
 }

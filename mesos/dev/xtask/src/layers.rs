@@ -20,7 +20,7 @@ pub const LAYERS: [&[&str]; 12] = [
         "mesos-workload",
     ],
     &["mesos-log"],
-    &["mesos-state", "mesos-linux"],
+    &["mesos-state", "mesos-linux", "mesos-archive"],
     &[
         "mesos-auth",
         "mesos-coordination",

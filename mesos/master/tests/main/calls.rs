@@ -30,7 +30,7 @@ async fn request_is_rejected_by_the_first_failing_check() {
     check(&[("Content-Type", "application/x-protobuf")], "garbage", 400, "").await;
     check(JSON, r#"{"type":"SUBSCRIBE","subscribe":{}}"#, 400, "subscribe.framework_info").await;
     check(JSON, "{}", 400, "'type'").await;
-    check(JSON, r#"{"type":"NO_SUCH_CALL"}"#, 400, "'type'").await;
+    check(JSON, r#"{"type":"NO_SUCH_CALL"}"#, 400, r#"Unknown call type "NO_SUCH_CALL""#).await;
     check(JSON, r#"{"type":"TEARDOWN"}"#, 400, "'framework_id'").await;
     check(JSON, r#"{"type":"KILL","framework_id":{"value":"f"}}"#, 400, "'kill'").await;
     let mismatch = json!({"type": "SUBSCRIBE", "framework_id": {"value": "a"},

@@ -315,10 +315,10 @@ fn unsupported_configurations_are_rejected() {
         );
         assert!(
             refusal("c", |config| {
-                config.command.uris = vec![Uri { value: "ftp://h/x".into(), ..Default::default() }];
+                config.command.uris = vec![Uri { value: "gopher://h/x".into(), ..Default::default() }];
             })
             .await
-            .contains("'ftp'")
+            .contains("'gopher'")
         );
         assert!(
             refusal("c", |config| config.user = Some("no-such-user".into())).await.contains("no-such-user")

@@ -8,8 +8,8 @@ use serde_json::{Value, json};
 use super::push;
 use Form::{Entry, ExposedPorts, List, One, PublishedPorts};
 use values::{
-    Parsed, cpus, device, device_rate, device_weight, duration, flag, gpus, health_command, mount,
-    no_health_check, number, restart_policy, size, text, ulimit,
+    Parsed, cpus, device, device_rate, device_weight, duration, extra_host, fields, flag, gpus,
+    health_command, mount, no_health_check, number, restart_policy, size, text, ulimit,
 };
 
 /// How a parameter's value is parsed and stored.
@@ -27,7 +27,7 @@ enum Form {
 
 /// The options that have a field in the request body, each with its path. `*` stands for the container's network.
 const KNOWN: &[(&str, &str, Form)] = &[
-    ("add-host", "HostConfig.ExtraHosts", List(text)),
+    ("add-host", "HostConfig.ExtraHosts", List(extra_host)),
     ("annotation", "HostConfig.Annotations", Entry('=')),
     ("blkio-weight", "HostConfig.BlkioWeight", One(number)),
     ("blkio-weight-device", "HostConfig.BlkioWeightDevice", List(device_weight)),
@@ -124,10 +124,11 @@ const KNOWN: &[(&str, &str, Form)] = &[
 ];
 
 pub(super) fn add(body: &mut Value, parameters: &[Parameter]) -> Result<(), String> {
+    let parameters = parameters.iter().map(expand_network).collect::<Result<Vec<_>, _>>()?.concat();
     let last = |keys: &[&str]| parameters.iter().rfind(|parameter| keys.contains(&parameter.key.as_str()));
     let network = last(&["net", "network"]).map(|parameter| parameter.value.as_str());
     let network = network.or(body["HostConfig"]["NetworkMode"].as_str()).unwrap_or_default().to_owned();
-    for Parameter { key, value } in parameters {
+    for Parameter { key, value } in &parameters {
         let mut rows = KNOWN.iter().filter(|(name, ..)| name == key).peekable();
         if rows.peek().is_none() {
             return Err(format!(
@@ -148,6 +149,23 @@ pub(super) fn add(body: &mut Value, parameters: &[Parameter]) -> Result<(), Stri
         body["HostConfig"]["MemoryReservation"] = Value::Null;
     }
     Ok(())
+}
+
+/// Rewrites the long form of `network`, `name=NAME,alias=ALIAS,...`, as separate options.
+fn expand_network(parameter: &Parameter) -> Result<Vec<Parameter>, String> {
+    if !["net", "network"].contains(&parameter.key.as_str()) || !parameter.value.contains('=') {
+        return Ok(vec![parameter.clone()]);
+    }
+    let option = |(key, value): (&str, &str)| {
+        let key = match key {
+            "name" => "network",
+            "alias" => "network-alias",
+            "ip" | "ip6" | "link-local-ip" | "mac-address" => key,
+            _ => return Err(format!("key '{key}' of parameter '{}' is not supported", parameter.key)),
+        };
+        Ok(Parameter { key: key.to_owned(), value: value.to_owned() })
+    };
+    fields(&parameter.value).map(option).collect()
 }
 
 /// Parses `text` and stores it in `place`. The error describes the expected format.
@@ -226,6 +244,9 @@ mod tests {
         for (key, value, pointer, expected) in [
             ("memory", "1.5GiB", "/HostConfig/Memory", json!(3 << 29)),
             ("cpus", "0.25", "/HostConfig/NanoCpus", json!(250_000_000)),
+            ("add-host", "a=[::1]", "/HostConfig/ExtraHosts", json!(["a:::1"])),
+            ("add-host", "a:::1", "/HostConfig/ExtraHosts", json!(["a:::1"])),
+            ("network", "alias=a,name=n", "/NetworkingConfig/EndpointsConfig/n/Aliases", json!(["a"])),
             ("tty", "T", "/Tty", json!(true)),
             ("health-interval", "1m0.5s", "/Healthcheck/Interval", json!(60_500_000_000_u64)),
             ("health-cmd", "a b", "/Healthcheck/Test", json!(["CMD-SHELL", "a b"])),

@@ -200,6 +200,15 @@ fn zip_names_are_decoded_as_utf_8_with_a_dos_code_page_fallback() {
     }
     let place = TestDirectory::new();
     place.extract("a.zip", &content).unwrap();
+    let raw = <std::ffi::OsStr as std::os::unix::ffi::OsStrExt>::from_bytes(b"caf\x82");
+    assert!(place.directory.join(raw).exists(), "a name from Unix keeps its bytes");
+    // Mark each entry of the central directory as made on MS-DOS.
+    for at in 0..content.len() {
+        if content[at..].starts_with(b"PK\x01\x02") {
+            content[at + 5] = 0;
+        }
+    }
+    place.extract("a.zip", &content).unwrap();
     assert_eq!(["語", "öß", "café"].map(|name| place.read(name)), ["said", "unsaid", "old"]);
 }
 

@@ -26,10 +26,11 @@ fn unpack_entry<R: Read>(
     destination: &mut Destination,
 ) -> Result<(), ArchiveError> {
     // Many programs write UTF-8 names without setting the UTF-8 flag, in which case the format specifies the
-    // DOS code page.
-    let mut name = match str::from_utf8(entry.name_raw()) {
-        Ok(name) => name.as_bytes().to_vec(),
-        Err(_) => entry.name().map_err(corrupt)?.into_owned().into_bytes(),
+    // DOS code page. Unix programs write the bytes of the file name.
+    let mut name = if entry.system() == System::Unix || str::from_utf8(entry.name_raw()).is_ok() {
+        entry.name_raw().to_vec()
+    } else {
+        entry.name().map_err(corrupt)?.into_owned().into_bytes()
     };
     // Some Windows programs use their own path separator.
     if entry.system() == System::Dos && !name.contains(&b'/') {
@@ -64,6 +65,9 @@ fn modified<R: Read>(entry: &ZipFile<'_, R>) -> Option<SystemTime> {
         ExtraField::ExtendedTimestamp(times) => times.mod_time(),
         _ => None,
     });
+    // The highest bit can also mean a time before 1970. The MS-DOS time tells which.
+    let is_late = entry.last_modified().is_some_and(|time| time.year() >= 2038);
+    let exact = exact.filter(|seconds| is_late || i32::try_from(*seconds).is_ok());
     let seconds = exact.map(u64::from).or_else(|| entry.last_modified().map(unix_seconds))?;
     Some(SystemTime::UNIX_EPOCH + Duration::from_secs(seconds))
 }

@@ -121,6 +121,8 @@ impl Control {
     /// directory unless it starts with two slashes.
     async fn enter_directory(&mut self, url: &Url) -> Result<Vec<u8>, String> {
         let path = url.path().strip_prefix('/').unwrap_or_default();
+        // Every transfer is binary.
+        let path = path.strip_suffix(";type=i").or(path.strip_suffix(";type=I")).unwrap_or(path);
         if path.starts_with('/') {
             self.command("CWD", b"/").await?.expect(2)?;
         }

@@ -244,7 +244,7 @@ fn unresponsive_registry_times_out() {
     let address = serve(move |request, stream| {
         fake.respond(request, stream, |stream| drop(stream.read(&mut [0])));
     });
-    check(address, short_timeout, Err("the download stalled"));
+    check(address, short_timeout, Err("did not respond within 500ms"));
     assert!(started.elapsed() < Duration::from_secs(20));
 }
 

@@ -126,6 +126,22 @@ impl Child {
         !signaled.is_empty()
     }
 
+    /// Includes the container's daemonized processes in the next signal. Blocks while it scans `/proc`.
+    pub(crate) fn adopt_orphans(&self) -> io::Result<()> {
+        // They have become siblings of the executor. Their environment shows that they are from its container.
+        let Ok(directory) = std::env::var("MESOS_DIRECTORY") else { return Ok(()) };
+        let variable = format!("MESOS_DIRECTORY={directory}");
+        let is_orphan = |process: &&proc::Stat| {
+            process.ppid == std::os::unix::process::parent_id()
+                && process.pid != std::process::id()
+                && std::fs::read(format!("/proc/{}/environ", process.pid))
+                    .is_ok_and(|all| all.split(|byte| *byte == 0).any(|one| one == variable.as_bytes()))
+        };
+        let processes = proc::snapshot()?;
+        self.signaled().extend(processes.iter().filter(is_orphan).map(ProcessId::of));
+        Ok(())
+    }
+
     /// Sends a signal to the process and its descendants. Blocks while it scans `/proc`.
     pub(crate) fn signal(&self, signal: Signal) -> io::Result<()> {
         let mut signaled = self.signaled();

@@ -86,6 +86,7 @@ impl Runtime for ChildRuntime {
 }
 
 async fn send(child: Child, signal: Signal) -> Result<(), String> {
-    let sent = tokio::task::spawn_blocking(move || child.signal(signal)).await;
+    let sent =
+        tokio::task::spawn_blocking(move || child.adopt_orphans().and_then(|()| child.signal(signal))).await;
     sent.map_err(|error| error.to_string())?.map_err(|error| error.to_string())
 }

@@ -101,8 +101,14 @@ pub(super) fn device_rate(text: &str) -> Parsed {
     Ok(json!({ "Path": path, "Rate": size(rate)? }))
 }
 
+/// Parses `HOST=ADDRESS` or `HOST:ADDRESS`. The engine accepts only the latter, without brackets.
+pub(super) fn extra_host(text: &str) -> Parsed {
+    let (host, address) = text.split_once('=').or(text.split_once(':')).ok_or("HOST=ADDRESS")?;
+    Ok(json!(format!("{host}:{}", address.trim_matches(['[', ']']))))
+}
+
 /// Splits `KEY[=VALUE],...`, where double quotes protect commas.
-fn fields(text: &str) -> impl Iterator<Item = (&str, &str)> {
+pub(super) fn fields(text: &str) -> impl Iterator<Item = (&str, &str)> {
     let mut is_quoted = false;
     let fields = text.split(move |c| {
         is_quoted ^= c == '"';

@@ -65,7 +65,7 @@ async fn file_is_retrieved_in_each_mode() {
     ] {
         let Some(server) = Server::start(settings) else { return };
         let (base, sandbox) = (format!("{server_url}:{}", server.port), Sandbox::new());
-        let absolute = format!("{base}/{}/a b/f", server.root.path().display());
+        let absolute = format!("{base}/{}/a b/f;type=i", server.root.path().display());
         let absolute = Uri { output_file: Some("g".into()), ..uri(absolute) };
         let mut plan = sandbox.plan(vec![uri(format!("{base}/a%20b/f")), absolute]);
         plan.options.ca_file = Some(server.root.path().join("ca.crt"));

@@ -137,6 +137,7 @@ impl Client {
     ) -> Result<String, RequestError> {
         let mut url = Url::parse(&realm)
             .map_err(|error| format!("invalid token service URL '{}': {error}", sanitize(&realm)))?;
+        let server = sanitize(&url.origin().ascii_serialization());
         let own_scope = format!("repository:{}:pull", self.repository);
         // A registry that maps repositories to other names requests their scope.
         let mut scopes: Vec<_> = scope.iter().flat_map(|scope| scope.split_whitespace()).collect();
@@ -157,7 +158,12 @@ impl Client {
                 .extend_pairs(service);
             self.http.get(url)
         };
-        let response = self.send(request, self.login.as_ref()).await?;
+        let response = self.send(request, self.login.as_ref()).await.map_err(|error| match error {
+            RequestError::Transient(cause) => {
+                RequestError::Transient(format!("token service {server}: {cause}"))
+            }
+            other => other,
+        })?;
         let (status, body) = (response.status(), self.read(response, "the token").await?);
         if status != StatusCode::OK {
             return Err(format!(
