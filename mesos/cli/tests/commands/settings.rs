@@ -6,7 +6,7 @@ use std::process::Command;
 use mesos_testing::free_port;
 use stout::flags::{Flags, IgnoredFlag, Parser};
 
-use crate::harness::{Cluster, Daemon, Scratch, Shell, get, get_json, mesos, until};
+use crate::harness::{Cluster, Daemon, Finished, Scratch, Shell, finish, get, get_json, mesos, until};
 
 /// Each flag of Mesos 1.5 and 1.11, with its daemon and a typical value.
 const MESOS_FLAGS: &str = include_str!("mesos-flags.tsv");
@@ -65,7 +65,7 @@ fn executors_get_the_agents_address() {
 }
 
 /// Runs the package's wrapper for an agent with `files` in place of `/etc`. It prints the port, the master and the flags.
-fn run_wrapper(files: &[(&str, &[u8])]) -> std::process::Output {
+fn run_wrapper(files: &[(&str, &[u8])]) -> Finished {
     let scratch = Scratch::new();
     for (name, content) in files {
         let path = scratch.join(name);
@@ -74,11 +74,7 @@ fn run_wrapper(files: &[(&str, &[u8])]) -> std::process::Output {
     }
     let script = include_str!("../../../packaging/start").replace("/etc/", &scratch.join(""));
     let script = script.replace("exec /usr/bin/mesos", r#"echo "$MESOS_PORT" "$MESOS_MASTER""#);
-    Command::new("sh")
-        .args([&scratch.file("start", &script), "agent"])
-        .env_remove("MESOS_MASTER")
-        .output()
-        .unwrap()
+    finish(Command::new("sh").args([&scratch.file("start", &script), "agent"]).env_remove("MESOS_MASTER"))
 }
 
 #[test]
@@ -89,7 +85,7 @@ fn package_wrapper_reads_files_with_a_byte_order_mark_and_any_line_ending() {
             ("mesos-agent/hostname", "\u{feff}h \r\n".as_bytes()),
             ("mesos-agent/attributes/rack", "\u{feff}r1\r\n".as_bytes()),
         ]);
-        assert_eq!(output.stdout, b"7 m:1 agent --hostname=h --attributes=rack:r1\n", "{output:?}");
+        assert_eq!(output.stdout, "7 m:1 agent --hostname=h --attributes=rack:r1\n", "{output:?}");
     }
 }
 
@@ -106,16 +102,15 @@ fn package_wrapper_merges_the_old_and_new_agent_directories() {
         ("mesos-agent/attributes/zone", b"new"),
     ]);
     let expected = " 127.0.0.1:5050 agent --no-strict --hostname=new --attributes=rack:r1;zone:new\n";
-    assert_eq!(String::from_utf8_lossy(&output.stdout), expected, "{output:?}");
+    assert_eq!(output.stdout, expected, "{output:?}");
 }
 
 #[test]
 fn package_wrapper_rejects_utf16() {
-    for name in ["default/mesos", "mesos-agent/hostname", "mesos-agent/attributes/rack"] {
+    for name in ["default/mesos", "mesos/zk", "mesos-agent/hostname", "mesos-agent/attributes/rack"] {
         let output = run_wrapper(&[(name, b"\xff\xfea\0")]);
-        let message = String::from_utf8_lossy(&output.stderr);
-        assert!(message.contains(name) && message.contains("UTF-16"), "{output:?}");
-        assert_eq!((output.status.code(), output.stdout.len()), (Some(2), 0));
+        assert!(output.stderr.contains(name) && output.stderr.contains("UTF-16"), "{output:?}");
+        assert_eq!((output.code, output.stdout.len()), (Some(2), 0));
     }
 }
 
