@@ -1,5 +1,6 @@
 //! Client for the v1 operator API of masters and agents.
 
+use std::sync::Once;
 use std::time::Duration;
 
 use anyhow::{Context as _, bail};
@@ -429,17 +430,19 @@ async fn retry_without_leader<T, F>(limit: Duration, attempt: impl Fn() -> F) ->
 where
     F: Future<Output = anyhow::Result<T>>,
 {
-    let deadline = Instant::now() + limit;
-    let mut note_at = Some(Instant::now() + Duration::from_secs(1));
+    static NOTE: Once = Once::new();
+    let began = Instant::now();
     loop {
         match attempt().await {
             Err(error)
                 if matches!(error.downcast_ref(), Some(RequestError::NoLeader(_)))
-                    && Instant::now() + RETRY_DELAY < deadline =>
+                    && began.elapsed() + RETRY_DELAY < limit =>
             {
-                if note_at.take_if(|at| *at <= Instant::now()).is_some() {
+                if began.elapsed() >= Duration::from_secs(1) {
                     let limit = stout::duration::format(limit);
-                    crate::output::note(&format!("waiting up to {limit} for a leading master"));
+                    NOTE.call_once(|| {
+                        crate::output::note(&format!("waiting up to {limit} for a leading master"))
+                    });
                 }
                 sleep(RETRY_DELAY).await;
             }
