@@ -113,7 +113,7 @@ fn credentials_in_a_uri_are_in_no_status_log_or_endpoint() {
         texts.push(post_json(daemon, "/api/v1", &json!({ "type": "GET_STATE" })).text().to_owned());
     }
     texts.push(get_json(cluster.master(), "/state").to_string());
-    assert!(texts.iter().all(|text| text.contains("***@")), "{texts:?}");
+    assert!(texts.iter().all(|text| text.replace("\\/", "/").contains("http://***@")), "{texts:?}");
     texts.extend(["/state", "/containers"].map(|path| get_json(cluster.agent(0), path).to_string()));
     texts.extend([cluster.daemon().log(), cluster.agent_daemon(0).log()]);
     assert_eq!(texts.iter().find(|text| text.contains("hunter2")), None);

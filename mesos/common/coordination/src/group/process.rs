@@ -26,7 +26,7 @@ pub(crate) struct GroupProcess {
     session: Session,
     /// Incremented for each session, so that late results from an earlier one can be ignored.
     generation: u64,
-    /// The number of the latest heartbeat that ZooKeeper responded to in this session.
+    /// The number of the latest heartbeat that was acknowledged in the current ZooKeeper session.
     confirmed_heartbeat: u64,
     backoff: Backoff,
     memberships: Vec<Membership>,
