@@ -315,10 +315,10 @@ fn unsupported_configurations_are_rejected() {
         );
         assert!(
             refusal("c", |config| {
-                config.command.uris = vec![Uri { value: "gopher://h/x".into(), ..Default::default() }];
+                config.command.uris = vec![Uri { value: "1://h/x".into(), ..Default::default() }];
             })
             .await
-            .contains("'gopher'")
+            .contains("invalid scheme '1'")
         );
         assert!(
             refusal("c", |config| config.user = Some("no-such-user".into())).await.contains("no-such-user")
