@@ -79,8 +79,10 @@ async fn main() -> Result<(), Box<dyn Error>> {
     let (runtime, channel) = (Runtime::new(&node), Channel::new(&format!("http://{address}"))?);
     let checker = node.spawn(HealthChecker { runtime: runtime.clone(), channel });
     for part in ["engine", "radio", "wings"] {
+        // If the timeout drops the future, the gRPC call is canceled.
+        let checked = checker.ask_future(move |checker, cx| checker.check(cx, part)).cancel_on_drop();
         // A non-OK status is a normal result, not a failure of the future.
-        match checker.ask_future(move |checker, cx| checker.check(cx, part)).await? {
+        match tokio::time::timeout(std::time::Duration::from_secs(10), checked).await?? {
             Ok(healthy) => println!("{part}: {}", if healthy { "healthy" } else { "unhealthy" }),
             Err(status) => println!("{part}: {:?}, {}", status.code(), status.message()),
         }

@@ -39,7 +39,7 @@ impl Process for Kitchen {
         cx.install_raw("order", |kitchen, cx, from, dish| {
             let (from, dish) = (from.clone(), String::from_utf8_lossy(dish).into_owned());
             let baked = kitchen.oven.ask(move |_oven, _cx| format!("a hot {dish}"));
-            cx.run(baked, move |_kitchen, cx, baked| {
+            cx.spawn(baked, move |_kitchen, cx, baked| {
                 cx.send_raw(&from, "serve", baked.unwrap_or_default().into_bytes());
             });
         });

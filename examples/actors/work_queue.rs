@@ -37,7 +37,7 @@ impl Dispatcher {
             let Some(worker) = self.idle.pop() else { return self.waiting.push_front((job, promise)) };
             // An actor never blocks: the worker's result comes back through the mailbox as another closure.
             let done = worker.ask_future(move |worker, cx| worker.work(cx, job));
-            cx.run(done, move |dispatcher, cx, done| {
+            cx.spawn(done, move |dispatcher, cx, done| {
                 promise.complete(done);
                 dispatcher.idle.push(worker);
                 dispatcher.assign(cx);

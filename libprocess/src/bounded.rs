@@ -13,6 +13,9 @@
 //! own [`Context::pid`](crate::Context::pid)), so an actor cannot deadlock on its own mailbox. It also does
 //! not count HTTP requests, which are subject to the server's [limits](crate::http::Limits).
 //!
+//! An [async handler](BoundedPid::send_async) holds back the messages behind it, so the limit also covers work
+//! that waits for a database or the network.
+//!
 //! ```
 //! use libprocess::bounded::{Bound, Refused};
 //! use libprocess::{Node, Process};
@@ -45,17 +48,22 @@
 //! # }
 //! ```
 
+mod ask;
 mod gate;
 mod pid;
 mod process;
 mod refused;
+mod sink;
 #[cfg(test)]
 mod tests;
 
 use crate::{Node, Process, SpawnError};
-pub use pid::BoundedPid;
+pub use ask::Ask;
+pub(crate) use gate::{Permit, Permits};
+pub use pid::{BoundedPid, WeakBoundedPid};
 pub(crate) use process::Bounded;
-pub use refused::Refused;
+pub use refused::{MailboxFull, Refused};
+pub(crate) use sink::{Capacity, Sink};
 
 /// The capacity of a bounded mailbox, and the policy that applies when it is full.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

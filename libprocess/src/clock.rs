@@ -248,7 +248,7 @@ impl Clock {
     /// Idle means that no actor has an event to handle, no future passed to
     /// [`Context::run`](crate::Context::run) or [`Node::run`](crate::Node::run) is runnable, and, on a paused
     /// clock, no timer is due. Future timers, data in flight on a socket and tasks waiting for a socket are
-    /// not counted.
+    /// not counted, and neither are the messages behind an async handler that is waiting.
     ///
     /// Call this from the test itself. A future that runs on one of the nodes would deadlock waiting for
     /// itself.
@@ -343,11 +343,11 @@ impl Clock {
 
     /// Awaits `future` with a timeout. If `duration` elapses first, drops the future and returns `None`.
     pub async fn timeout<F: StdFuture>(&self, duration: Duration, future: F) -> Option<F::Output> {
-        let mut sleep = Sleep(self.sleep(duration));
+        let mut sleep = self.sleep(duration).cancel_on_drop();
         let mut future = pin!(future);
         poll_fn(|cx| match future.as_mut().poll(cx) {
             Poll::Ready(output) => Poll::Ready(Some(output)),
-            Poll::Pending => Pin::new(&mut sleep.0).poll(cx).map(|_| None),
+            Poll::Pending => Pin::new(&mut sleep).poll(cx).map(|_| None),
         })
         .await
     }
@@ -374,15 +374,6 @@ impl Clock {
 impl std::fmt::Debug for Clock {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.debug_struct("Clock").field("now", &self.now()).finish_non_exhaustive()
-    }
-}
-
-/// A sleep that cancels its timer when dropped.
-struct Sleep(Future<()>);
-
-impl Drop for Sleep {
-    fn drop(&mut self) {
-        self.0.discard();
     }
 }
 

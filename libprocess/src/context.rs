@@ -1,10 +1,15 @@
 //! The context passed to an actor's handlers.
 
+mod async_handler;
 mod monitor;
+#[cfg(feature = "remote")]
+mod requests;
 #[cfg(feature = "http")]
 mod routing;
+mod task_set;
+mod tasks;
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, HashMap, VecDeque};
 use std::fmt;
 use std::future::Future as StdFuture;
 use std::sync::Arc;
@@ -18,10 +23,14 @@ use crate::clock::Timer;
 use crate::mailbox::{Cell, SelfRef};
 use crate::pid::{AnyProcess, Shared, WeakPid};
 use crate::runner::Body;
-use crate::{Exit, Failure, Node, Pid, Process, Upid, panic, trace};
+use crate::{DeadLetterReason, Exit, Failure, Node, Pid, Process, Upid, panic, trace};
 
+use async_handler::QueuedHandler;
+pub use async_handler::{AsyncHandler, AsyncMessageHandler};
 pub use monitor::Monitor;
 use monitor::Monitored;
+pub use task_set::TaskHandle;
+use task_set::TaskSet;
 
 type MessageHandler<P> = Arc<dyn Fn(&mut P, &mut Context<P>, &Upid, &Bytes) + Send + Sync>;
 
@@ -36,13 +45,22 @@ pub struct Context<P> {
 }
 
 struct Extra<P> {
-    messages: HashMap<String, MessageHandler<P>>,
+    handlers: Handlers<P>,
     /// The number of unhandled exit notifications per linked process. It exceeds one if the link was set
     /// again while the notification for the previous link was still queued.
     links: HashMap<Upid, usize>,
     monitors: BTreeMap<u64, Monitored<P>>,
     /// The exit reason, if the actor failed or panicked.
     exit: Option<Exit>,
+    tasks: Option<Arc<TaskSet>>,
+}
+
+struct Handlers<P> {
+    messages: HashMap<String, MessageHandler<P>>,
+    #[cfg(feature = "remote")]
+    requests: HashMap<&'static str, requests::RequestHandler<P>>,
+    /// The async handlers that run before the next message.
+    queued: VecDeque<QueuedHandler<P>>,
 }
 
 impl<P: Process> Context<P> {
@@ -52,12 +70,14 @@ impl<P: Process> Context<P> {
 
     fn extra(&mut self) -> &mut Extra<P> {
         self.extra.get_or_insert_with(|| {
-            Box::new(Extra {
+            let (links, monitors, exit, tasks) = Default::default();
+            let handlers = Handlers {
                 messages: HashMap::new(),
-                links: HashMap::new(),
-                monitors: BTreeMap::new(),
-                exit: None,
-            })
+                #[cfg(feature = "remote")]
+                requests: HashMap::new(),
+                queued: VecDeque::new(),
+            };
+            Box::new(Extra { handlers, links, monitors, exit, tasks })
         })
     }
 
@@ -89,7 +109,7 @@ impl<P: Process> Context<P> {
     ) {
         self.install_raw(M::wire_name(), move |process, cx, from, body| match M::decode_wire(body) {
             Ok(message) => handler(process, cx, from, message),
-            Err(error) => log_undecodable(M::wire_name(), from, cx.upid(), &error),
+            Err(error) => log_undecodable(M::wire_name(), from, cx.shared(), &error),
         });
     }
 
@@ -99,7 +119,7 @@ impl<P: Process> Context<P> {
         name: &str,
         handler: impl Fn(&mut P, &mut Context<P>, &Upid, &Bytes) + Send + Sync + 'static,
     ) {
-        self.extra().messages.insert(name.to_owned(), Arc::new(handler));
+        self.extra().handlers.messages.insert(name.to_owned(), Arc::new(handler));
     }
 
     /// Links this actor to `pid`, so that [`Process::exited`] is called once when `pid` terminates. For a
@@ -131,7 +151,7 @@ impl<P: Process> Context<P> {
     }
 
     /// Sets a timer that runs `f` on this actor after `duration` on the node's clock. If the actor has
-    /// terminated by then, `f` is dropped.
+    /// terminated by then, `f` is dropped. [`Context::spawn_timer`] drops it as soon as the actor exits.
     #[doc(alias("timer", "run_later", "send_after"))]
     pub fn delay(
         &self,
@@ -144,15 +164,15 @@ impl<P: Process> Context<P> {
         self.node().clock().after(duration, move || {
             if let Some(pid) = pid.upgrade() {
                 let _there = origin.as_deref().map(trace::Origin::enter);
-                pid.tell(f);
+                pid.notify(f);
             }
         })
     }
 
     /// Runs an asynchronous task in the background, then calls `f` on this actor with its output.
     ///
-    /// If the actor terminates, `future` keeps running and its output is dropped. To stop it with the actor,
-    /// make it also await [`Pid::wait`]. If `future` panics, `f` is not called.
+    /// If the actor terminates, `future` keeps running and its output is dropped. If `future` panics, `f` is
+    /// not called. Unless the work must outlive the actor, prefer [`Context::spawn`].
     pub fn run<F>(&self, future: F, f: impl FnOnce(&mut P, &mut Context<P>, F::Output) + Send + 'static)
     where
         F: StdFuture + Send + 'static,
@@ -162,13 +182,13 @@ impl<P: Process> Context<P> {
         self.node().run_task(Box::pin(async move {
             let output = future.await;
             if let Some(pid) = pid.upgrade() {
-                pid.tell(move |process, cx| f(process, cx, output));
+                pid.notify(move |process, cx| f(process, cx, output));
             }
         }));
     }
 
-    /// Runs `work` on the blocking thread pool, then calls `f` on this actor with its result.
-    #[doc(alias = "spawn_blocking")]
+    /// Runs `work` on the blocking thread pool, then calls `f` on this actor with its result. If `work`
+    /// panics, `f` is not called; [`Context::spawn_blocking`] fails the actor instead.
     pub fn run_blocking<T: Send + 'static>(
         &self,
         work: impl FnOnce() -> T + Send + 'static,
@@ -181,26 +201,26 @@ impl<P: Process> Context<P> {
             // A panic in `work` has already been logged, and there is no result to deliver.
             if let Ok(output) = outcome {
                 let _there = origin.as_deref().map(trace::Origin::enter);
-                pid.tell(move |process, cx| f(process, cx, output));
+                pid.notify(move |process, cx| f(process, cx, output));
             }
         });
     }
 
     /// Terminates the actor after the current event. Queued messages are dropped.
     pub fn terminate(&mut self) {
-        self.own.set_ending();
+        self.own.lifecycle.set_ending();
     }
 
     /// Terminates the actor after the current event with `failure` as its exit reason. The failure is logged
     /// and reported to the actor's [monitors](Context::monitor) and supervisor.
     pub fn fail(&mut self, failure: impl Into<Failure>) {
         self.extra().exit = Some(Exit::Failed(failure.into()));
-        self.own.set_ending();
+        self.own.lifecycle.set_ending();
     }
 
     pub(crate) fn panicked(&mut self, text: &str) {
         self.extra().exit = Some(Exit::Panicked(text.into()));
-        self.own.set_ending();
+        self.own.lifecycle.set_ending();
     }
 
     /// Aborts if a handler swapped this context with another actor's. Safe code can do that, and neither
@@ -226,9 +246,9 @@ impl<P: Process> Context<P> {
     }
 
     pub(crate) fn message(&mut self, process: &mut P, from: &Upid, name: &str, body: &Bytes) {
-        match self.extra.as_ref().and_then(|extra| extra.messages.get(name)) {
+        match self.extra.as_ref().and_then(|extra| extra.handlers.messages.get(name)) {
             Some(handler) => Arc::clone(handler)(process, self, from, body),
-            None => log_unhandled(name, from, self.upid()),
+            None => log_unhandled(name, from, self.shared()),
         }
     }
 
@@ -245,11 +265,15 @@ impl<P: Process> Context<P> {
 
 // Logging is kept out of the generic functions above: each `tracing` macro expands to a lot of code.
 
-fn log_undecodable(name: &str, from: &Upid, to: &Upid, error: &str) {
+fn log_undecodable(name: &str, from: &Upid, process: &Shared, error: &str) {
+    let to = process.upid();
+    process.node.dead_letter(to, Some((from, name)), DeadLetterReason::Undecodable);
     warn!(name, %from, %to, %error, "dropping a message that failed to decode");
 }
 
-fn log_unhandled(name: &str, from: &Upid, to: &Upid) {
+fn log_unhandled(name: &str, from: &Upid, process: &Shared) {
+    let to = process.upid();
+    process.node.dead_letter(to, Some((from, name)), DeadLetterReason::NoHandler);
     debug!(name, %from, %to, "dropping a message that has no handler");
 }
 
@@ -263,14 +287,17 @@ impl<P> Drop for Context<P> {
             false => Exit::Normal,
         };
         if let Some(extra) = self.extra.take() {
-            let Extra { messages, links, monitors, exit: known } = *extra;
+            let Extra { handlers, links, monitors, exit: known, tasks } = *extra;
+            if let Some(tasks) = tasks {
+                tasks.close();
+            }
             shared.unlink_from(links);
             // Callbacks can own arbitrary values. A panic in their destructors must not suppress the exit
             // notification.
             for monitored in monitors.into_values() {
                 shared.log_drop_panic(panic::catch(|| monitored.cancel(&shared.node)));
             }
-            shared.log_drop_panic(panic::catch(|| drop(messages)));
+            shared.log_drop_panic(panic::catch(|| drop(handlers)));
             exit = known.unwrap_or(exit);
         }
         shared.node.forget(shared);

@@ -1,6 +1,7 @@
 //! Futures and promises with cooperative cancellation.
 
 mod after;
+mod cancel;
 mod chain;
 mod discard;
 mod error;
@@ -12,6 +13,7 @@ mod repeat;
 mod shared;
 mod state;
 
+pub use cancel::CancelOnDrop;
 pub(crate) use discard::Upstream;
 pub use error::{Failure, FutureError};
 pub use many::{await_all, collect, select};
@@ -66,7 +68,7 @@ pub(crate) type Probe = Box<dyn Fn() -> bool + Send>;
 ///
 /// # Cancel safety
 ///
-/// Dropping a `Future` neither stops the operation nor discards it.
+/// Dropping a `Future` neither stops the operation nor discards it. Use [`Future::cancel_on_drop`] for that.
 pub struct Future<T> {
     /// `None` once the outcome has been taken.
     shared: Option<Arc<Shared<T>>>,

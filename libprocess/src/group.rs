@@ -107,7 +107,8 @@ impl<P: Process> Group<P> {
     /// Adds an actor to the group. Returns `false` if it was already a member. An actor that has terminated
     /// is removed again immediately.
     ///
-    /// Messages sent through the group bypass any [mailbox limit](crate::bounded) of a member.
+    /// Messages sent through the group bypass any [mailbox limit](crate::bounded) of a member. A
+    /// [`Topic`](crate::Topic) respects it.
     pub fn join(&self, pid: &Pid<P>) -> bool {
         let (hook, identity) = (pid.node().next_number(), pid.shared.identity());
         let Some(number) = self.inner.members.lock().add(pid, hook) else { return false };

@@ -2,17 +2,24 @@
 //!
 //! * [Your first actor](#your-first-actor)
 //! * [Request and reply](#request-and-reply)
+//! * [Async handlers](#async-handlers)
 //! * [Cancellation and timeouts](#cancellation-and-timeouts)
 //! * [Async tasks, blocking work and timers](#async-tasks-blocking-work-and-timers)
 //! * [Failure handling and supervision](#failure-handling-and-supervision)
+//! * [An actor per key](#an-actor-per-key)
+//! * [Graceful shutdown](#graceful-shutdown)
 //! * [Named actors and groups](#named-actors-and-groups)
 //! * [Backpressure and bounded mailboxes](#backpressure-and-bounded-mailboxes)
+//! * [Delivery and dead letters](#delivery-and-dead-letters)
 //! * [HTTP](#http)
+//! * [tower and axum](#tower-and-axum)
 //! * [Remote actors](#remote-actors)
+//! * [Remote calls](#remote-calls)
 //! * [Distributed tracing](#distributed-tracing)
 //! * [Testing with virtual time](#testing-with-virtual-time)
 //! * [Feature flags](#feature-flags)
-//! * [Coming from actix, ractor, kameo or C++ libprocess](#coming-from-actix-ractor-kameo-or-c-libprocess)
+//! * [Coming from kameo, ractor or actix](#coming-from-kameo-ractor-or-actix)
+//! * [Coming from C++ libprocess](#coming-from-c-libprocess)
 //!
 //! # Your first actor
 //!
@@ -39,7 +46,7 @@
 //!         account.tell(|account, _cx| account.cents += 500);
 //!         let cents = account.ask(|account, _cx| account.cents).await?;
 //!         println!("{cents} cents");
-//!         node.shutdown().await;
+//!         node.shutdown_gracefully(std::time::Duration::from_secs(5)).await;
 //!         Ok(())
 //!     })?
 //! }
@@ -69,108 +76,128 @@
 //! # });
 //! ```
 //!
-//! Handlers are synchronous and never await, because an actor that waited could not handle other messages.
-//! Instead, a handler passes the future and a callback to [`Context::run`](crate::Context::run) and returns.
-//! The reply arrives later as another message:
+//! # Async handlers
+//!
+//! [`ask_async`](crate::Pid::ask_async) and [`tell_async`](crate::Pid::tell_async) take an async closure. It holds
+//! the actor's state across each `await`, and the mailbox waits until it returns. Operations therefore finish in
+//! order, and a [bounded mailbox](#backpressure-and-bounded-mailboxes) limits how many are pending.
+//!
+//! [`on_start`](crate::Process::on_start) and [`on_stop`](crate::Process::on_stop) are async and can fail.
+//! [`started`](crate::Pid::started) reports a failed start to the spawner.
 //!
 //! ```
-//! use libprocess::{Context, Node, Pid, Process, Promise};
+//! use libprocess::{Context, Failure, Node, Process};
+//! use tokio::fs::File;
+//! use tokio::io::AsyncWriteExt;
 //!
-//! struct Account {
-//!     cents: u64,
+//! struct Journal {
+//!     file: File,
+//!     lines: u64,
 //! }
 //!
-//! impl Process for Account {}
+//! impl Process for Journal {
+//!     async fn on_start(&mut self, _cx: &mut Context<Self>) -> Result<(), Failure> {
+//!         Ok(self.file.write_all(b"opened\n").await?)
+//!     }
 //!
-//! struct Shop {
-//!     customer: Pid<Account>,
-//!     sold: u32,
-//! }
-//!
-//! impl Process for Shop {}
-//!
-//! impl Shop {
-//!     fn sell(&mut self, cx: &mut Context<Self>, price: u64, done: Promise<bool>) {
-//!         let paid = self.customer.ask(move |account, _cx| {
-//!             let enough = account.cents >= price;
-//!             account.cents -= if enough { price } else { 0 };
-//!             enough
-//!         });
-//!         cx.run(paid, |shop, _cx, paid| {
-//!             // An error means that the customer has terminated.
-//!             let paid = paid.unwrap_or(false);
-//!             shop.sold += u32::from(paid);
-//!             done.set(paid);
-//!         });
+//!     async fn on_stop(&mut self, _cx: &mut Context<Self>) -> Result<(), Failure> {
+//!         Ok(self.file.sync_all().await?)
 //!     }
 //! }
 //!
-//! # tokio::runtime::Runtime::new().unwrap().block_on(async {
-//! # let node = Node::builder().start().await.unwrap();
-//! let customer = node.spawn(Account { cents: 300 });
-//! let shop = node.spawn(Shop { customer, sold: 0 });
-//! let buy = |price| {
-//!     let promise = Promise::new();
-//!     let bought = promise.future();
-//!     shop.tell(move |shop, cx| shop.sell(cx, price, promise));
-//!     bought
-//! };
-//! assert_eq!(buy(200).await, Ok(true));
-//! assert_eq!(buy(200).await, Ok(false));
-//! # });
+//! impl Journal {
+//!     async fn append(&mut self, line: &str) -> std::io::Result<u64> {
+//!         self.file.write_all(line.as_bytes()).await?;
+//!         self.lines += 1;
+//!         Ok(self.lines)
+//!     }
+//! }
+//!
+//! # libprocess::run(async {
+//! # let (node, file) = (Node::builder().start().await?, File::from_std(tempfile::tempfile()?));
+//! let journal = node.spawn(Journal { file, lines: 0 }).started().await?;
+//! let lines = journal.ask_async(async |journal, _cx| journal.append("hello\n").await).await??;
+//! assert_eq!(lines, 1);
+//! # Ok::<(), Box<dyn std::error::Error>>(()) }).unwrap().unwrap();
 //! ```
 //!
-//! Because handlers never block, two actors can ask each other without deadlocking. However, if each reply
-//! depends on the other one, neither ever arrives.
-//! [`NodeBuilder::watch_asks`](crate::NodeBuilder::watch_asks) detects such cycles.
+//! A synchronous handler, such as that of a timer or a route, can go on with an async one through
+//! [`Context::continue_async`](crate::Context::continue_async).
+//!
+//! An async handler deadlocks if it awaits an ask to its own actor, or to one that is waiting for it.
+//! [`NodeBuilder::watch_asks`](crate::NodeBuilder::watch_asks) detects such cycles. To keep handling messages
+//! while waiting, use a [task](#async-tasks-blocking-work-and-timers).
 //!
 //! # Cancellation and timeouts
 //!
-//! To cancel an operation, [discard](crate::Future::discard) its future. Cancellation is cooperative: the
-//! request propagates back through any chained futures to the producer, which decides whether to stop.
-//! Dropping a future does not cancel it. If the producer goes away, the future completes as
-//! [abandoned](crate::FutureError::Abandoned) instead of staying pending forever.
+//! An ask runs even if its future is dropped. Add [`cancel_on_drop`](crate::Future::cancel_on_drop) to have a
+//! timeout, a `select!` or a disconnecting client cancel it. This works for every [`Future`](crate::Future),
+//! including the calls of `libprocess-grpc`.
 //!
-//! To set a timeout, use [`Clock::timeout`](crate::Clock::timeout) in `async` code or
-//! [`Future::after`](crate::Future::after) in a chain of futures. Both take their time from a
-//! [`Clock`](crate::Clock), so they also work with [virtual time](#testing-with-virtual-time).
+//! ```
+//! # use std::time::Duration;
+//! # use libprocess::{Node, Process};
+//! # struct Index;
+//! # impl Process for Index {}
+//! # impl Index { async fn search(&mut self) { std::future::pending().await } }
+//! # libprocess::run(async {
+//! # let index = Node::builder().start().await.unwrap().spawn(Index);
+//! let found = index.ask_async(async |index, _cx| index.search().await).cancel_on_drop();
+//! assert!(tokio::time::timeout(Duration::from_millis(10), found).await.is_err());
+//! # }).unwrap();
+//! ```
+//!
+//! A queued handler is skipped, and a running async handler is dropped at its current `await`. The actor goes on
+//! with its next message, so a cancelable handler must keep the state consistent at every `await`.
+//!
+//! To cancel an operation and still see its outcome, [discard](crate::Future::discard) its future. The request
+//! propagates through any chained futures to the producer, which decides whether to stop. If the producer goes
+//! away, the future completes as [abandoned](crate::FutureError::Abandoned) instead of staying pending forever.
+//!
+//! Unlike tokio's timeout, [`Clock::timeout`](crate::Clock::timeout) and [`Future::after`](crate::Future::after)
+//! also work with [virtual time](#testing-with-virtual-time).
 //!
 //! # Async tasks, blocking work and timers
 //!
-//! A handler should return quickly. Hand off anything slow, and receive the result as a message:
+//! These methods start work that runs concurrently with the actor, and deliver its results as messages:
 //!
-//! * [`Context::run`](crate::Context::run) runs any `std` future, such as a request to a server.
-//! * [`Context::run_blocking`](crate::Context::run_blocking) runs blocking or CPU-intensive work on the
-//!   blocking thread pool.
-//! * [`Context::delay`](crate::Context::delay) sets a timer on the node's clock.
+//! | Method | Runs |
+//! |---|---|
+//! | [`Context::spawn`](crate::Context::spawn) | a future |
+//! | [`spawn_stream`](crate::Context::spawn_stream) | a stream, with backpressure |
+//! | [`spawn_blocking`](crate::Context::spawn_blocking) | blocking or CPU-intensive work |
+//! | [`spawn_timer`](crate::Context::spawn_timer), [`spawn_interval`](crate::Context::spawn_interval) | a timer on the node's clock |
+//!
+//! The actor owns this work. It is canceled through its [`TaskHandle`](crate::TaskHandle) or when the actor exits,
+//! and a panic in it fails the actor.
 //!
 //! ```
 //! use std::time::Duration;
 //!
 //! use libprocess::{Context, Process};
 //!
-//! struct Heartbeat {
-//!     beats: u64,
-//! }
+//! struct Banner(String);
 //!
-//! impl Process for Heartbeat {
+//! impl Process for Banner {
 //!     fn initialize(&mut self, cx: &mut Context<Self>) {
-//!         self.beat(cx);
-//!     }
-//! }
-//!
-//! impl Heartbeat {
-//!     fn beat(&mut self, cx: &mut Context<Self>) {
-//!         self.beats += 1;
-//!         cx.delay(Duration::from_secs(1), Self::beat);
+//!         cx.spawn_interval(Duration::from_secs(60), |_banner, cx| {
+//!             cx.spawn(tokio::fs::read_to_string("banner.txt"), |banner, _cx, text| {
+//!                 banner.0 = text.unwrap_or_default();
+//!             });
+//!         });
 //!     }
 //! }
 //! ```
 //!
+//! [`Context::run`](crate::Context::run), [`run_blocking`](crate::Context::run_blocking) and
+//! [`delay`](crate::Context::delay) are the detached forms. They cost less and outlive the actor, which suits a
+//! cleanup that must finish, or large numbers of short timers.
+//!
 //! # Failure handling and supervision
 //!
-//! A panic terminates only the actor that panicked; other actors and the program keep running. The actor's
-//! pending futures are abandoned, and every actor [linked](crate::Context::link) to it is notified through
+//! A panic terminates only the actor that panicked; other actors and the program keep running. Pending asks
+//! are abandoned, its [tasks](crate::Context::spawn) are dropped, and every actor
+//! [linked](crate::Context::link) to it is notified through
 //! [`Process::exited`](crate::Process::exited). For a remote actor, the same method is called when its node
 //! shuts down or the connection breaks.
 //!
@@ -253,6 +280,29 @@
 //! # }
 //! ```
 //!
+//! # An actor per key
+//!
+//! For one actor per user, device or session, start children on demand under a
+//! [keyed supervisor](crate::supervision::Supervisor::keyed). [`get_or_start`](crate::Pid::get_or_start) returns
+//! the existing child of a name, also during a restart backoff, or starts one. A child that keeps failing is
+//! removed without affecting the others.
+//!
+//! | To | Configure the [`ChildSpec`](crate::supervision::ChildSpec) with |
+//! |---|---|
+//! | keep queued messages across a restart | `keep_mailbox()` |
+//! | let an idle child terminate itself | `restart(Restart::Transient)` |
+//! | use names that come from clients | `unnamed()`, so that they cannot collide with other actors' ids |
+//!
+//! A message that races with the normal exit of a child is abandoned; call `get_or_start` again to retry.
+//! `examples/actors/chat` is a complete service.
+//!
+//! # Graceful shutdown
+//!
+//! [`Node::shutdown_gracefully`](crate::Node::shutdown_gracefully) rejects new requests, lets the actors handle
+//! their queued messages, and runs their shutdown hooks, all within a timeout. [`Pid::shutdown`](crate::Pid::shutdown)
+//! stops one actor or supervision tree in that way. [`Node::shutdown`](crate::Node::shutdown) and
+//! [`Pid::terminate`](crate::Pid::terminate) drop queued messages instead.
+//!
 //! # Named actors and groups
 //!
 //! An actor that is [spawned with an id](crate::Node::spawn_as) can be [looked up](crate::Node::find) by that
@@ -315,9 +365,21 @@
 //! For messages to another node, call [`Node::wait_for_capacity`](crate::Node::wait_for_capacity) between
 //! sends.
 //!
+//! # Delivery and dead letters
+//!
+//! `tell` does not report failure. [`try_tell`](crate::Pid::try_tell) reports an actor that has terminated, and
+//! only the reply to an ask proves that a message was handled. Dropped messages are
+//! [dead letters](crate::DeadLetter), which the node counts in a metric and passes to a
+//! [hook](crate::NodeBuilder::on_dead_letter).
+//!
+//! A [`Recipient`](crate::Recipient) accepts one message type and hides the type of its actor. A
+//! [`Topic`](crate::Topic) publishes to many recipients, within their mailbox limits. A
+//! [`WeakPid`](crate::WeakPid) can be upgraded only while its actor is alive.
+//!
 //! # HTTP
 //!
-//! Every node runs an HTTP server, and every actor can add routes under its id. A
+//! A node runs an HTTP server unless it is [local only](crate::NodeBuilder::local_only), and every actor can add
+//! routes under its id. A
 //! [`route`](crate::Context::route) handler runs on the actor and has access to its state. A
 //! [`serve`](crate::Context::serve) handler runs on the connection's task; use it for shared, read-only data,
 //! so that readers do not compete with the actor's other work.
@@ -356,6 +418,31 @@
 //! that a client can consume. [`Logging`](crate::Logging) adds `/logging/toggle`, which lets an operator
 //! raise the log level temporarily. `/help` lists all routes, `/__processes__` all actors, and
 //! `/metrics/snapshot` all metrics.
+//!
+//! # tower and axum
+//!
+//! A `Pid` works in any tokio task, including the handlers of your own axum server. To share the node's port,
+//! TLS and graceful shutdown instead, [mount](crate::Node::mount) the router. In the other direction,
+//! [`Pid::service`](crate::Pid::service) turns an actor into a `tower::Service`.
+//!
+//! ```
+//! use axum::{Router, http::StatusCode, routing::get};
+//! use libprocess::http::Route;
+//! use libprocess::{Node, Process};
+//!
+//! struct Visits(u64);
+//! impl Process for Visits {}
+//!
+//! # libprocess::run(async {
+//! let node = Node::builder().start().await?;
+//! let visits = node.spawn(Visits(7));
+//! let count = async move || {
+//!     let count = visits.ask(|visits, _cx| visits.0.to_string()).cancel_on_drop();
+//!     count.await.map_err(|_| StatusCode::SERVICE_UNAVAILABLE)
+//! };
+//! node.mount(Route::new("/api"), Router::new().route("/count", get(count))); // GET /api/count
+//! # std::io::Result::Ok(()) }).unwrap().unwrap();
+//! ```
 //!
 //! # Remote actors
 //!
@@ -426,6 +513,59 @@
 //! some messages may be lost, but later messages never overtake the ones that are delivered. To detect a
 //! broken connection, link to the remote actor. To learn why a remote actor exited, use a
 //! [monitor](crate::Context::monitor). Enable [`tls`](crate::tls) to encrypt all traffic.
+//!
+//! # Remote calls
+//!
+//! To get a reply from another node, declare a [`Request`](crate::remote::Request) with its reply type, install a
+//! handler for it, and ask through a [`RemotePid`](crate::remote::RemotePid). serde types use the `Json` codec;
+//! prost messages use `Protobuf`, with the `prost` feature.
+//!
+//! ```
+//! use std::time::Duration;
+//!
+//! use libprocess::remote::{Json, RemotePid, Request};
+//! use libprocess::{Context, Node, Process};
+//! use serde::{Deserialize, Serialize};
+//!
+//! #[derive(Serialize, Deserialize)]
+//! struct Withdraw(u64);
+//!
+//! #[derive(Serialize, Deserialize, Debug, PartialEq)]
+//! struct InsufficientFunds;
+//!
+//! impl Request for Withdraw {
+//!     const NAME: &'static str = "bank.Withdraw";
+//!     type Reply = Result<u64, InsufficientFunds>;
+//!     type Codec = Json;
+//! }
+//!
+//! struct Account(u64);
+//!
+//! impl Process for Account {
+//!     fn initialize(&mut self, cx: &mut Context<Self>) {
+//!         cx.install_request(|account, _cx, Withdraw(cents)| {
+//!             account.0 = account.0.checked_sub(cents).ok_or(InsufficientFunds)?;
+//!             Ok(account.0)
+//!         });
+//!     }
+//! }
+//!
+//! # libprocess::run(async {
+//! let (here, there) = (Node::builder().start().await?, Node::builder().start().await?);
+//! there.spawn_as("account", Account(300))?;
+//! let address = format!("account@localhost:{}", there.address().port());
+//! let account = RemotePid::parse(&here, &address)?.with_timeout(Duration::from_secs(10));
+//! assert_eq!(account.ask(&Withdraw(200)).await?, Ok(100));
+//! assert_eq!(account.ask(&Withdraw(200)).await?, Err(InsufficientFunds));
+//! # Ok::<(), Box<dyn std::error::Error>>(()) }).unwrap().unwrap();
+//! ```
+//!
+//! A request is sent at most once, and an [`AskError`](crate::remote::AskError) says whether its handler may have
+//! run. A timeout or a dropped future cancels the request on the other node. A restarted caller never receives a
+//! reply meant for its predecessor. Remote calls work over TLS and in the simulator, but not with C++ nodes.
+//!
+//! Replies arrive on the caller's own port. Across machines, both nodes must therefore
+//! [bind](crate::NodeBuilder::bind) to a reachable address instead of the default, which is loopback.
 //!
 //! # Distributed tracing
 //!
@@ -514,7 +654,7 @@
 //!
 //! # Feature flags
 //!
-//! HTTP, remote messaging, TLS and metrics are [Cargo features](crate#features), all enabled by default. To
+//! HTTP, remote messaging, TLS and metrics are [Cargo features](crate#features), enabled by default. To
 //! use only the actor core, disable them:
 //!
 //! ```toml
@@ -525,29 +665,42 @@
 //! Without `remote`, the network appears to be down: messages to other nodes are dropped, and a link to a
 //! remote actor reports that it has exited.
 //!
-//! # Coming from actix, ractor, kameo or C++ libprocess
+//! # Coming from kameo, ractor or actix
 //!
-//! | Other libraries | libprocess |
+//! | kameo | ractor | actix | libprocess |
+//! |---|---|---|---|
+//! | `Actor` | `Actor` and its `State` | `Actor` | [`Process`](crate::Process) |
+//! | `Message<M>` | a `Msg` enum | `Handler<M>` | a closure |
+//! | `ActorRef` | `ActorRef` | `Addr` | [`Pid`](crate::Pid) |
+//! | `tell` | `cast` | `do_send`, `try_send` | [`tell`](crate::Pid::tell), [`try_tell`](crate::Pid::try_tell) |
+//! | `ask` | `call` | `send` | [`ask`](crate::Pid::ask) |
+//! | `async fn handle` | `async fn handle` | `AtomicResponse`, `wait` | [`ask_async`](crate::Pid::ask_async), [`continue_async`](crate::Context::continue_async) |
+//! | `DelegatedReply` | `RpcReplyPort` | `ResponseFuture` | [`ask_future`](crate::Pid::ask_future), [`Promise`](crate::Promise) |
+//! | `on_start` | `pre_start` | `started` | [`initialize`](crate::Process::initialize), [`on_start`](crate::Process::on_start) |
+//! | `on_stop` | `post_stop` | `stopped` | [`on_stop`](crate::Process::on_stop), [`finalize`](crate::Process::finalize) |
+//! | `stop_gracefully`, `kill` | `drain`, `kill` | `stop`, `terminate` | [`shutdown`](crate::Pid::shutdown), [`terminate`](crate::Pid::terminate) |
+//! | `attach_stream` | | `spawn`, `add_stream` | [`spawn`](crate::Context::spawn), [`spawn_stream`](crate::Context::spawn_stream) |
+//! | `send_after` | `send_after`, `send_interval` | `run_later`, `run_interval` | [`spawn_timer`](crate::Context::spawn_timer), [`spawn_interval`](crate::Context::spawn_interval) |
+//! | `on_link_died` | `handle_supervisor_evt` | `Supervised` | [`monitor`](crate::Context::monitor), [`supervision`](crate::supervision) |
+//! | `mailbox::bounded` | | `set_mailbox_capacity` | [`bounded`](crate::bounded) |
+//! | `WeakActorRef` | | `WeakAddr` | [`WeakPid`](crate::WeakPid) |
+//! | `Recipient` | `DerivedActorRef` | `Recipient` | [`Recipient`](crate::Recipient) |
+//! | `PubSub` | `OutputPort`, `pg` | | [`Topic`](crate::Topic), [`Group`](crate::Group) |
+//! | `register`, `lookup` | `where_is` | `Registry` | [`spawn_as`](crate::Node::spawn_as), [`find`](crate::Node::find) |
+//! | `RemoteActorRef` | `ractor_cluster` | | [`RemotePid`](crate::remote::RemotePid) |
+//!
+//! Unlike in kameo and actix, mailboxes are unbounded by default, and an actor keeps running when its last handle
+//! is dropped.
+//!
+//! # Coming from C++ libprocess
+//!
+//! | C++ | Rust |
 //! |---|---|
-//! | `Actor`, `ractor::Actor` | [`Process`](crate::Process) |
-//! | a message struct and `Handler<M>`, an enum of messages | a closure, type-checked at the call site |
-//! | `Addr<A>`, `ActorRef<A>`, `PID<T>` | [`Pid<P>`](crate::Pid); untyped, across machines: [`Upid`](crate::Upid) |
-//! | `do_send`, `cast`, `tell`, `dispatch` without a result | [`Pid::tell`](crate::Pid::tell) |
-//! | `send`, `call`, `ask`, `dispatch` | [`Pid::ask`](crate::Pid::ask) |
-//! | `ctx.spawn`, `wait`, async handlers | [`Context::run`](crate::Context::run): the handler returns, and the result arrives as a message |
-//! | `run_later`, `send_after`, `delay` | [`Context::delay`](crate::Context::delay) |
-//! | `started`, `pre_start`, `on_start`, `initialize` | [`Process::initialize`](crate::Process::initialize) |
-//! | `stopped`, `post_stop`, `on_stop`, `finalize` | [`Process::finalize`](crate::Process::finalize) |
-//! | supervision events, links, `exited` | [`Context::link`](crate::Context::link) and [`Process::exited`](crate::Process::exited) |
-//! | Erlang's monitors, `handle_supervisor_evt` | [`Context::monitor`](crate::Context::monitor), which reports the exit reason |
-//! | Erlang's supervisors, `Supervised`, restart policies | [`supervision`](crate::supervision): [`Supervisor`](crate::supervision::Supervisor), [`ChildSpec`](crate::supervision::ChildSpec) |
-//! | `Registry`, `SystemService`, named actors | [`Node::spawn_as`](crate::Node::spawn_as) and [`Node::find`](crate::Node::find) |
-//! | process groups, `pg` | [`Group`](crate::Group) |
-//! | `set_mailbox_capacity`, bounded mailboxes, `try_send` | [`bounded`](crate::bounded) |
-//! | `Arbiter`, a runtime for each actor | not needed: all actors share one pool of worker threads |
-//! | `defer(self(), ...)` | [`Pid::defer`](crate::Pid::defer) |
+//! | `PID<T>`, `UPID` | [`Pid`](crate::Pid), [`Upid`](crate::Upid) |
+//! | `dispatch`, `defer` | [`tell`](crate::Pid::tell) and [`ask`](crate::Pid::ask), [`defer`](crate::Pid::defer) |
+//! | `initialize`, `exited`, `finalize` | the same methods of [`Process`](crate::Process) |
+//! | `install`, `send`, `link`, `route`, `delay` | the same methods of [`Context`](crate::Context) |
 //! | `Clock::pause`, `advance`, `settle` | the same methods, on a [`Clock`](crate::Clock) owned by the test |
-//! | `install<M>`, `send`, `route` | [`Context::install`](crate::Context::install), [`send`](crate::Context::send), [`route`](crate::Context::route) |
 //!
 //! There are three main differences from C++ libprocess. A process belongs to a node, so there is no global
 //! state and a test can run several nodes. A future has a single consumer, which takes ownership of the

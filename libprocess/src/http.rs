@@ -81,6 +81,7 @@ mod response;
 mod route;
 mod server;
 mod target;
+pub(crate) mod tower;
 
 pub use accept::{accepts, accepts_encoding, accepts_in};
 pub use authentication::principal::Principal;
@@ -110,6 +111,7 @@ pub use server::limits::{HEAD_BYTES_MAX, Limits, MESSAGE_BYTES_MAX, REQUEST_BYTE
 pub use server::serve;
 pub use server::service::Service;
 pub use stout::recordio;
+pub use tower::ServiceBody;
 
 /// Former name of [`BodyPolicy`].
 #[deprecated(note = "use `BodyPolicy`")]

@@ -37,6 +37,10 @@
 //! If you are new to the library, start with the [guide].
 //!
 //! * **Actors:** [`Process`], [`Context`] and [`Pid`] define actors and send them messages.
+//! * **Async code:** an [`AsyncHandler`] awaits while it holds the actor, and [`Context::spawn`] runs a task that
+//!   the actor owns.
+//! * **Delivery:** [`Recipient`] hides an actor's type, [`Topic`] is publish/subscribe, and [`DeadLetter`] reports
+//!   lost messages.
 //! * **Supervision:** [`supervision`] restarts failed actors, and [`Context::monitor`] reports exit reasons.
 //! * **Named actors and groups:** [`Node::find`] looks up an actor by id, and a [`Group`] addresses several
 //!   at once.
@@ -47,8 +51,8 @@
 //! * **Synchronization:** [`sync`] has asynchronous queues, locks, sequences and rate limiters.
 //! * **Child processes:** [`subprocess`] runs external programs.
 //! * **Durable storage:** [`disk`] has crash-safe file operations that a test can simulate.
-//! * **Remote actors:** [`Context::link`] and [`remote`] cover other nodes, fault injection and custom
-//!   networks.
+//! * **Remote actors:** [`Context::link`] and [`remote`] cover other nodes, typed remote asks, fault injection
+//!   and custom networks.
 //! * **HTTP:** [`http`] has requests, responses, streaming and a client.
 //! * **TLS:** [`tls`] configures certificates and keys for nodes and clients.
 //! * **Metrics:** [`metrics`] has the counters, gauges and timers served at `/metrics/snapshot`.
@@ -56,7 +60,8 @@
 //!
 //! # Features
 //!
-//! All features are enabled by default. With `default-features = false` you get a single-node library with
+//! All features except `prost` are enabled by default.
+//! With `default-features = false` you get a single-node library with
 //! actors, futures, the clock, supervision, groups, monitors, bounded mailboxes, [`sync`], [`subprocess`] and
 //! [`disk`]. Messages and links to other nodes then behave as if the network were down. Features are
 //! additive: enabling one does not remove or change any API.
@@ -66,6 +71,8 @@
 //! | `http` | [`http`]: the server, actor routes, built-in endpoints and the client | hyper, flate2, socket2, futures |
 //! | `remote` (implies `http`, its transport) | [`remote`]: messages and links between nodes | none |
 //! | `tls` (implies `http`) | [`tls`], `https` in the client, and `BasicAuthenticator`, which stores digests of secrets | openssl, tokio-openssl, hyper-openssl |
+//! | `serde` (implies `remote`) | the JSON codec for remote asks | serde |
+//! | `prost` (implies `remote`) | the protobuf codec for remote asks | prost |
 //! | `metrics` | [`metrics`] and, with `http`, the metrics endpoints | futures |
 //!
 //! Without `http`, nothing listens on a node's [address](Node::address), which then only distinguishes the
@@ -92,7 +99,7 @@ mod future;
 #[doc(hidden)]
 pub mod fuzz;
 mod group;
-#[cfg(all(feature = "remote", feature = "tls"))] // Its examples need both features.
+#[cfg(all(feature = "serde", feature = "tls"))] // Its examples need both features.
 pub mod guide;
 #[cfg(feature = "http")]
 #[cfg_attr(docsrs, doc(cfg(feature = "http")))]
@@ -107,9 +114,12 @@ pub mod metrics;
 mod node;
 #[cfg(feature = "http")]
 mod open_files;
+#[cfg_attr(not(feature = "http"), allow(dead_code))] // Half of it serves the HTTP server.
+mod os;
 mod panic;
 mod pid;
 mod process;
+mod recipient;
 #[cfg(feature = "remote")]
 #[cfg_attr(docsrs, doc(cfg(feature = "remote")))]
 pub mod remote;
@@ -137,17 +147,18 @@ mod tracked;
 mod upid;
 
 pub use clock::{Clock, Timer};
-pub use context::{Context, Monitor};
+pub use context::{AsyncHandler, AsyncMessageHandler, Context, Monitor, TaskHandle};
 pub use exit::Exit;
-pub use future::{Failure, Future, FutureError, FutureState, Promise};
+pub use future::{CancelOnDrop, Failure, Future, FutureError, FutureState, Promise};
 pub use future::{await_all, collect, repeat, repeat_on, select};
 pub use group::Group;
 #[cfg(feature = "http")]
 #[cfg_attr(docsrs, doc(cfg(feature = "http")))]
 pub use logging::Logging;
-pub use node::{Node, NodeBuilder, SpawnError};
-pub use pid::Pid;
+pub use node::{DeadLetter, DeadLetterReason, Node, NodeBuilder, SpawnError};
+pub use pid::{Pid, WeakPid};
 pub use process::Process;
+pub use recipient::{ActorService, Address, Published, Recipient, Subscription, Topic};
 pub use runtime::run;
 pub use stout::{Time, WireMessage};
 pub use upid::{ParseUpidError, Upid};

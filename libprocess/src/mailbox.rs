@@ -19,13 +19,18 @@
 //!
 //! The unused upper bits of the pointer count the pushes, which gives the mailbox depth.
 //!
+//! While an async handler waits, the turn is [suspended](suspension): the word still says that the actor is
+//! running, so senders only queue their messages.
+//!
 //! `mailbox/models.rs` has loom models that check the mailbox and the [slot](slot) under all interleavings.
 
+mod body;
 mod cell_pool;
 mod node;
 mod ready;
 mod slab;
 pub(crate) mod slot;
+mod suspension;
 mod sync;
 mod turn;
 
@@ -40,11 +45,12 @@ use std::ptr::{self, NonNull};
 use std::sync::Arc;
 
 use node::Node;
-use sync::{AtomicBool, AtomicPtr, AtomicU32, AtomicU64, Ordering, UnsafeCell};
+use sync::{AtomicBool, AtomicPtr, AtomicU8, AtomicU32, AtomicU64, Ordering, UnsafeCell};
 
+pub(crate) use body::{BodyRef, HandlerFuture};
 pub(crate) use cell_pool::recycle;
 pub(crate) use ready::{Drive, Host, Ready};
-pub(crate) use turn::{SelfRef, Turn};
+pub(crate) use turn::{Inbox, SelfRef, Turn};
 
 const _: () =
     assert!(usize::BITS == 64, "the mailbox stores a counter in the upper bits of a 64-bit pointer");
@@ -66,6 +72,8 @@ pub(crate) struct Cell<S, B> {
     /// The number of times the push counter has wrapped around.
     wraps: AtomicU32,
     terminates_now: AtomicBool,
+    /// The [suspension](suspension) state.
+    wakeup: AtomicU8,
     shared: S,
     /// The total number of messages taken. Only the holder of the turn writes it.
     taken: AtomicU64,
@@ -81,6 +89,8 @@ struct Owned<B> {
     batch: *mut Node<B>,
     /// The message that the word pointed to when the last batch was taken. Null before the first batch.
     last: *mut Node<B>,
+    /// The async handler in progress. It borrows `body`, and is declared first so that it is dropped first.
+    handler: Option<HandlerFuture<'static>>,
     body: Option<B>,
 }
 
@@ -148,11 +158,12 @@ impl<S, B> Cell<S, B> {
     /// parked.
     #[inline(always)] // Otherwise the cell is built on the stack and copied twice.
     pub(crate) fn with_turn(shared: S) -> Turn<S, B> {
-        let owned = Owned { batch: ptr::null_mut(), last: ptr::null_mut(), body: None };
+        let owned = Owned { batch: ptr::null_mut(), last: ptr::null_mut(), handler: None, body: None };
         let cell = cell_pool::make(Self {
             word: AtomicPtr::new(ptr::null_mut()),
             wraps: AtomicU32::new(0),
             terminates_now: AtomicBool::new(false),
+            wakeup: AtomicU8::new(suspension::ACTIVE),
             taken: AtomicU64::new(0),
             owned: UnsafeCell::new(owned),
             shared,
@@ -161,20 +172,25 @@ impl<S, B> Cell<S, B> {
     }
 
     /// Enqueues a message. If this returns a turn, the caller must run or schedule the actor.
+    /// `REPORTED` says whether closing the mailbox counts the message as lost.
     ///
     /// # Errors
     ///
     /// Returns the message if the actor has terminated.
     #[inline]
-    pub(crate) fn push<F>(&self, f: F) -> Result<Option<Turn<S, B>>, F>
+    pub(crate) fn push<const REPORTED: bool, F>(&self, f: F) -> Result<Option<Turn<S, B>>, F>
     where
         B: 'static,
         F: FnOnce(&mut B) + Send + 'static,
     {
-        if const { Node::<B>::fits::<F>() } { self.push_small(f) } else { self.push_large(f) }
+        if const { Node::<B>::fits::<F>() } {
+            self.push_small::<REPORTED, _>(f)
+        } else {
+            self.push_large::<REPORTED, _>(f)
+        }
     }
 
-    fn push_large<F>(&self, f: F) -> Result<Option<Turn<S, B>>, F>
+    fn push_large<const REPORTED: bool, F>(&self, f: F) -> Result<Option<Turn<S, B>>, F>
     where
         B: 'static,
         F: FnOnce(&mut B) + Send + 'static,
@@ -182,16 +198,16 @@ impl<S, B> Cell<S, B> {
         if self.is_closed() {
             return Err(f);
         }
-        self.push_small(Box::new(f)).map_err(|f| *f)
+        self.push_small::<REPORTED, _>(Box::new(f)).map_err(|f| *f)
     }
 
     #[inline]
-    fn push_small<F>(&self, f: F) -> Result<Option<Turn<S, B>>, F>
+    fn push_small<const REPORTED: bool, F>(&self, f: F) -> Result<Option<Turn<S, B>>, F>
     where
         B: 'static,
         F: FnOnce(&mut B) + Send + 'static,
     {
-        let new = Node::with(f);
+        let new = Node::with::<REPORTED, _>(f);
         // SAFETY: the node was just created, and only this thread can access it.
         match unsafe { self.link(new) } {
             Ok(turn) => Ok(turn),
@@ -247,7 +263,7 @@ impl<S, B> Cell<S, B> {
     }
 
     /// Makes the actor terminate after the current message, skipping queued ones. The caller must then send a
-    /// message to wake it.
+    /// message to wake it, and resume it.
     pub(crate) fn terminate_now(&self) {
         self.terminates_now.store(true, Ordering::Release);
     }

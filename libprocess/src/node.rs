@@ -2,6 +2,8 @@
 
 mod asks;
 mod builder;
+mod dead_letters;
+mod graceful;
 mod id_prefixes;
 mod lookup;
 mod numbered;
@@ -14,6 +16,7 @@ mod server;
 mod table;
 
 pub use builder::NodeBuilder;
+pub use dead_letters::{DeadLetter, DeadLetterReason};
 
 use std::fmt;
 use std::future::Future as StdFuture;
@@ -71,6 +74,8 @@ struct Inner {
     server: Server,
     processes: Table,
     groups: Groups,
+    dead_letters: dead_letters::DeadLetters,
+    drain: graceful::Drain,
     /// The wait-for graph, if deadlock detection is enabled.
     asks: Option<Asks>,
     /// The counter for the ids of exit hooks and traced events.
@@ -215,7 +220,7 @@ impl Node {
     #[inline(always)]
     fn start<P: Process>(&self, mut turn: Turn<Shared, Body<P>>, process: P) {
         turn.init_body(|own| Body::new(process, Context::new(own)));
-        self.inner.clock.begin(); // Until the process is initialized.
+        self.inner.clock.begin(); // For the turn.
         turn.cell().note_ready();
         self.inner.runtime.schedule_last(Work::from(turn));
     }
@@ -278,7 +283,7 @@ impl Node {
         result
     }
 
-    fn spawn_blocking(&self, work: Box<dyn FnOnce() + Send>) {
+    pub(crate) fn spawn_blocking(&self, work: Box<dyn FnOnce() + Send>) {
         let clock = self.inner.clock.clone();
         clock.begin();
         let end = EndOfWork(clock.clone());
@@ -324,7 +329,20 @@ impl Node {
 
     /// Delivers a message to a local process. Returns `false` if there is no such process.
     pub(crate) fn deliver(&self, from: Upid, id: &str, name: String, body: Bytes) -> bool {
-        self.process(id).is_some_and(|process| process.message(from, name, body))
+        #[cfg(feature = "remote")]
+        if crate::remote::is_ask_message(&name) {
+            self.receive_ask_message(from, id, &name, body);
+            return true;
+        }
+        let Some(process) = self.process(id) else {
+            self.dead_letter(
+                &Upid::new(id, self.address()),
+                Some((&from, &name)),
+                DeadLetterReason::NoSuchProcess,
+            );
+            return false;
+        };
+        process.message(from, name, body)
     }
 
     /// Returns a number that is unique on this node.
@@ -413,10 +431,25 @@ impl Node {
         &self.inner.runtime
     }
 
-    /// Returns `true` if the clock tracks pending work.
+    /// Returns the clock if it tracks pending work.
     #[inline]
-    pub(crate) fn tracks(&self) -> bool {
-        self.inner.tracks
+    pub(crate) fn test_clock(&self) -> Option<Clock> {
+        self.inner.tracks.then(|| self.inner.clock.clone())
+    }
+
+    /// Registers one unit of work with a test clock.
+    #[inline]
+    pub(crate) fn begin_work(&self) {
+        if self.inner.tracks {
+            self.inner.clock.begin();
+        }
+    }
+
+    #[inline]
+    pub(crate) fn end_work(&self) {
+        if self.inner.tracks {
+            self.inner.clock.end(1);
+        }
     }
 
     pub(crate) fn is_abandoned(&self) -> bool {
@@ -426,7 +459,8 @@ impl Node {
     /// Terminates all actors and background tasks because the tokio runtime has shut down.
     fn abandon(&self) {
         self.inner.abandoned.store(true, Ordering::Relaxed);
-        self.close().iter().for_each(|process| process.terminate(true));
+        self.close().into_iter().for_each(AnyProcess::terminate);
+        self.inner.remote.fail_asks();
         self.inner.tasks.close();
     }
 
@@ -434,7 +468,8 @@ impl Node {
         WeakNode(Arc::downgrade(&self.inner))
     }
 
-    /// Shuts down the node: terminates all actors and stops listening.
+    /// Shuts down the node: terminates all actors and stops listening. Queued messages are dropped; to handle
+    /// them first, use [`Node::shutdown_gracefully`].
     ///
     /// Completes when every actor has terminated, outgoing messages have been flushed (for at most one
     /// second), and the address has been released.
@@ -450,11 +485,12 @@ impl Node {
         let processes = self.close();
         self.inner.server.stop();
         let ends: Vec<_> = processes.iter().map(|process| process.shared().wait()).collect();
-        processes.iter().for_each(|process| process.terminate(true));
+        processes.into_iter().for_each(AnyProcess::terminate);
         for end in ends {
             // Any outcome means that the process has terminated.
             let _ = end.await;
         }
+        self.inner.remote.fail_asks();
         // The server shuts down concurrently.
         self.inner.remote.close().await;
         self.inner.server.stopped().await;

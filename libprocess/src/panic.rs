@@ -26,6 +26,11 @@ pub(crate) async fn catch_async<F: Future>(future: F) -> Result<F::Output, Panic
 }
 
 impl Panic {
+    /// Continues the panic on this thread.
+    pub(crate) fn resume(mut self) -> ! {
+        std::panic::resume_unwind(std::mem::replace(&mut self.0, Box::new(())))
+    }
+
     /// Returns the panic message, or a placeholder if the payload is not a string.
     pub(crate) fn text(&self) -> &str {
         text(&*self.0)

@@ -1,24 +1,31 @@
 //! Typed handles to local actors.
 
+mod enqueue;
 mod hooks;
+mod lifecycle;
 #[cfg(feature = "http")]
 mod requests;
 mod shared;
+mod weak;
 
 use std::fmt;
 use std::hash::{Hash, Hasher};
-use std::sync::{Arc, Weak};
+use std::sync::Arc;
 
+use crate::bounded::Refused;
 use crate::mailbox::Cell;
 use crate::runner::Body;
-use crate::{Context, Exit, Future, Node, Process, Promise, Upid, trace};
+use crate::{AsyncHandler, Context, Exit, Future, Node, Process, Promise, Upid, trace};
 
+pub(crate) use enqueue::{Wakeup, notify, push, push_message, push_token, tell};
 pub(crate) use hooks::Hook;
 #[cfg(feature = "remote")]
 pub(crate) use hooks::Hooks;
+pub(crate) use lifecycle::Stage;
 #[cfg(feature = "http")]
 pub(crate) use requests::request;
-pub(crate) use shared::{AnyProcess, Id, Link, Queued, Shared, push, push_message, tell};
+pub(crate) use shared::{AnyProcess, Id, Link, Queued, Shared};
+pub use weak::WeakPid;
 
 /// A typed handle to a local actor, used to send it messages.
 ///
@@ -45,38 +52,85 @@ impl<P: Process> Pid<P> {
     }
 
     /// Sends `f` to the actor's mailbox without waiting for a result. If the actor has terminated, `f` is
-    /// dropped.
+    /// dropped as a [dead letter](crate::DeadLetter).
     ///
     /// This never waits, because the mailbox is unbounded. If a sender can outpace the actor, apply
     /// backpressure by awaiting [`Pid::ask`] instead, or use a [bounded mailbox](crate::bounded).
     #[doc(alias("cast", "do_send", "dispatch"))]
     pub fn tell(&self, f: impl FnOnce(&mut P, &mut Context<P>) + Send + 'static) {
-        tell(&*self.shared, move |body: &mut Body<P>| f(&mut body.process, &mut body.cx));
+        self.enqueue(Wakeup::Pool, f);
+    }
+
+    /// Like [`Pid::tell`], but reports a terminated actor. Success means that `f` is queued; if the actor exits
+    /// before running it, it becomes a [dead letter](crate::DeadLetter).
+    ///
+    /// # Errors
+    ///
+    /// Returns [`Refused::Ended`] if the actor has terminated.
+    pub fn try_tell(
+        &self,
+        f: impl FnOnce(&mut P, &mut Context<P>) + Send + 'static,
+    ) -> Result<(), Refused<()>> {
+        if self.enqueue(Wakeup::Pool, f) { Ok(()) } else { Err(Refused::Ended) }
+    }
+
+    /// Like [`Pid::tell`], for an [async handler](AsyncHandler). Later messages wait until it has finished.
+    pub fn tell_async(&self, f: impl AsyncHandler<P, ()>) {
+        self.tell(move |_, cx| cx.queue_async(None, f));
+    }
+
+    #[inline]
+    fn enqueue(&self, wakeup: Wakeup, f: impl FnOnce(&mut P, &mut Context<P>) + Send + 'static) -> bool {
+        tell(&*self.shared, wakeup, move |body: &mut Body<P>| f(&mut body.process, &mut body.cx))
+    }
+
+    /// Sends one of the actor's own callbacks, which is not a dead letter if it is lost.
+    pub(crate) fn notify(&self, f: impl FnOnce(&mut P, &mut Context<P>) + Send + 'static) {
+        notify(&*self.shared, move |body: &mut Body<P>| f(&mut body.process, &mut body.cx));
     }
 
     /// Sends `f` to the actor and returns a future of its result. The future is abandoned if the actor
-    /// terminates first. Discarding the future does not prevent `f` from running.
+    /// terminates first. Discarding the future does not prevent `f` from running, but
+    /// [`Future::cancel_on_drop`] does.
     ///
-    /// Code outside an actor can await the future. A handler cannot, so it passes the future to
-    /// [`Context::run`] or attaches a callback created with [`Pid::defer`].
+    /// Async code can await the future. A synchronous handler cannot, so it passes the future to
+    /// [`Context::spawn`] or attaches a callback created with [`Pid::defer`].
     #[doc(alias("call", "request"))]
     pub fn ask<R: Send + 'static>(
         &self,
         f: impl FnOnce(&mut P, &mut Context<P>) -> R + Send + 'static,
     ) -> Future<R> {
         let (promise, future) = Promise::pair();
-        self.tell(move |process, cx| promise.set(f(process, cx)));
+        self.enqueue(Wakeup::Nearby, move |process, cx| promise.set_with(|| f(process, cx)));
         self.record_ask(&future);
         future
     }
 
-    /// Like [`Pid::ask`], for an `f` that starts an asynchronous operation and returns its future.
+    /// Like [`Pid::ask`], for an [async handler](AsyncHandler). Later messages wait until it has finished.
+    ///
+    /// # Cancel safety
+    ///
+    /// Dropping the future does not affect the handler. [Discarding](Future::discard) it, or dropping it after
+    /// [`Future::cancel_on_drop`], skips a queued handler and drops a running one at its current `await`.
+    pub fn ask_async<R: Send + 'static>(&self, f: impl AsyncHandler<P, R>) -> Future<R> {
+        let (promise, future) = Promise::pair();
+        self.enqueue(Wakeup::Nearby, move |_, cx| cx.queue_async(Some(promise), f));
+        self.record_ask(&future);
+        future
+    }
+
+    /// Like [`Pid::ask`], for an `f` that starts an asynchronous operation and returns its future. The actor
+    /// handles other messages in the meantime.
     pub fn ask_future<R: Send + 'static>(
         &self,
         f: impl FnOnce(&mut P, &mut Context<P>) -> Future<R> + Send + 'static,
     ) -> Future<R> {
         let (promise, future) = Promise::pair();
-        self.tell(move |process, cx| promise.associate(f(process, cx)));
+        self.enqueue(Wakeup::Nearby, move |process, cx| {
+            if !promise.is_canceled() {
+                promise.associate(f(process, cx));
+            }
+        });
         self.record_ask(&future);
         future
     }
@@ -103,20 +157,53 @@ impl<P: Process> Pid<P> {
         move |argument| {
             let f = Arc::clone(&f);
             let _there = origin.as_deref().map(trace::Origin::enter);
-            pid.tell(move |process, cx| f(process, cx, argument));
+            pid.notify(move |process, cx| f(process, cx, argument));
         }
     }
 
-    /// Terminates the actor after the event it is currently handling. Queued messages are dropped, and
-    /// pending asks are abandoned.
+    /// Returns a future of this handle that completes once [`Process::on_start`] has succeeded. If the actor
+    /// exits before that, the future fails with the reason, and the actor's id is free again.
+    ///
+    /// Call it before sending messages: while the actor is starting, it waits behind those already queued.
+    pub fn started(&self) -> Future<Self> {
+        let has_started = |pid: &Self| pid.shared.lifecycle.stage() >= Stage::Running;
+        if has_started(self) {
+            return Future::ready(self.clone());
+        }
+        let (pid, (promise, future)) = (self.clone(), Promise::watching());
+        self.shared.drained().on_any(move |_| {
+            if has_started(&pid) {
+                return promise.set(pid);
+            }
+            pid.exit().on_any(move |exit| match exit {
+                Ok(Exit::Failed(failure)) => promise.fail(failure),
+                Ok(exit) => promise.fail(exit),
+                Err(error) => promise.complete(Err(error)),
+            });
+        });
+        future
+    }
+
+    /// Returns `true` until the actor has terminated.
+    pub fn is_alive(&self) -> bool {
+        !self.shared.is_closed()
+    }
+
+    /// Returns a weak handle to the actor.
+    pub fn downgrade(&self) -> WeakPid<P> {
+        WeakPid::of(&self.shared)
+    }
+
+    /// Terminates the actor after the event it is currently handling; an async handler is dropped at its current
+    /// `await`. Queued messages are dropped, pending asks are abandoned, and [`Process::on_stop`] does not run.
     #[doc(alias("stop", "kill"))]
     pub fn terminate(&self) {
-        AnyProcess::terminate(&*self.shared, true);
+        Arc::clone(&self.shared).terminate();
     }
 
     /// Terminates the actor after it has handled the messages that are already queued.
     pub fn terminate_after_queued(&self) {
-        AnyProcess::terminate(&*self.shared, false);
+        let _ = push(&self.shared, |body: &mut Body<P>| body.cx.terminate());
     }
 
     /// Returns a future that completes when the actor has terminated and its state has been dropped. An actor
@@ -139,7 +226,7 @@ impl<P: Process> Pid<P> {
     /// [`Process::shutdown`], which by default terminates it immediately but can finish outstanding work
     /// first.
     pub fn shutdown(&self) {
-        self.tell(|process, cx| process.shutdown(cx));
+        self.shared.shutdown();
     }
 
     /// Returns the number of closures in the mailbox.
@@ -155,19 +242,6 @@ impl<P: Process> Pid<P> {
     /// Returns the number of HTTP requests in the mailbox.
     pub fn queued_http_requests(&self) -> usize {
         self.shared.queued().http_requests
-    }
-}
-
-/// A weak [`Pid`], for holders that may outlive the actor and must not keep its resources alive.
-pub(crate) struct WeakPid<P>(Weak<Cell<Shared, Body<P>>>);
-
-impl<P> WeakPid<P> {
-    pub(crate) fn of(cell: &ProcessCell<P>) -> Self {
-        Self(Arc::downgrade(cell))
-    }
-
-    pub(crate) fn upgrade(&self) -> Option<Pid<P>> {
-        self.0.upgrade().map(|shared| Pid { shared })
     }
 }
 

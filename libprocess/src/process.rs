@@ -1,11 +1,18 @@
 //! The trait that defines an actor.
 
-use crate::{Context, Upid};
+use std::future::poll_fn;
+use std::task::Poll;
+
+use crate::{Context, Failure, Upid};
 
 /// An actor: private state that handles the events in its mailbox one at a time.
 ///
-/// Events from one sender are handled in the order they were sent. Handlers are synchronous and must not
-/// block. Pass asynchronous work to [`Context::run`], which delivers the result as another event.
+/// Events from one sender are handled in the order they were sent. Handlers must not block their thread. To
+/// wait, use an [async handler](crate::AsyncHandler), which holds back later events, or [`Context::spawn`], which
+/// delivers the result as another event.
+///
+/// The hooks run in this order: [`initialize`](Process::initialize), [`on_start`](Process::on_start), the
+/// events, [`on_stop`](Process::on_stop), [`finalize`](Process::finalize).
 ///
 /// An actor runs until it [terminates itself](Context::terminate), is [terminated](crate::Pid::terminate)
 /// through a handle, or its node shuts down. Dropping every [`Pid`](crate::Pid) does not stop it. A panic in
@@ -17,6 +24,35 @@ pub trait Process: Sized + Send + 'static {
 
     /// Called before the first event. Install message handlers, routes and links here.
     fn initialize(&mut self, _cx: &mut Context<Self>) {}
+
+    /// Starts the actor asynchronously, for example by connecting to a database. Events wait until it returns.
+    ///
+    /// ```
+    /// use libprocess::{Context, Failure, Node, Process};
+    ///
+    /// struct Settings(String);
+    ///
+    /// impl Process for Settings {
+    ///     async fn on_start(&mut self, _cx: &mut Context<Self>) -> Result<(), Failure> {
+    ///         self.0 = tokio::fs::read_to_string("/no/such/file").await?;
+    ///         Ok(())
+    ///     }
+    /// }
+    ///
+    /// # libprocess::run(async {
+    /// # let node = Node::builder().start().await.unwrap();
+    /// assert!(node.spawn(Settings(String::new())).started().await.is_err());
+    /// # }).unwrap();
+    /// ```
+    ///
+    /// # Errors
+    ///
+    /// An error fails the actor, and is reported by [`Pid::started`](crate::Pid::started).
+    #[doc(alias = "pre_start")]
+    fn on_start(&mut self, _cx: &mut Context<Self>) -> impl Future<Output = Result<(), Failure>> + Send {
+        // Unlike an `async` block, this future has no size, so boxing it does not allocate.
+        poll_fn(|_| Poll::Ready(Ok(())))
+    }
 
     /// Called once per link when a linked process has terminated or the connection to it has broken.
     fn exited(&mut self, _cx: &mut Context<Self>, _pid: &Upid) {}
@@ -30,6 +66,20 @@ pub trait Process: Sized + Send + 'static {
     /// shutdown timeout.
     fn shutdown(&mut self, cx: &mut Context<Self>) {
         cx.terminate();
+    }
+
+    /// Stops the actor asynchronously, for example by flushing a buffer. It runs after the last event of an actor
+    /// that was shut down gracefully or terminated itself, while its [tasks](Context::spawn) are still running.
+    ///
+    /// It does not run after a failure or a panic, and [`Pid::terminate`](crate::Pid::terminate) skips or cancels
+    /// it. Put cleanup that must always happen in [`finalize`](Process::finalize).
+    ///
+    /// # Errors
+    ///
+    /// An error becomes the actor's exit reason.
+    #[doc(alias = "post_stop")]
+    fn on_stop(&mut self, _cx: &mut Context<Self>) -> impl Future<Output = Result<(), Failure>> + Send {
+        poll_fn(|_| Poll::Ready(Ok(())))
     }
 
     /// Called after the last event, before linked actors are notified. It also runs after a panic, even one

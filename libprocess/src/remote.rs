@@ -8,9 +8,12 @@
 //! has read everything from the previous one. If the previous connection broke, the peer may still have
 //! unread messages from it, and delivers those first.
 //!
+//! A [`RemotePid`] sends a typed [`Request`] and waits for its reply.
+//!
 //! For tests, [`Faults`] drops, delays and duplicates messages between nodes. A custom [`Network`], such as a
 //! simulated one, can replace the sockets entirely.
 
+mod ask;
 mod backpressure;
 mod faults;
 mod links;
@@ -22,7 +25,17 @@ mod settings;
 mod task;
 #[cfg(test)]
 mod tests;
+mod token;
 
+#[cfg(feature = "serde")]
+pub use ask::codec::Json;
+#[cfg(feature = "prost")]
+pub use ask::codec::Protobuf;
+pub use ask::codec::{Codec, Request};
+pub use ask::error::AskError;
+pub use ask::remote_pid::RemotePid;
+pub(crate) use ask::server::IncomingRequest;
+pub(crate) use ask::wire::is_ask_message;
 pub use faults::{Direction, Fault, Faults, InFlightMessage, Rule};
 pub use network::{Network, Port};
 pub(crate) use settings::Settings;
@@ -66,6 +79,9 @@ pub(crate) struct Remote {
     transport: Transport,
     /// The fault injection rules, and the clock for their delays.
     faults: Option<(Faults, Clock)>,
+    tokens: token::Tokens,
+    outgoing: ask::client::OutgoingAsks,
+    incoming: ask::server::IncomingAsks,
 }
 
 /// The transport for messages and links.
@@ -116,8 +132,9 @@ struct Peers {
 }
 
 impl Transport {
-    fn sockets(runtime: tokio::runtime::Handle, tls: Option<Tls>) -> Self {
-        let (peers, pending_bytes, tasks) = (Mutex::default(), Arc::default(), watch::Sender::new(()));
+    fn sockets(runtime: tokio::runtime::Handle, tls: Option<Tls>, closed: bool) -> Self {
+        let peers = Mutex::new(Peers { closed, ..Peers::default() });
+        let (pending_bytes, tasks) = (Arc::default(), watch::Sender::new(()));
         Self::Sockets(Arc::new(Sockets { runtime, tls, peers, pending_bytes, tasks }))
     }
 
@@ -152,7 +169,11 @@ impl WeakTransport {
 
 impl Remote {
     fn new(transport: Transport, faults: Option<(Faults, Clock)>) -> Self {
-        Self { transport, faults }
+        let tokens = token::Tokens::new(match &transport {
+            Transport::Sockets(_) => None,
+            Transport::Custom(custom) => custom.network.incarnation(),
+        });
+        Self { transport, faults, tokens, outgoing: Default::default(), incoming: Default::default() }
     }
 
     /// Attaches a custom network to its node.

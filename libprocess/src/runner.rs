@@ -1,15 +1,16 @@
 //! The event loop that runs an actor for one turn.
 
 use std::sync::Arc;
+use std::task::{Poll, Waker};
 
 use tracing::error;
 
-use crate::mailbox::{Drive, Turn};
+use crate::mailbox::{BodyRef, Cell, Drive, Inbox, Turn};
 use crate::node::Running;
 use crate::panic::{self, Panic};
-use crate::pid::Shared;
+use crate::pid::{Shared, Stage};
 use crate::runtime::{Runtime, Slice, cleanup, ticks};
-use crate::{Context, Exit, Process};
+use crate::{Context, DeadLetterReason, Exit, Process};
 
 /// The part of an actor that only the running thread accesses. `process` is dropped before `cx`, whose
 /// destructor reports the exit.
@@ -17,6 +18,9 @@ pub(crate) struct Body<P> {
     pub(crate) process: P,
     pub(crate) cx: Context<P>,
 }
+
+/// A boxed message for an actor.
+pub(crate) type Job<P> = Box<dyn FnOnce(&mut Body<P>) + Send>;
 
 impl<P: Process> Body<P> {
     pub(crate) fn new(process: P, cx: Context<P>) -> Self {
@@ -27,15 +31,16 @@ impl<P: Process> Body<P> {
 /// The next step after a batch of messages.
 enum Next {
     Park,
+    /// An async handler is waiting.
+    Suspend,
     /// The time slice is used up, but more messages may be queued.
     Yield,
-    /// Terminate. Contains the units of work to mark as finished afterward, so that the clock does not settle
-    /// before the exit.
-    End(usize),
-    /// Terminate after a panic. The handler's one unit of work is still open.
+    End,
+    /// Terminate after a panic.
     Panicked(Panic),
 }
 
+// A turn is one unit of work on a test clock, until it is parked, suspended or finished.
 impl<P: Process> Drive<Body<P>> for Shared {
     type Place = Runtime;
 
@@ -43,40 +48,51 @@ impl<P: Process> Drive<Body<P>> for Shared {
         let began = ticks();
         let mut slice = Slice::new(began);
         turn.cell().note_run(began);
+        let clock = turn.cell().node.test_clock();
         let mut counted = began;
         loop {
-            let next = handle(&mut turn, &mut slice);
+            let next = turn.with_waker(|inbox, place, waker| handle(inbox, place, waker, &mut slice));
             let now = ticks();
             let took = now.wrapping_sub(std::mem::replace(&mut counted, now));
-            if took > 0 && matches!(next, Next::Yield | Next::Park) {
+            if took > 0 {
                 turn.cell().note_busy(took);
             }
-            match next {
-                Next::Yield => {
-                    turn.cell().note_ready();
-                    return Some(turn);
-                }
-                Next::End(units) => {
-                    finish(turn, true, units);
+            let yielded = match next {
+                Next::Park => match turn.park() {
+                    Ok(()) => None,
+                    Err(again) => {
+                        turn = again;
+                        continue;
+                    }
+                },
+                Next::Suspend => match turn.suspend() {
+                    Err(woken) if !(slice.count() && slice.is_over(woken.cell().node.runtime())) => {
+                        turn = woken;
+                        continue;
+                    }
+                    suspended => suspended.err(),
+                },
+                Next::Yield => Some(turn),
+                Next::End => {
+                    finish(turn, true, None);
                     return None;
                 }
                 Next::Panicked(panic) => {
-                    let cell = Arc::clone(turn.cell());
-                    finish(turn, true, 1);
-                    // Do this last, because the scheduler may itself panic.
-                    cell.node.runtime().panicked(Some(cell.upid()), panic.text());
+                    finish(turn, true, Some(panic));
                     return None;
                 }
-                Next::Park => match turn.park() {
-                    Ok(()) => return None,
-                    Err(again) => turn = again,
-                },
+            };
+            match (&yielded, clock) {
+                (Some(turn), _) => turn.cell().note_ready(),
+                (None, Some(clock)) => clock.end(1),
+                (None, None) => {}
             }
+            return yielded;
         }
     }
 
     fn end(turn: Turn<Self, Body<P>>) {
-        finish(turn, false, 0);
+        finish(turn, false, None);
     }
 
     fn place(&self) -> &Arc<Runtime> {
@@ -85,82 +101,148 @@ impl<P: Process> Drive<Body<P>> for Shared {
 }
 
 /// Handles queued messages. A panic in a handler terminates only this actor.
-fn handle<P: Process>(turn: &mut Turn<Shared, Body<P>>, slice: &mut Slice) -> Next {
-    let (mut inbox, mut place) = turn.parts();
+fn handle<P: Process>(
+    mut inbox: Inbox<'_, Shared, Body<P>>,
+    mut place: BodyRef<'_, Body<P>>,
+    waker: &Waker,
+    slice: &mut Slice,
+) -> Next {
     let cell = inbox.cell();
-    let Some(body) = place.body() else { return Next::End(0) };
-    let tracks = cell.node.tracks();
     let _running = Running::enter(&cell.node, cell);
     let handled = panic::catch(|| {
-        if !cell.has_begun() {
-            cell.set_begun();
-            body.process.initialize(&mut body.cx);
-            cell.set_initialized();
-            // `Node::start` registered one unit of work for the initialization.
-            if cell.is_ending() {
-                return Next::End(1);
-            }
-            cell.node.clock().end(1);
-        }
         loop {
-            if cell.terminates_now() {
-                return Next::End(0);
+            if cell.lifecycle.is_interrupted()
+                && let Some(next) = advance(cell, &mut place, waker, slice)
+            {
+                return next;
             }
-            let Some(message) = inbox.next() else { return Next::Park };
-            message.call(body);
-            if cell.is_ending() {
-                return Next::End(1);
-            }
-            if tracks {
-                cell.node.clock().end(1);
-            }
-            if slice.count() && slice.is_over(cell.node.runtime()) {
-                return Next::Yield;
+            let Some(body) = place.body() else { return Next::End };
+            loop {
+                if cell.terminates_now() {
+                    return Next::End;
+                }
+                let Some(message) = inbox.next() else { return Next::Park };
+                message.call(body);
+                if cell.lifecycle.is_interrupted() {
+                    break;
+                }
+                if slice.count() && slice.is_over(cell.node.runtime()) {
+                    return Next::Yield;
+                }
             }
         }
     });
-    body.cx.assert_of(cell);
-    handled.unwrap_or_else(|panic| {
-        // This replaces any earlier failure, whose destructor may itself panic.
-        let _ = panic::catch(|| body.cx.panicked(panic.text()));
-        Next::Panicked(panic)
-    })
+    if let Some(body) = place.body() {
+        body.cx.assert_of(cell);
+    }
+    handled.unwrap_or_else(Next::Panicked)
 }
 
-/// Terminates an actor, dropping everything it owns before observers are notified. `units` is the number of
-/// its units of work that are still open on the clock.
-fn finish<P: Process>(mut turn: Turn<Shared, Body<P>>, finalizes: bool, units: usize) {
-    let (mut inbox, mut place) = turn.parts();
-    let cell = inbox.cell();
-    let clock = cell.node.tracks().then(|| cell.node.clock().clone());
-    if let Some(clock) = &clock {
-        clock.begin();
-    }
-    let mut pending = 1 + units;
-    if let Some(Body { process, cx }) = place.body() {
-        // An actor whose turn was dropped may never have been initialized.
-        pending += usize::from(!cell.has_begun());
-        if finalizes
-            && !cell.node.is_abandoned()
-            && let Err(panic) = panic::catch(|| process.finalize(cx))
-        {
-            let panic = panic.text();
-            match cx.exit() {
-                None => cx.panicked(panic),
-                // Keep the first failure as the exit reason.
-                Some(_) => log_second_failure(cell, panic),
+/// Runs async handlers and lifecycle hooks. Returns `None` when the actor is ready for its next message.
+#[inline(never)]
+fn advance<P: Process>(
+    cell: &Cell<Shared, Body<P>>,
+    place: &mut BodyRef<'_, Body<P>>,
+    waker: &Waker,
+    slice: &mut Slice,
+) -> Option<Next> {
+    let lifecycle = &cell.lifecycle;
+    loop {
+        let mut handled = Ok(());
+        if place.is_borrowed() {
+            cell.clear_wakeup();
+            if cell.terminates_now() {
+                return Some(Next::End);
+            }
+            match place.poll(waker) {
+                Poll::Ready(result) => handled = result,
+                Poll::Pending => return Some(Next::Suspend),
             }
         }
+        let Some(Body { process, cx }) = place.body() else { return Some(Next::End) };
         cx.assert_of(cell);
+        if let Err(failure) = handled {
+            cx.fail(failure);
+        }
+        if cx.exit().is_some() {
+            return Some(Next::End);
+        }
+        if let Some(handler) = cx.next_async_handler() {
+            place.begin(handler);
+            if slice.count() && slice.is_over(cell.node.runtime()) {
+                return Some(Next::Yield);
+            }
+            continue;
+        }
+        match (lifecycle.stage(), lifecycle.is_ending()) {
+            (Stage::New, _) => {
+                lifecycle.enter(Stage::Initializing);
+                process.initialize(cx);
+            }
+            (Stage::Initializing, false) => {
+                lifecycle.enter(Stage::Starting);
+                place.begin(|body| Box::pin(body.process.on_start(&mut body.cx)));
+            }
+            (Stage::Starting, _) => {
+                lifecycle.enter(Stage::Running);
+                cell.set_initialized();
+            }
+            (Stage::Running, false) => {
+                lifecycle.clear_interrupt();
+                return None;
+            }
+            (Stage::Running, true) => {
+                lifecycle.enter(Stage::Stopping);
+                place.begin(|body| Box::pin(body.process.on_stop(&mut body.cx)));
+            }
+            (Stage::Initializing, true) | (Stage::Stopping, _) => return Some(Next::End),
+        }
+    }
+}
+
+/// Terminates an actor, dropping everything it owns before observers are notified.
+fn finish<P: Process>(mut turn: Turn<Shared, Body<P>>, finalizes: bool, mut panicked: Option<Panic>) {
+    let (mut inbox, mut place) = turn.parts();
+    let cell = inbox.cell();
+    let clock = cell.node.test_clock();
+    cell.lifecycle.set_ending();
+    // HTTP requests must not wait for a start that has failed.
+    cell.set_initialized();
+    let canceled = panic::catch(|| place.cancel());
+    if let Some(Body { process, cx }) = place.body() {
+        // Each check precedes all logging: a panicking subscriber would release the turn unchecked.
+        cx.assert_of(cell);
+        panicked = panicked.or(cx.cancel_tasks());
+        if let Some(panic) = &panicked {
+            // This replaces any earlier failure, whose destructor may itself panic.
+            let _ = panic::catch(|| cx.panicked(panic.text()));
+        }
+        if finalizes && !cell.node.is_abandoned() {
+            let finalized = panic::catch(|| process.finalize(cx));
+            cx.assert_of(cell);
+            match (finalized, cx.exit()) {
+                (Ok(()), _) => {}
+                (Err(panic), None) => cx.panicked(panic.text()),
+                // Keep the first failure as the exit reason.
+                (Err(panic), Some(_)) => log_second_failure(cell, panic.text()),
+            }
+        }
         if let Some(failure) = cx.exit() {
             log_failure(cell, failure);
         }
     }
-    pending += inbox.close(|panic| cell.log_drop_panic(Err(panic)));
+    cell.log_drop_panic(canceled);
+    let lost = inbox.close(|panic| cell.log_drop_panic(Err(panic)));
+    (0..lost).for_each(|_| cell.dead_letter(DeadLetterReason::Terminated));
     cell.log_drop_panic(panic::catch(|| place.clear()));
+    let panicked = panicked.map(|panic| (panic, Arc::clone(turn.cell())));
     cleanup::free(turn.end());
     if let Some(clock) = clock {
-        clock.end(pending);
+        clock.end(1);
+    }
+    // Do this last, because the scheduler may itself panic.
+    if let Some((panic, cell)) = panicked {
+        cell.node.runtime().panicked(Some(cell.upid()), panic.text());
     }
 }
 

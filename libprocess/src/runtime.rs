@@ -28,9 +28,23 @@
 //! Actors and background tasks run in the context of the node's tokio runtime, so they can use tokio as they
 //! would on one of its threads. A future that mostly waits for sockets is faster on tokio's own threads; see
 //! [`Node::run_io`](crate::Node::run_io).
+//!
+//! When a task of a multi-threaded tokio runtime asks an idle actor, or wakes its async handler, the actor runs
+//! on the same tokio thread as soon as that task waits. This avoids two thread switches. It never runs inside
+//! the caller, so the caller's locks and timeouts are unaffected. These rules keep sockets responsive:
+//!
+//! * At least one of tokio's threads is always free of actors. A runtime with one thread never runs them.
+//! * Work that continues for more than 100 µs moves to the worker pool after the current turn.
+//! * After a turn of more than a millisecond, the pool is used for ten times as long, up to five seconds.
+//! * If a handler or the caller blocks the thread, the monitor moves the waiting actor and replies elsewhere
+//!   within 20 ms, and has another tokio thread poll the sockets.
+//!
+//! As in any tokio task, calls such as `block_on` and `blocking_send` panic there. A node whose handlers use
+//! them needs [`NodeBuilder::dedicated_workers`](crate::NodeBuilder::dedicated_workers).
 
 mod background;
 pub(crate) mod cleanup;
+mod handoff;
 mod idle;
 mod monitor;
 mod pool;
@@ -38,6 +52,7 @@ mod scheduler;
 mod slice;
 mod sync;
 mod task;
+mod tokio_worker;
 mod worker;
 
 use std::collections::HashMap;
@@ -53,10 +68,13 @@ pub use scheduler::{Runnable, Scheduler};
 pub(crate) use monitor::{TICK, ticks};
 pub(crate) use slice::Slice;
 pub(crate) use task::{Task, Tasks};
+pub(crate) use tokio_worker::wake_consumer;
 
 use crate::Upid;
 use crate::mailbox::{Host, Ready};
+use crate::pid::Wakeup;
 use pool::Pool;
+use tokio_worker::TokioWorkers;
 
 /// Runs a future to completion on a new tokio runtime. Use it in a `main` function that has no other need for
 /// tokio.
@@ -89,6 +107,8 @@ pub fn run<F: Future>(program: F) -> std::io::Result<F::Output> {
 pub(crate) struct Runtime {
     pub(crate) tokio: tokio::runtime::Handle,
     queue: Queue,
+    /// `None` if the actors never run on tokio's threads.
+    tokio_workers: Option<Arc<TokioWorkers>>,
 }
 
 enum Queue {
@@ -109,12 +129,17 @@ impl Runtime {
     pub(crate) fn new(
         tokio: tokio::runtime::Handle,
         scheduler: Option<Arc<dyn Scheduler>>,
+        dedicated: bool,
     ) -> io::Result<Self> {
         let queue = match scheduler {
             Some(scheduler) => Queue::Custom(scheduler),
             None => Queue::Pool(pool::get()?),
         };
-        Ok(Self { tokio, queue })
+        let tokio_workers = match queue {
+            Queue::Pool(pool) if !dedicated => pool.monitor.tokio_workers.get(pool, &tokio),
+            _ => None,
+        };
+        Ok(Self { tokio, queue, tokio_workers })
     }
 
     /// Returns `true` if the node uses a custom [`Scheduler`].
@@ -160,6 +185,15 @@ impl Runtime {
         match &self.queue {
             Queue::Pool(pool) => worker::schedule(pool, work),
             Queue::Custom(scheduler) => scheduler.schedule(Runnable::new(work)),
+        }
+    }
+
+    /// Schedules an actor that has been woken.
+    #[inline]
+    pub(crate) fn wake(&self, work: Work, wakeup: Wakeup) {
+        match &self.tokio_workers {
+            Some(workers) if !worker::is_worker_thread() => workers.schedule(work, wakeup),
+            _ => self.schedule(work),
         }
     }
 

@@ -16,7 +16,7 @@ use std::sync::{Arc, Weak};
 use parking_lot::Mutex;
 use tokio::process::{Child, ChildStderr, ChildStdin, ChildStdout};
 
-use crate::{Future, Promise};
+use crate::{Future, Promise, os};
 use signal::Target;
 
 /// A running child program. It is reaped when it exits, whether or not its status is awaited.
@@ -94,6 +94,7 @@ impl Subprocess {
     /// # Panics
     ///
     /// Panics if the tokio runtime does not have I/O enabled.
+    /// It always fails on Windows.
     pub fn spawn_group(command: Command) -> Result<Self, SubprocessError> {
         Self::start(command, Target::Group)
     }
@@ -104,8 +105,8 @@ impl Subprocess {
             Ok(runtime) => runtime,
             Err(source) => return Err(SubprocessError::no_runtime(program, source)),
         };
-        target.prepare(&mut command);
-        let mut child = match tokio::process::Command::from(command).spawn() {
+        let prepared = if target == Target::Group { os::start_group(&mut command) } else { Ok(()) };
+        let mut child = match prepared.and_then(|()| tokio::process::Command::from(command).spawn()) {
             Ok(child) => child,
             Err(source) => return Err(SubprocessError::start(program, source)),
         };
@@ -215,9 +216,10 @@ fn end(promise: Promise<ExitStatus>, status: Result<ExitStatus, SubprocessError>
 
 impl Shared {
     fn signal(&self, signal: Signal) -> Result<bool, SubprocessError> {
-        let child = self.child.lock();
+        let mut child = self.child.lock();
         match child.id() {
-            Some(id) => self.target.signal(id, signal),
+            Some(id) => os::signal(&mut child, self.target == Target::Group, signal)
+                .map_err(|error| SubprocessError::signal(id, signal, error)),
             None => Ok(false),
         }
     }
@@ -278,5 +280,5 @@ impl fmt::Debug for Subprocess {
     }
 }
 
-#[cfg(test)]
+#[cfg(all(test, target_os = "linux"))]
 mod tests;

@@ -77,10 +77,17 @@
 //! # }).unwrap();
 //! ```
 //!
+//! # An actor per key
+//!
+//! [`Supervisor::keyed`] creates a supervisor for many independent children, such as one for each user, and
+//! [`Pid::get_or_start`](crate::Pid::get_or_start) starts them on demand. With [`ChildSpec::keep_mailbox`],
+//! queued messages survive a restart.
+//!
 //! # Graceful shutdown
 //!
 //! Calling [`Pid::shutdown`](crate::Pid::shutdown) on a supervisor stops its children one at a time, in
-//! reverse start order. Each child is asked to [shut down](crate::Process::shutdown) after its queued
+//! reverse start order, or [all at once](Supervisor::parallel_shutdown).
+//! Each child is asked to [shut down](crate::Process::shutdown) after its queued
 //! messages, and is terminated if it exceeds its [`Shutdown`] timeout. A nested supervisor stops its whole
 //! subtree before the next sibling is stopped. Calling [`Pid::terminate`](crate::Pid::terminate) on a
 //! supervisor terminates the whole tree immediately, without waiting.
@@ -89,6 +96,7 @@ mod backoff;
 mod child;
 mod error;
 mod handle;
+mod kept_mailbox;
 mod plan;
 mod spec;
 mod supervisor;

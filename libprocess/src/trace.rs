@@ -59,7 +59,7 @@ use std::cell::Cell;
 use tracing::level_filters::LevelFilter;
 
 pub use context::{ParseTraceContextError, TraceContext};
-pub(crate) use origin::{Origin, Scope, dispatch, message, origin};
+pub(crate) use origin::{Origin, Scope, dispatch, job, message, origin};
 
 /// The target of the spans in which messages are handled.
 pub const TARGET: &str = "libprocess::message";

@@ -75,9 +75,9 @@ impl FromStr for Upid {
     /// # Errors
     ///
     /// Returns an error if the text has no `@`, or if no IP address and port follow it. Host names are not
-    /// resolved, because an actor must not block on DNS.
+    /// resolved, because an actor must not block on DNS; [`RemotePid`](crate::remote::RemotePid) accepts them.
     fn from_str(text: &str) -> Result<Self, ParseUpidError> {
-        let refuse = |reason| ParseUpidError { text: text.chars().take(128).collect(), reason };
+        let refuse = |reason| ParseUpidError::new(text, reason);
         let (id, address) = text.rsplit_once('@').ok_or_else(|| refuse("it has no '@'"))?;
         let address = address.parse().map_err(|_| refuse("the part after '@' is not ip:port"))?;
         Ok(Self::new(id, address))
@@ -89,6 +89,12 @@ impl FromStr for Upid {
 pub struct ParseUpidError {
     text: String,
     reason: &'static str,
+}
+
+impl ParseUpidError {
+    pub(crate) fn new(text: &str, reason: &'static str) -> Self {
+        Self { text: text.chars().take(128).collect(), reason }
+    }
 }
 
 impl fmt::Display for ParseUpidError {

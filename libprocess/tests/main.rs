@@ -1,5 +1,6 @@
-//! Integration tests: the HTTP server on raw sockets, the client, and messages between nodes.
+//! Integration tests: async actors, the HTTP server on raw sockets, the client, and messages between nodes.
 
+mod actors;
 #[cfg(feature = "http")]
 mod http;
 #[cfg(feature = "remote")]

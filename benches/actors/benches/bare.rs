@@ -16,6 +16,7 @@ pub(crate) struct Sender(mpsc::UnboundedSender<Message>);
 enum Message {
     Tell(Tell<Sender>),
     Bump(oneshot::Sender<u64>),
+    BumpAsync(oneshot::Sender<u64>),
 }
 
 impl Library for Tokio {
@@ -49,6 +50,12 @@ impl Actor for Sender {
         let _ = self.0.send(Message::Bump(reply));
         response.await.expect("the task did not reply")
     }
+
+    async fn bump_async(&self) -> u64 {
+        let (reply, response) = oneshot::channel();
+        let _ = self.0.send(Message::BumpAsync(reply));
+        response.await.expect("the task did not reply")
+    }
 }
 
 async fn run(
@@ -61,6 +68,10 @@ async fn run(
             Message::Tell(message) => message,
             Message::Bump(reply) => {
                 let _ = reply.send(worker.bump());
+                continue;
+            }
+            Message::BumpAsync(reply) => {
+                let _ = reply.send(worker.bump_async().await);
                 continue;
             }
         };

@@ -69,7 +69,7 @@ pub(crate) fn child(name: &str) -> ExitCode {
 }
 
 fn bytes<L: Library>() -> f64 {
-    local::on_client(|library: L| async move {
+    local::on_client(|library: L, _tokio| async move {
         let before = spawn_actors(&library, ACTORS_BEFORE).await;
         let empty: Vec<L::Actor> = Vec::with_capacity(ACTORS);
         let bytes = counting_allocator::bytes();

@@ -1,11 +1,15 @@
 //! The workload common to all libraries: the actor, its messages and the completion gate.
 
-use std::future::Future;
+use std::future::{Future, poll_fn};
 use std::sync::atomic::{AtomicUsize, Ordering};
-use std::time::Duration;
+use std::task::Poll;
+use std::time::{Duration, Instant};
 
+use parking_lot::Mutex;
 use tokio::runtime::Handle;
 use tokio::sync::Notify;
+
+use crate::measure::Sample;
 
 /// A library that runs actors.
 pub(crate) trait Library: Clone + Send + Sync + 'static {
@@ -21,6 +25,11 @@ pub(crate) trait Library: Clone + Send + Sync + 'static {
     /// Runs non-actor code where users of the library would normally run it.
     fn client(&self, place: usize, work: impl Future<Output = ()> + Send + 'static);
 
+    /// Measures asks over loopback, on tokio. By default, the actor is behind a hyper endpoint.
+    fn remote_asks(actor: Self::Actor, count: u64) -> impl Future<Output = Sample> + Send {
+        crate::remote::hyper::asks(actor, count)
+    }
+
     /// Stops the library's threads and waits for them to exit.
     fn stop(self, runtime: &Handle);
 }
@@ -32,6 +41,21 @@ pub(crate) trait Actor: Clone + Send + Sync + 'static {
 
     /// Increments the actor's counter and returns the new value.
     fn bump(&self) -> impl Future<Output = u64> + Send;
+
+    /// Like [`Actor::bump`], in an async handler that first awaits [`suspend`].
+    fn bump_async(&self) -> impl Future<Output = u64> + Send;
+}
+
+/// Returns `Pending` once and wakes its task, like I/O that completes immediately.
+pub(crate) fn suspend() -> impl Future<Output = ()> {
+    let mut has_waited = false;
+    poll_fn(move |cx| {
+        if std::mem::replace(&mut has_waited, true) {
+            return Poll::Ready(());
+        }
+        cx.waker().wake_by_ref();
+        Poll::Pending
+    })
 }
 
 /// A one-way message.
@@ -103,6 +127,11 @@ impl<A> Worker<A> {
         self.seen
     }
 
+    pub(crate) async fn bump_async(&mut self) -> u64 {
+        suspend().await;
+        self.bump()
+    }
+
     #[inline]
     pub(crate) fn add(&mut self, count: u64) {
         self.seen += count;
@@ -163,11 +192,25 @@ pub(crate) fn timers(first: Duration) -> impl Iterator<Item = Duration> + Send {
 pub(crate) struct Gate {
     left: AtomicUsize,
     opened: Notify,
+    arrivals: Option<Mutex<Vec<Instant>>>,
 }
 
 impl Gate {
     pub(crate) fn new(expected: usize) -> &'static Self {
-        Box::leak(Box::new(Self { left: AtomicUsize::new(expected), opened: Notify::new() }))
+        Box::leak(Box::new(Self { left: AtomicUsize::new(expected), opened: Notify::new(), arrivals: None }))
+    }
+
+    /// Creates a gate that records the time of each arrival.
+    pub(crate) fn timed(expected: usize) -> &'static Self {
+        Box::leak(Box::new(Self {
+            left: AtomicUsize::new(expected),
+            opened: Notify::new(),
+            arrivals: Some(Mutex::default()),
+        }))
+    }
+
+    pub(crate) fn arrivals(&self) -> Vec<Instant> {
+        self.arrivals.as_ref().map(|arrivals| arrivals.lock().clone()).unwrap_or_default()
     }
 
     /// Resets the gate to wait for `expected` arrivals.
@@ -177,6 +220,9 @@ impl Gate {
     }
 
     fn arrive(&self) {
+        if let Some(arrivals) = &self.arrivals {
+            arrivals.lock().push(Instant::now());
+        }
         if self.left.fetch_sub(1, Ordering::AcqRel) == 1 {
             self.opened.notify_one();
         }

@@ -1,10 +1,10 @@
-//! Benchmarks of in-process messaging, run for each library in turn.
+//! Benchmarks of messaging, run for each library in turn.
 
 use std::process::ExitCode;
 use std::sync::mpsc;
 use std::time::Duration;
 
-use tokio::runtime::{Builder, Runtime};
+use tokio::runtime::{Builder, Handle, Runtime};
 
 use crate::bare::Tokio;
 use crate::library::Library;
@@ -25,6 +25,9 @@ enum Work {
     Tell { producers: u64 },
     Ask { clients: u64 },
     Latency { clients: u64 },
+    TokioAsk { clients: u64, awaits: bool },
+    RemoteAsk,
+    TimerLateness,
     PingPong,
     Pairs,
     Ring,
@@ -34,11 +37,24 @@ enum Work {
 }
 
 /// Each row's name and metric, its workload, and its operations per round.
-const ROWS: [(Row, Work, u64); 12] = [
+const ROWS: [(Row, Work, u64); 18] = [
     (Row::new("tell_1", Figure::Wall), Work::Tell { producers: 1 }, 1_000_000),
     (Row::new("tell_4", Figure::Wall), Work::Tell { producers: 4 }, 1_000_000),
     (Row::new("ask_1", Figure::Wall), Work::Ask { clients: 1 }, 100_000),
     (Row::new("ask_100", Figure::Wall), Work::Ask { clients: 100 }, 300_000),
+    (
+        Row::new("tokio_ask_1", Figure::Wall).limited_by_tokio(),
+        Work::TokioAsk { clients: 1, awaits: false },
+        100_000,
+    ),
+    (
+        Row::new("tokio_ask_100", Figure::Wall).limited_by_tokio(),
+        Work::TokioAsk { clients: 100, awaits: false },
+        300_000,
+    ),
+    (Row::new("async_1", Figure::Wall), Work::TokioAsk { clients: 1, awaits: true }, 50_000),
+    (Row::new("async_100", Figure::Wall), Work::TokioAsk { clients: 100, awaits: true }, 300_000),
+    (Row::new("remote_ask", Figure::Wall), Work::RemoteAsk, 10_000),
     (Row::new("ping_pong", Figure::Wall), Work::PingPong, 500_000),
     (Row::new("two_pairs", Figure::Wall), Work::Pairs, 1_000_000),
     (Row::new("ring", Figure::Wall), Work::Ring, 300_000),
@@ -47,6 +63,7 @@ const ROWS: [(Row, Work, u64); 12] = [
     (Row::new("timers", Figure::Cpu), Work::Timers, 100_000),
     (Row::new("ask_1_p99", Figure::P99), Work::Latency { clients: 1 }, 100_000),
     (Row::new("ask_100_p99", Figure::P99), Work::Latency { clients: 100 }, 300_000),
+    (Row::new("timer_late", Figure::P99), Work::TimerLateness, 400),
 ];
 
 type Measure = fn(Work, u64) -> Sample;
@@ -93,7 +110,7 @@ pub(crate) fn measure(plan: &Plan) -> Vec<String> {
             }
         }
     }
-    println!("\nIn-process messaging: wall/cpu ns per operation, best of {rounds} rounds");
+    println!("\nMessaging: wall/cpu ns per operation, best of {rounds} rounds");
     results.print()
 }
 
@@ -116,15 +133,15 @@ pub(crate) fn runtime() -> Runtime {
 }
 
 fn sample<L: Library>(work: Work, count: u64) -> Sample {
-    on_client(move |library: L| async move {
+    on_client(move |library: L, tokio| async move {
         // The first run warms up the allocator; the second is measured.
-        run(work, library.clone(), count).await;
-        run(work, library, count).await
+        run(work, library.clone(), &tokio, count).await;
+        run(work, library, &tokio, count).await
     })
 }
 
 /// Starts a library, runs `work` as its client and stops the library.
-pub(crate) fn on_client<L, T, F>(work: impl FnOnce(L) -> F) -> T
+pub(crate) fn on_client<L, T, F>(work: impl FnOnce(L, Handle) -> F) -> T
 where
     L: Library,
     T: Send + 'static,
@@ -133,7 +150,7 @@ where
     let runtime = runtime();
     let library = L::start(runtime.handle());
     let (done, result) = mpsc::channel();
-    let work = work(library.clone());
+    let work = work(library.clone(), runtime.handle().clone());
     library.client(0, async move {
         // The receiver is gone only if the process is exiting.
         let _ = done.send(work.await);
@@ -143,11 +160,14 @@ where
     result
 }
 
-async fn run<L: Library>(work: Work, library: L, count: u64) -> Sample {
+async fn run<L: Library>(work: Work, library: L, tokio: &Handle, count: u64) -> Sample {
     match work {
         Work::Tell { producers } => work::tell(library, producers, count).await,
         Work::Ask { clients } => work::ask(library, clients, count, false).await,
         Work::Latency { clients } => work::ask(library, clients, count, true).await,
+        Work::TokioAsk { clients, awaits } => work::tokio_ask(library, tokio, clients, count, awaits).await,
+        Work::RemoteAsk => work::remote_ask(library, tokio, count).await,
+        Work::TimerLateness => work::timer_lateness(library, count).await,
         Work::PingPong => work::ring_pass(library, 2, count).await,
         Work::Pairs => work::pairs(library, count).await,
         Work::Ring => work::ring_pass(library, work::ACTOR_COUNT, count).await,

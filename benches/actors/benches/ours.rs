@@ -2,10 +2,12 @@
 
 use std::future::Future;
 
+use libprocess::remote::{Json, RemotePid, Request};
 use libprocess::{Context, Node, Pid, Process};
 use tokio::runtime::Handle;
 
 use crate::library::{Actor, Library, Tell, Worker, timers};
+use crate::measure::{Sample, Stopwatch};
 
 #[derive(Clone)]
 pub(crate) struct Libprocess(pub(crate) Node);
@@ -13,6 +15,15 @@ pub(crate) struct Libprocess(pub(crate) Node);
 pub(crate) struct Player(Worker<Pid<Player>>);
 
 impl Process for Player {}
+
+#[derive(serde::Serialize, serde::Deserialize)]
+struct Bump;
+
+impl Request for Bump {
+    const NAME: &'static str = "bench.Bump";
+    type Reply = u64;
+    type Codec = Json;
+}
 
 impl Library for Libprocess {
     type Actor = Pid<Player>;
@@ -28,6 +39,19 @@ impl Library for Libprocess {
 
     fn client(&self, _place: usize, work: impl Future<Output = ()> + Send + 'static) {
         drop(self.0.run(work));
+    }
+
+    async fn remote_asks(actor: Pid<Player>, count: u64) -> Sample {
+        actor.tell(|_player, cx| cx.install_request(|player, _cx, Bump| player.0.bump()));
+        let node = Node::builder().start().await.expect("failed to start a node on loopback");
+        let remote = RemotePid::new(&node, actor.upid().clone());
+        let watch = Stopwatch::start();
+        for expected in 1..=count {
+            assert_eq!(remote.ask(&Bump).await, Ok(expected));
+        }
+        let sample = watch.stop(count);
+        node.shutdown().await;
+        sample
     }
 
     fn stop(self, runtime: &Handle) {
@@ -56,6 +80,12 @@ impl Actor for Pid<Player> {
 
     async fn bump(&self) -> u64 {
         self.ask(|player, _cx| player.0.bump()).await.expect("the actor did not reply")
+    }
+
+    async fn bump_async(&self) -> u64 {
+        self.ask_async(async |player, _cx| player.0.bump_async().await)
+            .await
+            .expect("the actor did not reply")
     }
 }
 

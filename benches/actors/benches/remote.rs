@@ -5,7 +5,7 @@
 //! other uses hyper on both ends with one message in flight, because hyper waits for a response before
 //! reusing a connection and messages must stay in order.
 
-mod hyper;
+pub(crate) mod hyper;
 mod stream;
 
 use std::sync::Arc;

@@ -6,13 +6,15 @@ use crate::measure::Sample;
 
 /// libprocess must be at least as fast as every crate in every row; within 10% counts as a tie.
 pub(crate) const CRATE_RATIO_MAX: f64 = 1.1;
+/// The limit for asks from tokio tasks, against a bare channel.
+const TOKIO_RATIO_MAX: f64 = 1.5;
 
 /// A competitor's role in the comparison.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub(crate) enum Role {
     /// Shown for reference only.
     Floor,
-    /// Bare tokio. The ratio to it is reported but has no limit.
+    /// Bare tokio. The ratio to it has a limit only in some rows.
     Baseline,
     Ours,
     /// A third-party crate that libprocess must match or beat.
@@ -42,11 +44,16 @@ impl Figure {
 pub(crate) struct Row {
     pub(crate) name: &'static str,
     figure: Figure,
+    limited_by_tokio: bool,
 }
 
 impl Row {
     pub(crate) const fn new(name: &'static str, figure: Figure) -> Self {
-        Self { name, figure }
+        Self { name, figure, limited_by_tokio: false }
+    }
+
+    pub(crate) const fn limited_by_tokio(self) -> Self {
+        Self { limited_by_tokio: true, ..self }
     }
 }
 
@@ -79,7 +86,7 @@ impl Results {
     pub(crate) fn print(&self) -> Vec<String> {
         self.print_rows("", |row| row.figure != Figure::P99, |sample| (sample.wall, sample.cpu));
         self.print_rows("p50/p99", |row| row.figure == Figure::P99, |sample| (sample.p50, sample.p99));
-        self.rows.iter().map(|(row, samples)| self.bar(row, samples)).collect()
+        self.rows.iter().flat_map(|(row, samples)| self.bars(row, samples)).collect()
     }
 
     fn print_rows(&self, title: &str, wanted: impl Fn(&Row) -> bool, pair: impl Fn(&Sample) -> (f64, f64)) {
@@ -87,22 +94,22 @@ impl Results {
         if rows.peek().is_none() {
             return;
         }
-        print!("{title:12}");
-        self.competitors.iter().for_each(|(name, _)| print!("{name:>14}"));
+        print!("{title:14}");
+        self.competitors.iter().for_each(|(name, _)| print!("{name:>16}"));
         println!();
         for (row, samples) in rows {
-            print!("{:12}", row.name);
+            print!("{:14}", row.name);
             for rounds in samples {
                 let (first, second) = pair(&rounds.iter().copied().fold(Sample::default(), Sample::best));
-                print!("{:>14}", format!("{}/{}", number(first), number(second)));
+                print!("{:>16}", format!("{}/{}", number(first), number(second)));
             }
             println!();
         }
     }
 
-    /// Returns a row's `bar` line. The limit applies to the median of the per-round ratios, so libprocess is
+    /// Returns a row's `bar` lines. The limit applies to the median of the per-round ratios, so libprocess is
     /// compared with samples taken at almost the same time. The worst ratio across the crates counts.
-    fn bar(&self, row: &Row, samples: &[Vec<Sample>]) -> String {
+    fn bars(&self, row: &Row, samples: &[Vec<Sample>]) -> Vec<String> {
         let figures = |role: Role| {
             let of_role = self.competitors.iter().zip(samples).filter(move |((_, other), _)| *other == role);
             of_role.map(|(_, rounds)| rounds.iter().map(|sample| row.figure.of(*sample)).collect::<Vec<_>>())
@@ -111,8 +118,12 @@ impl Results {
         let ratio = |others: Vec<f64>| median(ours.iter().zip(others).map(|(ours, other)| ours / other));
         // `max` ignores NaN.
         let worst = |role: Role| figures(role).map(ratio).fold(f64::NAN, f64::max);
-        println!("{:12} {:.2} times tokio", row.name, worst(Role::Baseline));
-        Limit::AtMost(CRATE_RATIO_MAX).bar(&format!("actors/{}/ahead", row.name), worst(Role::Crate))
+        println!("{:14} {:.2} times tokio", row.name, worst(Role::Baseline));
+        let bar =
+            |limit, name, role| Limit::AtMost(limit).bar(&format!("actors/{}/{name}", row.name), worst(role));
+        let mut bars = vec![bar(CRATE_RATIO_MAX, "ahead", Role::Crate)];
+        bars.extend(row.limited_by_tokio.then(|| bar(TOKIO_RATIO_MAX, "tokio", Role::Baseline)));
+        bars
     }
 }
 

@@ -2,7 +2,9 @@
 
 use std::time::{Duration, Instant};
 
+use tokio::runtime::Handle;
 use tokio::sync::mpsc;
+use tokio::task::JoinSet;
 
 use crate::library::{Actor, Gate, Library, TIMERS, Tell, Worker};
 use crate::measure::{Sample, Stopwatch};
@@ -55,6 +57,57 @@ pub(crate) async fn ask<L: Library>(library: L, clients: u64, count: u64, timed:
     let sample = watch.stop(each * clients);
     assert_eq!(actor.bump().await, each * clients + 1, "the actor replied to every request exactly once");
     if timed { Sample::default().with_latencies(latencies) } else { sample }
+}
+
+/// Like [`ask`], with tokio tasks as the clients of every library. `awaits` selects the async handler.
+pub(crate) async fn tokio_ask<L: Library>(
+    library: L,
+    tokio: &Handle,
+    clients: u64,
+    count: u64,
+    awaits: bool,
+) -> Sample {
+    let each = count / clients;
+    let actor = library.spawn(1, Worker::new(Gate::new(1))).await;
+    let (mut tasks, watch) = (JoinSet::new(), Stopwatch::start());
+    for _ in 0..clients {
+        let actor = actor.clone();
+        let client = async move {
+            for sent in 0..each {
+                let seen = if awaits { actor.bump_async().await } else { actor.bump().await };
+                assert!(seen > sent, "unexpected count {seen} after {sent} requests");
+            }
+        };
+        tasks.spawn_on(client, tokio);
+    }
+    tasks.join_all().await;
+    let sample = watch.stop(each * clients);
+    assert_eq!(actor.bump().await, each * clients + 1, "the actor replied to every request exactly once");
+    sample
+}
+
+/// Measures one tokio task that asks an actor over loopback.
+pub(crate) async fn remote_ask<L: Library>(library: L, tokio: &Handle, count: u64) -> Sample {
+    let actor = library.spawn(1, Worker::new(Gate::new(1))).await;
+    tokio.spawn(L::remote_asks(actor, count)).await.expect("the client panicked")
+}
+
+/// Measures how long after its deadline the handler of a timer runs.
+pub(crate) async fn timer_lateness<L: Library>(library: L, count: u64) -> Sample {
+    let mut lateness = Vec::new();
+    for round in 0..count.div_ceil(TIMERS as u64) {
+        let gate = Gate::timed(TIMERS);
+        let actor = library.spawn(1, Worker::new(gate)).await;
+        ready(std::slice::from_ref(&actor)).await;
+        // The deadlines fall on different parts of a millisecond.
+        let (armed, first) = (Instant::now(), Duration::from_micros(5000 + 250 * round));
+        actor.tell(Tell::Arm(first)).await;
+        gate.wait().await;
+        for (fired, delay) in gate.arrivals().into_iter().zip(crate::library::timers(first)) {
+            lateness.push(u32::try_from((fired - (armed + delay)).as_nanos()).unwrap_or(u32::MAX));
+        }
+    }
+    Sample::default().with_latencies(lateness)
 }
 
 async fn asks<A: Actor>(actor: &A, count: u64, alone: bool) -> Vec<u32> {

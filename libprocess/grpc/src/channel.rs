@@ -5,7 +5,6 @@ use std::fmt;
 use std::path::Path;
 use std::sync::{Arc, OnceLock};
 
-use openssl::ssl::SslConnector;
 use tonic::Status;
 use tonic::metadata::MetadataMap;
 use tonic::transport::Endpoint;
@@ -16,7 +15,7 @@ use crate::interceptor::{CallInterceptor, Intercept, Transport};
 use crate::options::CallOptions;
 use crate::readiness::Readiness;
 use crate::target::Target;
-use crate::tls::Tls;
+use crate::tls::{Tls, TlsConnector};
 
 /// A channel to a gRPC server. It connects lazily on first use and reconnects with exponential backoff when
 /// the connection is lost. Cloning is cheap, and clones share the connection.
@@ -29,7 +28,7 @@ pub struct Channel {
 struct Inner {
     target: Target,
     endpoint: Endpoint,
-    tls: Option<(SslConnector, Arc<Tls>)>,
+    tls: Option<TlsConnector>,
     readiness: Readiness,
     /// Created by the first call, because it requires a tokio runtime.
     transport: OnceLock<tonic::transport::Channel>,
@@ -76,14 +75,11 @@ impl Channel {
         let origin = target.origin();
         let endpoint = Endpoint::from_shared(origin.clone())
             .map_err(|error| ChannelError::Target { target: origin, reason: error.to_string() })?;
-        let tls = match tls {
-            Some(tls) => Some((tls.connector().map_err(ChannelError::Tls)?, Arc::new(tls))),
-            None => None,
-        };
+        let tls = tls.as_ref().map(Tls::connector).transpose().map_err(ChannelError::Tls)?;
         Ok(Self::over(target, endpoint, tls))
     }
 
-    fn over(target: Target, endpoint: Endpoint, tls: Option<(SslConnector, Arc<Tls>)>) -> Self {
+    fn over(target: Target, endpoint: Endpoint, tls: Option<TlsConnector>) -> Self {
         let (readiness, transport) = (Readiness::new(), OnceLock::new());
         let inner = Inner { target, endpoint, tls, readiness, transport };
         Self { inner: Arc::new(inner), interceptors: Arc::default() }

@@ -1,20 +1,17 @@
 //! Connection establishment, with retries and exponential backoff.
 
 use std::pin::Pin;
-use std::sync::Arc;
 use std::time::Duration;
 
 use hyper_util::rt::TokioIo;
-use openssl::ssl::SslConnector;
 use stout::Backoff;
 use tokio::io::{AsyncRead, AsyncWrite};
-use tokio::net::{TcpStream, UnixStream};
-use tokio_openssl::SslStream;
+use tokio::net::TcpStream;
 use tracing::debug;
 
 use crate::readiness::Readiness;
 use crate::target::Target;
-use crate::tls::Tls;
+use crate::tls::TlsConnector;
 
 /// The timeout of one connection attempt, in real time because the peer does not share the node's clock.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(20);
@@ -28,7 +25,7 @@ const BACKOFF_MAX: Duration = Duration::from_secs(10);
 #[derive(Clone)]
 pub(crate) struct Connector {
     pub(crate) target: Target,
-    pub(crate) tls: Option<(SslConnector, Arc<Tls>)>,
+    pub(crate) tls: Option<TlsConnector>,
     pub(crate) readiness: Readiness,
 }
 
@@ -61,40 +58,21 @@ impl Connector {
 
     async fn connect_once(&self) -> Result<Stream, String> {
         match &self.target {
-            Target::Unix(path) => {
-                let stream = UnixStream::connect(path).await;
-                let stream =
-                    stream.map_err(|error| format!("failed to connect to {}: {error}", path.display()))?;
-                Ok(Box::pin(stream))
-            }
+            Target::Unix(path) => crate::os::connect(path)
+                .await
+                .map_err(|error| format!("failed to connect to {}: {error}", path.display())),
             Target::Tcp { host, port, .. } => {
                 let stream = TcpStream::connect((host.as_str(), *port)).await;
                 let stream =
                     stream.map_err(|error| format!("failed to connect to {host}:{port}: {error}"))?;
                 // The socket still works if the option cannot be set.
                 let _ = stream.set_nodelay(true);
-                let Some((connector, tls)) = &self.tls else { return Ok(Box::pin(stream)) };
-                let secured = secure(connector, tls.expected_name(host), stream).await;
+                let Some(tls) = &self.tls else { return Ok(Box::pin(stream)) };
+                let secured = tls.connect(host, stream).await;
                 secured.map_err(|reason| format!("TLS handshake with {host}:{port} failed: {reason}"))
             }
         }
     }
-}
-
-async fn secure(connector: &SslConnector, name: &str, stream: TcpStream) -> Result<Stream, String> {
-    let ssl = connector.configure().and_then(|it| it.into_ssl(name)).map_err(|error| error.to_string())?;
-    let mut stream = SslStream::new(ssl, stream).map_err(|error| error.to_string())?;
-    if let Err(error) = Pin::new(&mut stream).connect().await {
-        let verified = stream.ssl().verify_result();
-        return Err(match verified.as_raw() {
-            0 => error.to_string(),
-            _ => format!("invalid server certificate: {}", verified.error_string()),
-        });
-    }
-    if stream.ssl().selected_alpn_protocol() != Some(b"h2") {
-        return Err("the server does not support HTTP/2".to_owned());
-    }
-    Ok(Box::pin(stream))
 }
 
 /// A connection of any kind.

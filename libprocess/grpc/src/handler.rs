@@ -1,7 +1,7 @@
 //! Helpers for forwarding requests from a service handler to an actor.
 
 use libprocess::bounded::{BoundedPid, Refused};
-use libprocess::{Context, Future, FutureError, Pid, Process, Promise};
+use libprocess::{AsyncHandler, Context, Future, FutureError, Pid, Process, Promise};
 use tonic::Status;
 
 /// Runs `f` on the actor `process` and returns its result. Use it to implement a service handler.
@@ -63,7 +63,21 @@ pub async fn ask_future<P: Process, T: Send + 'static>(
     (&mut asked.0).await.unwrap_or_else(|error| Err(status_of(&error)))
 }
 
-/// A guard that discards the future when it is dropped.
+/// Like [`ask`], for an [async handler](AsyncHandler), which is canceled if the client cancels the call or
+/// disconnects.
+///
+/// # Errors
+///
+/// Returns the status that `f` returns, or a status that explains why the actor did not reply.
+pub fn ask_async<P: Process, T: Send + 'static>(
+    process: &Pid<P>,
+    f: impl AsyncHandler<P, Result<T, Status>>,
+) -> impl std::future::Future<Output = Result<T, Status>> + Send {
+    let reply = process.ask_async(f).cancel_on_drop();
+    async { reply.await.unwrap_or_else(|error| Err(status_of(&error))) }
+}
+
+/// A guard that discards the future when it is dropped. Unlike `cancel_on_drop`, it lets a queued handler run.
 struct DiscardOnDrop<T: Send + 'static>(Future<T>);
 
 impl<T: Send + 'static> Drop for DiscardOnDrop<T> {

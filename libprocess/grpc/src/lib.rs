@@ -21,7 +21,7 @@
 //!
 //! let runtime = Runtime::new(&node);
 //! let channel = Channel::new(&format!("http://{}", server.address().unwrap()))?;
-//! let healthy = runtime.healthy(&channel, "", CallOptions::default()).await?;
+//! let healthy = runtime.healthy(&channel, "", CallOptions::default()).cancel_on_drop().await?;
 //! assert!(healthy?);
 //!
 //! runtime.terminate();
@@ -33,9 +33,13 @@
 //! ```
 //!
 //! To use a tonic-generated client, pass it the transport provided by [`Runtime::run`].
+//!
+//! With [`cancel_on_drop`](libprocess::Future::cancel_on_drop), as above, a timeout or `select!` that drops the
+//! future cancels the call. With `default-features = false`, the crate has no TLS and does not build OpenSSL.
 
 #![forbid(unsafe_code)]
 
+#[cfg(unix)]
 mod authority;
 mod channel;
 mod codec;
@@ -44,6 +48,9 @@ mod error;
 mod handler;
 mod interceptor;
 mod options;
+#[cfg_attr(unix, path = "os/unix.rs")]
+#[cfg_attr(windows, path = "os/windows.rs")]
+mod os;
 mod readiness;
 mod routes;
 mod runtime;
@@ -55,7 +62,7 @@ mod transport_error;
 pub use channel::Channel;
 pub use codec::serve_unary;
 pub use error::{ChannelError, ServerError};
-pub use handler::{ask, ask_bounded, ask_future};
+pub use handler::{ask, ask_async, ask_bounded, ask_future};
 pub use interceptor::{CallInterceptor, Transport};
 pub use options::CallOptions;
 pub use runtime::{CallResult, Runtime};

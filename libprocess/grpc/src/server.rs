@@ -4,17 +4,14 @@ use std::convert::Infallible;
 use std::fmt;
 use std::io;
 use std::net::SocketAddr;
-use std::os::unix::fs::FileTypeExt;
 use std::path::{Path, PathBuf};
 use std::pin::Pin;
 use std::time::Duration;
 
 use libprocess::Node;
-use openssl::ssl::{Ssl, SslAcceptor};
-use tokio::net::{TcpListener, TcpStream, UnixListener};
+use tokio::net::TcpListener;
 use tokio::sync::{mpsc, watch};
-use tokio_openssl::SslStream;
-use tokio_stream::wrappers::{ReceiverStream, TcpListenerStream, UnixListenerStream};
+use tokio_stream::wrappers::{ReceiverStream, TcpListenerStream};
 use tokio_stream::{Stream, StreamExt};
 use tonic::body::Body;
 use tonic::codegen::{Service, http};
@@ -22,10 +19,9 @@ use tonic::server::NamedService;
 use tonic::transport::server::{Connected, TcpConnectInfo};
 use tracing::{debug, warn};
 
-use crate::authority::AnyAuthority;
 use crate::error::ServerError;
 use crate::routes::{Route, Routes};
-use crate::tls::Tls;
+use crate::tls::{Tls, TlsAcceptor};
 
 /// The timeout for a client's TLS handshake.
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(10);
@@ -147,7 +143,7 @@ impl ServerBuilder {
                 let incoming = TcpListenerStream::new(listener).map(|stream| {
                     let stream = stream?;
                     let _ = stream.set_nodelay(true);
-                    Ok(TcpConnection { info: stream.connect_info(), stream: Box::new(stream) })
+                    Ok(TcpConnection { info: stream.connect_info(), stream: Box::pin(stream) })
                 });
                 Box::pin(incoming)
             }
@@ -167,7 +163,7 @@ impl ServerBuilder {
     /// # Errors
     ///
     /// Returns an error if the socket cannot be created, another server is listening on it, or the path
-    /// exists and is not a socket.
+    /// exists and is not a socket. It always fails on Windows.
     pub async fn bind_unix(self, path: impl AsRef<Path>, node: &Node) -> Result<Server, ServerError> {
         self.serve_unix(path.as_ref().to_owned(), node)
     }
@@ -177,16 +173,8 @@ impl ServerBuilder {
         if self.tls.is_some() {
             return Err(ServerError::Tls("TLS is not supported on Unix sockets".to_owned()));
         }
-        // A stale socket refuses connections. So does any other kind of file, which must not be removed.
-        if std::fs::symlink_metadata(&path).is_ok_and(|file| file.file_type().is_socket())
-            && std::os::unix::net::UnixStream::connect(&path)
-                .is_err_and(|error| error.kind() == io::ErrorKind::ConnectionRefused)
-        {
-            remove_socket(&path);
-        }
-        let listener = UnixListener::bind(&path).map_err(bind_error)?;
+        let incoming = crate::os::listen(&path).map_err(bind_error)?;
         let (stop, stopped) = watch::channel(false);
-        let incoming = UnixListenerStream::new(listener).map(|stream| stream.map(AnyAuthority::new));
         let served = serve(node, self.routes, incoming, stopped);
         Ok(Server { address: None, path: Some(path), stop, served })
     }
@@ -234,7 +222,7 @@ async fn pause_after_error<C>(accepted: io::Result<C>) -> io::Result<C> {
 /// Accepts connections and forwards those that complete the TLS handshake.
 async fn accept(
     listener: TcpListener,
-    acceptor: SslAcceptor,
+    acceptor: TlsAcceptor,
     connections: mpsc::Sender<io::Result<TcpConnection>>,
     stopped: watch::Receiver<bool>,
 ) {
@@ -249,15 +237,10 @@ async fn accept(
         let Ok((stream, _)) = pause_after_error(accepted).await else { continue };
         let (acceptor, connections) = (acceptor.clone(), connections.clone());
         handshakes.spawn(async move {
-            match tokio::time::timeout(HANDSHAKE_TIMEOUT, handshake(&acceptor, stream)).await {
-                Ok(Ok(stream)) => {
-                    let _ = connections
-                        .send(Ok(TcpConnection {
-                            info: stream.get_ref().connect_info(),
-                            stream: Box::new(stream),
-                        }))
-                        .await;
-                }
+            let _ = stream.set_nodelay(true);
+            let info = stream.connect_info();
+            match tokio::time::timeout(HANDSHAKE_TIMEOUT, acceptor.accept(stream)).await {
+                Ok(Ok(stream)) => drop(connections.send(Ok(TcpConnection { info, stream })).await),
                 Ok(Err(reason)) => debug!(reason, "TLS handshake failed"),
                 Err(_) => debug!("TLS handshake timed out"),
             }
@@ -265,23 +248,11 @@ async fn accept(
     }
 }
 
-async fn handshake(acceptor: &SslAcceptor, stream: TcpStream) -> Result<SslStream<TcpStream>, String> {
-    let _ = stream.set_nodelay(true);
-    let ssl = Ssl::new(acceptor.context()).map_err(|error| error.to_string())?;
-    let mut stream = SslStream::new(ssl, stream).map_err(|error| error.to_string())?;
-    Pin::new(&mut stream).accept().await.map_err(|error| error.to_string())?;
-    Ok(stream)
-}
-
 /// A TCP connection with or without TLS: one type, so that tonic's server is compiled once for both.
 struct TcpConnection {
-    stream: Box<dyn Io>,
+    stream: crate::connector::Stream,
     info: TcpConnectInfo,
 }
-
-trait Io: tokio::io::AsyncRead + tokio::io::AsyncWrite + Send + Unpin {}
-
-impl<T: tokio::io::AsyncRead + tokio::io::AsyncWrite + Send + Unpin> Io for T {}
 
 impl Connected for TcpConnection {
     type ConnectInfo = TcpConnectInfo;
@@ -337,7 +308,7 @@ impl tokio::io::AsyncWrite for TcpConnection {
     }
 }
 
-fn remove_socket(path: &Path) {
+pub(crate) fn remove_socket(path: &Path) {
     if let Err(error) = std::fs::remove_file(path) {
         debug!(path = %path.display(), %error, "failed to remove Unix socket");
     }
@@ -353,7 +324,7 @@ mod tests {
         let (tries, mut tried) = mpsc::unbounded_channel();
         let incoming = tokio_stream::iter(0..2).map(move |_| {
             let _ = tries.send(std::time::Instant::now());
-            Err::<TcpStream, _>(io::Error::other("too many open files"))
+            Err::<TcpConnection, _>(io::Error::other("too many open files"))
         });
         let (_stop, stopped) = watch::channel(false);
         serve(&node, Routes::default(), incoming, stopped);

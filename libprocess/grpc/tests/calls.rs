@@ -61,6 +61,13 @@ async fn discarding_cancels_the_call_at_the_server() {
     future.discard();
     assert_eq!(future.await.unwrap_err(), FutureError::Discarded);
     assert_eq!(world.next().await, Seen::Cancelled("hang".to_owned()));
+
+    let options = CallOptions::default().without_deadline();
+    let future =
+        runtime.call::<_, HealthCheckResponse>(&channel, CHECK, request("hang"), options).cancel_on_drop();
+    assert_eq!(world.next().await, seen);
+    drop(future);
+    assert_eq!(world.next().await, Seen::Cancelled("hang".to_owned()));
     server.shutdown().await;
     world.node.shutdown().await;
 }

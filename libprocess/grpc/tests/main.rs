@@ -4,4 +4,5 @@ mod broken_connections;
 mod calls;
 mod channels;
 mod support;
+#[cfg(feature = "tls")]
 mod tls;

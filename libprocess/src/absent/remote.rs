@@ -21,7 +21,7 @@ impl Settings {
         false
     }
 
-    pub(crate) fn open(self, _tls: Option<Tls>, _clock: &Clock) -> Remote {
+    pub(crate) fn open(self, _tls: Option<Tls>, _clock: &Clock, _local_only: bool) -> Remote {
         Remote
     }
 }
@@ -41,6 +41,8 @@ impl Remote {
 
     pub(crate) fn unlink(&self, _pid: &Upid, _linker: &Upid) {}
 
+    pub(crate) fn fail_asks(&self) {}
+
     pub(crate) async fn close(&self) {}
 }
 
@@ -51,6 +53,11 @@ impl Node {
     }
 
     pub(crate) fn unwatch_remote(&self, _address: SocketAddr, _number: u64) {}
+}
+
+#[cfg(feature = "http")]
+pub(crate) fn is_ask_message(_name: &str) -> bool {
+    false
 }
 
 #[cfg(feature = "http")]

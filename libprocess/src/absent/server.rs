@@ -2,7 +2,6 @@
 
 use std::io;
 use std::net::SocketAddr;
-use std::sync::atomic::{AtomicU16, Ordering};
 
 use super::Node;
 use crate::tls::Tls;
@@ -19,13 +18,7 @@ pub(super) struct Server;
 pub(super) struct PendingServer;
 
 impl Listener {
-    /// Replaces port 0 with a counter, so that processes on different nodes of one program have distinct
-    /// PIDs.
-    pub(super) fn bind(mut address: SocketAddr, _listens: bool) -> io::Result<Self> {
-        static NODES: AtomicU16 = AtomicU16::new(0);
-        if address.port() == 0 {
-            address.set_port(NODES.fetch_add(1, Ordering::Relaxed).saturating_add(1));
-        }
+    pub(super) fn bind(address: SocketAddr, _listens: bool) -> io::Result<Self> {
         Ok(Self { address })
     }
 }

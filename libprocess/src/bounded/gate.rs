@@ -7,7 +7,7 @@ use parking_lot::Mutex;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
 use super::{Bound, Policy};
-use crate::runner::Body;
+use crate::runner::Job;
 
 /// The mechanism that enforces a mailbox's capacity.
 pub(super) enum Gate<P> {
@@ -19,26 +19,32 @@ pub(super) enum Gate<P> {
 
 impl<P> Gate<P> {
     pub(super) fn new(bound: Bound) -> Self {
-        let waits = match bound.policy {
-            Policy::Wait => true,
-            Policy::Refuse => false,
-            Policy::DropOldest => return Self::Recent(Arc::new(Recent::new(bound.waiting_max))),
-        };
-        let permits = Arc::new(Semaphore::new(bound.waiting_max.min(Semaphore::MAX_PERMITS)));
-        Self::Permits(Permits { permits, waits })
+        Permits::new(bound)
+            .map_or_else(|| Self::Recent(Arc::new(Recent::new(bound.waiting_max))), Self::Permits)
     }
 }
 
 /// A semaphore with one permit per mailbox slot.
-pub(super) struct Permits {
+#[derive(Clone)]
+pub(crate) struct Permits {
     permits: Arc<Semaphore>,
     waits: bool,
 }
 
 /// A mailbox slot, released on drop.
-pub(super) struct Permit(#[expect(dead_code, reason = "held only to be dropped")] OwnedSemaphorePermit);
+pub(crate) struct Permit(#[expect(dead_code, reason = "held only to be dropped")] OwnedSemaphorePermit);
 
 impl Permits {
+    /// Returns `None` if the policy is to evict, which needs no permits.
+    pub(crate) fn new(bound: Bound) -> Option<Self> {
+        let waits = match bound.policy {
+            Policy::Wait => true,
+            Policy::Refuse => false,
+            Policy::DropOldest => return None,
+        };
+        Some(Self { permits: Arc::new(Semaphore::new(bound.waiting_max.min(Semaphore::MAX_PERMITS))), waits })
+    }
+
     pub(super) fn take(&self) -> Option<Permit> {
         Arc::clone(&self.permits).try_acquire_owned().ok().map(Permit)
     }
@@ -52,9 +58,6 @@ impl Permits {
         Arc::clone(&self.permits).acquire_owned().await.ok().map(Permit)
     }
 }
-
-/// A boxed message for an actor.
-pub(super) type Job<P> = Box<dyn FnOnce(&mut Body<P>) + Send>;
 
 /// The most recent messages, oldest first. Each has a token in the mailbox or about to enter it.
 pub(super) struct Recent<P> {

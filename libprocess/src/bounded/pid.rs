@@ -3,14 +3,14 @@
 use std::fmt;
 use std::future::Future as StdFuture;
 use std::hash::{Hash, Hasher};
-use std::sync::Arc;
 use std::sync::atomic::Ordering;
+use std::sync::{Arc, Weak};
 
-use super::gate::{Gate, Job, Permit};
-use super::{Bound, Bounded, Refused};
-use crate::pid::{AnyProcess, tell};
-use crate::runner::Body;
-use crate::{Context, Exit, Failure, Future, FutureError, Node, Pid, Process, Promise, Upid, trace};
+use super::gate::{Gate, Permit};
+use super::{Ask, Bound, Bounded, Capacity, Refused, Sink};
+use crate::pid::{Wakeup, tell};
+use crate::runner::{Body, Job};
+use crate::{AsyncHandler, Context, Exit, Future, Node, Pid, Process, Promise, Upid};
 
 /// A handle to an actor with a bounded mailbox.
 ///
@@ -56,10 +56,9 @@ impl<P: Process> BoundedPid<P> {
                 Some(permit) => self.push(permit, f),
                 None => self.refuse(f),
             },
-            Gate::Recent(recent) => {
+            Gate::Recent(_) => {
                 let job: Job<P> = Box::new(move |body| f(&mut body.process, &mut body.cx));
-                let job = if trace::enabled() { Box::new(trace::dispatch(job)) } else { job };
-                if self.bounded.push_job(recent.push(job)) { Ok(()) } else { Err(Refused::Ended) }
+                if self.bounded.push_job(None, Wakeup::Pool, job) { Ok(()) } else { Err(Refused::Ended) }
             }
         }
     }
@@ -67,7 +66,7 @@ impl<P: Process> BoundedPid<P> {
     /// Sends `f` to the actor, waiting until the mailbox has capacity. Waiting senders are served in FIFO
     /// order.
     ///
-    /// A handler cannot await, so an actor passes the returned future to [`Context::run`].
+    /// A synchronous handler cannot await, so it passes the returned future to [`Context::spawn`].
     ///
     /// # Errors
     ///
@@ -107,9 +106,9 @@ impl<P: Process> BoundedPid<P> {
         let sent = match &self.bounded.gate {
             Gate::Permits(permits) => {
                 let Some(permit) = permits.take() else { return self.refuse(f) };
-                self.push(permit, |process, cx| promise.set(f(process, cx))).is_ok()
+                self.push(permit, |process, cx| promise.set_with(|| f(process, cx))).is_ok()
             }
-            Gate::Recent(_) => self.try_tell(|process, cx| promise.set(f(process, cx))).is_ok(),
+            Gate::Recent(_) => self.try_tell(|process, cx| promise.set_with(|| f(process, cx))).is_ok(),
         };
         if sent { Ok(future) } else { Err(Refused::Ended) }
     }
@@ -120,32 +119,41 @@ impl<P: Process> BoundedPid<P> {
     /// # Errors
     ///
     /// Fails if the mailbox is full and the policy is to [reject](Bound::refuse). Returns
-    /// [`FutureError::Abandoned`] if the actor terminates before it replies or `f` is evicted by a newer
+    /// [`Abandoned`](crate::FutureError::Abandoned) if the actor terminates before it replies or `f` is evicted by a newer
     /// message.
     pub fn ask<R: Send + 'static>(
         &self,
         f: impl FnOnce(&mut P, &mut Context<P>) -> R + Send + 'static,
-    ) -> impl StdFuture<Output = Result<R, FutureError>> + Send {
-        let (promise, future) = Promise::pair();
-        let sent = self.send(move |process, cx| promise.set(f(process, cx)));
-        let upid = self.upid().clone();
-        async move {
-            match sent.await {
-                Err(Refused::Full(_)) => {
-                    let full = format!("failed to ask {upid}: its mailbox is full");
-                    Err(FutureError::Failed(Failure::from(full)))
-                }
-                Err(Refused::Ended) => Err(FutureError::Abandoned),
-                Ok(()) => future.await,
-            }
-        }
+    ) -> Ask<R> {
+        self.sink().ask(f)
+    }
+
+    /// Like [`BoundedPid::ask`], for an [async handler](AsyncHandler). Later messages wait until it has finished.
+    pub fn ask_async<R: Send + 'static>(&self, f: impl AsyncHandler<P, R>) -> Ask<R> {
+        self.sink().ask_async(f)
+    }
+
+    /// Like [`BoundedPid::send`], for an [async handler](AsyncHandler). Later messages wait until it has finished.
+    ///
+    /// # Errors
+    ///
+    /// Fails in the same cases, but drops `f` instead of returning it.
+    pub fn send_async<F: AsyncHandler<P, ()>>(
+        &self,
+        f: F,
+    ) -> impl StdFuture<Output = Result<(), Refused<()>>> + Send + use<P, F> {
+        self.sink().send(Box::new(|body| body.cx.queue_async(None, f)))
+    }
+
+    fn sink(&self) -> Arc<dyn Sink<P>> {
+        Arc::clone(&self.bounded) as _
     }
 
     fn push<F>(&self, permit: Permit, f: F) -> Result<(), Refused<F>>
     where
         F: FnOnce(&mut P, &mut Context<P>) + Send + 'static,
     {
-        let sent = tell(&*self.bounded.cell, move |body: &mut Body<P>| {
+        let sent = tell(&*self.bounded.cell, Wakeup::Pool, move |body: &mut Body<P>| {
             drop(permit); // A running message no longer counts as queued.
             f(&mut body.process, &mut body.cx);
         });
@@ -153,11 +161,23 @@ impl<P: Process> BoundedPid<P> {
     }
 
     fn refuse<T, F>(&self, f: F) -> Result<T, Refused<F>> {
-        if self.bounded.cell.is_closed() {
-            return Err(Refused::Ended);
-        }
-        self.bounded.refused.fetch_add(1, Ordering::Relaxed);
-        Err(Refused::Full(f))
+        Err(<dyn Capacity>::refusal(&*self.bounded).with(f))
+    }
+
+    /// Returns a future that completes when the actor has started, like [`Pid::started`].
+    pub fn started(&self) -> Future<Self> {
+        let this = self.clone();
+        self.unbounded().started().then(|_| this)
+    }
+
+    /// Returns `true` until the actor has terminated.
+    pub fn is_alive(&self) -> bool {
+        !self.bounded.cell.is_closed()
+    }
+
+    /// Returns a weak handle to the actor.
+    pub fn downgrade(&self) -> WeakBoundedPid<P> {
+        WeakBoundedPid(Arc::downgrade(&self.bounded))
     }
 
     /// Returns the number of closures and messages rejected so far because the mailbox was full.
@@ -172,12 +192,12 @@ impl<P: Process> BoundedPid<P> {
 
     /// Terminates the actor, like [`Pid::terminate`](crate::Pid::terminate).
     pub fn terminate(&self) {
-        self.bounded.terminate(true);
+        self.unbounded().terminate();
     }
 
     /// Terminates the actor after it has handled the messages that are already queued.
     pub fn terminate_after_queued(&self) {
-        self.bounded.terminate(false);
+        self.unbounded().terminate_after_queued();
     }
 
     /// Requests a graceful shutdown after the queued messages, like [`Pid::shutdown`](crate::Pid::shutdown).
@@ -226,5 +246,27 @@ impl<P> fmt::Display for BoundedPid<P> {
 impl<P> fmt::Debug for BoundedPid<P> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "BoundedPid({})", self.bounded.cell.upid())
+    }
+}
+
+/// The bounded counterpart of a [`WeakPid`](crate::WeakPid).
+pub struct WeakBoundedPid<P>(Weak<Bounded<P>>);
+
+impl<P: Process> WeakBoundedPid<P> {
+    /// Returns a handle to the actor, or `None` if it has terminated.
+    pub fn upgrade(&self) -> Option<BoundedPid<P>> {
+        self.0.upgrade().map(|bounded| BoundedPid { bounded }).filter(BoundedPid::is_alive)
+    }
+}
+
+impl<P> Clone for WeakBoundedPid<P> {
+    fn clone(&self) -> Self {
+        Self(Weak::clone(&self.0))
+    }
+}
+
+impl<P: Process> fmt::Debug for WeakBoundedPid<P> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_tuple("WeakBoundedPid").field(&self.upgrade()).finish()
     }
 }

@@ -9,11 +9,11 @@ use parking_lot::Mutex;
 use stout::Time;
 use tracing::warn;
 
-use super::Bound;
-use super::gate::{Gate, Job, Pushed};
-use crate::pid::{AnyProcess, ProcessCell, Queued, Shared, push, push_message};
-use crate::runner::Body;
-use crate::{Future, Process, Upid, trace};
+use super::gate::{Gate, Pushed};
+use super::{Bound, Capacity, Permit, Permits, Sink};
+use crate::pid::{AnyProcess, ProcessCell, Queued, Shared, Wakeup, push_message, push_token};
+use crate::runner::{Body, Job};
+use crate::{DeadLetterReason, Future, Process, Upid, trace};
 
 /// The minimum interval between warnings about lost messages.
 const WARNING_INTERVAL: Duration = Duration::from_secs(10);
@@ -42,19 +42,21 @@ impl<P: Process> Bounded<P> {
     }
 
     /// Completes a push under the drop-oldest policy. Returns `false` if the actor has terminated.
-    pub(super) fn push_job(&self, pushed: Pushed<P>) -> bool {
+    fn push_recent(&self, wakeup: Wakeup, pushed: Pushed<P>) -> bool {
         match pushed {
             Pushed::Evicted(oldest) => {
                 drop(oldest);
+                self.cell.dead_letter(DeadLetterReason::MailboxFull);
                 self.dropped.fetch_add(1, Ordering::Relaxed);
                 !self.cell.is_closed()
             }
-            Pushed::Queued(token) => push(&*self.cell, move |body: &mut Body<P>| {
-                if let Some(job) = token.spend() {
-                    job(body);
+            Pushed::Queued(token) => {
+                let queued = push_token::<true, P>(&self.cell, wakeup, || token.spend());
+                if !queued {
+                    self.cell.dead_letter(DeadLetterReason::Terminated);
                 }
-            })
-            .is_ok(),
+                queued
+            }
         }
     }
 
@@ -74,6 +76,36 @@ impl<P: Process> Bounded<P> {
             dropped = self.dropped.load(Ordering::Relaxed),
             "dropping messages: the mailbox is full"
         );
+    }
+}
+
+impl<P: Process> Capacity for Bounded<P> {
+    fn name(&self) -> String {
+        self.cell.name()
+    }
+
+    fn is_closed(&self) -> bool {
+        self.cell.is_closed()
+    }
+
+    fn permits(&self) -> Option<Permits> {
+        match &self.gate {
+            Gate::Permits(permits) => Some(permits.clone()),
+            Gate::Recent(_) => None,
+        }
+    }
+
+    fn count_refusal(&self) {
+        self.refused.fetch_add(1, Ordering::Relaxed);
+    }
+}
+
+impl<P: Process> Sink<P> for Bounded<P> {
+    fn push_job(&self, permit: Option<Permit>, wakeup: Wakeup, job: Job<P>) -> bool {
+        match &self.gate {
+            Gate::Permits(_) => self.cell.push_job(permit, wakeup, job),
+            Gate::Recent(recent) => self.push_recent(wakeup, recent.push(trace::job(job))),
+        }
     }
 }
 
@@ -98,6 +130,7 @@ impl<P: Process> AnyProcess for Bounded<P> {
                 None => {
                     self.refused.fetch_add(1, Ordering::Relaxed);
                     self.warn_of_loss();
+                    self.cell.dead_letter(DeadLetterReason::MailboxFull);
                     // The sender only learns whether the process exists.
                     !self.cell.is_closed()
                 }
@@ -117,7 +150,7 @@ impl<P: Process> AnyProcess for Bounded<P> {
                 };
                 let pushed = recent.push(job);
                 let full = matches!(pushed, Pushed::Evicted(_));
-                let taken = self.push_job(pushed);
+                let taken = self.push_recent(Wakeup::Pool, pushed);
                 if full {
                     self.warn_of_loss();
                 }
@@ -130,12 +163,24 @@ impl<P: Process> AnyProcess for Bounded<P> {
         self.cell.exited(pid);
     }
 
-    fn terminate(&self, at_once: bool) {
-        AnyProcess::terminate(&*self.cell, at_once);
+    #[cfg(feature = "remote")]
+    fn request(&self, request: crate::remote::IncomingRequest) {
+        match <dyn Capacity>::try_reserve(self) {
+            Ok(permit) => _ = self.push_job(permit, Wakeup::Nearby, Box::new(|body| request.dispatch(body))),
+            Err(_) => request.reject(crate::remote::AskError::Overloaded),
+        }
     }
 
-    fn initialized(&self) -> Future<()> {
-        self.cell.initialized()
+    fn terminate(self: Arc<Self>) {
+        Arc::clone(&self.cell).terminate();
+    }
+
+    fn shutdown(&self) {
+        self.cell.shutdown();
+    }
+
+    fn drained(&self) -> Future<()> {
+        self.cell.drained()
     }
 
     fn queued(&self) -> Queued {

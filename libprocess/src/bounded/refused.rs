@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-/// The error returned when a closure cannot be sent to an actor with a bounded mailbox.
+/// The error returned when a message cannot be sent to an actor.
 #[derive(Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Refused<F> {
@@ -10,6 +10,16 @@ pub enum Refused<F> {
     Full(F),
     /// The actor has terminated, and the closure was dropped.
     Ended,
+}
+
+impl Refused<()> {
+    /// Attaches the message that was not sent.
+    pub(crate) fn with<M>(self, message: M) -> Refused<M> {
+        match self {
+            Self::Full(()) => Refused::Full(message),
+            Self::Ended => Refused::Ended,
+        }
+    }
 }
 
 impl<F> Refused<F> {
@@ -41,3 +51,15 @@ impl<F> fmt::Display for Refused<F> {
 }
 
 impl<F> std::error::Error for Refused<F> {}
+
+/// The [failure](crate::Failure::error) of an ask that a full mailbox has rejected.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct MailboxFull(pub(super) String);
+
+impl fmt::Display for MailboxFull {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "failed to ask {}: its mailbox is full", self.0)
+    }
+}
+
+impl std::error::Error for MailboxFull {}

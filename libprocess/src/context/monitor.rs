@@ -97,7 +97,7 @@ impl<P: Process> Context<P> {
         let own = self.weak_pid();
         Box::new(move |exit| {
             if let Some(own) = own.upgrade() {
-                own.tell(move |process, cx| f(process, cx, exit));
+                own.notify(move |process, cx| f(process, cx, exit));
             }
         })
     }

@@ -1,6 +1,7 @@
 //! Discard requests and their hooks. Nothing here is generic over the future's value.
 
 use std::sync::Weak;
+use std::task::Waker;
 
 use super::nesting;
 
@@ -57,6 +58,7 @@ impl Discard {
 pub(super) enum Hook {
     Call(Box<dyn FnOnce() + Send>),
     Upstream(Upstream),
+    Wake(Waker),
 }
 
 impl Hook {
@@ -64,6 +66,7 @@ impl Hook {
         match self {
             Self::Call(call) => nesting::run(call),
             Self::Upstream(upstream) => nesting::run(move || upstream.discard()),
+            Self::Wake(waker) => waker.wake(),
         }
     }
 }

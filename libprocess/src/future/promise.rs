@@ -23,7 +23,7 @@ use super::{Failure, Future, FutureError, Outcome};
 /// # });
 /// ```
 pub struct Promise<T> {
-    shared: Arc<Shared<T>>,
+    pub(super) shared: Arc<Shared<T>>,
     armed: bool,
 }
 

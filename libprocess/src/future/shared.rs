@@ -14,6 +14,10 @@ pub(super) struct Shared<T> {
     state: Mutex<State<T>>,
     /// Whether the future has completed. Readable without the lock.
     ended: AtomicBool,
+    /// Whether a discard has been requested. Readable without the lock.
+    discarded: AtomicBool,
+    /// Whether that request came from a dropped [`CancelOnDrop`](super::CancelOnDrop).
+    pub(super) canceled: AtomicBool,
     /// The number of future handles created so far. Each handle registers its waker under its own number.
     handles: AtomicU32,
 }
@@ -162,6 +166,8 @@ impl<T> Shared<T> {
         Self {
             state: Mutex::new(State { progress, discard }),
             ended: AtomicBool::new(ended),
+            discarded: AtomicBool::new(false),
+            canceled: AtomicBool::new(false),
             handles: AtomicU32::new(1),
         }
     }
@@ -191,7 +197,7 @@ impl<T> Shared<T> {
                 Progress::Task(_, waker) => {
                     state.progress = Progress::Ended(outcome);
                     drop(state);
-                    waker.wake();
+                    crate::runtime::wake_consumer(waker);
                 }
                 Progress::Several(several) => several.end(state, outcome),
                 Progress::Awaited | Progress::Ended(_) | Progress::Taken => unreachable!("dealt with above"),
@@ -208,11 +214,23 @@ impl<T> Shared<T> {
             return;
         }
         let hooks = std::mem::replace(&mut state.discard, Discard::Requested);
+        self.discarded.store(true, Ordering::Release);
         drop(state);
         match hooks {
             Discard::Ends => self.complete(Err(FutureError::Discarded)),
             hooks => hooks.run(),
         }
+    }
+
+    /// Requests a discard for a handle that is being dropped. Its task is not woken: tokio would treat that as a
+    /// yield, and wake another thread.
+    pub(super) fn cancel(&self, handle: Handle) {
+        self.canceled.store(true, Ordering::Relaxed);
+        let mut state = self.state.lock();
+        let is_waiting = matches!(state.progress, Progress::Task(known, _) if known == handle);
+        let _waker = is_waiting.then(|| std::mem::replace(&mut state.progress, Progress::Awaited));
+        drop(state);
+        self.request_discard();
     }
 
     pub(super) fn on_discard(&self, call: Box<dyn FnOnce() + Send>) {
@@ -236,7 +254,7 @@ impl<T> Shared<T> {
         drop(earlier);
     }
 
-    fn add_hook(&self, hook: Hook) {
+    pub(super) fn add_hook(&self, hook: Hook) {
         let mut state = self.state.lock();
         if !state.is_pending() {
             return drop(state); // Unlock before dropping the hook.
@@ -250,8 +268,7 @@ impl<T> Shared<T> {
     }
 
     pub(super) fn discard_requested(&self) -> bool {
-        let state = self.state.lock();
-        state.is_pending() && matches!(state.discard, Discard::Requested)
+        self.discarded.load(Ordering::Acquire) && !self.has_ended()
     }
 
     /// Returns `true` if a callback is registered for the outcome.

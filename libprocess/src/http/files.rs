@@ -4,7 +4,6 @@ pub(super) mod range;
 
 use std::fs::{File, Metadata};
 use std::io::{self, Read, Seek, SeekFrom};
-use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Component, Path, PathBuf};
 use std::sync::Arc;
 use std::time::UNIX_EPOCH;
@@ -15,10 +14,9 @@ use hyper::header::{
     X_CONTENT_TYPE_OPTIONS,
 };
 use hyper::{Method, StatusCode};
-use nix::errno::Errno;
-use nix::fcntl::OFlag;
 
 use super::{Reply, Request, Response, pipe, target};
+use crate::os;
 use range::RangeSelection;
 
 /// Files up to this size are sent in one buffer, with a `Content-Length`.
@@ -79,16 +77,12 @@ fn serve_path(root: &Path, below: &str, request: &Request) -> Response {
         Err(error) if error.kind() == io::ErrorKind::PermissionDenied => {
             Response::forbidden("permission denied")
         }
-        Err(error) if is_out_of_files(&error) => {
+        // Running out of file descriptors does not mean that the file is missing.
+        Err(error) if os::is_out_of_files(&error) => {
             Response::service_unavailable("too many open files; try again later")
         }
         Err(_) => Response::not_found(),
     }
-}
-
-/// Running out of file descriptors does not mean that the file is missing.
-fn is_out_of_files(error: &io::Error) -> bool {
-    matches!(error.raw_os_error().map(Errno::from_raw), Some(Errno::EMFILE | Errno::ENFILE))
 }
 
 enum Lookup {
@@ -118,8 +112,7 @@ fn find(root: &Path, below: &str) -> io::Result<Lookup> {
     if is_directory && !below.ends_with('/') {
         return Ok(Lookup::Directory);
     }
-    // Without `O_NONBLOCK`, opening a FIFO would block until a writer opens it.
-    let file = File::options().read(true).custom_flags(OFlag::O_NONBLOCK.bits()).open(&path)?;
+    let file = os::open_nonblocking(&path)?;
     let metadata = file.metadata()?;
     // Reading a FIFO or a device might never end.
     if !metadata.is_file() {
@@ -247,7 +240,7 @@ fn media_type(path: &Path) -> &'static str {
     }
 }
 
-#[cfg(test)]
+#[cfg(all(test, unix))]
 mod tests {
     use super::*;
     use crate::http::Body;

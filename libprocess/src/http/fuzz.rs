@@ -91,7 +91,7 @@ pub(crate) fn credentials(bytes: &[u8]) {
 /// parser: the message fast path, or hyper, which takes over at the first request that is not a plain
 /// message.
 pub(crate) fn connection(bytes: &[u8]) {
-    const REQUEST: &[u8] = b"HEAD /fuzz HTTP/1.1\r\n\r\n";
+    const REQUEST: &[u8] = b"HEAD /fuzz HTTP/1.1\r\nHost: h\r\n\r\n";
     let Some((&size, bytes)) = bytes.split_first() else { return };
     let whole = serve([bytes.to_vec()].into());
     let pieces = bytes.chunks(usize::from(size).max(1)).map(<[u8]>::to_vec).collect();

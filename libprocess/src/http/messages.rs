@@ -69,6 +69,8 @@ pub(super) struct Messages {
     /// Bytes that were read but not yet consumed.
     buffer: BytesMut,
     responses: Responses,
+    /// Whether a message has been delivered since the last read.
+    delivered: bool,
     /// The transfer rate check for the incomplete body, if there is one.
     rate: Option<TransferRate>,
     /// That body's share of the memory budget.
@@ -94,6 +96,7 @@ impl Messages {
             sender: Sender::default(),
             buffer: BytesMut::new(),
             responses: Responses::default(),
+            delivered: false,
             rate: None,
             share: Share::default(),
         }
@@ -108,12 +111,17 @@ impl Messages {
         loop {
             let left = self.take();
             let responses = self.responses.take();
-            if !responses.is_empty() {
+            if take(&mut self.delivered) {
                 self.peer.set_phase(Phase::Idle);
                 self.rate = None;
                 self.share = Share::default();
-                self.peer.write_all(&responses).await?;
-                self.peer.flush().await?;
+                if responses.is_empty() {
+                    // Without a response to carry it, each acknowledgment would be a packet of its own.
+                    self.peer.delay_acks();
+                } else {
+                    self.peer.write_all(&responses).await?;
+                    self.peer.flush().await?;
+                }
             }
             drop(responses); // Free the buffer before a potentially long wait.
             match left {
@@ -199,7 +207,11 @@ impl Messages {
             Some(trace) if trace::enabled() => trace.scope(|| self.receiver.server.service.deliver(arrival)),
             _ => self.receiver.server.service.deliver(arrival),
         };
-        self.responses.add(delivery);
+        self.delivered = true;
+        // Only this library sends these, and it discards responses, which would double the system calls of an ask.
+        if !crate::remote::is_ask_message(name) {
+            self.responses.add(delivery);
+        }
     }
 
     /// Waits for more input. Only the rest of a body times out here; the [`Peer`] enforces the header

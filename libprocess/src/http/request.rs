@@ -36,6 +36,8 @@ pub struct Request {
     pub rest: String,
     /// The values of the [`Route`](super::Route)'s path parameters.
     pub params: Params,
+    /// The query as sent, for mounted services.
+    pub(super) raw_query: Option<Box<str>>,
     /// The streaming body, until the handler takes it.
     stream: Option<Arc<Mutex<Option<BodyReader>>>>,
     /// The endpoint that will handle the request, once it has been resolved.
@@ -74,7 +76,8 @@ impl Request {
         peer: SocketAddr,
     ) -> Result<Self, String> {
         let query = Query(target::parameters(uri.query().unwrap_or(""))?);
-        Ok(Self::assemble(method, uri.path().to_owned(), query, headers, Bytes::new(), peer))
+        let request = Self::assemble(method, uri.path().to_owned(), query, headers, Bytes::new(), peer);
+        Ok(Self { raw_query: uri.query().map(Box::from), ..request })
     }
 
     fn assemble(
@@ -99,6 +102,7 @@ impl Request {
             process,
             rest,
             params: Params::default(),
+            raw_query: None,
             stream: None,
             admitted: None,
         }

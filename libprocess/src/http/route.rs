@@ -50,6 +50,8 @@ pub struct Route {
     pub(crate) response_timeout: Option<Duration>,
     pub(crate) concurrent_max: Option<usize>,
     pub(crate) directory: bool,
+    /// Whether a client that closes its side of the connection may still be waiting for the response.
+    pub(crate) allows_half_close: bool,
 }
 
 impl Route {
@@ -66,6 +68,7 @@ impl Route {
             response_timeout: None,
             concurrent_max: None,
             directory: false,
+            allows_half_close: true,
         }
     }
 

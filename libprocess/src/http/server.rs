@@ -6,6 +6,7 @@ pub(super) mod client_key;
 pub(super) mod connection;
 pub(super) mod connection_limits;
 pub(super) mod cross_site;
+mod host;
 pub(super) mod keep_alive;
 pub(super) mod limits;
 pub(super) mod peer;

@@ -34,7 +34,7 @@ fn send(cell: &Model, from: usize, number: usize) {
     let value = Tracked::new(0);
     // SAFETY: only this thread can access the value.
     value.with_mut(|value| unsafe { *value = number });
-    let pushed = cell.push(move |seen: &mut Seen| {
+    let pushed = cell.push::<true, _>(move |seen: &mut Seen| {
         // SAFETY: only this closure can access the value.
         let number = value.with(|value| unsafe { *value });
         // SAFETY: only the thread running the actor can access the body.
@@ -61,7 +61,7 @@ fn run(mut turn: Turn<(), Seen>) {
 
 fn seen(cell: &Model) -> Vec<(usize, usize)> {
     let (sender, receiver) = std::sync::mpsc::channel();
-    let pushed = cell.push(move |seen: &mut Seen| {
+    let pushed = cell.push::<true, _>(move |seen: &mut Seen| {
         // SAFETY: as in `send`.
         let seen = seen.0.with_mut(|seen| unsafe { std::mem::take(&mut *seen) });
         sender.send(seen).unwrap();
@@ -95,13 +95,15 @@ fn models_closed_mailbox_drops_or_rejects_each_message_once() {
     check(|| {
         let cell = idle();
         let held = Arc::new(());
-        let Ok(Some(mut turn)) = cell.push(|_: &mut Seen| {}) else { panic!("the actor was idle") };
+        let Ok(Some(mut turn)) = cell.push::<true, _>(|_: &mut Seen| {}) else {
+            panic!("the actor was idle")
+        };
         let sender = {
             let (cell, held) = (Arc::clone(&cell), Arc::clone(&held));
             thread::spawn(move || {
                 for _ in 0..2 {
                     let held = Arc::clone(&held);
-                    assert!(!matches!(cell.push(move |_: &mut Seen| drop(held)), Ok(Some(_))));
+                    assert!(!matches!(cell.push::<true, _>(move |_: &mut Seen| drop(held)), Ok(Some(_))));
                 }
             })
         };
@@ -148,4 +150,47 @@ fn read(values: Vec<(Box<Tracked<usize>>, usize)>) -> Vec<usize> {
         .inspect(|(value, n)| assert_eq!(value, *n))
         .map(|(v, _)| v)
         .collect()
+}
+
+/// Polls like an async handler that waits for `ready`, then handles the queued messages.
+fn poll_handler(mut turn: Turn<(), Seen>, ready: &AtomicBool) {
+    loop {
+        turn.cell().clear_wakeup();
+        let done = ready.load(Ordering::Relaxed);
+        // SAFETY: as in `send`.
+        turn.parts().1.body().unwrap().0.with_mut(|seen| unsafe { (*seen).extend(done.then_some((0, 0))) });
+        if done {
+            return run(turn);
+        }
+        match turn.suspend() {
+            Ok(()) => return,
+            Err(woken) => turn = woken,
+        }
+        thread::yield_now();
+    }
+}
+
+#[test]
+fn models_suspended_handler_resumes_once_and_before_queued_messages() {
+    check(|| {
+        let (cell, ready) = (idle(), Arc::new(AtomicBool::new(false)));
+        let Ok(Some(turn)) = cell.push::<true, _>(|_: &mut Seen| {}) else { panic!("the actor was idle") };
+        let wakers = [true, false].map(|completes| {
+            let (cell, ready) = (Arc::clone(&cell), Arc::clone(&ready));
+            thread::spawn(move || {
+                if completes {
+                    ready.store(true, Ordering::Relaxed)
+                } else {
+                    send(&cell, 1, 0)
+                }
+                if let Some(turn) = cell.resume() {
+                    poll_handler(turn, &ready);
+                }
+            })
+        });
+        poll_handler(turn, &ready);
+        wakers.into_iter().for_each(|waker| waker.join().unwrap());
+        assert_eq!(seen(&cell), [(0, 0), (1, 0)]);
+        assert_eq!(Arc::strong_count(&cell), 2);
+    });
 }

@@ -26,6 +26,7 @@ const _: () = assert!(mem::align_of::<Node<()>>() == slab::NODE_BYTES);
 struct Actions<B> {
     call: unsafe fn(NonNull<Node<B>>, free: bool, &mut B),
     discard: unsafe fn(NonNull<Node<B>>, free: bool),
+    reported: bool,
 }
 
 impl<B> Node<B> {
@@ -37,14 +38,15 @@ impl<B> Node<B> {
 
     /// Allocates a node that holds `f`, which must fit inline.
     #[inline]
-    pub(super) fn with<F: FnOnce(&mut B) + Send + 'static>(f: F) -> NonNull<Self>
+    pub(super) fn with<const REPORTED: bool, F: FnOnce(&mut B) + Send + 'static>(f: F) -> NonNull<Self>
     where
         B: 'static,
     {
         // The compiler evaluates and removes this check.
         assert!(Self::fits::<F>(), "the caller must box a closure that does not fit inline");
         let node = slab::take().cast::<Self>();
-        let actions: &'static _ = const { &Actions::<B> { call: call::<B, F>, discard: discard::<B, F> } };
+        let actions: &'static _ =
+            const { &Actions::<B> { call: call::<B, F>, discard: discard::<B, F>, reported: REPORTED } };
         // SAFETY: `slab::take` returns exclusively owned memory with the size and alignment of a node
         // (asserted above), and `f` fits the payload's size and alignment.
         unsafe {
@@ -116,6 +118,12 @@ impl<B> Message<B> {
     #[inline]
     pub(super) unsafe fn new(node: NonNull<Node<B>>, free: bool) -> Self {
         Self { node, free }
+    }
+
+    /// Returns `true` if dropping the message counts as a loss.
+    pub(super) fn is_reported(&self) -> bool {
+        // SAFETY: the node stays allocated until the message is consumed, and its vtable is static.
+        unsafe { (*(*self.node.as_ptr()).actions).reported }
     }
 
     /// Runs the closure.

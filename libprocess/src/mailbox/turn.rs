@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use super::node::{Message, Node};
 use super::sync::Ordering;
-use super::{CLOSED, Cell, IDLE, Owned, count, node, slab, with_count};
+use super::{BodyRef, CLOSED, Cell, IDLE, count, node, slab, with_count};
 use crate::panic::{self, Panic};
 
 /// The exclusive right, and the obligation, to run an actor. Every actor that is not idle has exactly one
@@ -26,17 +26,19 @@ impl<S, B> Turn<S, B> {
         // SAFETY: the copy is not counted and is never dropped. See `SelfRef` for why it remains valid.
         let own = SelfRef(ManuallyDrop::new(unsafe { ptr::read(&self.0) }));
         let body = make(own);
-        *self.parts().1.0 = Some(body);
+        self.parts().1.set(body);
     }
 
     /// Returns the actor's inbox and body.
     #[inline]
     pub(crate) fn parts(&mut self) -> (Inbox<'_, S, B>, BodyRef<'_, B>) {
         let cell: &Cell<S, B> = &self.0;
-        // SAFETY: the turn owns `owned` and stays borrowed for as long as the references live.
-        let owned = cell.owned.with_mut(|owned| unsafe { &mut *owned });
-        let Owned { batch, last, body, .. } = owned;
-        (Inbox { cell, batch, last }, BodyRef(body))
+        // SAFETY: the turn owns `owned` and stays borrowed for as long as the references live. No reference
+        // covers the body, which a handler may have borrowed.
+        cell.owned.with_mut(|owned| unsafe {
+            let inbox = Inbox { cell, batch: &mut (*owned).batch, last: &mut (*owned).last };
+            (inbox, BodyRef::new(&raw mut (*owned).body, &mut (*owned).handler))
+        })
     }
 
     /// Makes the actor idle until the next message arrives.
@@ -101,6 +103,7 @@ impl<S, B> Drop for Turn<S, B> {
     fn drop(&mut self) {
         let (mut inbox, mut body) = self.parts();
         inbox.close(drop);
+        let _ = panic::catch(|| body.cancel());
         let _ = panic::catch(|| body.clear());
     }
 }
@@ -116,22 +119,6 @@ impl<S, B> Deref for SelfRef<S, B> {
 
     fn deref(&self) -> &Self::Target {
         &self.0
-    }
-}
-
-/// A borrow of an actor's body that does not allow moving the body out.
-pub(crate) struct BodyRef<'a, B>(&'a mut Option<B>);
-
-impl<B> BodyRef<'_, B> {
-    #[inline]
-    pub(crate) fn body(&mut self) -> Option<&mut B> {
-        self.0.as_mut()
-    }
-
-    /// Drops the body.
-    pub(crate) fn clear(&mut self) {
-        // `take` removes the body even if its destructor panics.
-        drop(self.0.take());
     }
 }
 
@@ -185,11 +172,12 @@ impl<'a, S, B> Inbox<'a, S, B> {
         }
     }
 
-    /// Closes the mailbox to new messages and drops the queued ones. Returns the number dropped.
+    /// Closes the mailbox to new messages and drops the queued ones. Returns the number of reported
+    /// messages among them.
     pub(crate) fn close(&mut self, mut panicked: impl FnMut(Panic)) -> usize {
         let mut dropped = 0;
         while let Some(message) = self.close_and_next() {
-            dropped += 1;
+            dropped += usize::from(message.is_reported());
             if let Err(panic) = panic::catch(|| drop(message)) {
                 panicked(panic);
             }

@@ -3,10 +3,11 @@
 use std::io;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket};
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, AtomicU64};
+use std::sync::atomic::{AtomicBool, AtomicU16, AtomicU64, Ordering};
 use std::time::Duration;
 
 use super::asks::Asks;
+use super::dead_letters::DeadLetters;
 use super::server::{self, Listener, Server};
 use super::table::Table;
 use super::{Inner, Node, WeakNode};
@@ -37,6 +38,9 @@ pub struct NodeBuilder {
     clock: Option<Clock>,
     scheduler: Option<CustomScheduler>,
     asks_timeout: Option<Duration>,
+    dedicated_workers: bool,
+    local_only: bool,
+    pub(super) dead_letters: DeadLetters,
     pub(super) server: server::Settings,
     pub(super) tls: Option<Tls>,
     pub(crate) remote: remote::Settings,
@@ -61,6 +65,9 @@ impl Default for NodeBuilder {
             clock: None,
             scheduler: None,
             asks_timeout: None,
+            dedicated_workers: false,
+            local_only: false,
+            dead_letters: DeadLetters::default(),
             server: Default::default(),
             tls: None,
             remote: Default::default(),
@@ -107,6 +114,22 @@ impl NodeBuilder {
         self
     }
 
+    /// Keeps the node's actors off tokio's threads, at the cost of two thread switches for each ask from a tokio
+    /// task. Use it if handlers are often slow or call tokio's blocking functions. See
+    /// [Using tokio](crate::runtime#using-tokio).
+    pub fn dedicated_workers(mut self) -> Self {
+        self.dedicated_workers = true;
+        self
+    }
+
+    /// Makes the node open no socket. It serves no HTTP, other nodes appear to be unreachable, and its address
+    /// only identifies it.
+    #[doc(alias("offline", "no_socket"))]
+    pub fn local_only(mut self) -> Self {
+        self.local_only = true;
+        self
+    }
+
     /// Enables deadlock detection: logs a warning if actors wait for each other's replies in a cycle for
     /// longer than `timeout`. Unless one of them is answered some other way, none will ever get its reply.
     /// `/__processes__` then also shows which actors each actor is waiting for, and any cycle that it is part
@@ -133,27 +156,47 @@ impl NodeBuilder {
     ///
     /// Panics if called outside a tokio runtime.
     pub async fn start(self) -> io::Result<Node> {
-        let listener = Listener::bind(self.bind, !self.remote.has_network())?;
+        self.build()
+    }
+
+    fn build(mut self) -> io::Result<Node> {
+        if self.bind.port() == 0 && (self.local_only || cfg!(not(feature = "http"))) {
+            self.bind.set_port(placeholder_port());
+        }
+        let listener = Listener::bind(self.bind, !self.local_only && !self.remote.has_network())?;
         let bound = listener.address;
-        let ip = self.advertise_ip.unwrap_or_else(|| reachable(bound.ip()));
+        let ip = self
+            .advertise_ip
+            .unwrap_or_else(|| if self.local_only { bound.ip() } else { reachable(bound.ip()) });
         let runtime = tokio::runtime::Handle::current();
         let clock = self.clock.unwrap_or_else(Clock::system);
         let (server, opening) = Server::new(self.server, listener);
+        let dead_letters = self.dead_letters;
+        #[cfg(feature = "metrics")]
+        let metrics = crate::metrics::Metrics::new(clock.clone());
+        #[cfg(feature = "metrics")]
+        let dead_letters = dead_letters.with_metric(&metrics);
         let inner = Inner {
             address: SocketAddr::new(ip, self.advertise_port.unwrap_or(bound.port())),
             hostname: self.hostname.unwrap_or_else(|| ip.to_string()),
             #[cfg(feature = "metrics")]
-            metrics: crate::metrics::Metrics::new(clock.clone()),
+            metrics,
             #[cfg(feature = "tls")]
             tls: self.tls.clone(),
             tracks: clock.tracks(),
-            remote: self.remote.open(self.tls.clone(), &clock),
+            remote: self.remote.open(self.tls.clone(), &clock, self.local_only),
             clock,
-            runtime: Arc::new(Runtime::new(runtime.clone(), self.scheduler.map(|own| own.0))?),
+            runtime: Arc::new(Runtime::new(
+                runtime.clone(),
+                self.scheduler.map(|own| own.0),
+                self.dedicated_workers,
+            )?),
             tasks: Tasks::default(),
             server,
             processes: Table::default(),
             groups: Groups::default(),
+            dead_letters,
+            drain: Default::default(),
             asks: self.asks_timeout.map(Asks::new),
             numbers: AtomicU64::new(0),
             abandoned: AtomicBool::new(false),
@@ -169,6 +212,12 @@ impl NodeBuilder {
         });
         Ok(node)
     }
+}
+
+/// Returns a port for a node that does not listen, so that processes on different nodes have distinct PIDs.
+fn placeholder_port() -> u16 {
+    static NODES: AtomicU16 = AtomicU16::new(0);
+    NODES.fetch_add(1, Ordering::Relaxed).saturating_add(1)
 }
 
 /// A guard that is dropped with the tokio runtime and then stops the node.

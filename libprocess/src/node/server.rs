@@ -1,6 +1,7 @@
 //! The node's HTTP server and its configuration.
 
 mod firewall;
+mod mount;
 mod realms;
 mod service;
 
@@ -11,10 +12,10 @@ use std::sync::Arc;
 use tokio::net::TcpListener;
 use tokio::sync::watch;
 
-use super::{Node, NodeBuilder, sort};
+use super::{Node, NodeBuilder};
 use crate::builtin;
 use crate::http::{Authenticator, Limits};
-use crate::pid::AnyProcess;
+use crate::routes::Routes;
 use crate::tls::Tls;
 use firewall::Firewall;
 use realms::Realms;
@@ -43,6 +44,8 @@ pub(super) struct Server {
     /// The process that handles requests whose path names no process.
     delegate: Option<String>,
     realms: Realms,
+    /// The mounted tower services.
+    mounts: Routes,
     stopping: watch::Sender<bool>,
     /// Closed once the server has stopped.
     served: watch::Receiver<()>,
@@ -73,12 +76,14 @@ impl Server {
         let (serving, served) = watch::channel(());
         let Settings { delegate, realms, firewall, limits } = settings;
         let opening = PendingServer { socket: listener.socket, firewall, limits, stop, serving };
-        (Self { delegate, realms, stopping, served }, opening)
+        (Self { delegate, realms, mounts: Routes::default(), stopping, served }, opening)
     }
 
     /// Signals the server to stop accepting requests.
     pub(super) fn stop(&self) {
         self.stopping.send_replace(true);
+        // A service may hold the node.
+        self.mounts.clear();
     }
 
     /// Waits until the server has stopped.
@@ -116,13 +121,6 @@ impl Node {
 
     fn delegate(&self) -> Option<&str> {
         self.inner.server.delegate.as_deref()
-    }
-
-    /// Returns all processes, sorted by id.
-    pub(crate) fn processes(&self) -> Vec<Arc<dyn AnyProcess>> {
-        let mut processes = self.inner.processes.all();
-        sort(&mut processes);
-        processes
     }
 }
 
@@ -196,7 +194,7 @@ fn listen(address: SocketAddr) -> io::Result<TcpListener> {
         socket2::Type::STREAM,
         Some(socket2::Protocol::TCP),
     )?;
-    socket.set_reuse_address(true)?;
+    socket.set_reuse_address(crate::os::REUSE_ADDRESS)?;
     socket.set_nonblocking(true)?;
     socket.bind(&address.into())?;
     socket.listen(BACKLOG)?;

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
-use super::shared::{Shared, push};
+use super::{Shared, push};
 use crate::http::{Reply, Request, Response, Route};
 use crate::mailbox::Cell;
 use crate::routes::{ActorHandler, Endpoint, Handler, Routes};

@@ -13,16 +13,17 @@ use once_cell::race::OnceBox;
 use parking_lot::{Mutex, MutexGuard};
 use tracing::error;
 
-use crate::mailbox::{self, Cell, Turn};
+use crate::mailbox::{self, Cell};
 use crate::node::Number;
 use crate::panic::Panic;
 use crate::routes::Routes;
 use crate::runner::Body;
-use crate::runtime::Work;
 use crate::sync::waiters::Waiters;
-use crate::{Exit, Future, Node, Process, Promise, Upid, panic, trace};
+use crate::{Exit, Future, Node, Process, Promise, Upid, panic};
 
+use super::enqueue::{Wakeup, push, push_message, resume};
 use super::hooks::{Hook, Hooks};
+use super::lifecycle::Lifecycle;
 
 /// The state shared by an actor, its node and all handles to it.
 pub(crate) struct Shared {
@@ -30,12 +31,9 @@ pub(crate) struct Shared {
     number: Option<Number>,
     pub(crate) node: Node,
     extra: OnceBox<Extra>,
-    /// Whether initialization has started. Only the holder of the turn writes this field and the next one.
-    begun: AtomicBool,
-    /// Whether initialization has finished, so that the routes are registered.
+    pub(crate) lifecycle: Lifecycle,
+    /// Whether the start has finished or failed, so that the routes are registered.
     pub(super) initialized: AtomicBool,
-    /// Whether the actor terminates after the current event. Only the holder of the turn writes it.
-    ending: AtomicBool,
     /// Whether the actor has terminated. If [`Extra`] exists, this is written while holding the `attachments`
     /// lock. A thread that reads `true` sees all of the actor's writes.
     ended: AtomicBool,
@@ -54,8 +52,9 @@ pub(super) struct Extra {
     upid: OnceLock<Upid>,
     attachments: Mutex<Attachments>,
     /// The numbers of queued wire messages and HTTP requests.
-    messages: AtomicU32,
+    pub(super) messages: AtomicU32,
     pub(super) requests: AtomicU32,
+    managed: AtomicBool,
 }
 
 /// The routes, links, waiters and exit hooks attached to an actor.
@@ -76,13 +75,17 @@ pub(crate) trait AnyProcess: Any + Send + Sync {
     /// Delivers a wire message. Returns `false` if the actor has terminated.
     fn message(&self, from: Upid, name: String, body: Bytes) -> bool;
     fn exited(&self, pid: Upid);
-    fn terminate(&self, at_once: bool);
-    /// Returns a future that completes when the actor is initialized.
-    #[cfg_attr(not(feature = "http"), allow(dead_code))] // Only HTTP requests wait for it.
-    fn initialized(&self) -> Future<()>;
+    /// Delivers a remote request, or answers it with an error.
+    #[cfg(feature = "remote")]
+    fn request(&self, request: crate::remote::IncomingRequest);
+    /// Terminates the actor, skipping its queued messages and canceling its async handler.
+    fn terminate(self: Arc<Self>);
+    /// Requests a graceful shutdown.
+    fn shutdown(&self);
+    /// Returns a future that completes when the actor has started and handled the messages queued so far.
+    fn drained(&self) -> Future<()>;
     fn queued(&self) -> Queued;
     /// Returns the number of events dequeued so far.
-    #[cfg_attr(not(feature = "http"), allow(dead_code))] // Only an HTTP endpoint uses it.
     fn handled(&self) -> u64;
     /// Returns a value that uniquely identifies the actor while it lives.
     fn identity(&self) -> usize;
@@ -129,9 +132,8 @@ impl Shared {
             number,
             node,
             extra,
-            begun: AtomicBool::new(false),
+            lifecycle: Lifecycle::new(),
             initialized: AtomicBool::new(false),
-            ending: AtomicBool::new(false),
             ended: AtomicBool::new(false),
             busy: AtomicU32::new(0),
             waited: AtomicU32::new(0),
@@ -211,6 +213,11 @@ impl Shared {
     /// Returns a future of the actor's exit reason.
     pub(crate) fn exit(&self) -> Future<Exit> {
         self.await_end(|attachments| &mut attachments.exits, |exit| exit)
+    }
+
+    /// Returns the exit reason if the actor has terminated.
+    pub(crate) fn exit_reason(&self) -> Option<Exit> {
+        self.has_ended().then(|| self.attachments().exit.clone().unwrap_or(Exit::Normal))
     }
 
     fn await_end<T>(
@@ -295,98 +302,19 @@ impl Shared {
         self.ended.load(Ordering::Acquire)
     }
 
-    pub(crate) fn has_begun(&self) -> bool {
-        self.begun.load(Ordering::Relaxed)
+    /// Exempts the actor from the shutdown request of its node, because a supervisor or the node stops it.
+    pub(crate) fn set_managed(&self) {
+        self.extra().managed.store(true, Ordering::Release);
     }
 
-    pub(crate) fn set_begun(&self) {
-        self.begun.store(true, Ordering::Relaxed);
+    pub(crate) fn is_managed(&self) -> bool {
+        self.extra.get().is_some_and(|extra| extra.managed.load(Ordering::Acquire))
     }
 
     #[inline]
-    pub(crate) fn is_ending(&self) -> bool {
-        self.ending.load(Ordering::Relaxed)
-    }
-
-    pub(crate) fn set_ending(&self) {
-        self.ending.store(true, Ordering::Relaxed);
-    }
-
     pub(crate) fn set_initialized(&self) {
         self.initialized.store(true, Ordering::Release);
     }
-}
-
-/// Enqueues a message, and schedules the actor if it was idle.
-#[inline]
-pub(crate) fn push<P: Process, F>(cell: &Cell<Shared, Body<P>>, f: F) -> Result<(), F>
-where
-    F: FnOnce(&mut Body<P>) + Send + 'static,
-{
-    if cell.node.tracks() {
-        cell.node.clock().begin();
-    }
-    match cell.push(f) {
-        Ok(None) => {}
-        Ok(Some(turn)) => schedule(cell, turn),
-        Err(f) => {
-            cell.node.clock().end(1);
-            return Err(f);
-        }
-    }
-    Ok(())
-}
-
-/// Separate from [`push`] so that it is compiled once for each process type, not for each closure.
-fn schedule<P: Process>(cell: &Shared, turn: Turn<Shared, Body<P>>) {
-    cell.note_ready();
-    cell.node.runtime().schedule(Work::from(turn));
-}
-
-/// Enqueues a closure, in its own span if tracing is enabled. Returns `false` if the actor has terminated.
-#[inline]
-pub(crate) fn tell<P: Process, F>(cell: &Cell<Shared, Body<P>>, f: F) -> bool
-where
-    F: FnOnce(&mut Body<P>) + Send + 'static,
-{
-    if trace::enabled() { tell_traced(cell, f) } else { push(cell, f).is_ok() }
-}
-
-/// Kept out of line, off the fast path.
-#[cold]
-#[inline(never)]
-fn tell_traced<P: Process, F>(cell: &Cell<Shared, Body<P>>, f: F) -> bool
-where
-    F: FnOnce(&mut Body<P>) + Send + 'static,
-{
-    push(cell, trace::dispatch(Box::new(f))).is_ok()
-}
-
-/// Enqueues a wire message. Returns `false` if the actor has terminated. `held` is dropped when the message
-/// is dequeued.
-pub(crate) fn push_message<P: Process, H: Send + 'static>(
-    cell: &Cell<Shared, Body<P>>,
-    from: Upid,
-    name: String,
-    bytes: Bytes,
-    held: H,
-) -> bool {
-    cell.extra().messages.fetch_add(1, Ordering::Relaxed);
-    let traced_name = trace::enabled().then(|| name.clone());
-    let handle = move |body: &mut Body<P>| {
-        drop(held);
-        body.cx.shared().extra().messages.fetch_sub(1, Ordering::Relaxed);
-        let Body { process, cx } = body;
-        cx.message(process, &from, &name, &bytes);
-    };
-    let pushed = match traced_name {
-        None => push(cell, handle).is_ok(),
-        Some(name) => push(cell, trace::message(&name, Box::new(handle))).is_ok(),
-    };
-    if !pushed {
-        cell.extra().messages.fetch_sub(1, Ordering::Relaxed);
-    }
-    pushed
 }
 
 impl<P: Process> AnyProcess for Cell<Shared, Body<P>> {
@@ -410,15 +338,22 @@ impl<P: Process> AnyProcess for Cell<Shared, Body<P>> {
         });
     }
 
-    fn terminate(&self, at_once: bool) {
-        if at_once {
-            self.terminate_now();
-        }
-        // This message wakes the actor and, in either mode, is the last one that it can handle.
-        let _ = push(self, |body: &mut Body<P>| body.cx.terminate());
+    #[cfg(feature = "remote")]
+    fn request(&self, request: crate::remote::IncomingRequest) {
+        super::tell(self, Wakeup::Nearby, |body: &mut Body<P>| request.dispatch(body));
     }
 
-    fn initialized(&self) -> Future<()> {
+    fn terminate(self: Arc<Self>) {
+        self.terminate_now();
+        let _ = push(&self, |body: &mut Body<P>| body.cx.terminate());
+        resume(&self, Wakeup::Pool);
+    }
+
+    fn shutdown(&self) {
+        super::notify(self, |body: &mut Body<P>| body.process.shutdown(&mut body.cx));
+    }
+
+    fn drained(&self) -> Future<()> {
         let (promise, future) = Promise::pair();
         let _ = push(self, move |_: &mut Body<P>| promise.set(()));
         future

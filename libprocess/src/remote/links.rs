@@ -37,7 +37,6 @@ impl Sockets {
             if let Some(hook) = hook.take() {
                 let hooks = if owner == Owner::Local { &mut peer.hooks } else { &mut peer.remote_hooks };
                 hooks.insert(number, hook);
-                peer.signals.work.notify_one(); // Cancel the idle timeout.
             }
         });
         let waits = hook.is_none();
@@ -50,9 +49,13 @@ impl Sockets {
     /// Removes a hook and returns it, unless it has already been called.
     pub(super) fn unwatch(&self, address: SocketAddr, number: u64) -> Option<Hook> {
         let mut peers = self.peers.lock();
+        let closed = peers.closed;
         let peer = peers.by_address.get_mut(&address)?;
         let removed = peer.hooks.remove(number).or_else(|| peer.remote_hooks.remove(number));
-        peer.signals.work.notify_one(); // The connection may close once it has no links and no queued messages.
+        // Otherwise the task notices at its next idle timeout. Waking it would cost each ask a thread switch.
+        if closed {
+            peer.signals.work.notify_one();
+        }
         removed
     }
 

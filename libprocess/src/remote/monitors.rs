@@ -8,14 +8,13 @@
 //! monitor, each monitor is identified by a [`Token`] that only the two nodes know.
 
 use std::collections::BTreeMap;
-use std::hash::{BuildHasher, DefaultHasher, Hash, Hasher, RandomState};
 use std::net::SocketAddr;
-use std::sync::LazyLock;
 
 use bytes::Bytes;
 use tracing::debug;
 
 use super::Owner;
+use super::token::Token;
 use crate::pid::Hook;
 use crate::{Context, Exit, Monitor, Node, Process, Upid};
 
@@ -34,9 +33,6 @@ const MONITORS_MAX: usize = 1 << 18;
 /// The maximum length of a reported failure message.
 const TEXT_CHARS_MAX: usize = 16 << 10;
 
-/// The identifier of a monitor on the remote node: its local number, followed by an unguessable value.
-type Token = u128;
-
 /// The process that monitors local processes for other nodes.
 #[derive(Default)]
 struct Monitors {
@@ -54,6 +50,8 @@ struct Watcher {
 
 impl Process for Monitors {
     fn initialize(&mut self, cx: &mut Context<Self>) {
+        // It reports exits until the end of a graceful shutdown.
+        cx.shared().set_managed();
         cx.install_raw(SET, |monitors, cx, from, body| {
             if let Some((token, id)) = read(body) {
                 monitors.set(cx, from.address(), token, id);
@@ -67,7 +65,7 @@ impl Process for Monitors {
         cx.install_raw(EXITED, |_monitors, cx, from, body| {
             if let Some((token, exit)) = read(body)
                 && let Some(exit) = decode_exit(exit)
-                && let Some(number) = cx.node().number_of(token)
+                && let Some(number) = cx.node().remote().tokens.number_of(token)
                 && let Some(hook) = cx.node().remote().unwatch(from.address(), number)
             {
                 hook(exit);
@@ -171,7 +169,11 @@ impl Node {
     pub(crate) fn watch_remote(&self, pid: &Upid, number: u64, hook: Hook) -> bool {
         let waits = self.remote().watch(pid.address(), number, Owner::Local, hook);
         if waits {
-            self.send_to_monitors(pid.address(), SET, format!("{} {}", self.token(number), pid.id()));
+            self.send_to_monitors(
+                pid.address(),
+                SET,
+                format!("{} {}", self.remote().tokens.token(number), pid.id()),
+            );
         }
         waits
     }
@@ -179,22 +181,8 @@ impl Node {
     pub(crate) fn unwatch_remote(&self, address: SocketAddr, number: u64) {
         let hook = self.remote().unwatch(address, number);
         if hook.is_some() {
-            self.send_to_monitors(address, CANCEL, self.token(number).to_string());
+            self.send_to_monitors(address, CANCEL, self.remote().tokens.token(number).to_string());
         }
-    }
-
-    fn token(&self, number: u64) -> Token {
-        static KEYS: LazyLock<RandomState> = LazyLock::new(RandomState::new);
-        // Under a custom scheduler, tokens must be deterministic.
-        let mut hasher = if self.runtime().is_own() { DefaultHasher::new() } else { KEYS.build_hasher() };
-        (self.address(), number).hash(&mut hasher);
-        (Token::from(number) << 64) | Token::from(hasher.finish())
-    }
-
-    /// Returns the number of the monitor with this token, if this node issued it.
-    fn number_of(&self, token: Token) -> Option<u64> {
-        let number = u64::try_from(token >> 64).ok()?;
-        (self.token(number) == token).then_some(number)
     }
 
     fn send_to_monitors(&self, address: SocketAddr, name: &str, body: String) {

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::fmt;
 use std::io;
-use std::net::SocketAddr;
+use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
 
 use bytes::Bytes;
@@ -79,6 +79,18 @@ pub trait Network: Send + Sync + 'static {
         let _ = to;
     }
 
+    /// Resolves the host name of a [`RemotePid`](super::RemotePid). By default, no name is known.
+    fn resolve(&self, host: &str) -> Option<IpAddr> {
+        let _ = host;
+        None
+    }
+
+    /// Returns a number that differs from that of every earlier node at this address. It makes the ids of remote
+    /// asks and monitors deterministic. By default they are random.
+    fn incarnation(&self) -> Option<u64> {
+        None
+    }
+
     /// Called when the node shuts down. Its connections should close once all queued messages have been sent.
     fn close(&self);
 }
@@ -124,7 +136,7 @@ impl fmt::Debug for Port {
 
 /// A custom network and the links that use it.
 pub(crate) struct CustomNetwork {
-    network: Arc<dyn Network>,
+    pub(super) network: Arc<dyn Network>,
     links: Mutex<Links>,
 }
 

@@ -21,10 +21,10 @@ impl Settings {
     }
 
     /// Creates the node's transport on the current tokio runtime.
-    pub(crate) fn open(self, tls: Option<Tls>, clock: &Clock) -> Remote {
+    pub(crate) fn open(self, tls: Option<Tls>, clock: &Clock, local_only: bool) -> Remote {
         let transport = match self.network {
             Some(network) => Transport::custom(network),
-            None => Transport::sockets(tokio::runtime::Handle::current(), tls),
+            None => Transport::sockets(tokio::runtime::Handle::current(), tls, local_only),
         };
         Remote::new(transport, self.faults.map(|faults| (faults, clock.clone())))
     }

@@ -75,7 +75,7 @@ enum Next {
     Write(Vec<u8>),
     /// The connection has links, so it stays open.
     Wait,
-    /// The connection stays open until the idle timeout expires.
+    /// The connection stays open until the idle timeout expires while it has no hooks.
     Idle,
     Finish,
 }
@@ -226,10 +226,10 @@ impl Task {
             return Next::Write(segment);
         }
         peer.queue.free_spare();
-        if peer.is_linked() {
+        if !peer.links.is_empty() {
             return Next::Wait;
         }
-        if !idle_expired && !closed {
+        if peer.is_linked() || (!idle_expired && !closed) {
             return Next::Idle;
         }
         peer.stage = Stage::Closing;

@@ -1,6 +1,6 @@
 //! Low-priority threads for long-running work.
 
-use super::worker;
+use super::{tokio_worker, worker};
 
 /// Permanently lowers the scheduling priority of the current thread. Does nothing on a worker thread, because
 /// all actors share those.
@@ -13,7 +13,7 @@ use super::worker;
 /// assert_eq!(adding.join().ok(), Some(500_500));
 /// ```
 pub fn lower_priority() {
-    if !worker::is_worker_thread() {
+    if !worker::is_worker_thread() && !tokio_worker::is_running() {
         stout::lower_priority();
     }
 }

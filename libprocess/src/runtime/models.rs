@@ -109,3 +109,38 @@ fn models_no_lost_wakeup_with_two_workers_and_one_producer() {
 fn models_no_lost_wakeup_with_two_workers_and_two_producers() {
     check(2, 2);
 }
+
+#[test]
+fn models_handoff_work_and_wakers_are_taken_exactly_once() {
+    loom::model(|| {
+        let handoff = Arc::new(super::handoff::Handoff::<u8, u8>::new());
+        handoff.offer(1).unwrap();
+        let (offered, monitored) = (Arc::clone(&handoff), Arc::clone(&handoff));
+        let sender = loom::thread::spawn(move || offered.offer(2).err());
+        let monitor = loom::thread::spawn(move || [monitored.rescue(), monitored.rescue()]);
+        let (mut taken, mut woken) = (Vec::new(), Vec::new());
+        let mut poll = || {
+            let Some(work) = handoff.begin_run() else { return };
+            handoff.defer(work);
+            let mut wakers = Vec::new();
+            handoff.end_run(&mut wakers);
+            taken.push(work);
+            woken.extend(wakers);
+        };
+        poll();
+        let refused = sender.join().unwrap();
+        if refused.is_none() {
+            poll(); // An accepted offer wakes the worker.
+        }
+        let ran = taken.clone();
+        for (work, wakers) in monitor.join().unwrap() {
+            taken.extend(work);
+            woken.extend(wakers);
+        }
+        taken.extend(refused);
+        taken.sort_unstable();
+        woken.sort_unstable();
+        assert_eq!((taken, woken), (vec![1, 2], ran));
+        assert_eq!(handoff.offer(3), Ok(()));
+    });
+}

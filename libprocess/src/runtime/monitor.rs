@@ -1,6 +1,5 @@
 //! The monitor thread, which detects slow handlers and maintains a coarse tick counter.
 
-#[cfg_attr(not(feature = "http"), allow(dead_code))] // Only HTTP handlers run outside the workers.
 pub(super) mod external;
 
 use std::collections::VecDeque;
@@ -15,6 +14,7 @@ use tracing::warn;
 use self::external::ExternalThread;
 use super::FUTURE;
 use super::pool::Pool;
+use super::tokio_worker::Registry;
 use super::worker::Worker;
 use crate::node::WeakNode;
 use crate::{Node, Upid};
@@ -44,6 +44,7 @@ pub(super) struct Monitor {
     /// Used to find the actor that a slow handler belongs to.
     nodes: Mutex<Vec<WeakNode>>,
     external_threads: Mutex<Vec<(Weak<ExternalThread>, Samples)>>,
+    pub(super) tokio_workers: Registry,
 }
 
 impl Monitor {
@@ -150,6 +151,7 @@ pub(super) fn watch((pool, reserve): (&'static Pool, Vec<Worker>)) {
             pool.start_reserve_worker(&mut reserve);
         }
         let external_busy = pool.monitor.check_external_threads(&mut slow);
+        pool.monitor.tokio_workers.rescue();
         slow.drain(..).for_each(|running| report(pool, running));
         idle = if external_busy || pool.idle.any_awake() { 0 } else { idle + 1 };
         if idle >= IDLE_TICKS {
@@ -178,6 +180,7 @@ fn sleep(pool: &Pool) {
     pool.monitor.sleeps.store(true, Ordering::SeqCst);
     while pool.monitor.sleeps.load(Ordering::SeqCst)
         && !pool.idle.any_awake()
+        && !pool.monitor.tokio_workers.has_work()
         && !pool.monitor.has_busy_external_thread()
     {
         std::thread::park();

@@ -42,6 +42,7 @@ thread_local! {
 }
 
 /// Returns `true` if this thread is a worker.
+#[inline]
 pub(super) fn is_worker_thread() -> bool {
     WORKER.get().is_some()
 }

@@ -1,14 +1,17 @@
 //! The handle to a supervised child, which stays valid across restarts.
 
+mod messaging;
+
 use std::fmt;
-use std::marker::PhantomData;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use parking_lot::Mutex;
 
 use super::handle::Handle;
+use super::kept_mailbox::KeptMailbox;
+use crate::bounded::Bound;
 use crate::sync::waiters::Waiters;
-use crate::{Context, Future, FutureError, Pid, Process, Promise};
+use crate::{Future, FutureError, Pid, Process, Promise};
 
 /// A handle to a supervised child that always refers to its current instance.
 ///
@@ -33,7 +36,8 @@ impl<P: Process, H: Handle<P>> Drop for Open<P, H> {
 pub(super) struct Slot<P, H> {
     name: String,
     state: Mutex<State<H>>,
-    process: PhantomData<fn() -> P>,
+    bound: Option<Bound>,
+    kept: OnceLock<Arc<KeptMailbox<P>>>,
 }
 
 struct State<H> {
@@ -60,14 +64,22 @@ impl<H> State<H> {
 }
 
 impl<P: Process, H: Handle<P>> Slot<P, H> {
-    pub(super) fn new(name: String) -> Self {
+    pub(super) fn new(name: String, bound: Option<Bound>) -> Self {
         let state = State {
             current: None,
             waiting: Waiters::default(),
             to_notify: Waiters::default(),
             closed: false,
         };
-        Self { name, state: Mutex::new(state), process: PhantomData }
+        Self { name, state: Mutex::new(state), bound, kept: OnceLock::new() }
+    }
+
+    pub(super) fn keep_mailbox(&self) {
+        self.kept.get_or_init(|| KeptMailbox::new(self.bound));
+    }
+
+    pub(super) fn keeps_mailbox(&self) -> bool {
+        self.kept.get().is_some()
     }
 
     pub(super) fn name(&self) -> &str {
@@ -91,6 +103,9 @@ impl<P: Process, H: Handle<P>> Slot<P, H> {
 
     /// Notifies the waiters that an instance has started.
     pub(super) fn announce(&self, pid: &H) {
+        if let Some(kept) = self.kept.get() {
+            kept.attach(&pid.pid());
+        }
         let mut waiting = {
             let mut state = self.state.lock();
             state.closed = false;
@@ -113,6 +128,9 @@ impl<P: Process, H: Handle<P>> Slot<P, H> {
             (std::mem::take(&mut state.to_notify), std::mem::take(&mut state.waiting))
         };
         drop(waiting); // Drop them outside the lock, because this runs their callbacks.
+        if let Some(kept) = self.kept.get() {
+            kept.close();
+        }
     }
 }
 
@@ -147,27 +165,6 @@ impl<P: Process, H: Handle<P>> Child<P, H> {
     }
 }
 
-impl<P: Process> Child<P> {
-    /// Sends `f` to the current instance. If there is none, drops `f` and returns `false`.
-    pub fn tell(&self, f: impl FnOnce(&mut P, &mut Context<P>) + Send + 'static) -> bool {
-        let Some(pid) = self.pid() else { return false };
-        pid.tell(f);
-        true
-    }
-
-    /// [Asks](Pid::ask) the current instance. The future is abandoned if there is none or if it terminates
-    /// before it replies.
-    pub fn ask<R: Send + 'static>(
-        &self,
-        f: impl FnOnce(&mut P, &mut Context<P>) -> R + Send + 'static,
-    ) -> Future<R> {
-        match self.pid() {
-            Some(pid) => pid.ask(f),
-            None => Future::from(Err(FutureError::Abandoned)),
-        }
-    }
-}
-
 impl<P, H> Clone for Child<P, H> {
     fn clone(&self) -> Self {
         Self { slot: Arc::clone(&self.slot) }
@@ -191,7 +188,7 @@ mod tests {
     #[tokio::test]
     async fn late_announcement_does_not_deliver_an_instance_known_to_be_dead() {
         let node = Node::builder().start().await.unwrap();
-        let child: Child<Idle> = Child { slot: Arc::new(Slot::new("a".to_owned())) };
+        let child: Child<Idle> = Child { slot: Arc::new(Slot::new("a".to_owned(), None)) };
         let (first, second) = (node.spawn(Idle), node.spawn(Idle));
         let early = child.up();
         child.slot.fill(1, first.clone());

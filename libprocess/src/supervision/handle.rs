@@ -4,10 +4,10 @@ use std::sync::Arc;
 
 use crate::bounded::{Bound, Bounded, BoundedPid};
 use crate::pid::{AnyProcess, ProcessCell};
-use crate::{Node, Pid, Process, SpawnError};
+use crate::{Address, Node, Pid, Process, SpawnError};
 
 /// A handle to one actor instance: a [`Pid`] or a [`BoundedPid`]. This trait is sealed.
-pub trait Handle<P: Process>: sealed::Handle + Clone + Send + Sync + 'static {
+pub trait Handle<P: Process>: sealed::Handle + Address<P> + Clone + Send + Sync + 'static {
     /// The type that describes the mailbox limit.
     type Bound: Copy + Send + Sync + 'static;
 

@@ -37,6 +37,10 @@ pub(super) struct Plan {
     pub(super) restarts_max: usize,
     pub(super) within: Duration,
     pub(super) backoff: Backoff,
+    /// Whether independent children stop concurrently when the supervisor stops.
+    pub(super) parallel_shutdown: bool,
+    /// Whether the restart intensity applies to each child, which is removed if it exceeds it.
+    pub(super) intensity_per_child: bool,
     phase: Phase,
     members: BTreeMap<Key, Member>,
     keys: Key,
@@ -64,6 +68,8 @@ struct Member {
     restart: Restart,
     /// The number of consecutive failures without a stable run in between.
     failures: u32,
+    /// Like [`Plan::restarts`], if the intensity applies to each child.
+    restarts: VecDeque<Time>,
     state: State,
 }
 
@@ -93,6 +99,8 @@ impl Plan {
             restarts_max: 3,
             within: Duration::from_secs(5),
             backoff: Backoff::none(),
+            parallel_shutdown: false,
+            intensity_per_child: false,
             phase: Phase::Running,
             members: BTreeMap::new(),
             keys: 0,
@@ -112,7 +120,8 @@ impl Plan {
         match self.phase {
             Phase::Running => {
                 let state = State::Waiting { until: now };
-                self.members.insert(key, Member { name, restart, failures: 0, state });
+                self.members
+                    .insert(key, Member { name, restart, failures: 0, restarts: VecDeque::new(), state });
                 self.waiting.insert((now, key));
             }
             Phase::Stopping(_) | Phase::Finished => self.forgotten.push_back(key),
@@ -134,7 +143,7 @@ impl Plan {
 
     /// Schedules all children to stop, and then the supervisor.
     pub(super) fn stop(&mut self) {
-        if matches!(self.phase, Phase::Running) {
+        if self.is_running() {
             self.stop_because(None);
         }
     }
@@ -167,7 +176,13 @@ impl Plan {
         let stable = now - since >= self.backoff.reset_after();
         member.failures = if stable { 1 } else { member.failures.saturating_add(1) };
         let until = now + self.backoff.wait(member.failures);
-        if self.exceeds_intensity(now) {
+        let restarts = if self.intensity_per_child { &mut member.restarts } else { &mut self.restarts };
+        restarts.push_back(now);
+        while restarts.pop_front_if(|at| now - *at > self.within).is_some() {}
+        if restarts.len() > self.restarts_max {
+            if self.intensity_per_child {
+                return self.forget(key);
+            }
             let child = self.members.get(&key).map(|member| member.name.clone()).unwrap_or_default();
             let (restarts_max, within) = (self.restarts_max, self.within);
             self.forget(key);
@@ -180,15 +195,6 @@ impl Plan {
             Strategy::OneForAll => self.queue_restarts(0, until),
             Strategy::RestForOne => self.queue_restarts(key, until),
         }
-    }
-
-    /// Records a restart. Returns `true` if it exceeds the restart intensity.
-    fn exceeds_intensity(&mut self, now: Time) -> bool {
-        self.restarts.push_back(now);
-        while self.restarts.front().is_some_and(|at| now - *at > self.within) {
-            self.restarts.pop_front();
-        }
-        self.restarts.len() > self.restarts_max
     }
 
     /// Schedules the running children from `from` onward to stop and to restart at `until`.
@@ -236,7 +242,7 @@ impl Plan {
             return Some(Effect::Forget(key));
         }
         // Children that depend on each other stop one at a time, and none starts in the meantime.
-        let orderly = self.strategy != Strategy::OneForOne || !matches!(self.phase, Phase::Running);
+        let orderly = self.strategy != Strategy::OneForOne || !(self.parallel_shutdown || self.is_running());
         if orderly && self.ending > 0 {
             return None;
         }
@@ -274,6 +280,18 @@ impl Plan {
         }
         self.wake = Some(until);
         Some(Effect::Wake(until))
+    }
+
+    pub(super) fn is_running(&self) -> bool {
+        matches!(self.phase, Phase::Running)
+    }
+
+    /// Returns `true` if the child is running or will be started again.
+    pub(super) fn retains(&self, key: Key) -> bool {
+        !matches!(
+            self.state(key),
+            None | Some(State::StopQueued { again: None } | State::Ending { again: None })
+        )
     }
 
     pub(super) fn state(&self, key: Key) -> Option<State> {

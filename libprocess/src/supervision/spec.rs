@@ -1,5 +1,6 @@
 //! Child specifications.
 
+use std::any::Any;
 use std::fmt;
 use std::sync::Arc;
 
@@ -7,7 +8,7 @@ use super::child::{Open, Slot};
 use super::handle::Handle;
 use super::{Child, Restart, Shutdown, Supervisor};
 use crate::bounded::{Bound, BoundedPid};
-use crate::pid::Hook;
+use crate::pid::{AnyProcess, Hook};
 use crate::{Exit, Failure, Node, Pid, Process, SpawnError, panic};
 
 type Start<P> = Arc<dyn Fn() -> Result<P, Failure> + Send + Sync>;
@@ -55,7 +56,7 @@ impl<P: Process> ChildSpec<P> {
 
     fn with(id: String, start: Start<P>) -> Self {
         Self {
-            slot: Arc::new(Open(Arc::new(Slot::new(id)))),
+            slot: Arc::new(Open(Arc::new(Slot::new(id, None)))),
             start,
             bound: (),
             named: true,
@@ -87,8 +88,10 @@ impl<P: Process> ChildSpec<P> {
     /// ```
     pub fn bounded(self, bound: Bound) -> ChildSpec<P, BoundedPid<P>> {
         let Self { slot, start, bound: (), named, restart, shutdown } = self;
-        let slot = Arc::new(Open(Arc::new(Slot::new(slot.0.name().to_owned()))));
-        ChildSpec { slot, start, bound, named, restart, shutdown }
+        let keeps_mailbox = slot.0.keeps_mailbox();
+        let slot = Arc::new(Open(Arc::new(Slot::new(slot.0.name().to_owned(), Some(bound)))));
+        let spec = ChildSpec { slot, start, bound, named, restart, shutdown };
+        if keeps_mailbox { spec.keep_mailbox() } else { spec }
     }
 }
 
@@ -97,6 +100,16 @@ impl<P: Process, H: Handle<P>> ChildSpec<P, H> {
     /// serves only as the child's name.
     pub fn unnamed(self) -> Self {
         Self { named: false, ..self }
+    }
+
+    /// Keeps the messages sent through the child's [`Child`] handle across restarts. Those that are queued when
+    /// an instance exits, or sent during the backoff, go to the next instance in order. The message that was
+    /// being handled is not repeated. A [bound](ChildSpec::bounded) also applies during the backoff.
+    ///
+    /// Wire messages, timers and messages sent through a [`Pid`] belong to one instance and are not kept.
+    pub fn keep_mailbox(self) -> Self {
+        self.slot.0.keep_mailbox();
+        self
     }
 
     /// Sets the restart policy.
@@ -141,14 +154,18 @@ impl<P: Process, H: Handle<P> + fmt::Debug> fmt::Debug for ChildSpec<P, H> {
 }
 
 /// A type-erased child specification.
-pub(super) trait AnyChild: Send {
+pub(super) trait AnyChild: Any + Send {
     fn name(&self) -> &str;
+    /// Returns `true` if the name is also the id of each instance.
+    fn is_named(&self) -> bool;
+    /// Returns a value that only the clones of this spec share.
+    fn identity(&self) -> usize;
     fn restart(&self) -> Restart;
     fn shutdown(&self) -> Shutdown;
     /// If a previous instance still holds the child's id, registers a hook for its exit and returns `true`.
     fn await_previous(&self, ended: Hook) -> bool;
     /// Starts an instance and registers a hook for its exit.
-    fn start(&self, node: &Node, ended: Hook) -> Result<(), NotStarted>;
+    fn start(&self, node: &Node, ended: Hook) -> Result<Arc<dyn AnyProcess>, NotStarted>;
     /// Requests a graceful shutdown of the current instance.
     fn end(&self);
     fn terminate_now(&self);
@@ -181,6 +198,14 @@ impl<P: Process, H: Handle<P>> AnyChild for ChildSpec<P, H> {
         self.slot.0.name()
     }
 
+    fn is_named(&self) -> bool {
+        self.named
+    }
+
+    fn identity(&self) -> usize {
+        Arc::as_ptr(&self.slot).addr()
+    }
+
     fn restart(&self) -> Restart {
         self.restart
     }
@@ -196,14 +221,17 @@ impl<P: Process, H: Handle<P>> AnyChild for ChildSpec<P, H> {
         true
     }
 
-    fn start(&self, node: &Node, ended: Hook) -> Result<(), NotStarted> {
+    fn start(&self, node: &Node, ended: Hook) -> Result<Arc<dyn AnyProcess>, NotStarted> {
         let process = panic::catch(|| (self.start)())
             .map_err(|panic| NotStarted::Ended(Exit::Panicked(panic.text().into())))?
             .map_err(|failure| NotStarted::Ended(Exit::Failed(failure)))?;
         let number = node.next_number();
         let id = self.named.then(|| self.name());
         // Fill the slot before the actor runs, because it may look up its own handle.
-        let fill = |pid| self.slot.0.fill(number, pid);
+        let fill = |pid: H| {
+            pid.pid().shared.set_managed();
+            self.slot.0.fill(number, pid);
+        };
         let pid = H::spawn(node, id, process, self.bound, fill).inspect_err(|_| self.slot.0.clear(number))?;
         self.slot.0.announce(&pid);
         let slot = Arc::clone(&self.slot.0);
@@ -212,7 +240,7 @@ impl<P: Process, H: Handle<P>> AnyChild for ChildSpec<P, H> {
             ended(exit);
         };
         pid.pid().shared.watch(number, Box::new(hook));
-        Ok(())
+        Ok(pid.pid().shared)
     }
 
     fn end(&self) {

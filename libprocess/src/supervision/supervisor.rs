@@ -1,7 +1,10 @@
 //! The actor that starts, stops and restarts its children.
 
-use std::collections::BTreeMap;
+mod keyed;
+
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
+use std::sync::Arc;
 use std::time::Duration;
 
 use tracing::{info, warn};
@@ -10,6 +13,7 @@ use super::handle::Handle;
 use super::plan::{Effect, Key, Plan, State};
 use super::spec::{AnyChild, NotStarted};
 use super::{Backoff, Child, ChildSpec, Shutdown, Strategy};
+use crate::pid::AnyProcess;
 use crate::{Context, Exit, Process, Timer};
 
 /// How long a supervisor waits for a terminated child to exit before it assumes that a handler is stuck and
@@ -23,17 +27,35 @@ pub(super) const STUCK_AFTER: Duration = Duration::from_secs(5);
 pub struct Supervisor {
     plan: Plan,
     children: BTreeMap<Key, Entry>,
+    /// An index of the children by name.
+    names: BTreeSet<(String, Key)>,
     /// The children to add when the supervisor initializes.
     initial_children: Vec<Box<dyn AnyChild>>,
 }
 
 struct Entry {
     child: Box<dyn AnyChild>,
-    /// Incremented for each instance that is started or given up on, to recognize stale notifications.
+    /// Incremented for each instance that is started or released, to recognize stale notifications.
     generation: u64,
     /// Whether the child was added at run time and has never been started.
     is_new: bool,
     deadline: Option<Timer>,
+    /// The instance whose exit has not been handled yet.
+    instance: Option<Arc<dyn AnyProcess>>,
+    /// The lookups to repeat after that exit.
+    lookups: Vec<keyed::Lookup>,
+}
+
+impl Entry {
+    /// Forgets an instance that has exited or has been given up on.
+    fn release_instance(&mut self, cx: &Context<Supervisor>) {
+        self.generation += 1;
+        self.instance = None;
+        if let Some(deadline) = self.deadline.take() {
+            deadline.cancel();
+        }
+        self.lookups.drain(..).for_each(|lookup| cx.pid().notify(lookup));
+    }
 }
 
 /// The state of a supervised child.
@@ -52,7 +74,12 @@ impl Supervisor {
     /// Creates a supervisor with no children.
     #[must_use]
     pub fn new(strategy: Strategy) -> Self {
-        Self { plan: Plan::new(strategy), children: BTreeMap::new(), initial_children: Vec::new() }
+        Self {
+            plan: Plan::new(strategy),
+            children: BTreeMap::new(),
+            names: BTreeSet::new(),
+            initial_children: Vec::new(),
+        }
     }
 
     /// Sets the restart intensity: the supervisor fails if its children together need more than
@@ -74,6 +101,16 @@ impl Supervisor {
         self
     }
 
+    /// Stops all children concurrently when the supervisor shuts down, instead of one at a time.
+    ///
+    /// This applies to [`Strategy::OneForOne`]. With the other strategies, children depend on each other and
+    /// always stop in reverse order.
+    #[must_use]
+    pub fn parallel_shutdown(mut self) -> Self {
+        self.plan.parallel_shutdown = true;
+        self
+    }
+
     /// Adds a child. Children start in the order they are added.
     #[must_use]
     pub fn child<P: Process, H: Handle<P>>(mut self, spec: ChildSpec<P, H>) -> Self {
@@ -82,8 +119,9 @@ impl Supervisor {
     }
 
     /// Adds a child to a running supervisor, as its last child. The child starts immediately unless other
-    /// children are about to be restarted. If another actor has its id, the child is rejected, and the
-    /// returned handle behaves like that of a permanently stopped child.
+    /// children are about to be restarted. If another actor has its id, even a child that is waiting to be
+    /// restarted, the new child is rejected, and the returned handle behaves like that of a permanently stopped
+    /// child. To use the existing child instead, call [`Supervisor::get_or_start`].
     ///
     /// ```
     /// use libprocess::supervision::{ChildSpec, Restart, Strategy, Supervisor};
@@ -110,15 +148,44 @@ impl Supervisor {
         spec: ChildSpec<P, H>,
     ) -> Child<P, H> {
         let handle = spec.handle();
-        self.add(cx, Box::new(spec), true);
-        self.run(cx);
+        self.add_new(cx, Box::new(spec));
         handle
+    }
+
+    fn add_new(&mut self, cx: &mut Context<Self>, child: Box<dyn AnyChild>) {
+        let holder = child.is_named().then(|| self.holder_of_id(cx, child.name())).flatten();
+        match holder {
+            None => self.add(cx, child, true),
+            Some(holder) => {
+                warn!(supervisor = %cx.upid(), child = child.name(), "rejecting a child whose id is in use");
+                if holder.identity() != child.identity() {
+                    child.close();
+                }
+            }
+        }
+        self.run(cx);
+    }
+
+    /// Returns the child that has this id or will have it again.
+    fn holder_of_id(&mut self, cx: &mut Context<Self>, id: &str) -> Option<&dyn AnyChild> {
+        let key =
+            self.keys_of(id).find(|key| self.plan.retains(*key) && self.children[key].child.is_named())?;
+        // The caller may know of an exit whose notification is still queued.
+        let Entry { instance, generation, .. } = &self.children[&key];
+        if let Some(exit) = instance.as_ref().and_then(|instance| instance.shared().exit_reason()) {
+            self.ended(cx, key, *generation, &exit);
+        }
+        self.children.get(&key).map(|entry| &*entry.child)
+    }
+
+    /// Returns the children with this name, in the order they were added.
+    fn keys_of(&self, name: &str) -> impl DoubleEndedIterator<Item = Key> {
+        self.names.range((name.to_owned(), Key::MIN)..=(name.to_owned(), Key::MAX)).map(|(_, key)| *key)
     }
 
     /// Gracefully stops the child with this name and removes it. Returns `false` if there is no such child.
     pub fn stop_child(&mut self, cx: &mut Context<Self>, name: &str) -> bool {
-        let found = self.children.iter().find(|(_, entry)| entry.child.name() == name);
-        let Some((&key, _)) = found else { return false };
+        let Some(key) = self.keys_of(name).next() else { return false };
         self.plan.end(key);
         self.run(cx);
         true
@@ -147,7 +214,11 @@ impl Supervisor {
 
     fn add(&mut self, cx: &Context<Self>, child: Box<dyn AnyChild>, is_new: bool) {
         let key = self.plan.add(child.name().to_owned(), child.restart(), cx.now());
-        self.children.insert(key, Entry { child, generation: 0, is_new, deadline: None });
+        self.names.insert((child.name().to_owned(), key));
+        self.children.insert(
+            key,
+            Entry { child, generation: 0, is_new, deadline: None, instance: None, lookups: Vec::new() },
+        );
     }
 
     /// Performs all effects that are currently due.
@@ -162,6 +233,7 @@ impl Supervisor {
                 Effect::End(key) => self.end(cx, key),
                 Effect::Forget(key) => {
                     if let Some(entry) = self.children.remove(&key) {
+                        self.names.remove(&(entry.child.name().to_owned(), key));
                         entry.child.close();
                     }
                 }
@@ -191,7 +263,10 @@ impl Supervisor {
         let ended =
             cx.hook(move |supervisor: &mut Self, cx, exit| supervisor.ended(cx, key, generation, &exit));
         let exit = match entry.child.start(cx.node(), ended) {
-            Ok(()) => return true,
+            Ok(instance) => {
+                entry.instance = Some(instance);
+                return true;
+            }
             Err(NotStarted::IdInUse(error)) if is_new => {
                 warn!(supervisor = %cx.upid(), %error, "rejecting a child whose id is in use");
                 self.plan.end(key);
@@ -206,7 +281,7 @@ impl Supervisor {
             }
         };
         // Handle this as a new message, so that a child that can never start does not monopolize a worker.
-        cx.pid().tell(move |supervisor, cx| supervisor.ended(cx, key, generation, &exit));
+        cx.pid().notify(move |supervisor, cx| supervisor.ended(cx, key, generation, &exit));
         false
     }
 
@@ -227,13 +302,14 @@ impl Supervisor {
 
     fn ended(&mut self, cx: &mut Context<Self>, key: Key, generation: u64, exit: &Exit) {
         let Some(entry) = self.current(key, generation) else { return };
-        if let Some(deadline) = entry.deadline.take() {
-            deadline.cancel();
-        }
+        entry.release_instance(cx);
         let child = entry.child.name().to_owned();
         self.plan.ended(key, exit, cx.now());
         match self.plan.state(key) {
             Some(_) => warn!(supervisor = %cx.upid(), child, %exit, "child exited; restarting it"),
+            None if !exit.is_normal() => {
+                warn!(supervisor = %cx.upid(), child, %exit, "child failed; not restarting it")
+            }
             None => info!(supervisor = %cx.upid(), child, %exit, "child exited"),
         }
         self.run(cx);
@@ -273,8 +349,7 @@ impl Supervisor {
         let Some(entry) = self.current(key, generation) else { return };
         let child = entry.child.name().to_owned();
         warn!(supervisor = %cx.upid(), child, "terminated child did not exit in time; continuing without it");
-        entry.generation += 1;
-        entry.deadline = None;
+        entry.release_instance(cx);
         self.plan.ended(key, &Exit::Normal, cx.now());
         self.run(cx);
     }

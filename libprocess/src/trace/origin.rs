@@ -8,10 +8,10 @@ use tracing::{Span, field, span, trace_span};
 use super::{CURRENT, TARGET, TraceContext, current, enabled};
 use crate::Process;
 use crate::pid::Shared;
-use crate::runner::Body;
+use crate::runner::{Body, Job};
 
 /// A type-erased future.
-type BoxFuture<T> = Pin<Box<dyn Future<Output = T> + Send>>;
+type BoxFuture<'a, T> = Pin<Box<dyn Future<Output = T> + Send + 'a>>;
 
 /// A guard that sets the thread's trace context until it is dropped.
 #[must_use]
@@ -83,7 +83,7 @@ impl Origin {
 
     /// Wraps a future so that it enters the origin whenever it is polled.
     #[cold]
-    pub(crate) fn carry<T: 'static>(self: Box<Self>, mut future: BoxFuture<T>) -> BoxFuture<T> {
+    pub(crate) fn carry<T: 'static>(self: Box<Self>, mut future: BoxFuture<'_, T>) -> BoxFuture<'_, T> {
         Box::pin(poll_fn(move |context| {
             let _here = self.enter();
             future.as_mut().poll(context)
@@ -116,14 +116,16 @@ impl Origin {
     }
 }
 
-/// A closure that runs in a process.
-type Job<P> = Box<dyn FnOnce(&mut Body<P>) + Send>;
-
 /// Wraps a closure so that it runs in a child of the current span.
 #[cold]
 #[inline(never)]
 pub(crate) fn dispatch<P: Process>(job: Job<P>) -> impl FnOnce(&mut Body<P>) + Send + use<P> {
     in_span(None, job)
+}
+
+/// Like [`dispatch`] if tracing is enabled, for a job that is queued outside the mailbox.
+pub(crate) fn job<P: Process>(job: Job<P>) -> Job<P> {
+    if enabled() { Box::new(dispatch(job)) } else { job }
 }
 
 /// Wraps the handler of a named message so that it runs in a child of the current span.

@@ -1,5 +1,6 @@
 //! Integration tests of the simulation's guarantees.
 
+mod asks;
 mod chatter;
 mod clocks;
 mod crashes;

@@ -97,7 +97,7 @@ impl Fixture {
     /// Opens a connection and sends the head of a request.
     async fn post(&self, path: &str, headers: &str) -> Raw {
         let mut raw = Raw::to(self.node.address()).await;
-        raw.send(format!("POST {path} HTTP/1.1\r\n{headers}\r\n\r\n")).await;
+        raw.send(format!("POST {path} HTTP/1.1\r\nHost: h\r\n{headers}\r\n\r\n")).await;
         raw
     }
 
@@ -125,7 +125,7 @@ async fn handler_reads_chunks_before_the_body_is_complete() {
     let (head, body) = raw.read_response().await;
     assert_eq!((head.header("connection"), body.as_slice()), (None, &b"8"[..]));
     // The connection is reusable, and complete or empty bodies are read the same way.
-    assert_eq!(raw.ask("POST /sink/count HTTP/1.1\r\nContent-Length: 2\r\n\r\nhi").await.1, b"2");
+    assert_eq!(raw.ask("POST /sink/count HTTP/1.1\r\nHost: h\r\nContent-Length: 2\r\n\r\nhi").await.1, b"2");
     assert_eq!(raw.get("/sink/count", "X: y").await, (200, "0".to_owned()));
     fixture.node.shutdown().await;
 }

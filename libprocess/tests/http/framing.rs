@@ -31,7 +31,7 @@ async fn one_write_is_one_chunk() {
 async fn pipelined_responses_keep_request_order() {
     let server = Server::start().await;
     let mut raw = server.raw().await;
-    raw.send("GET /gate HTTP/1.1\r\n\r\nGET /len?n=7 HTTP/1.1\r\n\r\nGET /fail HTTP/1.1\r\n\r\n").await;
+    raw.send("GET /gate HTTP/1.1\r\nHost: h\r\n\r\nGET /len?n=7 HTTP/1.1\r\nHost: h\r\n\r\nGET /fail HTTP/1.1\r\nHost: h\r\n\r\n").await;
     server.sample.gate.notify_one();
     assert_eq!(raw.read_response().await.1, b"opened");
     assert_eq!(raw.read_response().await.1, b"xxxxxxx");
@@ -43,7 +43,7 @@ async fn pipelined_responses_keep_request_order() {
 async fn response_is_the_same_on_fresh_and_reused_connections() {
     let server = Server::start().await;
     let (mut by_hand, mut by_hyper) = (server.raw().await, server.raw().await);
-    by_hyper.send("HEAD /acc HTTP/1.1\r\n\r\n").await;
+    by_hyper.send("HEAD /acc HTTP/1.1\r\nHost: h\r\n\r\n").await;
     by_hyper.head().await;
     let paths = [
         "/acc",
@@ -81,7 +81,8 @@ async fn ambiguous_requests_are_rejected() {
     for (headers, body, expected) in cases {
         for method in ["GET", "POST"] {
             let mut raw = server.raw().await;
-            let (head, _) = raw.ask(format!("{method} /acc HTTP/1.1\r\n{headers}\r\n{body}")).await;
+            let (head, _) =
+                raw.ask(format!("{method} /acc HTTP/1.1\r\nHost: h\r\n{headers}\r\n{body}")).await;
             assert_eq!(head.status, expected, "{method} {headers}");
         }
     }
@@ -117,7 +118,7 @@ async fn written(raw: &mut Raw) -> (Vec<String>, Vec<u8>) {
 async fn stream_flows_while_a_request_is_queued_behind_it() {
     let mut server = Server::start().await;
     let (mut raw, writer) = server.open_stream().await;
-    raw.send("GET /acc HTTP/1.1\r\n\r\nGET /le").await;
+    raw.send("GET /acc HTTP/1.1\r\nHost: h\r\n\r\nGET /le").await;
     for number in 0..3 {
         writer.write(format!("event {number}"));
         assert_eq!(raw.chunk().await, format!("event {number}").as_bytes());
@@ -125,14 +126,14 @@ async fn stream_flows_while_a_request_is_queued_behind_it() {
     writer.close();
     assert_eq!(raw.chunk().await, b"");
     assert_eq!(raw.read_response().await.0.status, "202 Accepted");
-    assert_eq!(raw.ask("n?n=2 HTTP/1.1\r\n\r\n").await.1, b"xx");
+    assert_eq!(raw.ask("n?n=2 HTTP/1.1\r\nHost: h\r\n\r\n").await.1, b"xx");
 }
 
 #[tokio::test]
 async fn half_closed_connection_still_gets_its_responses() {
     let server = Server::start().await;
     let mut raw = server.raw().await;
-    raw.send("GET /gate HTTP/1.1\r\n\r\nGET /len?n=2 HTTP/1.1\r\n\r\n").await;
+    raw.send("GET /gate HTTP/1.1\r\nHost: h\r\n\r\nGET /len?n=2 HTTP/1.1\r\nHost: h\r\n\r\n").await;
     raw.0.shutdown().await.unwrap();
     server.sample.gate.notify_one();
     assert_eq!(raw.read_response().await.1, b"opened");
@@ -160,7 +161,7 @@ async fn all_messages_are_read_if_the_sender_closes_without_reading_responses() 
 async fn head_response_has_no_body() {
     let server = Server::start().await;
     let mut raw = server.raw().await;
-    raw.send("HEAD /len?n=5 HTTP/1.1\r\n\r\n").await;
+    raw.send("HEAD /len?n=5 HTTP/1.1\r\nHost: h\r\n\r\n").await;
     let head = raw.head().await;
     assert_eq!(head.header("content-length"), Some("5"));
     raw.assert_kept_open().await;
@@ -190,7 +191,7 @@ async fn http_1_0_connection_is_kept_alive_on_request() {
 async fn handler_panic_returns_500() {
     let server = Server::start().await;
     let mut raw = server.raw().await;
-    let (head, _) = raw.ask("GET /panic HTTP/1.1\r\n\r\n").await;
+    let (head, _) = raw.ask("GET /panic HTTP/1.1\r\nHost: h\r\n\r\n").await;
     assert_eq!(head.status, "500 Internal Server Error");
     raw.assert_kept_open().await;
 }
@@ -199,7 +200,7 @@ async fn handler_panic_returns_500() {
 async fn undecodable_query_is_rejected() {
     let server = Server::start().await;
     let mut raw = server.raw().await;
-    let (head, body) = raw.ask("GET /len?n=%zz HTTP/1.1\r\n\r\n").await;
+    let (head, body) = raw.ask("GET /len?n=%zz HTTP/1.1\r\nHost: h\r\n\r\n").await;
     assert_eq!(head.status, "400 Bad Request");
     assert_eq!(body, b"Malformed % escape in '%zz': '%zz'");
     raw.assert_kept_open().await;

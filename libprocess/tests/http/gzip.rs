@@ -16,7 +16,7 @@ async fn post_compressed(raw: &mut Raw, body: &[u8]) -> (String, Vec<u8>) {
     encoder.write_all(body).unwrap();
     let compressed = encoder.finish().unwrap();
     let head = format!(
-        "POST /echo HTTP/1.1\r\nContent-Encoding: gzip\r\nContent-Length: {}\r\n\r\n",
+        "POST /echo HTTP/1.1\r\nHost: h\r\nContent-Encoding: gzip\r\nContent-Length: {}\r\n\r\n",
         compressed.len()
     );
     let (head, body) = raw.ask([head.as_bytes(), &compressed].concat()).await;
@@ -34,7 +34,7 @@ async fn bodies_from_1024_bytes_are_compressed_if_the_client_accepts_gzip() {
         (1024, "gzip;q=0", false),
         (1024, "", false),
     ] {
-        let request = format!("GET /len?n={length} HTTP/1.1\r\nAccept-Encoding: {accept}\r\n\r\n");
+        let request = format!("GET /len?n={length} HTTP/1.1\r\nHost: h\r\nAccept-Encoding: {accept}\r\n\r\n");
         let (head, body) = raw.ask(request).await;
         assert_eq!(head.header("content-encoding"), compressed.then_some("gzip"), "{length} for {accept}");
         let mut text = String::new();
@@ -65,7 +65,8 @@ async fn range_is_not_compressed_and_compressed_file_has_a_weak_etag() {
     node.spawn_as("pages", Pages(dir.path().to_owned())).unwrap();
     let mut raw = Raw::to(node.address()).await;
     let mut ask = async |more: &str| {
-        raw.ask(format!("GET /pages/app/a.txt HTTP/1.1\r\nAccept-Encoding: gzip\r\n{more}\r\n")).await
+        raw.ask(format!("GET /pages/app/a.txt HTTP/1.1\r\nHost: h\r\nAccept-Encoding: gzip\r\n{more}\r\n"))
+            .await
     };
     let (part, body) = ask("Range: bytes=1-2000\r\n").await;
     assert_eq!((part.header("content-encoding"), body.len()), (None, 2000));
@@ -80,7 +81,7 @@ async fn range_is_not_compressed_and_compressed_file_has_a_weak_etag() {
 async fn streams_are_never_compressed() {
     let server = Server::start().await;
     let mut raw = server.raw().await;
-    raw.send("GET /large-stream HTTP/1.1\r\nAccept-Encoding: gzip\r\n\r\n").await;
+    raw.send("GET /large-stream HTTP/1.1\r\nHost: h\r\nAccept-Encoding: gzip\r\n\r\n").await;
     assert_eq!(raw.head().await.header("content-encoding"), None);
     for _ in 0..3000 {
         assert_eq!(raw.chunk().await, b"x");

@@ -26,7 +26,7 @@ async fn incomplete_head_times_out_but_idle_connections_do_not() {
     let mut used = server.raw().await;
     used.assert_kept_open().await;
     let mut slow = server.raw().await;
-    let (head, body) = slow.ask("GET /acc HTTP/1.1\r\nX-Slow: ").await;
+    let (head, body) = slow.ask("GET /acc HTTP/1.1\r\nHost: h\r\nX-Slow: ").await;
     assert_eq!(head.status, "408 Request Timeout");
     assert_eq!(body, b"timed out reading the request headers");
     slow.assert_closed().await;
@@ -43,7 +43,7 @@ async fn incomplete_head_times_out_but_idle_connections_do_not() {
 async fn head_over_the_limit_is_rejected() {
     let server = Server::with(limits(|limits| limits.head_bytes_max = 10_000)).await;
     let mut raw = server.raw().await;
-    let request = format!("GET /acc HTTP/1.1\r\nX-Long: {}\r\n\r\n", "x".repeat(20_000));
+    let request = format!("GET /acc HTTP/1.1\r\nHost: h\r\nX-Long: {}\r\n\r\n", "x".repeat(20_000));
     let (head, _) = raw.ask(request).await;
     assert_eq!(head.code(), 431);
     raw.assert_closed().await;
@@ -53,7 +53,7 @@ async fn head_over_the_limit_is_rejected() {
 async fn too_many_headers_are_rejected() {
     let server = Server::with(limits(|limits| limits.headers_max = 10)).await;
     let mut raw = server.raw().await;
-    let (head, _) = raw.ask(format!("GET /acc HTTP/1.1\r\n{}\r\n", "X: y\r\n".repeat(11))).await;
+    let (head, _) = raw.ask(format!("GET /acc HTTP/1.1\r\nHost: h\r\n{}\r\n", "X: y\r\n".repeat(11))).await;
     assert_eq!(head.code(), 431);
 }
 
@@ -62,13 +62,14 @@ async fn too_many_headers_are_rejected() {
 async fn large_body_is_rejected_by_its_content_length() {
     let server = Server::with(limits(|limits| limits.request_bytes_max = 1000)).await;
     let mut raw = server.raw().await;
-    let (head, body) = raw.ask("POST /echo HTTP/1.1\r\nContent-Length: 1001\r\n\r\n").await;
+    let (head, body) = raw.ask("POST /echo HTTP/1.1\r\nHost: h\r\nContent-Length: 1001\r\n\r\n").await;
     assert_eq!(head.status, "413 Payload Too Large");
     assert_eq!(body, b"request body exceeds the limit of 1000 bytes");
     raw.assert_closed().await;
     let mut raw = server.raw().await;
-    let (_, body) =
-        raw.ask(format!("POST /echo HTTP/1.1\r\nContent-Length: 1000\r\n\r\n{}", "z".repeat(1000))).await;
+    let (_, body) = raw
+        .ask(format!("POST /echo HTTP/1.1\r\nHost: h\r\nContent-Length: 1000\r\n\r\n{}", "z".repeat(1000)))
+        .await;
     assert_eq!(body.len(), 1002);
     raw.assert_kept_open().await;
 }
@@ -90,7 +91,7 @@ async fn large_chunked_body_is_rejected_while_it_arrives() {
 async fn stalled_body_times_out() {
     let server = Server::with(limits(|limits| limits.body_wait_max = SHORT)).await;
     let mut raw = server.raw().await;
-    let (head, body) = raw.ask("POST /echo HTTP/1.1\r\nContent-Length: 10\r\n\r\nhalf").await;
+    let (head, body) = raw.ask("POST /echo HTTP/1.1\r\nHost: h\r\nContent-Length: 10\r\n\r\nhalf").await;
     assert_eq!(head.status, "408 Request Timeout");
     assert_eq!(body, b"timed out waiting for the rest of the request body");
     raw.assert_closed().await;
@@ -104,7 +105,7 @@ async fn trickling_body_times_out() {
     };
     let server = Server::with(limits(change)).await;
     let mut raw = server.raw().await;
-    raw.send("POST /echo HTTP/1.1\r\nContent-Length: 100000\r\n\r\n").await;
+    raw.send("POST /echo HTTP/1.1\r\nHost: h\r\nContent-Length: 100000\r\n\r\n").await;
     let drops = async {
         loop {
             raw.0.get_mut().write_all(b" ").await.unwrap();
@@ -125,7 +126,8 @@ async fn trickling_body_times_out() {
 async fn badly_framed_body_is_rejected() {
     let server = Server::start().await;
     let mut raw = server.raw().await;
-    let (head, _) = raw.ask("POST /echo HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\nhello\r\n").await;
+    let (head, _) =
+        raw.ask("POST /echo HTTP/1.1\r\nHost: h\r\nTransfer-Encoding: chunked\r\n\r\nhello\r\n").await;
     assert_eq!(head.status, "400 Bad Request");
     raw.assert_closed().await;
 }
@@ -140,7 +142,7 @@ async fn connection_over_the_limit_is_rejected_until_another_closes() {
     drop(first);
     loop {
         let mut next = server.raw().await;
-        next.send("GET /acc HTTP/1.1\r\n\r\n").await;
+        next.send("GET /acc HTTP/1.1\r\nHost: h\r\n\r\n").await;
         if next.head().await.code() == 202 {
             break;
         }
@@ -174,7 +176,7 @@ async fn one_client_cannot_use_all_connections() {
 async fn unread_response_times_out() {
     let server = Server::with(limits(|limits| limits.write_wait_max = SHORT)).await;
     let mut raw = server.raw().await;
-    raw.send("GET /len?n=50000000 HTTP/1.1\r\n\r\n").await;
+    raw.send("GET /len?n=50000000 HTTP/1.1\r\nHost: h\r\n\r\n").await;
     // The server resets the connection, which is observable without reading.
     let reset = raw.0.get_ref().ready(Interest::ERROR);
     timeout(TIMEOUT, reset).await.unwrap().unwrap();
@@ -185,7 +187,7 @@ async fn unread_response_times_out() {
 async fn handler_is_canceled_after_the_half_close_timeout() {
     let server = Server::with(limits(|limits| limits.half_closed_wait_max = SHORT)).await;
     let mut raw = server.raw().await;
-    raw.send("GET /gate HTTP/1.1\r\n\r\n").await;
+    raw.send("GET /gate HTTP/1.1\r\nHost: h\r\n\r\n").await;
     raw.0.shutdown().await.unwrap();
     raw.assert_closed().await;
 }
@@ -206,11 +208,11 @@ async fn shutdown_aborts_endless_streams() {
 fn garbage() -> impl Strategy<Value = Vec<u8>> {
     let start = prop::sample::select(vec![
         "",
-        "GET / HTTP/1.1\r\n",
+        "GET / HTTP/1.1\r\nHost: h\r\n",
         "POST /master/m HTTP/1.1\r\nLibprocess-From: ",
-        "POST /echo HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n",
-        "POST /echo HTTP/1.1\r\nContent-Encoding: gzip\r\nContent-Length: 9\r\n\r\n",
-        "POST /echo HTTP/1.1\r\nContent-Length: ",
+        "POST /echo HTTP/1.1\r\nHost: h\r\nTransfer-Encoding: chunked\r\n\r\n",
+        "POST /echo HTTP/1.1\r\nHost: h\r\nContent-Encoding: gzip\r\nContent-Length: 9\r\n\r\n",
+        "POST /echo HTTP/1.1\r\nHost: h\r\nContent-Length: ",
         "GET /",
     ]);
     let rest = prop::collection::vec(any::<u8>(), 0..200);
@@ -240,9 +242,12 @@ async fn slow_large_body_is_rejected_when_others_are_waiting() {
     let server = Server::with(limits(|limits| limits.bodies_bytes_max = LONG)).await;
     let check = async |sender: &str| {
         let mut slow = server.raw().await;
-        slow.send(format!("POST /master/m HTTP/1.1\r\n{sender}Content-Length: {LONG}\r\n\r\nslow")).await;
+        slow.send(format!(
+            "POST /master/m HTTP/1.1\r\nHost: h\r\n{sender}Content-Length: {LONG}\r\n\r\nslow"
+        ))
+        .await;
         let whole = "z".repeat(LONG);
-        let sent = format!("POST /acc HTTP/1.1\r\nContent-Length: {LONG}\r\n\r\n{whole}");
+        let sent = format!("POST /acc HTTP/1.1\r\nHost: h\r\nContent-Length: {LONG}\r\n\r\n{whole}");
         // Until the slow body holds its share of the budget, the others get immediate responses.
         let others = async {
             loop {
@@ -272,7 +277,7 @@ async fn large_bodies_wait_for_the_budget_and_small_ones_do_not() {
     let server = Server::with(limits(change)).await;
     let long = |path| {
         format!(
-            "POST {path} HTTP/1.1\r\nLibprocess-Fr: -\r\nContent-Length: {LONG}\r\n\r\n{}",
+            "POST {path} HTTP/1.1\r\nHost: h\r\nLibprocess-Fr: -\r\nContent-Length: {LONG}\r\n\r\n{}",
             "z".repeat(LONG)
         )
     };

@@ -33,7 +33,7 @@ async fn responses_keep_their_order_when_messages_and_requests_are_mixed() {
     let mut raw = server.raw().await;
     let known = encode_message(FROM, "master", "m", b"abc");
     let unknown = encode_message(FROM, "nobody", "m", b"");
-    let request = b"GET /len?n=0 HTTP/1.1\r\n\r\n".to_vec();
+    let request = b"GET /len?n=0 HTTP/1.1\r\nHost: h\r\n\r\n".to_vec();
     let sent = [&known, &unknown, &known, &request, &known, &unknown, &request, &known];
     raw.send(sent.into_iter().flatten().copied().collect::<Vec<u8>>()).await;
     assert_eq!(codes(&mut raw, 8).await, [202, 404, 202, 200, 202, 404, 200, 202]);

@@ -9,6 +9,7 @@ mod large_responses;
 mod limits;
 mod messages;
 #[cfg(all(feature = "metrics", feature = "tls"))]
+mod mounts;
 mod realms;
 mod routes;
 mod samples;

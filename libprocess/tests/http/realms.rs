@@ -100,7 +100,7 @@ async fn realm_requires_authentication_once_it_has_an_authenticator() {
 
     node.set_authenticator("staff", basic());
     for path in ["/desk/staff", "/desk/peek"] {
-        let (head, body) = raw.ask(format!("GET {path} HTTP/1.1\r\n\r\n")).await;
+        let (head, body) = raw.ask(format!("GET {path} HTTP/1.1\r\nHost: h\r\n\r\n")).await;
         assert_eq!((head.code().as_u16(), body.len()), (401, 0), "{path}");
         assert_eq!(head.header("www-authenticate"), Some("Basic realm=\"staff\""));
     }
@@ -143,10 +143,10 @@ async fn requests_to_a_process_keep_their_order_behind_a_slow_authenticator() {
     let seen = desk(&node).await;
 
     let mut first = Raw::to(node.address()).await;
-    first.send("GET /desk/slow HTTP/1.1\r\n\r\nGET /desk/look HTTP/1.1\r\n\r\n").await;
+    first.send("GET /desk/slow HTTP/1.1\r\nHost: h\r\n\r\nGET /desk/look HTTP/1.1\r\nHost: h\r\n\r\n").await;
     timeout(TIMEOUT, slow_asked.recv()).await.unwrap();
     let mut second = Raw::to(node.address()).await;
-    second.send("GET /desk/quick HTTP/1.1\r\n\r\n").await;
+    second.send("GET /desk/quick HTTP/1.1\r\nHost: h\r\n\r\n").await;
     timeout(TIMEOUT, quick_asked.recv()).await.unwrap();
     // Unauthenticated routes and other processes do not wait.
     let mut third = Raw::to(node.address()).await;
@@ -171,10 +171,10 @@ async fn disconnected_client_releases_its_place_in_the_queue() {
     let node = Node::builder().limits(limits).authenticator("slow", slow).start().await.unwrap();
     desk(&node).await;
     let mut first = Raw::to(node.address()).await;
-    first.send("GET /desk/slow HTTP/1.1\r\n\r\n").await;
+    first.send("GET /desk/slow HTTP/1.1\r\nHost: h\r\n\r\n").await;
     timeout(TIMEOUT, slow_asked.recv()).await.unwrap();
     let mut second = Raw::to(node.address()).await;
-    second.send("GET /desk/quick HTTP/1.1\r\n\r\n").await;
+    second.send("GET /desk/quick HTTP/1.1\r\nHost: h\r\n\r\n").await;
     drop(first);
     assert_eq!(second.read_response().await.1, b"nobody");
     node.shutdown().await;
@@ -187,7 +187,7 @@ async fn stalled_authenticator_times_out() {
     let node = Node::builder().clock(clock.clone()).authenticator("slow", slow).start().await.unwrap();
     desk(&node).await;
     let mut raw = Raw::to(node.address()).await;
-    raw.send("GET /desk/slow HTTP/1.1\r\n\r\n").await;
+    raw.send("GET /desk/slow HTTP/1.1\r\nHost: h\r\n\r\n").await;
     timeout(TIMEOUT, slow_asked.recv()).await.unwrap();
     let responded = tokio::spawn(async move { raw.read_response().await.0.code().as_u16() });
     while !responded.is_finished() {

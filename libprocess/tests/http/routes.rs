@@ -86,7 +86,7 @@ async fn route_body_limit_overrides_the_server_limit() {
     let fixture = Fixture::start(Clock::system()).await;
     let ask = async |path: &str, length: usize| {
         let body = "x".repeat(length);
-        let request = format!("POST {path} HTTP/1.1\r\nContent-Length: {length}\r\n\r\n{body}");
+        let request = format!("POST {path} HTTP/1.1\r\nHost: h\r\nContent-Length: {length}\r\n\r\n{body}");
         fixture.raw().await.ask(request).await.0.code().as_u16()
     };
     assert_eq!(ask("/shop/small", 4).await, 200);
@@ -103,12 +103,13 @@ async fn route_body_limit_overrides_the_server_limit() {
 async fn rejected_request_with_a_small_body_keeps_the_connection_open() {
     let fixture = Fixture::start(Clock::system()).await;
     let mut raw = fixture.raw().await;
-    let (head, _) = raw.ask("POST /shop/nothing HTTP/1.1\r\nContent-Length: 4\r\n\r\nbody").await;
+    let (head, _) = raw.ask("POST /shop/nothing HTTP/1.1\r\nHost: h\r\nContent-Length: 4\r\n\r\nbody").await;
     assert_eq!((head.code().as_u16(), head.header("connection")), (404, None));
     assert_eq!(raw.get("/shop/items/1/parts/2", "X: y").await.0, 200);
     // The body will not arrive, because the server does not send `100 Continue`.
-    let (head, _) =
-        raw.ask("POST /shop/nothing HTTP/1.1\r\nExpect: 100-continue\r\nContent-Length: 4\r\n\r\n").await;
+    let (head, _) = raw
+        .ask("POST /shop/nothing HTTP/1.1\r\nHost: h\r\nExpect: 100-continue\r\nContent-Length: 4\r\n\r\n")
+        .await;
     assert_eq!((head.code().as_u16(), head.header("connection")), (404, Some("close")));
     raw.assert_closed().await;
     fixture.node.shutdown().await;
@@ -144,14 +145,14 @@ async fn request_over_the_concurrency_limit_is_rejected() {
 
     // A streaming response is in flight until it ends.
     let mut streaming = fixture.raw().await;
-    streaming.send("GET /shop/open HTTP/1.1\r\n\r\n").await;
+    streaming.send("GET /shop/open HTTP/1.1\r\nHost: h\r\n\r\n").await;
     let writer = timeout(TIMEOUT, fixture.opened.recv()).await.unwrap().unwrap();
     assert_eq!(streaming.head().await.code(), 200);
     let mut raw = fixture.raw().await;
     assert_eq!(raw.get("/shop/open", "X: y").await.0, 503);
     drop(writer);
     assert!(streaming.chunk().await.is_empty());
-    raw.send("GET /shop/open HTTP/1.1\r\n\r\n").await;
+    raw.send("GET /shop/open HTTP/1.1\r\nHost: h\r\n\r\n").await;
     assert_eq!(raw.head().await.code(), 200);
     fixture.node.shutdown().await;
 }

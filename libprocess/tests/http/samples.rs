@@ -16,6 +16,18 @@ fn bytes(text: &Value) -> Vec<u8> {
     text.as_str().unwrap().chars().map(|c| u8::try_from(u32::from(c)).unwrap()).collect()
 }
 
+/// An intentional difference: requests other than messages need a `Host` header.
+fn with_host(request: &Value) -> Vec<u8> {
+    let text = request.as_str().unwrap();
+    let lowercase = text.to_lowercase();
+    let is_message = text.starts_with("POST")
+        && ["libprocess-from:", "agent: libprocess/"].iter().any(|header| lowercase.contains(header));
+    if is_message || text.contains("Host:") {
+        return bytes(request);
+    }
+    bytes(&text.replace(" HTTP/1.1\r\n", " HTTP/1.1\r\nHost: h\r\n").into())
+}
+
 #[tokio::test]
 async fn responses_match_the_recording() {
     replay(usize::MAX).await;
@@ -38,7 +50,7 @@ async fn replay(piece_bytes: usize) {
         eprintln!("{}", sample["id"]);
         let strict = sample.get("server_flag").is_some();
         let mut raw = if strict { strict_server.raw().await } else { server.raw().await };
-        for piece in bytes(&sample["request"]).chunks(piece_bytes) {
+        for piece in with_host(&sample["request"]).chunks(piece_bytes) {
             raw.send(piece).await;
             tokio::task::yield_now().await;
         }

@@ -119,7 +119,7 @@ impl Server {
     /// Requests `/open` and reads the response head. Returns the connection and the stream's writer.
     pub(super) async fn open_stream(&mut self) -> (Raw, Writer) {
         let mut raw = self.raw().await;
-        raw.send("GET /open HTTP/1.1\r\n\r\n").await;
+        raw.send("GET /open HTTP/1.1\r\nHost: h\r\n\r\n").await;
         let writer = self.opened().await;
         assert_eq!(raw.head().await.status, "200 OK");
         (raw, writer)
@@ -175,7 +175,7 @@ impl Raw {
 
     /// Sends a GET request with one header, and returns the status and text of the response.
     pub(super) async fn get(&mut self, path: &str, header: &str) -> (u16, String) {
-        let (head, body) = self.ask(format!("GET {path} HTTP/1.1\r\n{header}\r\n\r\n")).await;
+        let (head, body) = self.ask(format!("GET {path} HTTP/1.1\r\nHost: h\r\n{header}\r\n\r\n")).await;
         (head.code().as_u16(), String::from_utf8(body).unwrap())
     }
 
@@ -245,7 +245,7 @@ impl Raw {
     }
 
     pub(super) async fn assert_kept_open(&mut self) {
-        assert_eq!(self.ask("GET /acc HTTP/1.1\r\n\r\n").await.0.status, "202 Accepted");
+        assert_eq!(self.ask("GET /acc HTTP/1.1\r\nHost: h\r\n\r\n").await.0.status, "202 Accepted");
     }
 
     pub(super) async fn assert_closed(&mut self) {

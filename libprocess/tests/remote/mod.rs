@@ -1,6 +1,8 @@
 //! Messages between nodes, and links.
 
 mod addresses;
+#[cfg(feature = "serde")]
+pub(crate) mod asks;
 mod connections;
 mod faults;
 mod support;

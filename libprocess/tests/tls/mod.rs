@@ -123,6 +123,22 @@ async fn nodes_with_tls_exchange_messages_and_report_exits() {
     talk(Some(settings.clone()), Some(settings)).await.unwrap();
 }
 
+#[cfg(feature = "serde")]
+#[tokio::test]
+async fn remote_ask_works_only_for_a_node_with_tls() {
+    use libprocess::remote::{AskError, RemotePid};
+
+    use crate::remote::asks::{Halve, Server};
+
+    let dir = tempfile::tempdir().unwrap();
+    let settings = verifying(Authority::new(dir.path(), "ours").node(LOCALHOST));
+    let server = Peer::start(Some(settings.clone()), None).await.node.spawn(Server::default());
+    for (settings, expected) in [(Some(settings), Ok(Ok(2))), (None, Err(AskError::ConnectionLost))] {
+        let client = Peer::start(settings, None).await.node;
+        assert_eq!(RemotePid::new(&client, server.upid().clone()).ask(&Halve(4)).await, expected);
+    }
+}
+
 #[tokio::test]
 async fn plaintext_nodes_are_rejected_without_downgrade() {
     let dir = tempfile::tempdir().unwrap();

@@ -145,7 +145,7 @@ impl AgentProcess {
             }
             setup.extensions.hooks.decorate_tasks(&tasks, &framework, &agent).await
         };
-        cx.run(authorization, move |agent, cx, outcome| {
+        cx.spawn(authorization, move |agent, cx, outcome| {
             agent.step(cx, Input::Authorized { framework: id, launch, outcome });
         });
     }

@@ -107,7 +107,7 @@ impl AgentProcess {
             late.discard();
             Future::ready(None)
         });
-        cx.run(outcome, move |agent, cx, outcome| {
+        cx.spawn(outcome, move |agent, cx, outcome| {
             if agent.registration.generation != generation {
                 return;
             }

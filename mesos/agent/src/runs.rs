@@ -212,7 +212,7 @@ impl AgentProcess {
     /// Notifies the model when the run's container terminates.
     pub(crate) fn watch(&mut self, cx: &mut Context<Self>, run: RunKey) {
         let ended = self.containerizer.wait(&run.container);
-        cx.run(ended, move |agent, cx, outcome| {
+        cx.spawn(ended, move |agent, cx, outcome| {
             let termination = match outcome {
                 Ok(termination) => Ok(termination.map(to_model_termination)),
                 Err(FutureError::Abandoned) => return,

@@ -46,7 +46,7 @@ impl AgentProcess {
             };
             (status.await, limitation)
         };
-        cx.run(found, move |agent, cx, (status, limitation)| {
+        cx.spawn(found, move |agent, cx, (status, limitation)| {
             if let Some(limitation) = limitation {
                 add_limitation(&mut update, limitation);
             }

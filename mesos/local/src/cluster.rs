@@ -178,7 +178,7 @@ impl Cluster {
 }
 
 async fn listen(address: SocketAddr, prepare: fn(NodeBuilder) -> NodeBuilder) -> Result<Node, StartError> {
-    let node = prepare(Node::builder().bind(address)).start().await;
+    let node = prepare(Node::builder().dedicated_workers().bind(address)).start().await;
     node.map_err(|source| StartError::Listen { address, source })
 }
 

@@ -79,7 +79,7 @@ impl MasterProcess {
         let authentication = self.clients.in_progress.entry(client.clone());
         authentication.or_insert_with(|| Authentication { number, waiting: Vec::new() }).number = number;
         cx.link(&client);
-        cx.run(outcome, move |master, cx, outcome| master.authenticated(cx, client, number, outcome));
+        cx.spawn(outcome, move |master, cx, outcome| master.authenticated(cx, client, number, outcome));
     }
 
     fn authenticated(

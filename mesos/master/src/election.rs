@@ -100,7 +100,7 @@ impl MasterProcess {
     fn become_leader(&mut self, cx: &mut Context<Self>) {
         info!("elected as the leading master");
         let recovery = self.registrar.recover(self.identity.info.clone());
-        cx.run(recovery, |master, cx, recovered| match recovered {
+        cx.spawn(recovery, |master, cx, recovered| match recovered {
             Ok(registry) => master.recovered(cx, registry),
             Err(error) => master.exit(cx, format!("failed to recover the registry: {error}")),
         });

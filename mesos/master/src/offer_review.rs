@@ -170,7 +170,7 @@ impl OfferReviewer {
         let response = async move {
             module.apply_failure_policy(module.service.review_offers(Request::new(request)).await)
         };
-        cx.run(response, move |review, _cx, response| review.handle_review(number, response));
+        cx.spawn(response, move |review, _cx, response| review.handle_review(number, response));
     }
 
     fn handle_review(&mut self, number: u64, response: Result<ReviewOffersResponse, String>) {

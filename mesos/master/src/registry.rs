@@ -100,7 +100,7 @@ async fn on_disk<T: Send + 'static>(
 /// would otherwise go unnoticed.
 pub(crate) fn watch(failed: Future<String>, master: &Pid<MasterProcess>) {
     master.tell(|_master, cx| {
-        cx.run(failed, |master, cx, failed| {
+        cx.spawn(failed, |master, cx, failed| {
             if let Ok(reason) = failed {
                 master.exit(cx, format!("registry storage failed: {reason}"));
             }

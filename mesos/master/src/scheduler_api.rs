@@ -92,7 +92,7 @@ impl MasterProcess {
         let response = response.with_header(STREAM_ID, stream_id.as_str());
         let closed = stream.closed();
         let connection = self.peers.add_stream(Subscription { stream, stream_id });
-        cx.run(closed, move |master, cx, ()| {
+        cx.spawn(closed, move |master, cx, ()| {
             // Skip this if the model closed the stream.
             if master.peers.subscription(connection).is_some() {
                 master.step(cx, Input::SchedulerDisconnected(connection));

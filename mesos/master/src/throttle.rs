@@ -79,7 +79,7 @@ impl MasterProcess {
         let Some(driver) = self.throttle.drivers.get_mut(from) else { return };
         driver.waiting.push_back(Box::new(message));
         let from = from.clone();
-        cx.run(permit, move |master, cx, _| {
+        cx.spawn(permit, move |master, cx, _| {
             let driver = master.throttle.drivers.get_mut(&from);
             if let Some(message) = driver.and_then(|driver| driver.waiting.pop_front()) {
                 message(master, cx);

@@ -3,12 +3,12 @@
 use std::future::Future;
 use std::sync::Arc;
 
-use actix::{Actor as _, ActorContext as _};
-use actix::{Addr, Arbiter, ArbiterHandle, AsyncContext, Context, Handler, Message, System};
+use actix::{Actor as _, ActorContext as _, ActorFutureExt as _, WrapFuture as _};
+use actix::{Addr, Arbiter, ArbiterHandle, AsyncContext, AtomicResponse, Context, Handler, Message, System};
 use parking_lot::Mutex;
 use tokio::runtime::Handle;
 
-use crate::library::{Actor, Library, Tell, Then, Worker, timers};
+use crate::library::{Actor, Library, Tell, Then, Worker, suspend, timers};
 
 /// actix with `THREADS` arbiters.
 #[derive(Clone)]
@@ -21,12 +21,17 @@ pub(crate) struct Actix<const THREADS: usize> {
 pub(crate) struct Player(Worker<Addr<Player>>);
 
 struct Bump;
+struct BumpAsync;
 
 impl Message for Tell<Addr<Player>> {
     type Result = ();
 }
 
 impl Message for Bump {
+    type Result = u64;
+}
+
+impl Message for BumpAsync {
     type Result = u64;
 }
 
@@ -54,6 +59,14 @@ impl Handler<Bump> for Player {
 
     fn handle(&mut self, _bump: Bump, _context: &mut Context<Self>) -> u64 {
         self.0.bump()
+    }
+}
+
+impl Handler<BumpAsync> for Player {
+    type Result = AtomicResponse<Self, u64>;
+
+    fn handle(&mut self, _bump: BumpAsync, _context: &mut Context<Self>) -> AtomicResponse<Self, u64> {
+        AtomicResponse::new(Box::pin(suspend().into_actor(self).map(|(), player, _context| player.0.bump())))
     }
 }
 
@@ -96,5 +109,9 @@ impl Actor for Addr<Player> {
 
     async fn bump(&self) -> u64 {
         self.send(Bump).await.expect("the actor did not reply")
+    }
+
+    async fn bump_async(&self) -> u64 {
+        self.send(BumpAsync).await.expect("the actor did not reply")
     }
 }

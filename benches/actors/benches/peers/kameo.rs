@@ -15,6 +15,7 @@ pub(crate) struct Kameo(Handle);
 pub(crate) struct Player(Worker<ActorRef<Player>>);
 
 struct Bump;
+struct BumpAsync;
 
 impl Message<Tell<ActorRef<Player>>> for Player {
     type Reply = ();
@@ -36,6 +37,14 @@ impl Message<Bump> for Player {
 
     async fn handle(&mut self, _bump: Bump, _context: &mut Context<Self, u64>) -> u64 {
         self.0.bump()
+    }
+}
+
+impl Message<BumpAsync> for Player {
+    type Reply = u64;
+
+    async fn handle(&mut self, _bump: BumpAsync, _context: &mut Context<Self, u64>) -> u64 {
+        self.0.bump_async().await
     }
 }
 
@@ -64,5 +73,9 @@ impl Actor for ActorRef<Player> {
 
     async fn bump(&self) -> u64 {
         self.ask(Bump).await.expect("the actor did not reply")
+    }
+
+    async fn bump_async(&self) -> u64 {
+        self.ask(BumpAsync).await.expect("the actor did not reply")
     }
 }

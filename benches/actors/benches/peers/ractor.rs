@@ -15,6 +15,7 @@ struct Player;
 pub(crate) enum Message {
     Tell(Tell<ActorRef<Message>>),
     Bump(RpcReplyPort<u64>),
+    BumpAsync(RpcReplyPort<u64>),
 }
 
 impl ractor::Actor for Player {
@@ -39,6 +40,7 @@ impl ractor::Actor for Player {
         let message = match message {
             Message::Tell(message) => message,
             Message::Bump(reply) => return Ok(reply.send(worker.bump())?),
+            Message::BumpAsync(reply) => return Ok(reply.send(worker.bump_async().await)?),
         };
         match worker.tell(message) {
             Then::Wait => {}
@@ -78,5 +80,9 @@ impl Actor for ActorRef<Message> {
 
     async fn bump(&self) -> u64 {
         ractor::call!(self, Message::Bump).expect("the actor did not reply")
+    }
+
+    async fn bump_async(&self) -> u64 {
+        ractor::call!(self, Message::BumpAsync).expect("the actor did not reply")
     }
 }

@@ -13,6 +13,7 @@ pub(crate) struct Xtra(Handle);
 pub(crate) struct Player(Worker<Address<Player>>);
 
 struct Bump;
+struct BumpAsync;
 
 impl xtra::Actor for Player {
     type Stop = ();
@@ -49,6 +50,14 @@ impl Handler<Bump> for Player {
     }
 }
 
+impl Handler<BumpAsync> for Player {
+    type Return = u64;
+
+    async fn handle(&mut self, _bump: BumpAsync, _context: &mut Context<Self>) -> u64 {
+        self.0.bump_async().await
+    }
+}
+
 impl Library for Xtra {
     type Actor = Address<Player>;
 
@@ -74,5 +83,9 @@ impl Actor for Address<Player> {
 
     async fn bump(&self) -> u64 {
         self.send(Bump).await.expect("the actor did not reply")
+    }
+
+    async fn bump_async(&self) -> u64 {
+        self.send(BumpAsync).await.expect("the actor did not reply")
     }
 }

@@ -55,6 +55,9 @@ pub(in crate::http) trait Transport: AsyncRead + AsyncWrite + Send + Unpin {
 
     /// Limits the send buffer to little more than the peer can receive.
     fn limit_send_buffer(&self) {}
+
+    /// Lets TCP acknowledge several segments at once, until the connection is next idle.
+    fn delay_acks(&self) {}
 }
 
 #[cfg(feature = "tls")]
@@ -73,6 +76,10 @@ impl Transport for tokio_openssl::SslStream<TcpStream> {
 
     fn limit_send_buffer(&self) {
         self.get_ref().limit_send_buffer();
+    }
+
+    fn delay_acks(&self) {
+        self.get_ref().delay_acks();
     }
 }
 
@@ -99,6 +106,12 @@ impl Transport for TcpStream {
     fn limit_send_buffer(&self) {
         // If this fails, the socket still works with a larger buffer.
         let _ = socket2::SockRef::from(self).set_tcp_notsent_lowat(UNSENT_BYTES_MAX);
+    }
+
+    #[cfg(target_os = "linux")]
+    fn delay_acks(&self) {
+        // If this fails, the socket still works with more packets.
+        let _ = socket2::SockRef::from(self).set_tcp_quickack(false);
     }
 }
 
@@ -157,6 +170,11 @@ enum Sending {
 }
 
 impl Peer {
+    /// See [`Transport::delay_acks`].
+    pub(in crate::http) fn delay_acks(&self) {
+        self.0.lock().transport.delay_acks();
+    }
+
     pub(in crate::http) fn new(transport: impl Transport + 'static, limits: &Limits) -> Self {
         Self(Arc::new(Mutex::new(State {
             transport: Box::new(transport),

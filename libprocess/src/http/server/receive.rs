@@ -10,7 +10,7 @@ use futures::FutureExt;
 use futures::future::{BoxFuture, Either, select};
 use http_body_util::BodyExt;
 use hyper::body::{Body as _, Incoming as Stream};
-use hyper::header::{CONTENT_ENCODING, EXPECT, HOST, TRANSFER_ENCODING};
+use hyper::header::{CONTENT_ENCODING, EXPECT, TRANSFER_ENCODING};
 use hyper::http::request::Parts;
 use hyper::{HeaderMap, Method, StatusCode, Uri};
 use tokio::time::sleep;
@@ -23,10 +23,10 @@ use crate::http::messages::message;
 use crate::http::server::budget::{Exhausted, Share, UNCOUNTED_BYTES_MAX};
 use crate::http::server::client_key::ClientKey;
 use crate::http::server::connection::Server;
-use crate::http::server::cross_site;
 use crate::http::server::peer::Peer;
 use crate::http::server::response_body::{ResponseBody, compress, finish};
 use crate::http::server::transfer_rate::{TooSlow, TransferRate};
+use crate::http::server::{cross_site, host};
 use crate::http::{
     Admission, BodyPolicy, BodyReader, Delivery, Incoming, Reply, Request, Response, accept, target,
 };
@@ -125,7 +125,10 @@ impl Receiver {
             return Ok((self.deliver(from, head, body).await?, None));
         }
         let expects = head.headers.contains_key(EXPECT);
-        let step = self.validate_head(head.method, &head.uri, head.headers);
+        let step = match host::problem(head.version, &head.headers) {
+            Some(problem) => Step::Refused(Response::bad_request(problem)),
+            None => self.validate_head(head.method, &head.uri, head.headers),
+        };
         self.read_and_respond(step, expects, body).await
     }
 
@@ -168,11 +171,6 @@ impl Receiver {
     fn validate_head(&self, method: Method, uri: &Uri, headers: HeaderMap) -> Step {
         if target::has_traversal(uri.path()) {
             return Step::Refused(Response::not_found());
-        }
-        // With duplicate `Host` headers, a component that uses the first would disagree with one that uses
-        // the last.
-        if headers.get_all(HOST).iter().nth(1).is_some() {
-            return Step::Refused(Response::bad_request("expected at most one 'Host' header"));
         }
         if let Some(rejection) = cross_site::rejection(&method, &headers) {
             return Step::Refused(rejection);
@@ -220,8 +218,10 @@ impl Receiver {
             let bytes_max = policy.bytes_max.unwrap_or(self.server.limits.request_bytes_max);
             request.body = self.collect(&request.headers, body, bytes_max, &mut share).await?;
         }
+        let allows_half_close =
+            request.admitted.as_ref().is_none_or(|admitted| admitted.endpoint.route.allows_half_close);
         let reply = self.call_handler(request);
-        Ok((self.wait_for(reply, streamed.as_deref()).await?, streamed))
+        Ok((self.wait_for(reply, streamed.as_deref(), allows_half_close).await?, streamed))
     }
 
     /// Calls the handler, converting a panic into a 500 response.
@@ -231,13 +231,18 @@ impl Receiver {
     }
 
     /// Waits for the response, unless the peer disconnects first.
-    async fn wait_for(&self, reply: Reply, streamed: Option<&Streamed>) -> Result<Response, Gone> {
+    async fn wait_for(
+        &self,
+        reply: Reply,
+        streamed: Option<&Streamed>,
+        allows_half_close: bool,
+    ) -> Result<Response, Gone> {
         let response = match reply {
             Reply::Now(response) => return Ok(response),
             Reply::Later(response) => response,
         };
         let response = pin!(panic::catch_async(response));
-        match select(response, pin!(self.left(streamed))).await {
+        match select(response, pin!(self.left(streamed, allows_half_close))).await {
             Either::Left((Ok(response), _)) => Ok(response),
             Either::Left((Err(panic), _)) => Ok(panicked(panic.text())),
             Either::Right(((), _)) => Err(Gone),
@@ -279,13 +284,13 @@ impl Receiver {
     }
 
     /// Waits until the peer has closed its side and the half-close timeout has expired.
-    async fn left(&self, streamed: Option<&Streamed>) {
+    async fn left(&self, streamed: Option<&Streamed>, allows_half_close: bool) {
         if let Some(body) = streamed {
             // Until the body ends, hyper reads the connection and the body's reader observes a disconnect.
             poll_fn(|context| body.poll_ended(context)).await;
         }
         poll_fn(|context| self.peer.poll_gone(context)).await;
-        if !self.peer.is_broken() {
+        if allows_half_close && !self.peer.is_broken() {
             sleep(self.server.limits.half_closed_wait_max).await;
         }
     }
@@ -378,7 +383,7 @@ fn unsupported_coding(headers: &HeaderMap) -> Option<Response> {
     (!is_plain).then(|| Response::new(StatusCode::NOT_IMPLEMENTED).with_text(text))
 }
 
-fn is_compressed(headers: &HeaderMap) -> bool {
+pub(in crate::http) fn is_compressed(headers: &HeaderMap) -> bool {
     headers.get(CONTENT_ENCODING).is_some_and(|value| value.as_bytes().eq_ignore_ascii_case(b"gzip"))
 }
 

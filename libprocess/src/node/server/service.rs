@@ -6,7 +6,7 @@ use super::firewall::Firewall;
 use crate::http::{Admission, Arrival, Delivery, Incoming, Reply, Request, Response, Service};
 use crate::node::WeakNode;
 use crate::pid::AnyProcess;
-use crate::routes::Admitted;
+use crate::routes::{Admitted, Endpoint};
 use crate::{Clock, Node, Upid};
 
 /// The server's view of a node. It does not keep the node alive.
@@ -21,19 +21,17 @@ impl NodeService {
         Self { node: node.downgrade(), clock: node.clock().clone(), firewall }
     }
 
-    /// Resolves a request to a route of the process named in its path, falling back to the delegate.
+    /// Resolves a request to its endpoint and access checks.
     fn find(&self, node: &Node, request: &mut Request) -> Result<Admitted, Admission> {
         let disabled = || Response::forbidden(format!("Endpoint '{}' is disabled", request.path));
         if self.firewall.refuses(request) {
             return Err(disabled().into());
         }
-        let (process, path) = addressee(node, request).ok_or_else(|| no_route(node))?;
-        if !process.shared().is_initialized() {
-            // The process has not registered its routes yet.
-            return Err(Admission::Waits(process.initialized()));
+        if node.is_draining() {
+            return Err(Response::service_unavailable("shutting down").into());
         }
-        let endpoint = process.shared().endpoint(path).ok_or_else(|| no_route(node))?;
-        let id = process.shared().upid().id();
+        let Destination { process, endpoint, path } = destination(node, request)?;
+        let id = process.as_ref().map_or("", |process| process.shared().upid().id());
         if self.firewall.refuses_endpoint(id, &endpoint) {
             return Err(disabled().into());
         }
@@ -41,6 +39,33 @@ impl NodeService {
         let guard = node.guard(id, &endpoint);
         Ok(Admitted { endpoint, guard })
     }
+}
+
+struct Destination<'a> {
+    /// `None` for a mounted service.
+    process: Option<Arc<dyn AnyProcess>>,
+    endpoint: Arc<Endpoint>,
+    /// The path relative to the process.
+    path: &'a str,
+}
+
+/// Looks for a service mounted below the root, then for a route of a process, then for a service at the root.
+fn destination<'a>(node: &Node, request: &'a Request) -> Result<Destination<'a>, Admission> {
+    let mounts = &node.inner.server.mounts;
+    let mounted = |endpoint| Destination { process: None, endpoint, path: &request.path };
+    if let Some(endpoint) = mounts.find(&request.path).filter(|endpoint| !endpoint.route.path.is_empty()) {
+        return Ok(mounted(endpoint));
+    }
+    if let Some((process, path)) = addressee(node, request) {
+        if !process.shared().is_initialized() {
+            // The process has not registered its routes yet.
+            return Err(Admission::Waits(process.drained()));
+        }
+        if let Some(endpoint) = process.shared().endpoint(path) {
+            return Ok(Destination { process: Some(process), endpoint, path });
+        }
+    }
+    mounts.find("").map(mounted).ok_or_else(|| no_route(node).into())
 }
 
 /// Returns the process that handles a request and the path relative to it. Falls back to the delegate if the

@@ -1,4 +1,4 @@
-//! Tracks the `Context::serve` handlers that run on tokio's threads, so that the monitor can report slow ones.
+//! Tracks the handlers that run on tokio's threads, so that the monitor can report slow ones.
 
 use std::cell::OnceCell;
 use std::sync::Arc;

@@ -1,7 +1,7 @@
 //! The adapter between a node and the simulated network.
 
 use std::io;
-use std::net::SocketAddr;
+use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
 
 use libprocess::Upid;
@@ -39,6 +39,20 @@ impl Network for Nic {
 
     fn reconnect(&self, to: SocketAddr) {
         self.world.lock().reconnect(self.incarnation, to);
+    }
+
+    fn resolve(&self, host: &str) -> Option<IpAddr> {
+        self.world
+            .lock()
+            .network
+            .hosts
+            .iter()
+            .find(|known| known.name == host)
+            .map(|known| known.address.ip())
+    }
+
+    fn incarnation(&self) -> Option<u64> {
+        Some(self.incarnation.number.into())
     }
 
     fn close(&self) {

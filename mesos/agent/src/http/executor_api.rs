@@ -68,7 +68,7 @@ async fn subscribe(
         let (framework, executor) = ids;
         let link = Link::Http(number);
         agent.connections.insert(number, stream);
-        cx.run(closed, {
+        cx.spawn(closed, {
             let (framework, executor, link) = (framework.clone(), executor.clone(), link.clone());
             move |agent, cx, ()| {
                 agent.connections.remove(&number);

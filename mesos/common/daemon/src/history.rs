@@ -62,7 +62,7 @@ pub struct HistoryProcess {
 impl HistoryProcess {
     fn sample(&mut self, cx: &mut Context<Self>) {
         let (metrics, names) = (cx.node().metrics().clone(), self.names);
-        cx.run(async move { metrics.snapshot_of(names, Some(INTERVAL)).await }, |history, cx, snapshot| {
+        cx.spawn(async move { metrics.snapshot_of(names, Some(INTERVAL)).await }, |history, cx, snapshot| {
             let value = |name: &&str| snapshot.get(*name).copied().unwrap_or(f64::NAN);
             let sample = Sample { at: cx.now(), values: history.names.iter().map(value).collect() };
             history.samples.push_back(sample);

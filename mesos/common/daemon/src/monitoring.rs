@@ -377,6 +377,11 @@ pub const METRICS: &[Described] = &[
         "Number of completed calls to a CSI plugin for external volumes, by result.",
     ),
     // The machine.
+    counter(
+        "libprocess/dead_letters",
+        "mesos_dead_letters_total",
+        "Messages to actors that were dropped without being handled.",
+    ),
     gauge("system/cpus_total", "mesos_system_cpus", "Number of CPUs on the host."),
     gauge("system/load_{time}", "mesos_system_load", "Load average of the host."),
     gauge(

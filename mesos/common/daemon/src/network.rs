@@ -63,8 +63,12 @@ impl NetworkFlags {
         let mut limits = Limits::default();
         limits.require_peer_address_ip_match = ip_match(std::env::var(IP_MATCH).ok())?;
         let disabled = disabled_endpoints(self.firewall_rules.as_ref()).map_err(NetworkError::Firewall)?;
-        let mut node =
-            Node::builder().bind(SocketAddr::new(ip, port)).limits(limits).disable_endpoints(disabled);
+        // Some handlers of a daemon take milliseconds, and a log replica may sync its disk.
+        let mut node = Node::builder()
+            .dedicated_workers()
+            .bind(SocketAddr::new(ip, port))
+            .limits(limits)
+            .disable_endpoints(disabled);
         if let Some(settings) = Settings::from_environment()? {
             node = node.tls(Tls::new(settings)?);
         }

@@ -237,7 +237,7 @@ impl ContainerizerProcess {
     fn watch_limits(&self, cx: &mut Context<Self>, id: &Id, limit_watches: Vec<LimitWatch>) {
         for limit_watch in limit_watches {
             let id = id.clone();
-            cx.run(limit_watch, move |p, cx, limited| {
+            cx.spawn(limit_watch, move |p, cx, limited| {
                 if let Some(cause) = limited {
                     p.destroy_limited(cx, &id, cause);
                 }
@@ -329,7 +329,7 @@ impl ContainerizerProcess {
                 }
                 let exited = id.clone();
                 // The command's exit status is in a file, and the helper's own is irrelevant.
-                cx.run(watch::exited(process), move |p, cx, ()| p.exited(cx, &exited));
+                cx.spawn(watch::exited(process), move |p, cx, ()| p.exited(cx, &exited));
                 if container.is_destroying() {
                     // Closing the pipe without sending the byte makes the helper abort.
                     drop(handshake);

@@ -86,7 +86,7 @@ impl EventBroadcaster {
         self.last_id += 1;
         let (id, content_type) = (self.last_id, stream.content_type());
         info!(subscriber = id, "event subscriber connected");
-        cx.run(stream.closed(), move |broadcaster, _cx, ()| broadcaster.remove_subscriber(id));
+        cx.spawn(stream.closed(), move |broadcaster, _cx, ()| broadcaster.remove_subscriber(id));
         let channel = self.channel(content_type, &visibility);
         channel.subscribers.insert(id, Subscriber::new(stream, channel.buffer.end()));
         self.count();
@@ -98,7 +98,7 @@ impl EventBroadcaster {
             visibility,
         };
         let state = renderer.ask_future(|renderer, cx| renderer.render(cx, render_request));
-        cx.run(state, move |broadcaster, cx, state| broadcaster.begin(cx, id, state));
+        cx.spawn(state, move |broadcaster, cx, state| broadcaster.begin(cx, id, state));
     }
 
     /// Returns the channel for a content type and visibility, creating it if necessary.
@@ -232,9 +232,9 @@ impl Channel {
 }
 
 /// Resumes sending to a subscriber when its stream has drained.
-fn wait_for(cx: &Context<EventBroadcaster>, id: u64, stream: &Arc<EventStream>) {
+fn wait_for(cx: &mut Context<EventBroadcaster>, id: u64, stream: &Arc<EventStream>) {
     let stream = Arc::clone(stream);
-    cx.run(async move { stream.drained().await }, move |broadcaster, cx, ()| {
+    cx.spawn(async move { stream.drained().await }, move |broadcaster, cx, ()| {
         broadcaster.send_pending(cx, id)
     });
 }

@@ -111,7 +111,7 @@ impl RegistrarProcess {
         let started = self.metrics.fetching();
         let fetched =
             with_timeout(cx.node().clock().clone(), self.options.fetch_timeout, self.storage.fetch());
-        cx.run(fetched, move |process, cx, fetched| process.fetched(cx, info, started, fetched));
+        cx.spawn(fetched, move |process, cx, fetched| process.fetched(cx, info, started, fetched));
     }
 
     fn fetched(

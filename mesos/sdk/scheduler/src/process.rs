@@ -107,7 +107,7 @@ impl<S: Scheduler> SchedulerProcess<S> {
             ..call::Subscribe::default()
         });
         let subscribe = async move { (client.subscribe(&master, &call).await, master) };
-        cx.run(subscribe, move |process, cx, (outcome, master)| {
+        cx.spawn(subscribe, move |process, cx, (outcome, master)| {
             if subscription == process.subscriptions {
                 process.connected(cx, master, outcome);
             }
@@ -167,7 +167,7 @@ impl<S: Scheduler> SchedulerProcess<S> {
                 }
             }
         };
-        cx.run(read, move |process, cx, reason| process.lost(cx, subscription, &reason));
+        cx.spawn(read, move |process, cx, reason| process.lost(cx, subscription, &reason));
     }
 
     /// Handles the loss of a subscription, unless a later one has replaced it.

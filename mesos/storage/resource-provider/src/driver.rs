@@ -189,7 +189,7 @@ impl<P: Provider> ProviderProcess<P> {
         let subscribe = Subscribe { resource_provider_info: self.config.info.clone() };
         let call = Call { subscribe: Some(subscribe), ..of(Type::Subscribe) };
         let subscribe = async move { (connection.subscribe(&call).await, connection) };
-        cx.run(subscribe, move |process, cx, (outcome, connection)| match outcome {
+        cx.spawn(subscribe, move |process, cx, (outcome, connection)| match outcome {
             _ if subscription != process.subscriptions => {}
             Ok(events) => process.listen(cx, connection, events),
             Err(SubscribeError::Transient(reason)) => process.retry(cx, &reason),
@@ -226,7 +226,7 @@ impl<P: Provider> ProviderProcess<P> {
                 }
             }
         };
-        cx.run(read, move |process, cx, reason| process.lost(cx, subscription, &reason));
+        cx.spawn(read, move |process, cx, reason| process.lost(cx, subscription, &reason));
     }
 
     fn lost(&mut self, cx: &mut Context<Self>, subscription: u64, reason: &str) {

@@ -73,7 +73,7 @@ impl Process for Session {
         }
         cx.link(&self.client);
         cx.send(&self.client, &AuthenticationMechanismsMessage { mechanisms: vec![MECHANISM.to_owned()] });
-        cx.delay(self.authenticator.timeout, |session, cx| {
+        cx.spawn_timer(self.authenticator.timeout, |session, cx| {
             session.fail(cx, "the client did not complete authentication in time")
         });
     }
@@ -114,7 +114,7 @@ impl Session {
         let Some((principal, digest)) = response else { return self.conclude(cx, None) };
         let (valid, principal) =
             (self.authenticator.verifier.verify(principal, &challenge, digest), principal.to_owned());
-        cx.run(valid, move |session, cx, valid| match valid {
+        cx.spawn(valid, move |session, cx, valid| match valid {
             Ok(valid) => session.conclude(cx, valid.then_some(principal)),
             Err(error) => {
                 // Send an error rather than a failure: clients retry after an error, but give up after a

@@ -159,7 +159,7 @@ impl GroupProcess {
         let generation = self.generation;
         let connected =
             session::connect(self.url.clone(), self.session_timeout, !self.memberships.is_empty());
-        cx.run(connected, move |group, cx, connected| match connected {
+        cx.spawn(connected, move |group, cx, connected| match connected {
             // Dropping the client closes the stale session.
             _ if group.generation != generation => {}
             Ok(client) => group.connected(cx, client),
@@ -172,7 +172,9 @@ impl GroupProcess {
         info!(url = %self.url, session = %client.session_id(), timeout, "opened ZooKeeper session");
         let generation = self.generation;
         let expired = session::expired(&client, cx.node().clock().clone());
-        cx.run(expired, move |group, cx, reason| group.end(cx, generation, SessionError::Transient(reason)));
+        cx.spawn(expired, move |group, cx, reason| {
+            group.end(cx, generation, SessionError::Transient(reason))
+        });
         let timeout = client.session_timeout();
         self.session = Session::Open { client, since: cx.now() };
         if !self.memberships.is_empty() {
@@ -288,7 +290,7 @@ impl GroupProcess {
         self.run_in_session(cx, watch_member, move |group, cx, watcher| match watcher {
             Some(watcher) => {
                 let generation = group.generation;
-                cx.run(session::changed(watcher), move |group, cx, ()| {
+                cx.spawn(session::changed(watcher), move |group, cx, ()| {
                     if group.generation == generation {
                         group.watch_member(cx, index, path);
                     }
@@ -309,7 +311,7 @@ impl GroupProcess {
         self.run_in_session(cx, list_members, |group, cx, (members, watcher): (Vec<Member>, _)| {
             group.notify(GroupState::Known(Arc::from(members)));
             let generation = group.generation;
-            cx.run(session::changed(watcher), move |group, cx, ()| {
+            cx.spawn(session::changed(watcher), move |group, cx, ()| {
                 if group.generation == generation {
                     group.list_members(cx);
                 }

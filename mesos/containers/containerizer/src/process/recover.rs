@@ -158,7 +158,7 @@ impl ContainerizerProcess {
         self.containers.insert(id.clone(), container);
         if let Some(helper) = helper {
             let id = id.clone();
-            cx.run(watch::exited(helper), move |p, cx, ()| p.exited(cx, &id));
+            cx.spawn(watch::exited(helper), move |p, cx, ()| p.exited(cx, &id));
         }
     }
 

@@ -192,7 +192,7 @@ impl DockerProcess {
     fn sweep(&mut self, cx: &mut Context<Self>) {
         let (engine, label) =
             (self.options.engine(), format!("{OWNER_LABEL}={}", self.options.work_dir.display()));
-        cx.run(async move { engine.list(label).await }, |p, cx, listed| match listed {
+        cx.spawn(async move { engine.list(label).await }, |p, cx, listed| match listed {
             Ok(listed) => p.clean_up(cx, listed.iter().filter_map(responses::listed).collect()),
             Err(error) => {
                 warn!(%error, "failed to list Docker containers for cleanup; will retry");

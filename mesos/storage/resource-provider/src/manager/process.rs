@@ -66,7 +66,7 @@ impl ManagerProcess {
         let response = response.with_header(STREAM_ID, stream_id.as_str());
         let subscribed = Subscribed { provider_id: id.clone() };
         stream.send(&Event { subscribed: Some(subscribed), ..of(event::Type::Subscribed) });
-        cx.run(stream.closed(), {
+        cx.spawn(stream.closed(), {
             let (id, stream_id) = (id.clone(), stream_id.clone());
             move |manager, _cx, ()| manager.disconnected(&id, &stream_id)
         });

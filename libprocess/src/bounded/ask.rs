@@ -1,0 +1,77 @@
+//! An ask that may have to wait for capacity.
+
+use std::fmt;
+use std::pin::Pin;
+use std::sync::Arc;
+use std::task::{Context, Poll, ready};
+
+use super::{Capacity, Permit};
+use crate::FutureError;
+
+type Sending = Pin<Box<dyn Future<Output = Result<(), FutureError>> + Send>>;
+
+/// The future of an ask that respects a mailbox limit. It waits for capacity, sends the message, and waits for
+/// the reply.
+///
+/// It fails with [`MailboxFull`](super::MailboxFull) if the mailbox rejects the message, and is
+/// [abandoned](FutureError::Abandoned) if the actor terminates first or the message is evicted.
+///
+/// # Cancel safety
+///
+/// If it is dropped while waiting for capacity, nothing is sent. Afterward the handler runs anyway, unless
+/// [`Ask::cancel_on_drop`] was called.
+#[must_use = "nothing is sent until the future is polled"]
+pub struct Ask<R> {
+    /// The mutex only makes the type `Sync`, and is never locked.
+    sending: Option<parking_lot::Mutex<Sending>>,
+    reply: crate::Future<R>,
+    cancels: bool,
+}
+
+impl<R> Ask<R> {
+    /// `push` queues the message and returns whether it was accepted.
+    pub(crate) fn new(
+        mailbox: Arc<dyn Capacity>,
+        reply: crate::Future<R>,
+        push: impl FnOnce(Option<Permit>) -> bool + Send + 'static,
+    ) -> Self {
+        let sending: Sending = Box::pin(async move {
+            let permit = mailbox.reserve().await.map_err(|refused| mailbox.ask_error(refused))?;
+            if push(permit) { Ok(()) } else { Err(FutureError::Abandoned) }
+        });
+        Self { sending: Some(sending.into()), reply, cancels: false }
+    }
+
+    /// Makes dropping the future cancel the handler, like [`Future::cancel_on_drop`](crate::Future::cancel_on_drop).
+    pub fn cancel_on_drop(mut self) -> Self {
+        self.cancels = true;
+        self
+    }
+}
+
+impl<R> Future for Ask<R> {
+    type Output = Result<R, FutureError>;
+
+    fn poll(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<Self::Output> {
+        if let Some(sending) = &mut self.sending {
+            let sent = ready!(sending.get_mut().as_mut().poll(cx));
+            self.sending = None;
+            sent?;
+        }
+        Pin::new(&mut self.reply).poll(cx)
+    }
+}
+
+impl<R> Drop for Ask<R> {
+    fn drop(&mut self) {
+        if self.cancels {
+            self.reply.cancel();
+        }
+    }
+}
+
+impl<R> fmt::Debug for Ask<R> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Ask").field("sent", &self.sending.is_none()).finish_non_exhaustive()
+    }
+}

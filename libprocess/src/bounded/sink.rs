@@ -1,0 +1,107 @@
+//! The common interface of unbounded, bounded and supervised mailboxes.
+
+use std::pin::Pin;
+use std::sync::Arc;
+
+use super::{Ask, MailboxFull, Permit, Permits, Refused};
+use crate::mailbox::Cell;
+use crate::pid::{Shared, Wakeup, tell};
+use crate::runner::{Body, Job};
+use crate::{AsyncHandler, Context, FutureError, Process, Promise};
+
+/// The part of a mailbox's interface that does not depend on the actor's type.
+pub(crate) trait Capacity: Send + Sync {
+    /// Returns the name of the actor, for errors.
+    fn name(&self) -> String;
+    /// Returns `true` if the mailbox will never accept a message again.
+    fn is_closed(&self) -> bool;
+    /// Returns the semaphore from which each message needs a permit, if there is one.
+    fn permits(&self) -> Option<Permits> {
+        None
+    }
+    fn count_refusal(&self) {}
+}
+
+/// A mailbox that accepts boxed jobs.
+pub(crate) trait Sink<P>: Capacity {
+    /// Queues a job, which holds its permit until it starts. Returns `false` if the job was dropped.
+    fn push_job(&self, permit: Option<Permit>, wakeup: Wakeup, job: Job<P>) -> bool;
+}
+
+impl dyn Capacity {
+    /// Reserves space for one message without waiting.
+    pub(crate) fn try_reserve(&self) -> Result<Option<Permit>, Refused<()>> {
+        self.permits().map(|permits| permits.take().ok_or_else(|| self.refusal())).transpose()
+    }
+
+    /// Reserves space for one message, waiting if that is the mailbox's policy.
+    pub(crate) async fn reserve(&self) -> Result<Option<Permit>, Refused<()>> {
+        let Some(permits) = self.permits() else { return Ok(None) };
+        permits.wait().await.map(Some).ok_or_else(|| self.refusal())
+    }
+
+    pub(super) fn refusal(&self) -> Refused<()> {
+        if self.is_closed() {
+            return Refused::Ended;
+        }
+        self.count_refusal();
+        Refused::Full(())
+    }
+
+    /// Converts a refusal to the error of an ask.
+    pub(crate) fn ask_error(&self, refused: Refused<()>) -> FutureError {
+        match refused {
+            Refused::Full(()) => FutureError::Failed(MailboxFull(self.name()).into()),
+            Refused::Ended => FutureError::Abandoned,
+        }
+    }
+}
+
+impl<P: Process> dyn Sink<P> {
+    /// Waits for capacity and queues a job.
+    pub(crate) fn send(
+        self: Arc<Self>,
+        job: Job<P>,
+    ) -> Pin<Box<dyn Future<Output = Result<(), Refused<()>>> + Send>> {
+        Box::pin(async move {
+            let permit = <dyn Capacity>::reserve(&*self).await?;
+            if self.push_job(permit, Wakeup::Pool, job) { Ok(()) } else { Err(Refused::Ended) }
+        })
+    }
+
+    pub(crate) fn ask<R: Send + 'static>(
+        self: Arc<Self>,
+        f: impl FnOnce(&mut P, &mut Context<P>) -> R + Send + 'static,
+    ) -> Ask<R> {
+        let (promise, reply) = Promise::pair();
+        self.ask_with(reply, Box::new(|body| promise.set_with(|| f(&mut body.process, &mut body.cx))))
+    }
+
+    pub(crate) fn ask_async<R: Send + 'static>(self: Arc<Self>, f: impl AsyncHandler<P, R>) -> Ask<R> {
+        let (promise, reply) = Promise::pair();
+        self.ask_with(reply, Box::new(|body| body.cx.queue_async(Some(promise), f)))
+    }
+
+    fn ask_with<R>(self: Arc<Self>, reply: crate::Future<R>, job: Job<P>) -> Ask<R> {
+        Ask::new(Arc::clone(&self) as _, reply, move |permit| self.push_job(permit, Wakeup::Nearby, job))
+    }
+}
+
+impl<P: Process> Capacity for Cell<Shared, Body<P>> {
+    fn name(&self) -> String {
+        self.upid().to_string()
+    }
+
+    fn is_closed(&self) -> bool {
+        Cell::is_closed(self)
+    }
+}
+
+impl<P: Process> Sink<P> for Cell<Shared, Body<P>> {
+    fn push_job(&self, permit: Option<Permit>, wakeup: Wakeup, job: Job<P>) -> bool {
+        tell(self, wakeup, move |body: &mut Body<P>| {
+            drop(permit);
+            job(body);
+        })
+    }
+}

@@ -1,0 +1,51 @@
+//! Registration of handlers for remote asks.
+
+use std::sync::Arc;
+
+use super::Context;
+use crate::remote::{IncomingRequest, Request};
+use crate::{AsyncMessageHandler, Future, Process, Promise};
+
+pub(super) type RequestHandler<P> = Arc<dyn Fn(&mut P, &mut Context<P>, IncomingRequest) + Send + Sync>;
+
+/// Handlers for [remote asks](crate::remote::RemotePid::ask). Requires the `remote` feature.
+#[cfg_attr(docsrs, doc(cfg(feature = "remote")))]
+impl<P: Process> Context<P> {
+    /// Installs the handler for requests of type `Q`, replacing any for the same name. Its result is the reply.
+    ///
+    /// Any client that can connect to the node can send requests, unless [TLS](crate::tls) requires a certificate.
+    pub fn install_request<Q: Request>(
+        &mut self,
+        handler: impl Fn(&mut P, &mut Context<P>, Q) -> Q::Reply + Send + Sync + 'static,
+    ) {
+        self.install_request_future(move |process, cx, request: Q| {
+            Future::ready(handler(process, cx, request))
+        });
+    }
+
+    /// Like [`Context::install_request`], for an [async handler](AsyncMessageHandler). If the caller cancels the
+    /// request or its deadline passes, the handler is dropped at its current `await`.
+    pub fn install_request_async<Q: Request>(&mut self, handler: impl AsyncMessageHandler<P, Q, Q::Reply>) {
+        self.install_request_future(move |_, cx, request: Q| {
+            let (promise, reply) = Promise::pair();
+            cx.queue_async_with(Some(promise), handler.clone(), (request,));
+            reply
+        });
+    }
+
+    /// Like [`Context::install_request`], for a handler that returns a future of the reply. The actor handles other
+    /// messages in the meantime. Cancellation [discards](Future::discard) the future.
+    pub fn install_request_future<Q: Request>(
+        &mut self,
+        handler: impl Fn(&mut P, &mut Context<P>, Q) -> Future<Q::Reply> + Send + Sync + 'static,
+    ) {
+        let respond: RequestHandler<P> = Arc::new(move |process, cx, incoming| {
+            incoming.respond(|request: Q| handler(process, cx, request))
+        });
+        self.extra().handlers.requests.insert(Q::NAME, respond);
+    }
+
+    pub(crate) fn request_handler(&self, name: &str) -> Option<RequestHandler<P>> {
+        self.extra.as_ref()?.handlers.requests.get(name).cloned()
+    }
+}

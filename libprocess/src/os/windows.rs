@@ -1,0 +1,38 @@
+//! Windows. The items are documented in `unix.rs`.
+
+use std::fs::File;
+use std::io;
+use std::path::Path;
+use std::process::Command;
+
+use tokio::process::Child;
+
+use crate::subprocess::{KILL, TERMINATE};
+
+/// Here the option would let two listeners share a port.
+pub(crate) const REUSE_ADDRESS: bool = false;
+
+/// Returns the fixed limit on the handles of a process.
+pub(crate) fn open_files_max() -> usize {
+    1 << 24
+}
+
+pub(crate) fn is_out_of_files(error: &io::Error) -> bool {
+    const ERROR_TOO_MANY_OPEN_FILES: i32 = 4;
+    error.raw_os_error() == Some(ERROR_TOO_MANY_OPEN_FILES)
+}
+
+pub(crate) fn open_nonblocking(path: &Path) -> io::Result<File> {
+    File::open(path)
+}
+
+pub(crate) fn start_group(_command: &mut Command) -> io::Result<()> {
+    Err(io::Error::new(io::ErrorKind::Unsupported, "process groups cannot be signaled on Windows"))
+}
+
+pub(crate) fn signal(child: &mut Child, _group: bool, signal: i32) -> io::Result<bool> {
+    match signal {
+        KILL | TERMINATE => child.start_kill().map(|()| true),
+        _ => Err(io::Error::new(io::ErrorKind::Unsupported, "Windows supports only KILL and TERMINATE")),
+    }
+}

@@ -1,0 +1,73 @@
+//! The lifecycle stage of an actor.
+
+use std::sync::atomic::{AtomicBool, AtomicU8, Ordering};
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Stage {
+    New,
+    /// In `initialize`, or in the async handlers that it queued.
+    Initializing,
+    /// In `on_start`.
+    Starting,
+    Running,
+    /// In or after `on_stop`.
+    Stopping,
+}
+
+/// Only the holder of the turn writes these fields.
+pub(crate) struct Lifecycle {
+    stage: AtomicU8,
+    /// Whether the actor terminates after the current event.
+    ending: AtomicBool,
+    /// Whether a hook or an async handler must run before the next message. This is the only field that is
+    /// read for every message.
+    interrupted: AtomicBool,
+}
+
+impl Lifecycle {
+    #[inline]
+    pub(super) fn new() -> Self {
+        Self {
+            stage: AtomicU8::new(Stage::New as u8),
+            ending: AtomicBool::new(false),
+            interrupted: AtomicBool::new(true),
+        }
+    }
+
+    #[inline]
+    pub(crate) fn stage(&self) -> Stage {
+        use Stage::{Initializing, New, Running, Starting, Stopping};
+        [New, Initializing, Starting, Running, Stopping][usize::from(self.stage.load(Ordering::Acquire))]
+    }
+
+    #[inline]
+    pub(crate) fn enter(&self, stage: Stage) {
+        self.stage.store(stage as u8, Ordering::Release);
+    }
+
+    #[inline]
+    pub(crate) fn is_ending(&self) -> bool {
+        self.ending.load(Ordering::Relaxed)
+    }
+
+    #[inline]
+    pub(crate) fn set_ending(&self) {
+        self.ending.store(true, Ordering::Relaxed);
+        self.interrupt();
+    }
+
+    #[inline]
+    pub(crate) fn is_interrupted(&self) -> bool {
+        self.interrupted.load(Ordering::Relaxed)
+    }
+
+    #[inline]
+    pub(crate) fn interrupt(&self) {
+        self.interrupted.store(true, Ordering::Relaxed);
+    }
+
+    #[inline]
+    pub(crate) fn clear_interrupt(&self) {
+        self.interrupted.store(false, Ordering::Relaxed);
+    }
+}

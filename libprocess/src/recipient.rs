@@ -1,0 +1,166 @@
+//! Handles that hide the type of their actor.
+
+mod service;
+mod topic;
+
+use std::fmt;
+use std::sync::Arc;
+
+use crate::bounded::{Ask, BoundedPid, Capacity, Permit, Refused, Sink};
+use crate::pid::Wakeup;
+use crate::runner::Job;
+use crate::supervision::{Child, Handle};
+use crate::{AsyncMessageHandler, Context, Pid, Process, Promise};
+
+pub use service::ActorService;
+pub use topic::{Published, Subscription, Topic};
+
+/// A handle through which a [`Recipient`] can send: a [`Pid`], a [`BoundedPid`] or a supervised [`Child`]. This
+/// trait is sealed.
+pub trait Address<P> {
+    #[doc(hidden)]
+    fn mailbox(&self) -> sealed::Mailbox<P>;
+}
+
+mod sealed {
+    pub struct Mailbox<P>(pub(crate) std::sync::Arc<dyn super::Sink<P>>);
+}
+
+impl<P: Process> Address<P> for Pid<P> {
+    fn mailbox(&self) -> sealed::Mailbox<P> {
+        sealed::Mailbox(Arc::clone(&self.shared) as _)
+    }
+}
+
+impl<P: Process> Address<P> for BoundedPid<P> {
+    fn mailbox(&self) -> sealed::Mailbox<P> {
+        sealed::Mailbox(Arc::clone(&self.bounded) as _)
+    }
+}
+
+impl<P: Process, H: Handle<P>> Address<P> for Child<P, H> {
+    fn mailbox(&self) -> sealed::Mailbox<P> {
+        sealed::Mailbox(self.sink())
+    }
+}
+
+/// Queues a message, with the promise of its reply if there is one. Returns `false` if it was dropped.
+type Deliver<M, R> = dyn Fn(Option<Permit>, M, Option<Promise<R>>) -> bool + Send + Sync;
+
+/// A type-erased handle that sends messages of type `M` to one handler of an actor, which replies with `R`.
+///
+/// It respects the mailbox limit of the handle that it was created from. Cloning it is cheap.
+///
+/// ```
+/// use libprocess::{Node, Process, Recipient};
+///
+/// struct Total(u32);
+/// impl Process for Total {}
+///
+/// # libprocess::run(async {
+/// # let node = Node::builder().start().await.unwrap();
+/// let add: Recipient<u32, u32> = Recipient::new(&node.spawn(Total(0)), |total, _cx, amount| {
+///     total.0 += amount;
+///     total.0
+/// });
+/// add.send(2).await.unwrap();
+/// assert_eq!(add.ask(3).await, Ok(5));
+/// # }).unwrap();
+/// ```
+pub struct Recipient<M, R = ()> {
+    mailbox: Arc<dyn Capacity>,
+    deliver: Arc<Deliver<M, R>>,
+}
+
+impl<M: Send + 'static, R: Send + 'static> Recipient<M, R> {
+    /// Creates a recipient that runs `handler` on the actor for each message.
+    pub fn new<P: Process>(
+        actor: &impl Address<P>,
+        handler: impl Fn(&mut P, &mut Context<P>, M) -> R + Send + Sync + 'static,
+    ) -> Self {
+        let handler = Arc::new(handler);
+        Self::with_jobs(actor.mailbox().0, move |message, reply| {
+            let handler = Arc::clone(&handler);
+            Box::new(move |body| {
+                let handle = || handler(&mut body.process, &mut body.cx, message);
+                match reply {
+                    Some(reply) => reply.set_with(handle),
+                    None => drop(handle()),
+                }
+            })
+        })
+    }
+
+    /// Like [`Recipient::new`], for an [async handler](AsyncMessageHandler).
+    pub fn new_async<P: Process>(
+        actor: &impl Address<P>,
+        handler: impl AsyncMessageHandler<P, M, R>,
+    ) -> Self {
+        Self::with_jobs(actor.mailbox().0, move |message, reply| {
+            let handler = handler.clone();
+            Box::new(move |body| body.cx.queue_async_with(reply, handler, (message,)))
+        })
+    }
+
+    fn with_jobs<P: Process>(
+        sink: Arc<dyn Sink<P>>,
+        job: impl Fn(M, Option<Promise<R>>) -> Job<P> + Send + Sync + 'static,
+    ) -> Self {
+        Self {
+            mailbox: Arc::clone(&sink) as _,
+            deliver: Arc::new(move |permit, message, reply| {
+                let wakeup = if reply.is_some() { Wakeup::Nearby } else { Wakeup::Pool };
+                sink.push_job(permit, wakeup, job(message, reply))
+            }),
+        }
+    }
+
+    /// Sends a message without waiting for capacity.
+    ///
+    /// # Errors
+    ///
+    /// Returns the message in [`Refused::Full`] if the mailbox is full, and [`Refused::Ended`] if the actor has
+    /// terminated.
+    pub fn try_tell(&self, message: M) -> Result<(), Refused<M>> {
+        self.push(self.mailbox.try_reserve(), message)
+    }
+
+    /// Sends a message, waiting for capacity like [`BoundedPid::send`].
+    ///
+    /// # Errors
+    ///
+    /// Fails in the same cases as that method.
+    pub async fn send(&self, message: M) -> Result<(), Refused<M>> {
+        self.push(self.mailbox.reserve().await, message)
+    }
+
+    /// Sends a message, waiting for capacity, and waits for the reply.
+    pub fn ask(&self, message: M) -> Ask<R> {
+        let ((promise, reply), deliver) = (Promise::pair(), Arc::clone(&self.deliver));
+        Ask::new(Arc::clone(&self.mailbox), reply, move |permit| deliver(permit, message, Some(promise)))
+    }
+
+    /// Returns `true` until the actor has terminated or, for a supervised child, will not be restarted.
+    pub fn is_alive(&self) -> bool {
+        !self.mailbox.is_closed()
+    }
+
+    fn push(&self, reserved: Result<Option<Permit>, Refused<()>>, message: M) -> Result<(), Refused<M>> {
+        match reserved {
+            Ok(permit) => (self.deliver)(permit, message, None).then_some(()).ok_or(Refused::Ended),
+            Err(refused) => Err(refused.with(message)),
+        }
+    }
+}
+
+impl<M, R> Clone for Recipient<M, R> {
+    fn clone(&self) -> Self {
+        Self { mailbox: Arc::clone(&self.mailbox), deliver: Arc::clone(&self.deliver) }
+    }
+}
+
+impl<M, R> fmt::Debug for Recipient<M, R> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "Recipient({})", self.mailbox.name())
+    }
+}

@@ -1,0 +1,71 @@
+//! The asks that a node has sent and that await a reply.
+
+use std::collections::BTreeMap;
+
+use parking_lot::Mutex;
+
+use super::Outcome;
+use super::error::AskError;
+use super::wire::{EncodedRequest, Message};
+use crate::remote::{Owner, Remote};
+use crate::{Node, Promise, Upid};
+
+/// Keyed by the number in the token.
+#[derive(Default)]
+pub(in crate::remote) struct OutgoingAsks(Mutex<BTreeMap<u64, (Upid, Promise<Outcome>)>>);
+
+/// Cancels an ask when dropped, unless it has completed.
+struct CancelGuard<'a> {
+    node: &'a Node,
+    number: u64,
+}
+
+impl Drop for CancelGuard<'_> {
+    fn drop(&mut self) {
+        let remote = self.node.remote();
+        if let Some((to, _)) = remote.remove_ask(self.number) {
+            self.node.send_ask_message(&to, remote.tokens.token(self.number), &Message::Cancel);
+        }
+    }
+}
+
+impl Node {
+    /// Sends a request and waits for its reply or the loss of the connection.
+    pub(super) async fn ask_encoded(&self, to: &Upid, request: EncodedRequest) -> Outcome {
+        let (number, (promise, reply)) = (self.next_number(), Promise::pair());
+        self.remote().outgoing.0.lock().insert(number, (to.clone(), promise));
+        let _guard = CancelGuard { node: self, number };
+        let node = self.downgrade();
+        let disconnected = move |_| {
+            if let Some(node) = node.upgrade() {
+                node.complete_ask(number, Err(AskError::ConnectionLost));
+            }
+        };
+        if to.address() == self.address()
+            || self.remote().watch(to.address(), number, Owner::Local, Box::new(disconnected))
+        {
+            self.send_ask_message(to, self.remote().tokens.token(number), &Message::Request(request));
+        }
+        reply.await.unwrap_or(Err(AskError::ConnectionLost))
+    }
+
+    pub(super) fn complete_ask(&self, number: u64, outcome: Outcome) {
+        if let Some((_, promise)) = self.remote().remove_ask(number) {
+            promise.set(outcome);
+        }
+    }
+}
+
+impl Remote {
+    fn remove_ask(&self, number: u64) -> Option<(Upid, Promise<Outcome>)> {
+        let (to, promise) = self.outgoing.0.lock().remove(&number)?;
+        self.unwatch(to.address(), number);
+        Some((to, promise))
+    }
+
+    /// Fails the pending asks of a node that is shutting down.
+    pub(crate) fn fail_asks(&self) {
+        let numbers: Vec<_> = self.outgoing.0.lock().keys().copied().collect();
+        numbers.into_iter().for_each(|number| drop(self.remove_ask(number)));
+    }
+}

@@ -1,0 +1,64 @@
+//! Request types and their encodings.
+
+/// A request that can be sent to an actor on another node, with the type of its reply.
+///
+/// The guide's chapter on [remote calls](crate::guide#remote-calls) has an example.
+pub trait Request: Sized + Send + 'static {
+    /// The name that selects the handler, such as `shop.GetPrice`. Both nodes must agree on it.
+    const NAME: &'static str;
+    /// The type of the reply.
+    type Reply: Send + 'static;
+    /// The encoding: `Json` with the `serde` feature, `Protobuf` with the `prost` feature, or a custom one.
+    type Codec: Codec<Self> + Codec<Self::Reply>;
+}
+
+/// An encoding of values of type `T`.
+pub trait Codec<T> {
+    /// Encodes a value.
+    ///
+    /// # Errors
+    ///
+    /// Returns a description of the problem.
+    fn encode(value: &T) -> Result<Vec<u8>, String>;
+
+    /// Decodes untrusted bytes.
+    ///
+    /// # Errors
+    ///
+    /// Returns a description of the problem.
+    fn decode(bytes: &[u8]) -> Result<T, String>;
+}
+
+/// The JSON encoding of serde types.
+#[cfg(feature = "serde")]
+#[cfg_attr(docsrs, doc(cfg(feature = "serde")))]
+#[derive(Debug, Clone, Copy)]
+pub struct Json;
+
+#[cfg(feature = "serde")]
+impl<T: serde::Serialize + serde::de::DeserializeOwned> Codec<T> for Json {
+    fn encode(value: &T) -> Result<Vec<u8>, String> {
+        serde_json::to_vec(value).map_err(|error| error.to_string())
+    }
+
+    fn decode(bytes: &[u8]) -> Result<T, String> {
+        serde_json::from_slice(bytes).map_err(|error| error.to_string())
+    }
+}
+
+/// The protobuf encoding of prost messages.
+#[cfg(feature = "prost")]
+#[cfg_attr(docsrs, doc(cfg(feature = "prost")))]
+#[derive(Debug, Clone, Copy)]
+pub struct Protobuf;
+
+#[cfg(feature = "prost")]
+impl<T: prost::Message + Default> Codec<T> for Protobuf {
+    fn encode(value: &T) -> Result<Vec<u8>, String> {
+        Ok(value.encode_to_vec())
+    }
+
+    fn decode(bytes: &[u8]) -> Result<T, String> {
+        T::decode(bytes).map_err(|error| error.to_string())
+    }
+}

@@ -1,0 +1,54 @@
+//! The errors of a remote ask.
+
+use std::fmt;
+
+/// The reason that a [remote ask](crate::remote::RemotePid::ask) has no reply.
+///
+/// An error of the application is part of the reply, which can be a `Result` or a protobuf `oneof`.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum AskError {
+    /// The deadline passed. The handler may have run.
+    Timeout,
+    /// The connection broke or could not be established, or this node shut down. The handler may have run.
+    ConnectionLost,
+    /// The actor terminated or dropped the request before it replied. The handler may have run.
+    Abandoned,
+    /// The future that the handler returned failed with this message.
+    Failed(String),
+    /// The reply could not be encoded or decoded, or is too large. The handler has run.
+    InvalidReply(String),
+    /// The host name could not be resolved. In this case and those below, the handler has not run.
+    Resolve(String),
+    /// The remote node has no actor with this id.
+    NoSuchProcess,
+    /// The actor has no handler for requests with this name.
+    NoHandler(String),
+    /// The actor's mailbox is full, or its node already has 65,536 requests in flight.
+    Overloaded,
+    /// The remote node is shutting down.
+    ShuttingDown,
+    /// The request could not be encoded or decoded, or is too large.
+    InvalidRequest(String),
+}
+
+impl fmt::Display for AskError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("remote ask failed: ")?;
+        match self {
+            Self::Timeout => f.write_str("no reply before the deadline"),
+            Self::ConnectionLost => f.write_str("the connection broke or could not be established"),
+            Self::Abandoned => f.write_str("the actor terminated or dropped the request"),
+            Self::Failed(cause) => f.write_str(cause),
+            Self::InvalidReply(cause) => write!(f, "invalid reply: {cause}"),
+            Self::Resolve(cause) => write!(f, "cannot resolve {cause}"),
+            Self::NoSuchProcess => f.write_str("the node has no actor with this id"),
+            Self::NoHandler(name) => write!(f, "the actor has no handler for '{name}'"),
+            Self::Overloaded => f.write_str("the actor has too many pending requests"),
+            Self::ShuttingDown => f.write_str("the remote node is shutting down"),
+            Self::InvalidRequest(cause) => write!(f, "invalid request: {cause}"),
+        }
+    }
+}
+
+impl std::error::Error for AskError {}

@@ -1,0 +1,185 @@
+//! The handle to an actor on another node.
+
+use std::fmt;
+use std::net::SocketAddr;
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures::FutureExt;
+use futures::future::{BoxFuture, select_ok};
+use parking_lot::Mutex;
+
+use super::Outcome;
+use super::codec::{Codec, Request};
+use super::error::AskError;
+use super::wire::{self, EncodedRequest};
+use crate::remote::{Transport, task};
+use crate::{Node, ParseUpidError, Upid};
+
+const DEFAULT_TIMEOUT: Duration = Duration::from_secs(30);
+
+/// A handle that sends typed [requests](Request) to an actor on any node. Cloning it is cheap.
+///
+/// It addresses the actor by id, so it stays valid when the actor or its node restarts. The reply arrives on a
+/// connection from the other node, which must be able to reach the [address](Node::address) of this one.
+#[derive(Clone)]
+#[doc(alias("RemoteActorRef", "rpc"))]
+pub struct RemotePid {
+    node: Node,
+    target: Target,
+    timeout: Duration,
+}
+
+#[derive(Clone)]
+enum Target {
+    Address(Upid),
+    Host(Arc<HostTarget>),
+}
+
+struct HostTarget {
+    id: String,
+    host: String,
+    port: u16,
+    resolved: Mutex<Option<Upid>>,
+}
+
+impl RemotePid {
+    /// Creates a handle through which `node` asks the actor at `pid`.
+    pub fn new(node: &Node, pid: Upid) -> Self {
+        Self { node: node.clone(), target: Target::Address(pid), timeout: DEFAULT_TIMEOUT }
+    }
+
+    /// Creates a handle from `id@host:port`, where the host is an IP address or a name. A name is resolved by the
+    /// first ask, and again after a timeout or a lost connection. In a simulation, it is the name of a node.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the text does not have that form.
+    pub fn parse(node: &Node, text: &str) -> Result<Self, ParseUpidError> {
+        let text = text.trim();
+        let invalid = |reason| ParseUpidError::new(text, reason);
+        let (id, address) = text.rsplit_once('@').ok_or_else(|| invalid("it has no '@'"))?;
+        if id.is_empty() {
+            return Err(invalid("the id is empty"));
+        }
+        if let Ok(address) = address.parse() {
+            return Ok(Self::new(node, Upid::new(id, address)));
+        }
+        let (host, port) = address.rsplit_once(':').ok_or_else(|| invalid("it has no port"))?;
+        let port = port.parse().map_err(|_| invalid("the port is not a number up to 65535"))?;
+        if host.is_empty() || !host.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-._".contains(&byte))
+        {
+            return Err(invalid("the host is neither an IP address nor a name"));
+        }
+        let target =
+            HostTarget { id: id.to_owned(), host: host.to_owned(), port, resolved: Mutex::default() };
+        Ok(Self { node: node.clone(), target: Target::Host(Arc::new(target)), timeout: DEFAULT_TIMEOUT })
+    }
+
+    /// Returns a handle whose asks time out after `timeout` on the node's clock. The default is 30 seconds.
+    #[must_use]
+    #[doc(alias = "deadline")]
+    pub fn with_timeout(&self, timeout: Duration) -> Self {
+        Self { timeout, ..self.clone() }
+    }
+
+    /// Sends `request` to the actor's [handler](crate::Context::install_request) and waits for the reply. Nothing
+    /// is sent until the future is polled, and the request is never retried.
+    ///
+    /// # Errors
+    ///
+    /// Each [`AskError`] says whether the handler may have run. An encoded request or reply must be 1 KiB smaller
+    /// than [`MESSAGE_BYTES_MAX`](crate::http::MESSAGE_BYTES_MAX). A C++ node never replies.
+    ///
+    /// # Cancel safety
+    ///
+    /// Dropping the future or reaching the timeout cancels the request on the other node: it is skipped if it is
+    /// still queued, and an async handler is dropped at its current `await`.
+    pub fn ask<Q: Request>(
+        &self,
+        request: &Q,
+    ) -> impl Future<Output = Result<Q::Reply, AskError>> + Send + use<Q> {
+        let reply = self.clone().ask_encoded(Q::NAME, <Q::Codec as Codec<Q>>::encode(request));
+        reply.map(|reply| <Q::Codec as Codec<Q::Reply>>::decode(&reply?).map_err(AskError::InvalidReply))
+    }
+
+    fn ask_encoded(
+        self,
+        name: &'static str,
+        encoded: Result<Vec<u8>, String>,
+    ) -> BoxFuture<'static, Outcome> {
+        Box::pin(async move {
+            let payload = encoded.and_then(wire::payload).map_err(AskError::InvalidRequest)?;
+            let request = EncodedRequest { timeout: self.timeout, name: name.into(), payload };
+            let asking = async { self.node.ask_encoded(&self.resolve().await?, request).await };
+            let outcome =
+                self.node.clock().timeout(self.timeout, asking).await.unwrap_or(Err(AskError::Timeout));
+            if let (Target::Host(target), Err(AskError::Timeout | AskError::ConnectionLost)) =
+                (&self.target, &outcome)
+            {
+                *target.resolved.lock() = None;
+            }
+            outcome
+        })
+    }
+
+    /// Returns the actor's address, for one-way messages, links and monitors.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the host name is unknown, or if it has several addresses and none accepts a connection.
+    pub async fn resolve(&self) -> Result<Upid, AskError> {
+        let target = match &self.target {
+            Target::Address(pid) => return Ok(pid.clone()),
+            Target::Host(target) => target,
+        };
+        if let Some(pid) = target.resolved.lock().clone() {
+            return Ok(pid);
+        }
+        let pid = Upid::new(&target.id, Box::pin(target.look_up(&self.node)).await?);
+        Ok(target.resolved.lock().get_or_insert(pid).clone())
+    }
+}
+
+impl HostTarget {
+    async fn look_up(&self, node: &Node) -> Result<SocketAddr, AskError> {
+        let failed = |cause: &dyn fmt::Display| AskError::Resolve(format!("'{}': {cause}", self.host));
+        let addresses: Vec<SocketAddr> = match &node.remote().transport {
+            Transport::Custom(custom) => {
+                custom.network.resolve(&self.host).map(|ip| (ip, self.port).into()).into_iter().collect()
+            }
+            Transport::Sockets(sockets) if sockets.peers.lock().closed => {
+                return Err(AskError::ConnectionLost);
+            }
+            Transport::Sockets(_) => tokio::net::lookup_host((self.host.as_str(), self.port))
+                .await
+                .map_err(|error| failed(&error))?
+                .collect(),
+        };
+        match addresses[..] {
+            [] => Err(failed(&"unknown host")),
+            [only] => Ok(only),
+            // A node listens on one address, and a name often has both an IPv4 and an IPv6 address.
+            _ => {
+                let probe = |address| Box::pin(async move { task::connect(address).await.map(|_| address) });
+                let connected = select_ok(addresses.into_iter().map(probe)).await;
+                connected.map(|(address, _)| address).map_err(|_| AskError::ConnectionLost)
+            }
+        }
+    }
+}
+
+impl fmt::Display for RemotePid {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match &self.target {
+            Target::Address(pid) => pid.fmt(f),
+            Target::Host(target) => write!(f, "{}@{}:{}", target.id, target.host, target.port),
+        }
+    }
+}
+
+impl fmt::Debug for RemotePid {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "RemotePid({self})")
+    }
+}

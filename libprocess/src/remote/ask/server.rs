@@ -1,0 +1,106 @@
+//! The asks that a node has received and not yet answered.
+
+use std::collections::HashMap;
+use std::net::SocketAddr;
+
+use bytes::Bytes;
+use parking_lot::Mutex;
+
+use super::Outcome;
+use super::codec::{Codec, Request};
+use super::error::AskError;
+use super::wire::{self, EncodedRequest, Message};
+use crate::future::Upstream;
+use crate::remote::token::Token;
+use crate::runner::Body;
+use crate::{Future, FutureError, Node, Process, Promise, Upid};
+
+const IN_FLIGHT_MAX: usize = 1 << 16;
+
+/// The handles that cancel the requests in flight.
+#[derive(Default)]
+pub(in crate::remote) struct IncomingAsks(Mutex<HashMap<(SocketAddr, Token), Upstream>>);
+
+/// A request on its way to an actor. Dropping it replies with [`AskError::Abandoned`].
+pub(crate) struct IncomingRequest {
+    name: Bytes,
+    payload: Bytes,
+    reply: Promise<Outcome>,
+}
+
+impl IncomingRequest {
+    pub(crate) fn reject(self, error: AskError) {
+        self.reply.set(Err(error));
+    }
+
+    /// Passes the request to the actor's handler, unless it has been canceled.
+    pub(crate) fn dispatch<P: Process>(self, body: &mut Body<P>) {
+        if self.reply.discard_requested() {
+            return self.reply.discard();
+        }
+        let name = String::from_utf8_lossy(&self.name);
+        match body.cx.request_handler(&name) {
+            Some(handler) => handler(&mut body.process, &mut body.cx, self),
+            None => self.reply.set(Err(AskError::NoHandler(name.into_owned()))),
+        }
+    }
+
+    /// Decodes the request, and replies with the outcome of the future that `handler` returns.
+    pub(crate) fn respond<Q: Request>(self, handler: impl FnOnce(Q) -> Future<Q::Reply>) {
+        let encode = |reply| {
+            <Q::Codec as Codec<Q::Reply>>::encode(&reply)
+                .and_then(wire::payload)
+                .map_err(AskError::InvalidReply)
+        };
+        match <Q::Codec as Codec<Q>>::decode(&self.payload) {
+            Ok(request) => self.reply.associate(handler(request).then(encode)),
+            Err(cause) => self.reject(AskError::InvalidRequest(cause)),
+        }
+    }
+}
+
+impl Node {
+    pub(super) fn serve_ask(&self, from: Upid, id: &str, token: Token, request: EncodedRequest) {
+        let reject = |error| self.send_ask_message(&from, token, &Message::Reply(Err(error)));
+        let guard = self.request_guard();
+        if self.is_draining() && from.address() != self.address() {
+            return reject(AskError::ShuttingDown);
+        }
+        let Some(process) = self.process(id) else { return reject(AskError::NoSuchProcess) };
+        let (key, (reply, outcome)) = ((from.address(), token), Promise::pair());
+        let Some(cancel) = outcome.upstream() else { return };
+        let mut in_flight = self.remote().incoming.0.lock();
+        if in_flight.contains_key(&key) {
+            return; // A duplicate.
+        }
+        if in_flight.len() >= IN_FLIGHT_MAX {
+            drop(in_flight);
+            return reject(AskError::Overloaded);
+        }
+        in_flight.insert(key, cancel.clone());
+        drop(in_flight);
+        // A caller that has crashed sends no cancellation.
+        let deadline = self.clock().after(request.timeout, move || cancel.discard());
+        let node = self.downgrade();
+        outcome.on_any(move |outcome| {
+            let (_guard, is_late) = (guard, !deadline.cancel());
+            let Some(node) = node.upgrade() else { return };
+            node.remote().incoming.0.lock().remove(&key);
+            let outcome = match outcome {
+                Ok(outcome) => outcome,
+                Err(FutureError::Failed(failure)) => Err(AskError::Failed(failure.to_string())),
+                Err(_) if is_late => return, // The caller reports its own timeout.
+                Err(_) => Err(AskError::Abandoned),
+            };
+            node.send_ask_message(&from, token, &Message::Reply(outcome));
+        });
+        process.request(IncomingRequest { name: request.name, payload: request.payload, reply });
+    }
+
+    pub(super) fn cancel_incoming_ask(&self, caller: SocketAddr, token: Token) {
+        let cancel = self.remote().incoming.0.lock().get(&(caller, token)).cloned();
+        if let Some(cancel) = cancel {
+            cancel.discard();
+        }
+    }
+}

@@ -1,0 +1,144 @@
+//! The wire format of remote asks. Integers are big-endian, and every body starts with a 16-byte token.
+//!
+//! | Message name | Rest of the body |
+//! |---|---|
+//! | `libprocess.ask.Request` | timeout in milliseconds (8 bytes), name length (4 bytes), name, payload |
+//! | `libprocess.ask.Reply` | status (1 byte), then the payload for status 0 and an error text otherwise |
+//! | `libprocess.ask.Cancel` | nothing |
+
+use std::time::Duration;
+
+use bytes::{Buf, BufMut, Bytes};
+
+use super::Outcome;
+use super::error::AskError;
+use crate::http::MESSAGE_BYTES_MAX;
+use crate::remote::token::Token;
+
+const REQUEST: &str = "libprocess.ask.Request";
+const REPLY: &str = "libprocess.ask.Reply";
+const CANCEL: &str = "libprocess.ask.Cancel";
+
+/// The part of a message that is reserved for the header and the request name.
+const HEADER_BYTES_MAX: usize = 1024;
+const ERROR_BYTES_MAX: usize = 16 << 10;
+
+#[derive(Debug, PartialEq)]
+pub(super) enum Message {
+    Request(EncodedRequest),
+    Reply(Outcome),
+    Cancel,
+}
+
+#[derive(Debug, PartialEq)]
+pub(super) struct EncodedRequest {
+    pub(super) timeout: Duration,
+    pub(super) name: Bytes,
+    pub(super) payload: Bytes,
+}
+
+#[inline]
+pub(crate) fn is_ask_message(name: &str) -> bool {
+    matches!(name, REQUEST | REPLY | CANCEL)
+}
+
+/// Checks that a payload fits in a message.
+pub(super) fn payload(encoded: Vec<u8>) -> Result<Bytes, String> {
+    let (bytes, limit) = (encoded.len(), MESSAGE_BYTES_MAX - HEADER_BYTES_MAX);
+    if bytes > limit { Err(format!("{bytes} bytes exceed the limit of {limit}")) } else { Ok(encoded.into()) }
+}
+
+/// Returns the name and body of a message.
+pub(super) fn encode(token: Token, message: &Message) -> (&'static str, Vec<u8>) {
+    let mut body = Vec::with_capacity(128);
+    body.put_u128(token);
+    match message {
+        Message::Request(EncodedRequest { timeout, name, payload }) => {
+            body.put_u64(timeout.as_nanos().div_ceil(1_000_000).try_into().unwrap_or(u64::MAX));
+            body.put_u32(name.len() as u32);
+            body.put_slice(name);
+            body.put_slice(payload);
+            (REQUEST, body)
+        }
+        Message::Reply(outcome) => {
+            let (status, rest) = outcome.as_ref().map_or_else(encode_error, |payload| (0, payload));
+            body.put_u8(status);
+            body.put_slice(rest);
+            (REPLY, body)
+        }
+        Message::Cancel => (CANCEL, body),
+    }
+}
+
+fn encode_error(error: &AskError) -> (u8, &[u8]) {
+    let (status, text) = match error {
+        AskError::Abandoned | AskError::Timeout | AskError::ConnectionLost | AskError::Resolve(_) => (1, ""),
+        AskError::NoSuchProcess => (2, ""),
+        AskError::Overloaded => (3, ""),
+        AskError::ShuttingDown => (4, ""),
+        AskError::NoHandler(name) => (5, name.as_str()),
+        AskError::InvalidRequest(cause) => (6, cause.as_str()),
+        AskError::InvalidReply(cause) => (7, cause.as_str()),
+        AskError::Failed(cause) => (8, cause.as_str()),
+    };
+    (status, &text.as_bytes()[..text.floor_char_boundary(ERROR_BYTES_MAX)])
+}
+
+fn decode_error(status: u8, text: &[u8]) -> AskError {
+    let text = String::from_utf8_lossy(text).into_owned();
+    match status {
+        1 => AskError::Abandoned,
+        2 => AskError::NoSuchProcess,
+        3 => AskError::Overloaded,
+        4 => AskError::ShuttingDown,
+        5 => AskError::NoHandler(text),
+        6 => AskError::InvalidRequest(text),
+        7 => AskError::InvalidReply(text),
+        _ => AskError::Failed(text),
+    }
+}
+
+pub(super) fn decode(name: &str, mut body: Bytes) -> Option<(Token, Message)> {
+    let token = body.try_get_u128().ok()?;
+    let message = match name {
+        REQUEST => {
+            let timeout = Duration::from_millis(body.try_get_u64().ok()?);
+            let length =
+                usize::try_from(body.try_get_u32().ok()?).ok().filter(|length| *length <= body.len())?;
+            Message::Request(EncodedRequest { timeout, name: body.split_to(length), payload: body })
+        }
+        REPLY => Message::Reply(match body.try_get_u8().ok()? {
+            0 => Ok(body),
+            status => Err(decode_error(status, &body)),
+        }),
+        _ => Message::Cancel,
+    };
+    Some((token, message))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn request_has_the_documented_layout_and_truncation_is_rejected() {
+        let request = Message::Request(EncodedRequest {
+            timeout: Duration::from_millis(5),
+            name: "ab".into(),
+            payload: "c".into(),
+        });
+        let (name, body) = encode(7, &request);
+        assert_eq!(body, [&[0; 15][..], &[7], &[0; 7], &[5, 0, 0, 0, 2], b"abc"].concat());
+        for length in 0..body.len() - 1 {
+            assert_eq!(decode(name, Bytes::copy_from_slice(&body[..length])), None, "{length}");
+        }
+        assert_eq!(decode(name, body.into()), Some((7, request)));
+    }
+
+    #[test]
+    fn every_status_round_trips() {
+        for status in 1..=8 {
+            assert_eq!(encode_error(&decode_error(status, b"cause")).0, status);
+        }
+    }
+}

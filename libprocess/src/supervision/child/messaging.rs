@@ -1,0 +1,142 @@
+//! Sending messages through a [`Child`].
+
+use std::sync::Arc;
+
+use super::{Child, Handle, Slot};
+use crate::bounded::{Ask, BoundedPid, Capacity, Permit, Permits, Refused, Sink};
+use crate::pid::Wakeup;
+use crate::runner::Job;
+use crate::{AsyncHandler, Context, Future, Pid, Process, Promise};
+
+impl<P: Process, H: Handle<P>> Capacity for Slot<P, H> {
+    fn name(&self) -> String {
+        self.name.clone()
+    }
+
+    fn is_closed(&self) -> bool {
+        self.state.lock().closed
+    }
+
+    fn permits(&self) -> Option<Permits> {
+        match self.kept.get() {
+            Some(kept) => kept.permits.clone(),
+            None => self.current()?.mailbox().0.permits(),
+        }
+    }
+
+    fn count_refusal(&self) {
+        if let Some(instance) = self.current() {
+            instance.mailbox().0.count_refusal();
+        }
+    }
+}
+
+impl<P: Process, H: Handle<P>> Sink<P> for Slot<P, H> {
+    fn push_job(&self, permit: Option<Permit>, wakeup: Wakeup, job: Job<P>) -> bool {
+        match self.kept.get() {
+            Some(kept) => kept.push(permit, wakeup, job),
+            None => self.current().is_some_and(|instance| instance.mailbox().0.push_job(permit, wakeup, job)),
+        }
+    }
+}
+
+impl<P: Process, H: Handle<P>> Child<P, H> {
+    pub(crate) fn sink(&self) -> Arc<dyn Sink<P>> {
+        Arc::clone(&self.slot) as _
+    }
+}
+
+/// Messages go to the current instance. While there is none, they are dropped unless the
+/// [mailbox is kept](crate::supervision::ChildSpec::keep_mailbox).
+impl<P: Process> Child<P> {
+    /// Sends `f` to the child. Returns `false` if it was dropped.
+    pub fn tell(&self, f: impl FnOnce(&mut P, &mut Context<P>) + Send + 'static) -> bool {
+        match self.direct() {
+            Some(pid) => pid.try_tell(f).is_ok(),
+            None => {
+                self.slot.push_job(None, Wakeup::Pool, Box::new(|body| f(&mut body.process, &mut body.cx)))
+            }
+        }
+    }
+
+    /// Like [`Pid::tell_async`]. Returns `false` if `f` was dropped.
+    pub fn tell_async(&self, f: impl AsyncHandler<P, ()>) -> bool {
+        self.tell(|_, cx| cx.queue_async(None, f))
+    }
+
+    /// [Asks](Pid::ask) the child. The future is abandoned if `f` is dropped or does not return.
+    pub fn ask<R: Send + 'static>(
+        &self,
+        f: impl FnOnce(&mut P, &mut Context<P>) -> R + Send + 'static,
+    ) -> Future<R> {
+        if let Some(pid) = self.direct() {
+            return pid.ask(f);
+        }
+        let (promise, reply) = Promise::pair();
+        self.slot.push_job(
+            None,
+            Wakeup::Nearby,
+            Box::new(|body| promise.set_with(|| f(&mut body.process, &mut body.cx))),
+        );
+        reply
+    }
+
+    /// Like [`Pid::ask_async`].
+    pub fn ask_async<R: Send + 'static>(&self, f: impl AsyncHandler<P, R>) -> Future<R> {
+        if let Some(pid) = self.direct() {
+            return pid.ask_async(f);
+        }
+        let (promise, reply) = Promise::pair();
+        self.slot.push_job(None, Wakeup::Nearby, Box::new(|body| body.cx.queue_async(Some(promise), f)));
+        reply
+    }
+
+    /// Returns the current instance, unless messages must go through the kept mailbox.
+    fn direct(&self) -> Option<Pid<P>> {
+        if self.slot.keeps_mailbox() { None } else { self.pid() }
+    }
+}
+
+/// Messages go to the current instance, within its mailbox limit. While there is none, they are refused unless the
+/// [mailbox is kept](crate::supervision::ChildSpec::keep_mailbox).
+impl<P: Process> Child<P, BoundedPid<P>> {
+    /// Like [`BoundedPid::send`].
+    ///
+    /// # Errors
+    ///
+    /// Fails in the same cases, but drops `f` instead of returning it.
+    pub fn send<F>(
+        &self,
+        f: F,
+    ) -> impl std::future::Future<Output = Result<(), Refused<()>>> + Send + use<P, F>
+    where
+        F: FnOnce(&mut P, &mut Context<P>) + Send + 'static,
+    {
+        self.sink().send(Box::new(|body| f(&mut body.process, &mut body.cx)))
+    }
+
+    /// Like [`BoundedPid::send_async`].
+    ///
+    /// # Errors
+    ///
+    /// Fails in the same cases.
+    pub fn send_async<F: AsyncHandler<P, ()>>(
+        &self,
+        f: F,
+    ) -> impl std::future::Future<Output = Result<(), Refused<()>>> + Send + use<P, F> {
+        self.sink().send(Box::new(|body| body.cx.queue_async(None, f)))
+    }
+
+    /// Like [`BoundedPid::ask`].
+    pub fn ask<R: Send + 'static>(
+        &self,
+        f: impl FnOnce(&mut P, &mut Context<P>) -> R + Send + 'static,
+    ) -> Ask<R> {
+        self.sink().ask(f)
+    }
+
+    /// Like [`BoundedPid::ask_async`].
+    pub fn ask_async<R: Send + 'static>(&self, f: impl AsyncHandler<P, R>) -> Ask<R> {
+        self.sink().ask_async(f)
+    }
+}

@@ -1,0 +1,137 @@
+//! Typed asks between nodes.
+
+use std::time::Duration;
+
+use libprocess::bounded::Bound;
+use libprocess::remote::{AskError, Json, RemotePid, Request};
+use libprocess::{Clock, Context, Future, Node, Process, Promise, Time, Upid};
+use serde::{Deserialize, Serialize};
+use tokio::task::JoinHandle;
+
+use crate::actors::SECOND;
+
+macro_rules! request {
+    ($type:ident $fields:tt, $name:literal, $reply:ty) => {
+        #[derive(Serialize, Deserialize)]
+        pub(crate) struct $type $fields;
+
+        impl Request for $type {
+            const NAME: &'static str = $name;
+            type Reply = $reply;
+            type Codec = Json;
+        }
+    };
+}
+
+request!(Halve(pub(crate) u32), "Halve", Result<u32, String>);
+request!(OtherRequest(String), "Halve", ());
+request!(OtherReply(u32), "Halve", bool);
+request!(Hang(), "Hang", ());
+request!(Fail(), "Fail", ());
+request!(Unknown(), "Unknown", ());
+
+#[derive(Default)]
+pub(crate) struct Server {
+    hanging: Option<Promise<()>>,
+}
+
+impl Process for Server {
+    fn initialize(&mut self, cx: &mut Context<Self>) {
+        cx.install_request(
+            |_, _, Halve(number)| if number % 2 == 0 { Ok(number / 2) } else { Err("odd".into()) },
+        );
+        cx.install_request_future(|_, _, Fail()| Future::failed("no space"));
+        cx.install_request_async(async |server, _, Hang()| {
+            server.hanging.take().unwrap().set(());
+            std::future::pending().await
+        });
+    }
+}
+
+struct Nodes {
+    here: Node,
+    there: Node,
+}
+
+impl Nodes {
+    async fn start() -> Self {
+        let start = async || Node::builder().clock(Clock::paused(Time::EPOCH)).start().await.unwrap();
+        Self { here: start().await, there: start().await }
+    }
+
+    fn remote(&self, id: &str) -> RemotePid {
+        RemotePid::parse(&self.here, &format!("{id}@localhost:{}", self.there.address().port())).unwrap()
+    }
+
+    /// Spawns a server, and returns an ask that it is handling forever.
+    async fn hang(&self, id: &str) -> JoinHandle<Result<(), AskError>> {
+        let (hanging, is_hanging) = Promise::pair();
+        self.there.spawn_bounded_as(id, Server { hanging: Some(hanging) }, Bound::wait(1)).unwrap();
+        let ask = tokio::spawn(self.remote(id).with_timeout(SECOND).ask(&Hang()));
+        is_hanging.await.unwrap();
+        ask
+    }
+}
+
+#[tokio::test]
+async fn replies_and_errors_are_typed_on_another_node_and_on_the_same() {
+    let nodes = Nodes::start().await;
+    let server = nodes.there.spawn_as("server", Server::default()).unwrap();
+    for server in [nodes.remote("server"), RemotePid::new(&nodes.there, server.upid().clone())] {
+        assert_eq!(server.with_timeout(Duration::MAX).ask(&Halve(8)).await, Ok(Ok(4)));
+        assert_eq!(server.ask(&Halve(7)).await, Ok(Err("odd".into())));
+        assert_eq!(server.ask(&Fail()).await, Err(AskError::Failed("no space".into())));
+        assert_eq!(server.ask(&Unknown()).await, Err(AskError::NoHandler("Unknown".into())));
+        assert!(matches!(
+            server.ask(&OtherRequest("x".repeat(1 << 20))).await,
+            Err(AskError::InvalidRequest(_))
+        ));
+        assert!(matches!(server.ask(&OtherReply(2)).await, Err(AskError::InvalidReply(_))));
+    }
+    assert_eq!(nodes.remote("absent").ask(&Halve(2)).await, Err(AskError::NoSuchProcess));
+}
+
+#[tokio::test]
+async fn drop_or_either_deadline_cancels_the_remote_handler() {
+    let nodes = Nodes::start().await;
+    nodes.hang("dropped").await.abort();
+    let late = nodes.hang("late").await;
+    nodes.here.clock().advance(SECOND).await;
+    assert_eq!(late.await.unwrap(), Err(AskError::Timeout));
+    for id in ["dropped", "late"] {
+        assert_eq!(nodes.remote(id).ask(&Halve(2)).await, Ok(Ok(1)));
+    }
+    let _silent_caller = nodes.hang("expired").await;
+    nodes.there.clock().advance(SECOND).await;
+    assert_eq!(nodes.remote("expired").ask(&Halve(2)).await, Ok(Ok(1)));
+}
+
+#[tokio::test]
+async fn overload_exit_and_shutdown_are_reported_without_a_timeout() {
+    let nodes = Nodes::start().await;
+    let ask = nodes.hang("a").await;
+    let server = nodes.there.find_bounded::<Server>("a").unwrap();
+    server.try_tell(|_, _| ()).unwrap();
+    assert_eq!(nodes.remote("a").ask(&Halve(2)).await, Err(AskError::Overloaded));
+    server.terminate();
+    assert_eq!(ask.await.unwrap(), Err(AskError::Abandoned));
+
+    let ask = nodes.hang("b").await;
+    nodes.there.run(nodes.there.shutdown_gracefully(SECOND));
+    nodes.there.clock().settle().await;
+    assert_eq!(nodes.remote("b").ask(&Halve(2)).await, Err(AskError::ShuttingDown));
+    nodes.here.shutdown().await;
+    assert_eq!(ask.await.unwrap(), Err(AskError::ConnectionLost));
+}
+
+#[tokio::test]
+async fn local_only_node_neither_listens_nor_connects() {
+    let there = Nodes::start().await.there;
+    Node::builder().bind(there.address()).local_only().start().await.expect("it does not bind the address");
+    let here = Node::builder().local_only().start().await.unwrap();
+    let server = RemotePid::new(&here, Upid::new("server", there.address()));
+    assert_eq!(server.ask(&Halve(2)).await, Err(AskError::ConnectionLost));
+    for text in ["a", "@host:1", "a@host", "a@:1", "a@host:65536", "a@::1:1", "a@http://host:1"] {
+        assert!(RemotePid::parse(&here, text).is_err(), "{text}");
+    }
+}
