@@ -126,7 +126,11 @@
 //!
 //! An async handler deadlocks if it awaits an ask to its own actor, or to one that is waiting for it.
 //! [`NodeBuilder::watch_asks`](crate::NodeBuilder::watch_asks) detects such cycles. To keep handling messages
-//! while waiting, use a [task](#async-tasks-blocking-work-and-timers).
+//! while waiting, use a [task](#async-tasks-blocking-work-and-timers). A long loop whose awaits are always ready also
+//! belongs in a task, or needs `tokio::task::yield_now`: a handler can be interrupted only where it waits.
+//!
+//! A synchronous handler may run on a tokio thread, so it must not [block on tokio](crate::runtime#using-tokio), for
+//! example with `block_on` or `blocking_lock`.
 //!
 //! # Cancellation and timeouts
 //!
@@ -293,7 +297,8 @@
 //! | let an idle child terminate itself | `restart(Restart::Transient)` |
 //! | use names that come from clients | `unnamed()`, so that they cannot collide with other actors' ids |
 //!
-//! A message that races with the normal exit of a child is abandoned; call `get_or_start` again to retry.
+//! A message that races with the normal exit of a child is abandoned, as is one whose handler panics. If it is
+//! safe to repeat, call `get_or_start` again to retry.
 //! `examples/actors/chat` is a complete service.
 //!
 //! # Graceful shutdown

@@ -138,11 +138,7 @@ impl<P: Process> Pid<P> {
     /// Records the ask in the node's wait-for graph, if deadlock detection is enabled.
     #[inline]
     fn record_ask<R: Send + 'static>(&self, answer: &Future<R>) {
-        if let Some(asks) = self.shared.node.asks()
-            && let Some(probe) = answer.probe()
-        {
-            asks.note(&*self.shared, probe);
-        }
+        crate::bounded::Capacity::record_ask(&*self.shared, &|| answer.probe());
     }
 
     /// Returns a callback that runs `f` on this actor with the callback's argument. Pass it to

@@ -39,8 +39,9 @@
 //! * If a handler or the caller blocks the thread, the monitor moves the waiting actor and replies elsewhere
 //!   within 20 ms, and has another tokio thread poll the sockets.
 //!
-//! As in any tokio task, calls such as `block_on` and `blocking_send` panic there. A node whose handlers use
-//! them needs [`NodeBuilder::dedicated_workers`](crate::NodeBuilder::dedicated_workers).
+//! As in any tokio task, calls such as `block_on` and `blocking_send` panic there, and the last tokio task that a
+//! handler spawns or wakes waits until the handler returns. A node whose handlers block on tokio
+//! needs [`NodeBuilder::dedicated_workers`](crate::NodeBuilder::dedicated_workers).
 
 mod background;
 pub(crate) mod cleanup;
@@ -214,6 +215,15 @@ impl Runtime {
             Queue::Pool(pool) => worker::schedule_last(pool, work),
             Queue::Custom(scheduler) => scheduler.schedule(Runnable::new(work)),
         }
+    }
+}
+
+/// Polls a future with tokio's cooperative budget, so that it yields even if its channels and sockets are always ready.
+pub(crate) fn with_budget<T>(poll: impl FnOnce() -> T) -> T {
+    match worker::is_worker_thread() {
+        // This future never waits. `block_on` is the only way to get a budget outside a tokio task.
+        true => tokio::runtime::Handle::current().block_on(async { poll() }),
+        false => poll(),
     }
 }
 

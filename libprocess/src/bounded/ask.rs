@@ -34,7 +34,11 @@ impl<R> Ask<R> {
         mailbox: Arc<dyn Capacity>,
         reply: crate::Future<R>,
         push: impl FnOnce(Option<Permit>) -> bool + Send + 'static,
-    ) -> Self {
+    ) -> Self
+    where
+        R: Send + 'static,
+    {
+        mailbox.record_ask(&|| reply.probe());
         let sending: Sending = Box::pin(async move {
             let permit = mailbox.reserve().await.map_err(|refused| mailbox.ask_error(refused))?;
             if push(permit) { Ok(()) } else { Err(FutureError::Abandoned) }

@@ -11,6 +11,7 @@ use tracing::warn;
 
 use super::gate::{Gate, Pushed};
 use super::{Bound, Capacity, Permit, Permits, Sink};
+use crate::future::Probe;
 use crate::pid::{AnyProcess, ProcessCell, Queued, Shared, Wakeup, push_message, push_token};
 use crate::runner::{Body, Job};
 use crate::{DeadLetterReason, Future, Process, Upid, trace};
@@ -82,6 +83,10 @@ impl<P: Process> Bounded<P> {
 impl<P: Process> Capacity for Bounded<P> {
     fn name(&self) -> String {
         self.cell.name()
+    }
+
+    fn record_ask(&self, probe: &dyn Fn() -> Option<Probe>) {
+        self.cell.record_ask(probe);
     }
 
     fn is_closed(&self) -> bool {

@@ -4,6 +4,7 @@ use std::pin::Pin;
 use std::sync::Arc;
 
 use super::{Ask, MailboxFull, Permit, Permits, Refused};
+use crate::future::Probe;
 use crate::mailbox::Cell;
 use crate::pid::{Shared, Wakeup, tell};
 use crate::runner::{Body, Job};
@@ -20,6 +21,8 @@ pub(crate) trait Capacity: Send + Sync {
         None
     }
     fn count_refusal(&self) {}
+    /// Records an ask for [`watch_asks`](crate::NodeBuilder::watch_asks).
+    fn record_ask(&self, probe: &dyn Fn() -> Option<Probe>);
 }
 
 /// A mailbox that accepts boxed jobs.
@@ -82,7 +85,7 @@ impl<P: Process> dyn Sink<P> {
         self.ask_with(reply, Box::new(|body| body.cx.queue_async(Some(promise), f)))
     }
 
-    fn ask_with<R>(self: Arc<Self>, reply: crate::Future<R>, job: Job<P>) -> Ask<R> {
+    fn ask_with<R: Send + 'static>(self: Arc<Self>, reply: crate::Future<R>, job: Job<P>) -> Ask<R> {
         Ask::new(Arc::clone(&self) as _, reply, move |permit| self.push_job(permit, Wakeup::Nearby, job))
     }
 }
@@ -94,6 +97,14 @@ impl<P: Process> Capacity for Cell<Shared, Body<P>> {
 
     fn is_closed(&self) -> bool {
         Cell::is_closed(self)
+    }
+
+    fn record_ask(&self, probe: &dyn Fn() -> Option<Probe>) {
+        if let Some(asks) = self.node.asks()
+            && let Some(probe) = probe()
+        {
+            asks.note(self, probe);
+        }
     }
 }
 

@@ -13,7 +13,7 @@ use parking_lot::{Mutex, ReentrantMutex};
 use crate::Node;
 use crate::panic::{self, Panic};
 use crate::pid::AnyProcess;
-use crate::runtime::Task;
+use crate::runtime::{Task, with_budget};
 
 /// A handle to a future, stream, interval or timer that an actor [owns](crate::Context::spawn).
 ///
@@ -51,7 +51,7 @@ impl TaskHandle {
         *self.0.waker.lock() = Some(cx.waker().clone());
         let future = self.0.future.lock();
         match &mut *future.borrow_mut() {
-            Some(future) if !self.is_canceled() => future.as_mut().poll(cx),
+            Some(future) if !self.is_canceled() => with_budget(|| future.as_mut().poll(cx)),
             _ => Poll::Ready(()),
         }
     }

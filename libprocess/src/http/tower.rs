@@ -53,13 +53,23 @@ pub(crate) fn service_request(
     Ok(converted)
 }
 
-pub(crate) async fn response(response: ServiceResponse) -> Result<Response, BoxError> {
+/// Converts a response, and drops `guard` at the end of its body.
+pub(crate) async fn response(
+    response: ServiceResponse,
+    is_head: bool,
+    guard: impl Send + 'static,
+) -> Result<Response, BoxError> {
     let (head, body) = response.into_parts();
-    let body = if body.size_hint().exact().is_some_and(|bytes| bytes <= BUFFERED_BYTES_MAX as u64) {
+    // An empty buffer would make a response to HEAD describe the resource as empty.
+    let body = if !is_head && body.size_hint().exact().is_some_and(|bytes| bytes <= BUFFERED_BYTES_MAX as u64)
+    {
         body.collect().await?.to_bytes().into()
     } else {
         let (writer, reader) = pipe(BUFFERED_BYTES_MAX);
-        tokio::spawn(forward(body, writer));
+        tokio::spawn(async move {
+            forward(body, writer).await;
+            drop(guard);
+        });
         Body::Stream(reader)
     };
     Ok(Response { status: head.status, headers: head.headers, body })

@@ -22,10 +22,11 @@ impl Node {
     /// the node's clock first.
     ///
     /// 1. New HTTP requests and remote asks are rejected. For at most half of the timeout, all actors keep
-    ///    running, so that queued messages, remote asks and requests to mounted services can complete.
+    ///    running, so that queued messages, remote asks and HTTP requests can complete.
     /// 2. All actors without a supervisor are [asked to shut down](crate::Pid::shutdown) concurrently. Each
     ///    handles its remaining messages and runs [`Process::shutdown`](crate::Process::shutdown) and
     ///    [`Process::on_stop`](crate::Process::on_stop). Actors that must stop in order need a common supervisor.
+    ///    A supervisor applies its children's own shutdown timeouts, and does not restart a child that is in a backoff.
     /// 3. [`Node::shutdown`] terminates the actors that remain. It cannot interrupt a handler that blocks.
     ///
     /// An actor must pass this future to [`Node::run`] instead of awaiting it, or it would wait for itself.
@@ -43,6 +44,10 @@ impl Node {
             let stopped = node.clock().timeout(timeout, stopping).await.is_some();
             if !stopped {
                 warn!(?timeout, "graceful shutdown timed out; terminating the remaining processes");
+            }
+            // Callers take a closed server for a lost connection, so their replies must arrive first.
+            if stopped {
+                node.inner.remote.close().await;
             }
             node.shutdown().await;
             stopped

@@ -10,8 +10,9 @@ use parking_lot::Mutex;
 use super::handle::Handle;
 use super::kept_mailbox::KeptMailbox;
 use crate::bounded::Bound;
+use crate::node::WeakNode;
 use crate::sync::waiters::Waiters;
-use crate::{Future, FutureError, Pid, Process, Promise};
+use crate::{Future, FutureError, Pid, Process, Promise, Upid};
 
 /// A handle to a supervised child that always refers to its current instance.
 ///
@@ -43,6 +44,8 @@ pub(super) struct Slot<P, H> {
 struct State<H> {
     /// The current instance and the number of its exit hook.
     current: Option<(u64, H)>,
+    /// The address of the latest instance, for dead letters.
+    last: Option<(WeakNode, Upid)>,
     /// Waiters for an instance that has not been started yet.
     waiting: Waiters<Promise<H>>,
     /// Waiters that were registered before the latest instance was stored. Any later waiter has already seen
@@ -67,6 +70,7 @@ impl<P: Process, H: Handle<P>> Slot<P, H> {
     pub(super) fn new(name: String, bound: Option<Bound>) -> Self {
         let state = State {
             current: None,
+            last: None,
             waiting: Waiters::default(),
             to_notify: Waiters::default(),
             closed: false,
@@ -92,7 +96,9 @@ impl<P: Process, H: Handle<P>> Slot<P, H> {
 
     /// Stores an instance that is about to start.
     pub(super) fn fill(&self, number: u64, pid: H) {
+        let shared = pid.pid().shared;
         let mut state = self.state.lock();
+        state.last = Some((shared.node.downgrade(), shared.upid().clone()));
         let State { current, waiting, to_notify, .. } = &mut *state;
         let before = current.replace((number, pid));
         let canceled: Vec<_> = waiting.take_all().flat_map(|waiter| to_notify.push(waiter)).collect();
@@ -118,6 +124,10 @@ impl<P: Process, H: Handle<P>> Slot<P, H> {
     pub(super) fn clear(&self, number: u64) {
         let cleared = self.state.lock().current.take_if(|(current, _)| *current == number);
         drop(cleared); // Drop it outside the lock.
+    }
+
+    pub(super) fn reopen(&self) {
+        self.state.lock().closed = false;
     }
 
     /// Abandons all waiters, because there will be no further instance.

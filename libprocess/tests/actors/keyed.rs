@@ -51,8 +51,10 @@ async fn stopping_child_is_replaced_after_its_exit() {
         let session = session.clone();
         supervisor.get_or_start(ChildSpec::new("a", move || session.clone()).restart(Restart::Transient))
     };
-    get().await.unwrap().tell(|_, cx| cx.terminate());
+    let first = get();
     clock.advance(SECOND).await;
+    first.await.unwrap().tell(|_, cx| cx.terminate());
+    clock.settle().await;
     let (second, third) = (get(), get());
     clock.advance(2 * SECOND).await;
     assert_eq!(second.await.unwrap().pid().unwrap(), third.await.unwrap().pid().unwrap());
@@ -63,7 +65,7 @@ async fn stopping_child_is_replaced_after_its_exit() {
 async fn conflicting_names_are_errors() {
     let (_, node) = paused().await;
     let supervisor = node.spawn(Supervisor::keyed());
-    supervisor.get_or_start(ChildSpec::new("a", Session::default)).await.unwrap();
+    let _starting = supervisor.get_or_start(ChildSpec::new("a", Session::default));
     node.spawn_as("b", Table::default()).unwrap();
     for (name, cause) in [("a", "another type"), ("b", "id is in use")] {
         let error = supervisor.get_or_start(spec(name)).await.unwrap_err().to_string();
@@ -101,4 +103,34 @@ async fn kept_mailbox_stays_bounded_during_the_backoff() {
         clock.advance(SECOND).await;
         assert_eq!(table.ask(Table::rows).await.unwrap(), expected);
     }
+}
+
+#[tokio::test]
+async fn failed_start_is_the_error_of_the_lookup() {
+    struct Broken;
+    impl libprocess::Process for Broken {
+        fn initialize(&mut self, cx: &mut libprocess::Context<Self>) {
+            cx.fail("no database");
+        }
+    }
+    let (_, node) = paused().await;
+    let error =
+        with_backoff(&node).get_or_start(ChildSpec::new("a", || Broken)).await.unwrap_err().to_string();
+    assert!(error.contains("no database"), "{error}");
+}
+
+#[tokio::test]
+async fn messages_during_a_backoff_are_dead_letters() {
+    let (sender, letters) = std::sync::mpsc::channel();
+    let builder = Node::builder().clock(libprocess::Clock::paused(libprocess::Time::EPOCH));
+    let node = builder
+        .on_dead_letter(move |letter| drop(sender.send(letter.to.id().to_owned())))
+        .start()
+        .await
+        .unwrap();
+    let child = with_backoff(&node).get_or_start(spec("a")).await.unwrap();
+    child.tell(|_, cx| cx.fail("on purpose"));
+    node.clock().settle().await;
+    assert!(!child.tell(|_, _| ()) && child.ask(Table::rows).await.is_err());
+    assert_eq!(letters.try_iter().collect::<Vec<_>>(), ["a", "a"]);
 }

@@ -103,3 +103,17 @@ async fn stream_is_read_at_the_pace_of_the_actor() {
     clock.advance(5 * SECOND).await;
     assert_eq!(table.ask(Table::rows).await, Ok(vec![1, 2, 3, 4, 0]));
 }
+
+#[tokio::test]
+async fn task_whose_awaits_are_always_ready_does_not_prevent_the_exit() {
+    let table = Node::builder().start().await.unwrap().spawn(Table::default());
+    let (running, is_running) = Promise::pair();
+    let busy = async {
+        running.set(());
+        tokio::io::copy(&mut tokio::io::repeat(0), &mut tokio::io::sink()).await
+    };
+    table.tell(|_, cx| drop(cx.spawn(busy, |_, _, _| ())));
+    is_running.await.unwrap();
+    table.terminate();
+    assert_eq!(tokio::time::timeout(60 * SECOND, table.wait()).await, Ok(Ok(())));
+}

@@ -95,3 +95,13 @@ async fn host_header_is_required_except_for_http_1_0_and_messages() {
         assert!(line.ends_with(status.as_bytes()), "{head}");
     }
 }
+
+#[tokio::test]
+async fn head_response_describes_the_resource() {
+    let node = Node::builder().start().await.unwrap();
+    node.mount(Route::new("/"), Router::new().route("/", axum::routing::get(async || "text")));
+    let url = format!("http://{}/", node.address());
+    let headers = Client::new().request(Method::HEAD, &url, HeaderMap::new(), "").await.unwrap().headers;
+    assert_eq!(headers["content-type"], "text/plain; charset=utf-8");
+    assert!(headers.get("content-length").is_none_or(|length| length == "4"));
+}

@@ -21,7 +21,7 @@ fn with_host(request: &Value) -> Vec<u8> {
     let text = request.as_str().unwrap();
     let lowercase = text.to_lowercase();
     let is_message = text.starts_with("POST")
-        && ["libprocess-from:", "agent: libprocess/"].iter().any(|header| lowercase.contains(header));
+        && (lowercase.contains("libprocess-from:") || text.contains(": libprocess/"));
     if is_message || text.contains("Host:") {
         return bytes(request);
     }

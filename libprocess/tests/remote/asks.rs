@@ -135,3 +135,20 @@ async fn local_only_node_neither_listens_nor_connects() {
         assert!(RemotePid::parse(&here, text).is_err(), "{text}");
     }
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn graceful_shutdown_delivers_the_replies_in_flight() {
+    request!(Stop(), "Stop", String);
+    for _ in 0..10 {
+        let nodes = Nodes::start().await;
+        let server = nodes.there.spawn_as("a", Server::default()).unwrap();
+        let installed = server.ask(|_, cx| {
+            cx.install_request(|_, cx, Stop()| {
+                tokio::spawn(cx.node().shutdown_gracefully(SECOND));
+                "x".repeat(1 << 20)
+            });
+        });
+        installed.await.unwrap();
+        assert_eq!(nodes.remote("a").ask(&Stop()).await.map(|reply| reply.len()), Ok(1 << 20));
+    }
+}

@@ -113,3 +113,13 @@ async fn dropped_ask_does_not_count_as_waiting() {
     clock.settle().await;
     assert_eq!(report(&node, &links[0]), (vec![], None));
 }
+
+#[tokio::test]
+async fn ask_through_a_bounded_mailbox_is_recorded() {
+    let (clock, node, _) = chain(1).await;
+    let link = node.spawn_bounded(Link::default(), crate::bounded::Bound::wait(1));
+    let own = link.clone();
+    link.send_async(async move |_, _| drop(own.ask(|_, _| ()).await)).await.unwrap();
+    clock.settle().await;
+    assert!(report(&node, &link.unbounded()).1.is_some());
+}

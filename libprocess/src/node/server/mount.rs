@@ -24,7 +24,8 @@ impl Node {
     /// precedence over the routes of actors. At the path `/`, it instead receives the requests that nothing else
     /// matches. The route's realm, limits and timeout apply, as do the node's TLS, [limits](crate::http::Limits)
     /// and rejection of cross-site requests. The extensions of a request hold the client's `SocketAddr` and, if it
-    /// is authenticated, its [`Principal`](crate::http::Principal).
+    /// is authenticated, its [`Principal`](crate::http::Principal). In axum, use `Extension<SocketAddr>` instead
+    /// of `ConnectInfo`.
     ///
     /// The service's future is dropped when the client disconnects, and its error becomes a 500 response. Upgrades
     /// such as WebSocket, and trailers, are not supported. The [guide](crate::guide#tower-and-axum) has an example.
@@ -60,8 +61,7 @@ impl Node {
         let handler = move |request: Box<Request>| {
             let (call, guard) = (Arc::clone(&call), node.upgrade().map(|node| node.request_guard()));
             Reply::later(async move {
-                let _guard = guard;
-                respond(&*call, *request, depth).await.unwrap_or_else(|error| {
+                respond(&*call, *request, depth, guard).await.unwrap_or_else(|error| {
                     warn!(%error, "mounted service failed");
                     Response::internal_server_error("")
                 })
@@ -72,8 +72,14 @@ impl Node {
     }
 }
 
-async fn respond(call: &Call, request: Request, depth: usize) -> Result<Response, BoxError> {
+async fn respond(
+    call: &Call,
+    request: Request,
+    depth: usize,
+    guard: impl Send + 'static,
+) -> Result<Response, BoxError> {
     let request = tower::service_request(request, depth)?;
+    let is_head = request.method() == hyper::Method::HEAD;
     let response = call(request).await?;
-    tower::response(response).await
+    tower::response(response, is_head, guard).await
 }

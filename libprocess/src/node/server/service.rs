@@ -118,6 +118,12 @@ impl Service for NodeService {
     fn route(&self, mut request: Box<Request>) -> Reply {
         // A request that was not admitted has no route.
         let Some(admitted) = request.admitted.take() else { return Response::not_found().into() };
-        admitted.endpoint.respond(admitted.guard, &self.clock, request)
+        match admitted.endpoint.respond(admitted.guard, &self.clock, request) {
+            Reply::Later(response) => {
+                let in_flight = self.node.upgrade().map(|node| node.request_guard());
+                Reply::later(futures::FutureExt::inspect(response, |_| drop(in_flight)))
+            }
+            now => now,
+        }
     }
 }

@@ -24,7 +24,7 @@ pub enum AskError {
     NoSuchProcess,
     /// The actor has no handler for requests with this name.
     NoHandler(String),
-    /// The actor's mailbox is full, or its node already has 65,536 requests in flight.
+    /// The actor's mailbox is full, even if its policy is to wait, or its node already has 65,536 requests in flight.
     Overloaded,
     /// The remote node is shutting down.
     ShuttingDown,

@@ -4,9 +4,10 @@ use std::sync::Arc;
 
 use super::{Child, Handle, Slot};
 use crate::bounded::{Ask, BoundedPid, Capacity, Permit, Permits, Refused, Sink};
+use crate::future::Probe;
 use crate::pid::Wakeup;
 use crate::runner::Job;
-use crate::{AsyncHandler, Context, Future, Pid, Process, Promise};
+use crate::{AsyncHandler, Context, DeadLetterReason, Future, Pid, Process, Promise};
 
 impl<P: Process, H: Handle<P>> Capacity for Slot<P, H> {
     fn name(&self) -> String {
@@ -24,6 +25,12 @@ impl<P: Process, H: Handle<P>> Capacity for Slot<P, H> {
         }
     }
 
+    fn record_ask(&self, probe: &dyn Fn() -> Option<Probe>) {
+        if let Some(instance) = self.current() {
+            instance.mailbox().0.record_ask(probe);
+        }
+    }
+
     fn count_refusal(&self) {
         if let Some(instance) = self.current() {
             instance.mailbox().0.count_refusal();
@@ -33,9 +40,25 @@ impl<P: Process, H: Handle<P>> Capacity for Slot<P, H> {
 
 impl<P: Process, H: Handle<P>> Sink<P> for Slot<P, H> {
     fn push_job(&self, permit: Option<Permit>, wakeup: Wakeup, job: Job<P>) -> bool {
-        match self.kept.get() {
+        let accepted = match self.kept.get() {
             Some(kept) => kept.push(permit, wakeup, job),
-            None => self.current().is_some_and(|instance| instance.mailbox().0.push_job(permit, wakeup, job)),
+            None => match self.current() {
+                Some(instance) => return instance.mailbox().0.push_job(permit, wakeup, job),
+                None => false,
+            },
+        };
+        if !accepted {
+            self.dead_letter();
+        }
+        accepted
+    }
+}
+
+impl<P, H> Slot<P, H> {
+    fn dead_letter(&self) {
+        let last = self.state.lock().last.clone();
+        if let Some((node, to)) = last.and_then(|(node, to)| Some((node.upgrade()?, to))) {
+            node.dead_letter(&to, None, DeadLetterReason::Terminated);
         }
     }
 }
@@ -52,7 +75,7 @@ impl<P: Process> Child<P> {
     /// Sends `f` to the child. Returns `false` if it was dropped.
     pub fn tell(&self, f: impl FnOnce(&mut P, &mut Context<P>) + Send + 'static) -> bool {
         match self.direct() {
-            Some(pid) => pid.try_tell(f).is_ok(),
+            Some(pid) => pid.try_tell(f).inspect_err(|_| self.slot.dead_letter()).is_ok(),
             None => {
                 self.slot.push_job(None, Wakeup::Pool, Box::new(|body| f(&mut body.process, &mut body.cx)))
             }
@@ -78,6 +101,7 @@ impl<P: Process> Child<P> {
             Wakeup::Nearby,
             Box::new(|body| promise.set_with(|| f(&mut body.process, &mut body.cx))),
         );
+        self.slot.record_ask(&|| reply.probe());
         reply
     }
 
@@ -88,6 +112,7 @@ impl<P: Process> Child<P> {
         }
         let (promise, reply) = Promise::pair();
         self.slot.push_job(None, Wakeup::Nearby, Box::new(|body| body.cx.queue_async(Some(promise), f)));
+        self.slot.record_ask(&|| reply.probe());
         reply
     }
 

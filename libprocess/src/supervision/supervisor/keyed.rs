@@ -36,7 +36,11 @@ impl Supervisor {
         }
         let key = self.keys_of(name).next_back();
         let Some((key, entry)) = key.and_then(|key| Some((key, self.children.get_mut(&key)?))) else {
-            return once_up(self.start_child(cx, spec));
+            // Wait before starting, or an instance that fails at once would be missed.
+            spec.handle().slot.reopen();
+            let child = once_up(spec.handle());
+            self.start_child(cx, spec);
+            return child;
         };
         let is_stopping =
             matches!(self.plan.state(key), Some(State::StopQueued { .. } | State::Ending { .. }));
@@ -60,7 +64,8 @@ impl Supervisor {
 
 fn once_up<P: Process, H: Handle<P>>(child: Child<P, H>) -> Future<Child<P, H>> {
     let name = child.name().to_owned();
-    child.up().then(|_| child).recover(move |error| match error {
+    child.up().and_then(|instance| instance.pid().started()).then(|_| child).recover(move |error| match error
+    {
         FutureError::Abandoned => Future::failed(format!(
             "cannot start child '{name}': its id is in use, or its supervisor has removed it; see the log"
         )),
@@ -72,9 +77,9 @@ impl Pid<Supervisor> {
     /// Returns the child with the name of `spec`, starting it from `spec` if there is none. Concurrent callers
     /// get the same child.
     ///
-    /// The future completes when the child has an instance. It waits out a restart backoff, and if the child is
+    /// The future completes when an instance has [started](Pid::started). It waits out a restart backoff, and if the child is
     /// stopping, it waits for the exit and starts a new one. It fails if the supervisor is stopping, the name
-    /// belongs to another actor or type, or the child cannot be created.
+    /// belongs to another actor or type, or the child cannot be created or fails to start.
     ///
     /// ```
     /// use libprocess::supervision::{ChildSpec, Supervisor};
