@@ -12,8 +12,8 @@ use crate::os;
 /// Atomically replaces a file's contents. After a crash the file has either the old or the new contents, and
 /// on success the new contents are durable.
 ///
-/// The bytes are written to a temporary file in the same directory, which is then renamed. Only the owner can
-/// read the file.
+/// The bytes are written to a temporary file in the same directory, which is then renamed. On Unix, only the
+/// owner can read the file.
 ///
 /// # Errors
 ///
@@ -33,7 +33,17 @@ pub fn write_atomic(path: impl AsRef<Path>, bytes: &[u8]) -> io::Result<()> {
 fn write_and_rename(mut file: File, temporary: &Path, path: &Path, bytes: &[u8]) -> io::Result<()> {
     file.write_all(bytes).and_then(|()| file.sync_all()).map_err(with_context("write", temporary))?;
     drop(file);
-    fs::rename(temporary, path).map_err(with_context("replace", path))
+    replace(temporary, path)
+}
+
+/// Renames `from` to `to`, which is atomically replaced if it exists. On Windows, waits up to two seconds for other
+/// programs to close either file.
+///
+/// # Errors
+///
+/// Returns an error if the file cannot be renamed.
+pub fn replace(from: &Path, to: &Path) -> io::Result<()> {
+    os::rename(from, to).map_err(with_context("replace", to))
 }
 
 /// Creates a temporary file next to `path`. Retries if the name is taken, because a crashed process with the
@@ -41,11 +51,7 @@ fn write_and_rename(mut file: File, temporary: &Path, path: &Path, bytes: &[u8])
 fn create_temporary(path: &Path) -> io::Result<(PathBuf, File)> {
     loop {
         let temporary = temporary_path(path).map_err(with_context("find a temporary name for", path))?;
-        let mut options = OpenOptions::new();
-        options.write(true).create_new(true);
-        #[cfg(unix)]
-        std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
-        match options.open(&temporary) {
+        match os::create_private(&temporary) {
             Ok(file) => return Ok((temporary, file)),
             Err(error) if error.kind() == io::ErrorKind::AlreadyExists => {}
             Err(error) => return Err(with_context("create", &temporary)(error)),
@@ -151,10 +157,10 @@ pub fn create_dir_durable(path: impl AsRef<Path>) -> io::Result<()> {
 pub fn remove_dir(path: impl AsRef<Path>) -> io::Result<()> {
     ignore_not_found(path.as_ref(), "remove directory", |path| {
         if path.symlink_metadata()?.is_symlink() {
-            return fs::remove_file(path);
+            return os::remove_file(path);
         }
         os::empty_dir(path)?;
-        fs::remove_dir(path)
+        os::remove_empty_dir(path)
     })
 }
 
@@ -173,7 +179,7 @@ pub fn empty_dir(path: impl AsRef<Path>) -> io::Result<()> {
 ///
 /// Returns an error if the file cannot be removed.
 pub fn remove_file(path: impl AsRef<Path>) -> io::Result<()> {
-    ignore_not_found(path.as_ref(), "remove", |path| fs::remove_file(path))
+    ignore_not_found(path.as_ref(), "remove", os::remove_file)
 }
 
 fn ignore_not_found(
@@ -286,6 +292,7 @@ mod tests {
         assert!(!path.exists());
     }
 
+    #[cfg(unix)]
     #[test]
     fn very_deep_directory_tree_is_removed() {
         let dir = tempfile::tempdir().unwrap();

@@ -1,37 +1,13 @@
 //! Platform-specific code.
 
-use std::io;
-use std::path::Path;
-
 #[cfg(unix)]
-mod empty;
+mod unix;
 #[cfg(unix)]
-pub(crate) use empty::empty_dir;
-
-/// Removes the contents of a directory.
-#[cfg(not(unix))]
-pub(crate) fn empty_dir(path: &Path) -> io::Result<()> {
-    for entry in std::fs::read_dir(path)? {
-        let entry = entry?;
-        match entry.file_type()?.is_dir() {
-            true => std::fs::remove_dir_all(entry.path())?,
-            false => std::fs::remove_file(entry.path())?,
-        }
-    }
-    Ok(())
-}
-
-/// Syncs a directory's entries to disk.
-#[cfg(unix)]
-pub(crate) fn sync_dir(path: &Path) -> io::Result<()> {
-    std::fs::File::open(path)?.sync_all()
-}
-
-/// Does nothing: Windows has no directory handle to flush, and its journal orders renames.
-#[cfg(not(unix))]
-pub(crate) fn sync_dir(_path: &Path) -> io::Result<()> {
-    Ok(())
-}
+pub(crate) use unix::*;
+#[cfg(windows)]
+mod windows;
+#[cfg(windows)]
+pub(crate) use windows::*;
 
 /// Lowers the scheduling priority of the current thread, for background work. The change cannot be undone,
 /// and threads that it spawns inherit it. It does nothing on platforms other than Linux, where it would apply

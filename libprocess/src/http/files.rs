@@ -14,10 +14,10 @@ use hyper::header::{
     X_CONTENT_TYPE_OPTIONS,
 };
 use hyper::{Method, StatusCode};
+use range::RangeSelection;
 
 use super::{Reply, Request, Response, pipe, target};
 use crate::os;
-use range::RangeSelection;
 
 /// Files up to this size are sent in one buffer, with a `Content-Length`.
 const WHOLE_BYTES_MAX: u64 = 1 << 20;
@@ -268,6 +268,7 @@ mod tests {
         response.headers[name].to_str().unwrap()
     }
 
+    #[cfg(unix)]
     fn site() -> tempfile::TempDir {
         let dir = tempfile::tempdir().unwrap();
         std::fs::create_dir_all(dir.path().join("site/sub dir")).unwrap();

@@ -191,7 +191,7 @@ impl<'a, S, B> Inbox<'a, S, B> {
             let closed = ptr::without_provenance_mut(CLOSED);
             let newest = node(self.cell.word.swap(closed, Ordering::AcqRel));
             // The word no longer points to a node, so from now on every node is freed with its message.
-            let last = std::mem::replace(self.last, ptr::null_mut());
+            let last = std::mem::take(self.last);
             // SAFETY: the list was loaded from the word with acquire ordering. The last node is either in the
             // batch or its payload has been consumed.
             unsafe {

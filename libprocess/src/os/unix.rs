@@ -49,3 +49,7 @@ pub(crate) fn signal(child: &mut Child, group: bool, signal: i32) -> io::Result<
         Err(errno) => Err(errno.into()),
     }
 }
+
+/// Adds the system's root certificates that are not in files. Unix has none.
+#[cfg(feature = "tls")]
+pub(crate) fn add_root_certificates(_: &mut openssl::ssl::SslContextBuilder) {}

@@ -1,6 +1,4 @@
 use super::peer::{PENDING_BYTES_MAX, Peer, Stage};
-use super::task::connect;
-use crate::http::KEEPALIVE_TIME;
 
 #[test]
 fn disconnected_peer_queues_nothing_after_the_dropped_message() {
@@ -26,11 +24,12 @@ fn segment_counts_toward_the_limit_until_written() {
     assert!(!peer.push(b"x".to_vec()));
 }
 
+#[cfg(unix)]
 #[tokio::test]
 async fn outgoing_connections_use_the_same_keepalive_as_the_server() {
     let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
-    let stream = connect(listener.local_addr().unwrap()).await.unwrap();
+    let stream = super::task::connect(listener.local_addr().unwrap()).await.unwrap();
     let socket = socket2::SockRef::from(&stream);
-    assert_eq!(socket.tcp_keepalive_time().unwrap(), KEEPALIVE_TIME);
+    assert_eq!(socket.tcp_keepalive_time().unwrap(), crate::http::KEEPALIVE_TIME);
     assert_eq!(socket.tcp_keepalive_interval().unwrap(), std::time::Duration::from_secs(10));
 }

@@ -47,7 +47,10 @@ fn common(builder: &mut SslContextBuilder, settings: &Settings) -> Result<(), Tl
     }
     builder.set_verify_depth(settings.verification_depth);
     match (&settings.ca_file, &settings.ca_dir) {
-        (None, None) => builder.set_default_verify_paths().map_err(openssl_error)?,
+        (None, None) => {
+            builder.set_default_verify_paths().map_err(openssl_error)?;
+            crate::os::add_root_certificates(builder);
+        }
         (file, directory) => {
             // A connector starts with the system trust store, whose CAs issue certificates to any domain
             // owner.

@@ -2,7 +2,6 @@
 
 use std::fs::{self, OpenOptions};
 use std::io::{self, Write};
-use std::os::unix::fs::symlink;
 use std::path::{Path, PathBuf};
 
 use mesos_workload::recovery::Disk;
@@ -42,7 +41,8 @@ pub(crate) fn append_record(path: &Path, record: &[u8]) -> Result<(), String> {
     let written = file.write_all(record).and_then(|()| file.sync_data());
     if let Err(error) = written {
         // A partial record in the middle of the file would make the rest of it unreadable.
-        file.set_len(length).map_err(failed)?;
+        // Windows cannot truncate through a handle that appends.
+        OpenOptions::new().write(true).open(path).and_then(|file| file.set_len(length)).map_err(failed)?;
         return Err(failed(error));
     }
     Ok(())
@@ -59,11 +59,7 @@ pub(crate) fn make_links(links: &[(PathBuf, PathBuf)]) -> Result<(), String> {
             format!("failed to link '{}' to '{}': {error}", link.display(), target.display())
         };
         stout::fs::create_dir_durable(target).map_err(|error| error.to_string())?;
-        let mut temporary = link.clone().into_os_string();
-        temporary.push(".new");
-        stout::fs::remove_file(&temporary).map_err(|error| error.to_string())?;
-        symlink(target, &temporary).map_err(failed)?;
-        fs::rename(&temporary, link).map_err(failed)?;
+        mesos_os::set_alias(target, link).map_err(failed)?;
         if let Some(directory) = link.parent() {
             stout::fs::sync_dir(directory).map_err(|error| error.to_string())?;
         }
@@ -125,9 +121,7 @@ pub(crate) fn sync_volumes(create: &[PathBuf], remove: &[VolumeRemoval]) -> Resu
 ///
 /// Fails if the file cannot be renamed.
 pub(crate) fn commit_resources(target: &Path, info: &Path) -> Result<(), String> {
-    let rename = |from: &Path, to: &Path| {
-        fs::rename(from, to).map_err(|error| format!("failed to rename '{}': {error}", from.display()))
-    };
+    let rename = |from: &Path, to: &Path| stout::fs::replace(from, to).map_err(|error| error.to_string());
     let settle = || info.parent().map_or(Ok(()), stout::fs::sync_dir).map_err(|error| error.to_string());
     let (target_copy, info_copy) = (records::copy_path(target), records::copy_path(info));
     // A crash may leave the file without a backup copy, but never next to the copy of another version.
@@ -206,7 +200,7 @@ impl Disk for StdDisk {
     }
 
     fn link(&self, path: &Path) -> Result<Option<String>, String> {
-        match fs::read_link(path) {
+        match mesos_os::read_alias(path) {
             Ok(target) => Ok(target.file_name().map(|name| name.to_string_lossy().into_owned())),
             Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
             Err(error) => Err(error.to_string()),

@@ -2,7 +2,7 @@
 
 use mesos_api::v1::environment::{Variable, variable};
 use mesos_api::v1::{ContainerId, ExecutorInfo, FrameworkInfo};
-use mesos_containerizer::ContainerConfig;
+use mesos_container::ContainerConfig;
 
 use crate::process::Setup;
 

@@ -6,16 +6,16 @@ mod ignored;
 use std::path::PathBuf;
 use std::time::Duration;
 
+pub use ignored::IGNORED_FLAGS;
 use mesos_coordination::MasterAddress;
 use mesos_daemon::flags::{AccessFlags, LoggingFlags, NetworkFlags};
 use mesos_images::gc::GcConfig;
 use mesos_images::{Credentials, Registries, Source};
 use mesos_modules::ModuleFlags;
-use mesos_provisioner::Backend;
 use stout::Bytes;
 use stout::flags::{at_least, one_of, within};
 
-pub use ignored::IGNORED_FLAGS;
+use crate::os::{self, Backend};
 
 /// The maximum value of `--executor_reregistration_timeout`.
 pub const REREGISTRATION_TIMEOUT_MAX: Duration = Duration::from_secs(15);
@@ -143,7 +143,7 @@ stout::flags! {
 
             /// Directory for container runtime state, which must survive an agent restart but not a reboot.
             #[flag(default_is("/var/run/mesos for root, otherwise a temporary directory"))]
-            runtime_dir: PathBuf = default_runtime_dir(),
+            runtime_dir: PathBuf = os::default_runtime_dir(),
 
             /// Directory that contains the helper binaries.
             #[flag(default_is("the directory of the running executable"))]
@@ -158,7 +158,7 @@ stout::flags! {
 
         "Executors" {
             /// Run containers as the user specified by the task or framework, instead of the agent's user.
-            switch_user: bool = true,
+            switch_user: bool = os::SWITCH_USER,
 
             /// Environment variables for executors, as a JSON object with string values. If set, executors do
             /// not inherit the agent's environment. By default they inherit it, except for the variables that
@@ -297,10 +297,10 @@ stout::flags! {
             /// Comma-separated list of isolators, which limit, measure and isolate the resources of
             /// containers. The Isolation page of the documentation lists the built-in isolators; modules can
             /// provide others.
-            isolation: String = String::from("posix/cpu,posix/mem"),
+            isolation: String = String::from(os::ISOLATION),
 
             /// Launcher used to track and kill the processes of a container: linux, which uses cgroups, or
-            /// posix, which uses the process tree.
+            /// posix, which uses the process tree. Windows has only windows, which uses job objects.
             #[flag(default_is("linux if running as root with cgroups mounted, otherwise posix"))]
             launcher: Option<String>,
 
@@ -428,7 +428,7 @@ stout::flags! {
 
             /// Colon-separated list of directories in which the docker/volume isolator looks for plugin
             /// sockets and .spec files.
-            docker_volume_plugins_dir: String = mesos_containerizer::IsolationOptions::default().docker_volume_plugins_dir,
+            docker_volume_plugins_dir: String = os::default_volume_plugins_dir(),
 
             /// Interval at which the network/ports isolator checks which ports containers listen on.
             #[flag(check(at_least(Duration::from_millis(1))))]
@@ -442,16 +442,6 @@ stout::flags! {
             /// --check_agent_port_range_only.
             container_ports_isolated_range: Option<String>,
         }
-    }
-}
-
-/// Returns the default `--runtime_dir`: a system directory for root, and a per-user temporary directory
-/// otherwise.
-fn default_runtime_dir() -> PathBuf {
-    if nix::unistd::geteuid().is_root() {
-        PathBuf::from("/var/run/mesos")
-    } else {
-        std::env::temp_dir().join(format!("mesos-{}", nix::unistd::geteuid())).join("runtime")
     }
 }
 
@@ -492,9 +482,8 @@ fn object_of_strings(value: &Option<serde_json::Value>) -> Result<(), String> {
 }
 
 impl AgentFlags {
-    pub(crate) fn has_image_provider(&self, name: &str) -> bool {
-        self.image_providers.split(',').any(|listed| listed.trim().eq_ignore_ascii_case(name))
-    }
+    /// The value of `--isolation` that measures containers without limiting them.
+    pub const ISOLATION_WITHOUT_LIMITS: &str = os::ISOLATION_WITHOUT_LIMITS;
 
     /// Checks that exactly one of `--master` and `--standalone` is set.
     ///
@@ -535,8 +524,9 @@ pub(crate) fn message<M: mesos_api::Message>(value: &serde_json::Value) -> Resul
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use stout::flags::{Parsed, Parser};
+
+    use super::*;
 
     fn parse(arguments: &[&str]) -> Result<AgentFlags, String> {
         let parser = Parser::new("agent", "test").environment_from("MESOS_", Vec::<(String, String)>::new());
@@ -592,6 +582,7 @@ mod tests {
             &["--executor_reregistration_retry_interval=2secs"],
             &["--executor_environment_variables={\"A\":1}"],
             &["--image_providers=docker,rkt"],
+            #[cfg(unix)]
             &["--image_provisioner_backend=zfs"],
             &["--docker_registry=hdfs://h/images"],
             &["--docker_registries={\"r\":{\"mirror\":[]}}"],

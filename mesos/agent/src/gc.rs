@@ -7,7 +7,7 @@ use std::time::{Duration, SystemTime};
 
 use libprocess::metrics::{Counter, Gauge};
 use libprocess::{Context, Future, Node, Pid, Process, Promise, Time};
-use mesos_containerizer::{StandaloneSandboxes, remove_sandbox};
+use mesos_container::StandaloneSandboxes;
 use mesos_daemon::files::Files;
 use mesos_workload::Garbage;
 use mesos_workload::gc::{Schedule, max_age};
@@ -15,6 +15,7 @@ use tracing::{info, warn};
 
 use crate::flags::AgentFlags;
 use crate::metrics::{counter, gauge};
+use crate::os::remove_sandbox;
 use crate::sandbox::detach_removed;
 
 /// The minimum time that a standalone container's exit status stays available, regardless of disk usage.
@@ -245,9 +246,9 @@ pub(crate) fn standalone_sandboxes(flags: &AgentFlags) -> StandaloneSandboxes {
 
 /// Returns the used fraction, from 0 to 1, of the file system that contains `path`.
 pub(crate) fn disk_usage(path: &Path) -> Result<f64, String> {
-    let stat = nix::sys::statvfs::statvfs(path)
+    let space = mesos_os::disk(path)
         .map_err(|error| format!("failed to stat the file system of '{}': {error}", path.display()))?;
-    let (all, free) = (stat.blocks() as f64, stat.blocks_free() as f64);
+    let (all, free) = (space.total as f64, space.free as f64);
     Ok(if all > 0.0 { (all - free) / all } else { 0.0 })
 }
 
@@ -267,9 +268,7 @@ fn age(garbage: &Garbage) -> Option<Duration> {
     let metadata = std::fs::symlink_metadata(&garbage.path).ok()?;
     if garbage.fresh {
         // Update the modification time so that a restarted agent can compute the age.
-        let now = SystemTime::now();
-        let touched = std::fs::File::open(&garbage.path).and_then(|file| file.set_modified(now));
-        if let Err(error) = touched {
+        if let Err(error) = mesos_os::set_modified(&garbage.path, SystemTime::now()) {
             warn!(path = %garbage.path.display(), %error, "failed to update the modification time");
         }
         return Some(Duration::ZERO);
@@ -293,11 +292,13 @@ fn remove_tree(path: &Path) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
+    use std::sync::Arc;
+
     use libprocess::Clock;
     use mesos_auth::LocalAuthorizer;
-    use std::sync::Arc;
     use tempfile::TempDir;
+
+    use super::*;
 
     const DAY: Duration = Duration::from_secs(24 * 3600);
 
@@ -357,7 +358,7 @@ mod tests {
     async fn path_with_a_future_mtime_is_kept_for_the_normal_delay() {
         let fixture = Fixture::start().await;
         let path = fixture.make("ahead");
-        std::fs::File::open(&path).unwrap().set_modified(SystemTime::now() + 100 * DAY).unwrap();
+        mesos_os::set_modified(&path, SystemTime::now() + 100 * DAY).unwrap();
         fixture.gc.collect(vec![Garbage { path: path.clone(), fresh: false }]);
         fixture.pass(6 * DAY).await;
         assert!(path.exists());

@@ -37,18 +37,12 @@ struct Detected {
 
 impl Detected {
     fn detect(work_dir: &Path) -> Self {
-        let cpus = std::thread::available_parallelism().ok().map(|count| count.get() as f64);
-        let total = std::fs::read_to_string("/proc/meminfo").ok().and_then(|text| mem_total(&text));
-        let disk = nix::sys::statvfs::statvfs(work_dir).ok();
-        let disk = disk.map(|stat| stat.blocks().saturating_mul(stat.fragment_size()) >> 20);
-        Detected { cpus, mem: total, disk }
+        Detected {
+            cpus: mesos_os::processors().map(|count| count as f64),
+            mem: mesos_os::memory().map(|memory| memory.total >> 20),
+            disk: mesos_os::disk(work_dir).ok().map(|disk| disk.total >> 20),
+        }
     }
-}
-
-/// Parses the total memory, in MB, from the content of `/proc/meminfo`.
-fn mem_total(text: &str) -> Option<u64> {
-    let line = text.lines().find_map(|line| line.strip_prefix("MemTotal:"))?;
-    line.trim().strip_suffix("kB")?.trim().parse::<u64>().ok().map(|kilobytes| kilobytes >> 10)
 }
 
 fn complete(
@@ -110,11 +104,5 @@ mod tests {
     fn resource_set_to_zero_is_not_detected() {
         let detected = Detected { cpus: Some(1.0), mem: Some(1000), disk: Some(8000) };
         check("cpus:1;mem:1;disk:0;ports:[]", detected, "cpus:1;mem:1");
-    }
-
-    #[test]
-    fn total_memory_is_parsed_from_meminfo() {
-        assert_eq!(mem_total("MemTotal:       16384000 kB\nMemFree: 1 kB\n"), Some(16000));
-        assert_eq!(mem_total("nothing"), None);
     }
 }

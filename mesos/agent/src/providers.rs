@@ -8,7 +8,7 @@ use mesos_api::v1::{
     AgentId, ContainerId, CsiPluginContainerInfo, Resource, ResourceProviderId, ResourceProviderInfo,
     agent_info,
 };
-use mesos_containerizer::{ContainerConfig, Containerizer};
+use mesos_container::{ContainerConfig, Containerizer};
 use mesos_modules::{Catalogue, Extensions};
 use mesos_resource_provider::{
     Containers, DiskProfiles, LocalOptions, LocalProviders, Manager, ProfileSource, Report, storage,
@@ -19,7 +19,7 @@ use tracing::warn;
 use crate::claims::Host;
 use crate::error::{StartError, invalid};
 use crate::flags::{AgentFlags, message};
-use crate::local_volumes::LocalVolumes;
+use crate::os::LocalVolumes;
 use crate::process::AgentProcess;
 use crate::volumes::StorageLayouts;
 

@@ -3,15 +3,16 @@
 use std::path::{Path, PathBuf};
 
 use libprocess::{Context, Node};
-use mesos_containerizer::Containerizer;
+use mesos_container::Containerizer;
 use mesos_updates::{Stream, TaskKey};
 use mesos_workload::compatible::Policy;
-use mesos_workload::paths::RunId;
+use mesos_workload::paths::{RunId, id_of};
 use mesos_workload::recovery::{CheckpointedState, Recovered, RecoveryError, read};
 use mesos_workload::{Effect, File, Garbage, Workload, records};
 use tracing::{info, warn};
 
 use crate::disk::{self, StdDisk};
+use crate::os::boot_id;
 use crate::process::AgentProcess;
 
 /// The results of recovery other than the model itself.
@@ -48,7 +49,7 @@ pub(crate) async fn recover(
     if !in_order {
         normalize_checkpoints(node, workload).await?;
     }
-    let containers = recovered.containers.into_iter().map(|container| mesos_containerizer::Recovered {
+    let containers = recovered.containers.into_iter().map(|container| mesos_container::Recovered {
         container_id: container.container,
         pid: container.pid,
         directory: container.directory,
@@ -96,7 +97,7 @@ async fn sync_disk(
     let work = move || {
         disk::truncate(&truncate)?;
         if let Some(link) = forget {
-            stout::fs::remove_file(link).map_err(|error| error.to_string())?;
+            mesos_os::remove_alias(&link).map_err(|error| error.to_string())?;
         }
         if let Some((target, (create, remove))) = sync {
             let failed = |error| format!("Target checkpointed resources {target} failed to sync: {error}");
@@ -171,13 +172,11 @@ async fn unknown_sandboxes(node: &Node, workload: &Workload) -> Result<Vec<Garba
     let listed = node.run_blocking(move || {
         let mut unknown = Vec::new();
         for framework in directories(&layout.agent(&agent).join("frameworks")) {
-            let name =
-                framework.file_name().map(|name| name.to_string_lossy().into_owned()).unwrap_or_default();
+            let name = framework.file_name().map(id_of).unwrap_or_default();
             match known.frameworks().get(&name) {
                 Some(found) => {
                     unknown.extend(directories(&framework.join("executors")).into_iter().filter(|path| {
-                        path.file_name()
-                            .is_none_or(|name| !found.executors.contains_key(&*name.to_string_lossy()))
+                        path.file_name().is_none_or(|name| !found.executors.contains_key(&id_of(name)))
                     }))
                 }
                 None => unknown.push(framework),
@@ -198,10 +197,4 @@ fn directories(path: &Path) -> Vec<PathBuf> {
             Vec::new()
         }
     }
-}
-
-/// Returns the host's boot ID.
-fn boot_id() -> Option<String> {
-    let id = std::fs::read_to_string("/proc/sys/kernel/random/boot_id");
-    id.inspect_err(|error| warn!(%error, "failed to read the boot ID")).ok().map(|id| id.trim().to_owned())
 }

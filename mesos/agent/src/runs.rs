@@ -7,9 +7,8 @@ use std::time::Duration;
 
 use libprocess::{Context, Future, FutureError};
 use mesos_api::v1::{ContainerId, Resource, TaskId};
-use mesos_containerizer::{ContainerConfig, ContainerError, Launched, Volume};
+use mesos_container::{ContainerConfig, ContainerError, Launched, Volume};
 use mesos_workload::{File, Input, Launch, LaunchError, PrepareError, RunKey, Termination};
-
 use tracing::error;
 
 use crate::disk;
@@ -238,7 +237,7 @@ impl AgentProcess {
 }
 
 /// Converts the containerizer's termination into the model's.
-fn to_model_termination(termination: mesos_containerizer::Termination) -> Termination {
+fn to_model_termination(termination: mesos_container::Termination) -> Termination {
     Termination {
         status: termination.status,
         state: termination.state,

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use mesos_access::{Action, Object};
 use mesos_daemon::files::{Access, Files};
 use mesos_workload::RunKey;
-use mesos_workload::paths::virtual_latest;
+use mesos_workload::paths::{id_of, virtual_latest};
 
 use crate::process::AgentProcess;
 use crate::volumes::volumes;
@@ -57,7 +57,7 @@ impl AgentProcess {
 pub(crate) fn detach_removed(files: &Files, path: &Path) {
     files.detach(path.to_string_lossy());
     // If this is an executor's directory, the executor no longer has a latest run.
-    let parts: Vec<String> = path.iter().map(|part| part.to_string_lossy().into_owned()).collect();
+    let parts: Vec<String> = path.iter().map(id_of).collect();
     if let [.., frameworks, framework, executors, executor] = &parts[..]
         && frameworks == "frameworks"
         && executors == "executors"

@@ -8,15 +8,13 @@ use std::sync::Arc;
 
 use libprocess::{Logging, Node, Pid, Upid};
 use mesos_access::{Action, Object};
-use mesos_api::v1::Resource;
 use mesos_auth::Authorizer;
-use mesos_containerizer::{Containerizer, CsiVolumesHandle, Helper, Logs};
+use mesos_container::{Containerizer, Helper, Logs};
 use mesos_coordination::{LeaderCallback, MasterDetector};
 use mesos_daemon::files::{Access, Files};
 use mesos_daemon::logging::{self, Verbosity};
 use mesos_daemon::{access, endpoint};
 use mesos_modules::{Catalogue, Extensions, ModuleError, OtherFlags};
-use mesos_provisioner::Provisioner;
 use mesos_workload::compatible::Policy;
 use mesos_workload::{Program, Workload};
 use rand::rngs::Xoshiro256PlusPlus;
@@ -29,7 +27,7 @@ use crate::gc::{GarbageCollector, GcOptions};
 use crate::process::{AGENT_ID_PREFIX, AgentProcess, Registration, Setup};
 use crate::recovery::{self, Recovery};
 use crate::updates::Updates;
-use crate::{docker, external_volumes, fetcher, images, isolation, logger, providers};
+use crate::{external_volumes, logger, os, providers};
 
 /// Components and settings of an agent that do not come from its flags.
 #[derive(Clone, Default)]
@@ -79,7 +77,7 @@ pub(crate) async fn spawn(
         None => mesos_coordination::detector(node, &flags.master, flags.zk_session_timeout).await?,
     };
     create_directories(node, &flags).await?;
-    crate::apache::require_drained(node, &flags).await?;
+    os::check_host(node, &flags).await?;
     let programs = [parts.command_executor, parts.default_executor];
     let options = options::options(&flags, &upid, programs, node.tls().is_some())?;
     let catalogue = Catalogue::read(&flags.modules.listed, &BUILT_IN).map_err(of_modules)?;
@@ -96,10 +94,13 @@ pub(crate) async fn spawn(
         None => {
             let helper = parts.container_helper.unwrap_or_default();
             let csi = external_volumes.as_ref().map(|volumes| external_volumes::for_isolator(node, volumes));
-            start_containerizer(node, &flags, &info.resources, helper, &catalogue, &extensions, csi).await?
+            let rotates = flags.container_logger.as_deref() == Some(Logs::LOGROTATE_MODULE);
+            let logs = logger::logs(rotates, &catalogue).map_err(invalid("modules"))?;
+            os::start_containerizer(node, &flags, &info.resources, helper, logs, &extensions, csi).await?
         }
     };
-    let containerizer = docker::compose(node, &flags, &options, parts.docker_executor, containerizer).await?;
+    let containerizer =
+        os::compose_with_docker(node, &flags, &options, parts.docker_executor, containerizer).await?;
     let mut rng = Xoshiro256PlusPlus::from_seed(parts.seed.unwrap_or_else(rand::random));
     let mut workload = Workload::new(options, info, rng.random());
     let Recovery { initial_effects, streams, changed } =
@@ -193,33 +194,6 @@ async fn load_extensions(
     Extensions::load(node, &flags.modules, others, catalogue).await.map_err(of_modules)
 }
 
-/// Starts the Mesos containerizer, and the image provisioner if the flags enable one.
-async fn start_containerizer(
-    node: &Node,
-    flags: &AgentFlags,
-    resources: &[Resource],
-    helper: Helper,
-    catalogue: &Catalogue,
-    extensions: &Extensions,
-    csi_volumes: Option<CsiVolumesHandle>,
-) -> Result<(Arc<dyn Containerizer>, Option<Provisioner>), StartError> {
-    let mut options = mesos_containerizer::Options::new(&flags.runtime_dir);
-    options.isolation =
-        isolation::isolation(node, flags, resources, &extensions.isolators, csi_volumes).await?;
-    let provisioner = images::start(node, flags, &helper, &options.isolation).await?;
-    options.provisioner = provisioner.clone();
-    options.helper = helper;
-    let rotates = flags.container_logger.as_deref() == Some(Logs::LOGROTATE_MODULE);
-    options.logs = logger::logs(rotates, catalogue).map_err(invalid("modules"))?;
-    options.logger = extensions.logger.clone();
-    let (fetch_options, cache) = fetcher::prepare(node, flags).await?;
-    options.fetcher = fetch_options;
-    options.fetcher_cache = Some(cache);
-    options.standalone_sandboxes = Some(crate::gc::standalone_sandboxes(flags));
-    options.cleanup_interval = flags.disk_watch_interval;
-    Ok((mesos_containerizer::start(node, options), provisioner))
-}
-
 async fn recover(
     node: &Node,
     flags: &AgentFlags,
@@ -284,7 +258,7 @@ async fn create_directories(node: &Node, flags: &AgentFlags) -> Result<(), Start
     let work_dir = flags.work_dir.clone();
     let created = node.run_blocking(move || {
         stout::fs::create_dir_durable(&work_dir)?;
-        work_dir.canonicalize()
+        mesos_os::canonicalize(&work_dir)
     });
     let created = created.await.map_err(|error| error.to_string());
     match created {

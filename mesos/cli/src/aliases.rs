@@ -2,8 +2,9 @@
 
 /// Rewrites the arguments to the equivalent `mesos` command line.
 pub(crate) fn expand(mut arguments: Vec<String>) -> Vec<String> {
-    let name = arguments.first().and_then(|path| path.rsplit('/').next()).unwrap_or_default();
-    let command = match name {
+    let name =
+        arguments.first().and_then(|path| path.rsplit(std::path::is_separator).next()).unwrap_or_default();
+    let command = match name.strip_suffix(std::env::consts::EXE_SUFFIX).unwrap_or(name) {
         "mesos-master" => "master",
         "mesos-agent" | "mesos-slave" => "agent",
         "mesos-local" => "local",

@@ -2,7 +2,7 @@
 
 pub(crate) mod containers;
 pub(crate) mod csi;
-#[cfg(test)]
+#[cfg(all(test, unix))]
 mod example_tests;
 mod examples;
 mod images;

@@ -10,12 +10,11 @@ use mesos_api::v1::agent::process_io::{self, Control, Data, control, data};
 use mesos_api::v1::agent::{Call, ProcessIo, call};
 use mesos_api::v1::{ContainerId, DurationInfo, TtyInfo, tty_info};
 use mesos_api::{ContentType, recordio};
-use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::mpsc;
 
 use crate::api::Api;
+use crate::os::terminal;
 use crate::output::{Stream, write};
-use crate::terminal;
 
 /// Size of each read from standard input.
 const INPUT_BYTES: usize = 16 << 10;
@@ -130,7 +129,7 @@ impl Input {
     /// Forwards standard input until it ends or the agent stops accepting it.
     pub(crate) async fn relay(self) -> anyhow::Result<InputEnd> {
         let mut typed = stdin();
-        let mut resized = signal(SignalKind::window_change()).context("cannot listen for SIGWINCH")?;
+        let mut resized = crate::os::resize_events()?;
         if self.terminal {
             self.resize();
         }

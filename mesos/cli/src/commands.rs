@@ -4,7 +4,6 @@ mod agent_name;
 mod api;
 mod command_info;
 mod containers;
-mod csi_plugin;
 mod events;
 mod execute;
 mod explain;
@@ -26,15 +25,15 @@ mod version;
 mod volumes;
 mod weights;
 
-pub(crate) use execute::{ExecuteFlags, execute};
-pub(crate) use local::{LocalFlags, local};
-
 use std::process::ExitCode;
 use std::time::Duration;
 
+pub(crate) use execute::{ExecuteFlags, execute};
+pub(crate) use local::{LocalFlags, local};
+
 use crate::args::operations::{Agents, ChangeAgents, ChangeFrameworks, Frameworks, Operations};
 use crate::args::{Api, Command, Explain, Files, Images, Quota, Weights};
-use crate::interrupt::Interrupts;
+use crate::os::Interrupts;
 use crate::output;
 use crate::temporary::Temporary;
 
@@ -78,7 +77,7 @@ pub(crate) async fn perform(command: Command, directory: &mut Option<Temporary>)
         Command::Tail(args) | Command::Files(Files::Tail(args)) => files::tail(args).await?,
         Command::Log(command) => log::log(command).await?,
         Command::LogLevels(args) => log_levels::log_levels(args).await?,
-        Command::CsiPlugin(args) => csi_plugin::csi_plugin(args).await?,
+        Command::CsiPlugin(args) => crate::os::csi_plugin(args).await?,
         Command::Version(args) => version::version(args).await?,
         Command::Resolve(args) => output::line(&args.master.address(args.timeout).await?.to_string())?,
         Command::Api(Api::Descriptors) => api::descriptors()?,

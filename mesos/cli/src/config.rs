@@ -29,7 +29,11 @@ impl Config {
     pub(crate) fn load() -> Result<Self, String> {
         let path = |name: &str| std::env::var_os(name).filter(|path| !path.is_empty()).map(PathBuf::from);
         let below = |directory: PathBuf| directory.join("mesos/config.toml");
-        let usual = || path("XDG_CONFIG_HOME").or_else(|| Some(path("HOME")?.join(".config"))).map(below);
+        let usual = || {
+            path("XDG_CONFIG_HOME")
+                .or_else(|| Some(path(crate::os::HOME_VARIABLE)?.join(".config")))
+                .map(below)
+        };
         match (path("MESOS_CONFIG"), usual()) {
             (Some(named), _) => Self::read(&named, true),
             (None, Some(usual)) => Self::read(&usual, false),

@@ -12,7 +12,7 @@ use mesos_master::{Components, Master};
 use stout::flags::{Flags, IgnoredFlag, Parsed, Parser};
 
 use crate::commands::{execute, local};
-use crate::interrupt::Interrupts;
+use crate::os::{self, Interrupts};
 use crate::output::{self, note};
 
 /// Runs the command if it is one of these; otherwise returns `None`.
@@ -57,9 +57,7 @@ Examples:
 Exit status: 0 after Ctrl-C or SIGTERM, 1 on a fatal error, 2 on an invalid flag.",
 );
 const AGENT: (&str, &str) = (
-    "Run an agent, which runs the tasks that frameworks launch on it. Ctrl-C stops the agent and leaves \
-     its tasks running, to be recovered when it restarts with the same work directory. SIGUSR1 also stops \
-     the tasks.",
+    os::AGENT_ABOUT,
     "Every flag can also be set in the environment: --work_dir is MESOS_WORK_DIR. The command line
 takes precedence. The other flags of Apache Mesos are ignored with a warning, or rejected with the
 reason; the manual lists them.
@@ -196,8 +194,7 @@ async fn agent(mut flags: AgentFlags) -> anyhow::Result<ExitCode> {
         return Ok(ExitCode::from(USAGE));
     }
     let mut interrupts = Interrupts::listen()?;
-    let mut leave = tokio::signal::unix::signal(tokio::signal::unix::SignalKind::user_defined1())
-        .context("cannot listen for SIGUSR1")?;
+    let mut leave = os::leave_events()?;
     let verbosity = logging::init(&flags.logging, "mesos-agent")?;
     let is_json = flags.logging.is_json();
     let node = Agent::prepare(flags.network.node(flags.port)?).start().await;

@@ -14,12 +14,11 @@ mod commands;
 mod config;
 mod daemon;
 mod follow;
-mod interrupt;
 mod leader;
+mod os;
 mod output;
 mod sandbox;
 mod temporary;
-mod terminal;
 mod work_dir;
 
 use std::process::ExitCode;
@@ -36,7 +35,10 @@ fn main() -> ExitCode {
         return code;
     }
     let arguments = std::env::args_os().map(|argument| argument.to_string_lossy().into_owned()).collect();
-    let arguments = aliases::expand(arguments);
+    os::start(aliases::expand(arguments), run)
+}
+
+fn run(arguments: Vec<String>) -> ExitCode {
     if let Some(code) = daemon::dispatch(&arguments) {
         return code;
     }

@@ -1,8 +1,7 @@
 //! The temporary directory of an in-process cluster.
 
-use std::fs::{self, File, OpenOptions};
-use std::os::unix::fs::{MetadataExt, OpenOptionsExt};
-use std::path::{Path, PathBuf};
+use std::fs::{self, File};
+use std::path::Path;
 
 use anyhow::Context as _;
 use tempfile::TempDir;
@@ -11,13 +10,20 @@ const PREFIX: &str = "mesos-";
 
 /// Name of the file that is locked while the directory is in use. The lock is released however the process
 /// exits.
-const LOCK: &str = "in-use";
+pub(crate) const LOCK: &str = "in-use";
 
 /// A directory that is removed on drop or, if the process is killed, when the same user creates the next one.
 pub(crate) struct Temporary {
-    // Field order matters: the directory must be removed before the lock is released, or it looks abandoned.
-    directory: TempDir,
+    // Field order matters: Windows cannot remove a directory while a file in it is open.
     _lock: File,
+    directory: TempDir,
+}
+
+impl Drop for Temporary {
+    fn drop(&mut self) {
+        // This precedes the release of the lock, so that the directory never looks abandoned.
+        let _ = stout::fs::empty_dir(self.path());
+    }
 }
 
 impl Temporary {
@@ -48,42 +54,15 @@ fn remove_abandoned(parent: &Path) {
     for entry in entries.flatten() {
         if entry.file_name().to_str().is_some_and(|name| name.starts_with(PREFIX)) {
             let path = entry.path();
-            if let Some(_lock) = abandoned(&path).filter(|_| !in_use(&path)) {
-                let _ = fs::remove_dir_all(path);
-            }
+            crate::os::remove_if_abandoned(&path);
         }
     }
 }
 
-/// Acquires the lock of a directory if the current user owns it and its process has exited.
-fn abandoned(path: &Path) -> Option<File> {
-    let directory = fs::symlink_metadata(path).ok()?;
-    if !directory.is_dir() || directory.uid() != nix::unistd::geteuid().as_raw() {
-        return None;
-    }
-    let name = path.join(LOCK);
-    // The file is untrusted: do not follow a symlink or block on opening it.
-    let flags = nix::libc::O_NOFOLLOW | nix::libc::O_NONBLOCK;
-    let lock = OpenOptions::new().read(true).custom_flags(flags).open(&name).ok()?;
-    lock.try_lock().ok()?;
-    // Another process may have removed it in the meantime.
-    let (named, locked) = (fs::symlink_metadata(&name).ok()?, lock.metadata().ok()?);
-    (named.is_file() && (named.dev(), named.ino()) == (locked.dev(), locked.ino())).then_some(lock)
-}
-
-/// Returns whether the directory contains a mount point or the working directory of a leftover process.
-fn in_use(path: &Path) -> bool {
-    let Ok(path) = path.canonicalize() else { return true };
-    let Ok(mounts) = fs::read_to_string("/proc/self/mountinfo") else { return true };
-    let mounted = |line: &str| line.split(' ').nth(4).is_some_and(|at| Path::new(at).starts_with(&path));
-    let Ok(processes) = fs::read_dir("/proc") else { return true };
-    let mut directories =
-        processes.flatten().filter_map(|entry| fs::read_link(entry.path().join("cwd")).ok());
-    mounts.lines().any(mounted) || directories.any(|cwd: PathBuf| cwd.starts_with(&path))
-}
-
 #[cfg(test)]
 mod tests {
+    use std::path::PathBuf;
+
     use super::*;
 
     fn names(parent: &TempDir) -> Vec<PathBuf> {
@@ -103,9 +82,9 @@ mod tests {
     fn only_abandoned_directories_are_removed() {
         let parent = tempfile::tempdir().unwrap();
         let used = Temporary::make_in(parent.path()).unwrap();
-        let left = Temporary::make_in(parent.path()).unwrap();
-        let Temporary { directory, _lock } = left;
-        drop((directory.keep(), _lock));
+        let left = parent.path().join("mesos-left");
+        fs::create_dir(&left).unwrap();
+        fs::write(left.join(LOCK), "").unwrap();
         let other = parent.path().join("mesos-other");
         fs::create_dir(&other).unwrap();
         assert_eq!(names(&parent).len(), 3);

@@ -18,12 +18,11 @@ const BYTES_PER_AGENT: u64 = 2 << 20;
 /// Checks that there are enough ports, file descriptors and memory for `agents`.
 pub(crate) fn check(agents: usize) -> Result<(), StartError> {
     let mut limits = vec![(PORTS_END - PORTS_BEGIN, format!("the ports from {PORTS_BEGIN} upward"))];
-    if let Ok((files, _)) = nix::sys::resource::getrlimit(nix::sys::resource::Resource::RLIMIT_NOFILE) {
+    if let Some(files) = mesos_os::open_files_max() {
         let text = format!("a limit of {files} open files (ulimit -n)");
         limits.push((count(files.saturating_sub(FILES_RESERVED), FILES_PER_AGENT), text));
     }
-    let memory = std::fs::read_to_string("/proc/meminfo").unwrap_or_default();
-    if let Some(bytes) = available(&memory) {
+    if let Some(bytes) = mesos_os::memory().map(|memory| memory.free) {
         let text = format!("{} MB of available memory", bytes >> 20);
         limits.push((count(bytes, BYTES_PER_AGENT), text));
     }
@@ -32,13 +31,6 @@ pub(crate) fn check(agents: usize) -> Result<(), StartError> {
 
 fn count(all: u64, each: u64) -> usize {
     usize::try_from(all / each).unwrap_or(usize::MAX)
-}
-
-/// Parses the available memory, in bytes, from `/proc/meminfo`.
-fn available(meminfo: &str) -> Option<u64> {
-    let line = meminfo.lines().find_map(|line| line.strip_prefix("MemAvailable:"))?;
-    let kilobytes: u64 = line.trim().strip_suffix("kB")?.trim().parse().ok()?;
-    kilobytes.checked_mul(1024)
 }
 
 fn check_limits(agents: usize, limits: Vec<(usize, String)>) -> Result<(), StartError> {
@@ -70,11 +62,5 @@ mod tests {
     fn one_agent_is_always_allowed() {
         assert!(check_limits(1, vec![(0, "nothing".to_owned())]).is_ok());
         assert!(check(1).is_ok() && check(1_000_000).is_err());
-    }
-
-    #[test]
-    fn available_memory_is_parsed() {
-        assert_eq!(available("MemTotal: 9 kB\nMemAvailable:    2 kB\n"), Some(2048));
-        assert_eq!(available("MemTotal: 9 kB\n"), None);
     }
 }

@@ -38,11 +38,14 @@ pub struct Options {
 }
 
 impl Options {
-    /// Returns options for one agent, with free ports on the loopback address and minimal registration
-    /// backoff.
+    /// Returns options for one agent, with free ports on the loopback address, minimal registration
+    /// backoff and no enforcement of resource limits.
     pub fn new(work_dir: impl Into<PathBuf>) -> Self {
-        let agent =
-            AgentFlags { registration_backoff_factor: Duration::from_millis(10), ..Default::default() };
+        let agent = AgentFlags {
+            registration_backoff_factor: Duration::from_millis(10),
+            isolation: AgentFlags::ISOLATION_WITHOUT_LIMITS.to_owned(),
+            ..Default::default()
+        };
         Self {
             agents: 1,
             ip: IpAddr::V4(Ipv4Addr::LOCALHOST),

@@ -1,10 +1,11 @@
 //! The helper processes that an agent launches, as subcommands of the program that embeds the agent.
 
 use std::ffi::OsString;
-use std::path::PathBuf;
 use std::process::ExitCode;
 
 use mesos_agent::{Helper, Parts, Program};
+
+use crate::os;
 
 /// The parent process of each container.
 const CONTAINER: &str = "containerizer-launch";
@@ -26,17 +27,17 @@ fn helper(mut arguments: Vec<OsString>) -> Option<ExitCode> {
     let command = arguments.first()?.to_str()?.to_owned();
     let rest = arguments.split_off(1);
     match command.as_str() {
-        CONTAINER => Some(mesos_containerizer::launch_main(rest)),
+        CONTAINER => Some(os::launch_main(rest)),
         COMMAND_EXECUTOR => Some(mesos_executor::command::main(rest)),
         DEFAULT_EXECUTOR => Some(mesos_executor::default::main(rest)),
-        DOCKER_EXECUTOR => Some(mesos_docker::executor_main()),
+        DOCKER_EXECUTOR => os::DOCKER_EXECUTOR_MAIN.map(|main| main()),
         _ => None,
     }
 }
 
 /// Returns agent [`Parts`] that use the current executable for all helpers.
 pub fn parts() -> Parts {
-    let path = std::env::current_exe().unwrap_or_else(|_| PathBuf::from("/proc/self/exe"));
+    let path = std::env::current_exe().unwrap_or_else(|_| mesos_os::own_executable());
     let program = |command: &str| Program { path: path.clone(), arguments: vec![command.to_owned()] };
     Parts {
         command_executor: Some(program(COMMAND_EXECUTOR)),

@@ -26,5 +26,6 @@
 mod capacity;
 mod cluster;
 pub mod helpers;
+mod os;
 
 pub use cluster::{Cluster, Options, StartError};

@@ -61,7 +61,7 @@ fn without_artifacts(text: &str) -> &str {
 
 /// Returns `text`, or the contents of the file that it names, without trailing whitespace.
 fn content(text: &str, policy: FilePolicy) -> Result<Cow<'_, str>, String> {
-    let uri = text.strip_prefix("file://");
+    let uri = crate::path::from_file_uri(text);
     let path = match policy {
         FilePolicy::Never => None,
         FilePolicy::Uri => uri,

@@ -106,7 +106,7 @@ impl FlagValue for PathBuf {
 
     /// Also accepts `file:///path`.
     fn from_text(text: &str) -> Result<Self, String> {
-        match text.strip_prefix("file://").unwrap_or(text) {
+        match crate::path::from_file_uri(text).unwrap_or(text) {
             "" => Err("the path is empty".to_owned()),
             path => Ok(PathBuf::from(path)),
         }

@@ -138,6 +138,7 @@ fn https(http: HttpConnector, trust: &Trust) -> Result<HttpsConnector<HttpConnec
 
 /// Loads the system trust store. Errors are ignored here; they surface when a certificate fails verification.
 fn trust_system(tls: &mut SslConnectorBuilder) {
+    crate::os::add_root_certificates(tls);
     let found = openssl_probe::probe();
     if let Some(file) = &found.cert_file {
         let _ = tls.set_ca_file(file);

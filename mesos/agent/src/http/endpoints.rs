@@ -4,7 +4,7 @@ use libprocess::Pid;
 use libprocess::http::{Method, Request, Response};
 use mesos_access::Action;
 use mesos_api::json::v0;
-use mesos_containerizer::{ContainerState, ContainerSummary};
+use mesos_container::{ContainerState, ContainerSummary};
 use mesos_workload::paths::container_text;
 use serde_json::{Map, Value, json};
 

@@ -11,11 +11,11 @@ use mesos_api::ext::v1::{AgentCall, AgentResponse, HeldLayer, StoredImage};
 use mesos_daemon::media;
 use mesos_daemon::requests::Audit;
 use mesos_images::gc::{KeepReason, names};
-use mesos_images::{ImageName, Source};
-use mesos_provisioner::{ImageSummary, Provisioner, Prune, PruneReport};
+use mesos_images::{ImageName, ImageSummary, Prune, PruneReport, Source};
 
 use super::view::View;
 use super::{ErrorResponse, common};
+use crate::os::Provisioner;
 use crate::process::AgentProcess;
 
 /// Handles an extension call. The first check that fails determines the response.

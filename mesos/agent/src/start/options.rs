@@ -29,7 +29,7 @@ pub(super) fn options(
         .transpose()
         .map_err(invalid("default_container_info"))?;
     // Paths that are passed to other processes or compared must not depend on the working directory.
-    let work_dir = flags.work_dir.canonicalize().unwrap_or_else(|_| flags.work_dir.clone());
+    let work_dir = mesos_os::canonicalize(&flags.work_dir).unwrap_or_else(|_| flags.work_dir.clone());
     let mut environment = flags.executor_environment_variables.as_ref().map(strings);
     let mut inherited_environment = inherited(std::env::vars_os(), secure);
     // Otherwise an executor that links libprocess looks up the host's name, which may not resolve.
@@ -106,7 +106,7 @@ pub(super) fn agent_info(node: &Node, flags: &AgentFlags) -> Result<AgentInfo, S
     })
 }
 
-#[cfg(test)]
+#[cfg(all(test, unix))]
 mod tests {
     use std::os::unix::ffi::OsStringExt;
 

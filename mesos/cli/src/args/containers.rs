@@ -6,8 +6,8 @@ use std::time::Duration;
 use clap::{Args as ClapArgs, Subcommand};
 use mesos_api::v1::volume::Mode;
 use mesos_api::v1::{ContainerId, Volume};
+use mesos_os::Signal;
 use mesos_resources::Resources;
-use nix::sys::signal::Signal;
 use stout::duration;
 
 use super::{Login, examples, resources, variable};
@@ -166,7 +166,7 @@ pub(crate) struct KillContainer {
     #[command(flatten)]
     pub(crate) one: OneContainer,
     /// Signal to send, by name or number
-    #[arg(long, short, default_value = "KILL", value_parser = signal)]
+    #[arg(long, short, default_value = "KILL")]
     pub(crate) signal: Signal,
 }
 
@@ -218,13 +218,6 @@ pub(crate) struct Logs {
     pub(crate) follow: bool,
 }
 
-fn signal(text: &str) -> Result<Signal, String> {
-    let number = text.parse::<i32>().ok().and_then(|number| Signal::try_from(number).ok());
-    let name = text.to_ascii_uppercase();
-    let named = || format!("SIG{}", name.strip_prefix("SIG").unwrap_or(&name)).parse().ok();
-    number.or_else(named).ok_or_else(|| format!("unknown signal '{text}'"))
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -235,13 +228,5 @@ mod tests {
         assert_eq!(id.value, "c");
         assert_eq!(id.parent.unwrap().parent.unwrap(), Box::new(ContainerId::from("a")));
         assert!("a..b".parse::<ContainerName>().is_err() && "".parse::<ContainerName>().is_err());
-    }
-
-    #[test]
-    fn signal_parses_by_name_or_number() {
-        for text in ["TERM", "sigterm", "15"] {
-            assert_eq!(signal(text), Ok(Signal::SIGTERM));
-        }
-        assert!(signal("99").is_err() && signal("NOTHING").is_err());
     }
 }

@@ -3,8 +3,9 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use mesos_csi_plugin::{Backing, PublishBy};
 use stout::Bytes;
+
+use crate::os::{Backing, PublishBy};
 
 /// Options of the local-disk CSI plugin.
 #[derive(Debug, Args)]

@@ -10,6 +10,7 @@ use anyhow::Context as _;
 use mesos_api::ContentType;
 use mesos_api::v1::agent::{Call, call, response};
 use mesos_api::v1::{ContainerId, ContainerInfo, container_info};
+use mesos_os::ExitStatus;
 use uuid::Uuid;
 
 use crate::api::Api;
@@ -96,9 +97,9 @@ async fn wait(args: WaitContainer) -> anyhow::Result<ExitCode> {
 }
 
 fn describe(termination: &response::WaitContainer) -> String {
-    let how = match termination.exit_status {
-        Some(status) if status & 0x7f == 0 => format!("exited with status {}", (status >> 8) & 0xff),
-        Some(status) => format!("was terminated by signal {}", status & 0x7f),
+    let how = match termination.exit_status.map(ExitStatus::from_wait_status) {
+        Some(ExitStatus::Signaled { number, .. }) => format!("was terminated by signal {number}"),
+        Some(exited) => exited.to_string(),
         None => "terminated with an unknown exit status".to_owned(),
     };
     match termination.message.as_deref().filter(|message| !message.is_empty()) {
@@ -109,18 +110,14 @@ fn describe(termination: &response::WaitContainer) -> String {
 
 /// Converts a termination to an exit code, following shell conventions.
 fn exit_code(termination: &response::WaitContainer) -> ExitCode {
-    let code = match termination.exit_status {
-        Some(status) if status & 0x7f == 0 => (status >> 8) & 0xff,
-        Some(status) => 128 + (status & 0x7f),
-        None => 1,
-    };
+    let code = termination.exit_status.map_or(1, |status| ExitStatus::from_wait_status(status).shell_code());
     ExitCode::from(u8::try_from(code).unwrap_or(1))
 }
 
 async fn kill(args: KillContainer) -> anyhow::Result<()> {
     let agent = agent(&args.one.on);
     let container_id = find::find(&agent, &args.one.container).await?;
-    let kill = call::KillContainer { container_id, signal: Some(args.signal as i32) };
+    let kill = call::KillContainer { container_id, signal: Some(args.signal.number()) };
     let call = Call { kill_container: Some(kill), ..of(call::Type::KillContainer) };
     agent.raw(&call, ContentType::Json).await.map(drop)
 }

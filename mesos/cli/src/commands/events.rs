@@ -10,7 +10,7 @@ use mesos_api::{ContentType, recordio};
 
 use crate::api::Api;
 use crate::args::List;
-use crate::interrupt::Interrupts;
+use crate::os::Interrupts;
 use crate::output::{Stream, escape_for_terminal, plain, write};
 
 /// Maximum size of an event. The first one contains the full cluster state.

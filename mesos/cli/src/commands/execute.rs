@@ -9,6 +9,7 @@ use std::process::ExitCode;
 use std::time::Duration;
 
 use anyhow::{Context as _, bail};
+pub(crate) use flags::ExecuteFlags;
 use libprocess::Node;
 use mesos_api::ContentType;
 use mesos_api::v1::{FrameworkInfo, TaskId, TaskState};
@@ -18,13 +19,11 @@ use tokio::time::Instant;
 
 use super::command_info::uris;
 use super::launcher::{KILL_INTERVAL, LaunchEvent, Launcher, describe_no_fit, teardown};
-use super::run::{framework, user};
+use super::run::framework;
 use super::status::{describe, is_terminal};
 use crate::daemon::USAGE;
-use crate::interrupt::Interrupts;
+use crate::os::Interrupts;
 use crate::output::{line, note};
-
-pub(crate) use flags::ExecuteFlags;
 
 /// Maximum time to wait for the master to accept the framework's teardown.
 const TEARDOWN_TIMEOUT: Duration = Duration::from_secs(5);
@@ -77,7 +76,7 @@ pub(crate) async fn execute(flags: ExecuteFlags) -> anyhow::Result<ExitCode> {
 
 fn info(flags: &ExecuteFlags) -> anyhow::Result<FrameworkInfo> {
     use mesos_api::v1::framework_info::{Capability, capability};
-    let mut info = framework("mesos-execute instance", &flags.role, &user());
+    let mut info = framework("mesos-execute instance", &flags.role, &mesos_os::user_name());
     info.checkpoint = Some(flags.checkpoint);
     info.principal.clone_from(&flags.principal);
     for name in flags.framework_capabilities.iter().flat_map(|names| names.split(',')) {

@@ -7,7 +7,7 @@ use tokio::sync::watch;
 use crate::api::NotFound;
 use crate::args::{Cat, Ls, Tail};
 use crate::follow::{Follower, Piece};
-use crate::interrupt::Interrupts;
+use crate::os::Interrupts;
 use crate::output::{Screen, line, note, plain, print, table};
 use crate::sandbox::{Sandbox, is_directory};
 

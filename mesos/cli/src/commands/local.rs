@@ -11,7 +11,7 @@ use mesos_local::{Cluster, Options, StartError};
 use serde_json::json;
 use stout::flags::{Flags, IgnoredFlag, Parsed, Parser, at_least};
 
-use crate::interrupt::Interrupts;
+use crate::os::Interrupts;
 use crate::output::line;
 use crate::temporary::Temporary;
 
@@ -76,6 +76,9 @@ pub(crate) async fn local(flags: LocalFlags, directory: &mut Option<Temporary>) 
             mesos_agent::IGNORED_FLAGS.iter().copied(),
         )?
     };
+    if std::env::var_os("MESOS_ISOLATION").is_none() {
+        options.agent.isolation = AgentFlags::ISOLATION_WITHOUT_LIMITS.to_owned();
+    }
     options.agent.local_volumes |= flags.local_volumes;
     let cluster = match Cluster::start_unless(options, interrupts.next()).await {
         Err(StartError::Stopped) => return Ok(ExitCode::SUCCESS),

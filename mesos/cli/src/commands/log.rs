@@ -16,7 +16,7 @@ use serde_json::json;
 use stout::{Bytes, duration};
 
 use crate::args::log::{self, Benchmark, Contents, Group, Read, Replica, ReplicaFiles};
-use crate::interrupt::Interrupts;
+use crate::os::Interrupts;
 use crate::output::{line, note, table};
 
 pub(super) async fn log(command: log::Log) -> anyhow::Result<()> {

@@ -10,27 +10,27 @@ use std::process::ExitCode;
 use std::time::Duration;
 
 use anyhow::{Context as _, bail};
+use executor_filter::ExecutorFilter;
 use futures::stream::{self, StreamExt as _};
 use libprocess::Node;
 use mesos_api::v1::framework_info::{Capability, capability};
 use mesos_api::v1::{AgentId, FrameworkId, FrameworkInfo, TaskId, TaskInfo, TaskStatus};
 use mesos_local::{Cluster, StartError};
 use mesos_scheduler::{Config, Running};
+use output::Output;
+use progress::Progress;
 use tokio::sync::mpsc;
+use volumes::Volumes;
 
 use super::launcher::{KILL_INTERVAL, LaunchEvent, Launcher, Plan, describe_no_fit, teardown};
 use super::status::{describe, exit_status, is_command_exit, is_terminal};
 use crate::address::Address;
 use crate::api::Api;
 use crate::args::Run;
-use crate::interrupt::Interrupts;
 use crate::leader::Leader;
+use crate::os::Interrupts;
 use crate::output::{BROKEN_PIPE, Closed, note};
 use crate::temporary::Temporary;
-use executor_filter::ExecutorFilter;
-use output::Output;
-use progress::Progress;
-use volumes::Volumes;
 
 /// Time without progress after which a "waiting for" message is printed.
 const WAIT_NOTICE_DELAY: Duration = Duration::from_secs(10);
@@ -89,15 +89,9 @@ pub(super) fn framework(name: &str, role: &str, user: &str) -> FrameworkInfo {
         name: name.to_owned(),
         roles: vec![role.to_owned()],
         capabilities: capabilities.map(|kind| Capability { r#type: Some(kind as i32) }).to_vec(),
-        hostname: nix::unistd::gethostname().ok().and_then(|name| name.into_string().ok()),
+        hostname: mesos_os::hostname(),
         ..Default::default()
     }
-}
-
-/// Returns the name of the effective user, or the UID if it has no name.
-pub(super) fn user() -> String {
-    let user = nix::unistd::User::from_uid(nix::unistd::geteuid());
-    user.ok().flatten().map_or_else(|| nix::unistd::geteuid().to_string(), |user| user.name)
 }
 
 /// Finds the leading master and the task's volumes.
@@ -126,7 +120,7 @@ async fn follow(args: &Run, leader: &Leader, task: TaskInfo, interrupts: &mut In
     let (launcher, events) = Launcher::new(Plan { tasks: vec![task], group: None });
     let launcher = launcher.with_attachments(volumes.as_ref().map(|it| it.attachments.clone()));
     let role = volumes.as_ref().map(|it| it.role.as_str()).or(args.role.as_deref());
-    let mut info = framework("mesos run", role.unwrap_or("*"), &user());
+    let mut info = framework("mesos run", role.unwrap_or("*"), &mesos_os::user_name());
     info.failover_timeout = Some(FAILOVER_TIMEOUT.as_secs_f64());
     let mut config = Config::new(leader.for_scheduler(), info);
     config.answer_wait_max = args.timeout;

@@ -1,6 +1,7 @@
 //! Maps a task's terminal status update to an exit status.
 
 use mesos_api::v1::{TaskState, TaskStatus};
+use mesos_os::Signal;
 
 /// Returns whether the state is terminal.
 pub(super) fn is_terminal(state: TaskState) -> bool {
@@ -32,28 +33,10 @@ fn command_status(message: &str) -> Option<u8> {
     digits.parse().ok().filter(|status| *status != 0)
 }
 
-/// Signals that terminate commands, by the descriptions that executors use for them.
-const SIGNALS: [(&str, u8); 15] = [
-    ("Hangup", 1),
-    ("Interrupt", 2),
-    ("Quit", 3),
-    ("Illegal instruction", 4),
-    ("Trace/breakpoint trap", 5),
-    ("Aborted", 6),
-    ("Bus error", 7),
-    ("Floating point exception", 8),
-    ("Killed", 9),
-    ("Segmentation fault", 11),
-    ("Broken pipe", 13),
-    ("Alarm clock", 14),
-    ("Terminated", 15),
-    ("CPU time limit exceeded", 24),
-    ("File size limit exceeded", 25),
-];
-
 fn signal_number(name: &str) -> Option<u8> {
     let name = name.split([':', '(']).next().unwrap_or(name).trim();
-    let known = SIGNALS.iter().find(|(known, _)| *known == name).map(|(_, number)| *number);
+    let known = (1..=64)
+        .find(|number| Signal::new(i32::from(*number)).is_some_and(|signal| signal.description() == name));
     known.or_else(|| name.parse().ok().filter(|number| (1..=64).contains(number)))
 }
 

@@ -2,7 +2,6 @@
 
 use std::fmt;
 use std::io::{self, Read};
-use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 
 use serde::Deserialize;
@@ -147,7 +146,7 @@ fn open(path: &Path) -> io::Result<String> {
     if metadata.len() > FILE_BYTES_MAX {
         return Err(io::Error::other(format!("the file exceeds {FILE_BYTES_MAX} bytes")));
     }
-    if metadata.permissions().mode() & 0o007 != 0 {
+    if mesos_os::mode(&metadata) & 0o007 != 0 {
         warn!(path = %path.display(), "credentials file is accessible to all users; restrict its permissions");
     }
     let mut text = String::new();

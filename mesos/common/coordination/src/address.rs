@@ -47,7 +47,7 @@ impl FromStr for MasterAddress {
     type Err = AddressError;
 
     fn from_str(text: &str) -> Result<Self, AddressError> {
-        match text.trim().strip_prefix("file://") {
+        match stout::path::from_file_uri(text.trim()) {
             Some(path) => {
                 let content = stout::fs::read_text(path, FILE_BYTES_MAX).map_err(AddressError::File)?;
                 literal(&content)

@@ -8,7 +8,6 @@ use libprocess::{Node, NodeBuilder};
 use tracing::info;
 
 use crate::flags::{NetworkFlags, disabled_endpoints};
-use crate::os;
 
 /// Environment variable that makes the node reject messages whose source IP differs from their claimed
 /// sender's.
@@ -100,7 +99,7 @@ impl NetworkFlags {
         }
         let ip = self.advertise_ip.unwrap_or(ip);
         let local = ip.is_loopback().then(|| "localhost".to_owned());
-        local.or_else(os::hostname).filter(|name| ip.is_unspecified() || resolves_to(name, ip))
+        local.or_else(mesos_os::hostname).filter(|name| ip.is_unspecified() || resolves_to(name, ip))
     }
 }
 
@@ -114,7 +113,7 @@ fn ip_match(variable: Option<String>) -> Result<bool, NetworkError> {
 
 fn discover_ip(command: &str) -> Result<IpAddr, NetworkError> {
     info!(command, "running IP discovery command");
-    let run = os::shell(command).output();
+    let run = mesos_os::shell(command).output();
     let output = run.map_err(|source| NetworkError::Run { command: command.to_owned(), source })?;
     let failed = |problem: String| NetworkError::Output { command: command.to_owned(), problem };
     if !output.status.success() {
@@ -156,6 +155,7 @@ mod tests {
         node.shutdown().await;
     }
 
+    #[cfg(unix)]
     #[test]
     fn discovery_command_provides_the_address() {
         assert_eq!(discovering("echo 10.1.2.3").unwrap(), Ipv4Addr::new(10, 1, 2, 3));

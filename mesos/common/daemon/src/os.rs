@@ -1,14 +1,14 @@
 //! Platform-specific functions.
 
-#[cfg(not(unix))]
-mod other;
 #[cfg(unix)]
 mod unix;
+#[cfg(windows)]
+mod windows;
 
-#[cfg(not(unix))]
-pub(crate) use other::*;
 #[cfg(unix)]
 pub(crate) use unix::*;
+#[cfg(windows)]
+pub(crate) use windows::*;
 
 /// File metadata other than size and modification time.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -60,6 +60,7 @@ mod flags;
 mod hooks;
 mod load;
 mod master;
+mod os;
 mod program;
 mod remote;
 mod secrets;

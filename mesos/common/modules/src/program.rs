@@ -105,11 +105,7 @@ impl Program {
         command: String,
         parameters: &BTreeMap<String, String>,
     ) -> Result<Self, String> {
-        // Restrict the socket directory to the current user.
-        let mut directory = tempfile::Builder::new();
-        #[cfg(unix)]
-        directory.permissions(std::os::unix::fs::PermissionsExt::from_mode(0o700));
-        let directory = directory.prefix("mesos-module-").tempdir().map_err(|error| error.to_string())?;
+        let directory = crate::os::socket_directory().map_err(|error| error.to_string())?;
         let endpoint = format!("unix://{}", directory.path().join("module.sock").display());
         let parameters = serde_json::to_string(parameters).map_err(|error| error.to_string())?;
         let spec = LaunchSpec { command, endpoint: endpoint.clone(), parameters };

@@ -54,7 +54,7 @@ pub async fn serve(server: ServerBuilder) -> Result<(), ServeError> {
 /// Completes when standard input reaches end of file, if it is a pipe. The daemon holds the write end.
 async fn parent_exited() {
     let (gone, receiver) = oneshot::channel::<()>();
-    if is_pipe() {
+    if crate::os::stdin_is_pipe() {
         // Use a plain thread, because a blocking read on one of tokio's threads would prevent the runtime
         // from shutting down.
         std::thread::spawn(move || {
@@ -65,15 +65,4 @@ async fn parent_exited() {
     } else {
         std::future::pending::<()>().await;
     }
-}
-
-#[cfg(unix)]
-fn is_pipe() -> bool {
-    use std::os::unix::fs::FileTypeExt;
-    std::fs::metadata("/dev/stdin").is_ok_and(|input| input.file_type().is_fifo())
-}
-
-#[cfg(not(unix))]
-fn is_pipe() -> bool {
-    false
 }

@@ -19,19 +19,18 @@ mod volumes;
 use std::error::Error;
 use std::pin::Pin;
 
+pub(crate) use cgroups::built_in;
 use mesos_api::v1::{ContainerStatus, ResourceStatistics};
+use mesos_container::Id;
+pub(crate) use table::{Creation, ISOLATORS};
 use tokio::sync::watch;
 
 use crate::helper::Spec;
-use crate::id::Id;
 use crate::isolation::IsolationOptions;
 use crate::launch_info::LaunchInfo;
 use crate::runtime::{ContainerDir, Record, RuntimeDir};
 use crate::usage::Processes;
 use crate::{ContainerConfig, Termination};
-
-pub(crate) use cgroups::built_in;
-pub(crate) use table::{Creation, ISOLATORS};
 
 /// An isolator error.
 pub(crate) type BoxError = Box<dyn Error + Send + Sync>;

@@ -9,13 +9,15 @@ use std::path::{Path, PathBuf};
 
 use mesos_api::v1;
 use mesos_api::v1::environment::variable;
+use mesos_container::Id;
 use mesos_linux::namespaces::Children;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::unix::pipe;
 use tokio::sync::watch;
+use zygotes::Supervisor;
+pub(crate) use zygotes::Zygotes;
 
 use crate::helper::{FETCHED, LAUNCHER, Spec, SwitchboardSpec, TASK};
-use crate::id::Id;
 use crate::isolator::{Launch, LimitWatch, Subject};
 use crate::launch_info::LaunchInfo;
 use crate::logger::{self, Copies};
@@ -23,8 +25,6 @@ use crate::runtime::ContainerDir;
 use crate::volumes::VolumeChange;
 use crate::watch::Identity;
 use crate::{ContainerClass, ContainerConfig, ContainerError, Options, WindowSize, sandbox};
-use zygotes::Supervisor;
-pub(crate) use zygotes::Zygotes;
 
 /// Longer responses from a helper are truncated.
 const RESPONSE_SIZE_MAX: u64 = 128 * 1024;

@@ -42,44 +42,36 @@
 #![forbid(unsafe_code)]
 
 mod apache;
-mod config;
 mod containerizer;
-mod csi_volumes;
 mod devices;
-mod error;
 mod helper;
-mod id;
 mod images;
 mod isolation;
 mod isolator;
 mod launch_info;
 mod launcher;
 mod logger;
+mod options;
 mod process;
 mod proxy_process;
-mod rotation;
 mod runtime;
 mod sandbox;
 mod switchboard;
 mod terminal;
-mod termination;
-mod timeline;
 mod usage;
 mod volumes;
 mod watch;
 
 pub use apache::apache_mesos_processes;
-pub use config::{ContainerClass, ContainerConfig, Helper, Options, StandaloneSandboxes};
-pub use containerizer::{ContainerSummary, Containerizer, start};
-pub use csi_volumes::{CsiVolumes, CsiVolumesHandle};
-pub use error::ContainerError;
+pub use containerizer::start;
 pub use helper::{PULL, launch_main};
 pub use isolation::{Isolation, IsolationError, IsolationOptions, PortRange};
+pub use mesos_container::{
+    AttachError, Attachment, ContainerClass, ContainerConfig, ContainerError, ContainerInput,
+    ContainerOutput, ContainerState, ContainerSummary, Containerizer, CsiVolumes, CsiVolumesHandle, Helper,
+    Launched, Logs, Output, Recovered, Rotation, Signal, StandaloneSandboxes, Termination, Volume,
+    WindowSize,
+};
+pub use options::Options;
 pub use proxy_process::ProxyProcess;
-pub use rotation::{Logs, Rotation};
 pub use sandbox::remove_sandbox;
-pub use switchboard::{AttachError, Attachment, ContainerInput, ContainerOutput, Output};
-pub use terminal::WindowSize;
-pub use termination::{Launched, Recovered, Termination};
-pub use timeline::ContainerState;
-pub use volumes::Volume;

@@ -2,7 +2,6 @@
 
 mod destroy;
 mod inspect;
-mod metrics;
 mod recover;
 mod remove;
 mod update;
@@ -13,27 +12,25 @@ use std::sync::Arc;
 
 use libprocess::{Context, Future, Process, Promise, Time};
 use mesos_api::v1;
+use mesos_container::{ContainerSummary, Id, Metrics, Timeline};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use stout::proc;
 use tokio::sync::watch::{Receiver, Sender, channel};
 use tracing::{info, warn};
+use update::Update;
 
-use crate::containerizer::ContainerSummary;
-use crate::id::Id;
 use crate::images::{self, Images};
 use crate::isolator::{LimitWatch, Subject};
 use crate::launcher::{self, Plan, Spawned, Zygotes};
 use crate::runtime::{ContainerDir, Record, RuntimeDir};
-use crate::timeline::Timeline;
+use crate::switchboard::Socket;
 use crate::volumes::VolumeChange;
 use crate::watch::{self, Identity};
 use crate::{
     Attachment, ContainerClass, ContainerConfig, ContainerError, ContainerState, Launched, Options,
     Termination,
 };
-use metrics::Metrics;
-use update::Update;
 
 /// Launches, monitors and destroys containers.
 pub(crate) struct ContainerizerProcess {
@@ -458,7 +455,9 @@ impl ContainerizerProcess {
             Some((container, id)) if !container.record.attachable => {
                 Future::failed(ContainerError::NotAttachable { id: id.to_string() })
             }
-            Some((_, id)) => Future::ready(Attachment::new(self.runtime.container(&id).path().to_owned())),
+            Some((_, id)) => Future::ready(Attachment::new(Arc::new(Socket(
+                self.runtime.container(&id).path().to_owned(),
+            )))),
         }
     }
 

@@ -21,10 +21,11 @@ use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
 use mesos_api::v1;
+use mesos_container::Id;
+use mesos_container::Limits;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-use crate::id::Id;
 use crate::{ContainerClass, Termination, Volume};
 
 /// Far larger than any of these files, unless it contains a huge environment.
@@ -294,20 +295,8 @@ impl Resources {
     }
 
     pub(crate) fn limits(&self) -> Limits {
-        let sum = |name: &str| {
-            let scalars = self.0.iter().filter(|resource| resource.name == name);
-            scalars.filter_map(|resource| Some(resource.scalar.as_ref()?.value)).reduce(|a, b| a + b)
-        };
-        let mem_bytes = sum("mem").map(|megabytes| (megabytes.max(0.0) * 1024.0 * 1024.0) as u64);
-        Limits { cpus: sum("cpus"), mem_bytes }
+        Limits::of(&self.0)
     }
-}
-
-/// The CPU and memory totals of a container's resources.
-#[derive(Debug, Clone, Copy, PartialEq, Default)]
-pub(crate) struct Limits {
-    pub(crate) cpus: Option<f64>,
-    pub(crate) mem_bytes: Option<u64>,
 }
 
 /// Builds a scalar resource.

@@ -6,33 +6,14 @@ use std::os::fd::{AsFd, OwnedFd};
 use std::os::unix::ffi::OsStringExt;
 use std::path::{Path, PathBuf};
 
-use mesos_api::v1::TtyInfo;
 use nix::fcntl::OFlag;
 use nix::sys::stat::Mode;
 use nix::unistd::{Gid, Uid, fchown};
 use rustix::process::ioctl_tiocsctty;
 use rustix::pty::{OpenptFlags, grantpt, ioctl_tiocgptpeer, openpt, ptsname, unlockpt};
 use rustix::termios::{Winsize, tcsetwinsize};
-use serde::{Deserialize, Serialize};
 
-/// The size of a terminal in characters.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub struct WindowSize {
-    /// The number of lines.
-    pub rows: u16,
-    /// The number of characters per line.
-    pub columns: u16,
-}
-
-impl WindowSize {
-    /// Returns the window size in `info`, with each dimension clamped to the maximum that a terminal
-    /// supports.
-    pub fn of(info: &TtyInfo) -> Option<Self> {
-        let within = |value: u32| u16::try_from(value).unwrap_or(u16::MAX);
-        let size = info.window_size.as_ref()?;
-        Some(Self { rows: within(size.rows), columns: within(size.columns) })
-    }
-}
+use crate::WindowSize;
 
 /// A newly allocated pseudoterminal, as held by the supervisor.
 pub(crate) struct Terminal {
@@ -84,6 +65,7 @@ pub(crate) fn take_control(terminal: &File) -> io::Result<()> {
 mod tests {
     use std::io::{Read, Write};
 
+    use mesos_api::v1::TtyInfo;
     use rustix::termios::tcgetwinsize;
 
     use super::*;

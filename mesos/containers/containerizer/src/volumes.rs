@@ -8,28 +8,14 @@ use std::io;
 use std::os::unix::fs::{MetadataExt, lchown};
 use std::path::{Path, PathBuf};
 
+pub(crate) use mounted::{has_own_root, set_modes};
 use nix::errno::Errno;
 use nix::unistd::geteuid;
-use serde::{Deserialize, Serialize};
 
-use crate::{ContainerError, sandbox};
-pub(crate) use mounted::{has_own_root, set_modes};
+use crate::{ContainerError, Volume, sandbox};
 
 /// The kernel's limit on the symlinks in a path.
 const LINKS_MAX: usize = 40;
-
-/// A directory or device that outlives the container, such as a persistent volume or a `BLOCK` disk.
-///
-/// It appears in the sandbox as a symlink, or as a mount if the container has its own root filesystem. Unless
-/// another container uses it, the directory (but not its contents) is assigned to the sandbox's owner. A
-/// device belongs to the container's user only while the container has it.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-pub struct Volume {
-    /// The target path, relative to the sandbox.
-    pub path: PathBuf,
-    /// The directory or device on the host, or a symlink to one.
-    pub directory: PathBuf,
-}
 
 /// The operations needed to change a container's set of volumes.
 #[derive(Debug)]

@@ -9,14 +9,14 @@ use std::sync::Arc;
 
 use libprocess::{Context, Future, Node, Pid};
 use mesos_api::v1::{ContainerId, ContainerStatus, Resource, ResourceStatistics};
+use mesos_containerizer::Signal;
 use mesos_containerizer::{
     Attachment, ContainerConfig, ContainerSummary, Containerizer, Launched, Recovered, Termination, Volume,
 };
-use nix::sys::signal::Signal;
+use process::DockerProcess;
 use tracing::warn;
 
 use crate::{EngineError, Options};
-use process::DockerProcess;
 
 /// Starts a containerizer that runs containers of type `DOCKER` on the Docker engine and delegates all others
 /// to `mesos`.

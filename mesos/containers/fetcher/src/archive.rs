@@ -86,7 +86,7 @@ const SUFFIXES: &[(&str, Kind)] = &[
 
 impl Kind {
     pub(crate) fn of(path: &Path) -> Option<Self> {
-        let name = path.file_name()?.as_encoded_bytes();
+        let name = crate::os::fold_case(path.file_name()?.as_encoded_bytes());
         SUFFIXES.iter().find(|(suffix, _)| name.ends_with(suffix.as_bytes())).map(|(_, kind)| *kind)
     }
 }
@@ -149,7 +149,7 @@ fn corrupt(error: io::Error) -> ArchiveError {
     ArchiveError::Corrupt(error.to_string())
 }
 
-#[cfg(test)]
+#[cfg(all(test, unix))]
 mod comparison_tests;
 #[cfg(test)]
 mod tests;

@@ -9,17 +9,15 @@ mod directory;
 mod eviction;
 mod link;
 
-use std::fs::{self, File, Permissions};
+use std::fs::{self, File};
 use std::io::{self, Read};
-use std::os::unix::fs::PermissionsExt;
 use std::path::PathBuf;
 use std::time::SystemTime;
-
-use serde::{Deserialize, Serialize};
 
 use directory::{Directory, Locked};
 pub use link::CacheLink;
 pub(crate) use link::CacheResponse;
+use serde::{Deserialize, Serialize};
 
 /// A cache shared by any number of processes of one user. Other users access it through a [`CacheLink`]. All
 /// methods block.
@@ -70,7 +68,7 @@ impl Cache {
         let directory = Directory::open(&self.directory)?;
         for may_wait in [true, false] {
             let lock = directory.lock()?;
-            if let Ok(file) = File::open(directory.complete(key)) {
+            if let Ok(file) = File::options().read(true).write(true).open(directory.complete(key)) {
                 file.set_modified(SystemTime::now())?;
                 return Ok(Lookup::Present(Locked::shared(file)?));
             }
@@ -117,11 +115,13 @@ impl Claim {
     fn fill(mut self, content: impl Read, mode: u32) -> io::Result<()> {
         copy_exactly(content, &*self.file, self.file.metadata()?.len())?;
         self.file.set_modified(SystemTime::now())?;
-        self.file.set_permissions(Permissions::from_mode(mode & 0o777 | 0o600))?;
+        mesos_os::set_file_mode(&self.file, mode & 0o777 | 0o600)?;
         let _lock = self.directory.lock()?;
         fs::rename(self.directory.partial(&self.key), self.directory.complete(&self.key))?;
         self.is_filled = true;
-        self.file.unlock()
+        // Release the file before the directory. If this fails, closing the file releases it.
+        let _ = self.file.unlock();
+        Ok(())
     }
 }
 

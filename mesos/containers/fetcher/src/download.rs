@@ -6,23 +6,22 @@ mod http;
 mod proxy;
 
 use std::error::Error;
-use std::os::unix::fs::OpenOptionsExt;
 use std::path::Path;
 use std::time::Duration;
 
 use bytes::Bytes;
+use connector::Connector;
 use http_body_util::BodyExt;
 use hyper::body::Incoming;
 use hyper::header::LOCATION;
 use percent_encoding::{CONTROLS, percent_decode_str, percent_encode};
+pub use proxy::Proxies;
 use tokio::io::AsyncWriteExt;
 use tokio::time::{Instant, timeout};
 use url::Url;
 
 use crate::item::Item;
 use crate::{FetchError, FetchPlan};
-use connector::Connector;
-pub use proxy::Proxies;
 
 /// The schemes that can be downloaded, and that a redirect can lead to.
 pub(crate) const SCHEMES: [&str; 4] = ["http", "https", "ftp", "ftps"];
@@ -112,10 +111,8 @@ impl Transfer<'_> {
     }
 
     async fn receive(&self, mut body: Body) -> Result<(), FetchError> {
-        let mut options = std::fs::OpenOptions::new();
-        options.write(true).create_new(true).mode(0o644);
-        let options = tokio::fs::OpenOptions::from(options);
-        let mut file = options.open(self.path).await.map_err(|cause| self.write_error(cause))?;
+        let file = mesos_os::create_file(self.path, 0o644).map_err(|cause| self.write_error(cause))?;
+        let mut file = tokio::fs::File::from_std(file);
         let mut rate = RateMonitor::new(self.plan.options.stall_timeout, Instant::now());
         while let Some(chunk) = self.step(body.chunk()).await? {
             if rate.is_too_slow(chunk.len(), Instant::now()) {

@@ -1,8 +1,7 @@
 //! Fetches the URIs of a command.
 
-use std::fs::{self, Permissions};
+use std::fs;
 use std::io;
-use std::os::unix::fs::{MetadataExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 
 use mesos_api::v1::command_info::Uri;
@@ -10,7 +9,7 @@ use mesos_api::v1::command_info::Uri;
 use crate::archive::{self, ArchiveError, ArchiveLimits, Kind};
 use crate::cache::CacheResponse;
 use crate::item::{Item, PostAction, Source};
-use crate::{CacheLink, FetchError, FetchOptions, Proxies, download, hadoop, local};
+use crate::{CacheLink, FetchError, FetchOptions, Proxies, download, local, os};
 
 /// The URIs to fetch and their destination.
 #[derive(Debug, Clone, PartialEq)]
@@ -134,7 +133,7 @@ impl Sources<'_> {
         match &item.source {
             Source::Local(from) => local::copy(item, from, path).await,
             Source::Web(url) => download::download(item, url, path, self.plan).await,
-            Source::Hadoop(url) => hadoop::copy(item, url, path, options).await,
+            Source::Hadoop(url) => os::copy_with_hadoop(item, url, path, options).await,
         }?;
         verify(item, path).await
     }
@@ -167,7 +166,7 @@ async fn post_process(item: &Item, path: &Path, plan: &FetchPlan) -> Result<&'st
     match (item.action, Kind::of(path)) {
         (PostAction::Keep, _) => Ok(""),
         (PostAction::MakeExecutable, _) => {
-            fs::set_permissions(path, Permissions::from_mode(0o755)).map_err(|cause| FetchError::Write {
+            mesos_os::set_mode(path, 0o755).map_err(|cause| FetchError::Write {
                 uri: item.uri.clone(),
                 path: path.to_owned(),
                 cause,
@@ -177,7 +176,7 @@ async fn post_process(item: &Item, path: &Path, plan: &FetchPlan) -> Result<&'st
         (PostAction::Extract, None) => Ok(" (kept as it is: its name is not that of an archive)"),
         (PostAction::Extract, Some(kind)) => {
             let (archive, sandbox, limits) = (path.to_owned(), plan.sandbox.clone(), plan.limits);
-            let inode = || path.symlink_metadata().map(|metadata| metadata.ino()).ok();
+            let inode = || mesos_os::file_index(path).ok();
             let before = inode();
             blocking(move || archive::extract(kind, &archive, &sandbox, limits)).await.map_err(|cause| {
                 FetchError::Extract { uri: item.uri.clone(), path: path.to_owned(), cause }

@@ -4,6 +4,7 @@ use std::path::{Component, Path, PathBuf};
 
 use mesos_api::redact;
 use mesos_api::v1::command_info::Uri;
+use stout::path::Style;
 use url::Url;
 
 use crate::FetchError;
@@ -46,6 +47,8 @@ pub(crate) struct Item {
 impl Item {
     pub(crate) fn new(uri: &Uri, frameworks_home: Option<&Path>) -> Result<Self, FetchError> {
         let value = uri.value.trim_start();
+        let is_local = value.split_once("://").is_none_or(|(scheme, _)| scheme.eq_ignore_ascii_case("file"));
+        let value = &*if is_local { Style::NATIVE.with_slashes(value) } else { value.into() };
         let invalid =
             |problem: String| FetchError::Invalid { uri: redact::uri(&uri.value).into_owned(), problem };
         if value.is_empty() {
@@ -57,7 +60,7 @@ impl Item {
         let (location, checksum) = Checksum::split(value).map_err(invalid)?;
         let source = source(location, frameworks_home).map_err(invalid)?;
         let output = match uri.output_file.as_deref() {
-            Some(file) => sandbox_relative(file)
+            Some(file) => sandbox_relative(&Style::NATIVE.with_slashes(file))
                 .map_err(|problem| invalid(format!("output_file '{file}' {problem}")))?,
             None => sandbox_relative(base_name(location, &source).map_err(invalid)?)
                 .map_err(|problem| invalid(format!("the file name {problem}")))?,
@@ -76,17 +79,17 @@ impl Item {
 
 fn source(uri: &str, frameworks_home: Option<&Path>) -> Result<Source, String> {
     let Some((scheme, rest)) = uri.split_once("://") else {
-        let path = Path::new(uri.strip_prefix("file:").unwrap_or(uri));
+        let path = Path::new(Style::NATIVE.local_path(uri.strip_prefix("file:").unwrap_or(uri)));
         return match frameworks_home {
-            _ if path.is_absolute() => Ok(Source::Local(path.to_owned())),
+            _ if path.has_root() => Ok(Source::Local(path.to_owned())),
             Some(home) if !home.as_os_str().is_empty() => Ok(Source::Local(home.join(path))),
             _ => Err("a relative path requires --frameworks_home".into()),
         };
     };
     match scheme.to_ascii_lowercase().as_str() {
         "file" => {
-            let path = rest.strip_prefix("localhost").unwrap_or(rest);
-            if !path.starts_with('/') {
+            let path = Style::NATIVE.local_path(rest.strip_prefix("localhost").unwrap_or(rest));
+            if !Path::new(path).has_root() {
                 return Err("a file URI requires an absolute path".into());
             }
             Ok(Source::Local(PathBuf::from(path)))
@@ -123,7 +126,10 @@ fn sandbox_relative(file: &str) -> Result<PathBuf, &'static str> {
     let mut path = PathBuf::new();
     for component in Path::new(file).components() {
         match component {
-            Component::Normal(part) => path.push(part),
+            Component::Normal(part) if Style::NATIVE.is_valid_name(&part.to_string_lossy()) => {
+                path.push(part)
+            }
+            Component::Normal(_) => return Err("is reserved or has a character that this system forbids"),
             Component::CurDir => {}
             Component::ParentDir | Component::RootDir | Component::Prefix(_) => {
                 return Err("is not within the sandbox");
@@ -186,7 +192,7 @@ mod tests {
         check("-D://h/a", Err("invalid scheme"));
         check("/a#sha256=abc", Err("64 hexadecimal digits"));
         check("/a/it's", Err("character '\\''"));
-        check("/a/b\\c", Err("character '\\\\'"));
+        check("http://h/a/b\\c", Err("character '\\\\'"));
         check("/a/..", Err("not within the sandbox"));
         check("/", Err("has no file name"));
     }

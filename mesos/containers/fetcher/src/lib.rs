@@ -39,10 +39,10 @@ mod checksum;
 mod download;
 mod error;
 mod fetch;
-mod hadoop;
 mod item;
 mod local;
 mod options;
+mod os;
 
 pub use archive::{ArchiveError, ArchiveLimits};
 pub use cache::{Cache, CacheLink};

@@ -1,8 +1,7 @@
 //! Copying of local files.
 
-use std::fs::{File, OpenOptions, Permissions};
+use std::fs::File;
 use std::io;
-use std::os::unix::fs::{OpenOptionsExt, PermissionsExt};
 use std::path::Path;
 
 use crate::FetchError;
@@ -26,8 +25,8 @@ fn copy_file(from: &Path, to: &Path) -> io::Result<()> {
         return Err(io::Error::new(io::ErrorKind::InvalidInput, "not a regular file"));
     }
     let mut source = File::open(from)?;
-    let mode = source.metadata()?.permissions().mode() & 0o777;
-    let mut target = OpenOptions::new().write(true).create_new(true).mode(0o600).open(to)?;
+    let mode = mesos_os::mode(&source.metadata()?) & 0o777;
+    let mut target = mesos_os::create_file(to, 0o600)?;
     io::copy(&mut source, &mut target)?;
-    target.set_permissions(Permissions::from_mode(mode | 0o400))
+    mesos_os::set_file_mode(&target, mode | 0o400)
 }

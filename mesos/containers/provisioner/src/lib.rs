@@ -55,7 +55,7 @@ mod unpack;
 
 pub use backend::Backend;
 pub use error::{ProvisionError, StartError};
-pub use mesos_images::{RuntimeConfig, Source};
+pub use mesos_images::{ImageSummary, Prune, PruneReport, RuntimeConfig, Source};
 pub use options::{Limits, Options, Puller};
-pub use provisioner::{ImageSummary, Provisioned, Provisioner, Prune, PruneReport};
+pub use provisioner::{Provisioned, Provisioner};
 pub use pull::pull_main;

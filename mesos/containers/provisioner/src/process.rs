@@ -12,15 +12,15 @@ use libprocess::{Context, Future, Process, Promise};
 use mesos_api::v1::image::Type;
 use mesos_api::v1::{ContainerId, Image, secret};
 use mesos_images::{Credentials, ImageName, LayerId};
+use metrics::Metrics;
+use pulls::{Pull, PullKey};
 use tracing::{info, warn};
 use uuid::Uuid;
 
 use crate::containers::{Container, Containers, Provision};
-use crate::provisioner::{ImageSummary, Provisioned};
 use crate::store::{Contents, Lock, Record, Store, bytes_of};
 use crate::{Backend, Options, ProvisionError, StartError};
-use metrics::Metrics;
-use pulls::{Pull, PullKey};
+use crate::{ImageSummary, Provisioned};
 
 /// The actor that manages images and creates root file systems.
 pub(crate) struct ProvisionerProcess {

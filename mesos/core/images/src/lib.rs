@@ -29,6 +29,7 @@ pub mod credentials;
 pub mod digest;
 mod fields;
 pub mod gc;
+mod inventory;
 pub mod layers;
 pub mod manifest;
 pub mod name;
@@ -38,6 +39,7 @@ pub mod runtime;
 
 pub use credentials::{Credentials, Login};
 pub use digest::Digest;
+pub use inventory::{ImageSummary, Prune, PruneReport};
 pub use layers::{Layer, LayerId};
 pub use name::{ImageName, InvalidName, Source};
 pub use platform::Platform;

@@ -1,9 +1,11 @@
 //! The layout of an agent's work directory.
 
+use std::borrow::Cow;
 use std::path::{Path, PathBuf};
 
 use mesos_api::v1::{self, resource::disk_info::source};
 use mesos_resources::Resource;
+use stout::path::Style;
 
 /// The maximum length of an ID that is used as a directory name.
 pub const ID_BYTES_MAX: usize = 255;
@@ -216,17 +218,17 @@ impl Layout {
 
     /// Returns the file with the `Task`.
     pub fn task_info(&self, id: RunId<'_>, task: &str) -> PathBuf {
-        self.tasks(id).join(task).join("task.info")
+        self.tasks(id).join(&*escape(task)).join("task.info")
     }
 
     /// Returns the file with a task's status updates and acknowledgements.
     pub fn task_updates(&self, id: RunId<'_>, task: &str) -> PathBuf {
-        self.tasks(id).join(task).join("task.updates")
+        self.tasks(id).join(&*escape(task)).join("task.updates")
     }
 
     /// Returns the sandbox of a standalone container.
     pub fn container(&self, container: &str) -> PathBuf {
-        self.work_dir.join("containers").join(container)
+        self.work_dir.join("containers").join(&*escape(container))
     }
 
     /// Returns the directory of a persistent volume, or `None` if the resource does not have one.
@@ -235,7 +237,9 @@ impl Layout {
         let id = volume.persistence_id()?;
         check_id(id).ok()?;
         // A role may contain slashes but not spaces, so this mapping is unambiguous.
-        let below = |root: &Path| root.join("volumes/roles").join(role.replace('/', " ")).join(id);
+        let below = |root: &Path| {
+            root.join("volumes").join("roles").join(&*escape(&role.replace('/', " "))).join(&*escape(id))
+        };
         let Some(disk) = volume.disk().and_then(|disk| disk.source.as_ref()) else {
             return Some(below(&self.work_dir));
         };
@@ -269,16 +273,26 @@ pub fn container_text(id: &v1::ContainerId) -> String {
     }
 }
 
+/// Returns the directory name for an ID that a framework or an operator chose.
+fn escape(id: &str) -> Cow<'_, str> {
+    Style::NATIVE.escape(id)
+}
+
+/// Returns the ID that a directory name stands for.
+pub fn id_of(name: impl AsRef<std::ffi::OsStr>) -> String {
+    Style::NATIVE.unescape(&name.as_ref().to_string_lossy()).into_owned()
+}
+
 fn agent_in(root: &Path, agent: &str) -> PathBuf {
     root.join("slaves").join(agent)
 }
 
 fn framework_in(root: &Path, agent: &str, framework: &str) -> PathBuf {
-    agent_in(root, agent).join("frameworks").join(framework)
+    agent_in(root, agent).join("frameworks").join(&*escape(framework))
 }
 
 fn executor_in(root: &Path, agent: &str, framework: &str, executor: &str) -> PathBuf {
-    framework_in(root, agent, framework).join("executors").join(executor)
+    framework_in(root, agent, framework).join("executors").join(&*escape(executor))
 }
 
 fn run_in(root: &Path, id: RunId<'_>) -> PathBuf {
@@ -291,6 +305,7 @@ mod tests {
 
     const RUN: RunId<'_> = RunId { agent: "S0", framework: "F", executor: "E", container: "C" };
 
+    #[cfg(unix)]
     #[test]
     fn paths_match_apache_mesos() {
         let layout = Layout::new("/w");

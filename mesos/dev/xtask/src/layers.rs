@@ -4,9 +4,9 @@ use crate::workspace::Package;
 
 /// The layers, lowest first. A package may depend on packages in lower layers, and on those in its own layer
 /// only if [`SAME_LAYER`] lists the dependency.
-pub const LAYERS: [&[&str]; 12] = [
-    &["stout", "mesos-heap", "mesos-webui", "bars"],
-    &["libprocess", "mesos-api"],
+pub const LAYERS: [&[&str]; 13] = [
+    &["stout", "mesos-heap", "mesos-webui", "mesos-windows", "bars"],
+    &["libprocess", "mesos-api", "mesos-os"],
     &["mesos-resources", "libprocess-grpc", "libprocess-test"],
     &[
         "mesos-access",
@@ -32,8 +32,10 @@ pub const LAYERS: [&[&str]; 12] = [
         "mesos-modules",
         "mesos-csi",
     ],
+    &["mesos-container"],
     &[
         "mesos-containerizer",
+        "mesos-job-containerizer",
         "mesos-csi-plugin",
         "mesos-executor",
         "mesos-resource-provider",
@@ -74,7 +76,8 @@ pub const SAME_LAYER: [(&str, &str, &str); 6] = [
 ];
 
 /// Crates that a pure package must not depend on.
-pub const IMPURE: [&str; 7] = ["libprocess", "tokio", "futures", "hyper", "rand", "nix", "tempfile"];
+pub const IMPURE: [&str; 8] =
+    ["libprocess", "mesos-os", "tokio", "futures", "hyper", "rand", "nix", "tempfile"];
 
 /// Returns the layering rules that a package's dependencies violate.
 pub fn violations(package: &Package) -> Vec<String> {

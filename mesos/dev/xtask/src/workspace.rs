@@ -156,8 +156,10 @@ mod tests {
             let main = root().join(&package.directory).join("src/main.rs");
             for file in [lib, main].iter().filter(|file| file.is_file()) {
                 let forbids = std::fs::read_to_string(file).unwrap().contains("#![forbid(unsafe_code)]");
-                let is_low_level =
-                    matches!(package.name.as_str(), "libprocess" | "stout" | "mesos-linux" | "mesos-heap");
+                let is_low_level = matches!(
+                    package.name.as_str(),
+                    "libprocess" | "stout" | "mesos-linux" | "mesos-windows" | "mesos-heap"
+                );
                 assert!(forbids || is_low_level, "{} does not forbid unsafe code", file.display());
             }
         }

@@ -6,7 +6,6 @@ mod tests;
 
 use std::fs::{self, File};
 use std::io;
-use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -15,12 +14,11 @@ use mesos_api::internal::log as proto;
 use mesos_api::internal::log::record;
 use mesos_api::protobuf;
 use mesos_paxos::{Action, Change, Metadata, Status};
-use nix::fcntl::{FcntlArg, fcntl};
-use nix::libc;
 use rusty_leveldb::{DB, LdbIterator};
 use tempfile::TempDir;
 use tracing::info;
 
+use crate::os;
 use crate::storage::{Mark, Storage, StorageError};
 
 /// Directory that the LevelDB files are moved to after the import, so that the stale data is not used again.
@@ -62,7 +60,7 @@ pub(crate) fn preview(directory: &Path) -> Result<Option<TempDir>, StorageError>
         return Ok(None);
     }
     // Other users must not be able to read the registry.
-    let work = tempfile::Builder::new().permissions(fs::Permissions::from_mode(0o700)).tempdir();
+    let work = os::private_directory();
     let work = work.map_err(|error| failed(directory, error))?;
     if leveldb {
         convert(directory, work.path()).map_err(|reason| failed(directory, reason))?;
@@ -110,15 +108,7 @@ fn is_in_use(directory: &Path) -> io::Result<bool> {
         Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(false),
         file => file?,
     };
-    let mut lock = libc::flock {
-        l_type: libc::F_WRLCK as libc::c_short,
-        l_whence: libc::SEEK_SET as libc::c_short,
-        l_start: 0,
-        l_len: 0,
-        l_pid: 0,
-    };
-    fcntl(&file, FcntlArg::F_GETLK(&mut lock))?;
-    Ok(i32::from(lock.l_type) != libc::F_UNLCK)
+    os::is_locked(&file)
 }
 
 /// Returns the LevelDB files in `directory`.

@@ -39,6 +39,7 @@ mod location;
 mod log;
 mod network;
 pub mod offline;
+mod os;
 mod proposer;
 mod replica;
 mod roles;

@@ -44,10 +44,7 @@ pub enum Outcome {
 impl Outcome {
     /// Converts a command's wait status to an outcome, with the exit code that a shell would report.
     pub fn of_wait_status(status: i32) -> Self {
-        Self::Exited(match status & 0x7f {
-            0 => (status >> 8) & 0xff,
-            signal => 128 + signal,
-        })
+        Self::Exited(mesos_os::ExitStatus::from_wait_status(status).shell_code())
     }
 }
 

@@ -7,12 +7,12 @@ use std::time::Duration;
 use futures::future::BoxFuture;
 use mesos_api::v1::{CommandInfo, ContainerId};
 use mesos_checks::{CommandRunner, Outcome, within};
-use nix::sys::signal::Signal;
 use uuid::Uuid;
 
 use crate::CallError;
-use crate::command::{Child, Streams};
+use crate::command::Streams;
 use crate::nested::Containers;
+use crate::os::{Child, Signal};
 use crate::tasks;
 
 /// A runner that starts commands as processes alongside the task.
@@ -120,6 +120,7 @@ mod tests {
 
     use super::*;
 
+    #[cfg(unix)]
     #[tokio::test]
     async fn command_reports_exit_code_and_is_killed_on_timeout() {
         let directory = tempfile::tempdir().unwrap();

@@ -20,6 +20,7 @@ mod driver;
 mod executor;
 mod nested;
 mod options;
+mod os;
 mod stderr;
 mod tasks;
 #[cfg(test)]
@@ -35,7 +36,7 @@ pub use options::{EnvironmentError, Options};
 fn main<E: Executor>(executor: impl FnOnce(&Options) -> E) -> ExitCode {
     // Tasks run as the same user and could otherwise read the executor's token from its environment and
     // memory.
-    if let Err(error) = nix::sys::prctl::set_dumpable(false) {
+    if let Err(error) = os::hide_memory() {
         stderr::log_line(&format!(
             "Failed to hide the executor's authentication token from its tasks: {error}"
         ));

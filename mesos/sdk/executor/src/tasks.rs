@@ -52,51 +52,7 @@ pub(crate) fn status(executor_id: &ExecutorId, task_id: &TaskId, state: TaskStat
 
 /// Formats a wait status for a status message.
 pub(crate) fn describe(wait_status: i32) -> String {
-    let signal = wait_status & 0x7f;
-    if signal == 0 {
-        return format!("exited with status {}", (wait_status >> 8) & 0xff);
-    }
-    let core = if wait_status & 0x80 == 0 { "" } else { " (core dumped)" };
-    format!("terminated with signal {}{core}", signal_name(signal))
-}
-
-/// Returns the signal's name, as `strsignal` would.
-fn signal_name(signal: i32) -> String {
-    const NAMES: [&str; 31] = [
-        "Hangup",
-        "Interrupt",
-        "Quit",
-        "Illegal instruction",
-        "Trace/breakpoint trap",
-        "Aborted",
-        "Bus error",
-        "Floating point exception",
-        "Killed",
-        "User defined signal 1",
-        "Segmentation fault",
-        "User defined signal 2",
-        "Broken pipe",
-        "Alarm clock",
-        "Terminated",
-        "Stack fault",
-        "Child exited",
-        "Continued",
-        "Stopped (signal)",
-        "Stopped",
-        "Stopped (tty input)",
-        "Stopped (tty output)",
-        "Urgent I/O condition",
-        "CPU time limit exceeded",
-        "File size limit exceeded",
-        "Virtual timer expired",
-        "Profiling timer expired",
-        "Window changed",
-        "I/O possible",
-        "Power failure",
-        "Bad system call",
-    ];
-    let name = usize::try_from(signal - 1).ok().and_then(|index| NAMES.get(index));
-    name.map_or_else(|| format!("{signal}"), |name| (*name).to_owned())
+    mesos_os::ExitStatus::from_wait_status(wait_status).to_string()
 }
 
 #[cfg(test)]

@@ -60,6 +60,7 @@ mod error;
 mod features;
 mod legacy;
 mod metrics;
+mod os;
 mod plugin;
 mod response;
 mod retry;

@@ -1,6 +1,5 @@
 //! Management of CSI plugin containers.
 
-use std::os::unix::fs::{MetadataExt, symlink};
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
@@ -9,8 +8,10 @@ use mesos_api::v1::environment::Variable;
 use mesos_api::v1::{
     CommandInfo, ContainerId, ContainerInfo, CsiPluginContainerInfo, Environment, Volume, volume,
 };
-use tokio::net::UnixStream;
+use mesos_os::symlink;
 use tracing::{info, warn};
+
+use crate::os::{directory_owner, remove_stale};
 
 /// A launcher for standalone containers, which belong to no executor. The agent implements it.
 pub trait Containers: Send + Sync + 'static {
@@ -90,7 +91,7 @@ impl PluginContainer {
         }
         fs::create_dir(&directory)?;
         // Restrict access to the plugin to the current user.
-        fs::set_permissions(&directory, std::os::unix::fs::PermissionsExt::from_mode(0o700))?;
+        mesos_os::set_mode(&directory, 0o700)?;
         let link = self.directory.join("endpoint");
         let _ = fs::remove_file(&link);
         symlink(&directory, &link)?;
@@ -100,10 +101,8 @@ impl PluginContainer {
     /// Returns the plugin's socket directory if it still exists and is owned by the agent's user. After the
     /// temporary directory has been cleaned, another user may have taken the name.
     fn endpoint(&self) -> Option<PathBuf> {
-        let owner =
-            |path: &Path| path.symlink_metadata().ok().filter(fs::Metadata::is_dir).map(|it| it.uid());
         let there = fs::read_link(self.directory.join("endpoint")).ok()?;
-        (owner(&there)? == owner(&self.directory)?).then_some(there)
+        (directory_owner(&there)? == directory_owner(&self.directory)?).then_some(there)
     }
 
     /// Returns whether the recorded configuration, which a running container would have, matches the desired
@@ -187,15 +186,6 @@ impl PluginContainer {
             warn!(container = %self.id, %error, "failed to remove the directories of a CSI plugin container");
         }
         info!(container = %self.id, "removed CSI plugin container");
-    }
-}
-
-/// Removes the stale socket of a killed plugin, because not every plugin can bind to a path that already
-/// exists.
-async fn remove_stale(socket: &Path) {
-    if UnixStream::connect(socket).await.is_err_and(|error| error.kind() == io::ErrorKind::ConnectionRefused)
-    {
-        let _ = fs::remove_file(socket);
     }
 }
 

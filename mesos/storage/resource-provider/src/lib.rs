@@ -47,6 +47,7 @@ mod external;
 mod host;
 mod local;
 mod manager;
+mod os;
 mod profiles;
 mod provider;
 mod services;

@@ -7,10 +7,9 @@ use mesos_api::v1::agent::call::{GetContainers, Type};
 use mesos_api::v1::agent::response::{self, WaitContainer, WaitNestedContainer};
 use mesos_api::v1::agent::{Call, Response as Message};
 use mesos_api::v1::{CommandInfo, ContainerId, ContainerInfo, Resource, TaskInfo, TaskResourceLimitation};
-use mesos_containerizer::{ContainerConfig, ContainerError, Launched, Termination};
+use mesos_container::{ContainerConfig, ContainerError, Launched, Signal, Termination};
 use mesos_resources::Resources;
 use mesos_workload::paths::container_text;
-use nix::sys::signal::Signal;
 
 use super::{Incoming, validation};
 use crate::http::containers::{self, ContainerFilter};
@@ -201,10 +200,15 @@ pub(super) async fn kill(incoming: Incoming, call: Call) -> Result<Response, Err
     authorize(&incoming, ContainerOperation::Kill.action(&id), &id, None).await?;
     let nested = call.kill_nested_container.and_then(|kill| kill.signal);
     let number = nested.or(call.kill_container.and_then(|kill| kill.signal));
-    let signal = number.map_or(Ok(Signal::SIGKILL), Signal::try_from);
-    let signal = signal.map_err(|_| Response::bad_request("invalid signal number"))?;
+    let signal = number.map_or(Some(Signal::SIGKILL), Signal::new);
+    let signal = signal.ok_or_else(|| Response::bad_request("invalid signal number"))?;
     let found =
-        incoming.view.containerizer.kill(&id, signal).await.map_err(|error| common::failed(&error))?;
+        incoming.view.containerizer.kill(&id, signal).await.map_err(|error| {
+            match ContainerError::of(&error) {
+                Some(ContainerError::UnsupportedSignal { .. }) => Response::bad_request(error.to_string()),
+                _ => common::failed(&error),
+            }
+        })?;
     if found { Ok(Response::ok()) } else { Err(not_found(&id)) }
 }
 

@@ -6,7 +6,6 @@ use anyhow::Context as _;
 use mesos_api::v1::ContainerId;
 use mesos_api::v1::agent::response::WaitContainer;
 use mesos_api::v1::agent::{Call, call};
-use tokio::signal::unix::{SignalKind, signal};
 use tokio::task::JoinHandle;
 use uuid::Uuid;
 
@@ -15,9 +14,9 @@ use crate::api::Api;
 use crate::args::containers::{AttachContainer, Exec};
 use crate::attach::{self, Input, InputEnd};
 use crate::commands::command_info::command_info;
-use crate::interrupt::Interrupts;
+use crate::os::Interrupts;
+use crate::os::terminal::Raw;
 use crate::output::note;
-use crate::terminal::Raw;
 
 /// Exit status after Ctrl-C, following shell conventions.
 const INTERRUPTED: u8 = 130;
@@ -111,7 +110,7 @@ async fn connect(
     input_options: Option<InputOptions>,
     interrupts: &mut Interrupts,
 ) -> anyhow::Result<Outcome> {
-    let mut quit = signal(SignalKind::quit()).context("cannot listen for SIGQUIT")?;
+    let mut quit = crate::os::quit_events()?;
     let raw = input_options.as_ref().is_some_and(|input_options| input_options.terminal);
     let _raw = if raw { Raw::enter().context("cannot set up the terminal")? } else { None };
     let input = async {

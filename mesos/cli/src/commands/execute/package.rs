@@ -6,12 +6,11 @@ use anyhow::{Context as _, ensure};
 use tokio::process::Command;
 
 use super::ExecuteFlags;
-use crate::commands::run::user;
 use crate::output::plain;
 
 /// Uploads the package to `/USER/` in HDFS, like Apache Mesos, and returns the URI to fetch it from.
 pub(super) async fn upload(flags: &ExecuteFlags, package: &str) -> anyhow::Result<String> {
-    let path = format!("/{}/{}", user(), package.trim_start_matches('/'));
+    let path = format!("/{}/{}", mesos_os::user_name(), package.trim_start_matches('/'));
     let uri = format!("hdfs://{}{path}", flags.hdfs);
     if hadoop(flags, &["-test", "-e", &uri]).await?.status.success() {
         ensure!(flags.overwrite, "--package already exists at {uri}: use --overwrite to replace it");

@@ -23,9 +23,10 @@ pub(super) fn list(located: &Located, virtual_path: &str) -> Result<Vec<FileInfo
     if !metadata.is_dir() {
         return Ok(Vec::new());
     }
-    let names = os::names(directory, LISTING_MAX).map_err(|error| failed(located, &error))?;
+    let path = located.root.join(&located.relative);
+    let names = os::names(directory, &path, LISTING_MAX).map_err(|error| failed(located, &error))?;
     if names.len() == LISTING_MAX {
-        warn!(path = %located.root.join(&located.relative).display(), "directory listing truncated: too many entries");
+        warn!(path = %path.display(), "directory listing truncated: too many entries");
     }
     let mut owners = Owners::default();
     let virtual_path = virtual_path.trim_end_matches('/');
@@ -49,7 +50,7 @@ fn metadata_within(root: &Path, relative: &Path) -> Option<Metadata> {
     if !metadata.is_symlink() {
         return Some(metadata);
     }
-    match path.canonicalize() {
+    match mesos_os::canonicalize(&path) {
         Ok(target) if target.starts_with(root) => fs::symlink_metadata(target).ok(),
         _ => Some(metadata),
     }

@@ -72,8 +72,11 @@ impl Target {
     /// Resolves the path. Anything outside the attached path is reported as not found.
     pub(super) fn locate(&self) -> Result<Located, FilesError> {
         let root = canonical(&self.root)?;
-        let path =
-            if self.rest.as_os_str().is_empty() { root.clone() } else { canonical(&root.join(&self.rest))? };
+        let path = if self.rest.as_os_str().is_empty() {
+            root.clone()
+        } else {
+            canonical(&crate::os::resolve(&root, &self.rest))?
+        };
         match path.strip_prefix(&root) {
             Ok(relative) => Ok(Located { relative: relative.to_owned(), root }),
             Err(_) => Err(FilesError::NotFound),
@@ -82,7 +85,7 @@ impl Target {
 }
 
 fn canonical(path: &Path) -> Result<PathBuf, FilesError> {
-    path.canonicalize().map_err(|error| match error.kind() {
+    mesos_os::canonicalize(path).map_err(|error| match error.kind() {
         io::ErrorKind::NotFound | io::ErrorKind::NotADirectory | io::ErrorKind::InvalidInput => {
             FilesError::NotFound
         }
@@ -92,6 +95,7 @@ fn canonical(path: &Path) -> Result<PathBuf, FilesError> {
 
 /// Removes empty and `.` components, keeping any leading slash. `..` is left for the file system to resolve.
 fn normal(path: &str) -> String {
+    let path = stout::path::Style::NATIVE.with_slashes(path);
     let parts: Vec<&str> = path.split('/').filter(|part| !part.is_empty() && *part != ".").collect();
     let slash = if path.starts_with('/') { "/" } else { "" };
     format!("{slash}{}", parts.join("/"))
@@ -105,8 +109,9 @@ fn prefixes(path: &str) -> impl Iterator<Item = (&str, &str)> {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use mesos_access::{Action, Object};
+
+    use super::*;
 
     fn access(name: &str) -> Option<Access> {
         Some(Access { action: Action::AccessSandbox, object: Object::of_value(name) })
@@ -149,6 +154,7 @@ mod tests {
         assert_eq!(left(&table), ["/rum", "/run-2"]);
     }
 
+    #[cfg(unix)]
     #[test]
     fn paths_outside_the_root_are_not_found() {
         let dir = tempfile::tempdir().unwrap();

@@ -1,4 +1,5 @@
 use std::fs;
+#[cfg(unix)]
 use std::os::unix::fs::symlink;
 use std::path::Path;
 use std::sync::Arc;
@@ -147,6 +148,7 @@ async fn bad_requests_are_rejected() {
     fixture.node.shutdown().await;
 }
 
+#[cfg(unix)]
 #[tokio::test]
 async fn paths_cannot_escape_the_attached_directory() {
     let fixture = Fixture::new(LocalAuthorizer::default()).await;
@@ -168,6 +170,7 @@ async fn paths_cannot_escape_the_attached_directory() {
     fixture.node.shutdown().await;
 }
 
+#[cfg(unix)]
 #[tokio::test]
 async fn links_that_stay_inside_are_followed() {
     let fixture = Fixture::new(LocalAuthorizer::default()).await;
@@ -189,6 +192,7 @@ async fn links_that_stay_inside_are_followed() {
     fixture.node.shutdown().await;
 }
 
+#[cfg(unix)]
 #[tokio::test]
 async fn special_files_cannot_be_read() {
     let fixture = Fixture::new(LocalAuthorizer::default()).await;
@@ -198,6 +202,7 @@ async fn special_files_cannot_be_read() {
     fixture.node.shutdown().await;
 }
 
+#[cfg(unix)]
 #[tokio::test]
 async fn download_returns_whole_file_with_sanitized_name() {
     let fixture = Fixture::new(LocalAuthorizer::default()).await;

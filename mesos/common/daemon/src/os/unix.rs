@@ -3,8 +3,7 @@
 use std::fs::{File, Metadata};
 use std::io;
 use std::os::unix::fs::MetadataExt;
-use std::path::{Component, Path};
-use std::process::Command;
+use std::path::{Component, Path, PathBuf};
 
 use nix::fcntl::{OFlag, open, openat};
 use nix::sys::stat::Mode;
@@ -27,7 +26,7 @@ pub(crate) fn open_beneath(root: &Path, relative: &Path) -> io::Result<File> {
 }
 
 /// Returns up to `count_max` entry names, in directory order.
-pub(crate) fn names(directory: File, count_max: usize) -> io::Result<Vec<std::ffi::OsString>> {
+pub(crate) fn names(directory: File, _path: &Path, count_max: usize) -> io::Result<Vec<std::ffi::OsString>> {
     use std::os::unix::ffi::OsStringExt;
 
     let mut directory = nix::dir::Dir::from_fd(directory.into())?;
@@ -59,14 +58,7 @@ pub(crate) fn group_name(gid: u32) -> Option<String> {
     Group::from_gid(Gid::from_raw(gid)).ok()?.map(|group| group.name)
 }
 
-/// Returns the system's hostname.
-pub(crate) fn hostname() -> Option<String> {
-    nix::unistd::gethostname().ok()?.into_string().ok().filter(|name| !name.is_empty())
-}
-
-/// Builds a `Command` that runs a command line in the shell.
-pub(crate) fn shell(command: &str) -> Command {
-    let mut shell = Command::new("/bin/sh");
-    shell.args(["-c", command]);
-    shell
+/// Returns the file that a requested path names. The result can be outside `root`.
+pub(crate) fn resolve(root: &Path, relative: &Path) -> PathBuf {
+    root.join(relative)
 }

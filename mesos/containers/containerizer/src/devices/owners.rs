@@ -9,6 +9,7 @@ use std::os::unix::fs::{MetadataExt, PermissionsExt, chown};
 use std::path::Path;
 use std::sync::{Mutex, PoisonError};
 
+use mesos_container::Id;
 use mesos_linux::mounts::{PathHandle, Tree};
 use nix::unistd::geteuid;
 use rustix::fs::{XattrFlags, getxattr, removexattr, setxattr};
@@ -16,7 +17,6 @@ use rustix::io::Errno;
 use serde::{Deserialize, Serialize};
 
 use super::Device;
-use crate::id::Id;
 use crate::isolator::Subject;
 use crate::runtime::{ContainerDir, RuntimeDir};
 use crate::sandbox;

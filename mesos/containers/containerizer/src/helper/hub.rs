@@ -8,7 +8,7 @@ use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use crate::switchboard::Frame;
+use mesos_container::Frame;
 
 /// The maximum number of bytes queued for one reader.
 const PENDING_BYTES_MAX: usize = 4 << 20;

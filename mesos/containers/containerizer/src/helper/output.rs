@@ -8,16 +8,17 @@ use std::sync::{Arc, Mutex, PoisonError, mpsc};
 use std::thread;
 use std::time::{Duration, Instant};
 
+use mesos_container::Log;
+use mesos_container::{DATA_SIZE_MAX, Frame};
 use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
 
 use super::Spec;
 use super::forwarder::Forwarder;
 use super::hub::Hub;
-use super::log::{Log, Owner};
+use super::log::{self, Owner};
 use super::switchboard::Switchboard;
 use crate::Rotation;
 use crate::runtime::ContainerDir;
-use crate::switchboard::{DATA_SIZE_MAX, Frame};
 
 /// How long to wait for the remaining output to make progress.
 const IDLE_TIMEOUT: Duration = Duration::from_secs(10);
@@ -50,7 +51,7 @@ impl Output {
     /// Opens the log files and listens for clients that attach to the output or input.
     pub(super) fn open(directory: &ContainerDir, spec: &Spec, owner: Owner) -> Result<Self, String> {
         let log = |name, rotation: Rotation| {
-            let log = Log::open(&spec.log_directory, name, rotation, owner);
+            let log = log::open(&spec.log_directory, name, rotation, owner);
             let path = spec.log_directory.join(name);
             log.map_err(|error| format!("failed to open {}: {error}", path.display()))
         };
@@ -238,7 +239,7 @@ mod tests {
     fn pump_copies_whole_stream_and_appends_to_existing_file() {
         let directory = tempfile::tempdir().unwrap();
         for text in ["first\n", "second\n"] {
-            let log = Mutex::new(Log::open(directory.path(), "stderr", Rotation::default(), None).unwrap());
+            let log = Mutex::new(log::open(directory.path(), "stderr", Rotation::default(), None).unwrap());
             Sink { log, forwarder: Mutex::default(), readers: None, frame: Frame::Stderr }
                 .pump(text.as_bytes());
         }

@@ -15,6 +15,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::thread;
 use std::time::Duration;
 
+use mesos_container::Frame;
 use nix::errno::Errno;
 use nix::fcntl::{OFlag, open};
 use nix::sys::stat::Mode;
@@ -25,7 +26,7 @@ use super::hub::Hub;
 use super::log::Owner;
 use super::spec::SwitchboardSpec;
 use crate::runtime::ContainerDir;
-use crate::switchboard::{Frame, short_path};
+use crate::switchboard::short_path;
 use crate::terminal::{self, Terminal};
 
 /// The timeout for a client's first frame.

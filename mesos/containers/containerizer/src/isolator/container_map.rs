@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use crate::id::Id;
+use mesos_container::Id;
 
 /// A thread-safe map from container ID to state. Isolators may block, so they are called from many threads,
 /// which synchronize here.

@@ -9,11 +9,11 @@ use std::fs::{self, File};
 use std::path::PathBuf;
 use std::sync::{Condvar, Mutex, PoisonError};
 
+use mesos_container::Id;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use super::{BoxError, Subject};
-use crate::id::Id;
 use crate::isolation::IsolationOptions;
 use crate::runtime::{ContainerDir, RuntimeDir};
 

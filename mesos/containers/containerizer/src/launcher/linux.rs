@@ -4,12 +4,12 @@ use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::time::{Duration, Instant, SystemTime};
 
+use mesos_container::Id;
 use mesos_linux::KernelError;
 use mesos_linux::cgroups::{Cgroup, Hierarchies, Hierarchy};
 use tracing::warn;
 
 use crate::helper::SUPERVISE;
-use crate::id::Id;
 use crate::isolation::IsolationOptions;
 use crate::isolator::BoxError;
 use crate::launch_info::LaunchInfo;

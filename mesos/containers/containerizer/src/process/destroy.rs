@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use libprocess::{Context, Future};
 use mesos_api::v1;
+use mesos_container::Id;
 use mesos_linux::cgroups::Cgroup;
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
@@ -14,7 +15,6 @@ use tokio::time::{Instant, timeout};
 use tracing::{info, warn};
 
 use super::{Container, ContainerizerProcess, HelperState, Stage, State, Terminated};
-use crate::id::Id;
 use crate::isolation::Isolation;
 use crate::isolator::Subject;
 use crate::runtime::{ContainerDir, Progress, TerminationRecord};

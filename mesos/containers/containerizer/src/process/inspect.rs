@@ -5,10 +5,10 @@ use std::sync::{Arc, Weak};
 
 use libprocess::{Context, Future, Promise};
 use mesos_api::v1;
+use mesos_container::Id;
 
 use super::ContainerizerProcess;
 use crate::ContainerError;
-use crate::id::Id;
 use crate::isolator::Subject;
 use crate::usage::{ProcessTable, Processes};
 

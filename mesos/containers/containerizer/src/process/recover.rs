@@ -5,13 +5,13 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use libprocess::{Context, Future, Promise};
+use mesos_container::Id;
+use mesos_container::Timeline;
 use tracing::{info, warn};
 
 use super::{Container, ContainerizerProcess, HelperState, State, Terminated, Update};
-use crate::id::Id;
 use crate::isolator::Subject;
 use crate::runtime::{ContainerDir, Record, Resources, RuntimeDir, TerminationRecord};
-use crate::timeline::Timeline;
 use crate::watch::{self, Identity};
 use crate::{ContainerError, ContainerState, Recovered, Termination};
 

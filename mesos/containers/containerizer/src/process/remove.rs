@@ -5,12 +5,12 @@ use std::path::{Path, PathBuf};
 
 use libprocess::{Context, Future, Promise};
 use mesos_api::v1;
+use mesos_container::Id;
 use tracing::{info, warn};
 
 use super::ContainerizerProcess;
-use crate::id::Id;
 use crate::runtime::ContainerDir;
-use crate::{ContainerError, StandaloneSandboxes, sandbox};
+use crate::{ContainerError, sandbox};
 
 pub(super) type Deferred =
     Box<dyn FnOnce(&mut ContainerizerProcess, &mut Context<ContainerizerProcess>) + Send>;
@@ -78,7 +78,7 @@ impl ContainerizerProcess {
         let live = self.containers.iter().filter(|(_, container)| container.record.standalone);
         let live: Vec<Id> = live.map(|(id, _)| id.clone()).collect();
         cx.run_blocking(
-            move || expired(&sandboxes, &live),
+            move || sandboxes.expired(&live),
             |p, cx, expired| {
                 for id in expired {
                     if p.containers.contains_key(&id) {
@@ -94,23 +94,6 @@ impl ContainerizerProcess {
             },
         );
     }
-}
-
-/// Returns the containers whose sandboxes have expired. Sandboxes of live containers are touched, so that
-/// they do not look old after a reboot, which terminates containers without a record.
-fn expired(sandboxes: &StandaloneSandboxes, live: &[Id]) -> Vec<Id> {
-    let Ok(entries) = std::fs::read_dir(&sandboxes.directory) else { return Vec::new() };
-    let age_max = (sandboxes.age_max)();
-    let expired = entries.flatten().filter_map(|entry| {
-        let id = Id::from_names(vec![entry.file_name().into_string().ok()?])?;
-        if live.contains(&id) {
-            sandbox::touch(&entry.path());
-            return None;
-        }
-        let used = entry.metadata().ok().filter(|found| found.is_dir())?.modified().ok()?;
-        (used.elapsed().ok()? >= age_max).then_some(id)
-    });
-    expired.collect()
 }
 
 /// The files of a terminated container.

@@ -5,10 +5,10 @@ use std::path::PathBuf;
 
 use libprocess::{Context, Future, Promise};
 use mesos_api::v1;
+use mesos_container::Id;
 use tracing::warn;
 
 use super::{Container, ContainerizerProcess, HelperState, State};
-use crate::id::Id;
 use crate::isolator::Subject;
 use crate::runtime::{ContainerDir, Record};
 use crate::volumes::VolumeChange;

@@ -2,10 +2,10 @@
 
 use mesos_api::v1::tty_info::WindowSize as Window;
 use mesos_api::v1::{ContainerId, ContainerInfo, TtyInfo, container_info};
+use mesos_containerizer::Signal;
 use mesos_containerizer::{
     AttachError, ContainerClass, ContainerConfig, ContainerError, ContainerOutput, Output, WindowSize,
 };
-use nix::sys::signal::Signal;
 
 use crate::fixture::{self, Fixture, container_error, exited, nested, run, shell, signalled};
 use crate::isolating::isolated;

@@ -9,8 +9,8 @@ use mesos_api::v1::command_info::Uri;
 use mesos_api::v1::environment::Variable;
 use mesos_api::v1::task_status::Reason;
 use mesos_api::v1::{CommandInfo, ContainerId, ContainerInfo, Environment, TaskState};
+use mesos_containerizer::Signal;
 use mesos_containerizer::{ContainerConfig, ContainerError, Launched, Termination, Volume};
-use nix::sys::signal::Signal;
 
 use crate::fixture::{self, container_error, exited, processes_with, run, shell, signalled};
 
@@ -65,11 +65,11 @@ fn command_does_not_inherit_the_agents_file_descriptors() {
 
 fn signal_reaches_the_command() {
     run(|f| async {
-        for signal in [Signal::SIGTERM, Signal::SIGKILL, Signal::SIGUSR1] {
+        for signal in [Signal::SIGTERM, Signal::SIGKILL, "USR1".parse().unwrap()] {
             let id = ContainerId::from("c");
             f.launch(&id, "exec sleep 600").await;
             assert_eq!(f.containerizer.kill(&id, signal).await, Ok(true));
-            assert_eq!(f.wait(&id).await, signalled(signal as i32));
+            assert_eq!(f.wait(&id).await, signalled(signal.number()));
             assert_eq!(f.containerizer.kill(&id, signal).await, Ok(false));
         }
         f
@@ -334,7 +334,7 @@ fn killed_helper_leaves_nothing_behind() {
         f.launch(&id, "sleep 600 & echo up; exec sleep 600").await;
         f.wait_for_file(&id, "stdout").await;
         let helper = f.containerizer.status(&id).await.unwrap().executor_pid.unwrap();
-        nix::sys::signal::kill(nix::unistd::Pid::from_raw(helper as i32), Signal::SIGKILL).unwrap();
+        nix::sys::signal::kill(nix::unistd::Pid::from_raw(helper as i32), nix::sys::signal::SIGKILL).unwrap();
         let termination = f.wait(&id).await;
         assert_eq!(termination.status, None);
         assert!(termination.message.unwrap().contains("exit status of the container's command is unknown"));
@@ -410,7 +410,7 @@ fn signal_to_the_reported_pid_reaches_the_command() {
         f.launch(&id, "trap 'exit 5' TERM; echo up; while :; do sleep 0.01; done").await;
         f.wait_for_file(&id, "stdout").await;
         let pid = f.containerizer.status(&id).await.unwrap().executor_pid.unwrap();
-        nix::sys::signal::kill(nix::unistd::Pid::from_raw(pid as i32), Signal::SIGTERM).unwrap();
+        nix::sys::signal::kill(nix::unistd::Pid::from_raw(pid as i32), nix::sys::signal::SIGTERM).unwrap();
         assert_eq!(f.wait(&id).await, exited(5));
         f
     });

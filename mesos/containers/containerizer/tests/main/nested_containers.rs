@@ -2,8 +2,8 @@
 
 use mesos_api::v1::volume::{Mode, Source, source};
 use mesos_api::v1::{ContainerId, ContainerInfo, Resource, Volume, container_info};
+use mesos_containerizer::Signal;
 use mesos_containerizer::{ContainerClass, ContainerError, Volume as PersistentVolume};
-use nix::sys::signal::Signal;
 
 use crate::fixture::{self, container_error, exited, nested, run, shell, signalled};
 

@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use mesos_api::v1::ContainerId;
+use mesos_containerizer::Signal;
 use mesos_containerizer::{ContainerClass, Recovered, Volume};
-use nix::sys::signal::Signal;
 
 use crate::fixture::{self, Fixture, exited, nested, processes_with, run, shell, signalled};
 

@@ -5,7 +5,7 @@ use std::path::Path;
 
 use mesos_api::v1::ContainerId;
 use mesos_containerizer::Helper;
-use nix::sys::signal::{SIGKILL, SIGTERM, kill};
+use nix::sys::signal::{SIGKILL, kill};
 use nix::unistd::Pid;
 use stout::proc;
 
@@ -63,7 +63,7 @@ fn killed_zygote_is_replaced_without_affecting_containers() {
         until(|| proc::stat(zygote).unwrap().is_none_or(|stat| stat.has_exited())).await;
         assert_eq!(f.run(&after, "exit 3").await, exited(3));
         assert!(is_gone(zygote));
-        assert_eq!(f.containerizer.kill(&before, SIGTERM).await, Ok(true));
+        assert_eq!(f.containerizer.kill(&before, mesos_containerizer::Signal::SIGTERM).await, Ok(true));
         assert_eq!(f.wait(&before).await, signalled(15));
         f
     });

@@ -1,19 +1,14 @@
 //! The destination directory of an extraction, and the checks that confine entries to it.
 
-use std::ffi::OsStr;
-use std::fs::{self, DirBuilder, File, OpenOptions, Permissions};
+use std::fs::{self, File};
 use std::io::{self, Read, Write};
-use std::os::unix::ffi::OsStrExt;
-use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt, PermissionsExt, symlink};
 use std::path::{Component, Path, PathBuf};
 use std::time::SystemTime;
 
 use mesos_archive::CopyError;
-use nix::fcntl::AT_FDCWD;
-use nix::sys::stat::{Mode, UtimensatFlags, utimensat};
-use nix::sys::time::TimeSpec;
 
 use super::{ArchiveError, ArchiveLimits};
+use crate::os;
 
 const COPY_BUFFER_SIZE: usize = 64 * 1024;
 
@@ -26,18 +21,9 @@ pub(super) struct Attributes {
 
 impl Attributes {
     fn apply(self, path: &Path) -> Result<(), ArchiveError> {
-        fs::set_permissions(path, Permissions::from_mode(self.mode & 0o777)).map_err(write_error(path))?;
-        self.apply_time(path)
-    }
-
-    fn apply_time(self, path: &Path) -> Result<(), ArchiveError> {
+        mesos_os::set_mode(path, self.mode & 0o777).map_err(write_error(path))?;
         let Some(modified) = self.modified else { return Ok(()) };
-        let time = match modified.duration_since(SystemTime::UNIX_EPOCH) {
-            Ok(after) => TimeSpec::from(after),
-            Err(before) => TimeSpec::new(-before.duration().as_secs().cast_signed().max(0), 0),
-        };
-        utimensat(AT_FDCWD, path, &TimeSpec::UTIME_OMIT, &time, UtimensatFlags::NoFollowSymlink)
-            .map_err(|error| write_error(path)(error.into()))
+        mesos_os::set_modified(path, modified).map_err(write_error(path))
     }
 }
 
@@ -49,13 +35,21 @@ pub(super) struct Destination {
     bytes: u64,
     /// Directory attributes are applied last: creating an entry changes the time, and needs write access.
     directories: Vec<(Vec<u8>, Attributes)>,
+    links: os::Links,
 }
 
 impl Destination {
     /// Uses `directory` as given, without resolving it, so that a path relative to the working directory
     /// still refers to the same directory if its absolute path is replaced.
     pub(super) fn new(directory: &Path, limits: ArchiveLimits) -> Self {
-        Self { root: directory.to_owned(), limits, entries: 0, bytes: 0, directories: Vec::new() }
+        Self {
+            root: directory.to_owned(),
+            limits,
+            entries: 0,
+            bytes: 0,
+            directories: Vec::new(),
+            links: os::Links::new(),
+        }
     }
 
     pub(super) fn directory(&mut self, name: &[u8], attributes: Attributes) -> Result<(), ArchiveError> {
@@ -63,7 +57,7 @@ impl Destination {
         let Some(path) = self.place(name)? else { return Ok(()) };
         if !path.is_dir() {
             remove_file(&path)?;
-            DirBuilder::new().mode(0o755).create(&path).map_err(write_error(&path))?;
+            mesos_os::create_dir(&path, 0o755).map_err(write_error(&path))?;
         }
         self.directories.push((name.to_vec(), attributes));
         Ok(())
@@ -78,6 +72,8 @@ impl Destination {
     ) -> Result<(), ArchiveError> {
         let (mut file, path) = self.create(name)?;
         self.copy(content, &mut file, &path)?;
+        // On Windows, closing a file can update its modification time.
+        drop(file);
         attributes.apply(&path)
     }
 
@@ -93,20 +89,21 @@ impl Destination {
             CopyError::Read(cause) => super::corrupt(cause),
             CopyError::Write(cause) => write_error(&path)(cause),
         })?;
+        drop(file);
         attributes.apply(&path)
     }
 
     fn create(&mut self, name: &[u8]) -> Result<(File, PathBuf), ArchiveError> {
         self.count()?;
         let path = self.clear_path(name)?;
-        let file = OpenOptions::new().write(true).create_new(true).mode(0o600).open(&path);
+        let file = mesos_os::create_file(&path, 0o600);
         Ok((file.map_err(write_error(&path))?, path))
     }
 
     pub(super) fn fifo(&mut self, name: &[u8], attributes: Attributes) -> Result<(), ArchiveError> {
         self.count()?;
         let path = self.clear_path(name)?;
-        nix::unistd::mkfifo(&path, Mode::S_IRUSR).map_err(|error| write_error(&path)(error.into()))?;
+        os::create_fifo(&path).map_err(write_error(&path))?;
         attributes.apply(&path)
     }
 
@@ -121,8 +118,7 @@ impl Destination {
             return Err(rejected(name, "the link target is empty or invalid"));
         }
         let path = self.clear_path(name)?;
-        symlink(OsStr::from_bytes(target), &path).map_err(write_error(&path))?;
-        attributes.apply_time(&path)
+        self.links.create(target, &path, attributes.modified).map_err(write_error(&path))
     }
 
     /// Creates a hard link to a previously extracted entry.
@@ -141,8 +137,9 @@ impl Destination {
         fs::hard_link(&target, &path).map_err(write_error(&path))
     }
 
-    /// Applies the directory attributes, deepest first.
+    /// Creates any deferred links, and applies the directory attributes, deepest first.
     pub(super) fn finish(mut self) -> Result<(), ArchiveError> {
+        self.links.finish(&self.root)?;
         while let Some((name, attributes)) = self.directories.pop() {
             // A later entry may have replaced the directory, or a symbolic link on the way to it.
             if let Ok(Some(path)) = self.place(&name)
@@ -168,7 +165,8 @@ impl Destination {
             return Err(rejected(name, "the path contains a NUL byte"));
         }
         let mut path = self.root.clone();
-        let mut components = Path::new(OsStr::from_bytes(name)).components().peekable();
+        let relative = os::entry_path(name).map_err(|problem| rejected(name, problem))?;
+        let mut components = relative.components().peekable();
         let mut named = false;
         while let Some(component) = components.next() {
             match component {
@@ -188,17 +186,19 @@ impl Destination {
     fn enter(&self, name: &[u8], path: &Path) -> Result<(), ArchiveError> {
         match path.symlink_metadata() {
             Ok(found) if found.is_dir() => Ok(()),
-            Ok(found) if found.is_symlink() => match (path.canonicalize(), self.root.canonicalize()) {
-                (Ok(real), Ok(root)) if real.starts_with(&root) && real.is_dir() => Ok(()),
-                _ => Err(rejected(
-                    name,
-                    "the path passes through a symbolic link that does not point to a directory inside \
+            Ok(found) if found.is_symlink() => {
+                match (mesos_os::canonicalize(path), mesos_os::canonicalize(&self.root)) {
+                    (Ok(real), Ok(root)) if real.starts_with(&root) && real.is_dir() => Ok(()),
+                    _ => Err(rejected(
+                        name,
+                        "the path passes through a symbolic link that does not point to a directory inside \
                      the destination",
-                )),
-            },
+                    )),
+                }
+            }
             Ok(_) => Err(rejected(name, "a parent in the path is not a directory")),
             Err(error) if error.kind() == io::ErrorKind::NotFound => {
-                DirBuilder::new().mode(0o755).create(path).map_err(write_error(path))
+                mesos_os::create_dir(path, 0o755).map_err(write_error(path))
             }
             Err(error) => Err(write_error(path)(error)),
         }

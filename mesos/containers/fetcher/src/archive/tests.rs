@@ -1,6 +1,7 @@
 use std::fs::{self, File};
 use std::io::Write;
-use std::os::unix::fs::{MetadataExt, PermissionsExt, symlink};
+#[cfg(unix)]
+use std::os::unix::fs::{MetadataExt, symlink};
 
 use proptest::prelude::*;
 use tempfile::TempDir;
@@ -84,6 +85,7 @@ fn sample() -> Vec<u8> {
         Entry::File(b"deep/er/file".into(), "deep"),
         Entry::Symlink(b"link".into(), b"bin/run".into()),
         Entry::HardLink(b"hard".into(), b"deep/er/file".into()),
+        #[cfg(unix)]
         Entry::Symlink(b"python".into(), b"/usr/bin/python3".into()),
     ])
 }
@@ -92,8 +94,9 @@ fn check_sample(place: &TestDirectory) {
     assert_eq!(place.read("bin/run"), "#!/bin/sh\n");
     assert_eq!(place.read("link"), "#!/bin/sh\n");
     assert_eq!(place.read("hard"), "deep");
-    let mode = place.directory.join("bin/run").metadata().unwrap().permissions().mode();
-    assert_eq!(mode & 0o7777, 0o755);
+    let mode = mesos_os::mode(&place.directory.join("bin/run").metadata().unwrap());
+    assert!(cfg!(windows) || mode & 0o7777 == 0o755, "{mode:o}");
+    #[cfg(unix)]
     assert!(place.directory.join("python").symlink_metadata().unwrap().is_symlink());
     assert!(place.strays().is_empty());
 }
@@ -190,6 +193,7 @@ fn compressed_file_yields_one_file_and_fails_if_truncated() {
     }
 }
 
+#[cfg(unix)]
 #[test]
 fn zip_names_are_decoded_as_utf_8_with_a_dos_code_page_fallback() {
     let mut content = zip_of(&[("語", "said"), ("AAAA", "unsaid"), ("BBBB", "old")]);
@@ -226,8 +230,8 @@ fn zip_is_extracted() {
     let place = TestDirectory::new();
     place.extract("a.zip", &zip_of(&[("run", "#!"), ("d/e/f", "deep")])).unwrap();
     assert_eq!((place.read("run").as_str(), place.read("d/e/f").as_str()), ("#!", "deep"));
-    let mode = place.directory.join("run").metadata().unwrap().permissions().mode();
-    assert_eq!(mode & 0o7777, 0o755);
+    let mode = mesos_os::mode(&place.directory.join("run").metadata().unwrap());
+    assert!(cfg!(windows) || mode & 0o7777 == 0o755, "{mode:o}");
 }
 
 #[test]
@@ -238,6 +242,7 @@ fn extracting_again_replaces_files() {
     check_sample(&place);
 }
 
+#[cfg(unix)]
 #[test]
 fn unsafe_entries_are_rejected_by_name() {
     for (entries, problem) in [
@@ -272,6 +277,7 @@ fn leading_slash_is_removed() {
     assert_eq!(["a/x", "y", "z"].map(|name| place.read(name)), ["1", "1", "2"]);
 }
 
+#[cfg(unix)]
 #[test]
 fn directory_attributes_do_not_follow_a_replaced_symlink() {
     let place = TestDirectory::new();
@@ -284,6 +290,7 @@ fn directory_attributes_do_not_follow_a_replaced_symlink() {
     assert_ne!(victim.metadata().unwrap().mtime(), 1_000_000_000);
 }
 
+#[cfg(unix)]
 #[test]
 fn extracted_symlink_is_replaced_not_followed() {
     let place = TestDirectory::new();
@@ -296,6 +303,7 @@ fn extracted_symlink_is_replaced_not_followed() {
     assert_eq!(place.read("x"), "evil");
 }
 
+#[cfg(unix)]
 #[test]
 fn symlink_within_the_destination_is_followed() {
     let place = TestDirectory::new();
@@ -358,6 +366,6 @@ proptest! {
         let inside: Vec<_> = fs::read_dir(&neighbor).unwrap().map(|e| e.unwrap().file_name()).collect();
         prop_assert_eq!(inside, vec![std::ffi::OsString::from("b")]);
         prop_assert_eq!(fs::read_to_string(neighbor.join("b")).unwrap(), "precious");
-        prop_assert_eq!(fs::metadata(neighbor.join("b")).unwrap().permissions().mode() & 0o7000, 0);
+        prop_assert_eq!(mesos_os::mode(&fs::metadata(neighbor.join("b")).unwrap()) & 0o7000, 0);
     }
 }

@@ -6,17 +6,15 @@
 //! whether it still wants it. As a result, the size need not be known in advance, a server cannot misreport
 //! it, and the process with the agent's privileges never opens a user's path or contacts a server.
 
-use std::fs::{File, Permissions};
+use std::fs::File;
 use std::io::{self, Read, Write};
-use std::net::Shutdown;
-use std::os::unix::fs::PermissionsExt;
-use std::os::unix::net::UnixStream;
 use std::path::Path;
 
 use sha2::{Digest, Sha256};
 
 use super::{Cache, Claim, Lookup, copy_exactly};
 use crate::checksum::hexadecimal;
+use crate::os::{self, Channel};
 
 /// The cache's response about a file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -27,11 +25,11 @@ pub(crate) enum CacheResponse {
 }
 
 impl CacheResponse {
-    fn send(self, mut stream: &UnixStream) -> io::Result<()> {
+    fn send(self, mut stream: &Channel) -> io::Result<()> {
         stream.write_all(&[self as u8])
     }
 
-    fn receive(stream: &UnixStream) -> io::Result<Self> {
+    fn receive(stream: &Channel) -> io::Result<Self> {
         let [byte] = receive(stream)?;
         let known = [Self::Present, Self::Wanted, Self::Unwanted].into_iter().find(|it| *it as u8 == byte);
         known.ok_or_else(|| io::ErrorKind::InvalidData.into())
@@ -49,20 +47,20 @@ impl Header {
         let metadata = file.metadata()?;
         // The Hadoop client can also copy directories. The maximum size keeps them out of the cache.
         let size = if metadata.is_file() { metadata.len() } else { u64::MAX };
-        Ok(Self { size, mode: metadata.permissions().mode() })
+        Ok(Self { size, mode: mesos_os::mode(&metadata) })
     }
 
-    fn send(&self, mut stream: &UnixStream) -> io::Result<()> {
+    fn send(&self, mut stream: &Channel) -> io::Result<()> {
         stream.write_all(&self.size.to_le_bytes())?;
         stream.write_all(&self.mode.to_le_bytes())
     }
 
-    fn receive(stream: &UnixStream) -> io::Result<Self> {
+    fn receive(stream: &Channel) -> io::Result<Self> {
         Ok(Self { size: u64::from_le_bytes(receive(stream)?), mode: u32::from_le_bytes(receive(stream)?) })
     }
 }
 
-fn receive<const N: usize>(mut stream: &UnixStream) -> io::Result<[u8; N]> {
+fn receive<const N: usize>(mut stream: &Channel) -> io::Result<[u8; N]> {
     let mut bytes = [0; N];
     stream.read_exact(&mut bytes)?;
     Ok(bytes)
@@ -75,7 +73,7 @@ impl Cache {
     /// # Errors
     ///
     /// Fails if the cache cannot be read or written. The client then continues without the cache.
-    pub fn serve(&self, stream: UnixStream, user: &str) -> io::Result<()> {
+    pub fn serve(&self, stream: Channel, user: &str) -> io::Result<()> {
         while let Ok(uri) = receive::<32>(&stream) {
             let key = hexadecimal(&Sha256::new().chain_update(uri).chain_update(user).finalize());
             match self.find(&key)? {
@@ -88,14 +86,14 @@ impl Cache {
     }
 }
 
-fn send_file(file: &File, stream: &UnixStream) -> io::Result<()> {
+fn send_file(file: &File, stream: &Channel) -> io::Result<()> {
     let header = Header::of(file)?;
     CacheResponse::Present.send(stream)?;
     header.send(stream)?;
     copy_exactly(file, stream, header.size)
 }
 
-fn receive_file(claim: Claim, stream: &UnixStream) -> io::Result<()> {
+fn receive_file(claim: Claim, stream: &Channel) -> io::Result<()> {
     CacheResponse::Wanted.send(stream)?;
     // A client whose fetch fails disconnects.
     let Ok(header) = Header::receive(stream) else { return Ok(()) };
@@ -108,12 +106,23 @@ fn receive_file(claim: Claim, stream: &UnixStream) -> io::Result<()> {
 
 /// A connection to the cache for one [`fetch`](crate::fetch()).
 #[derive(Debug)]
-pub struct CacheLink(UnixStream);
+pub struct CacheLink(Channel);
 
 impl CacheLink {
     /// Wraps a stream whose other end is passed to [`Cache::serve`].
-    pub fn new(stream: UnixStream) -> Self {
+    pub fn new(stream: Channel) -> Self {
         Self(stream)
+    }
+
+    /// Serves `cache` from a thread of this process, for fetching as the process's own user.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the channel or the thread cannot be created.
+    pub fn in_process(cache: Cache) -> io::Result<Self> {
+        let (server, client) = Channel::pair()?;
+        std::thread::Builder::new().spawn(move || cache.serve(server, ""))?;
+        Ok(Self(client))
     }
 
     /// Looks up `uri` and writes the file to `path` if it is cached. If the cache wants the file, the next
@@ -124,7 +133,7 @@ impl CacheLink {
         if response == CacheResponse::Present {
             let header = Header::receive(&self.0)?;
             let file = File::create_new(path)?;
-            file.set_permissions(Permissions::from_mode(header.mode))?;
+            mesos_os::set_file_mode(&file, header.mode)?;
             copy_exactly(&self.0, file, header.size)?;
         }
         Ok(response)
@@ -145,7 +154,6 @@ impl CacheLink {
 
 impl Drop for CacheLink {
     fn drop(&mut self) {
-        // The socket may have another descriptor, such as stdin.
-        let _ = self.0.shutdown(Shutdown::Both);
+        os::disconnect(&self.0);
     }
 }

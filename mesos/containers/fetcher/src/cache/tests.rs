@@ -1,4 +1,6 @@
+#[cfg(unix)]
 use std::os::unix::fs::{MetadataExt, symlink};
+#[cfg(unix)]
 use std::thread::{self, JoinHandle};
 
 use tempfile::TempDir;
@@ -29,6 +31,7 @@ fn names(cache: &Cache) -> Vec<String> {
 
 /// Spawns two threads that look up the claimed key, and returns once `/proc/locks` shows that both are
 /// blocked.
+#[cfg(unix)]
 fn waiting(cache: &Cache, claim: &Claim) -> [JoinHandle<Lookup>; 2] {
     let threads = [(); 2].map(|()| {
         let (cache, key) = (cache.clone(), claim.key.clone());
@@ -71,6 +74,7 @@ fn files_in_use_are_kept_and_failed_reservations_evict_nothing() {
     assert_eq!(names(&cache), ["new", "read", "written.partial"]);
 }
 
+#[cfg(unix)]
 #[test]
 fn lookup_waits_for_a_fetch_in_flight_without_blocking_other_keys() {
     let (cache, _directory) = cache(9);
@@ -86,6 +90,7 @@ fn lookup_waits_for_a_fetch_in_flight_without_blocking_other_keys() {
     }
 }
 
+#[cfg(unix)]
 #[test]
 fn waiters_do_not_wait_for_each_other_after_a_failed_fetch() {
     let (cache, _directory) = cache(9);
@@ -123,6 +128,7 @@ fn clear_keeps_fetches_in_flight_and_unrelated_files() {
     assert!(directory.path().join("other").exists());
 }
 
+#[cfg(unix)]
 #[test]
 fn directory_that_another_user_may_have_prepared_is_rejected() {
     let (cache, directory) = cache(9);
@@ -133,6 +139,6 @@ fn directory_that_another_user_may_have_prepared_is_rejected() {
     assert!(cache.clear().is_err());
     fs::remove_file(&cached).unwrap();
     fs::rename(&other, &cached).unwrap();
-    fs::set_permissions(&cached, Permissions::from_mode(0o777)).unwrap();
+    mesos_os::set_mode(&cached, 0o777).unwrap();
     assert!(cache.clear().unwrap_err().to_string().ends_with("is accessible to another user"));
 }

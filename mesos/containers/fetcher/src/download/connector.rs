@@ -99,10 +99,7 @@ fn tls_settings(options: &FetchOptions) -> Result<SslConnectorBuilder, String> {
         builder.set_verify(SslVerifyMode::NONE);
         return Ok(builder);
     }
-    // A bundled OpenSSL does not know where the system keeps its certificates. Some systems have none.
-    if let Some(file) = openssl_probe::probe().cert_file {
-        let _ = builder.set_ca_file(file);
-    }
+    crate::os::trust_system(&mut builder);
     if let Some(file) = &options.ca_file {
         builder.set_ca_file(file).map_err(|error| format!("failed to load {}: {error}", file.display()))?;
     }

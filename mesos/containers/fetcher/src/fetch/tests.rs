@@ -1,10 +1,14 @@
 mod cached;
+#[cfg(unix)]
 mod ftp;
+#[cfg(unix)]
 mod hadoop;
+#[cfg(unix)]
 mod proxies;
 
 use std::io::{Read, Write};
 use std::net::{SocketAddr, TcpListener, TcpStream};
+#[cfg(unix)]
 use std::os::unix::fs::symlink;
 use std::thread;
 use std::time::Duration;
@@ -71,8 +75,9 @@ impl Sandbox {
         fs::read_to_string(self.0.path().join(name)).unwrap()
     }
 
+    #[cfg(unix)]
     fn mode(&self, name: &str) -> u32 {
-        self.0.path().join(name).metadata().unwrap().permissions().mode() & 0o7777
+        mesos_os::mode(&self.0.path().join(name).metadata().unwrap()) & 0o7777
     }
 }
 
@@ -90,6 +95,7 @@ fn tarball(name: &str, content: &str) -> Vec<u8> {
     builder.into_inner().unwrap()
 }
 
+#[cfg(unix)]
 #[tokio::test]
 async fn local_file_is_copied_and_made_executable_on_request() {
     let source = TempDir::new().unwrap();
@@ -128,6 +134,7 @@ async fn archive_is_extracted_and_kept_unless_extraction_is_disabled() {
     assert!(!second.0.path().join("inside").exists());
 }
 
+#[cfg(unix)]
 #[tokio::test]
 async fn missing_file_error_has_the_path_and_cause() {
     let error = Sandbox::new().fetch(vec![uri("/no/such/file")]).await.unwrap_err();
@@ -137,6 +144,7 @@ async fn missing_file_error_has_the_path_and_cause() {
     assert!(error.ends_with("not a regular file"), "{error}");
 }
 
+#[cfg(unix)]
 #[tokio::test]
 async fn output_does_not_follow_a_link_out_of_the_sandbox() {
     let (outside, sandbox) = (TempDir::new().unwrap(), Sandbox::new());

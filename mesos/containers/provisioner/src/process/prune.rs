@@ -13,7 +13,7 @@ use tracing::{info, warn};
 use super::ProvisionerProcess;
 use crate::ProvisionError;
 use crate::containers::layers;
-use crate::provisioner::{Prune, PruneReport};
+use crate::{Prune, PruneReport};
 
 impl ProvisionerProcess {
     pub(crate) fn prune(&mut self, cx: &mut Context<Self>, prune: Prune) -> Future<PruneReport> {

@@ -153,7 +153,7 @@ impl Reader<'_> {
 
     fn list(&self, what: &'static str, path: &Path) -> Result<Vec<String>, RecoveryError> {
         let failed = |reason| RecoveryError::Read { what, path: path.display().to_string(), reason };
-        self.disk.directories(path).map_err(failed)
+        Ok(self.disk.directories(path).map_err(failed)?.iter().map(crate::paths::id_of).collect())
     }
 
     fn link(&mut self, what: &'static str, path: &Path) -> Result<Option<String>, RecoveryError> {

@@ -42,7 +42,7 @@ fn find(disk: &MemoryDisk, strict: bool) -> Result<CheckpointedState, RecoveryEr
 /// Asserts that strict recovery fails on this file, and returns the result of non-strict recovery.
 fn read_despite_corruption(disk: &MemoryDisk, path: &str) -> CheckpointedState {
     let error = find(disk, true).unwrap_err().to_string();
-    assert!(error.contains(path), "{error}");
+    assert!(error.replace('\\', "/").contains(path), "{error}");
     let found = find(disk, false).unwrap();
     assert_eq!(found.errors, 1);
     found

@@ -38,6 +38,7 @@ fn task_is_delivered_to_its_executor_and_updates_are_forwarded() {
     assert_eq!((executor.completed.len(), executor.has_incomplete_tasks()), (1, false));
 }
 
+#[cfg(unix)]
 #[test]
 fn checkpoints_are_written_before_the_container_starts() {
     let mut world = registered();

@@ -62,7 +62,7 @@ impl Fixture {
     /// Writes the checkpoints of a running container whose executor has subscribed over HTTP.
     fn started(&mut self) {
         let run = self.world.run_key("e");
-        let directory = format!("/w/meta/slaves/S0/frameworks/F/executors/e/runs/{}", run.container.value);
+        let directory = format!("{}/{}", runs_directory().display(), run.container.value);
         self.disk.files.insert(PathBuf::from(&directory).join("pids/forked.pid"), b"123".to_vec());
         let link = Link::Http(1);
         let file = self.world.workload.subscription_file(&framework_id(), &executor_id("e"), &link).unwrap();
@@ -117,6 +117,10 @@ impl Fixture {
         let recovered = world.workload.recover(found, Policy::Equal, &mut world.effects)?;
         Ok((world, recovered))
     }
+}
+
+fn runs_directory() -> PathBuf {
+    Layout::new("/w").executor_meta("S0", "F", "e").join("runs")
 }
 
 #[test]
@@ -333,7 +337,7 @@ fn corruption_fails_strict_recovery_and_is_counted_otherwise() {
         let path = fixture.path(end);
         fixture.disk.files.insert(path.clone(), b"\x05\0\0\0damaged".to_vec());
         let error = fixture.restart(|_| {}).err().unwrap_or_else(|| panic!("{end}")).to_string();
-        assert!(error.contains(&path.display().to_string()), "{error}");
+        assert!(error.replace('\\', "/").contains(&path.display().to_string().replace('\\', "/")), "{error}");
         let (world, _) = fixture.restart_with(|_| {}, false).unwrap();
         let counted = world.effects.iter().any(
             |effect| matches!(effect, Effect::Count(crate::Count::RecoveryErrors(errors)) if *errors >= 1),
@@ -458,7 +462,7 @@ fn terminal_operations_are_resent_after_a_restart() {
 fn completed_and_older_runs_are_garbage_collected() {
     let mut fixture = Fixture::running();
     let run = fixture.world.run_key("e").container.value;
-    let runs = PathBuf::from("/w/meta/slaves/S0/frameworks/F/executors/e/runs");
+    let runs = runs_directory();
     fixture.disk.files.insert(runs.join("older/executor.sentinel"), b"x".to_vec());
     let (world, _) = fixture.restart(|_| {}).unwrap();
     assert_eq!(world.summary(), ["collect 2"]);

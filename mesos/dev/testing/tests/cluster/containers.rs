@@ -6,11 +6,11 @@ use std::sync::Arc;
 
 use libprocess::{Future, Node, Pid, Promise};
 use mesos_api::v1::{ContainerId, ContainerStatus, Resource, ResourceStatistics};
+use mesos_containerizer::Signal;
 use mesos_containerizer::{
     Attachment, ContainerConfig, ContainerError, ContainerSummary, Containerizer, Launched, Recovered,
     Termination, Volume,
 };
-use nix::sys::signal::Signal;
 use parking_lot::Mutex;
 
 use crate::executor::Executor;

@@ -124,6 +124,7 @@ fn torn_journal_write_is_not_corruption() {
     }
 }
 
+#[cfg(unix)]
 #[test]
 fn failed_import_leaves_the_leveldb_in_place() {
     let directory = mesos();

@@ -7,11 +7,11 @@ use mesos_api::v1::executor::event;
 use mesos_api::v1::task_status::Reason;
 use mesos_api::v1::{ExecutorId, KillPolicy, TaskGroupInfo, TaskId, TaskInfo, TaskState, TaskStatus};
 use mesos_checks::{Checked, Checks, Health};
-use nix::sys::signal::Signal;
 use tokio::sync::oneshot;
 use tokio::time::Instant;
 
 use super::runtime::{ChildRuntime, Runtime, SendSignal, Started};
+use crate::os::Signal;
 use crate::stderr::log_line;
 use crate::{Driver, Executor, Options, tasks};
 
@@ -323,5 +323,5 @@ fn signal<E: Executor>(driver: &Driver<E>, running: &Running, signal: Signal) {
     });
 }
 
-#[cfg(test)]
+#[cfg(all(test, unix))]
 mod tests;

@@ -8,10 +8,10 @@ use futures::future::BoxFuture;
 use mesos_api::v1::TaskInfo;
 use mesos_api::v1::task_status::Reason;
 use mesos_checks::Checks;
-use nix::sys::signal::Signal;
 
-use super::{Child, Streams};
+use super::Streams;
 use crate::check_commands::Processes;
+use crate::os::{Child, Signal};
 use crate::tasks;
 
 /// The mechanism that runs the task of a [`CommandExecutor`](super::CommandExecutor).

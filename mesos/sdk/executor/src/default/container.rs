@@ -1,7 +1,6 @@
 //! A task's nested container: its configuration, its sandbox link and its terminal status.
 
 use std::io;
-use std::os::unix::fs::symlink;
 use std::path::Path;
 
 use mesos_api::v1::environment::{Variable, variable};
@@ -11,6 +10,7 @@ use mesos_api::v1::{
     CommandInfo, ContainerId, ContainerInfo, Resource, TaskInfo, TaskState, TaskStatus, Volume,
     container_info,
 };
+use stout::path::Style;
 
 use crate::nested::Termination;
 use crate::tasks;
@@ -79,10 +79,10 @@ pub(super) fn link(sandbox: &Path, task: &TaskInfo, container_id: &ContainerId) 
         Err(error) if error.kind() != io::ErrorKind::AlreadyExists => return Err(error),
         Ok(()) | Err(_) => {}
     }
-    let link = tasks.join(&task.task_id.value);
+    let link = tasks.join(&*Style::NATIVE.escape(&task.task_id.value));
     // A task ID can be reused once its task has terminated.
     stout::fs::remove_file(&link)?;
-    symlink(sandbox.join("containers").join(&container_id.value), link)
+    mesos_os::create_alias(&sandbox.join("containers").join(&container_id.value), &link)
 }
 
 /// Fills in `status` from the container's termination. A state reported by the agent takes precedence,

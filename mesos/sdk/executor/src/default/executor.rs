@@ -12,7 +12,7 @@ use mesos_api::v1::{
     TaskState, TaskStatus,
 };
 use mesos_checks::{Checked, Checks, Health};
-use nix::sys::signal::Signal;
+use mesos_os::Signal;
 use uuid::Uuid;
 
 use super::container;
@@ -280,7 +280,7 @@ impl DefaultExecutor {
         let Some(task) = self.tasks.get(task_id) else { return };
         let (containers, container_id) = (self.containers.clone(), task.container_id.clone());
         let task_id = task_id.clone();
-        let kill = async move { containers.kill(container_id, signal as i32).await };
+        let kill = async move { containers.kill(container_id, signal.number()).await };
         driver.run(kill, move |_, driver, result| {
             let Err(error) = result else { return };
             log_line(&format!("Failed to send {signal} to task {task_id}: {error}"));

@@ -6,49 +6,13 @@
 //! functions block.
 
 use std::fs;
-use std::io::{self, ErrorKind};
-use std::os::unix::fs::MetadataExt;
+use std::io;
 use std::path::{Path, PathBuf};
 
-use rustix::fs::{AtFlags, CWD, StatxAttributes, StatxFlags, statfs, statx};
-use rustix::io::Errno;
-use rustix::mount::{UnmountFlags, unmount};
 use tracing::warn;
 
 use super::Layout;
-
-/// What is at a staging or target path.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Found {
-    /// A mount point, a symbolic link or a device.
-    Mounted,
-    /// A directory or file on the agent's own disk.
-    Plain,
-    Missing,
-    /// A mount or link that cannot be accessed.
-    Broken(Errno),
-}
-
-fn inspect(path: &Path) -> Found {
-    let own = match fs::symlink_metadata(path) {
-        Err(error) if error.kind() == ErrorKind::NotFound => return Found::Missing,
-        Err(error) => return Found::Broken(Errno::from_io_error(&error).unwrap_or(Errno::IO)),
-        Ok(own) => own,
-    };
-    // The kernel may answer `stat` from its cache, but passes `statfs` to the file system.
-    if let Err(errno) = statfs(path) {
-        return Found::Broken(errno);
-    }
-    let is_mount_root = statx(CWD, path, AtFlags::SYMLINK_NOFOLLOW, StatxFlags::empty())
-        .is_ok_and(|found| found.stx_attributes.contains(StatxAttributes::MOUNT_ROOT));
-    // Kernels before 5.8 do not report mount roots.
-    let parent = path.parent().and_then(|parent| parent.metadata().ok());
-    let is_other_device = parent.is_some_and(|parent| own.is_dir() && parent.dev() != own.dev());
-    match is_mount_root || is_other_device || !(own.is_dir() || own.is_file()) {
-        true => Found::Mounted,
-        false => Found::Plain,
-    }
-}
+use crate::os::{Found, detach_disconnected, inspect};
 
 /// The result of checking a volume whose record says that it is published.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -134,10 +98,7 @@ impl Mounts {
     pub(super) fn clear_remains(&self) -> Result<(), String> {
         let recorded = self.recorded().unwrap_or_default();
         for (name, path) in self.paths() {
-            let is_disconnected =
-                || matches!(inspect(path), Found::Broken(Errno::NOTCONN | Errno::CONNABORTED));
-            // Mounts can be stacked. Without the privilege to unmount, this is left to the plugin.
-            while is_disconnected() && unmount(path, UnmountFlags::DETACH | UnmountFlags::NOFOLLOW).is_ok() {}
+            detach_disconnected(path);
             if recorded.contains(name)
                 && inspect(path) == Found::Plain
                 && path.is_dir()

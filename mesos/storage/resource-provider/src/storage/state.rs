@@ -3,7 +3,6 @@
 
 use std::fs::{self, File};
 use std::io::{self, ErrorKind};
-use std::os::unix::fs::{FileExt, symlink};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -67,7 +66,7 @@ impl StateDirectory {
                     io::Error::other("cannot append to the journal before a snapshot is written")
                 })?;
                 let bytes = frame(&encode(record));
-                file.write_all_at(&bytes, *offset)?;
+                crate::os::write_at(file, &bytes, *offset)?;
                 file.sync_data()?;
                 Ok(Tail { file: Arc::clone(file), offset: offset + bytes.len() as u64 })
             }
@@ -80,11 +79,8 @@ impl StateDirectory {
         stout::fs::write_atomic(directory.join(JOURNAL), bytes)?;
         stout::fs::remove_file(directory.join(SNAPSHOT))?;
         let latest = self.root.join("latest");
-        if !fs::read_link(&latest).is_ok_and(|there| there == Path::new(&id.value)) {
-            let new = self.root.join("latest.new");
-            stout::fs::remove_file(&new)?;
-            symlink(&id.value, &new)?;
-            fs::rename(&new, &latest)?;
+        if !mesos_os::read_alias(&latest).is_ok_and(|there| there == Path::new(&id.value)) {
+            mesos_os::set_alias(Path::new(&id.value), &latest)?;
             stout::fs::sync_dir(&self.root)?;
         }
         self.link(&directory.join(JOURNAL))?;
@@ -109,7 +105,7 @@ impl StateDirectory {
 /// Returns the provider ID that the `latest` link in a state directory points to.
 pub(super) fn latest_id(root: &Path) -> Result<Option<ResourceProviderId>, String> {
     let latest = root.join("latest");
-    match fs::read_link(&latest) {
+    match mesos_os::read_alias(&latest) {
         Ok(target) => Ok(target.file_name().map(|name| name.to_string_lossy().as_ref().into())),
         Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
         Err(error) => Err(format!("failed to read '{}': {error}", latest.display())),

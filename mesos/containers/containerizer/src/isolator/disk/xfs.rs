@@ -9,11 +9,11 @@ use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 
 use mesos_api::v1::ResourceStatistics;
+use mesos_container::Id;
 use mesos_linux::xfs::{Directory, Quotas};
 use stout::interval::IntervalSet;
 
 use super::{Quota, quotas};
-use crate::id::Id;
 use crate::isolation::IsolationOptions;
 use crate::isolator::{BoxError, Isolator, Launch, Subject};
 use crate::launch_info::LaunchInfo;

@@ -7,11 +7,11 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 use mesos_api::v1::volume::source::{DockerVolume, Type};
+use mesos_container::Id;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::driver::Driver;
-use crate::id::Id;
 use crate::isolation::IsolationOptions;
 use crate::isolator::pending_cleanups::{PendingCleanups, Releaser};
 use crate::isolator::volumes::{bind, volumes};

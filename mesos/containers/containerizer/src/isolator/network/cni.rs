@@ -8,22 +8,22 @@ mod resolver;
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use config::Network;
 use mesos_api::internal::container_dns_info::MesosInfo;
 use mesos_api::v1::network_info::{IpAddress, PortMapping, Protocol};
 use mesos_api::v1::{ContainerStatus, NetworkInfo};
+use mesos_container::Id;
 use mesos_linux::mounts::unmount;
 use mesos_linux::namespaces::{Namespace, create_persistent_network, is_namespace};
+use plugin::{Call, Plugins};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use crate::id::Id;
 use crate::isolation::IsolationOptions;
 use crate::isolator::pending_cleanups::{PendingCleanups, Releaser};
 use crate::isolator::{BoxError, Isolator, Launch, Subject};
 use crate::launch_info::{LaunchInfo, Mount, RootedPath};
 use crate::runtime::{ContainerDir, RuntimeDir};
-use config::Network;
-use plugin::{Call, Plugins};
 
 /// Files in a container's runtime directory: the mount that pins its network namespace, and the list of
 /// joined networks.

@@ -83,7 +83,7 @@ fn listening_ports(cgroup: &Cgroup, sockets: &BTreeMap<u64, u64>) -> Result<BTre
     Ok(ports)
 }
 
-fn limitation(id: &crate::id::Id, ports: &BTreeSet<u64>) -> Termination {
+fn limitation(id: &mesos_container::Id, ports: &BTreeSet<u64>) -> Termination {
     let range = ports.iter().map(|port| Range { begin: *port, end: *port }).collect();
     let text: Vec<String> = ports.iter().map(|port| format!("{port}-{port}")).collect();
     Termination {

@@ -1,8 +1,8 @@
 //! `environment_secret`: environment variables whose values are secrets.
 
 use mesos_api::v1::environment::variable;
+use mesos_container::secrets::resolve_variable;
 
-use super::resolve;
 use crate::isolation::IsolationOptions;
 use crate::isolator::{BoxError, Isolator, Launch};
 use crate::launch_info::LaunchInfo;
@@ -18,11 +18,7 @@ impl Isolator for EnvironmentSecret {
         let variables =
             launch.config.command.environment.iter().flat_map(|environment| &environment.variables);
         for variable in variables.filter(|variable| variable.r#type() == variable::Type::Secret) {
-            let failed = |problem: &dyn std::fmt::Display| format!("variable '{}': {problem}", variable.name);
-            let secret = variable.secret.as_ref().ok_or_else(|| failed(&"'secret' is required"))?;
-            let value = resolve(secret).map_err(|problem| failed(&problem))?;
-            let value = String::from_utf8(value).map_err(|_| failed(&"the secret is not valid UTF-8"))?;
-            info.environment.insert(variable.name.clone(), value);
+            info.environment.insert(variable.name.clone(), resolve_variable(variable)?);
         }
         Ok(())
     }

@@ -5,8 +5,8 @@
 use std::path::Path;
 
 use mesos_api::v1::volume::source::Type;
+use mesos_container::secrets::resolve;
 
-use super::resolve;
 use crate::isolation::IsolationOptions;
 use crate::isolator::volumes::{place, volumes};
 use crate::isolator::{BoxError, Isolator, Launch};

@@ -10,11 +10,12 @@ use std::convert::Infallible;
 use std::path::PathBuf;
 
 use libprocess::Future;
+use mesos_container::Id;
+use requests::{Request, requests};
 use serde::{Deserialize, Serialize};
 
 use super::{bind, place};
 use crate::devices::{self, Device};
-use crate::id::Id;
 use crate::isolation::IsolationOptions;
 use crate::isolator::container_map::ContainerMap;
 use crate::isolator::module::wait;
@@ -23,7 +24,6 @@ use crate::isolator::{BoxError, Isolator, Launch, Subject};
 use crate::launch_info::{LaunchInfo, RootedPath};
 use crate::runtime::{ContainerDir, RuntimeDir};
 use crate::{CsiVolumesHandle, sandbox, volumes};
-use requests::{Request, requests};
 
 struct Csi {
     cleanups: PendingCleanups<CsiVolumesHandle>,

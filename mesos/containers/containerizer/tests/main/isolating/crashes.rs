@@ -61,7 +61,10 @@ fn with_bystander(test: impl AsyncFnOnce(&Machine)) {
         test(&machine).await;
 
         let agent = machine.agent().await;
-        assert_eq!(agent.containerizer.kill(&bystander, nix::sys::signal::SIGTERM).await, Ok(true));
+        assert_eq!(
+            agent.containerizer.kill(&bystander, mesos_containerizer::Signal::SIGTERM).await,
+            Ok(true)
+        );
         assert_eq!(agent.containerizer.wait(&bystander).await, Ok(Some(exited(0))));
         agent.stop().await;
     });

@@ -10,8 +10,8 @@ use mesos_api::v1::command_info::Uri;
 use mesos_api::v1::environment::{Variable, variable};
 use mesos_api::v1::volume::{Mode, Source, source};
 use mesos_api::v1::{CommandInfo, ContainerId, Environment, LinuxInfo, Secret, Volume, secret};
+use mesos_containerizer::Signal;
 use mesos_containerizer::{ContainerClass, Volume as PersistentVolume};
-use nix::sys::signal::Signal;
 
 use super::{container, isolated};
 use crate::fixture::{self, exited, nested, shell, signalled};

@@ -48,7 +48,7 @@ fn frozen_container_can_be_killed() {
         let state = format!("/sys/fs/cgroup/freezer{}/freezer.state", cgroup.trim());
         fs::write(&state, "FROZEN").unwrap();
         fixture::until(|| fs::read_to_string(&state).unwrap() == "FROZEN\n").await;
-        assert_eq!(f.containerizer.kill(&id, nix::sys::signal::SIGKILL).await, Ok(true));
+        assert_eq!(f.containerizer.kill(&id, mesos_containerizer::Signal::SIGKILL).await, Ok(true));
         assert_eq!(f.wait(&id).await, signalled(9));
         f
     });

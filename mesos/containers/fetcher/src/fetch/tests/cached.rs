@@ -1,9 +1,8 @@
 //! Fetching with a cache.
 
-use std::os::unix::net::UnixStream;
-
 use super::*;
 use crate::Cache;
+use crate::os::Channel;
 
 /// A cache and a directory of files to fetch.
 struct Fixture {
@@ -20,12 +19,12 @@ impl Fixture {
     fn publish(&self, name: &str, content: impl AsRef<[u8]>) -> Uri {
         let path = self.directory.path().join(name);
         fs::write(&path, content).unwrap();
-        fs::set_permissions(&path, Permissions::from_mode(0o750)).unwrap();
+        mesos_os::set_mode(&path, 0o750).unwrap();
         Uri { cache: Some(true), ..uri(path.display()) }
     }
 
     async fn fetch(&self, user: &'static str, uris: &[&Uri]) -> Result<Sandbox, FetchError> {
-        let (near, far) = UnixStream::pair().unwrap();
+        let (near, far) = Channel::pair().unwrap();
         let (cache, sandbox) = (self.cache.clone(), Sandbox::new());
         let served = thread::spawn(move || drop(cache.serve(far, user)));
         let plan = sandbox.plan(uris.iter().copied().cloned().collect());
@@ -35,6 +34,7 @@ impl Fixture {
     }
 }
 
+#[cfg(unix)]
 #[tokio::test]
 async fn cached_uri_is_fetched_once_per_user() {
     let fixture = Fixture::new(100);
@@ -47,6 +47,7 @@ async fn cached_uri_is_fetched_once_per_user() {
     assert_eq!(fixture.fetch("bob", &[&file]).await.unwrap().read("f"), "new");
 }
 
+#[cfg(unix)]
 #[tokio::test]
 async fn cached_archive_leaves_only_its_content() {
     let fixture = Fixture::new(10_000);

@@ -7,10 +7,11 @@ use mesos_api::v1::volume::Mode;
 use mesos_api::v1::volume::source::csi_volume::StaticProvisioning;
 use mesos_api::v1::volume::source::csi_volume::volume_capability::{AccessType, access_mode};
 use mesos_api::v1::volume::source::{CsiVolume, Type};
+use mesos_container::secrets;
 
 use super::VolumeKey;
+use crate::isolator::Launch;
 use crate::isolator::volumes::volumes;
-use crate::isolator::{Launch, secrets};
 
 /// A volume to publish for a container.
 pub(super) struct Request<'a> {

@@ -1,0 +1,76 @@
+//! Linux.
+
+mod apache;
+mod docker;
+mod images;
+mod isolation;
+mod local_volumes;
+
+use std::path::PathBuf;
+use std::sync::Arc;
+
+pub(crate) use apache::require_drained as check_host;
+pub(crate) use docker::compose as compose_with_docker;
+use libprocess::Node;
+pub(crate) use local_volumes::LocalVolumes;
+use mesos_api::v1::Resource;
+use mesos_container::{Containerizer, CsiVolumesHandle, Helper, Logs};
+pub(crate) use mesos_containerizer::remove_sandbox;
+use mesos_modules::Extensions;
+pub(crate) use mesos_provisioner::{Backend, Provisioner};
+use tracing::warn;
+
+use crate::{AgentFlags, StartError, fetcher, gc};
+
+/// The default of `--isolation`.
+pub(crate) const ISOLATION: &str = "posix/cpu,posix/mem";
+pub(crate) const ISOLATION_WITHOUT_LIMITS: &str = ISOLATION;
+
+/// The default of `--switch_user`.
+pub(crate) const SWITCH_USER: bool = true;
+
+/// Returns the default `--runtime_dir`: a system directory for root, and a per-user temporary directory
+/// otherwise.
+pub(crate) fn default_runtime_dir() -> PathBuf {
+    if nix::unistd::geteuid().is_root() {
+        PathBuf::from("/var/run/mesos")
+    } else {
+        std::env::temp_dir().join(format!("mesos-{}", nix::unistd::geteuid())).join("runtime")
+    }
+}
+
+pub(crate) fn default_volume_plugins_dir() -> String {
+    mesos_containerizer::IsolationOptions::default().docker_volume_plugins_dir
+}
+
+/// Returns the host's boot ID.
+pub(crate) fn boot_id() -> Option<String> {
+    let id = std::fs::read_to_string("/proc/sys/kernel/random/boot_id");
+    id.inspect_err(|error| warn!(%error, "failed to read the boot ID")).ok().map(|id| id.trim().to_owned())
+}
+
+/// Starts the Mesos containerizer, and the image provisioner if the flags enable one.
+pub(crate) async fn start_containerizer(
+    node: &Node,
+    flags: &AgentFlags,
+    resources: &[Resource],
+    helper: Helper,
+    logs: Logs,
+    extensions: &Extensions,
+    csi_volumes: Option<CsiVolumesHandle>,
+) -> Result<(Arc<dyn Containerizer>, Option<Provisioner>), StartError> {
+    let mut options = mesos_containerizer::Options::new(&flags.runtime_dir);
+    options.isolation =
+        isolation::isolation(node, flags, resources, &extensions.isolators, csi_volumes).await?;
+    let provisioner = images::start(node, flags, &helper, &options.isolation).await?;
+    options.provisioner = provisioner.clone();
+    options.helper = helper;
+    options.logs = logs;
+    options.logger = extensions.logger.clone();
+    let (fetch_options, cache) = fetcher::prepare(node, flags).await?;
+    options.fetcher = fetch_options;
+    options.fetcher_cache = Some(cache);
+    options.standalone_sandboxes = Some(gc::standalone_sandboxes(flags));
+    options.cleanup_interval = flags.disk_watch_interval;
+    Ok((mesos_containerizer::start(node, options), provisioner))
+}

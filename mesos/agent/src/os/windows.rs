@@ -1,0 +1,145 @@
+//! Windows. The items are documented in `unix.rs` and its modules.
+
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use libprocess::{Future, Node};
+use mesos_api::v1::Resource;
+use mesos_container::{Containerizer, CsiVolumesHandle, Helper, Logs};
+use mesos_images::{ImageSummary, Prune, PruneReport};
+use mesos_modules::Extensions;
+use mesos_resource_provider::LocalProviders;
+use stout::flags::Flags;
+pub(crate) use stout::fs::remove_dir as remove_sandbox;
+
+use crate::error::invalid;
+use crate::{AgentFlags, StartError, fetcher, gc};
+
+pub(crate) const ISOLATION: &str = "windows/cpu,windows/mem";
+pub(crate) const ISOLATION_WITHOUT_LIMITS: &str = "filesystem/windows";
+pub(crate) const SWITCH_USER: bool = false;
+
+const UNSUPPORTED: &str = "not supported on Windows";
+
+/// The prefixes of the flags that must keep their defaults.
+const LINUX_FLAGS: [&str; 26] = [
+    "allowed_devices",
+    "bounding_capabilities",
+    "cgroups_",
+    "check_agent_port_range_only",
+    "container_disk_",
+    "container_ports_",
+    "csi_",
+    "default_container_dns",
+    "disallow_sharing_agent_pid_namespace",
+    "disk_profile_adaptor",
+    "docker_",
+    "effective_capabilities",
+    "enforce_container_disk_quota",
+    "fetcher_hadoop_",
+    "hadoop_",
+    "image_",
+    "local_volumes_dir",
+    "network_cni_",
+    "nvidia_",
+    "perf_",
+    "resource_provider_config_dir",
+    "revocable_cpu_low_priority",
+    "sandbox_directory",
+    "seccomp_",
+    "switch_user",
+    "xfs_",
+];
+
+pub(crate) type Backend = String;
+
+pub(crate) fn default_runtime_dir() -> PathBuf {
+    PathBuf::from(std::env::var_os("ProgramData").unwrap_or_default()).join(r"mesos\runtime")
+}
+
+pub(crate) fn default_volume_plugins_dir() -> String {
+    String::new()
+}
+
+/// A reboot is no different from a restart, because no container survives either.
+pub(crate) fn boot_id() -> Option<String> {
+    None
+}
+
+/// Rejects the flags for features of Linux.
+pub(crate) async fn check_host(_: &Node, flags: &AgentFlags) -> Result<(), StartError> {
+    if flags.launcher.as_ref().is_some_and(|launcher| launcher != "windows") {
+        return Err(invalid("launcher")("Windows has only the launcher 'windows'".to_owned()));
+    }
+    let defaults = AgentFlags::default().values();
+    let mut changed = flags.values().into_iter().filter(|value| !defaults.contains(value));
+    match changed.find(|(name, _)| LINUX_FLAGS.iter().any(|prefix| name.starts_with(prefix))) {
+        Some((name, _)) => Err(invalid(name)(UNSUPPORTED.to_owned())),
+        None => Ok(()),
+    }
+}
+
+pub(crate) async fn start_containerizer(
+    node: &Node,
+    flags: &AgentFlags,
+    _: &[Resource],
+    helper: Helper,
+    logs: Logs,
+    extensions: &Extensions,
+    _: Option<CsiVolumesHandle>,
+) -> Result<(Arc<dyn Containerizer>, Option<Provisioner>), StartError> {
+    if extensions.logger.is_some() {
+        return Err(invalid("container_logger")(format!("Windows supports only {}", Logs::LOGROTATE_MODULE)));
+    }
+    let isolation = flags.isolation.parse().map_err(invalid("isolation"))?;
+    let (fetcher, cache) = fetcher::prepare(node, flags).await?;
+    let standalone_sandboxes = Some((gc::standalone_sandboxes(flags), flags.disk_watch_interval));
+    let options = mesos_job_containerizer::Options {
+        isolation,
+        fetcher,
+        fetcher_cache: Some(cache),
+        logs,
+        helper,
+        standalone_sandboxes,
+    };
+    Ok((mesos_job_containerizer::start(node, options), None))
+}
+
+pub(crate) async fn compose_with_docker(
+    _: &Node,
+    flags: &AgentFlags,
+    _: &mesos_workload::Options,
+    _: Option<Helper>,
+    mesos: Arc<dyn Containerizer>,
+) -> Result<Arc<dyn Containerizer>, StartError> {
+    match flags.containerizers.as_str() {
+        "mesos" => Ok(mesos),
+        _ => Err(invalid("containerizers")(format!("docker is {UNSUPPORTED}"))),
+    }
+}
+
+/// Has no values, because there are no images.
+pub(crate) enum Provisioner {}
+
+impl Provisioner {
+    pub(crate) fn images(&self) -> Future<Vec<ImageSummary>> {
+        match *self {}
+    }
+
+    pub(crate) fn prune(&self, _: Prune) -> Future<PruneReport> {
+        match *self {}
+    }
+}
+
+/// Has no values, because there are no CSI plugins.
+pub(crate) enum LocalVolumes {}
+
+impl LocalVolumes {
+    pub(crate) async fn start(_: &Node, _: &Path, _: &Path, _: &LocalProviders) -> Result<Self, String> {
+        Err(UNSUPPORTED.to_owned())
+    }
+
+    pub(crate) async fn stop(self) {
+        match self {}
+    }
+}

@@ -1,0 +1,63 @@
+//! Linux.
+
+mod abandoned;
+mod csi_plugin;
+mod interrupt;
+pub(crate) mod terminal;
+
+use std::fs::{File, TryLockError};
+use std::os::unix::fs::OpenOptionsExt;
+use std::path::Path;
+use std::process::ExitCode;
+
+pub(crate) use abandoned::remove_if_abandoned;
+use anyhow::Context as _;
+pub(crate) use csi_plugin::csi_plugin;
+pub(crate) use interrupt::Interrupts;
+pub(crate) use mesos_csi_plugin::{Backing, PublishBy};
+use nix::errno::Errno;
+use nix::fcntl::{FcntlArg, fcntl};
+use nix::libc;
+use tokio::signal::unix::{Signal, SignalKind, signal};
+
+pub(crate) const HOME_VARIABLE: &str = "HOME";
+
+/// The description in the agent's help.
+pub(crate) const AGENT_ABOUT: &str = "Run an agent, which runs the tasks that frameworks launch on it. Ctrl-C stops the agent and leaves \
+     its tasks running, to be recovered when it restarts with the same work directory. SIGUSR1 also stops \
+     the tasks.";
+
+/// Prepares the process and calls `run`.
+pub(crate) fn start(arguments: Vec<String>, run: fn(Vec<String>) -> ExitCode) -> ExitCode {
+    run(arguments)
+}
+
+/// Listens for the request that makes an agent leave the cluster.
+pub(crate) fn leave_events() -> anyhow::Result<Signal> {
+    signal(SignalKind::user_defined1()).context("cannot listen for SIGUSR1")
+}
+
+/// Listens for the terminal's quit key.
+pub(crate) fn quit_events() -> anyhow::Result<Signal> {
+    signal(SignalKind::quit()).context("cannot listen for SIGQUIT")
+}
+
+/// Listens for changes of the terminal's size.
+pub(crate) fn resize_events() -> anyhow::Result<Signal> {
+    signal(SignalKind::window_change()).context("cannot listen for SIGWINCH")
+}
+
+/// Creates and locks a file.
+///
+/// Uses an `fcntl` lock, which children do not inherit. A `flock` lock would outlive a killed agent in any
+/// child that is between fork and exec.
+pub(crate) fn lock_file(path: &Path) -> Result<File, TryLockError> {
+    let file =
+        File::options().create(true).append(true).mode(0o600).open(path).map_err(TryLockError::Error)?;
+    let whole = libc::flock { l_type: libc::F_WRLCK as _, l_whence: 0, l_start: 0, l_len: 0, l_pid: 0 };
+    match fcntl(&file, FcntlArg::F_SETLK(&whole)) {
+        Ok(_) => Ok(file),
+        Err(Errno::EAGAIN | Errno::EACCES) => Err(TryLockError::WouldBlock),
+        Err(error) => Err(TryLockError::Error(error.into())),
+    }
+}

@@ -1,0 +1,45 @@
+//! The results of launching and terminating containers, and the input to recovery.
+
+use std::path::PathBuf;
+
+use mesos_api::v1;
+
+/// The result of a successful launch.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Launched {
+    /// The container is now running.
+    New,
+    /// A container with this ID already exists, and nothing was changed.
+    Already,
+}
+
+/// A description of how a container terminated.
+#[derive(Debug, Clone, PartialEq, Default)]
+pub struct Termination {
+    /// The command's [wait status](crate::ExitStatus::wait_status): the exit code `<< 8`, or a signal. Unset if the
+    /// command never ran or its exit was not observed.
+    pub status: Option<i32>,
+    /// The state for the container's tasks, if the containerizer destroyed it or failed to start it.
+    pub state: Option<v1::TaskState>,
+    /// The reason that accompanies `state`.
+    pub reason: Option<v1::task_status::Reason>,
+    /// A human-readable explanation.
+    pub message: Option<String>,
+    /// Whether the agent exited during the launch, before the command or any of its setup steps ran.
+    pub never_ran: bool,
+    /// The exhausted resources, if a limit caused the termination.
+    pub limited_resources: Vec<v1::Resource>,
+}
+
+/// A container that the agent checkpointed before it restarted.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Recovered {
+    /// The ID of a root container.
+    pub container_id: v1::ContainerId,
+    /// The checkpointed pid (`forked.pid`).
+    pub pid: u32,
+    /// The sandbox directory.
+    pub directory: PathBuf,
+    /// The allocated resources.
+    pub resources: Vec<v1::Resource>,
+}

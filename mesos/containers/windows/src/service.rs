@@ -1,0 +1,121 @@
+//! Running this process as a Windows service.
+
+use std::collections::VecDeque;
+use std::ffi::OsString;
+use std::io::{self, BufRead, BufReader};
+use std::os::windows::io::IntoRawHandle;
+use std::process::ExitCode;
+use std::ptr::{null, null_mut};
+use std::sync::OnceLock;
+use std::thread::JoinHandle;
+use std::time::Duration;
+
+use tokio::sync::Notify;
+use windows_service::service::{
+    ServiceControl, ServiceControlAccept, ServiceExitCode, ServiceState, ServiceStatus, ServiceType,
+};
+use windows_service::service_control_handler::{self, ServiceControlHandlerResult};
+use windows_service::{define_windows_service, service_dispatcher};
+use windows_sys::Win32::System::Console::{STD_ERROR_HANDLE, SetStdHandle};
+use windows_sys::Win32::System::EventLog::{
+    DeregisterEventSource, EVENTLOG_ERROR_TYPE, RegisterEventSourceW, ReportEventW,
+};
+
+use crate::{check, wide};
+
+/// The source of event log entries. The service itself can be installed under any name.
+const NAME: &str = "mesos";
+
+/// The number and length of the lines of standard error that a failed service reports.
+const TAIL_LINES: usize = 10;
+const LINE_LENGTH_MAX: usize = 2000;
+
+/// The line that ends the captured standard error.
+const END: &str = "\0";
+
+static MAIN: OnceLock<Box<dyn Fn() -> ExitCode + Send + Sync>> = OnceLock::new();
+static STOP: Notify = Notify::const_new();
+
+define_windows_service!(entry_point, service_main);
+
+/// Runs `main` as a service. If it fails, the end of its standard error goes to the Application event log.
+///
+/// # Errors
+///
+/// Fails if the service control manager did not start this process.
+pub fn run(main: impl Fn() -> ExitCode + Send + Sync + 'static) -> io::Result<()> {
+    MAIN.set(Box::new(main)).map_err(|_| io::ErrorKind::AlreadyExists)?;
+    service_dispatcher::start(NAME, entry_point).map_err(|error| match error {
+        windows_service::Error::Winapi(error) => error,
+        error => io::Error::other(error),
+    })
+}
+
+/// Waits until the service is stopped or the system shuts down. Never completes outside a service.
+pub async fn stop_requested() {
+    STOP.notified().await;
+}
+
+fn service_main(_arguments: Vec<OsString>) {
+    let control = service_control_handler::register(NAME, |control| match control {
+        ServiceControl::Stop | ServiceControl::Shutdown => {
+            STOP.notify_one();
+            ServiceControlHandlerResult::NoError
+        }
+        ServiceControl::Interrogate => ServiceControlHandlerResult::NoError,
+        _ => ServiceControlHandlerResult::NotImplemented,
+    });
+    let (Ok(control), Some(main)) = (control, MAIN.get()) else { return };
+    let mut status = ServiceStatus {
+        service_type: ServiceType::OWN_PROCESS,
+        current_state: ServiceState::Running,
+        controls_accepted: ServiceControlAccept::STOP | ServiceControlAccept::SHUTDOWN,
+        exit_code: ServiceExitCode::NO_ERROR,
+        checkpoint: 0,
+        wait_hint: Duration::ZERO,
+        process_id: None,
+    };
+    let _ = control.set_service_status(status.clone());
+    let tail = capture_stderr();
+    if main() != ExitCode::SUCCESS {
+        status.exit_code = ServiceExitCode::ServiceSpecific(1);
+        eprintln!("\n{END}");
+        report(&tail.ok().and_then(|tail| tail.join().ok()).unwrap_or_default());
+    }
+    status.current_state = ServiceState::Stopped;
+    status.controls_accepted = ServiceControlAccept::empty();
+    let _ = control.set_service_status(status);
+}
+
+/// Redirects standard error to a thread that returns the last lines before [`END`].
+fn capture_stderr() -> io::Result<JoinHandle<String>> {
+    let (reader, writer) = io::pipe()?;
+    // SAFETY: the handle is never closed.
+    check(unsafe { SetStdHandle(STD_ERROR_HANDLE, writer.into_raw_handle()) })?;
+    std::thread::Builder::new().spawn(move || {
+        let mut tail = VecDeque::<String>::new();
+        for line in BufReader::new(reader)
+            .split(b'\n')
+            .map_while(Result::ok)
+            .take_while(|line| line != END.as_bytes())
+        {
+            if tail.len() == TAIL_LINES {
+                tail.pop_front();
+            }
+            tail.push_back(String::from_utf8_lossy(&line).chars().take(LINE_LENGTH_MAX).collect());
+        }
+        tail.make_contiguous().join("\r\n")
+    })
+}
+
+fn report(text: &str) {
+    let (name, text) = (wide(NAME), wide(text));
+    // SAFETY: both strings are NUL-terminated and outlive the calls, and the handle is used only while it is open.
+    unsafe {
+        let source = RegisterEventSourceW(null(), name.as_ptr());
+        if !source.is_null() {
+            ReportEventW(source, EVENTLOG_ERROR_TYPE, 0, 1, null_mut(), 1, 0, &text.as_ptr(), null());
+            DeregisterEventSource(source);
+        }
+    }
+}

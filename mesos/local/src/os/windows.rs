@@ -1,0 +1,7 @@
+//! Windows. The items are documented in `unix.rs`.
+
+use std::process::ExitCode;
+
+pub(crate) use mesos_job_containerizer::launch_main;
+
+pub(crate) const DOCKER_EXECUTOR_MAIN: Option<fn() -> ExitCode> = None;
