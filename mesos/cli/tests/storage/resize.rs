@@ -24,16 +24,19 @@ fn typed(field: &str, payload: Value) -> Value {
 }
 
 /// Has a new framework apply `operations` and then run `command` on a volume of this size. Returns the agent ID.
-fn step(cluster: &Cluster, mut operations: Vec<Value>, megabytes: u32, command: &str) -> Value {
+fn step(cluster: &Cluster, operations: Vec<Value>, megabytes: u32, command: &str) -> Value {
     let mut info = framework_info("resize");
     info["role"] = json!("db");
     let mut framework = Framework::subscribe(cluster.master(), info);
-    let offer = framework.offer_of(2.0);
-    let mut task = command_task("t", &offer, command);
-    task["resources"].as_array_mut().unwrap().push(volume(megabytes));
-    operations.push(launch(&[task]));
-    framework.accept(&offer, &operations);
-    let end = framework.updates_to_end("t").pop().unwrap();
+    // The resource update that follows an agent's registration rescinds any earlier offer.
+    let (offer, end) = until("an offer that stays valid", || {
+        let offer = framework.offer_of(2.0);
+        let mut task = command_task("t", &offer, command);
+        task["resources"].as_array_mut().unwrap().push(volume(megabytes));
+        framework.accept(&offer, &[operations.clone(), vec![launch(&[task])]].concat());
+        let end = framework.updates_to_end("t").pop().unwrap();
+        (end["reason"] != "REASON_INVALID_OFFERS").then_some((offer, end))
+    });
     assert_eq!(end["state"], "TASK_FINISHED", "{end}");
     framework.teardown();
     cluster.until_no_containers(0);

@@ -47,7 +47,7 @@ mod tests {
     }
 
     #[test]
-    fn each_feature_is_on_by_default_documented_and_checked_alone() {
+    fn each_feature_has_its_documented_default_and_is_checked_alone() {
         let manifest = read("libprocess/Cargo.toml");
         let default = manifest.lines().find(|line| line.starts_with("default = ")).unwrap();
         let checked = read(".ci/run");
@@ -55,7 +55,7 @@ mod tests {
         let names = names();
         assert!(!names.is_empty());
         for name in names {
-            assert!(default.contains(&format!("\"{name}\"")), "{name} is not on by default");
+            assert_eq!(default.contains(&format!("\"{name}\"")), name != "prost", "{name}");
             for page in ["libprocess/src/lib.rs", "libprocess/README.md"] {
                 assert!(read(page).contains(&format!("| `{name}`")), "{page} has no row for {name}");
             }

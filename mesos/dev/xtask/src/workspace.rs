@@ -12,7 +12,7 @@ pub struct Package {
     pub directory: PathBuf,
     /// The names under `[dependencies]`.
     pub dependencies: BTreeSet<String>,
-    /// The names under `[dev-dependencies]`, `[build-dependencies]` and target-specific dependency sections.
+    /// The names under `[dev-dependencies]` and `[build-dependencies]`.
     pub other_dependencies: BTreeSet<String>,
 }
 
@@ -70,14 +70,11 @@ fn package(directory: PathBuf) -> Package {
         }
         let Some((key, value)) = line.split_once('=') else { continue };
         let key = key.trim().trim_end_matches(".workspace").to_owned();
-        match section {
+        // The sections for one platform end like the general ones.
+        match section.rsplit('.').next().unwrap_or(section) {
             "package" if key == "name" => package.name = value.trim().trim_matches('"').to_owned(),
             "dependencies" => drop(package.dependencies.insert(key)),
             "dev-dependencies" | "build-dependencies" => drop(package.other_dependencies.insert(key)),
-            // Dependencies specific to a platform or build configuration.
-            _ if section.starts_with("target.") && section.ends_with("dependencies") => {
-                package.other_dependencies.insert(key);
-            }
             _ => {}
         }
     }
@@ -110,6 +107,7 @@ mod tests {
             "tracing-subscriber" => "tracing".to_owned(),
             "http" | "http-body-util" | "hyper-util" | "tower-service" => "hyper".to_owned(),
             "hyper-openssl" | "openssl-probe" | "tokio-openssl" => "openssl".to_owned(),
+            "futures-core" => "futures".to_owned(),
             "tokio-stream" => "tokio".to_owned(),
             "tonic-health" | "tonic-prost" | "tonic-prost-build" | "tower" => "tonic".to_owned(),
             "idna_adapter" => "url".to_owned(),
