@@ -1,5 +1,8 @@
 //! A fake agent that tests control.
 
+// The tests of the command executor use these helpers with a Unix shell.
+#![cfg_attr(windows, allow(unused))]
+
 mod fixture;
 
 use std::time::Duration;

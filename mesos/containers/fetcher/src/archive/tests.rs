@@ -49,6 +49,7 @@ enum Entry {
     Directory(Vec<u8>),
     Symlink(Vec<u8>, Vec<u8>),
     HardLink(Vec<u8>, Vec<u8>),
+    #[cfg_attr(windows, allow(dead_code))]
     Device(Vec<u8>),
 }
 
@@ -111,7 +112,7 @@ fn format_is_detected_from_the_suffix() {
         ("a.tar.xz", Some(Kind::Tar)),
         ("a.gz", Some(Kind::Single)),
         ("a.zip", Some(Kind::Zip)),
-        ("a.TAR", None),
+        ("a.TAR", cfg!(windows).then_some(Kind::Tar)),
         ("a.jar", None),
         ("tar", None),
     ] {
@@ -147,6 +148,7 @@ fn compression_is_detected_from_the_content() {
     assert_eq!(place.read("BZh"), "plain");
 }
 
+#[cfg(unix)]
 #[test]
 fn checksum_after_the_last_entry_is_verified_as_gzip_does() {
     let plain = sample();

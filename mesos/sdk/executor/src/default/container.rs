@@ -184,7 +184,7 @@ mod tests {
             std::fs::create_dir_all(sandbox.path().join("containers").join(name)).unwrap();
             link(sandbox.path(), &task, &ContainerId::from(name)).unwrap();
         }
-        let target = std::fs::read_link(sandbox.path().join("tasks/t")).unwrap();
+        let target = mesos_os::read_alias(&sandbox.path().join("tasks/t")).unwrap();
         assert_eq!(target, sandbox.path().join("containers/two"));
     }
 

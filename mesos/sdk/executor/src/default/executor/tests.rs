@@ -19,7 +19,7 @@ async fn executor_exits_when_its_group_finishes() {
     let id = |status: &TaskStatus| status.container_status.clone().unwrap().container_id.unwrap();
     assert_eq!(id(&starting[0]).parent, Some(Box::new(ContainerId::from("root"))));
     assert!(statuses.iter().all(|status| starting.iter().any(|first| id(first) == id(status))));
-    let link = std::fs::read_link(f.sandbox.path().join("tasks/a")).unwrap();
+    let link = mesos_os::read_alias(&f.sandbox.path().join("tasks/a")).unwrap();
     let a = starting.iter().find(|status| status.task_id.value == "a").unwrap();
     assert_eq!(link, f.sandbox.path().join("containers").join(id(a).value));
     assert_eq!(ended(f.running).await, Ok(()));
