@@ -26,8 +26,11 @@ fn updated() -> (Fixture, Vec<u8>, Vec<usize>) {
 
 #[track_caller]
 fn assert_rejected(fixture: &Fixture, path: &Path) {
-    let error = fixture.read(true).unwrap_err().to_string();
-    assert!(error.contains(path.to_str().unwrap()) && error.contains("--no-strict"), "{error}");
+    let error = fixture.read(true).unwrap_err().to_string().replace('\\', "/");
+    assert!(
+        error.contains(&path.to_str().unwrap().replace('\\', "/")) && error.contains("--no-strict"),
+        "{error}"
+    );
     assert_eq!(fixture.read(false).unwrap().errors, 1);
 }
 
