@@ -4,6 +4,7 @@ use std::fs::{self, File};
 use std::io;
 use std::os::windows::fs::FileTypeExt;
 use std::path::Path;
+use std::sync::Mutex;
 use std::time::Duration;
 
 use crate::path::Style;
@@ -16,6 +17,9 @@ const ERROR_DIR_NOT_EMPTY: i32 = 145;
 const ERROR_DELETE_PENDING: i32 = 303;
 
 pub(crate) fn empty_dir(path: &Path) -> io::Result<()> {
+    // An entry that another thread is removing fails with errors that depend on the file system.
+    static REMOVAL: Mutex<()> = Mutex::new(());
+    let _removal = REMOVAL.lock();
     // A verbatim path also reaches entries that are named like devices.
     let root = path.canonicalize().unwrap_or_else(|_| path.to_owned());
     let mut pending = vec![(root.clone(), false)];
