@@ -157,7 +157,9 @@ mod tests {
 
     #[test]
     fn system_time_round_trips() {
-        for nanos in [-1_500_000_000, 0, 1_514_764_800_123_456_700] {
+        // Windows counts in units of 100 ns.
+        let finest = if cfg!(windows) { 1_514_764_800_123_456_700 } else { 1_514_764_800_123_456_789 };
+        for nanos in [-1_500_000_000, 0, finest] {
             let time = Time::from_nanos(nanos);
             assert_eq!(Time::from(SystemTime::from(time)), time);
         }

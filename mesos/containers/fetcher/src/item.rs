@@ -192,6 +192,8 @@ mod tests {
         check("-D://h/a", Err("invalid scheme"));
         check("/a#sha256=abc", Err("64 hexadecimal digits"));
         check("/a/it's", Err("character '\\''"));
+        #[cfg(unix)]
+        check("/a/b\\c", Err("character '\\\\'"));
         check("http://h/a/b\\c", Err("character '\\\\'"));
         check("/a/..", Err("not within the sandbox"));
         check("/", Err("has no file name"));
