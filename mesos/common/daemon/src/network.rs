@@ -134,6 +134,7 @@ mod tests {
 
     use super::*;
 
+    #[cfg(unix)]
     fn discovering(command: &str) -> Result<IpAddr, NetworkError> {
         NetworkFlags { ip_discovery_command: Some(command.to_owned()), ..NetworkFlags::default() }.listen_ip()
     }

@@ -303,6 +303,7 @@ fn run_in(root: &Path, id: RunId<'_>) -> PathBuf {
 mod tests {
     use super::*;
 
+    #[cfg(unix)]
     const RUN: RunId<'_> = RunId { agent: "S0", framework: "F", executor: "E", container: "C" };
 
     #[cfg(unix)]
