@@ -89,18 +89,20 @@ impl MasterProcess {
         number: u64,
         outcome: Result<Option<String>, FutureError>,
     ) {
+        // A failure is logged even if the client has already disconnected.
+        match &outcome {
+            Ok(Some(_)) => {}
+            Ok(None) => warn!(%client, "authentication failed: missing or invalid credentials"),
+            Err(error) => warn!(%client, %error, "failed to authenticate"),
+        }
         if self.clients.in_progress.get(&client).is_none_or(|authentication| authentication.number != number)
         {
             return;
         }
         let waiting = self.clients.in_progress.remove(&client).map(|authentication| authentication.waiting);
-        match outcome {
-            Ok(Some(principal)) => {
-                info!(%client, principal, "authenticated");
-                self.clients.principals.insert(client, principal);
-            }
-            Ok(None) => warn!(%client, "authentication failed: missing or invalid credentials"),
-            Err(error) => warn!(%client, %error, "failed to authenticate"),
+        if let Ok(Some(principal)) = outcome {
+            info!(%client, principal, "authenticated");
+            self.clients.principals.insert(client, principal);
         }
         waiting.into_iter().flatten().for_each(|handler| handler(self, cx));
     }
