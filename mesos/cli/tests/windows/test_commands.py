@@ -107,15 +107,10 @@ class Commands(unittest.TestCase):
     def test_agent_runs_as_a_service(self):
         port, task_port = free_port(), free_port()
         flags = f"--service --standalone --isolation=windows/mem --ip=127.0.0.1 --port={port} {self.work_dir}"
-        # Wine's service manager exits with the last program, and rejects requests while it starts again.
-        self.start("master", f"{self.work_dir}-master", "--ip=127.0.0.1", "--port=0")
+        command = f"{windows_path(MESOS_EXE)} agent {flags}"
+        wine("sc", "create", "mesos-agent", "binPath=", command).check_returncode()
         self.addCleanup(wine, "sc", "delete", "mesos-agent")
-
-        def start_service():
-            wine("sc", "create", "mesos-agent", "binPath=", f"{windows_path(MESOS_EXE)} agent {flags}")
-            return wine("net", "start", "mesos-agent").returncode == 0
-
-        eventually(start_service)
+        wine("net", "start", "mesos-agent").check_returncode()
         agent = f"--agent=127.0.0.1:{port}"
         eventually(lambda: wine(MESOS_EXE, "containers", "list", agent).returncode == 0)
         self.mesos("containers", "launch", agent, "--id=box", f"{PROBE} serve {task_port}")
