@@ -82,6 +82,8 @@ mod route;
 mod server;
 mod target;
 pub(crate) mod tower;
+#[cfg(unix)]
+pub(crate) mod unix;
 
 pub use accept::{accepts, accepts_encoding, accepts_in};
 pub use authentication::principal::Principal;

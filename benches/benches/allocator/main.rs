@@ -7,6 +7,7 @@
 //! The `bare` column is the baseline: one pass that copies and sums the resources of all agents.
 
 mod cluster;
+mod constraints;
 #[path = "../../actors/benches/counting_allocator.rs"]
 mod counting_allocator;
 mod cycles;
@@ -48,6 +49,7 @@ fn main() -> ExitCode {
     let mut bars = Bars::default();
     cycles::measure(plan, &mut bars);
     heterogeneous::measure(plan, &mut bars);
+    constraints::measure(plan, &mut bars);
     idle::measure(plan, &mut bars);
     metrics::measure(plan);
     // Runs last because counting allocations slows down everything after it.

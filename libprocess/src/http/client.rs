@@ -7,21 +7,22 @@ mod response;
 #[cfg_attr(not(feature = "tls"), path = "client/plain.rs")]
 mod secure;
 
+use std::path::Path;
+use std::sync::Arc;
 use std::time::Duration;
 
+pub use connection::Connection;
+use connector::Connector;
+pub use error::ClientError;
 use futures::future::BoxFuture;
 use hyper::{HeaderMap, Method, Uri};
 use hyper_util::client::legacy;
 use hyper_util::rt::{TokioExecutor, TokioTimer};
+pub use response::ClientResponse;
+use secure::Trust;
 
 use super::Body;
 use crate::trace;
-use connector::Connector;
-use secure::Trust;
-
-pub use connection::Connection;
-pub use error::ClientError;
-pub use response::ClientResponse;
 
 /// An HTTP/1.1 client for `http` and `https` URLs, with a connection pool.
 ///
@@ -50,15 +51,23 @@ pub struct Client {
 pub struct ClientBuilder {
     connect_timeout: Duration,
     trust: Trust,
+    unix_socket: Option<Arc<Path>>,
 }
 
 impl Default for ClientBuilder {
     fn default() -> Self {
-        Self { connect_timeout: Duration::from_secs(10), trust: Default::default() }
+        Self { connect_timeout: Duration::from_secs(10), trust: Default::default(), unix_socket: None }
     }
 }
 
 impl ClientBuilder {
+    /// Sends all requests to this Unix socket, without TLS, whatever their URL's host. Connections fail on Windows.
+    #[must_use]
+    pub fn unix_socket(mut self, path: impl AsRef<Path>) -> Self {
+        self.unix_socket = Some(path.as_ref().into());
+        self
+    }
+
     /// Sets the connect timeout, which includes DNS resolution and the TLS handshake. The default is 10
     /// seconds.
     #[must_use]
@@ -77,7 +86,7 @@ impl ClientBuilder {
 
     /// Builds the client.
     pub fn build(self) -> Client {
-        let connector = Connector::new(self.connect_timeout, self.trust);
+        let connector = Connector::new(self.connect_timeout, self.trust, self.unix_socket);
         let mut builder = legacy::Client::builder(TokioExecutor::new());
         builder.pool_timer(TokioTimer::new()).timer(TokioTimer::new());
         Client { pool: builder.build(connector.clone()), connector }

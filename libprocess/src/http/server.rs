@@ -39,7 +39,7 @@ const REJECTION: &[u8] =
     b"HTTP/1.1 503 Service Unavailable\r\nConnection: close\r\nContent-Length: 0\r\n\r\n";
 
 /// The delay before accepting again after an error, such as running out of file descriptors.
-const ACCEPT_RETRY_WAIT: Duration = Duration::from_millis(100);
+pub(super) const ACCEPT_RETRY_WAIT: Duration = Duration::from_millis(100);
 
 /// The maximum number of pending connections that are rejected before that delay.
 const REJECTED_MAX: usize = 1024;
@@ -161,7 +161,7 @@ async fn serve_secure(
     match *tls {}
 }
 
-fn log_panic<T>(ended: Result<T, JoinError>) {
+pub(super) fn log_panic<T>(ended: Result<T, JoinError>) {
     if let Err(error) = ended {
         error!(%error, "connection task panicked");
     }

@@ -9,6 +9,9 @@ use std::io;
 use std::net::SocketAddr;
 use std::sync::Arc;
 
+use firewall::Firewall;
+use realms::Realms;
+use service::NodeService;
 use tokio::net::TcpListener;
 use tokio::sync::watch;
 
@@ -17,9 +20,6 @@ use crate::builtin;
 use crate::http::{Authenticator, Limits};
 use crate::routes::Routes;
 use crate::tls::Tls;
-use firewall::Firewall;
-use realms::Realms;
-use service::NodeService;
 
 /// The listen backlog. The kernel may apply a lower limit.
 const BACKLOG: i32 = 4096;
@@ -49,13 +49,13 @@ pub(super) struct Server {
     stopping: watch::Sender<bool>,
     /// Closed once the server has stopped.
     served: watch::Receiver<()>,
+    firewall: Firewall,
+    limits: Limits,
 }
 
 /// A server that is waiting for its node to be constructed.
 pub(super) struct PendingServer {
     socket: Option<TcpListener>,
-    firewall: Firewall,
-    limits: Limits,
     stop: watch::Receiver<bool>,
     serving: watch::Sender<()>,
 }
@@ -75,8 +75,8 @@ impl Server {
         let (stopping, stop) = watch::channel(false);
         let (serving, served) = watch::channel(());
         let Settings { delegate, realms, firewall, limits } = settings;
-        let opening = PendingServer { socket: listener.socket, firewall, limits, stop, serving };
-        (Self { delegate, realms, mounts: Routes::default(), stopping, served }, opening)
+        let opening = PendingServer { socket: listener.socket, stop, serving };
+        (Self { delegate, realms, firewall, limits, mounts: Routes::default(), stopping, served }, opening)
     }
 
     /// Signals the server to stop accepting requests.
@@ -96,10 +96,10 @@ impl Server {
 impl PendingServer {
     /// Registers the built-in endpoints and starts serving.
     pub(super) fn start(self, node: &Node, tls: Option<Tls>) {
-        let Self { socket, firewall, limits, mut stop, serving } = self;
+        let Self { socket, mut stop, serving } = self;
         builtin::spawn(node);
         let Some(socket) = socket else { return };
-        let service = Arc::new(NodeService::new(node, firewall));
+        let (service, limits) = (node.service(), node.inner.server.limits.clone());
         let stopped = async move {
             // This only fails if the node has been dropped.
             let _ = stop.wait_for(|stopping| *stopping).await;
@@ -112,6 +112,28 @@ impl PendingServer {
 }
 
 impl Node {
+    fn service(&self) -> Arc<NodeService> {
+        Arc::new(NodeService::new(self, self.inner.server.firewall.clone()))
+    }
+
+    /// Serves the routes at exactly these `paths` on a Unix socket too, until the node stops or the future is
+    /// dropped. Authentication and the firewall apply. The socket has no TLS and accepts no messages.
+    #[cfg(unix)]
+    pub fn serve_unix(
+        &self,
+        listener: tokio::net::UnixListener,
+        paths: Vec<String>,
+    ) -> futures::future::BoxFuture<'static, ()> {
+        let Server { limits, stopping, .. } = &self.inner.server;
+        Box::pin(crate::http::unix::serve(
+            listener,
+            paths,
+            self.service(),
+            limits.clone(),
+            stopping.subscribe(),
+        ))
+    }
+
     /// Returns the node's TLS configuration, if TLS is enabled.
     #[cfg(feature = "tls")]
     #[cfg_attr(docsrs, doc(cfg(feature = "tls")))]

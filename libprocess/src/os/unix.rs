@@ -53,3 +53,8 @@ pub(crate) fn signal(child: &mut Child, group: bool, signal: i32) -> io::Result<
 /// Adds the system's root certificates that are not in files. Unix has none.
 #[cfg(feature = "tls")]
 pub(crate) fn add_root_certificates(_: &mut openssl::ssl::SslContextBuilder) {}
+
+#[cfg(feature = "http")]
+pub(crate) async fn connect_unix(path: &Path) -> io::Result<tokio::net::UnixStream> {
+    tokio::net::UnixStream::connect(path).await
+}

@@ -52,3 +52,8 @@ pub(crate) fn add_root_certificates(tls: &mut openssl::ssl::SslContextBuilder) {
         let _ = tls.cert_store_mut().add_cert(certificate);
     }
 }
+
+#[cfg(feature = "http")]
+pub(crate) async fn connect_unix(_: &Path) -> io::Result<tokio::net::TcpStream> {
+    Err(io::Error::new(io::ErrorKind::Unsupported, "Unix sockets are not supported on Windows"))
+}

@@ -104,7 +104,13 @@ pub(crate) fn sync_resources(sync: &ResourceSync) -> Result<(), String> {
 ///
 /// Returns a message for the first directory that could not be removed or created.
 pub(crate) fn sync_volumes(create: &[PathBuf], remove: &[VolumeRemoval]) -> Result<(), String> {
-    for VolumeRemoval { path, keep_root } in remove {
+    for VolumeRemoval { path, keep_root, destination } in remove {
+        if let Some(destination) = destination {
+            move_volume(path, destination).map_err(|error| {
+                format!("failed to move the persistent volume {}: {error}", path.display())
+            })?;
+            continue;
+        }
         let removed = if *keep_root { stout::fs::empty_dir(path) } else { stout::fs::remove_dir(path) };
         removed.map_err(|error| format!("failed to remove the persistent volume: {error}"))?;
     }
@@ -113,6 +119,15 @@ pub(crate) fn sync_volumes(create: &[PathBuf], remove: &[VolumeRemoval]) -> Resu
             .map_err(|error| format!("failed to create the persistent volume: {error}"))?;
     }
     Ok(())
+}
+
+/// Renames a directory durably. It may have been renamed already, before a crash.
+fn move_volume(from: &Path, to: &Path) -> std::io::Result<()> {
+    if from.try_exists()? {
+        to.parent().map_or(Ok(()), stout::fs::create_dir_durable)?;
+        std::fs::rename(from, to)?;
+    }
+    [to, from].into_iter().filter_map(Path::parent).filter(|it| it.exists()).try_for_each(stout::fs::sync_dir)
 }
 
 /// Commits the target reservations and volumes by renaming `target` to `info`.
@@ -250,9 +265,9 @@ mod tests {
             content: Some(b"content".to_vec()),
             create: vec![path("volumes/roles/web/v")],
             remove: vec![
-                VolumeRemoval { path: path("mount"), keep_root: true },
-                VolumeRemoval { path: path("gone"), keep_root: false },
-                VolumeRemoval { path: path("never"), keep_root: false },
+                VolumeRemoval { path: path("mount"), keep_root: true, destination: None },
+                VolumeRemoval { path: path("gone"), keep_root: false, destination: None },
+                VolumeRemoval { path: path("never"), keep_root: false, destination: None },
             ],
         };
         sync_resources(&sync).unwrap();
@@ -271,7 +286,7 @@ mod tests {
         let directory = tempfile::tempdir().unwrap();
         let path = directory.path().join("v");
         fs::create_dir_all(path.join("old")).unwrap();
-        let gone = VolumeRemoval { path: path.clone(), keep_root: false };
+        let gone = VolumeRemoval { path: path.clone(), keep_root: false, destination: None };
         sync_volumes(std::slice::from_ref(&path), &[gone]).unwrap();
         assert_eq!(fs::read_dir(path).unwrap().count(), 0);
     }

@@ -19,6 +19,7 @@ impl Setup {
         executor: &ExecutorInfo,
         framework: &FrameworkInfo,
     ) -> Result<(), String> {
+        self.host_files.add_to(config);
         if !self.extensions.hooks.is_empty() {
             let added = self.extensions.hooks.decorate_executor(executor, framework).await?;
             added.into_iter().for_each(|variable| set(config, variable));

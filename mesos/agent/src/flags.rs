@@ -192,6 +192,13 @@ stout::flags! {
             /// Run command tasks with an executor that uses the v1 HTTP API.
             http_command_executor: bool,
 
+            /// Serve the executor API on a Unix socket too, and pass its path in MESOS_DOMAIN_SOCKET.
+            http_executor_domain_sockets: bool,
+
+            /// Path of the socket for --http_executor_domain_sockets. Defaults to sockets/agent.sock in
+            /// --runtime_dir. With another path, executors that run in an image use TCP.
+            domain_socket_location: Option<PathBuf>,
+
             /// Maximum number of completed executors to keep in memory per framework.
             max_completed_executors_per_framework: u64 = 150,
 
@@ -385,6 +392,30 @@ stout::flags! {
             /// Prevent containers from sharing the agent's PID namespace, which would let them see host
             /// processes. Requires the namespaces/pid isolator.
             disallow_sharing_agent_pid_namespace: bool,
+
+            /// Size of /dev/shm for containers that do not set `shm_size`. Requires the namespaces/ipc
+            /// isolator.
+            default_container_shm_size: Option<stout::Bytes>,
+
+            /// Prevent containers from sharing the agent's IPC namespace and /dev/shm. Requires the
+            /// namespaces/ipc isolator.
+            disallow_sharing_agent_ipc_namespace: bool,
+
+            /// Ignore an image's entrypoint, command, environment and working directory in Mesos containers.
+            docker_ignore_runtime: bool,
+
+            /// Assign the top directory of a docker/volume volume to the container's user.
+            docker_volume_chown: bool,
+
+            /// Group IDs, such as `[10000-20000]`, that give non-root users access to shared persistent
+            /// volumes and to volumes in a parent container's sandbox.
+            volume_gid_range: Option<String>,
+
+            /// Kill a container that exceeds its XFS quota. Requires --enforce_container_disk_quota.
+            xfs_kill_containers: bool,
+
+            /// Colon-separated directories in which missing host path volumes are created.
+            host_path_volume_force_creation: Option<String>,
 
             /// Directory that contains the profiles for the linux/seccomp isolator.
             seccomp_config_dir: Option<PathBuf>,

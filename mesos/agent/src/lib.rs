@@ -30,6 +30,7 @@ mod claims;
 mod disk;
 mod effects;
 mod error;
+mod executor_environment;
 mod extensions;
 mod external_volumes;
 mod fetcher;

@@ -16,7 +16,7 @@ use crate::process::AgentProcess;
 #[derive(Debug)]
 pub(crate) struct Metrics {
     counters: BTreeMap<&'static str, Counter>,
-    _gauges: Vec<PullGauge>,
+    gauges: Vec<PullGauge>,
 }
 
 const COUNTERS: &[&str] = &[
@@ -61,7 +61,20 @@ impl Metrics {
     pub(crate) fn start(registry: &Registry, agent: &Pid<AgentProcess>, started: Time) -> Self {
         registry.describe(mesos_daemon::monitoring::METRICS);
         let counters = COUNTERS.iter().filter_map(|path| Some((*path, counter(registry, path)?)));
-        Metrics { counters: counters.collect(), _gauges: gauges(registry, agent, started) }
+        Metrics { counters: counters.collect(), gauges: gauges(registry, agent, started) }
+    }
+
+    /// Registers the counters that Mesos has even without an image provider.
+    pub(crate) fn add_provisioner_counters(&mut self, registry: &Registry) {
+        let paths = [
+            "containerizer/mesos/provisioner/remove_container_errors",
+            "containerizer/mesos/provisioner/bind/remove_rootfs_errors",
+        ];
+        self.counters.extend(paths.into_iter().filter_map(|path| Some((path, counter(registry, path)?))));
+    }
+
+    pub(crate) fn recovered(&mut self, registry: &Registry, took: std::time::Duration) {
+        self.gauges.extend(registry.pull("slave/recovery_time_secs", move || took.as_secs_f64()));
     }
 
     pub(crate) fn count(&self, count: Count) {

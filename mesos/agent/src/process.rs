@@ -22,6 +22,7 @@ use tracing::{error, info};
 
 use crate::access::Identity;
 use crate::claims::Claims;
+use crate::executor_environment::HostFiles;
 use crate::flags::AgentFlags;
 use crate::gc::GarbageCollector;
 use crate::job_queues::JobQueues;
@@ -64,6 +65,7 @@ pub(crate) struct Setup {
     pub(crate) profiles: DiskProfiles,
     /// Modules such as hooks, the secret resolver and the resource estimator.
     pub(crate) extensions: Extensions,
+    pub(crate) host_files: HostFiles,
 }
 
 /// The agent's actor. It owns the model, feeds it inputs and executes the resulting effects.
@@ -155,7 +157,10 @@ impl Process for AgentProcess {
         self.start_external_volumes(cx);
         self.start_oversubscription(cx);
         self.updates.report_to(cx.pid());
-        self.metrics = Some(Metrics::start(cx.node().metrics(), &cx.pid(), self.setup.started));
+        let metrics = self.metrics.insert(Metrics::start(cx.node().metrics(), &cx.pid(), self.setup.started));
+        if self.setup.provisioner.is_none() {
+            metrics.add_provisioner_counters(cx.node().metrics());
+        }
         info!(pid = %cx.upid(), "agent started");
         for effect in std::mem::take(&mut self.initial_effects) {
             self.perform(cx, effect);
@@ -229,6 +234,9 @@ impl AgentProcess {
             return;
         }
         info!("finished recovery");
+        if let Some(metrics) = &mut self.metrics {
+            metrics.recovered(cx.node().metrics(), cx.now() - self.setup.started);
+        }
         crate::recovery::checkpoint_boot_id(self, cx);
         if self.workload.phase() == Phase::Terminating {
             return;

@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use libprocess::{Context, Future, FutureError};
 use mesos_api::v1::{ContainerId, Resource, TaskId};
+use mesos_container::Limits;
 use mesos_container::{ContainerConfig, ContainerError, Launched, Volume};
 use mesos_workload::{File, Input, Launch, LaunchError, PrepareError, RunKey, Termination};
 use tracing::error;
@@ -80,11 +81,11 @@ impl AgentProcess {
         let executor = self.workload.executor_in(&run.container.value);
         let now = executor.map_or(resources, |(_, executor)| executor.allocated().to_protos());
         let published = self.publish(cx.node(), &now);
-        let volumes = self.volumes_of(&now);
+        let (limits, volumes) = (self.limits_of(&run.container), self.volumes_of(&now));
         let (containerizer, container) = (self.containerizer.clone(), run.container.clone());
         let update = async move {
             published.await.map_err(|error| error.to_string())??;
-            containerizer.update(&container, now, volumes).await.map_err(|error| error.to_string())
+            containerizer.update(&container, now, limits, volumes).await.map_err(|error| error.to_string())
         };
         cx.run(update, move |agent, cx, updated: Result<(), String>| {
             agent.prepared(cx, run, tasks, updated.map_err(PrepareError::Update));
@@ -110,10 +111,14 @@ impl AgentProcess {
         all
     }
 
+    fn limits_of(&self, container: &ContainerId) -> Limits {
+        self.workload.executor_in(&container.value).map(|(_, it)| it.limits()).unwrap_or_default().into()
+    }
+
     /// Restricts a container to these resources, including their persistent volumes.
     pub(crate) fn update_container(&self, container: &ContainerId, resources: Vec<Resource>) -> Future<()> {
         let volumes = self.volumes_of(&resources);
-        self.containerizer.update(container, resources, volumes)
+        self.containerizer.update(container, resources, self.limits_of(container), volumes)
     }
 
     fn launch(&mut self, cx: &mut Context<Self>, launch: Launch, key: String) {
@@ -139,6 +144,7 @@ impl AgentProcess {
             volumes: self.volumes_of(&resources),
             resources,
             environment,
+            limits: self.limits_of(&run.container),
             pid_checkpoint: pid_file,
             container,
             image_is_for_task: for_command_task,

@@ -22,6 +22,7 @@ use rand::{RngExt, SeedableRng};
 use tokio::sync::watch;
 
 use crate::error::{StartError, invalid};
+use crate::executor_environment::HostFiles;
 use crate::flags::AgentFlags;
 use crate::gc::{GarbageCollector, GcOptions};
 use crate::process::{AGENT_ID_PREFIX, AgentProcess, Registration, Setup};
@@ -68,6 +69,7 @@ pub(crate) async fn spawn(
     parts: Parts,
 ) -> Result<(Pid<AgentProcess>, Finished), StartError> {
     flags.check().map_err(invalid("executor_reregistration_retry_interval"))?;
+    let started = node.now();
     crate::access::close(node, &flags);
     let id = node.generate_id(AGENT_ID_PREFIX);
     let upid = Upid::new(&id, node.address());
@@ -132,7 +134,15 @@ pub(crate) async fn spawn(
     let storage_layouts = providers::recover_layouts(local_providers.as_ref(), &workload).await;
     let profiles = providers::profiles(node, &flags, &catalogue, &extensions)?;
     let (finished_sender, finished) = watch::channel(None);
+    let host_files = HostFiles::find(&flags);
+    if let Some(path) = &host_files.socket {
+        let served = os::serve_executor_socket(node, path, &id).await;
+        served.map_err(|error| {
+            invalid("domain_socket_location")(format!("cannot listen on {}: {error}", path.display()))
+        })?;
+    }
     let setup = Setup {
+        host_files,
         flags,
         authorizer,
         identity,
@@ -141,7 +151,7 @@ pub(crate) async fn spawn(
         logging,
         provisioner,
         version: mesos_daemon::version::MESOS_VERSION.to_owned(),
-        started: node.now(),
+        started,
         changed,
         local_providers,
         external_volumes,

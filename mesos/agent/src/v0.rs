@@ -2,6 +2,7 @@
 
 use libprocess::{Context, Upid};
 use mesos_api::ext::v1::VolumesClaimedMessage;
+use mesos_api::internal::DrainSlaveMessage;
 use mesos_api::internal::{
     AcknowledgeOperationStatusMessage, ApplyOperationMessage, CheckpointResourcesMessage,
     ExecutorRegisteredMessage, ExecutorToFrameworkMessage, FrameworkToExecutorMessage, KillTaskMessage,
@@ -50,8 +51,7 @@ fn install_from_master(cx: &mut Context<AgentProcess>) {
             framework: Box::new(message.framework),
             pid: some_pid(message.pid),
             task: Box::new(message.task),
-            // Mesos 1.5.0 masters do not send this field.
-            launch_executor: None,
+            launch_executor: message.launch_executor,
             versions: message.resource_version_uuids,
         });
     });
@@ -60,8 +60,7 @@ fn install_from_master(cx: &mut Context<AgentProcess>) {
             framework: Box::new(message.framework),
             executor: Box::new(message.executor),
             tasks: message.task_group.tasks,
-            // Mesos 1.5.0 masters do not send this field.
-            launch_executor: None,
+            launch_executor: message.launch_executor,
             versions: message.resource_version_uuids,
         });
     });
@@ -71,6 +70,9 @@ fn install_from_master(cx: &mut Context<AgentProcess>) {
             task: message.task_id,
             kill_policy: message.kill_policy,
         });
+    });
+    cx.install(|agent, cx, from, message: DrainSlaveMessage| {
+        agent.handle_master_message(cx, from, || Input::Drain(message.config));
     });
     cx.install(|agent, cx, from, message: ShutdownExecutorMessage| {
         let (Some(framework), Some(executor)) = (message.framework_id, message.executor_id) else { return };
@@ -310,7 +312,7 @@ pub(crate) fn send_event(
             );
         }
         Type::Shutdown => send_to(cx, pid, &ShutdownExecutorMessage::default()),
-        Type::LaunchGroup | Type::Error | Type::Unknown => {
+        Type::LaunchGroup | Type::Error | Type::Heartbeat | Type::Unknown => {
             warn!(pid, kind = event.r#type().as_str_name(), "dropping an event that has no v0 equivalent");
         }
     }

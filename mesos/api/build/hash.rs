@@ -39,7 +39,7 @@ fn floating(model: &Model) -> BTreeSet<&str> {
         let before = floating.len();
         for message in &model.messages {
             let holds_float = message.fields.iter().any(|field| match &field.kind {
-                Kind::Message(name) => floating.contains(name.as_str()),
+                Kind::Message(name) | Kind::Map(Some(name)) => floating.contains(name.as_str()),
                 kind => is_float(kind),
             });
             if holds_float {
@@ -66,7 +66,7 @@ fn is_derived(message: &Message, by_name: &BTreeMap<&str, &Message>, depth: usiz
                 && !matches!(field.presence, Presence::Repeated)
                 && by_name.get(name.as_str()).is_some_and(|inner| is_derived(inner, by_name, depth + 1))
         }
-        Kind::Map => false,
+        Kind::Map(_) => false,
         kind => !is_float(kind),
     })
 }

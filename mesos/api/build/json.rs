@@ -61,7 +61,7 @@ fn dialects<'a>(v1: &'a str, v0: Option<&'a str>, is_v0: &str) -> Vec<(&'a str, 
 }
 
 fn writer(message: &Message) -> String {
-    let fields: String = message.fields.iter().map(write_field).collect();
+    let fields: String = message.fields.iter().map(|field| write_field(message, field)).collect();
     format!(
         "impl WriteJson for {path} {{
     fn write(&self, writer: &mut Writer) {{
@@ -74,7 +74,7 @@ fn writer(message: &Message) -> String {
     )
 }
 
-fn write_field(field: &Field) -> String {
+fn write_field(message: &Message, field: &Field) -> String {
     let key = match &field.v0_name {
         None => format!("\"\\\"{}\\\":\"", field.name),
         Some(v0) => format!("writer.pick(\"\\\"{}\\\":\", \"\\\"{v0}\\\":\")", field.name),
@@ -91,7 +91,11 @@ fn write_field(field: &Field) -> String {
         (Presence::Required, Kind::Enum(kind)) => format!("writer.name::<{kind}>({key}, {value})"),
         (Presence::Required, _) => format!("writer.member({key}, &{value})"),
         (Presence::Repeated, Kind::Enum(kind)) => format!("writer.names::<{kind}>({key}, &{value})"),
-        (Presence::Repeated, Kind::Map) => format!("writer.map({key}, &{value})"),
+        // The public API of Mesos 1.5 has no maps.
+        (Presence::Repeated, Kind::Map(_)) if message.package.starts_with("mesos.v1") => {
+            format!("writer.object({key}, &{value})")
+        }
+        (Presence::Repeated, Kind::Map(_)) => format!("writer.map({key}, &{value})"),
         (Presence::Repeated, _) => format!("writer.list({key}, &{value})"),
         (Presence::Implicit, Kind::Enum(kind)) => {
             format!("writer.optional_name::<{kind}>({key}, (({value}) != 0).then_some({value}))")
@@ -183,7 +187,7 @@ fn read_field(field: &Field, bit: usize) -> String {
         }
         (Presence::Required, _) => format!("reader.required({slot}, &mut seen, {bit})"),
         (Presence::Repeated, Kind::Enum(kind)) => format!("reader.names::<{kind}>({slot})"),
-        (Presence::Repeated, Kind::Map) => format!("reader.map({slot})"),
+        (Presence::Repeated, Kind::Map(_)) => format!("reader.map({slot})"),
         (Presence::Repeated, _) => format!("reader.list({slot})"),
         (Presence::Implicit, Kind::Enum(kind)) => format!("reader.implicit_name::<{kind}>({slot})"),
         (Presence::Implicit, _) => format!("reader.implicit({slot})"),

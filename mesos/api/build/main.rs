@@ -37,9 +37,15 @@ fn main() -> Result<(), Box<dyn Error>> {
     let model = model::Model::new(&files, &diff)?;
     let mut config = prost_build::Config::new();
     config.btree_map(["."]);
-    // These large and rare fields would otherwise add to the size of every `Resource` or `Operation`.
-    for field in ["Volume.Source.csi_volume", "Offer.Operation.grow_volume", "Offer.Operation.shrink_volume"]
-    {
+    // These large and rare fields would otherwise add to the size of every `Resource`, `Operation`, `Task`
+    // or `Call`.
+    for field in [
+        "Volume.Source.csi_volume",
+        "Offer.Operation.grow_volume",
+        "Offer.Operation.shrink_volume",
+        "Task.health_check",
+        "scheduler.Call.update_framework",
+    ] {
         config.boxed(format!(".mesos.v1.{field}"));
     }
     for (proto_name, rust_path) in model.v0_counterparts() {

@@ -59,7 +59,8 @@ pub(crate) enum Kind {
     Enum(String),
     /// Full name of the message; in the v0 packages, that of its v1 counterpart.
     Message(String),
-    Map,
+    /// With the name of the value type, unless it is a scalar.
+    Map(Option<String>),
     /// Short name of a `google.protobuf` message.
     WellKnown(String),
 }
@@ -245,13 +246,14 @@ impl<'a> Builder<'a> {
             Type::Group => return Err(format!("{owner}.{}: groups are not supported", field.name()).into()),
             Type::Enum => Kind::Enum(self.rust_path(v1_name)?),
             Type::Message => {
-                let is_map = message.nested_type.iter().any(|nested| {
+                let entry = message.nested_type.iter().find(|nested| {
                     nested.options.as_ref().is_some_and(|options| options.map_entry())
                         && format!("{owner}.{}", nested.name()) == type_name
                 });
+                let value = entry.and_then(|entry| entry.field.last()?.type_name().strip_prefix('.'));
                 match type_name.strip_prefix("google.protobuf.") {
                     Some(name) => Kind::WellKnown(name.to_owned()),
-                    None if is_map => Kind::Map,
+                    None if entry.is_some() => Kind::Map(value.map(str::to_owned)),
                     None => Kind::Message(v1_name.to_owned()),
                 }
             }

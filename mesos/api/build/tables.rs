@@ -52,7 +52,7 @@ fn table(index: usize, message: &Message, model: &Model) -> String {
                 Some(other) => format!("Kind::Message(&TABLE_{other})"),
                 None => panic!("{name} has no table"),
             },
-            Kind::Scalar(_) | Kind::Map | Kind::WellKnown(_) => "Kind::Plain".to_owned(),
+            Kind::Scalar(_) | Kind::Map(_) | Kind::WellKnown(_) => "Kind::Plain".to_owned(),
         };
         only_plain &= kind == "Kind::Plain";
         if matches!(field.presence, Presence::Required) {

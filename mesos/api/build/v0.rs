@@ -108,6 +108,10 @@ fn rename_message(message: &mut DescriptorProto, v1_parent: &str, diff: &Diff) {
             field.json_name = Some(name.to_lower_camel_case());
             field.name = Some(name.to_owned());
         }
+        if (v1_name.as_str(), field.name()) == ("mesos.v1.scheduler.Call.Subscribe", "offer_constraints") {
+            // In v0, `force` shifts the later fields by one.
+            field.number = Some(4);
+        }
         if let Some(v1_type) = field.type_name().strip_prefix('.') {
             field.type_name = Some(format!(".{}", diff.scope(v1_type)));
         }

@@ -9,8 +9,9 @@
 //! duplicate keys. It accepts a single value in place of a list, and flattens nested lists. If a required
 //! field is missing, the error names it.
 //!
-//! A map is written as a list of objects with a `key` and a `value`, as in Mesos 1.5. The reader also accepts
-//! the plain object that later versions use, unless its members are exactly `key` and `value`.
+//! A map of Mesos 1.5 is written as a list of objects with a `key` and a `value`. A map that a later version
+//! added, such as `limits`, is written as a plain object. The reader accepts both forms for every map, and
+//! takes an object whose members are exactly `key` and `value` for one entry.
 //!
 //! The functions in this module use the v1 dialect (`agent_id`, `SOURCE_AGENT`). Those in [`v0`] use the
 //! dialect of the endpoints that predate the v1 API (`slave_id`, `SOURCE_SLAVE`).
@@ -19,8 +20,8 @@
 //!
 //! * Floats are written in the shortest form that round-trips, always with a decimal point or an exponent.
 //!   Mesos writes 15 digits and truncates some exponents.
-//! * Infinities and NaN, which JSON cannot represent, are written as `null`. Mesos writes bare `inf` and
-//!   `nan`, which makes the whole document unparsable.
+//! * Infinities are the strings `"Infinity"` and `"-Infinity"`, as in Mesos 1.10, and NaN is written as
+//!   `null`. Mesos 1.5 writes bare `inf` and `nan`, which makes the whole document unparsable.
 //! * Numbers are also read from strings (MESOS-5995).
 //! * A fraction or out-of-range number in an integer field is rejected, where Mesos truncates or wraps it.
 //!   Numbers above 2^63 are read exactly.

@@ -47,6 +47,7 @@ mod message;
 mod path;
 pub mod protobuf;
 pub mod redact;
+mod task;
 
 pub use generated::docker;
 pub use generated::mesos::{ext, internal, resource_provider, v0, v1};

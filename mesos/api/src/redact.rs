@@ -3,6 +3,7 @@
 use std::borrow::Cow;
 
 use crate::v1::ExecutorInfo;
+use crate::v1::HealthCheck;
 
 /// Replaces the user name and password in a URI with `***`.
 ///
@@ -34,6 +35,16 @@ pub fn executor(executor: &ExecutorInfo) -> ExecutorInfo {
         each.value = uri(&each.value).into_owned();
     }
     executor
+}
+
+/// Returns a copy of `check` for display, without the environment and URIs of its command.
+#[must_use]
+pub fn health_check(check: &HealthCheck) -> Box<HealthCheck> {
+    let mut check = Box::new(check.clone());
+    if let Some(command) = &mut check.command {
+        (command.environment, command.uris) = (None, Vec::new());
+    }
+    check
 }
 
 #[cfg(test)]

@@ -48,6 +48,10 @@ fn build_and_tests_use_the_same_v0_diff_table() {
 
 /// Returns whether the item is listed as adopted from a later version of Mesos or CSI.
 fn is_newer((scope, member): &(String, String)) -> bool {
+    // Mesos has this value only in v0, but both dialects share one type here.
+    if (scope.as_str(), member.as_str()) == ("mesos.v1.MasterInfo.Capability.Type", "3 QUOTA_V2") {
+        return true;
+    }
     let ours = include_str!("../proto/csi/beyond-1.1.tsv");
     [read("beyond-1.5.tsv").as_str(), ours].iter().flat_map(|list| rows(list)).any(|row| {
         let of = |name: &str| name == row[2] || name == v0_scope(&row[2]);

@@ -21,7 +21,7 @@ const BETTER_FLOATS: [(&str, &str); 12] = [
     ("double-1e20", "1e20"),
     ("double-1e-10", "1e-10"),
     ("double-1e100", "1e100"),
-    ("double-inf", "null"),
+    ("double-inf", "Infinity"),
     ("double-nan", "null"),
 ];
 

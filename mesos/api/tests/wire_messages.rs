@@ -32,7 +32,8 @@ fn subscription() -> Call {
     let suppressed_roles = vec!["a".to_owned(), "b".to_owned()];
     let mut call = Call::default();
     call.set_type(call::Type::Subscribe);
-    call.subscribe = Some(call::Subscribe { framework_info, suppressed_roles, force: Some(true) });
+    call.subscribe =
+        Some(call::Subscribe { framework_info, suppressed_roles, force: Some(true), ..Default::default() });
     call
 }
 

@@ -121,6 +121,7 @@ impl MasterProcess {
         let Some(subscription) = self.peers.subscription(to) else { return };
         let heartbeat = Event { r#type: Some(event::Type::Heartbeat as i32), ..Event::default() };
         if subscription.stream.send(&heartbeat) {
+            self.metrics.frameworks.record_heartbeat(&self.cluster, to);
             cx.delay(HEARTBEAT_INTERVAL, move |master, cx| master.send_heartbeat(cx, to));
         }
     }

@@ -7,14 +7,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 use std::time::Duration;
 
+pub use ignored::IGNORED_FLAGS;
 use mesos_api::v1::{DomainInfo, MasterInfo, RateLimits, WeightInfo};
 use mesos_cluster::Options;
 use mesos_coordination::ZooKeeperUrl;
 use mesos_daemon::flags::{AccessFlags, LoggingFlags, NetworkFlags};
 use mesos_modules::ListedFlags;
 use stout::flags::{at_least, within};
-
-pub use ignored::IGNORED_FLAGS;
 
 stout::flags! {
     /// The master's configuration.
@@ -124,6 +123,17 @@ stout::flags! {
 
             /// Comma-separated names of resources to exclude from fair share calculations.
             fair_sharing_excluded_resource_names: Vec<String>,
+
+            /// Fraction of the agents that must reregister after a failover before offers resume, if any role
+            /// has a quota.
+            #[flag(check(stout::flags::within(0.0..=1.0)))]
+            allocator_agent_recovery_factor: f64 = 0.8,
+
+            /// Maximum time to wait for --allocator_agent_recovery_factor.
+            allocator_recovery_timeout: Duration = Duration::from_secs(600),
+
+            /// Export about 70 metrics for each framework, under `master/frameworks/`.
+            publish_per_framework_metrics: bool = true,
 
             /// Offer agents with GPUs only to frameworks that have the GPU_RESOURCES capability.
             filter_gpu_resources: bool = true,
@@ -248,6 +258,8 @@ impl Flags {
                 .iter()
                 .cloned()
                 .collect(),
+            recovery_agent_factor: self.allocator_agent_recovery_factor,
+            recovery_timeout: self.allocator_recovery_timeout,
             filter_gpu_resources: self.filter_gpu_resources,
             min_allocatable_resources: parse::min_allocatable(&self.min_allocatable_resources)
                 .unwrap_or_default(),
@@ -311,9 +323,10 @@ impl Flags {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use mesos_cluster::RemovalRate;
     use stout::flags::{Parsed, Parser};
+
+    use super::*;
 
     fn parse(arguments: &[&str]) -> Result<Flags, String> {
         match Parser::new("mesos-master", "").parse(arguments.iter().copied()) {

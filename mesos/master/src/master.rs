@@ -16,6 +16,7 @@ use mesos_daemon::files::Access;
 use mesos_daemon::logging::{Verbosity, log_file_path};
 use mesos_daemon::version::MESOS_VERSION;
 use mesos_modules::ModuleError;
+use mesos_registry::MASTER_CAPABILITIES;
 
 use crate::clients::Clients;
 use crate::components::Components;
@@ -236,9 +237,9 @@ fn describe(node: &Node, pid: &Upid, flags: &Flags, id: String) -> MasterInfo {
             port: i32::from(address.port()),
         }),
         domain: flags.domain(),
-        capabilities: vec![master_info::Capability {
-            r#type: Some(master_info::capability::Type::AgentUpdate as i32),
-        }],
+        capabilities: MASTER_CAPABILITIES
+            .map(|it| master_info::Capability { r#type: Some(it as i32) })
+            .into(),
     }
 }
 

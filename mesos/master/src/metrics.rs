@@ -1,5 +1,7 @@
 //! The master's metrics.
 
+mod frameworks;
+mod operations;
 mod principals;
 mod totals;
 
@@ -7,18 +9,19 @@ use std::collections::BTreeMap;
 use std::future::ready;
 use std::sync::Arc;
 
+use frameworks::Frameworks;
 use libprocess::metrics::{Counter, Metrics as Registry, PullGauge};
 use libprocess::{Context, Pid, Upid};
 use mesos_api::v1::TaskState;
 use mesos_cluster::{Counters, TaskEnd};
-use tracing::warn;
-
-use crate::process::MasterProcess;
-use crate::view::View;
 use principals::Principals;
 pub(crate) use principals::Received;
 pub(crate) use totals::Totals;
 use totals::{Amounts, SUMMED};
+use tracing::warn;
+
+use crate::process::MasterProcess;
+use crate::view::View;
 
 /// The master's counters and gauges.
 ///
@@ -32,6 +35,7 @@ pub(crate) struct Metrics {
     ends: BTreeMap<TaskEnd, MirroredCounter>,
     authentications: Option<Counter>,
     principals: Principals,
+    pub(crate) frameworks: Frameworks,
     gauges: Vec<PullGauge>,
 }
 
@@ -63,7 +67,7 @@ impl MirroredCounter {
 
 impl Metrics {
     /// Registers all metrics. They are unregistered when `self` is dropped.
-    pub(crate) fn start(&mut self, cx: &Context<MasterProcess>) {
+    pub(crate) fn start(&mut self, cx: &Context<MasterProcess>, per_framework: bool) {
         let registry = cx.node().metrics().clone();
         registry.describe(mesos_daemon::monitoring::METRICS);
         self.fixed =
@@ -71,6 +75,10 @@ impl Metrics {
         self.authentications = counter(&registry, "master/messages_authenticate");
         self.gauges = gauges(&registry, &cx.pid());
         self.gauges.extend(queues(&registry, &cx.pid()));
+        self.gauges.extend(operations::gauges(&registry, &cx.pid()));
+        if per_framework {
+            self.frameworks.enable(registry.clone());
+        }
         self.registry = Some(registry);
     }
 

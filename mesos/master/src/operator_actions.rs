@@ -1,5 +1,6 @@
 //! Execution of operator actions, shared by all APIs.
 
+use libprocess::Future;
 use libprocess::Pid;
 use libprocess::http::{Request, Response, StatusCode};
 use mesos_api::json;
@@ -28,6 +29,11 @@ async fn execute(
 ) -> Result<(), Rejection> {
     let subject = gate::subject(request);
     let done = gate::ask(master, move |master, cx| master.operate(cx, subject, action)).await?;
+    outcome(done).await
+}
+
+/// Waits for the model's reply to a request.
+pub(crate) async fn outcome(done: Future<Result<(), OperatorError>>) -> Result<(), Rejection> {
     match done.await {
         Ok(Ok(())) => Ok(()),
         Ok(Err(error)) => Err(rejection(&error)),
@@ -58,7 +64,13 @@ fn describe(action: &OperatorAction) -> (&'static str, String) {
         }
         Action::DeactivateAgent(agent) => ("DEACTIVATE_AGENT", format!("agent {agent}")),
         Action::ReactivateAgent(agent) => ("REACTIVATE_AGENT", format!("agent {agent}")),
-        Action::Reserve { agent, resources } => ("RESERVE_RESOURCES", on_agent(agent, resources)),
+        Action::Reserve { agent, resources, source } if source.is_empty() => {
+            ("RESERVE_RESOURCES", on_agent(agent, resources))
+        }
+        Action::Reserve { agent, resources, source } => (
+            "RESERVE_RESOURCES",
+            format!("{} from {}", on_agent(agent, resources), summarize(source, resource)),
+        ),
         Action::Unreserve { agent, resources } => ("UNRESERVE_RESOURCES", on_agent(agent, resources)),
         Action::CreateVolumes { agent, volumes } => ("CREATE_VOLUMES", on_agent(agent, volumes)),
         Action::DestroyVolumes { agent, volumes } => ("DESTROY_VOLUMES", on_agent(agent, volumes)),

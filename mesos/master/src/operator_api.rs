@@ -1,5 +1,6 @@
 //! The v1 operator API.
 
+mod decoding;
 mod events;
 mod message_builder;
 mod reads;
@@ -7,16 +8,15 @@ mod state;
 mod validation;
 mod writes;
 
-pub(crate) use events::{event, is_visible};
-pub(crate) use state::{Part, response, subscribed};
-
 use std::sync::Arc;
 
+pub(crate) use events::{event, is_visible};
 use libprocess::Pid;
 use libprocess::http::{Request, Response};
 use mesos_api::media::ContentType;
 use mesos_api::v1::master::Call;
 use mesos_api::v1::master::call::Type;
+pub(crate) use state::{Part, response, subscribed};
 
 use crate::gate::{self, Rejection};
 use crate::process::MasterProcess;
@@ -36,7 +36,7 @@ pub(crate) struct Incoming {
 /// Handles an operator call. The first check that fails determines the error response.
 pub(crate) async fn call(master: Pid<MasterProcess>, request: Request) -> Result<Response, Rejection> {
     let view = gate::enter(&master, &request).await?;
-    let call: Call = mesos_daemon::media::decode_call(&request)?;
+    let call = decoding::call(&request)?;
     validation::call(&call)
         .map_err(|error| Response::bad_request(format!("Failed to validate master::Call: {error}")))?;
     let content_type = mesos_daemon::media::acceptable(&request)?;
@@ -70,6 +70,7 @@ async fn dispatch(incoming: Incoming, call: Call) -> Result<Response, Rejection>
         Type::GetQuota => reads::quota(incoming).await,
         Type::GetWeights => reads::weights(incoming).await,
         Type::SetQuota
+        | Type::UpdateQuota
         | Type::RemoveQuota
         | Type::UpdateWeights
         | Type::Teardown

@@ -111,7 +111,7 @@ impl Process for MasterProcess {
         crate::routes::install(cx);
         self.start_allocator(cx);
         self.decoders = Decoders::start(cx.node());
-        self.metrics.start(cx);
+        self.metrics.start(cx, self.identity.flags.publish_per_framework_metrics);
         self.subscribers.start(cx, self.stream_bytes_max);
         self.history = Some(History::start(cx.node(), HISTORY_METRICS));
         info!(id = %self.identity.info.id, pid = %cx.upid(), "master started");
@@ -167,8 +167,10 @@ impl MasterProcess {
         let mut effects = std::mem::take(&mut self.effects);
         while let Some(input) = self.pending_inputs.pop_front() {
             self.view = None;
+            self.metrics.frameworks.record_input(&self.cluster, &input);
             self.cluster.apply(input, cx.now(), &mut effects);
             for effect in effects.drain(..) {
+                self.metrics.frameworks.record_effect(&self.cluster, &effect);
                 self.perform(cx, effect);
             }
         }
@@ -177,6 +179,7 @@ impl MasterProcess {
         self.stepping = false;
         self.peers.forget_released(|it| self.cluster.is_registering(it));
         self.metrics.count(self.cluster.counters());
+        self.metrics.frameworks.record_tasks(&mut self.cluster);
     }
 
     fn start_allocator(&mut self, cx: &Context<Self>) {
@@ -226,6 +229,15 @@ impl MasterProcess {
         subject: Subject,
         action: OperatorAction,
     ) -> Future<Result<(), OperatorError>> {
+        self.request(cx, |request| Input::Operator { request, subject, action })
+    }
+
+    /// Applies an input to which the model replies.
+    pub(crate) fn request(
+        &mut self,
+        cx: &mut Context<Self>,
+        input: impl FnOnce(RequestId) -> Input,
+    ) -> Future<Result<(), OperatorError>> {
         if !self.cluster.is_recovered() {
             return Future::ready(Err(OperatorError::Unavailable(NOT_RECOVERED.to_owned())));
         }
@@ -234,7 +246,7 @@ impl MasterProcess {
         let promise = Promise::new();
         let future = promise.future();
         self.requests.insert(request, promise);
-        self.step(cx, Input::Operator { request, subject, action });
+        self.step(cx, input(request));
         future
     }
 

@@ -1,5 +1,7 @@
 //! Read access to quotas and weights, and conversion of quota requests.
 
+use std::sync::Arc;
+
 use libprocess::Pid;
 use libprocess::http::Request;
 use mesos_access::{Action, Object};
@@ -8,7 +10,6 @@ use mesos_api::v1::WeightInfo;
 use mesos_api::v1::quota::{QuotaInfo, QuotaRequest, QuotaStatus};
 use mesos_auth::Approvers;
 use mesos_cluster::{OperatorAction, RoleQuota, validation};
-use std::sync::Arc;
 
 use crate::gate::{self, Rejection};
 use crate::process::MasterProcess;
@@ -21,7 +22,10 @@ pub(crate) async fn status(
     view: &View,
 ) -> Result<QuotaStatus, Rejection> {
     let approvers = gate::approvers(master, request, &[Action::GetQuota]).await?;
-    Ok(QuotaStatus { infos: visible(&approvers, view).map(|quota| (*quota.info).clone()).collect() })
+    Ok(QuotaStatus {
+        infos: visible(&approvers, view).map(|quota| (*quota.info).clone()).collect(),
+        configs: visible(&approvers, view).map(RoleQuota::to_mesos_config).collect(),
+    })
 }
 
 /// Returns the quotas that the client may view, including their limits.

@@ -1,17 +1,20 @@
 //! The v1 scheduler API.
 
+use libprocess::Future;
 use libprocess::http::{Request, Response};
 use libprocess::{Context, Pid};
 use mesos_api::ext::v1::{SchedulerResponse, scheduler_response};
 use mesos_api::media::ContentType;
 use mesos_api::v1::OperationStatus;
 use mesos_api::v1::scheduler::{Call, call};
+use mesos_cluster::OperatorError;
 use mesos_cluster::{FrameworkState, Input, SchedulerPeer, Subscribe, validation};
 use mesos_daemon::stream::EventStream;
 use tracing::warn;
 use uuid::Uuid;
 
 use crate::gate::{self, Rejection};
+use crate::operator_actions;
 use crate::peers::Subscription;
 use crate::process::MasterProcess;
 
@@ -23,12 +26,22 @@ pub(crate) async fn call(master: Pid<MasterProcess>, request: Request) -> Result
     // Decode outside the master actor to avoid delaying its other work. A decoding error is reported only
     // after the leadership checks.
     let call = read(&request);
-    gate::ask(&master, move |master, cx| {
+    let outcome = gate::ask(&master, move |master, cx| {
         gate::check_admission(&master.view(), &request)?;
         gate::require_post(&request)?;
         master.handle_scheduler_call(cx, &request, call?)
     })
-    .await?
+    .await??;
+    match outcome {
+        Outcome::Ready(response) => Ok(response),
+        Outcome::Pending(done) => operator_actions::outcome(done).await.map(|()| Response::ok()),
+    }
+}
+
+/// The result of a call that the master has accepted.
+enum Outcome {
+    Ready(Response),
+    Pending(Future<Result<(), OperatorError>>),
 }
 
 fn read(request: &Request) -> Result<Call, Rejection> {
@@ -55,7 +68,7 @@ impl MasterProcess {
         cx: &mut Context<Self>,
         request: &Request,
         call: Call,
-    ) -> Result<Response, Rejection> {
+    ) -> Result<Outcome, Rejection> {
         match (call.r#type(), call.subscribe) {
             (call::Type::Subscribe, Some(subscribe)) => {
                 let content_type = mesos_daemon::media::acceptable(request)?;
@@ -64,7 +77,8 @@ impl MasterProcess {
                         "Subscribe calls should not include the 'Mesos-Stream-Id' header",
                     ));
                 }
-                Ok(self.subscribe(cx, content_type, subscribe, principal(request).map(str::to_owned)))
+                let principal = principal(request).map(str::to_owned);
+                Ok(Outcome::Ready(self.subscribe(cx, content_type, subscribe, principal)))
             }
             (_, subscribe) => {
                 let call = Call { subscribe, ..call };
@@ -115,7 +129,7 @@ impl MasterProcess {
         cx: &mut Context<Self>,
         request: &Request,
         call: Call,
-    ) -> Result<Response, Rejection> {
+    ) -> Result<Outcome, Rejection> {
         let framework = call.framework_id.as_ref().and_then(|id| self.cluster.state().framework(id));
         let Some(framework) = framework else {
             return Err(Response::bad_request("Framework cannot be found"));
@@ -153,6 +167,11 @@ impl MasterProcess {
         }
         match call.r#type() {
             call::Type::Unknown => Err(Response::not_implemented("Unsupported call type UNKNOWN")),
+            call::Type::UpdateFramework => {
+                let update = call.update_framework.unwrap_or_default();
+                let input = |request| Input::UpdateFramework { from: connection, request, update };
+                Ok(Outcome::Pending(self.request(cx, input)))
+            }
             call::Type::ReconcileOperations => {
                 // Mesos 1.6 and 1.7 return the statuses in the response, and later versions send events. Do
                 // both, because frameworks may rely on either.
@@ -161,11 +180,11 @@ impl MasterProcess {
                 let response =
                     operation_statuses(self.cluster.state().operation_statuses(&framework.id, asked));
                 self.step(cx, Input::Call { from: connection, call: Box::new(call) });
-                Ok(mesos_daemon::media::respond(content_type, &response))
+                Ok(Outcome::Ready(mesos_daemon::media::respond(content_type, &response)))
             }
             _ => {
                 self.step(cx, Input::Call { from: connection, call: Box::new(call) });
-                Ok(Response::accepted())
+                Ok(Outcome::Ready(Response::accepted()))
             }
         }
     }

@@ -1,6 +1,7 @@
 //! Connection establishment for the client.
 
 use std::fmt;
+use std::path::Path;
 use std::sync::Arc;
 use std::task::{Context, Poll};
 use std::time::Duration;
@@ -8,14 +9,30 @@ use std::time::Duration;
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use hyper::Uri;
+use hyper::rt::{Read, Write};
 use hyper_util::client::legacy::connect::HttpConnector;
+use hyper_util::client::legacy::connect::{Connected, Connection};
+use hyper_util::rt::TokioIo;
 use tokio::time::timeout;
 use tower_service::Service;
 
-use super::secure::{Secure, Stream, Trust, plain};
+use super::secure::{Secure, Trust};
 use crate::http::server::keep_alive::{KEEPALIVE_INTERVAL, KEEPALIVE_TIME};
 
 pub(super) type Error = Box<dyn std::error::Error + Send + Sync>;
+
+/// A connection over TCP, TLS or a Unix socket.
+pub(super) type Stream = Box<dyn Io>;
+
+pub(super) trait Io: Read + Write + Send + Unpin {}
+
+impl<T: Read + Write + Send + Unpin> Io for T {}
+
+impl Connection for Stream {
+    fn connected(&self) -> Connected {
+        Connected::new()
+    }
+}
 
 /// A connector for `http` and `https` URLs, with a connect timeout.
 #[derive(Clone)]
@@ -23,27 +40,29 @@ pub(super) struct Connector {
     http: HttpConnector,
     secure: Arc<Secure>,
     connect_timeout: Duration,
+    unix_socket: Option<Arc<Path>>,
 }
 
 impl Connector {
-    pub(super) fn new(connect_timeout: Duration, trust: Trust) -> Self {
+    pub(super) fn new(connect_timeout: Duration, trust: Trust, unix_socket: Option<Arc<Path>>) -> Self {
         let mut http = HttpConnector::new();
         http.enforce_http(false);
         http.set_nodelay(true);
         // Responses have no timeout, so TCP keepalive is needed to detect a server that has disappeared.
         http.set_keepalive(Some(KEEPALIVE_TIME));
         http.set_keepalive_interval(Some(KEEPALIVE_INTERVAL));
-        Self { http, secure: Arc::new(Secure::new(trust)), connect_timeout }
+        Self { http, secure: Arc::new(Secure::new(trust)), connect_timeout, unix_socket }
     }
 
     /// Opens a stream to the server in `uri`.
     pub(super) async fn connect(mut self, uri: Uri) -> Result<Stream, Error> {
         let connect_timeout = self.connect_timeout;
         let stream = async move {
-            match uri.scheme_str() {
-                Some("https") => self.secure.connect(self.http, uri).await,
-                _ => Ok(plain(self.http.call(uri).await?)),
-            }
+            Ok::<Stream, Error>(match (&self.unix_socket, uri.scheme_str()) {
+                (Some(path), _) => Box::new(TokioIo::new(crate::os::connect_unix(path).await?)),
+                (None, Some("https")) => Box::new(self.secure.connect(self.http, uri).await?),
+                (None, _) => Box::new(self.http.call(uri).await?),
+            })
         };
         timeout(connect_timeout, stream)
             .await

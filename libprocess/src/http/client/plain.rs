@@ -9,10 +9,6 @@ use super::connector::Error;
 
 pub(super) type Stream = TokioIo<TcpStream>;
 
-pub(super) fn plain(stream: TokioIo<TcpStream>) -> Stream {
-    stream
-}
-
 #[derive(Clone, Debug, Default)]
 pub(super) struct Trust;
 

@@ -21,11 +21,6 @@ use crate::tls::{Settings, Tls, TlsError};
 
 pub(super) type Stream = MaybeHttpsStream<TokioIo<TcpStream>>;
 
-/// Wraps a plaintext stream.
-pub(super) fn plain(stream: TokioIo<TcpStream>) -> Stream {
-    MaybeHttpsStream::Http(stream)
-}
-
 /// The certificate verification settings of a client.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Trust {

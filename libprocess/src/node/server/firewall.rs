@@ -6,7 +6,7 @@ use crate::http::Request;
 use crate::routes::Endpoint;
 
 /// The set of disabled endpoints.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Firewall {
     disabled: HashSet<String>,
 }

@@ -7,8 +7,6 @@ const SYSTEMD: &str = "tasks survive a restart of the agent if its unit has Kill
 const WORK_DIR: &str = "this state is always kept in --work_dir";
 const PORT_MAPPING: &str = "the network/port_mapping isolator is not supported";
 const IP6: &str = "the agent does not report an IPv6 address for containers on the host network";
-const SOCKETS: &str = "executors connect to the agent over TCP";
-const IPC: &str = "the IPC modes of Mesos 1.9 are not supported";
 const AGENT_CGROUP: &str = "the agent stays in the cgroups that it was started in";
 
 /// The flags of Mesos 1.5 and 1.11 that are not among the [`AgentFlags`](super::AgentFlags).
@@ -24,7 +22,6 @@ pub const IGNORED_FLAGS: &[IgnoredFlag] = &[
     ),
     IgnoredFlag::new("docker_volume_checkpoint_dir", WORK_DIR),
     IgnoredFlag::boolean("network_cni_root_dir_persist", WORK_DIR),
-    IgnoredFlag::new("domain_socket_location", SOCKETS),
     IgnoredFlag::boolean(
         "enforce_container_ports",
         "the network/ports isolator always kills a violating container",
@@ -48,17 +45,7 @@ pub const IGNORED_FLAGS: &[IgnoredFlag] = &[
     IgnoredFlag::boolean("network_enable_snmp_statistics", PORT_MAPPING),
     IgnoredFlag::boolean("network_enable_socket_statistics_details", PORT_MAPPING),
     IgnoredFlag::boolean("network_enable_socket_statistics_summary", PORT_MAPPING),
-    IgnoredFlag::boolean("disallow_sharing_agent_ipc_namespace", IPC).only(&["false"]),
-    IgnoredFlag::boolean("docker_ignore_runtime", "an image's runtime configuration is always applied")
-        .only(&["false"]),
-    IgnoredFlag::boolean("docker_volume_chown", "the owner of a Docker volume is never changed")
-        .only(&["false"]),
-    IgnoredFlag::boolean("http_executor_domain_sockets", SOCKETS).only(&["false"]),
-    IgnoredFlag::boolean("xfs_kill_containers", "writes beyond an XFS quota fail instead").only(&["false"]),
-    IgnoredFlag::new("default_container_shm_size", IPC).only(&[]),
     IgnoredFlag::new("docker_mesos_image", "executors run on the agent's host, not in a Docker container")
         .only(&[]),
-    IgnoredFlag::new("host_path_volume_force_creation", "a missing host path is never created").only(&[]),
     IgnoredFlag::new("master_detector", "the master is found through --master, not a module").only(&[]),
-    IgnoredFlag::new("volume_gid_range", "volumes are not assigned group IDs").only(&[]),
 ];

@@ -129,7 +129,7 @@ async fn dispatch(incoming: Incoming, call: Call) -> Result<Response, ErrorRespo
         Type::ListFiles => agent_calls::list_files(incoming, call.list_files.unwrap_or_default()).await,
         Type::ReadFile => agent_calls::read_file(incoming, call.read_file.unwrap_or_default()).await,
         Type::GetAgent => Ok(agent_calls::agent(&incoming)),
-        Type::GetResourceProviders => Ok(agent_calls::resource_providers(&incoming)),
+        Type::GetResourceProviders => agent_calls::resource_providers(incoming).await,
         Type::GetState => state::respond(incoming, state::of_state).await,
         Type::GetFrameworks => state::respond(incoming, state::of_frameworks).await,
         Type::GetExecutors => state::respond(incoming, state::of_executors).await,

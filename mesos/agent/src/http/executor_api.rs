@@ -1,8 +1,11 @@
 //! The v1 executor API: `POST /api/v1/executor`.
 
+use std::time::Duration;
+
 use libprocess::Pid;
 use libprocess::http::{Principal, Request, Response};
 use mesos_api::media::ContentType;
+use mesos_api::v1::executor::{Event, event};
 use mesos_api::v1::{TaskState, check_info, executor::Call, executor::call::Type, task_status::Source};
 use mesos_daemon::media::{acceptable, decode_call};
 use mesos_daemon::stream::EventStream;
@@ -14,6 +17,9 @@ use crate::process::AgentProcess;
 
 /// The maximum number of bytes buffered for a slow executor before it is disconnected.
 const STREAM_BYTES_MAX: usize = 64 * 1024 * 1024;
+
+/// Heartbeats keep firewalls from dropping an idle stream.
+const HEARTBEAT_INTERVAL: Duration = Duration::from_mins(30);
 
 /// Handles an executor call.
 pub(super) async fn call(pid: Pid<AgentProcess>, request: Request) -> Result<Response, ErrorResponse> {
@@ -68,6 +74,7 @@ async fn subscribe(
         let (framework, executor) = ids;
         let link = Link::Http(number);
         agent.connections.insert(number, stream);
+        schedule_heartbeat(cx, number);
         cx.spawn(closed, {
             let (framework, executor, link) = (framework.clone(), executor.clone(), link.clone());
             move |agent, cx, ()| {
@@ -81,6 +88,16 @@ async fn subscribe(
     });
     done.await?;
     Ok(response)
+}
+
+/// Sends heartbeats until the stream closes.
+fn schedule_heartbeat(cx: &mut libprocess::Context<AgentProcess>, connection: u64) {
+    cx.delay(HEARTBEAT_INTERVAL, move |agent, cx| {
+        let heartbeat = Event { r#type: Some(event::Type::Heartbeat as i32), ..Event::default() };
+        if agent.connections.get(&connection).is_some_and(|stream| stream.send(&heartbeat)) {
+            schedule_heartbeat(cx, connection);
+        }
+    });
 }
 
 impl AgentProcess {
@@ -133,6 +150,7 @@ impl AgentProcess {
             (Type::Message, _, Some(message)) => {
                 self.step(cx, Input::ExecutorMessage { framework, executor, data: message.data });
             }
+            (Type::Heartbeat, ..) => {}
             _ => return Response::not_implemented("unknown call type"),
         }
         Response::accepted()
@@ -146,7 +164,7 @@ fn validate(call: &Call) -> Result<(), String> {
     };
     expect(call.r#type.is_some(), "type")?;
     match call.r#type() {
-        Type::Unknown => Ok(()),
+        Type::Unknown | Type::Heartbeat => Ok(()),
         Type::Subscribe => expect(call.subscribe.is_some(), "subscribe"),
         Type::Message => expect(call.message.is_some(), "message"),
         Type::Update => {

@@ -2,6 +2,7 @@
 
 mod apache;
 mod docker;
+mod executor_socket;
 mod images;
 mod isolation;
 mod local_volumes;
@@ -11,6 +12,7 @@ use std::sync::Arc;
 
 pub(crate) use apache::require_drained as check_host;
 pub(crate) use docker::compose as compose_with_docker;
+pub(crate) use executor_socket::serve as serve_executor_socket;
 use libprocess::Node;
 pub(crate) use local_volumes::LocalVolumes;
 use mesos_api::v1::Resource;

@@ -22,7 +22,7 @@ pub(crate) const SWITCH_USER: bool = false;
 const UNSUPPORTED: &str = "not supported on Windows";
 
 /// The prefixes of the flags that must keep their defaults.
-const LINUX_FLAGS: [&str; 26] = [
+const LINUX_FLAGS: [&str; 30] = [
     "allowed_devices",
     "bounding_capabilities",
     "cgroups_",
@@ -31,10 +31,13 @@ const LINUX_FLAGS: [&str; 26] = [
     "container_ports_",
     "csi_",
     "default_container_dns",
-    "disallow_sharing_agent_pid_namespace",
+    "default_container_shm_size",
+    "disallow_sharing_agent_",
     "disk_profile_adaptor",
     "docker_",
     "effective_capabilities",
+    "host_path_volume_",
+    "http_executor_domain_sockets",
     "enforce_container_disk_quota",
     "fetcher_hadoop_",
     "hadoop_",
@@ -48,6 +51,7 @@ const LINUX_FLAGS: [&str; 26] = [
     "sandbox_directory",
     "seccomp_",
     "switch_user",
+    "volume_gid_range",
     "xfs_",
 ];
 
@@ -142,4 +146,9 @@ impl LocalVolumes {
     pub(crate) async fn stop(self) {
         match self {}
     }
+}
+
+/// Does nothing, because `--http_executor_domain_sockets` is rejected on Windows.
+pub(crate) async fn serve_executor_socket(_: &Node, _: &std::path::Path, _: &str) -> std::io::Result<()> {
+    Ok(())
 }

@@ -327,14 +327,22 @@ impl<'a> Reader<'a> {
     fn number<T>(&mut self, convert: impl FnOnce(Number<'_>) -> Result<T, Problem>) -> Result<T, Failure> {
         let result = match self.peek()? {
             b'-' | b'0'..=b'9' => convert(self.number_token()?),
-            b'"' => {
-                let text = self.string()?;
-                let number = Number::parse(&text);
-                convert(number.ok_or_else(|| JsonError::field("expected a number, found a string"))?)
-            }
+            b'"' => convert(quoted_number(&self.string()?)?),
             _ => return Err(self.mismatch("a number")),
         };
         result.map_err(JsonError::field)
+    }
+
+    /// Reads a number, or an infinity in the notation of protobuf's JSON mapping.
+    fn float(&mut self) -> Result<f64, Failure> {
+        if self.peek()? != b'"' {
+            return self.number(|number| number.float());
+        }
+        match &*self.string()? {
+            "Infinity" => Ok(f64::INFINITY),
+            "-Infinity" => Ok(f64::NEG_INFINITY),
+            text => quoted_number(text)?.float().map_err(JsonError::field),
+        }
     }
 
     fn number_token(&mut self) -> Result<Number<'a>, Failure> {
@@ -446,14 +454,18 @@ integers!(i32, i64, u32, u64);
 
 impl ReadJson for f64 {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        *self = reader.number(|number| number.float())?;
+        *self = reader.float()?;
         Ok(())
     }
 }
 
 impl ReadJson for f32 {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        *self = reader.number(|number| number.float())? as f32;
+        *self = reader.float()? as f32;
         Ok(())
     }
+}
+
+fn quoted_number(text: &str) -> Result<Number<'_>, Failure> {
+    Number::parse(text).ok_or_else(|| JsonError::field("expected a number, found a string"))
 }

@@ -112,6 +112,21 @@ impl Writer {
         self.out.push(b',');
     }
 
+    /// Writes a map as an object.
+    pub(crate) fn object<V: WriteJson>(&mut self, key: &'static str, entries: &BTreeMap<String, V>) {
+        if entries.is_empty() {
+            return;
+        }
+        self.out.extend_from_slice(key.as_bytes());
+        self.open();
+        for (name, value) in entries {
+            name.write(self);
+            self.member(":", value);
+        }
+        self.close();
+        self.out.push(b',');
+    }
+
     /// Writes an enum value by name. An unknown number is treated as unset.
     #[inline]
     pub(crate) fn name<E: EnumNames>(&mut self, key: &'static str, number: i32) {
@@ -203,8 +218,10 @@ macro_rules! floats {
             fn write(&self, writer: &mut Writer) {
                 if self.is_finite() {
                     writer.out.extend_from_slice(ryu::Buffer::new().format_finite(*self).as_bytes());
-                } else {
+                } else if self.is_nan() {
                     writer.out.extend_from_slice(b"null");
+                } else {
+                    writer.out.extend_from_slice(if *self > 0.0 { b"\"Infinity\"" } else { b"\"-Infinity\"" });
                 }
             }
         }

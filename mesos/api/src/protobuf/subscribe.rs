@@ -1,7 +1,7 @@
 //! The v0 wire format of `mesos.scheduler.Call`.
 //!
-//! All messages have the same wire format in v0 and v1, except for `Call.Subscribe`: `suppressed_roles` is
-//! field 2 in v1 but field 3 in v0, where field 2 is `force`. The Rust type gives `force` an otherwise unused
+//! All messages have the same wire format in v0 and v1, except for `Call.Subscribe`: in v0, field 2 is
+//! `force`, and the later fields are numbered one higher. The Rust type gives `force` an otherwise unused
 //! number, and this module renumbers the fields in the encoded bytes.
 
 use super::wire::{Entries, Entry, Malformed, Value, put_bytes, put_number};
@@ -14,6 +14,7 @@ const SUBSCRIBE: u32 = 3;
 /// Field numbers in `Subscribe`, as (v0, Rust type).
 const FORCE: (u32, u32) = (2, 536_870_911);
 const SUPPRESSED_ROLES: (u32, u32) = (3, 2);
+const OFFER_CONSTRAINTS: (u32, u32) = (4, 3);
 
 /// Encodes a call in the v0 wire format.
 pub(super) fn to_v0(call: &Call) -> Vec<u8> {
@@ -21,6 +22,7 @@ pub(super) fn to_v0(call: &Call) -> Vec<u8> {
     let renumber = |number| match number {
         number if number == FORCE.1 => Some(FORCE.0),
         number if number == SUPPRESSED_ROLES.1 => Some(SUPPRESSED_ROLES.0),
+        number if number == OFFER_CONSTRAINTS.1 => Some(OFFER_CONSTRAINTS.0),
         _ => Some(number),
     };
     rewrite(&bytes, &renumber).unwrap_or(bytes)
@@ -31,6 +33,7 @@ pub(super) fn from_v0(bytes: &[u8]) -> Result<Call, DecodeError> {
     let renumber = |number| match number {
         number if number == FORCE.0 => Some(FORCE.1),
         number if number == SUPPRESSED_ROLES.0 => Some(SUPPRESSED_ROLES.1),
+        number if number == OFFER_CONSTRAINTS.0 => Some(OFFER_CONSTRAINTS.1),
         number if number == FORCE.1 => None,
         _ => Some(number),
     };

@@ -65,7 +65,13 @@ async fn launch(args: LaunchContainer) -> anyhow::Result<()> {
         ..args.image.as_deref().map(image_container).unwrap_or_default()
     });
     let resources = args.resources.map(|resources| resources.to_protos()).unwrap_or_default();
-    let launch = call::LaunchContainer { container_id, command: Some(command), resources, container };
+    let launch = call::LaunchContainer {
+        container_id,
+        command: Some(command),
+        resources,
+        container,
+        ..Default::default()
+    };
     let call = Call { launch_container: Some(launch), ..of(call::Type::LaunchContainer) };
     // The agent responds, with an empty body, only after fetching has finished or if the container already
     // exists.

@@ -75,7 +75,8 @@ pub(super) async fn operate(command: ResourceOperation) -> anyhow::Result<()> {
     let id = agent_id.value.clone();
     let call = match &command {
         ResourceOperation::Reserve(args) => {
-            let reserve_resources = Some(ReserveResources { agent_id, resources: to_reserve(args) });
+            let reserve_resources =
+                Some(ReserveResources { agent_id, resources: to_reserve(args), ..Default::default() });
             Call { reserve_resources, ..of(Type::ReserveResources) }
         }
         ResourceOperation::Unreserve(args) => {

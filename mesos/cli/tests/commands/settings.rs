@@ -27,8 +27,7 @@ fn every_flag_of_mesos_is_known() {
         _ => is_unsupported::<mesos_agent::AgentFlags>(mesos_agent::IGNORED_FLAGS, flag),
     });
     let names: Vec<_> = unsupported.map(|(_, flag)| flag.split('=').next().unwrap()).collect();
-    let expected = "master_contender master_detector default_container_shm_size docker_mesos_image \
-                    host_path_volume_force_creation master_detector volume_gid_range";
+    let expected = "master_contender master_detector docker_mesos_image master_detector";
     assert_eq!(names.join(" "), expected);
 }
 

@@ -43,6 +43,12 @@ impl ZooKeeperUrl {
         Self { path: format!("{}/{name}", self.path), ..self.clone() }
     }
 
+    /// Sets the `user:password`, which may contain any character.
+    #[must_use]
+    pub fn with_credentials(self, credentials: Option<String>) -> Self {
+        Self { credentials, ..self }
+    }
+
     /// Returns the full URL, including the password. Use it only to connect, never for display.
     pub fn with_password(&self) -> String {
         let credentials = self.credentials.as_ref().map(|credentials| format!("{credentials}@"));

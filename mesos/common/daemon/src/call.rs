@@ -10,7 +10,7 @@
 /// fn check(call: &Call) -> Result<(), String> {
 ///     use mesos_api::v1::executor::call::Type;
 ///     mesos_daemon::check_call!(call, Type,
-///         none: Unknown,
+///         none: Unknown Heartbeat,
 ///         Subscribe: subscribe,
 ///         Update: update,
 ///         Message: message,

@@ -24,6 +24,37 @@ const VALIDITY: &str =
 
 /// Descriptions of all operator-facing metrics. The first matching row applies.
 pub const METRICS: &[Described] = &[
+    // These come first because a framework's name could match a later pattern.
+    gauge(
+        "master/frameworks/{name}/{framework}/roles/{role}/suppressed",
+        "mesos_framework_suppressed",
+        "1 if a framework has suppressed offers in a role.",
+    ),
+    gauge(
+        "master/frameworks/{name}/{framework}/subscribed",
+        "mesos_framework_subscribed",
+        "1 if a framework is active.",
+    ),
+    gauge(
+        "master/frameworks/{name}/{framework}/tasks/{phase}/task_{state}",
+        "mesos_framework_tasks",
+        "Number of a framework's current tasks (phase=active) and past tasks (phase=terminal).",
+    ),
+    counter(
+        "master/frameworks/{name}/{framework}/offers/{outcome}",
+        "mesos_framework_offers_total",
+        "Number of offers sent to a framework, and their outcomes.",
+    ),
+    // Not exported: about 45 series per framework.
+    counter("master/frameworks/{call_event_or_operation}", "", ""),
+    gauge("master/operations/{type}/total", "", ""),
+    gauge(
+        "master/operations/{type}/{state}",
+        "mesos_master_operations",
+        "Number of offer operations that are pending or have ended, by type and state.",
+    ),
+    // Not exported: sums of the above.
+    gauge("master/operations/{state}", "", ""),
     // The master.
     gauge("master/uptime_secs", "mesos_master_uptime_seconds", "Uptime of the master, in seconds."),
     gauge("master/elected", "mesos_master_elected", "1 if this master is the elected leader, 0 otherwise."),
@@ -185,6 +216,16 @@ pub const METRICS: &[Described] = &[
         "Resources offered or allocated against the quota of a role. Memory and disk are in megabytes.",
     ),
     gauge(
+        "allocator/mesos/quota/roles/{role}/resources/{resource}/limit",
+        "mesos_allocator_quota_limit",
+        "Quota limit of a role, by resource. Memory and disk are in megabytes.",
+    ),
+    gauge(
+        "allocator/mesos/quota/roles/{role}/resources/{resource}/consumed",
+        "mesos_allocator_quota_consumed",
+        "Resources offered to, allocated to or reserved for a role with quota and its descendants.",
+    ),
+    gauge(
         "allocator/mesos/frameworks/{framework}/since_last_offer_secs",
         "mesos_allocator_framework_wait_seconds",
         "Time since a framework last received an offer, in seconds.",
@@ -270,6 +311,21 @@ pub const METRICS: &[Described] = &[
         "slave/container_launch_errors",
         "mesos_agent_container_launch_errors_total",
         "Number of containers that failed to launch.",
+    ),
+    gauge(
+        "slave/recovery_time_secs",
+        "mesos_agent_recovery_seconds",
+        "Duration of the last agent recovery, in seconds.",
+    ),
+    gauge(
+        "containerizer/mesos/disk/project_ids_{amount}",
+        "mesos_containerizer_xfs_project_ids",
+        "Number of XFS project IDs in total (amount=total) and unused (amount=free).",
+    ),
+    gauge(
+        "volume_gid_manager/volume_gids_{amount}",
+        "mesos_containerizer_volume_gids",
+        "Number of volume group IDs in total (amount=total) and unused (amount=free).",
     ),
     counter(
         "slave/recovery_errors",
@@ -400,8 +456,9 @@ pub const METRICS: &[Described] = &[
 mod tests {
     use std::collections::BTreeMap;
 
-    use super::*;
     use libprocess::metrics::DescribedKind;
+
+    use super::*;
 
     #[test]
     fn each_name_has_one_kind_and_one_help() {

@@ -48,6 +48,8 @@ pub struct ContainerConfig {
     /// A nested container shares the resources of its root container. A direct child of the root may have its
     /// own `cpus` and `mem`, which count toward the root's.
     pub resources: Vec<v1::Resource>,
+    /// The hard limits, where they differ from `resources`.
+    pub limits: crate::Limits,
     /// The base environment. `MESOS_SANDBOX` and the command's own variables override it, and `PATH` gets a
     /// default if unset.
     pub environment: BTreeMap<String, String>,

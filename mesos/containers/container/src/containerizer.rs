@@ -7,6 +7,7 @@ use std::time::Duration;
 use libprocess::Future;
 use mesos_api::v1;
 
+use crate::Limits;
 use crate::{
     Attachment, ContainerClass, ContainerConfig, ContainerState, Launched, Recovered, Signal, Termination,
     Volume,
@@ -50,6 +51,7 @@ pub trait Containerizer: Send + Sync + 'static {
         &self,
         id: &v1::ContainerId,
         resources: Vec<v1::Resource>,
+        limits: Limits,
         volumes: BTreeSet<Volume>,
     ) -> Future<()>;
 

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use libprocess::{Future, Node, Pid};
 use mesos_api::v1;
+use mesos_container::Limits;
 
 use crate::process::ContainerizerProcess;
 use crate::{
@@ -15,6 +16,7 @@ use crate::{
 /// Starts a containerizer on `node`. Containers of a previous containerizer run unmonitored until
 /// [`Containerizer::recover`] is called, which must happen before the first launch.
 pub fn start(node: &Node, options: Options) -> Arc<dyn Containerizer> {
+    options.isolation.register_metrics(node);
     Arc::new(MesosContainerizer { pid: node.spawn(ContainerizerProcess::new(options)) })
 }
 
@@ -47,10 +49,11 @@ impl Containerizer for MesosContainerizer {
         &self,
         id: &v1::ContainerId,
         resources: Vec<v1::Resource>,
+        limits: Limits,
         volumes: BTreeSet<Volume>,
     ) -> Future<()> {
         let id = id.clone();
-        self.pid.ask(move |p, cx| p.update(cx, &id, &resources, volumes)).and_then(|updated| updated)
+        self.pid.ask(move |p, cx| p.update(cx, &id, &resources, limits, volumes)).and_then(|updated| updated)
     }
 
     fn status(&self, id: &v1::ContainerId) -> Future<v1::ContainerStatus> {

@@ -11,8 +11,10 @@ use std::time::Duration;
 
 use mesos_api::v1;
 use mesos_modules::Extension;
+pub use options::{IsolationOptions, PortRange};
 
 use crate::devices::DeviceOwners;
+use crate::isolator::volume_groups;
 use crate::isolator::{BoxError, Creation, ISOLATORS, Isolator, Launch, LimitWatch, Subject, module};
 use crate::launch_info::LaunchInfo;
 use crate::launcher::linux::LinuxLauncher;
@@ -20,8 +22,6 @@ use crate::proxy_process::ProxyIsolator;
 use crate::runtime::RuntimeDir;
 use crate::usage::Processes;
 use crate::{ContainerError, Termination};
-
-pub use options::{IsolationOptions, PortRange};
 
 /// The name of isolator modules in error messages.
 const MODULE: &str = "module";
@@ -88,6 +88,10 @@ impl Isolation {
             })?;
             isolators.push((row.name, isolator));
         }
+        if let Some(range) = &options.volume_gid_range {
+            let groups = volume_groups::create(range, &options.work_dir).map_err(|error| error.to_string());
+            isolators.push(("volume groups", groups.map_err(rejected("volume_gid_range"))?));
+        }
         isolators.extend(modules.into_iter().map(|module| (MODULE, module::create(module))));
         let proxy_isolators = [("stand-in", Box::new(ProxyIsolator) as _)];
         let device_owners = DeviceOwners::new(&options.work_dir);
@@ -116,6 +120,10 @@ impl Isolation {
     #[must_use]
     pub fn isolators(&self) -> &[&'static str] {
         &self.0.names
+    }
+
+    pub(crate) fn register_metrics(&self, node: &libprocess::Node) {
+        self.0.isolators.iter().for_each(|(_, isolator)| isolator.register_metrics(node));
     }
 
     pub(crate) fn launcher(&self) -> Option<&LinuxLauncher> {

@@ -20,10 +20,12 @@ use std::error::Error;
 use std::pin::Pin;
 
 pub(crate) use cgroups::built_in;
+use mesos_api::v1::LinuxInfo;
 use mesos_api::v1::{ContainerStatus, ResourceStatistics};
 use mesos_container::Id;
 pub(crate) use table::{Creation, ISOLATORS};
 use tokio::sync::watch;
+pub(crate) use volumes::groups as volume_groups;
 
 use crate::helper::Spec;
 use crate::isolation::IsolationOptions;
@@ -78,6 +80,10 @@ impl Launch<'_> {
             Some(parent) => parent.directory.read_json(ContainerDir::LAUNCH_INFO),
             None => Ok(None),
         }
+    }
+
+    pub(crate) fn linux_info(&self) -> Option<&LinuxInfo> {
+        self.config.container.as_ref()?.linux_info.as_ref()
     }
 }
 
@@ -141,6 +147,9 @@ pub(crate) trait Isolator: Send + Sync {
     fn retry_cleanup(&self, _runtime: &RuntimeDir) -> Result<(), BoxError> {
         Ok(())
     }
+
+    /// Registers this isolator's metrics, which it keeps until it is dropped.
+    fn register_metrics(&self, _node: &libprocess::Node) {}
 }
 
 /// An isolator constructor. Its errors name the missing prerequisite and the fix.

@@ -32,6 +32,9 @@ pub(crate) struct LaunchInfo {
     pub(crate) hostname: Option<String>,
     /// The mounts to create. Requires a new mount namespace.
     pub(crate) mounts: Vec<Mount>,
+    /// The mount namespace whose `/dev/shm` the container shares.
+    #[serde(default)]
+    pub(crate) shared_memory_of: Option<PathBuf>,
     /// Directories below which mounts still propagate to the host.
     #[serde(default)]
     pub(crate) shared: Vec<PathBuf>,
@@ -45,6 +48,9 @@ pub(crate) struct LaunchInfo {
     pub(crate) rlimits: Vec<(String, Option<u64>, Option<u64>)>,
     /// The capability bounding set, which also applies to all descendants.
     pub(crate) bounding_capabilities: Option<Capabilities>,
+    /// Supplementary groups in addition to the user's own.
+    #[serde(default)]
+    pub(crate) groups: Vec<u32>,
     /// The command's effective capabilities.
     pub(crate) effective_capabilities: Option<Capabilities>,
     /// Whether to set `no_new_privs`, so that executing a program cannot grant privileges.

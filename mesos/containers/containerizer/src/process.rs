@@ -216,6 +216,7 @@ impl ContainerizerProcess {
             standalone: config.standalone,
             attachable: launcher::switchboard(&config).is_some(),
             resources: config.resources.clone().into(),
+            limits: config.limits,
             volumes: config.volumes.clone(),
             rootfs: config.rootfs.clone(),
             bounded_apart: parent

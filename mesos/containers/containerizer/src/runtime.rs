@@ -235,6 +235,9 @@ pub(crate) struct Record {
     /// Whether it is a nested container with its own resources, or a descendant of one.
     #[serde(default)]
     pub(crate) bounded_apart: bool,
+    /// The hard limits, where they differ from the resources.
+    #[serde(default)]
+    pub(crate) limits: Limits,
     /// Whether its command is a proxy process for a container in an external runtime.
     #[serde(default)]
     pub(crate) stand_in: bool,

@@ -9,6 +9,7 @@ use std::sync::Arc;
 
 use libprocess::{Context, Future, Node, Pid};
 use mesos_api::v1::{ContainerId, ContainerStatus, Resource, ResourceStatistics};
+use mesos_container::Limits;
 use mesos_containerizer::Signal;
 use mesos_containerizer::{
     Attachment, ContainerConfig, ContainerSummary, Containerizer, Launched, Recovered, Termination, Volume,
@@ -76,8 +77,14 @@ impl Containerizer for ComposingContainerizer {
         self.call_for(id, |p, cx, id| p.stop_after(cx, id, p.mesos.destroy_because(id, cause)))
     }
 
-    fn update(&self, id: &ContainerId, resources: Vec<Resource>, volumes: BTreeSet<Volume>) -> Future<()> {
-        self.call_for(id, |p, cx, id| p.update(cx, id, resources, volumes))
+    fn update(
+        &self,
+        id: &ContainerId,
+        resources: Vec<Resource>,
+        limits: Limits,
+        volumes: BTreeSet<Volume>,
+    ) -> Future<()> {
+        self.call_for(id, move |p, cx, id| p.update(cx, id, resources, limits, volumes))
     }
 
     fn usage(&self, id: &ContainerId) -> Future<ResourceStatistics> {

@@ -13,6 +13,7 @@ mod volumes;
 use std::path::PathBuf;
 use std::time::Duration;
 
+pub(crate) use limits::Limits;
 use mesos_api::v1::ContainerInfo;
 use mesos_api::v1::resource::disk_info;
 use mesos_api::v1::volume::source;
@@ -23,7 +24,6 @@ use serde_json::{Value, json};
 
 use crate::Options;
 use crate::engine::Engine;
-pub(crate) use limits::Limits;
 
 /// Prefix of the ID in a Docker container's name, as in Mesos.
 const NAME_PREFIX: &str = "mesos-";
@@ -68,7 +68,7 @@ pub(crate) fn plan(id: &str, config: &ContainerConfig, options: &Options) -> Res
         "Env": command::environment(&name, config, options)?,
         "HostConfig": { "Privileged": docker.privileged() },
     });
-    Limits::new(&config.resources, options.enable_cfs).add(&mut body, options.limit_swap);
+    Limits::new(&config.resources, config.limits, options.enable_cfs).add(&mut body, options.limit_swap);
     volumes::add(&mut body, info, config, &options.sandbox_directory)?;
     network::add(&mut body, info, docker, &config.resources)?;
     parameters::add(&mut body, &docker.parameters)?;

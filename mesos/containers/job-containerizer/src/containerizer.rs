@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use libprocess::{Context, Future, Node, Pid};
 use mesos_api::v1::{ContainerId, ContainerStatus, Resource, ResourceStatistics};
+use mesos_container::Limits;
 use mesos_container::{
     Attachment, ContainerConfig, ContainerError, ContainerSummary, Containerizer, Id, Launched, Recovered,
     Signal, Termination, Volume,
@@ -59,9 +60,15 @@ impl Containerizer for JobContainerizer {
         self.call(id, |p, cx, id| Ok(p.destroy(cx, &id, Some(cause))))
     }
 
-    fn update(&self, id: &ContainerId, resources: Vec<Resource>, volumes: BTreeSet<Volume>) -> Future<()> {
+    fn update(
+        &self,
+        id: &ContainerId,
+        resources: Vec<Resource>,
+        limits: Limits,
+        volumes: BTreeSet<Volume>,
+    ) -> Future<()> {
         let id = Id::new(id);
-        let updated = self.0.ask_async(async move |p, _| p.update(&id?, &resources, volumes).await);
+        let updated = self.0.ask_async(async move |p, _| p.update(&id?, &resources, limits, volumes).await);
         updated.and_then(|updated| updated.map_or_else(Future::failed, Future::ready))
     }
 

@@ -88,7 +88,7 @@ impl ContainerizerProcess {
         }
         let (session, session_output) = config.session.then(Session::new).unzip();
         let launch = Arc::new(self.plan(&id, config, session)?);
-        let limits = Limits::of(&launch.config.resources);
+        let limits = launch.config.limits.or(Limits::of(&launch.config.resources));
         if id.is_root() {
             self.options.isolation.apply(&id, &launch.job, limits)?;
         }
@@ -205,13 +205,14 @@ impl ContainerizerProcess {
         &mut self,
         id: &Id,
         resources: &[Resource],
+        limits: Limits,
         wanted: BTreeSet<Volume>,
     ) -> Result<(), ContainerError> {
         let container = self.containers.get_mut(id).filter(|_| id.is_root());
         let container = container.ok_or_else(|| ContainerError::Unknown { id: id.to_string() })?;
         validation::check_resources(resources)
             .map_err(|problem| ContainerError::Update { id: id.to_string(), problem })?;
-        let limits = Limits::of(resources);
+        let limits = limits.or(Limits::of(resources));
         self.options.isolation.apply(id, &container.launch.job, limits)?;
         container.limits = limits;
         if container.volumes != wanted {

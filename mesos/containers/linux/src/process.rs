@@ -149,6 +149,13 @@ impl Identity {
         Ok(Some(Self { user: user.uid, group: user.gid, groups }))
     }
 
+    /// Adds supplementary groups.
+    #[must_use]
+    pub fn with_groups(mut self, groups: &[u32]) -> Self {
+        self.groups.extend(groups.iter().copied().map(Gid::from_raw));
+        self
+    }
+
     /// Permanently switches the process to this user and its groups.
     ///
     /// # Errors

@@ -115,6 +115,21 @@ impl Acls {
     /// Returns the approver for `subject` performing `action`.
     #[must_use]
     pub fn approver(&self, subject: &Subject, action: Action) -> ObjectApprover {
+        // ACLs that were written before these lists existed keep their meaning.
+        let is_omitted = action.rules().iter().all(|rule| !self.lists.contains_key(rule.field));
+        let action = match action {
+            Action::MarkResourceProviderGone if is_omitted => Action::ModifyResourceProviderConfig,
+            Action::CreateBlockDisk
+            | Action::DestroyBlockDisk
+            | Action::CreateMountDisk
+            | Action::DestroyMountDisk
+            | Action::ViewResourceProvider
+                if is_omitted =>
+            {
+                return ObjectApprover { policy: Policy::Lists(Vec::new()) };
+            }
+            _ => action,
+        };
         let policy = match Policy::for_token_bearer(subject, action) {
             Some(policy) => policy,
             None => {

@@ -167,6 +167,20 @@ actions! {
     PruneImages = 41 "PRUNE_IMAGES" { prune_images: images }
     /// Grow or shrink a volume of a role.
     ResizeVolume = 42 "RESIZE_VOLUME" { resize_volumes: roles }
+    /// Convert a RAW disk of a role to a BLOCK disk.
+    CreateBlockDisk = 43 "CREATE_BLOCK_DISK" { create_block_disks: roles }
+    /// Destroy a BLOCK disk of a role.
+    DestroyBlockDisk = 44 "DESTROY_BLOCK_DISK" { destroy_block_disks: roles }
+    /// Convert a RAW disk of a role to a MOUNT or PATH disk.
+    CreateMountDisk = 45 "CREATE_MOUNT_DISK" { create_mount_disks: roles }
+    /// Destroy a MOUNT or PATH disk of a role.
+    DestroyMountDisk = 46 "DESTROY_MOUNT_DISK" { destroy_mount_disks: roles }
+    /// View the resource providers of an agent.
+    ViewResourceProvider = 47 "VIEW_RESOURCE_PROVIDER" { view_resource_providers: resource_providers }
+    /// Mark a resource provider as permanently gone.
+    MarkResourceProviderGone = 48 "MARK_RESOURCE_PROVIDER_GONE" {
+        mark_resource_providers_gone: resource_providers
+    }
     /// Delete the CSI volume behind a RAW disk of a role.
     DestroyRawDisk = 49 "DESTROY_RAW_DISK" { destroy_raw_disks: roles }
     /// Drain an agent by killing all of its tasks.
@@ -220,7 +234,7 @@ mod tests {
         }
         let numbers: BTreeSet<i32> = Action::ALL.iter().map(|action| action.number()).collect();
         // All actions of Mesos 1.5, plus the supported actions of later versions.
-        assert_eq!(numbers, (1..=42).chain([49]).chain(51..=53).collect());
+        assert_eq!(numbers, (1..=49).chain(51..=53).collect());
         assert_eq!(Action::from_number(0), None);
     }
 

@@ -9,6 +9,7 @@ use mesos_api::v1::resource::disk_info::source::Type as SourceType;
 use mesos_api::v1::{AgentId, AgentInfo, Attribute, DomainInfo, FrameworkId, Unavailability};
 use mesos_resources::{Quantities, Resource, Resources};
 
+use crate::exclusions::ConstraintSet;
 use crate::round_robin::RoundRobin;
 use crate::table::{FrameworkKey, RoleKey};
 
@@ -24,6 +25,8 @@ pub(crate) struct Agent {
     pub(crate) maintenance: Option<Maintenance>,
     /// The (role, framework) pairs that hold resources on this agent, sorted.
     pub(crate) holders: Vec<(RoleKey, FrameworkKey)>,
+    /// The offer constraints that this agent does not satisfy.
+    pub(crate) excluded_by: ConstraintSet,
     total: Resources,
     /// The allocated resources, with their allocation roles.
     allocated: Resources,
@@ -93,6 +96,7 @@ impl Agent {
             round_robin: RoundRobin::default(),
             maintenance: None,
             holders: Vec::new(),
+            excluded_by: ConstraintSet::default(),
             total: Resources::new(),
             allocated: Resources::new(),
             free: Resources::new(),

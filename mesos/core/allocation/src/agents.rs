@@ -34,6 +34,7 @@ impl Allocation {
         used.values().for_each(|resources| agent.allocate(resources));
         self.ledger.add(&agent);
         let key = self.agents.insert(id, agent);
+        self.refresh_exclusions(key);
         if in_maintenance {
             self.in_maintenance.insert(key);
         }
@@ -111,6 +112,9 @@ impl Allocation {
         {
             agent.capabilities = capabilities;
             changed = true;
+        }
+        if changed {
+            self.refresh_exclusions(key);
         }
         if attributes_changed {
             self.clear_filters_for_agent(key);

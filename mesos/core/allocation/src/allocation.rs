@@ -1,12 +1,14 @@
 //! The allocator's state and entry points.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use mesos_api::v1::{AgentId, FrameworkId};
 use mesos_resources::{Quantities, Resources, Scalar};
 use stout::Time;
 
 use crate::agent::Agent;
+use crate::constraints::RoleConstraints;
 use crate::dirty::DirtyAgents;
 use crate::filter::Expiries;
 use crate::framework::Framework;
@@ -17,6 +19,7 @@ use crate::random::Random;
 use crate::role::Role;
 use crate::roles::Roles;
 use crate::table::{AgentKey, FrameworkKey, Table};
+use crate::table::{ConstraintKey, Slab};
 use crate::{Input, Options, Output};
 
 /// The allocator's state machine, which decides which resources to offer to which frameworks.
@@ -36,6 +39,9 @@ pub struct Allocation {
     pub(crate) frameworks_in_order: BTreeMap<FrameworkId, FrameworkKey>,
     /// The frameworks that want offers in at least one role.
     pub(crate) wanting_offers: BTreeSet<FrameworkKey>,
+    /// The frameworks that accept smaller offers than the default minimum.
+    pub(crate) below_default_minimum: BTreeSet<FrameworkKey>,
+    pub(crate) constraints: Slab<ConstraintKey, Arc<RoleConstraints>>,
     pub(crate) roles: Roles,
     /// The total resources of the most recently added agent. Agents with the same total share this value's
     /// memory.
@@ -86,6 +92,8 @@ impl Allocation {
             frameworks: Table::new(),
             frameworks_in_order: BTreeMap::new(),
             wanting_offers: BTreeSet::new(),
+            below_default_minimum: BTreeSet::new(),
+            constraints: Slab::new(),
             roles: Roles::new(),
             latest_total: Resources::new(),
             ledger: Ledger::default(),
@@ -119,6 +127,7 @@ impl Allocation {
             Input::UpdateFramework { id, info, suppressed_roles } => {
                 self.update_framework(&id, &info, suppressed_roles);
             }
+            Input::SetConstraints { framework, constraints } => self.set_constraints(&framework, constraints),
             Input::AddAgent { id, info, capabilities, unavailability, total, used } => {
                 self.add_agent(id, info, &capabilities, unavailability, total, &used);
             }
@@ -204,7 +213,7 @@ impl Allocation {
     }
 
     /// Returns the roles that gained their first framework or lost their last one since the previous call.
-    pub fn take_changed_roles(&mut self) -> BTreeSet<std::sync::Arc<str>> {
+    pub fn take_changed_roles(&mut self) -> BTreeSet<Arc<str>> {
         self.roles.take_changed()
     }
 
@@ -232,6 +241,11 @@ impl Allocation {
         }
         let has = self.roles.key(role).and_then(|role| self.roles.get(role));
         Some((quota, has.map(|role| role.non_revocable().clone()).unwrap_or_default()))
+    }
+
+    /// Returns the amounts that are offered to, used by or reserved for a role and its descendants.
+    pub fn consumed(&self, role: &str) -> Quantities {
+        self.roles.charged_below(role, &self.ledger)
     }
 
     /// Disables a fix, for mutation tests.

@@ -4,10 +4,14 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use mesos_api::v1::framework_info::capability::Type as Capability;
 use mesos_api::v1::{FrameworkId, FrameworkInfo};
+use mesos_resources::Quantities;
 use mesos_resources::Resources;
 use stout::Time;
 
+use crate::agent::Agent;
 use crate::filter::OfferFilter;
+use crate::minimum::minimums_of;
+use crate::table::ConstraintKey;
 use crate::table::{AgentKey, RoleKey};
 
 #[derive(Debug)]
@@ -27,6 +31,10 @@ pub(crate) struct Framework {
     /// The roles in which the framework wants offers, sorted by name.
     pub(crate) wanted: Vec<RoleKey>,
     pub(crate) capabilities: Capabilities,
+    /// The minimum resources of an offer, for the roles that override the default.
+    pub(crate) minimums: BTreeMap<String, Vec<Quantities>>,
+    /// The offer constraints, by role.
+    pub(crate) constraints: BTreeMap<String, ConstraintKey>,
     pub(crate) offer_filters: HashMap<(AgentKey, RoleKey), Vec<OfferFilter>>,
     /// The numbers of the framework's inverse offer filters, by agent.
     pub(crate) inverse_offer_filters: BTreeMap<AgentKey, BTreeSet<u64>>,
@@ -74,6 +82,8 @@ impl Framework {
             member_of: BTreeSet::new(),
             wanted: Vec::new(),
             capabilities: Capabilities::default(),
+            minimums: BTreeMap::new(),
+            constraints: BTreeMap::new(),
             offer_filters: HashMap::new(),
             inverse_offer_filters: BTreeMap::new(),
         };
@@ -81,9 +91,10 @@ impl Framework {
         framework
     }
 
-    /// Updates the capabilities and roles from `info`.
+    /// Updates the capabilities, minimums and roles from `info`.
     pub(crate) fn update(&mut self, info: &FrameworkInfo) {
         self.capabilities = Capabilities::of(info);
+        self.minimums = minimums_of(info);
         self.roles = mesos_resources::roles::of_framework(info).map(str::to_owned).collect();
     }
 
@@ -99,6 +110,11 @@ impl Framework {
             && self.offer_filters.get(&(agent, role)).is_some_and(|offer_filters| {
                 offer_filters.iter().any(|filter| filter.resources.contains(resources))
             })
+    }
+
+    /// Returns whether the framework's offer constraints in a role exclude an agent.
+    pub(crate) fn excludes(&self, role: &str, agent: &Agent) -> bool {
+        self.constraints.get(role).is_some_and(|key| agent.excluded_by.contains(*key))
     }
 
     pub(crate) fn clear_filters(&mut self) {

@@ -7,6 +7,7 @@ use mesos_resources::Resources;
 use stout::Time;
 
 use crate::Allocation;
+use crate::Constraints;
 use crate::framework::Framework;
 use crate::ranking;
 use crate::table::{AgentKey, FrameworkKey, RoleKey};
@@ -27,6 +28,7 @@ impl Allocation {
         framework.ordinal = self.ordinal(&id);
         let key = self.frameworks.insert(id.clone(), framework);
         self.frameworks_in_order.insert(id, key);
+        self.refresh_minimum(key);
         self.refresh_roles(key);
         for (agent, resources) in used {
             // The agent already counts these resources as allocated.
@@ -42,7 +44,9 @@ impl Allocation {
 
     pub(crate) fn remove_framework(&mut self, id: &FrameworkId) {
         let Some(key) = self.frameworks_in_order.remove(id) else { return };
+        self.set_constraints(id, Constraints::default());
         let Some(framework) = self.frameworks.remove(id) else { return };
+        self.refresh_minimum(key);
         self.wanting_offers.remove(&key);
         for role in framework.member_of {
             let member = self.roles.get(role).and_then(|role| role.member(key));
@@ -104,8 +108,12 @@ impl Allocation {
         let Some(key) = self.frameworks.key(id) else { return };
         if let Some(framework) = self.frameworks.get_mut(key) {
             framework.update(info);
+            let revived = framework.suppressed.difference(&suppressed);
+            let revived: BTreeSet<_> = revived.filter_map(|role| self.roles.key(role)).collect();
+            framework.offer_filters.retain(|(_, role), _| !revived.contains(role));
             framework.suppressed = suppressed;
         }
+        self.refresh_minimum(key);
         self.refresh_roles(key);
         self.dirty_agents.mark_all_dirty();
     }

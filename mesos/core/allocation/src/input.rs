@@ -9,6 +9,7 @@ use mesos_api::v1::{
 };
 use mesos_resources::{Conversion, Resources};
 
+use crate::Constraints;
 use crate::Quota;
 
 /// An event that affects allocation.
@@ -45,7 +46,15 @@ pub enum Input {
         /// The new roles and capabilities.
         info: FrameworkInfo,
         /// The roles in which offers are suppressed. All others are revived, without triggering a run.
+        /// A role that was suppressed loses its filters.
         suppressed_roles: BTreeSet<String>,
+    },
+    /// Replaces a framework's offer constraints.
+    SetConstraints {
+        /// The framework's ID.
+        framework: FrameworkId,
+        /// The new constraints.
+        constraints: Constraints,
     },
 
     /// An agent registered. Triggers a run for that agent.

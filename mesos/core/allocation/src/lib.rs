@@ -54,13 +54,16 @@
 mod agent;
 mod agents;
 mod allocation;
+mod constraints;
 mod dirty;
+mod exclusions;
 mod explain;
 mod filter;
 mod framework;
 mod frameworks;
 mod input;
 mod ledger;
+mod minimum;
 mod mutation;
 mod offers;
 mod options;
@@ -78,6 +81,7 @@ mod tally;
 mod tree;
 
 pub use allocation::{Allocation, RoleStatus};
+pub use constraints::Constraints;
 pub use explain::{Explanation, FrameworkExplanation, FrameworkState, RoleHierarchy, TreeShare};
 pub use input::Input;
 #[doc(hidden)]

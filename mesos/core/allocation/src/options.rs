@@ -20,6 +20,10 @@ pub struct Options {
     pub min_allocatable_resources: Vec<Quantities>,
     /// The master's fault domain. Agents in other regions are offered only to region-aware frameworks.
     pub domain: Option<DomainInfo>,
+    /// If there are quotas, offers pause after a failover until this fraction of the agents has reregistered.
+    pub recovery_agent_factor: f64,
+    /// The maximum duration of that pause.
+    pub recovery_timeout: Duration,
     /// The seed for shuffling agents. The same seed and inputs produce the same outputs.
     pub seed: u64,
 }
@@ -33,6 +37,8 @@ impl Default for Options {
             filter_gpu_resources: true,
             min_allocatable_resources: vec![one("cpus", 0.01), one("mem", 32.0)],
             domain: None,
+            recovery_agent_factor: 0.8,
+            recovery_timeout: Duration::from_secs(10 * 60),
             seed: 0,
         }
     }

@@ -1,7 +1,6 @@
 //! Handles quota and weight inputs, and recovery after a master failover.
 
 use std::collections::BTreeMap;
-use std::time::Duration;
 
 use mesos_api::v1::WeightInfo;
 use mesos_resources::roles;
@@ -9,11 +8,6 @@ use stout::Time;
 
 use crate::allocation::RecoveryPause;
 use crate::{Allocation, Quota};
-
-/// The fraction of known agents, in tenths, that must reregister before offers resume.
-const RECOVERY_AGENT_TENTHS: usize = 8;
-/// The maximum time to wait for agents to reregister.
-const RECOVERY_PAUSE_MAX: Duration = Duration::from_secs(10 * 60);
 
 impl Allocation {
     pub(crate) fn update_weights(&mut self, weights: &[WeightInfo]) {
@@ -35,9 +29,10 @@ impl Allocation {
         for (role, quota) in quotas {
             self.set_quota(&role, Some(quota));
         }
-        let expected_agents = known.saturating_mul(RECOVERY_AGENT_TENTHS) / 10;
+        let expected_agents = (known as f64 * self.options.recovery_agent_factor) as usize;
         if expected_agents > self.agents.len() {
-            self.recovery_pause = Some(RecoveryPause { expected_agents, until: now + RECOVERY_PAUSE_MAX });
+            self.recovery_pause =
+                Some(RecoveryPause { expected_agents, until: now + self.options.recovery_timeout });
         }
     }
 

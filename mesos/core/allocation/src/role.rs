@@ -62,6 +62,11 @@ impl Member {
     pub(crate) fn amounts(&self) -> &Quantities {
         self.tally.amounts()
     }
+
+    /// Returns the values that order frameworks with equal shares.
+    pub(crate) fn tiebreak(&self) -> (u64, u64) {
+        (self.allocations, self.ordinal)
+    }
 }
 
 impl Role {

@@ -1,5 +1,6 @@
 //! The allocation run.
 
+mod eligible;
 mod fair;
 mod guarantees;
 mod inverse;
@@ -8,7 +9,7 @@ pub(crate) mod shrink;
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
-use mesos_resources::{Name, Quantities, Resource, Resources, Scalar, Value, roles};
+use mesos_resources::{Quantities, Resource, Resources, roles};
 use stout::Time;
 
 use crate::agent::Agent;
@@ -17,7 +18,7 @@ use crate::framework::Framework;
 use crate::mutation::Fix;
 use crate::table::{AgentKey, FrameworkKey, RoleKey};
 use crate::tally::is_plain;
-use crate::{Allocation, Options, Output};
+use crate::{Allocation, Output};
 
 impl Allocation {
     /// Runs an allocation if one is due: first roles with quota, then the others, then inverse offers.
@@ -169,12 +170,13 @@ impl Run<'_> {
         std::hint::black_box(revocable.sum::<usize>());
     }
 
-    /// Returns whether the framework has the capabilities to use the agent at all.
-    fn fits(&self, agent: &Agent, framework: &Framework) -> bool {
+    /// Returns whether the framework can use the agent at all in a role.
+    fn fits(&self, agent: &Agent, framework: &Framework, role: &str) -> bool {
         let options = &self.core.options;
         let capabilities = &framework.capabilities;
         (capabilities.gpu_resources || !options.filter_gpu_resources || !agent.has_gpus())
             && (capabilities.region_aware || !agent.is_remote(options.domain.as_ref()))
+            && !framework.excludes(role, agent)
     }
 
     /// Returns the agent's resources that can be offered to a framework. `shared` is whether it supports
@@ -266,54 +268,7 @@ impl Run<'_> {
     }
 }
 
-/// Returns whether `resources` meet the minimum for an offer.
-pub(crate) fn is_allocatable<'r>(
-    options: &Options,
-    resources: impl IntoIterator<Item = &'r Resource> + Clone,
-) -> bool {
-    let least = &options.min_allocatable_resources;
-    resources.clone().into_iter().next().is_some()
-        && (least.is_empty()
-            || least
-                .iter()
-                .any(|set| set.iter().all(|(name, amount)| has_at_least(resources.clone(), name, amount))))
-}
-
-/// Each number in a range and each item in a set counts as 1.
-fn has_at_least<'r>(resources: impl IntoIterator<Item = &'r Resource>, name: &Name, amount: Scalar) -> bool {
-    let count =
-        |count: u64| Scalar::from_thousandths(i64::try_from(count).unwrap_or(i64::MAX).saturating_mul(1000));
-    let named = resources.into_iter().filter(|resource| resource.name() == name);
-    let all = named.map(|resource| match resource.value() {
-        Value::Scalar(scalar) => *scalar,
-        Value::Ranges(ranges) => count(ranges.count()),
-        Value::Set(items) => count(items.len() as u64),
-    });
-    all.sum::<Scalar>() >= amount
-}
-
 /// Returns whether a resource can serve as quota headroom.
 pub(crate) fn is_headroom(resource: &Resource) -> bool {
     is_plain(resource) && resource.scalar().is_some()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn resources_below_the_minimum_are_not_allocatable() {
-        let mut options = Options::default();
-        let check = |options: &Options, resources: &str| {
-            is_allocatable(options, &Resources::parse(resources, "*").unwrap())
-        };
-        assert!(!check(&options, "cpus:0.005;mem:16;ports:[1-100]"));
-        assert!(check(&options, "cpus:0.005;mem:32"));
-        assert!(check(&options, "cpus:0.01"));
-        let two_ports = [("ports", Scalar::from_f64(2.0))].into_iter().collect();
-        options.min_allocatable_resources = vec![two_ports];
-        assert!(check(&options, "ports:[5-6]") && !check(&options, "cpus:9;ports:[5-5]"));
-        options.min_allocatable_resources.clear();
-        assert!(check(&options, "ports:[5-5]"));
-    }
 }

@@ -42,6 +42,8 @@ keys! {
     NodeKey;
     /// A quota.
     QuotaKey;
+    /// The offer constraints of a framework in one role.
+    ConstraintKey;
 }
 
 /// Rows indexed by key. Keys are reused, so the caller must drop all references to a row that it removes.

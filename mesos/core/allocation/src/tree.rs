@@ -375,6 +375,22 @@ impl Tree {
         leaves.into_iter().map(|(_, role)| role).collect()
     }
 
+    /// Returns the nodes that determine a leaf's position in a walk, root first: those that have siblings.
+    pub(crate) fn ranked_path(&self, leaf: NodeKey) -> Vec<NodeKey> {
+        let parent = |key: &NodeKey| self.nodes.get(*key)?.parent;
+        let has_siblings = |key: &NodeKey| {
+            parent(key).and_then(|it| self.nodes.get(it)).is_some_and(|it| it.children.len() > 1)
+        };
+        let mut path: Vec<_> = std::iter::successors(Some(leaf), parent).filter(has_siblings).collect();
+        path.reverse();
+        path
+    }
+
+    /// Returns a node's current rank among its siblings.
+    pub(crate) fn rank(&self, key: NodeKey) -> Rank {
+        self.nodes.get(key).map(|node| self.sort_key(node).rank(&self.total)).unwrap_or_default()
+    }
+
     /// Returns the ranks of a node and its ancestors, root first.
     fn ranks(&self, leaf: NodeKey) -> Vec<Rank> {
         let chain = std::iter::successors(self.nodes.get(leaf), |node| self.nodes.get(node.parent?));

@@ -212,6 +212,7 @@ impl Cluster {
             self.use_resources(&framework, &agent, &task.resources);
         }
         self.state.tasks_by_state.add(task.state());
+        self.counters.count_active_state(task.framework_id(), task.state(), 1);
         cx.observe(Observation::TaskAdded { task, framework: info });
     }
 
@@ -245,6 +246,7 @@ impl Cluster {
                 }
             }
             self.state.tasks_by_state.add(task.state());
+            self.counters.count_active_state(task.framework_id(), task.state(), 1);
             ids.insert(id, ());
             cx.observe(Observation::TaskAdded { task, framework: Arc::clone(&framework.info) });
         }
@@ -274,7 +276,9 @@ impl Cluster {
         let agent = task.agent_id().clone();
         let resources = if freed { task.resources.clone() } else { Resources::new() };
         self.state.tasks_by_state.remove(before);
+        self.counters.count_active_state(framework, before, -1);
         self.state.tasks_by_state.add(state);
+        self.counters.count_active_state(framework, state, 1);
         if freed {
             self.free_resources(framework, &agent, &resources);
             self.recover_resources(framework, &agent, resources, None, cx);
@@ -297,6 +301,7 @@ impl Cluster {
             take(&mut agent.killed_tasks, framework, id);
         }
         self.state.tasks_by_state.remove(task.state());
+        self.counters.count_active_state(task.framework_id(), task.state(), -1);
         if task.holds_resources() {
             self.free_resources(framework, &agent, &task.resources);
             self.recover_resources(framework, &agent, task.resources.clone(), None, cx);

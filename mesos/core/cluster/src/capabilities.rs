@@ -49,6 +49,8 @@ pub struct AgentCapabilities {
     pub resource_provider: bool,
     pub resize_volume: bool,
     pub agent_operation_feedback: bool,
+    pub agent_draining: bool,
+    pub task_resource_limits: bool,
 }
 
 impl AgentCapabilities {
@@ -66,6 +68,8 @@ impl AgentCapabilities {
                 Type::ResourceProvider => result.resource_provider = true,
                 Type::ResizeVolume => result.resize_volume = true,
                 Type::AgentOperationFeedback => result.agent_operation_feedback = true,
+                Type::AgentDraining => result.agent_draining = true,
+                Type::TaskResourceLimits => result.task_resource_limits = true,
             }
         }
         result
@@ -82,6 +86,8 @@ impl AgentCapabilities {
             (self.resource_provider, Type::ResourceProvider),
             (self.resize_volume, Type::ResizeVolume),
             (self.agent_operation_feedback, Type::AgentOperationFeedback),
+            (self.agent_draining, Type::AgentDraining),
+            (self.task_resource_limits, Type::TaskResourceLimits),
         ]
         .into_iter()
         .filter(|(has, _)| *has)

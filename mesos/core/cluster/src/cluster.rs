@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
 
 use mesos_allocation::Output;
+use mesos_api::v1::TaskState;
 use mesos_api::v1::{AgentId, FrameworkId, MasterInfo, TaskId};
 use stout::Time;
 
@@ -108,6 +109,9 @@ impl Cluster {
             Input::Recovered(registry) => self.recover(*registry, cx),
             Input::Subscribe(subscribe) => self.subscribe(subscribe, cx),
             Input::Call { from, call } => self.call(from, *call, cx),
+            Input::UpdateFramework { from, request, update } => {
+                self.request_framework_update(from, Some(request), update, cx)
+            }
             Input::DeactivateFramework { from, framework } => {
                 self.deactivate_by_message(from, &framework, cx);
             }
@@ -152,6 +156,17 @@ impl Cluster {
     #[must_use]
     pub fn counters(&self) -> &Counters {
         &self.counters
+    }
+
+    /// Returns the changes in each framework's task counts since the previous call.
+    pub fn take_task_deltas(&mut self) -> BTreeMap<FrameworkId, BTreeMap<TaskState, i64>> {
+        std::mem::take(&mut self.counters.task_deltas)
+    }
+
+    /// Returns the framework that a scheduler connection belongs to.
+    #[must_use]
+    pub fn framework_of(&self, connection: ConnectionId) -> Option<&FrameworkId> {
+        self.schedulers.get(&connection)
     }
 
     /// Returns whether a new agent on this connection is waiting for the authorizer or the registrar.

@@ -2,8 +2,11 @@
 
 use std::collections::BTreeMap;
 
+use mesos_api::v1::FrameworkId;
 use mesos_api::v1::TaskState;
 use mesos_api::v1::task_status::{Reason, Source};
+
+use crate::tasks::task::is_terminal;
 
 macro_rules! counters {
     ($($(#[$doc:meta])* $name:ident = $path:literal,)*) => {
@@ -13,6 +16,8 @@ macro_rules! counters {
             $($(#[$doc])* pub $name: u64,)*
             /// The number of terminal tasks, by state, source and reason.
             pub task_ends: BTreeMap<TaskEnd, u64>,
+            /// The unreported changes in the number of tasks. Those of terminal states only grow.
+            pub(crate) task_deltas: BTreeMap<FrameworkId, BTreeMap<TaskState, i64>>,
         }
 
         impl Counters {
@@ -51,6 +56,14 @@ counters! {
     messages_suppress_offers = "master/messages_suppress_offers",
     /// RECONCILE calls.
     messages_reconcile_tasks = "master/messages_reconcile_tasks",
+    /// RECONCILE_OPERATIONS calls.
+    messages_reconcile_operations = "master/messages_reconcile_operations",
+    /// ACKNOWLEDGE_OPERATION_STATUS calls.
+    messages_operation_acknowledgement = "master/messages_operation_status_update_acknowledgement",
+    /// Those calls that were valid.
+    valid_operation_acknowledgements = "master/valid_operation_status_update_acknowledgements",
+    /// Those calls that were dropped.
+    invalid_operation_acknowledgements = "master/invalid_operation_status_update_acknowledgements",
     /// MESSAGE calls.
     messages_framework_to_executor = "master/messages_framework_to_executor",
     /// Messages from executors.
@@ -153,7 +166,19 @@ impl Counters {
         *self.task_ends.entry(end).or_default() += 1;
     }
 
-    pub(crate) fn count_terminal_state(&mut self, state: TaskState) {
+    /// Records that a task has entered (1) or left (-1) a state. Terminal states are counted separately.
+    pub(crate) fn count_active_state(&mut self, framework: &FrameworkId, state: TaskState, delta: i64) {
+        if !is_terminal(state) {
+            self.add_task_delta(framework, state, delta);
+        }
+    }
+
+    fn add_task_delta(&mut self, framework: &FrameworkId, state: TaskState, delta: i64) {
+        *self.task_deltas.entry(framework.clone()).or_default().entry(state).or_default() += delta;
+    }
+
+    pub(crate) fn count_terminal_state(&mut self, framework: &FrameworkId, state: TaskState) {
+        self.add_task_delta(framework, state, 1);
         match state {
             TaskState::TaskFinished => self.tasks_finished += 1,
             TaskState::TaskFailed => self.tasks_failed += 1,

@@ -6,3 +6,4 @@ pub(crate) mod event;
 pub(crate) mod framework;
 pub(crate) mod subscribe;
 pub(crate) mod teardown;
+pub(crate) mod update;

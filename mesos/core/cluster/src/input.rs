@@ -36,6 +36,15 @@ pub enum Input {
         /// The call.
         call: Box<scheduler::Call>,
     },
+    /// An UPDATE_FRAMEWORK call over HTTP, whose outcome is an [`Effect::Reply`](crate::Effect::Reply).
+    UpdateFramework {
+        /// The connection of the framework's scheduler.
+        from: ConnectionId,
+        /// The ID that the master actor assigned to the request.
+        request: RequestId,
+        /// The new settings.
+        update: Box<scheduler::call::UpdateFramework>,
+    },
     /// A driver stopped without tearing down its framework (`DeactivateFrameworkMessage`).
     DeactivateFramework {
         /// The connection that the message arrived on.
@@ -219,6 +228,8 @@ pub enum OperatorAction {
         agent: AgentId,
         /// The resources, including their reservations.
         resources: Vec<Resource>,
+        /// The same resources with the reservations to replace, or empty.
+        source: Vec<Resource>,
     },
     /// UNRESERVE_RESOURCES.
     Unreserve {

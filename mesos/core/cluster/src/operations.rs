@@ -1,5 +1,6 @@
 //! Offer operations on resources, and their status updates.
 
+pub(crate) mod authorization;
 pub(crate) mod checkpoint;
 pub(crate) mod conversion;
 pub(crate) mod feedback;

@@ -13,6 +13,7 @@ use crate::agents::unreachable::UnreachableCause;
 use crate::cluster::Cluster;
 use crate::connection::{ConnectionId, RequestId, Token};
 use crate::effect::Effect;
+use crate::frameworks::update::PendingUpdate;
 use crate::input::{OperatorAction, Subscribe};
 use crate::offers::acceptance::Acceptance;
 use crate::operator::drain::DeactivationWrite;
@@ -25,6 +26,7 @@ use crate::step::Step;
 #[derive(Debug)]
 pub(crate) enum PendingAuthorization {
     Subscribe(Subscribe),
+    UpdateFramework(PendingUpdate),
     Register(Registration),
     Reregister(Reregistration),
     Accept(Acceptance),
@@ -128,6 +130,9 @@ impl Cluster {
         let all = allowed.iter().all(|allowed| *allowed);
         match pending {
             PendingAuthorization::Subscribe(subscribe) => self.subscription_authorized(subscribe, all, cx),
+            PendingAuthorization::UpdateFramework(update) => {
+                self.framework_update_authorized(update, token, all, cx)
+            }
             PendingAuthorization::Register(registration) => {
                 self.registration_authorized(registration, all, cx)
             }

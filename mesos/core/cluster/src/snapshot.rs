@@ -5,6 +5,8 @@ use std::sync::Arc;
 
 use imbl::OrdMap;
 use mesos_api::ext::v1::VolumeOwner;
+use mesos_api::v1::OperationState;
+use mesos_api::v1::offer::operation;
 use mesos_api::v1::{
     AgentId, AgentInfo, FrameworkId, InverseOffer, MachineInfo, OfferId, TaskState, maintenance,
 };
@@ -55,6 +57,8 @@ pub struct Snapshot {
     pub volume_owners: OrdMap<String, Arc<VolumeOwner>>,
     /// The number of tasks on registered agents in each state.
     pub tasks_by_state: TaskStates,
+    /// The number of operations that have ended, by type and state.
+    pub terminal_operations: OrdMap<(operation::Type, OperationState), u64>,
 }
 
 /// A machine and its agents.
@@ -107,6 +111,7 @@ impl Snapshot {
             weights: OrdMap::new(),
             volume_owners: OrdMap::new(),
             tasks_by_state: TaskStates::default(),
+            terminal_operations: OrdMap::new(),
         }
     }
 

@@ -51,6 +51,8 @@ pub(crate) fn agent(id: &str) -> Agent {
             reservation_refinement: true,
             resource_provider: false,
             resize_volume: false,
+            agent_draining: false,
+            task_resource_limits: false,
             agent_operation_feedback: false,
         },
         registered_time: Time::EPOCH,

@@ -3,6 +3,7 @@
 //! The errors that these functions return are meant to be shown to the sender.
 
 pub mod agent;
+pub(crate) mod agent_support;
 pub mod call;
 pub mod check;
 pub mod command;
@@ -16,6 +17,7 @@ pub mod maintenance;
 pub mod offer;
 pub mod operation;
 pub mod quota;
+pub(crate) mod reservation_update;
 pub mod resource;
 pub mod task;
 pub(crate) mod volume_use;

@@ -27,7 +27,7 @@ struct Admission {
 }
 
 fn encode(info: AgentInfo) -> Vec<u8> {
-    protobuf::encode(&Slaves { slaves: vec![Slave { info }] })
+    protobuf::encode(&Slaves { slaves: vec![Slave { info, drain_info: None, deactivated: None }] })
 }
 
 impl Admitted {

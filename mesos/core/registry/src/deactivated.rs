@@ -1,6 +1,7 @@
 //! Agents that an operator has deactivated, so that no new tasks run on them.
 
 use mesos_api::ext::v1::DeactivatedAgent;
+use mesos_api::internal;
 use mesos_api::v1::{AgentId, DrainInfo, DrainState};
 
 use crate::{OperationError, Registry};
@@ -62,4 +63,17 @@ impl Registry {
     fn is_known(&self, id: &AgentId) -> bool {
         self.is_admitted(id) || self.is_unreachable(id)
     }
+}
+
+/// Returns the agents that a master of Mesos 1.9 or later has deactivated, which then move to the extension.
+pub(crate) fn take_deactivated(contents: &mut internal::Registry) -> Vec<DeactivatedAgent> {
+    contents.minimum_capabilities.retain(|it| it.capability != "AGENT_DRAINING");
+    let admitted = contents.slaves.iter().flat_map(|list| &list.slaves);
+    let admitted = admitted.filter_map(|it| Some((it.info.id.as_ref()?, it.deactivated(), it.drain_info)));
+    let unreachable = contents.unreachable.iter().flat_map(|list| &list.slaves);
+    admitted
+        .chain(unreachable.map(|it| (&it.id, it.deactivated(), it.drain_info)))
+        .filter(|(_, deactivated, drain_info)| *deactivated || drain_info.is_some())
+        .map(|(id, _, drain_info)| DeactivatedAgent { agent_id: id.clone(), drain_info })
+        .collect()
 }

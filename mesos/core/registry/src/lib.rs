@@ -46,4 +46,6 @@ mod weights;
 
 pub use operation::{Operation, OperationError};
 pub use quota::RoleQuota;
+pub use quota::from_mesos_config;
+pub use registry::MASTER_CAPABILITIES;
 pub use registry::Registry;

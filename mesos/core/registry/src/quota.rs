@@ -1,13 +1,16 @@
 //! Storage of quotas with limits.
 //!
-//! The Mesos registry format holds only guarantees. Limits are stored in an extension message appended to it.
+//! The registry of Mesos 1.5 holds only guarantees. Limits are stored in an extension message appended to it.
 //! If an Apache Mesos master has changed a quota since then, its value takes precedence.
+//!
+//! A registry that already has the `quota_configs` of Mesos 1.9 keeps using them instead of the extension.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use mesos_api::ext::v1::{Amount, QuotaConfig};
 use mesos_api::internal::registry::Quota;
+use mesos_api::v1::quota;
 use mesos_api::v1::quota::QuotaInfo;
 use mesos_api::v1::{Resource, value};
 use mesos_resources::{Name, Quantities, Resources, Scalar, roles};
@@ -66,6 +69,19 @@ impl RoleQuota {
         }
     }
 
+    /// Converts to the form of Mesos 1.9.
+    #[must_use]
+    pub fn to_mesos_config(&self) -> quota::QuotaConfig {
+        let entry =
+            |(name, amount): (&Name, Scalar)| (name.to_string(), value::Scalar { value: amount.as_f64() });
+        let guarantees: BTreeMap<_, _> = self.guarantee().iter().map(entry).collect();
+        let limits = match &self.limits {
+            Some(limits) => limits.iter().map(|(name, limit)| entry((name, *limit))).collect(),
+            None => guarantees.clone(),
+        };
+        quota::QuotaConfig { role: self.role().to_owned(), guarantees, limits }
+    }
+
     /// Returns the role.
     #[must_use]
     pub fn role(&self) -> &str {
@@ -85,6 +101,18 @@ impl RoleQuota {
     }
 }
 
+/// Converts a configuration from the form of Mesos 1.9, without validating it.
+#[must_use]
+pub fn from_mesos_config(config: &quota::QuotaConfig) -> QuotaConfig {
+    let amount = |(name, it): (&String, &value::Scalar)| Amount { name: name.clone(), value: it.value };
+    QuotaConfig {
+        role: config.role.clone(),
+        guarantees: config.guarantees.iter().map(amount).collect(),
+        limits: config.limits.iter().map(amount).collect(),
+        ..QuotaConfig::default()
+    }
+}
+
 /// Returns the quantities that `info` guarantees.
 fn guarantee(info: &QuotaInfo) -> Quantities {
     Resources::from_protos(info.guarantee.iter().cloned()).unwrap_or_default().quantities()
@@ -97,7 +125,14 @@ impl Registry {
         let extended = self.extension.quota_configs.iter().map(RoleQuota::from_config);
         let mesos_quotas =
             self.contents.quotas.iter().filter(|quota| self.extension_config(quota.info.role()).is_none());
-        extended.chain(mesos_quotas.map(|quota| quota.info.clone().into())).collect()
+        let mut all: Vec<_> = extended.chain(mesos_quotas.map(|quota| quota.info.clone().into())).collect();
+        for config in &self.contents.quota_configs {
+            // A role has both kinds only if a master that ignores `quota_configs` has set its quota since.
+            if all.iter().all(|quota| quota.role() != config.role) {
+                all.push(RoleQuota::from_config(&from_mesos_config(config)));
+            }
+        }
+        all
     }
 
     /// Sets the given quotas, and removes those that are empty.
@@ -110,23 +145,33 @@ impl Registry {
     }
 
     pub(crate) fn remove_quota(&mut self, role: &str) -> bool {
-        let count = (self.contents.quotas.len(), self.extension.quota_configs.len());
-        self.contents.quotas.retain(|quota| quota.info.role() != role);
-        self.extension.quota_configs.retain(|config| config.role != role);
-        count != (self.contents.quotas.len(), self.extension.quota_configs.len())
+        replace(&mut self.contents.quotas, None, |one| one.info.role() == role)
+            | replace(&mut self.extension.quota_configs, None, |one| one.role == role)
+            | self.replace_mesos_config(role, None)
+    }
+
+    fn replace_mesos_config(&mut self, role: &str, config: Option<quota::QuotaConfig>) -> bool {
+        let changed = replace(&mut self.contents.quota_configs, config, |one| one.role == role);
+        if self.contents.quota_configs.is_empty() {
+            self.contents.minimum_capabilities.retain(|it| it.capability != "QUOTA_V2");
+        }
+        changed
     }
 
     fn replace_quota(&mut self, quota: &RoleQuota) -> bool {
         if quota.is_none() {
             return self.remove_quota(quota.role());
         }
-        // An Apache Mesos master supports neither limit-only quotas nor quotas on nested roles.
+        // Mesos 1.5 supports neither limit-only quotas nor quotas on nested roles.
         let is_mesos_compatible =
             quota.limits.is_none() || !(quota.guarantee().is_empty() || roles::is_hierarchical(quota.role()));
-        let mesos_quotas = is_mesos_compatible.then(|| Quota { info: (*quota.info).clone() });
-        let extension = quota.limits.is_some().then(|| quota.to_config());
-        let changed = replace(&mut self.contents.quotas, mesos_quotas, |one| one.info.role() == quota.role());
-        replace(&mut self.extension.quota_configs, extension, |one| one.role == quota.role()) || changed
+        let uses_config = quota.limits.is_some() && !self.contents.quota_configs.is_empty();
+        let mesos_quota =
+            (is_mesos_compatible && !uses_config).then(|| Quota { info: (*quota.info).clone() });
+        let extension = (quota.limits.is_some() && !uses_config).then(|| quota.to_config());
+        replace(&mut self.contents.quotas, mesos_quota, |one| one.info.role() == quota.role())
+            | replace(&mut self.extension.quota_configs, extension, |one| one.role == quota.role())
+            | self.replace_mesos_config(quota.role(), uses_config.then(|| quota.to_mesos_config()))
     }
 
     fn extension_config(&self, role: &str) -> Option<&QuotaConfig> {
@@ -166,9 +211,10 @@ fn replace<T: PartialEq>(all: &mut Vec<T>, new: Option<T>, is_old: impl Fn(&T) -
 
 #[cfg(test)]
 mod tests {
+    use stout::WireMessage;
+
     use super::*;
     use crate::Operation;
-    use stout::WireMessage;
 
     fn amounts(all: &[(&str, f64)]) -> Vec<Amount> {
         all.iter().map(|(name, value)| Amount { name: (*name).to_owned(), value: *value }).collect()
@@ -237,11 +283,11 @@ mod tests {
     #[test]
     fn unknown_fields_are_preserved() {
         let mut bytes = Registry::new().encode();
-        let later = [0x52, 2, 0x0a, 0]; // field 10, a message
+        let later = [0x62, 2, 0x0a, 0]; // field 12, a message
         bytes.extend(later);
         let mut registry = Registry::decode(&bytes).unwrap();
         update(&mut registry, vec![quota("a", &[], &[("cpus", 2.0)])]);
         let bytes = round_trip(&registry).encode();
-        assert_eq!(mesos_api::protobuf::unknown_fields(&bytes, |number| number != 10), later);
+        assert_eq!(mesos_api::protobuf::unknown_fields(&bytes, |number| number != 12), later);
     }
 }

@@ -10,15 +10,21 @@ use mesos_api::internal::registry::{
     GoneSlave, GoneSlaves, Master, Slave, UnreachableSlave, UnreachableSlaves,
 };
 use mesos_api::protobuf;
+use mesos_api::v1::master_info::capability::Type as Capability;
 use mesos_api::v1::{AgentId, MasterInfo, TimeInfo};
 use stout::{Time, WireMessage};
 
 use crate::admitted::Admitted;
 use crate::agent_list::AgentList;
+use crate::deactivated::take_deactivated;
 use crate::volume_owners::StoredOwner;
 
 /// The field numbers of [`ext::Registry`] and [`ext::RegistryVolumeOwners`].
 const EXTENSION_FIELDS: RangeInclusive<u32> = 50_001..=50_003;
+
+/// The capabilities of this master, and therefore those that a registry may require.
+pub const MASTER_CAPABILITIES: [Capability; 3] =
+    [Capability::AgentUpdate, Capability::AgentDraining, Capability::QuotaV2];
 
 /// The registry of one cluster.
 #[derive(Clone, Debug, Default)]
@@ -49,12 +55,14 @@ impl Registry {
     ///
     /// # Errors
     ///
-    /// Fails if an agent has no ID or appears twice.
+    /// Fails if an agent has no ID or appears twice, or if the registry requires an unknown capability.
     pub fn from_proto(mut contents: internal::Registry) -> Result<Registry, String> {
+        check_capabilities(&contents)?;
+        let deactivated_agents = take_deactivated(&mut contents);
         let unreachable = contents.unreachable.take().unwrap_or_default();
         let gone = contents.gone.take().unwrap_or_default();
         let mut admitted = Admitted::default();
-        for Slave { info } in contents.slaves.take().unwrap_or_default().slaves {
+        for Slave { info, .. } in contents.slaves.take().unwrap_or_default().slaves {
             let id =
                 info.id.clone().ok_or_else(|| format!("the agent on host '{}' has no id", info.hostname))?;
             if !admitted.insert(id.clone(), info) {
@@ -64,7 +72,7 @@ impl Registry {
         Ok(Registry {
             contents,
             admitted,
-            extension: ext::Registry::default(),
+            extension: ext::Registry { deactivated_agents, ..ext::Registry::default() },
             unknown: Vec::new(),
             volume_owners: BTreeMap::new(),
             unreachable: unreachable.slaves.into_iter().map(|agent| (agent.id, agent.timestamp)).collect(),
@@ -79,11 +87,14 @@ impl Registry {
     /// Fails if the bytes are not a valid registry.
     pub fn decode(bytes: &[u8]) -> Result<Registry, String> {
         let mut registry = Registry::from_proto(internal::Registry::decode_wire(bytes)?)?;
-        registry.extension = protobuf::decode(bytes).map_err(|error| error.to_string())?;
+        let extension = protobuf::decode(bytes).map_err(|error| error.to_string())?;
+        for agent in std::mem::replace(&mut registry.extension, extension).deactivated_agents {
+            registry.deactivate_agent(agent.agent_id, agent.drain_info).map_err(|error| error.to_string())?;
+        }
         let owners: ext::RegistryVolumeOwners = protobuf::decode(bytes).map_err(|error| error.to_string())?;
         registry.update_volume_owners(owners.volume_owners.into_iter().map(Arc::new));
         registry.unknown = protobuf::unknown_fields(bytes, |number| {
-            (1..=9).contains(&number) || EXTENSION_FIELDS.contains(&number)
+            (1..=11).contains(&number) || EXTENSION_FIELDS.contains(&number)
         });
         registry.prune_outdated_quotas();
         registry.prune_deactivated();
@@ -120,7 +131,7 @@ impl Registry {
     #[must_use]
     pub fn to_upgraded_proto(&self) -> internal::Registry {
         let mut contents = self.to_proto();
-        for Slave { info } in contents.slaves.iter_mut().flat_map(|list| &mut list.slaves) {
+        for Slave { info, .. } in contents.slaves.iter_mut().flat_map(|list| &mut list.slaves) {
             info.resources.iter_mut().for_each(mesos_resources::format::upgrade);
         }
         contents
@@ -168,7 +179,9 @@ impl Registry {
         let gone = self.gone.iter().cloned();
         internal::Registry {
             unreachable: (!self.unreachable.is_empty()).then(|| UnreachableSlaves {
-                slaves: unreachable.map(|(id, timestamp)| UnreachableSlave { id, timestamp }).collect(),
+                slaves: unreachable
+                    .map(|(id, timestamp)| UnreachableSlave { id, timestamp, ..Default::default() })
+                    .collect(),
             }),
             gone: (!self.gone.is_empty()).then(|| GoneSlaves {
                 slaves: gone.map(|(id, timestamp)| GoneSlave { id, timestamp }).collect(),
@@ -180,4 +193,18 @@ impl Registry {
 
 pub(crate) fn time_info(time: Time) -> TimeInfo {
     TimeInfo { nanoseconds: time.as_nanos() }
+}
+
+fn check_capabilities(contents: &internal::Registry) -> Result<(), String> {
+    let required = contents.minimum_capabilities.iter().map(|it| it.capability.as_str());
+    let missing: Vec<_> =
+        required.filter(|name| MASTER_CAPABILITIES.iter().all(|it| it.as_str_name() != *name)).collect();
+    if missing.is_empty() {
+        return Ok(());
+    }
+    Err(format!(
+        "the registry requires capabilities that this master lacks: {}; stop using those features with the \
+         master that wrote it",
+        missing.join(", ")
+    ))
 }

@@ -63,7 +63,10 @@ fn identical_agent_update_is_not_a_change() {
     let mut other = agent("a");
     Arc::make_mut(&mut other).hostname = "other".to_owned();
     assert_eq!(registry.apply(Operation::UpdateAgent(other.clone())), Ok(true));
-    assert_eq!(registry.to_proto().slaves.unwrap().slaves, [Slave { info: (*other).clone() }]);
+    assert_eq!(
+        registry.to_proto().slaves.unwrap().slaves,
+        [Slave { info: (*other).clone(), ..Default::default() }]
+    );
     assert_eq!(
         rejected(&mut registry, Operation::UpdateAgent(agent("b"))),
         OperationError::NotAdmitted(id("b"))
@@ -237,7 +240,9 @@ fn agent_stays_deactivated_until_it_is_reactivated_or_gone() {
 
 #[test]
 fn invalid_contents_are_rejected() {
-    let twice = internal::registry::Slaves { slaves: vec![Slave { info: (*agent("a")).clone() }; 2] };
+    let twice = internal::registry::Slaves {
+        slaves: vec![Slave { info: (*agent("a")).clone(), ..Default::default() }; 2],
+    };
     assert!(Registry::from_proto(internal::Registry { slaves: Some(twice), ..Default::default() }).is_err());
     let nameless = internal::registry::Slaves { slaves: vec![Slave::default()] };
     assert!(
@@ -344,4 +349,31 @@ proptest! {
             }
         }
     }
+}
+
+fn from_json(text: &str) -> Result<Registry, String> {
+    let contents: internal::Registry = mesos_api::json::from_slice(text.as_bytes()).unwrap();
+    Registry::decode(&mesos_api::protobuf::encode(&contents))
+}
+
+#[test]
+fn quotas_and_drains_of_mesos_1_11_survive_a_rewrite() {
+    let text = r#"{
+        "minimum_capabilities": [{"capability": "QUOTA_V2"}, {"capability": "AGENT_DRAINING"}],
+        "quota_configs": [{"role": "web", "limits": {"cpus": {"value": 2}}}],
+        "slaves": {"slaves": [
+            {"info": {"hostname": "a", "id": {"value": "a"}}, "drain_info": {"state": "DRAINING", "config": {}}},
+            {"info": {"hostname": "b", "id": {"value": "b"}}}]},
+        "unreachable": {"slaves": [{"id": {"value": "c"}, "timestamp": {"nanoseconds": 1}, "deactivated": true}]}}"#;
+    let registry = Registry::decode(&from_json(text).unwrap().encode()).unwrap();
+    assert_eq!(registry.quotas()[0].to_mesos_config().limits["cpus"].value, 2.0);
+    let agents =
+        registry.deactivated_agents().iter().map(|it| (&*it.agent_id.value, it.drain_info.is_some()));
+    assert_eq!(Vec::from_iter(agents), [("a", true), ("c", false)]);
+}
+
+#[test]
+fn unknown_minimum_capability_is_rejected_by_name() {
+    let error = from_json(r#"{"minimum_capabilities": [{"capability": "QUOTA_V3"}]}"#).unwrap_err();
+    assert!(error.contains("this master lacks: QUOTA_V3"), "{error}");
 }

@@ -3,6 +3,7 @@
 use mesos_api::v1::offer::{Operation, operation::Type as OperationType};
 use mesos_api::v1::{self, OperationState};
 
+use crate::reservation_update::{conversion, reservation_update};
 use crate::{Resource, ResourceError, Resources, resize};
 
 /// A conversion of resources into others. Only storage operations change the quantity.
@@ -36,6 +37,9 @@ impl From<(Resources, Resources)> for Conversion {
 /// Fails for any other operation, or if the resources are invalid or unsuitable for the operation.
 pub fn conversions(operation: &Operation) -> Result<Vec<Conversion>, ResourceError> {
     let unsupported = |text: &str| Err(ResourceError::Operation(text.to_owned()));
+    if let Some(update) = reservation_update(operation) {
+        return conversion(update).map(|it| vec![it]);
+    }
     match operation.r#type() {
         OperationType::Unknown => unsupported("Unknown operation"),
         OperationType::Reserve => each(operation.reserve.as_ref().map(|it| &it.resources), |reserved| {
@@ -219,8 +223,9 @@ pub fn apply_checkpointed(
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use mesos_api::v1::offer::operation;
+
+    use super::*;
 
     const VOLUME: &str = r#"[{"name":"disk","type":"SCALAR","scalar":{"value":10},
         "reservations":[{"type":"DYNAMIC","role":"r"}],"disk":{"persistence":{"id":"v"}}}]"#;
@@ -243,7 +248,9 @@ mod tests {
         let (resources, mut operation) = (resources.to_protos(), Operation::default());
         operation.r#type = Some(r#type as i32);
         match r#type {
-            OperationType::Reserve => operation.reserve = Some(operation::Reserve { resources }),
+            OperationType::Reserve => {
+                operation.reserve = Some(operation::Reserve { resources, ..Default::default() })
+            }
             OperationType::Unreserve => operation.unreserve = Some(operation::Unreserve { resources }),
             OperationType::Create => operation.create = Some(operation::Create { volumes: resources }),
             OperationType::Destroy => operation.destroy = Some(operation::Destroy { volumes: resources }),

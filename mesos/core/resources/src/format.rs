@@ -166,7 +166,7 @@ holds_resources! {
     v1::OperationStatus: converted_resources;
     v1::offer::operation::Launch: task_infos;
     v1::offer::operation::LaunchGroup: executor, task_group;
-    v1::offer::operation::Reserve: resources;
+    v1::offer::operation::Reserve: resources, source;
     v1::offer::operation::Unreserve: resources;
     v1::offer::operation::Create: volumes;
     v1::offer::operation::Destroy: volumes;

@@ -30,9 +30,11 @@ pub mod encode;
 mod error;
 pub mod format;
 mod kind;
+mod limits;
 mod name;
 mod parse;
 mod quantities;
+mod reservation_update;
 mod resize;
 mod resource;
 mod resources;
@@ -45,8 +47,10 @@ pub use apply::{
     Conversion, apply_checkpointed, consumed, conversions, is_operation_terminal, operation_provider_id,
 };
 pub use error::ResourceError;
+pub use limits::ResourceLimits;
 pub use name::Name;
 pub use quantities::Quantities;
+pub use reservation_update::reservation_update;
 pub use resource::Resource;
 pub use resources::Resources;
 pub use scalar::Scalar;

@@ -413,7 +413,8 @@ mod tests {
         );
         reserve.reserve = Some(Default::default());
         assert_eq!(operation(&mut reserve), Ok(()));
-        reserve.reserve = Some(v1::offer::operation::Reserve { resources: vec![valued(0)] });
+        reserve.reserve =
+            Some(v1::offer::operation::Reserve { resources: vec![valued(0)], ..Default::default() });
         let error = operation(&mut reserve).unwrap_err();
         assert_eq!(error.to_string(), "Resource 'x:' is invalid: Invalid scalar resource");
         assert_eq!(operation(&mut Operation::default()).unwrap_err().to_string(), "Unknown offer operation");

@@ -272,6 +272,8 @@ pub enum Input {
     RegistrationTimeout(RunKey),
     /// The executor's shutdown grace period expired.
     ShutdownTimeout(RunKey),
+    /// The master requests that all tasks be killed.
+    Drain(mesos_api::v1::DrainConfig),
 }
 
 /// The kind and content of an executor's subscription.
@@ -351,6 +353,8 @@ pub struct VolumeRemoval {
     pub path: PathBuf,
     /// Whether to remove only the contents, because the directory is a mount point.
     pub keep_root: bool,
+    /// The new path, if the directory is moved instead of deleted.
+    pub destination: Option<PathBuf>,
 }
 
 /// An action for the caller to execute. Effects must be executed in order.

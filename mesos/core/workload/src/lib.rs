@@ -33,6 +33,7 @@
 pub mod attributes;
 pub mod command;
 pub mod compatible;
+mod drain;
 pub mod environment;
 pub mod events;
 mod executors;
@@ -58,6 +59,7 @@ mod workload;
 #[cfg(test)]
 mod tests;
 
+pub use drain::Drain;
 pub use events::{
     Count, Effect, Garbage, Input, Launch, LaunchError, PrepareError, RunKey, Subscription, Termination,
     VolumeRemoval,

@@ -5,7 +5,9 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use mesos_api::internal::ResourceVersionUuid;
+use mesos_api::redact;
 use mesos_api::v1::{self, ExecutorInfo, FrameworkId, FrameworkInfo, Task, TaskInfo, framework_info};
+use mesos_resources::ResourceLimits;
 use mesos_resources::Resources;
 use mesos_updates::{Uuid, state::is_terminal};
 
@@ -254,6 +256,18 @@ impl Executor {
         all
     }
 
+    /// Returns the limits of the executor's container.
+    pub fn limits(&self) -> ResourceLimits {
+        let queued = self.queued.iter().map(|task| (&task.limits, &task.resources));
+        let tasks = queued.chain(self.launched.values().map(|task| (&task.limits, &task.resources)));
+        if tasks.clone().all(|(limits, _)| limits.is_empty()) {
+            return ResourceLimits::default();
+        }
+        let mut parts = vec![(ResourceLimits::default(), collect(&self.info.resources))];
+        parts.extend(tasks.map(|(limits, requests)| (ResourceLimits::from_proto(limits), collect(requests))));
+        ResourceLimits::sum(&parts)
+    }
+
     pub(crate) fn enqueue(&mut self, tasks: &[TaskInfo], group: bool) {
         self.queued.extend_from_slice(tasks);
         if group {
@@ -348,6 +362,9 @@ pub fn new_task(info: &TaskInfo, state: v1::TaskState, framework: &FrameworkId) 
         discovery: info.discovery.clone(),
         container: info.container.clone(),
         user,
+        health_check: info.health_check.as_ref().map(redact::health_check),
+        kill_policy: info.kill_policy,
+        limits: info.limits.clone(),
         ..Task::default()
     }
 }

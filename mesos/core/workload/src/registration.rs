@@ -19,8 +19,14 @@ impl Workload {
     /// Returns the agent's capabilities.
     pub fn capabilities(&self) -> Vec<agent_info::Capability> {
         use agent_info::capability::Type;
-        let always =
-            [Type::MultiRole, Type::HierarchicalRole, Type::ReservationRefinement, Type::ResizeVolume];
+        let always = [
+            Type::MultiRole,
+            Type::HierarchicalRole,
+            Type::ReservationRefinement,
+            Type::ResizeVolume,
+            Type::AgentDraining,
+            Type::TaskResourceLimits,
+        ];
         let providers = [Type::ResourceProvider, Type::AgentOperationFeedback];
         let providers = providers.into_iter().filter(|_| self.options.resource_providers);
         let all = always.into_iter().chain(providers);

@@ -39,18 +39,22 @@ pub(crate) struct Change {
 }
 
 /// Returns the volume directories to create and remove in order to go from `current` to `target`. A volume
-/// whose size differs has been resized, and keeps its directory.
+/// whose size differs has been resized, and keeps its directory. One whose reservations differ is moved.
 pub fn volume_changes(
     layout: &Layout,
     current: &Resources,
     target: &Resources,
 ) -> (Vec<PathBuf>, Vec<VolumeRemoval>) {
     let (old, new) = (current.persistent_volumes(), target.persistent_volumes());
+    let moved = old.moved_volumes(&new);
     let create = new.iter().filter(|volume| !old.has_volume(volume));
     let gone = old.iter().filter(|volume| !new.has_volume(volume));
     let remove = gone.filter_map(|volume| {
         let path = layout.volume(volume)?;
-        Some(VolumeRemoval { path, keep_root: volume.disk_source() == Some(source::Type::Mount) })
+        let destination =
+            moved.iter().find(|(from, _)| *from == volume).and_then(|(_, to)| layout.volume(to));
+        let keep_root = volume.disk_source() == Some(source::Type::Mount);
+        (destination.as_ref() != Some(&path)).then_some(VolumeRemoval { path, keep_root, destination })
     });
     (create.filter_map(|volume| layout.volume(volume)).collect(), remove.collect())
 }
@@ -63,7 +67,11 @@ impl Workload {
             let is_recreated = |volume: &mesos_resources::Resource| {
                 !last.target.has_volume(volume) && self.is_retained(volume)
             };
-            if change.target.persistent_volumes().iter().any(is_recreated) {
+            // Merging must neither hide a move nor make a destruction and a creation look like one.
+            let base = self.targets().next_back().unwrap_or(&self.checkpointed);
+            let steps = [(base, &last.target), (&last.target, &change.target), (base, &change.target)];
+            let has_move = steps.iter().any(|(before, after)| !before.moved_volumes(after).is_empty());
+            if has_move || change.target.persistent_volumes().iter().any(is_recreated) {
                 self.changes.push_back(last);
             } else {
                 last.operations.append(&mut change.operations);

@@ -141,10 +141,11 @@ impl Workload {
 
     pub(crate) fn record_update(
         &mut self,
-        update: StatusUpdate,
+        mut update: StatusUpdate,
         keep: CheckpointPolicy,
         out: &mut Vec<Effect>,
     ) -> bool {
+        self.record_drained(&mut update);
         let (framework, task) = (update.framework_id.clone(), update.status.task_id.clone());
         let agent = self.agent_id().value;
         let layout = self.layout.clone();

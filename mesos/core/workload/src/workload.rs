@@ -47,6 +47,7 @@ pub struct Workload {
     pub(crate) resource_version: Vec<u8>,
     pub(crate) ids: Ids,
     pub(crate) launches: u64,
+    pub(crate) drain: Option<Arc<crate::Drain>>,
     pub(crate) providers: BTreeMap<String, Arc<ProviderState>>,
     /// The IDs of permanently removed providers.
     pub(crate) removed_providers: Arc<BTreeSet<String>>,
@@ -78,6 +79,7 @@ impl Workload {
             resource_version: ids.uuid().to_vec(),
             ids,
             launches: 0,
+            drain: None,
             providers: BTreeMap::new(),
             removed_providers: Arc::default(),
             oversubscribed: None,
@@ -190,6 +192,7 @@ impl Workload {
             }
             Input::Oversubscribable(resources) => self.oversubscribable(resources, out),
             Input::Preempt(container) => self.preempt(&container, out),
+            Input::Drain(config) => self.start_drain(config, now, out),
             Input::KillTask { framework, task, kill_policy } => {
                 self.kill_task(&framework, &task, kill_policy, now, out);
             }

@@ -25,6 +25,7 @@ pub const LAYERS: [&[&str]; 13] = [
         "mesos-auth",
         "mesos-coordination",
         "mesos-registrar",
+        "mesos-state-backends",
         "mesos-allocator",
         "mesos-fetcher",
         "mesos-provisioner",
@@ -42,8 +43,8 @@ pub const LAYERS: [&[&str]; 13] = [
         "mesos-scheduler",
         "mesos-daemon",
     ],
-    &["mesos-docker"],
-    &["mesos-master", "mesos-agent"],
+    &["mesos-docker", "mesos-driver"],
+    &["mesos-master", "mesos-agent", "mesos-jni"],
     &["mesos-local", "bench-support"],
     &[
         "mesos-cli",

@@ -156,7 +156,7 @@ mod tests {
                 let forbids = std::fs::read_to_string(file).unwrap().contains("#![forbid(unsafe_code)]");
                 let is_low_level = matches!(
                     package.name.as_str(),
-                    "libprocess" | "stout" | "mesos-linux" | "mesos-windows" | "mesos-heap"
+                    "libprocess" | "stout" | "mesos-linux" | "mesos-windows" | "mesos-heap" | "mesos-jni"
                 );
                 assert!(forbids || is_low_level, "{} does not forbid unsafe code", file.display());
             }

@@ -8,6 +8,7 @@ use libprocess::{Context, Pid};
 use mesos_allocation::{Allocation, RoleStatus};
 use mesos_api::v1::FrameworkId;
 use mesos_resources::Name;
+use mesos_resources::Scalar;
 
 use crate::process::AllocatorProcess;
 
@@ -25,7 +26,7 @@ pub(crate) struct Metrics {
     resources: Vec<Amounts>,
     roles: BTreeMap<String, [PullGauge; 2]>,
     /// The quota gauges, by role and resource.
-    quotas: BTreeMap<(String, Name), [PullGauge; 2]>,
+    quotas: Vec<PullGauge>,
     /// The time since each framework last received an offer.
     waiting: BTreeMap<FrameworkId, PullGauge>,
 }
@@ -64,7 +65,7 @@ impl Metrics {
             ],
             resources: RESOURCES.iter().map(amounts).collect::<Result<_, _>>()?,
             roles: BTreeMap::new(),
-            quotas: BTreeMap::new(),
+            quotas: Vec::new(),
             waiting: BTreeMap::new(),
         })
     }
@@ -131,16 +132,24 @@ impl Metrics {
         // Any guarantee may have changed, so recreate all gauges.
         self.quotas.clear();
         for (role, quota, _) in allocation.quotas() {
-            for (name, amount) in quota.guarantee.iter() {
-                let path = format!("allocator/mesos/quota/roles/{role}/resources/{name}");
-                let guarantee = amount.as_f64();
-                let gauges = [
-                    cx.node().metrics().pull(format!("{path}/guarantee"), move || guarantee),
-                    quota_gauge(cx, format!("{path}/offered_or_allocated"), role, name),
-                ];
-                if let [Ok(guarantee), Ok(allocated)] = gauges {
-                    self.quotas.insert((role.to_owned(), name.clone()), [guarantee, allocated]);
-                }
+            let path = |name: &Name, kind: &str| {
+                format!("allocator/mesos/quota/roles/{role}/resources/{name}/{kind}")
+            };
+            let constant =
+                |path: String, amount: Scalar| cx.node().metrics().pull(path, move || amount.as_f64());
+            let guarantees: BTreeMap<_, _> =
+                quota.guarantee.iter().map(|(name, it)| (name.clone(), it)).collect();
+            let limits = quota.limits.as_ref().unwrap_or(&guarantees);
+            for (name, amount) in &guarantees {
+                self.quotas.extend(constant(path(name, "guarantee"), *amount));
+                self.quotas.extend(quota_gauge(cx, path(name, "offered_or_allocated"), role, name));
+            }
+            self.quotas
+                .extend(limits.iter().flat_map(|(name, amount)| constant(path(name, "limit"), *amount)));
+            for name in guarantees.keys().filter(|name| !limits.contains_key(*name)).chain(limits.keys()) {
+                let (path, role, name) = (path(name, "consumed"), role.to_owned(), name.clone());
+                self.quotas
+                    .extend(ask_gauge(cx, path, move |it| Some(it.consumed(&role).get(&name).as_f64())));
             }
         }
     }

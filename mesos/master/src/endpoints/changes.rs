@@ -23,8 +23,12 @@ pub(crate) async fn teardown(master: Pid<MasterProcess>, request: Request) -> Re
 type OnAgent = fn(AgentId, Vec<Resource>) -> OperatorAction;
 
 pub(crate) async fn reserve(master: Pid<MasterProcess>, request: Request) -> Result<Response, Rejection> {
-    on_agent(master, request, "resources", |agent, resources| OperatorAction::Reserve { agent, resources })
-        .await
+    on_agent(master, request, "resources", |agent, resources| OperatorAction::Reserve {
+        agent,
+        resources,
+        source: Vec::new(),
+    })
+    .await
 }
 
 pub(crate) async fn unreserve(master: Pid<MasterProcess>, request: Request) -> Result<Response, Rejection> {
@@ -58,10 +62,16 @@ async fn on_agent(
     gate::enter(&master, &request).await?;
     let mut form = form::decode(&request.body)?;
     let agent = form.take("slaveId")?;
-    let resources = array(form.take(field)?.as_bytes()).map_err(|error| {
-        Response::bad_request(format!("Error in parsing '{field}' in the request body: {error}"))
-    })?;
-    operator_actions::run(&master, &request, action(agent.into(), resources)).await?;
+    let parse = |field: &str, text: String| {
+        array(text.as_bytes()).map_err(|error| {
+            Response::bad_request(format!("Error in parsing '{field}' in the request body: {error}"))
+        })
+    };
+    let mut action = action(agent.into(), parse(field, form.take(field)?)?);
+    if let (OperatorAction::Reserve { source, .. }, Ok(text)) = (&mut action, form.take("source")) {
+        *source = parse("source", text)?;
+    }
+    operator_actions::run(&master, &request, action).await?;
     Ok(Response::accepted())
 }
 

@@ -3,18 +3,13 @@
 use stout::flags::IgnoredFlag;
 
 const DRF: &str = "the allocator always uses Dominant Resource Fairness";
-const RECOVERY: &str = "after a failover, allocation waits for 80% of the agents for up to 10 minutes";
 const ELECTION: &str = "leader election uses ZooKeeper, not a module";
-const CONSTRAINTS: &str = "offer constraints are not supported";
+const CONSTRAINTS: &str = "regular expressions have a fixed limit of 16 KiB";
 
 /// The flags of Mesos 1.5 and 1.11 that are not among the master's [`Flags`](super::Flags).
 pub const IGNORED_FLAGS: &[IgnoredFlag] = &[
     IgnoredFlag::new("webui_dir", "the web UI is built in"),
     IgnoredFlag::boolean("memory_profiling", "there are no memory profiling endpoints"),
-    IgnoredFlag::boolean(
-        "publish_per_framework_metrics",
-        "the per-framework metrics of Mesos 1.7 are not exported",
-    ),
     IgnoredFlag::new(
         "max_operator_event_stream_subscribers",
         "the number of event subscribers is not configurable",
@@ -24,8 +19,6 @@ pub const IGNORED_FLAGS: &[IgnoredFlag] = &[
     IgnoredFlag::new("framework_sorter", DRF).only(&["drf"]),
     IgnoredFlag::new("role_sorter", DRF).only(&["drf"]),
     IgnoredFlag::new("user_sorter", DRF).only(&["drf"]),
-    IgnoredFlag::new("allocator_agent_recovery_factor", RECOVERY).only(&["0.8"]),
-    IgnoredFlag::new("allocator_recovery_timeout", RECOVERY).only(&["10mins", "600secs"]),
     IgnoredFlag::boolean("registry_strict", "Mesos also no longer has a strict registry").only(&["false"]),
     IgnoredFlag::new("hooks", "only agents run hook modules").only(&[]),
     IgnoredFlag::new("master_contender", ELECTION).only(&[]),

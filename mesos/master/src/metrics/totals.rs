@@ -1,9 +1,13 @@
 //! Totals over all agents.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use mesos_api::v1::OperationState;
+use mesos_api::v1::offer::operation::Type;
 use mesos_cluster::Snapshot;
 use mesos_resources::Resources;
+use mesos_resources::is_operation_terminal;
 
 use crate::renderer::{self, QueuePosition};
 use crate::view::View;
@@ -31,6 +35,8 @@ pub(crate) struct Totals {
     pub(super) agents: usize,
     pub(super) agents_connected: usize,
     pub(super) agents_active: usize,
+    /// The operations that have not ended.
+    pub(super) operations: BTreeMap<(Type, OperationState), u64>,
 }
 
 impl Totals {
@@ -53,6 +59,10 @@ impl Totals {
         for agent in snapshot.agents.values() {
             totals.agents_connected += usize::from(agent.is_connected());
             totals.agents_active += usize::from(agent.is_active());
+            let operations = agent.operations.values().map(|it| (it.info.r#type(), it.latest_status.state()));
+            for key in operations.filter(|(_, state)| !is_operation_terminal(*state)) {
+                *totals.operations.entry(key).or_default() += 1;
+            }
             let used = agent.allocated();
             for (amounts, name) in totals.amounts.iter_mut().zip(SUMMED) {
                 let (total, revocable_total) = scalar(&agent.total, name);

@@ -202,6 +202,9 @@ pub(super) fn hide_resources(agent: &mut get_agents::Agent, visibility: &Visibil
     retain_visible(&mut agent.total_resources, visibility);
     retain_visible(&mut agent.allocated_resources, visibility);
     retain_visible(&mut agent.offered_resources, visibility);
+    for provider in &mut agent.resource_providers {
+        retain_visible(&mut provider.total_resources, visibility);
+    }
 }
 
 fn retain_visible(resources: &mut Vec<Resource>, visibility: &Visibility) {

@@ -36,6 +36,7 @@ pub(super) fn call(call: &Call) -> Result<(), String> {
         StartMaintenance: start_maintenance,
         StopMaintenance: stop_maintenance,
         SetQuota: set_quota,
+        UpdateQuota: update_quota,
         RemoveQuota: remove_quota,
         Teardown: teardown,
         MarkAgentGone: mark_agent_gone,

@@ -45,6 +45,7 @@ fn action(call: Call) -> Option<(OperatorAction, fn() -> Response)> {
         deactivate_agent,
         reactivate_agent,
         set_quota,
+        update_quota,
         remove_quota,
         update_weights,
         ..
@@ -64,7 +65,14 @@ fn action(call: Call) -> Option<(OperatorAction, fn() -> Response)> {
         Type::ReactivateAgent => (OperatorAction::ReactivateAgent(reactivate_agent?.agent_id), Response::ok),
         Type::ReserveResources => {
             let call = reserve_resources?;
-            (OperatorAction::Reserve { agent: call.agent_id, resources: call.resources }, Response::accepted)
+            (
+                OperatorAction::Reserve {
+                    agent: call.agent_id,
+                    resources: call.resources,
+                    source: call.source,
+                },
+                Response::accepted,
+            )
         }
         Type::UnreserveResources => {
             let call = unreserve_resources?;
@@ -106,6 +114,11 @@ fn action(call: Call) -> Option<(OperatorAction, fn() -> Response)> {
         }
         Type::StopMaintenance => (OperatorAction::StopMaintenance(stop_maintenance?.machines), Response::ok),
         Type::SetQuota => (quotas::set(set_quota?.quota_request), Response::ok),
+        Type::UpdateQuota => {
+            let call = update_quota?;
+            let configs = call.quota_configs.iter().map(mesos_registry::from_mesos_config).collect();
+            (OperatorAction::UpdateQuota { configs, force: call.force() }, Response::ok)
+        }
         Type::RemoveQuota => (OperatorAction::RemoveQuota(remove_quota?.role), Response::ok),
         Type::UpdateWeights => (OperatorAction::UpdateWeights(update_weights?.weight_infos), Response::ok),
         _ => return None,

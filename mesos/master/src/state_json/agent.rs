@@ -69,6 +69,8 @@ pub(super) struct Brief<'a> {
     deactivated: Option<bool>,
     #[serde(skip_serializing_if = "Option::is_none")]
     drain_info: Option<Proto<'a, DrainInfo>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    estimated_drain_start_time_seconds: Option<f64>,
     version: &'a str,
     #[serde(serialize_with = "capabilities")]
     capabilities: mesos_cluster::AgentCapabilities,
@@ -91,6 +93,9 @@ impl<'a> Brief<'a> {
             active: agent.is_active(),
             deactivated: agent.deactivation.map(|_| true),
             drain_info: agent.deactivation.as_ref().and_then(|it| it.drain.as_ref()).map(Proto),
+            estimated_drain_start_time_seconds: agent
+                .drain_start_time()
+                .map(|it| it.nanoseconds as f64 / 1e9),
             version: &agent.version,
             capabilities: agent.capabilities,
         }

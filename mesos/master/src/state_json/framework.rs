@@ -3,6 +3,7 @@
 use std::iter;
 use std::sync::Arc;
 
+use mesos_api::v1::scheduler::OfferConstraints;
 use mesos_api::v1::{AgentId, ExecutorInfo};
 use mesos_cluster::{Framework, Offer, Snapshot, Task};
 use mesos_daemon::model::{self, FrameworkDetails, FrameworkSummary, PendingTask, Resources};
@@ -160,6 +161,8 @@ struct Details<'a> {
     unregistered_time: f64,
     #[serde(skip_serializing_if = "Option::is_none")]
     reregistered_time: Option<f64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    offer_constraints: Option<model::Proto<'a, OfferConstraints>>,
     resources: Resources,
 }
 
@@ -172,6 +175,7 @@ impl<'a> Details<'a> {
             registered_time: framework.registered_time.as_secs_f64(),
             unregistered_time: framework.unregistered_time.map_or(0.0, |time| time.as_secs_f64()),
             reregistered_time: reregistered.then(|| framework.reregistered_time.as_secs_f64()),
+            offer_constraints: framework.offer_constraints.as_deref().map(model::Proto),
             resources: sum(framework.used().chain(framework.offered())),
         }
     }

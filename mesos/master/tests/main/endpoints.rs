@@ -142,7 +142,7 @@ async fn state_of_an_empty_master_has_all_keys() {
         assert_eq!(state[key], json!([]), "{key}");
     }
     assert_eq!(state["leader"], state["pid"]);
-    assert_eq!(state["capabilities"], json!(["AGENT_UPDATE"]));
+    assert_eq!(state["capabilities"], json!(["AGENT_UPDATE", "AGENT_DRAINING", "QUOTA_V2"]));
     let leader = &state["leader_info"];
     assert_eq!((&leader["id"], &leader["pid"]), (&state["id"], &state["pid"]));
     assert_eq!(state["flags"]["agent_ping_timeout"], "15secs");

@@ -31,7 +31,9 @@ invalid_status_updates valid_status_update_acknowledgements invalid_status_updat
 recovery_slave_removals slave_registrations slave_reregistrations slave_removals \
 slave_removals/reason_unhealthy slave_removals/reason_unregistered slave_removals/reason_registered \
 slave_shutdowns_scheduled slave_shutdowns_completed slave_shutdowns_canceled slave_unreachable_scheduled \
-slave_unreachable_completed slave_unreachable_canceled";
+slave_unreachable_completed slave_unreachable_canceled messages_reconcile_operations \
+messages_operation_status_update_acknowledgement valid_operation_status_update_acknowledgements \
+invalid_operation_status_update_acknowledgements";
 
 #[tokio::test]
 async fn fresh_master_has_every_fixed_metric_and_no_other() {
@@ -39,6 +41,12 @@ async fn fresh_master_has_every_fixed_metric_and_no_other() {
     fixture.recovered().await;
     let snapshot = fixture.node.metrics().snapshot(None).await;
     let mut expected: Vec<String> = FIXED.split_whitespace().map(|name| format!("master/{name}")).collect();
+    let types = "/ /reserve/ /unreserve/ /create/ /destroy/ /grow_volume/ /shrink_volume/ /create_disk/ /destroy_disk/";
+    for state in
+        "total pending recovering unreachable finished failed error dropped gone_by_operator".split(' ')
+    {
+        expected.extend(types.split(' ').map(|kind| format!("master/operations{kind}{state}")));
+    }
     expected.sort_unstable();
     let found: Vec<String> = snapshot.into_keys().filter(|name| name.starts_with("master/")).collect();
     assert_eq!(found, expected);

@@ -71,6 +71,17 @@ pub(crate) fn preview(directory: &Path) -> Result<Option<TempDir>, StorageError>
     Ok(Some(work))
 }
 
+/// Checks that the LevelDB database in a directory, if there is one, is neither corrupt nor open in C++ LevelDB.
+///
+/// # Errors
+///
+/// Returns a description of the problem.
+pub fn check_leveldb(directory: &Path) -> Result<(), String> {
+    let exists =
+        must_be_unused(directory).and_then(|()| has_leveldb(directory)).map_err(|error| error.to_string())?;
+    if exists { check::database(&Directory::new(directory)) } else { Ok(()) }
+}
+
 fn failed(directory: &Path, reason: impl ToString) -> StorageError {
     StorageError::Import { directory: directory.display().to_string(), reason: reason.to_string() }
 }

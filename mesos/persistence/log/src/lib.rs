@@ -50,6 +50,7 @@ mod storage;
 mod tests;
 mod timeout;
 
+pub use import::check_leveldb;
 pub use location::Location;
 pub use log::{Entry, Log, Reader, Writer};
 pub use mesos_paxos::Status;

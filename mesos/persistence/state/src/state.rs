@@ -20,6 +20,18 @@ pub struct Variable {
 }
 
 impl Variable {
+    /// Creates a variable that a [`Storage`] has read.
+    #[must_use]
+    pub fn new(name: impl Into<String>, version: Version, value: impl Into<Bytes>) -> Self {
+        Self { name: name.into(), version, value: value.into() }
+    }
+
+    /// Returns the version at which the variable was fetched or stored.
+    #[must_use]
+    pub fn version(&self) -> Version {
+        self.version
+    }
+
     /// Returns the variable's name.
     #[must_use]
     pub fn name(&self) -> &str {

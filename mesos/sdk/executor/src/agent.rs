@@ -60,8 +60,12 @@ pub(crate) struct Agent {
 
 impl Agent {
     pub(crate) fn new(options: &Options) -> Self {
+        let client = match std::env::var_os("MESOS_DOMAIN_SOCKET").filter(|path| !path.is_empty()) {
+            Some(path) => Client::builder().unix_socket(path),
+            None => Client::builder().tls_from_environment(),
+        };
         Self {
-            client: Client::builder().tls_from_environment().build(),
+            client: client.build(),
             url: format!("{}/api/v1/executor", options.agent_url),
             headers: headers(options),
             content_type: options.content_type,

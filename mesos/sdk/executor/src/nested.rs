@@ -7,7 +7,7 @@ use libprocess::http::{Client, ClientError, ClientResponse, HeaderMap, Method};
 use mesos_api::ContentType;
 use mesos_api::media::RECORDIO;
 use mesos_api::v1::agent::{Call, Response, call, response};
-use mesos_api::v1::{CommandInfo, ContainerId, ContainerInfo, Resource};
+use mesos_api::v1::{CommandInfo, ContainerId};
 use tokio::time::sleep;
 use tracing::warn;
 
@@ -43,18 +43,12 @@ impl Containers {
     }
 
     /// Launches a container, and succeeds if it is already launched. Retries while the agent is unavailable.
-    pub(crate) async fn launch(
-        &self,
-        container_id: ContainerId,
-        command: Option<CommandInfo>,
-        container: Option<ContainerInfo>,
-        resources: Vec<Resource>,
-    ) -> Result<(), String> {
-        let call = if resources.is_empty() {
+    pub(crate) async fn launch(&self, launch: call::LaunchContainer) -> Result<(), String> {
+        let call = if launch.resources.is_empty() {
+            let call::LaunchContainer { container_id, command, container, .. } = launch;
             let launch = call::LaunchNestedContainer { container_id, command, container };
             Call { launch_nested_container: Some(launch), ..Call::of(call::Type::LaunchNestedContainer) }
         } else {
-            let launch = call::LaunchContainer { container_id, command, container, resources };
             Call { launch_container: Some(launch), ..Call::of(call::Type::LaunchContainer) }
         };
         match self.call_with_retry(&call).await {

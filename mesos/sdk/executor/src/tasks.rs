@@ -3,7 +3,9 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use mesos_api::v1::TaskInfo;
 use mesos_api::v1::framework_info::capability;
+use mesos_api::v1::task_status::Reason;
 use mesos_api::v1::{CommandInfo, ExecutorId, FrameworkInfo, KillPolicy, TaskId, TaskState, TaskStatus};
 
 /// The default time between SIGTERM and SIGKILL.
@@ -53,6 +55,18 @@ pub(crate) fn status(executor_id: &ExecutorId, task_id: &TaskId, state: TaskStat
 /// Formats a wait status for a status message.
 pub(crate) fn describe(wait_status: i32) -> String {
     mesos_os::ExitStatus::from_wait_status(wait_status).to_string()
+}
+
+/// Returns how long a task may run, if that is limited.
+pub(crate) fn max_completion_time(task: &TaskInfo) -> Option<Duration> {
+    task.max_completion_time.map(|time| Duration::from_nanos(u64::try_from(time.nanoseconds).unwrap_or(0)))
+}
+
+/// Turns a terminal status into that of a task which ran for too long.
+pub(crate) fn set_timed_out(status: &mut TaskStatus) {
+    status.set_state(TaskState::TaskFailed);
+    status.set_reason(Reason::MaxCompletionTimeReached);
+    status.message = Some(format!("The task exceeded its max_completion_time: {}", status.message()));
 }
 
 #[cfg(test)]

@@ -71,3 +71,7 @@ pub(crate) fn launch(task_infos: Vec<TaskInfo>) -> Operation {
         ..Operation::default()
     }
 }
+
+pub(crate) fn update_framework(update: call::UpdateFramework) -> Call {
+    Call { update_framework: Some(Box::new(update)), ..call(call::Type::UpdateFramework) }
+}

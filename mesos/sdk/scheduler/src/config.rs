@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use mesos_api::media::ContentType;
 use mesos_api::v1::FrameworkInfo;
+use mesos_api::v1::scheduler::OfferConstraints;
 use mesos_auth::Credential;
 
 /// The configuration of a framework and its connection to the master.
@@ -27,6 +28,8 @@ pub struct Config {
     pub credential: Option<Credential>,
     /// The roles for which offers are initially suppressed.
     pub suppressed_roles: Vec<String>,
+    /// The agents to receive offers from, by role.
+    pub offer_constraints: Option<OfferConstraints>,
     /// The encoding of calls and events.
     pub content_type: ContentType,
     /// Whether the scheduler acknowledges status updates itself, with
@@ -57,6 +60,7 @@ impl Config {
             framework,
             credential: None,
             suppressed_roles: Vec::new(),
+            offer_constraints: None,
             content_type: ContentType::Protobuf,
             explicit_acknowledgements: false,
             answer_wait_max: Duration::from_secs(30),

@@ -131,6 +131,12 @@ impl Driver {
     pub fn stop(&self) {
         (self.send)(Request::Stop { teardown: false });
     }
+
+    /// Replaces the framework's description, suppressed roles and offer constraints, also for later
+    /// subscriptions. Requires a master that supports the API of Mesos 1.9.
+    pub fn update_framework(&self, update: call::UpdateFramework) {
+        self.call(calls::update_framework(update));
+    }
 }
 
 impl std::fmt::Debug for Driver {

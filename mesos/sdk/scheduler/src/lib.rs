@@ -36,6 +36,7 @@ mod config;
 mod driver;
 mod leader;
 mod process;
+pub mod raw;
 mod scheduler;
 mod subscription;
 

@@ -104,6 +104,7 @@ impl<S: Scheduler> SchedulerProcess<S> {
         let call = calls::subscribe(call::Subscribe {
             framework_info: self.config.framework.clone(),
             suppressed_roles: self.config.suppressed_roles.clone(),
+            offer_constraints: self.config.offer_constraints.clone(),
             ..call::Subscribe::default()
         });
         let subscribe = async move { (client.subscribe(&master, &call).await, master) };
@@ -314,6 +315,15 @@ impl<S: Scheduler> SchedulerProcess<S> {
     }
 
     fn call(&mut self, mut call: Call) {
+        // The new settings also apply to later subscriptions.
+        if let (call::Type::UpdateFramework, Some(update)) = (call.r#type(), &mut call.update_framework) {
+            let info = &mut update.framework_info;
+            info.id.clone_from(&self.config.framework.id);
+            info.principal = info.principal.take().or_else(|| self.config.framework.principal.clone());
+            self.config.framework.clone_from(info);
+            self.config.suppressed_roles.clone_from(&update.suppressed_roles);
+            self.config.offer_constraints.clone_from(&update.offer_constraints);
+        }
         let Link::Up { calls, .. } = &self.link else {
             debug!(kind = call.r#type().as_str_name(), "dropping call: not subscribed");
             return;

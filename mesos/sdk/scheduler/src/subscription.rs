@@ -48,7 +48,7 @@ pub(crate) struct Client {
 }
 
 /// Returns the scheme and authority of a master, adding the default scheme if it has none.
-fn origin(master: &str) -> String {
+pub(crate) fn origin(master: &str) -> String {
     let master = master.trim_end_matches('/');
     if master.contains("://") {
         master.to_owned()
@@ -118,18 +118,22 @@ impl Client {
         mut calls: mpsc::UnboundedReceiver<Call>,
         refused: impl Fn((call::Type, String)),
     ) {
-        let url = url(&master);
         while let Some(call) = calls.recv().await {
-            match self.post(&url, Some(&stream_id), &call).await {
-                // The response to RECONCILE_OPERATIONS is also delivered as events.
-                Ok(response) if matches!(response.status, StatusCode::ACCEPTED | StatusCode::OK) => {
-                    // Drain the body so that the connection can be reused.
-                    let _ = timeout(self.response_timeout, response.bytes(ERROR_BYTES_MAX)).await;
-                }
-                Ok(response) => refused((call.r#type(), self.error_message(response).await)),
-                Err(problem) => refused((call.r#type(), problem)),
+            if let Err(problem) = self.call(&master, &stream_id, &call).await {
+                refused((call.r#type(), problem));
             }
         }
+    }
+
+    pub(crate) async fn call(&self, master: &str, stream_id: &str, call: &Call) -> Result<(), String> {
+        let response = self.post(&url(master), Some(stream_id), call).await?;
+        // The response to RECONCILE_OPERATIONS is also delivered as events.
+        if !matches!(response.status, StatusCode::ACCEPTED | StatusCode::OK) {
+            return Err(self.error_message(response).await);
+        }
+        // Drain the body so that the connection can be reused.
+        let _ = timeout(self.response_timeout, response.bytes(ERROR_BYTES_MAX)).await;
+        Ok(())
     }
 
     async fn error_message(&self, response: ClientResponse) -> String {

@@ -374,9 +374,8 @@ fn read(directory: &Path) -> io::Result<BTreeMap<(String, String), Entry>> {
         let text = stout::fs::read_text(&path, FILE_BYTES_MAX).map_err(|error| error.to_string());
         let info = text.and_then(|text| {
             let text = text.as_str();
-            let mut info: ResourceProviderInfo =
+            let info: ResourceProviderInfo =
                 mesos_api::json::from_str(text).map_err(|error| error.to_string())?;
-            storage::parse_later_fields(&mut info, &serde_json::from_str(text).unwrap_or_default())?;
             check_id(&info).map_err(|error| error.to_string())?;
             match known.contains_key(&key(&info)) {
                 true => Err(format!("duplicate configuration for '{}' of type '{}'", info.name, info.r#type)),

@@ -16,6 +16,8 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
+pub use config::check;
+use jobs::Jobs;
 use libprocess::{Future, Node, Promise};
 use mesos_api::ext::v1::{self as ext, StorageCall, StorageError, StorageResponse};
 use mesos_api::v1::{ResourceProviderId, ResourceProviderInfo};
@@ -25,6 +27,8 @@ use mesos_storage::disks::Owner;
 use mesos_storage::profiles::Mapping;
 use mesos_storage::provider::Model;
 pub use mesos_storage::provider::RequestError;
+use process::StorageProcess;
+use state::StateDirectory;
 use tokio::sync::watch;
 use tracing::{info, warn};
 
@@ -32,10 +36,6 @@ use crate::driver::{self, Config};
 use crate::host::{Claimant, storage_error};
 use crate::services::{PluginSpec, START_BACKOFF, Services};
 use crate::{Containers, DiskProfiles, Driver, StorageHost};
-pub use config::{check, parse_later_fields};
-use jobs::Jobs;
-use process::StorageProcess;
-use state::StateDirectory;
 
 /// The type of this provider.
 pub const TYPE: &str = "org.apache.mesos.rp.local.storage";
@@ -270,7 +270,8 @@ impl Supervisor {
 
         let owner =
             Owner { id: id.clone().unwrap_or_default(), reservations: info.default_reservations.clone() };
-        let (settings, seed) = (config::settings(&spec.plugin)?, uuid::Uuid::new_v4().as_u128());
+        let (settings, seed) =
+            (config::settings(&info.storage.clone().unwrap_or_default())?, uuid::Uuid::new_v4().as_u128());
         let model = Model::new(owner, settings, stored, self.own_profiles(&profiles), seed);
         let jobs = Jobs::new(volumes.clone(), options.work_dir.clone(), host.clone());
         jobs.register(model.total(), &profiles.known());

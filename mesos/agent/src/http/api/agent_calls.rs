@@ -5,6 +5,8 @@ use std::time::Duration;
 
 use libprocess::http::Response;
 use mesos_access::Action;
+use mesos_access::Object;
+use mesos_api::v1::TimeInfo;
 use mesos_api::v1::agent::call::Type as CallType;
 use mesos_api::v1::agent::call::{
     GetMetrics, ListFiles, MarkResourceProviderGone, ReadFile, SetLoggingLevel,
@@ -17,7 +19,7 @@ use mesos_api::v1::agent::{Call, Response as Message};
 use mesos_api::v1::{Flag, Metric, ResourceProviderInfo};
 use mesos_daemon::endpoint;
 use mesos_daemon::version::version_info;
-use mesos_resource_provider::{ConfigError, LocalProviders, RemovalError, storage};
+use mesos_resource_provider::{ConfigError, LocalProviders, RemovalError};
 use mesos_workload::ProviderState;
 
 use super::Incoming;
@@ -38,18 +40,32 @@ pub(super) fn version(incoming: &Incoming) -> Response {
 }
 
 pub(super) fn agent(incoming: &Incoming) -> Response {
-    let get_agent = GetAgent { agent_info: Some(incoming.view.workload.info().clone()) };
+    let drain = incoming.view.workload.drain();
+    let get_agent = GetAgent {
+        agent_info: Some(incoming.view.workload.info().clone()),
+        drain_config: drain.map(|it| it.config),
+        estimated_drain_start_time: drain.map(|it| TimeInfo { nanoseconds: it.since.as_nanos() }),
+    };
     incoming.respond(&Message { get_agent: Some(get_agent), ..of(Type::GetAgent) })
 }
 
-pub(super) fn resource_providers(incoming: &Incoming) -> Response {
+pub(super) async fn resource_providers(incoming: Incoming) -> Result<Response, ErrorResponse> {
+    let actions = [Action::ViewResourceProvider, Action::ViewRole];
+    let approvers = common::approvers(&incoming.view, &incoming.request, &actions).await?;
+    let is_visible = |resource: &mesos_resources::Resource| {
+        resource
+            .reservation_role()
+            .is_none_or(|role| approvers.allow(Action::ViewRole, || Object::of_value(role)))
+    };
     let providers = incoming.view.workload.providers().values();
+    let providers = providers.filter(|_| approvers.allow(Action::ViewResourceProvider, Object::any));
     let provider = |provider: &Arc<ProviderState>| get_resource_providers::ResourceProvider {
         resource_provider_info: provider.info.clone(),
+        total_resources: provider.total.filter(is_visible).to_protos(),
     };
     let get_resource_providers =
         Some(GetResourceProviders { resource_providers: providers.map(provider).collect() });
-    incoming.respond(&Message { get_resource_providers, ..of(Type::GetResourceProviders) })
+    Ok(incoming.respond(&Message { get_resource_providers, ..of(Type::GetResourceProviders) }))
 }
 
 pub(super) async fn flags(incoming: Incoming) -> Result<Response, ErrorResponse> {
@@ -126,11 +142,11 @@ pub(super) async fn resource_provider_config(
     let changed = match call.r#type() {
         CallType::AddResourceProviderConfig => {
             let info = call.add_resource_provider_config.unwrap_or_default().info;
-            providers.add(checked(&incoming, "add", info)?).await
+            providers.add(checked(info)?).await
         }
         CallType::UpdateResourceProviderConfig => {
             let info = call.update_resource_provider_config.unwrap_or_default().info;
-            providers.update(checked(&incoming, "update", info)?).await
+            providers.update(checked(info)?).await
         }
         _ => {
             let remove = call.remove_resource_provider_config.unwrap_or_default();
@@ -154,14 +170,7 @@ pub(super) async fn resource_provider_config(
 }
 
 /// Validates the configuration in an `add` or `update` call.
-fn checked(
-    incoming: &Incoming,
-    verb: &str,
-    mut info: ResourceProviderInfo,
-) -> Result<ResourceProviderInfo, ErrorResponse> {
-    let call: serde_json::Value = serde_json::from_slice(&incoming.request.body).unwrap_or_default();
-    let json = &call[format!("{verb}_resource_provider_config")]["info"];
-    storage::parse_later_fields(&mut info, json).map_err(Response::bad_request)?;
+fn checked(info: ResourceProviderInfo) -> Result<ResourceProviderInfo, ErrorResponse> {
     LocalProviders::check(&info).map(|()| info).map_err(|error| Response::bad_request(error.to_string()))
 }
 
@@ -170,7 +179,7 @@ pub(super) async fn mark_resource_provider_gone(
     incoming: Incoming,
     call: MarkResourceProviderGone,
 ) -> Result<Response, ErrorResponse> {
-    common::allowed(&incoming.view, &incoming.request, Action::ModifyResourceProviderConfig).await?;
+    common::allowed(&incoming.view, &incoming.request, Action::MarkResourceProviderGone).await?;
     let id = call.resource_provider_id;
     // Read the current state, because authorization may have taken a while.
     let (manager, is_used) = common::ask(&incoming.agent, {

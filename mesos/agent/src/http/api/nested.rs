@@ -8,6 +8,7 @@ use mesos_api::v1::agent::response::{self, WaitContainer, WaitNestedContainer};
 use mesos_api::v1::agent::{Call, Response as Message};
 use mesos_api::v1::{CommandInfo, ContainerId, ContainerInfo, Resource, TaskInfo, TaskResourceLimitation};
 use mesos_container::{ContainerConfig, ContainerError, Launched, Signal, Termination};
+use mesos_resources::ResourceLimits;
 use mesos_resources::Resources;
 use mesos_workload::paths::container_text;
 
@@ -113,10 +114,12 @@ fn launch_request(call: Call) -> LaunchRequest {
 
 pub(super) async fn launch(incoming: Incoming, call: Call) -> Result<Response, ErrorResponse> {
     let id = container_of(&call)?;
+    let limits = call.launch_container.as_ref().map_or(Ok(ResourceLimits::default()), limits);
     let LaunchRequest { command, container, resources } = launch_request(call);
     authorize(&incoming, ContainerOperation::Launch.action(&id), &id, Some(&command)).await?;
     check_resources(&id, &resources).map_err(Response::bad_request)?;
-    let mut config = ContainerConfig { resources, ..config(&incoming, &id, command, container) };
+    let limits = limits.map_err(Response::bad_request)?.into();
+    let mut config = ContainerConfig { resources, limits, ..config(&incoming, &id, command, container) };
     incoming.view.setup.resolve_secrets(&mut config).await.map_err(Response::bad_request)?;
     if launched(incoming.view.containerizer.launch(&id, config).await)? {
         return Ok(Response::ok());
@@ -251,4 +254,9 @@ pub(super) async fn list(incoming: Incoming, call: GetContainers) -> Result<Resp
         ..Message::default()
     };
     Ok(incoming.respond(&message))
+}
+
+fn limits(launch: &mesos_api::v1::agent::call::LaunchContainer) -> Result<ResourceLimits, String> {
+    let requests = mesos_resources::Resources::from_protos(launch.resources.iter().cloned());
+    ResourceLimits::validate(&launch.limits, &requests.unwrap_or_default())
 }

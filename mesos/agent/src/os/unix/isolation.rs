@@ -76,6 +76,14 @@ fn options(flags: &AgentFlags, resources: &[Resource]) -> Result<IsolationOption
         perf_duration: flags.perf_duration,
         nvidia_gpu_devices: flags.nvidia_gpu_devices.clone(),
         seccomp_profile,
+        default_container_shm_size: flags.default_container_shm_size,
+        disallow_sharing_agent_ipc_namespace: flags.disallow_sharing_agent_ipc_namespace,
+        docker_volume_chown: flags.docker_volume_chown,
+        volume_gid_range: flags.volume_gid_range.clone(),
+        xfs_kill_containers: flags.xfs_kill_containers,
+        docker_ignore_runtime: flags.docker_ignore_runtime,
+        host_path_volume_force_creation: flags.host_path_volume_force_creation.clone(),
+        seccomp_config_dir: flags.seccomp_config_dir.clone(),
         csi_volumes: None,
     })
 }

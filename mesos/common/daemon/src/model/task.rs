@@ -1,5 +1,7 @@
 //! JSON models of tasks and their statuses.
 
+use std::collections::BTreeMap;
+
 use mesos_api::v1;
 use mesos_api::v1::TaskState;
 use serde::ser::{Serialize, SerializeMap, Serializer};
@@ -37,6 +39,12 @@ impl Serialize for Task<'_> {
         if let Some(container) = &task.container {
             map.serialize_entry("container", &Proto(container))?;
         }
+        if let Some(check) = &task.health_check {
+            map.serialize_entry("health_check", &Proto(&**check))?;
+        }
+        if !task.limits.is_empty() {
+            map.serialize_entry("limits", &Limits(&task.limits))?;
+        }
         map.end()
     }
 }
@@ -73,7 +81,21 @@ impl Serialize for PendingTask<'_> {
         if let Some(container) = &task.container {
             map.serialize_entry("container", &Proto(container))?;
         }
+        if !task.limits.is_empty() {
+            map.serialize_entry("limits", &Limits(&task.limits))?;
+        }
         map.end()
+    }
+}
+
+/// The JSON model of resource limits.
+struct Limits<'a>(&'a BTreeMap<String, v1::value::Scalar>);
+
+impl Serialize for Limits<'_> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let value =
+            |limit: f64| if limit.is_finite() { serde_json::Value::from(limit) } else { "Infinity".into() };
+        serializer.collect_map(self.0.iter().map(|(name, limit)| (name, value(limit.value))))
     }
 }
 

@@ -1,5 +1,6 @@
 //! Applies the isolators' launch settings to a container's first process.
 
+use std::fs::File;
 use std::fs::OpenOptions;
 use std::io::{self, Write};
 use std::os::unix::fs::{OpenOptionsExt, fchown, symlink};
@@ -7,6 +8,7 @@ use std::path::Path;
 
 use mesos_linux::mounts::{self, Missing, PathHandle, Tree};
 use mesos_linux::namespaces::Namespace;
+use mesos_linux::namespaces::with_mounts_of;
 use mesos_linux::process::Identity;
 use mesos_linux::{KernelError, cgroups, limits};
 use nix::fcntl::{OFlag, open};
@@ -14,6 +16,8 @@ use nix::sys::stat::Mode;
 
 use crate::launch_info::{LaunchInfo, Mount, RootedPath};
 use crate::sandbox;
+
+const SHARED_MEMORY: &str = "/dev/shm";
 
 /// Symbolic links that programs expect in `/dev`.
 const DEVICE_LINKS: [(&str, &str); 5] = [
@@ -32,6 +36,7 @@ pub(super) fn join_cgroups(info: &LaunchInfo) -> Result<(), String> {
 /// Enters the container's namespaces and sets up its mounts and root filesystem.
 pub(super) fn enter(info: &LaunchInfo) -> Result<(), String> {
     let entered = || {
+        let shared_memory = info.shared_memory_of.as_deref().map_or(Ok(None), copy_shared_memory)?;
         // Enter the mount namespace last, because paths resolve differently afterward.
         let (mounts, others): (Vec<_>, Vec<_>) =
             info.enter.iter().partition(|(kind, _)| *kind == Namespace::Mount);
@@ -48,6 +53,11 @@ pub(super) fn enter(info: &LaunchInfo) -> Result<(), String> {
         let shared: Vec<Tree> = info.shared.iter().map(|path| copy(path)).collect::<Result<_, _>>()?;
         mounts::isolate_mount_propagation()?;
         info.mounts.iter().try_for_each(mount)?;
+        if let Some(tree) = shared_memory {
+            let target = find(&RootedPath::new(info.root(), SHARED_MEMORY), Missing::MakeDirectory)?;
+            tree.attach(&target, false)
+                .map_err(|cause| KernelError::new("mount on", Path::new(SHARED_MEMORY), cause))?;
+        }
         info.rootfs.as_deref().map_or(Ok(()), mounts::change_root)?;
         // Attach only after the old root is detached. Otherwise their submounts would be unmounted with it,
         // on the host too.
@@ -70,6 +80,16 @@ pub(super) fn enter(info: &LaunchInfo) -> Result<(), String> {
         }
     }
     Ok(())
+}
+
+fn copy_shared_memory(namespace: &Path) -> Result<Option<Tree>, KernelError> {
+    let mut tree = None;
+    let copy = || {
+        tree = Some(Tree::of(&in_root(Path::new(SHARED_MEMORY), Missing::Fail)?)?);
+        Ok(())
+    };
+    let copied = File::open(namespace).and_then(|namespace| with_mounts_of(&namespace, copy));
+    copied.map(|()| tree).map_err(|cause| KernelError::new("share /dev/shm of", namespace, cause))
 }
 
 fn copy(directory: &Path) -> Result<Tree, KernelError> {

@@ -80,6 +80,22 @@ pub struct IsolationOptions {
     /// `--seccomp_profile_name` in `--seccomp_config_dir`: the profile that restricts containers' system
     /// calls.
     pub seccomp_profile: Option<PathBuf>,
+    /// `--default_container_shm_size`: the default size of a private `/dev/shm`.
+    pub default_container_shm_size: Option<stout::Bytes>,
+    /// `--disallow_sharing_agent_ipc_namespace`: whether to forbid `SHARE_PARENT` for top-level containers.
+    pub disallow_sharing_agent_ipc_namespace: bool,
+    /// `--docker_volume_chown`: whether to assign a Docker volume's top directory to the container's user.
+    pub docker_volume_chown: bool,
+    /// `--volume_gid_range`: the group IDs for volumes that several users share.
+    pub volume_gid_range: Option<String>,
+    /// `--xfs_kill_containers`: whether to kill a container that exceeds its XFS quota.
+    pub xfs_kill_containers: bool,
+    /// `--docker_ignore_runtime`: whether to ignore an image's runtime configuration.
+    pub docker_ignore_runtime: bool,
+    /// `--host_path_volume_force_creation`: colon-separated directories in which missing volumes are created.
+    pub host_path_volume_force_creation: Option<String>,
+    /// `--seccomp_config_dir`: the profiles that containers can request.
+    pub seccomp_config_dir: Option<PathBuf>,
 }
 
 impl Default for IsolationOptions {
@@ -118,6 +134,14 @@ impl Default for IsolationOptions {
             perf_duration: Duration::from_secs(10),
             nvidia_gpu_devices: None,
             seccomp_profile: None,
+            seccomp_config_dir: None,
+            host_path_volume_force_creation: None,
+            docker_ignore_runtime: false,
+            docker_volume_chown: false,
+            volume_gid_range: None,
+            xfs_kill_containers: false,
+            disallow_sharing_agent_ipc_namespace: false,
+            default_container_shm_size: None,
         }
     }
 }

@@ -5,10 +5,14 @@ pub(super) mod xfs;
 
 use std::path::{Path, PathBuf};
 
+use mesos_api::v1::TaskState;
 use mesos_api::v1::resource::disk_info::source;
+use mesos_api::v1::task_status::Reason;
 use mesos_api::v1::{DiskStatistics, Resource, ResourceStatistics};
+use stout::Bytes;
 
 use super::Subject;
+use crate::Termination;
 
 /// The disk quota of a directory.
 #[derive(Debug, Clone, PartialEq)]
@@ -74,5 +78,16 @@ impl Quota {
             statistics.disk_used_bytes = used_bytes;
         }
         statistics.disk_statistics.push(DiskStatistics { source, persistence, limit_bytes, used_bytes });
+    }
+
+    fn limitation(&self, used: u64) -> Termination {
+        let (used, bytes) = (Bytes(used), Bytes(self.bytes));
+        Termination {
+            state: Some(TaskState::TaskFailed),
+            reason: Some(Reason::ContainerLimitationDisk),
+            message: Some(format!("Disk usage ({used}) exceeds quota ({bytes})")),
+            limited_resources: self.resources.clone(),
+            ..Termination::default()
+        }
     }
 }

@@ -59,6 +59,7 @@ pub(crate) const ISOLATORS: &[Row] = rows![
     "namespaces/pid" => Isolator(namespaces::pid::create),
     "namespaces/ipc" => Isolator(namespaces::ipc::create),
     "linux/capabilities" => Isolator(linux::capabilities::create),
+    "linux/devices" => Isolator(linux::devices::create),
     "linux/nnp" => Isolator(linux::nnp::create),
     "linux/seccomp" => Isolator(linux::seccomp::create),
     "network/cni" => Isolator(network::cni::create),

@@ -1,6 +1,7 @@
 //! Isolators that mount volumes into a container.
 
 pub(super) mod csi;
+pub(crate) mod groups;
 pub(super) mod host_path;
 pub(super) mod image;
 pub(super) mod sandbox_path;

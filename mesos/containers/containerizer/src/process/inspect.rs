@@ -70,10 +70,12 @@ impl ContainerizerProcess {
         let helpers: Vec<u32> =
             subtree_entries.filter_map(|(_, container)| Some(container.process()?.pid)).collect();
         let processes = Processes::below(helpers, self.inspections.table());
-        let limits = record.resources.limits();
+        let requests = record.resources.limits();
+        let limits = record.limits.or(requests).finite();
         let mut statistics = v1::ResourceStatistics {
             timestamp: cx.now().as_secs_f64(),
             cpus_limit: limits.cpus,
+            cpus_soft_limit: requests.cpus,
             mem_limit_bytes: limits.mem_bytes,
             ..Default::default()
         };

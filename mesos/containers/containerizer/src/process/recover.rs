@@ -186,6 +186,7 @@ fn unrecorded(claim: Option<&Recovered>) -> Record {
         standalone: false,
         attachable: false,
         resources: Resources::default(),
+        limits: Default::default(),
         volumes: BTreeSet::new(),
         rootfs: None,
         bounded_apart: false,

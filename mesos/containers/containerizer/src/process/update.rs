@@ -6,6 +6,7 @@ use std::path::PathBuf;
 use libprocess::{Context, Future, Promise};
 use mesos_api::v1;
 use mesos_container::Id;
+use mesos_container::Limits;
 use tracing::warn;
 
 use super::{Container, ContainerizerProcess, HelperState, State};
@@ -45,6 +46,7 @@ impl ContainerizerProcess {
         cx: &mut Context<Self>,
         id: &v1::ContainerId,
         resources: &[v1::Resource],
+        limits: Limits,
         volumes: BTreeSet<Volume>,
     ) -> Future<()> {
         let found = Id::new(id).ok().filter(Id::is_root);
@@ -53,6 +55,7 @@ impl ContainerizerProcess {
             return Future::failed(ContainerError::Unknown { id: id.to_string() });
         };
         container.record.resources = resources.to_vec().into();
+        container.record.limits = limits;
         container.record.volumes = volumes;
         let promise = Promise::new();
         let updated = promise.future();

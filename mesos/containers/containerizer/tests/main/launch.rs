@@ -424,7 +424,7 @@ fn volume_removed_during_the_launch_is_not_linked() {
         fs::create_dir(&directory).unwrap();
         config.volumes = [Volume { path: "data".into(), directory }].into();
         let launch = f.containerizer.launch(&id, config);
-        f.containerizer.update(&id, Vec::new(), Default::default()).await.unwrap();
+        f.containerizer.update(&id, Vec::new(), Default::default(), Default::default()).await.unwrap();
         assert_eq!(launch.await, Ok(Launched::New));
         assert!(f.sandbox(&id).join("data").symlink_metadata().is_err());
         f

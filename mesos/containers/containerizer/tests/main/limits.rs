@@ -73,11 +73,17 @@ fn resources_are_reported_as_limits() {
         f.containerizer.launch(&id, config).await.unwrap();
         let usage = f.containerizer.usage(&id).await.unwrap();
         assert_eq!((usage.cpus_limit, usage.mem_limit_bytes), (Some(0.5), Some(64 << 20)));
-        f.containerizer.update(&id, vec![resource("cpus", 2.0)], BTreeSet::new()).await.unwrap();
+        f.containerizer
+            .update(&id, vec![resource("cpus", 2.0)], Default::default(), BTreeSet::new())
+            .await
+            .unwrap();
         let usage = f.containerizer.usage(&id).await.unwrap();
         assert_eq!((usage.cpus_limit, usage.mem_limit_bytes), (Some(2.0), None));
         assert!(
-            f.containerizer.update(&ContainerId::from("absent"), Vec::new(), BTreeSet::new()).await.is_err()
+            f.containerizer
+                .update(&ContainerId::from("absent"), Vec::new(), Default::default(), BTreeSet::new())
+                .await
+                .is_err()
         );
         f
     });

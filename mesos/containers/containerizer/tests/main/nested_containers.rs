@@ -151,7 +151,7 @@ fn volumes_can_refer_to_the_parents_sandbox() {
             assert!(error.contains(text), "{error}");
         }
         let more = PersistentVolume { path: "more".into(), directory: volume.clone() };
-        f.containerizer.update(&root, Vec::new(), [more].into()).await.unwrap();
+        f.containerizer.update(&root, Vec::new(), Default::default(), [more].into()).await.unwrap();
         assert!(f.sandbox(&root).join("more/file").exists() && !f.sandbox(&root).join("data").exists());
         f
     });

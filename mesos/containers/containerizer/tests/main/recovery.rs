@@ -159,11 +159,11 @@ fn volumes_are_recovered_after_a_restart() {
         config.volumes = [gone.clone()].into();
         f.containerizer.launch(&id, config).await.unwrap();
         let both = [kept.clone(), gone.clone()].into();
-        f.containerizer.update(&id, Vec::new(), both).await.unwrap();
+        f.containerizer.update(&id, Vec::new(), Default::default(), both).await.unwrap();
         let was = recovered(&f, &id).await;
         let f = f.restarted().await;
         f.containerizer.recover(vec![was]).await.unwrap();
-        f.containerizer.update(&id, Vec::new(), [kept.clone()].into()).await.unwrap();
+        f.containerizer.update(&id, Vec::new(), Default::default(), [kept.clone()].into()).await.unwrap();
         assert_eq!(std::fs::read_link(f.sandbox(&id).join("kept")).unwrap(), kept.directory);
         assert!(
             f.sandbox(&id).join("gone").symlink_metadata().is_err(),

@@ -49,8 +49,8 @@ impl DockerProcess {
         self.live.get(&id.value).filter(|_| id.parent.is_none())
     }
 
-    fn insert(&mut self, id: &ContainerId, resources: &[Resource]) {
-        let limits = Limits::new(resources, self.options.enable_cfs);
+    fn insert(&mut self, id: &ContainerId, resources: &[Resource], limits: mesos_container::Limits) {
+        let limits = Limits::new(resources, limits, self.options.enable_cfs);
         self.live.entry(id.value.clone()).or_insert_with(|| Resizer::new(limits));
     }
 
@@ -74,7 +74,7 @@ impl DockerProcess {
                 .find(|found| found.container_id == *container_id)
                 .is_none_or(|found| found.stand_in)
             {
-                self.insert(container_id, resources);
+                self.insert(container_id, resources, Default::default());
             }
         }
         self.sweep(cx);
@@ -84,7 +84,9 @@ impl DockerProcess {
         let is_docker =
             config.container.as_ref().is_some_and(|info| info.r#type() == container_info::Type::Docker);
         let config = match is_docker {
-            true => self.stand_in(id, config).inspect(|config| self.insert(id, &config.resources)),
+            true => {
+                self.stand_in(id, config).inspect(|config| self.insert(id, &config.resources, config.limits))
+            }
             false if self.options.docker_only => {
                 Err("this agent runs only Docker containers; start it with --containerizers=docker,mesos \
                      to run other types"
@@ -157,13 +159,14 @@ impl DockerProcess {
         cx: &Context<Self>,
         id: &ContainerId,
         resources: Vec<Resource>,
+        limits: mesos_container::Limits,
         volumes: BTreeSet<Volume>,
     ) -> Future<()> {
-        let Some(resizer) = self.get(id) else { return self.mesos.update(id, resources, volumes) };
-        let grows = resizer.set_desired(Limits::new(&resources, self.options.enable_cfs));
+        let Some(resizer) = self.get(id) else { return self.mesos.update(id, resources, limits, volumes) };
+        let grows = resizer.set_desired(Limits::new(&resources, limits, self.options.enable_cfs));
         let (resize, node, text) =
             (resizer.apply(self.options.engine(), name(&id.value)), cx.node().clone(), id.to_string());
-        self.mesos.update(id, resources, volumes).and_then(move |()| {
+        self.mesos.update(id, resources, limits, volumes).and_then(move |()| {
             let resized = node.run(async move {
                 let error = resize.await.err()?;
                 warn!(container = text, %error, "failed to update container limits; keeping the current limits");

@@ -14,6 +14,8 @@ const QUOTA_MIN: i64 = 1_000;
 
 pub(super) const MEGABYTE: f64 = 1024.0 * 1024.0;
 const MEMORY_MIN: i64 = 32 << 20;
+/// Stands for an infinite limit, because an update cannot remove a limit.
+const MEMORY_MAX: i64 = 1 << 60;
 
 /// Resource limits in the engine's units.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -21,6 +23,7 @@ pub(crate) struct Limits {
     shares: Option<i64>,
     quota: Option<i64>,
     memory: Option<i64>,
+    reservation: Option<i64>,
 }
 
 pub(super) fn sum(resources: &[Resource], name: &str) -> Option<f64> {
@@ -29,12 +32,20 @@ pub(super) fn sum(resources: &[Resource], name: &str) -> Option<f64> {
 }
 
 impl Limits {
-    pub(crate) fn new(resources: &[Resource], enable_cfs: bool) -> Self {
+    pub(crate) fn new(resources: &[Resource], limits: mesos_container::Limits, enable_cfs: bool) -> Self {
         let cpus = sum(resources, "cpus");
+        let unlimited_cpus = limits.cpus != limits.finite().cpus;
+        let reservation = sum(resources, "mem").map(|mem| ((mem * MEGABYTE) as i64).max(MEMORY_MIN));
         Self {
             shares: cpus.map(|cpus| ((cpus * SHARES) as i64).clamp(SHARES_MIN, SHARES_MAX)),
-            quota: cpus.filter(|_| enable_cfs).map(|cpus| ((cpus * PERIOD).round() as i64).max(QUOTA_MIN)),
-            memory: sum(resources, "mem").map(|mem| ((mem * MEGABYTE) as i64).max(MEMORY_MIN)),
+            quota: limits.cpus.or(cpus.filter(|_| enable_cfs)).map(|cpus| {
+                if unlimited_cpus { -1 } else { ((cpus * PERIOD).round() as i64).max(QUOTA_MIN) }
+            }),
+            memory: limits
+                .mem_bytes
+                .map(|bytes| (bytes as i64).clamp(MEMORY_MIN, MEMORY_MAX))
+                .or(reservation),
+            reservation,
         }
     }
 
@@ -48,7 +59,7 @@ impl Limits {
         host["CpuShares"] = json!(self.shares);
         host["CpuQuota"] = json!(self.quota);
         host["Memory"] = json!(self.memory);
-        host["MemoryReservation"] = json!(self.memory);
+        host["MemoryReservation"] = json!(self.reservation);
         host["MemorySwap"] = json!(self.memory.filter(|_| limit_swap));
     }
 
@@ -66,7 +77,7 @@ impl Limits {
         let change = super::without_nulls(json!({
             "CpuShares": changed("CpuShares", self.shares),
             "CpuQuota": changed("CpuQuota", self.quota),
-            "MemoryReservation": changed("MemoryReservation", self.memory),
+            "MemoryReservation": changed("MemoryReservation", self.reservation),
             "Memory": memory,
             "MemorySwap": memory_swap,
         }));

@@ -220,7 +220,7 @@ fn hard_memory_limit_only_grows_and_swap_limit_follows() {
         (0.001, 1.0, json!({ "CpuShares": 2, "MemoryReservation": 32 << 20 })),
         (1.0, 90.0, json!({ "Memory": 90 << 20, "MemoryReservation": 90 << 20, "MemorySwap": 91 << 20 })),
     ] {
-        let limits = Limits::new(&[scalar("cpus", cpus), scalar("mem", mem)], false);
+        let limits = Limits::new(&[scalar("cpus", cpus), scalar("mem", mem)], Default::default(), false);
         assert_eq!(json!(limits.change(&has)), expected, "{cpus} {mem}");
     }
 }

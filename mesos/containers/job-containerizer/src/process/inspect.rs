@@ -41,10 +41,10 @@ impl ContainerizerProcess {
             launch.job.usage().map(|usage| ResourceStatistics {
                 timestamp: now.as_secs_f64(),
                 processes: Some(usage.processes),
-                cpus_limit: limits.cpus,
+                cpus_limit: limits.finite().cpus,
                 cpus_user_time_secs: Some(usage.user_time.as_secs_f64()),
                 cpus_system_time_secs: Some(usage.system_time.as_secs_f64()),
-                mem_limit_bytes: limits.mem_bytes,
+                mem_limit_bytes: limits.finite().mem_bytes,
                 mem_total_bytes: Some(usage.working_set),
                 mem_rss_bytes: Some(usage.working_set),
                 ..Default::default()

@@ -9,11 +9,12 @@ use stout::{Time, duration};
 use super::{FrameworkExplanation, format_amounts, until};
 use crate::agent::Agent;
 use crate::framework::Framework;
+use crate::minimum::is_allocatable;
 use crate::quotas::RemainingCapacity;
 use crate::random::Random;
 use crate::role::Role;
 use crate::run::shrink::{Claim, limited, serves};
-use crate::run::{Visit, is_allocatable, is_headroom};
+use crate::run::{Visit, is_headroom};
 use crate::table::{AgentKey, FrameworkKey, RoleKey};
 use crate::{Allocation, Quota};
 
@@ -25,6 +26,7 @@ pub(super) enum Verdict {
     OffWhitelist,
     HasGpus,
     InOtherRegion,
+    ExcludedByConstraints,
     AgentLacksCapability,
     /// The framework already holds all of the agent's offerable resources.
     HeldByFramework,
@@ -32,6 +34,7 @@ pub(super) enum Verdict {
     /// The free resources are reserved for other roles, or require a capability that the framework lacks.
     NotUsable,
     BelowMinimum,
+    BelowOfferFilters,
     QuotaMet,
     BelowMinimumWithinQuota,
     LimitReached,
@@ -95,8 +98,9 @@ impl Verdicts {
     }
 
     pub(super) fn describe(&self, framework: &FrameworkExplanation, agents: usize, now: Time) -> Vec<String> {
-        let words = |(verdict, count): (&Verdict, &usize)| {
-            let why = match verdict {
+        let words =
+            |(verdict, count): (&Verdict, &usize)| {
+                let why = match verdict {
                 Verdict::Offerable => return None,
                 Verdict::Deactivated => "are deactivated".to_owned(),
                 Verdict::OffWhitelist => "are not on the whitelist".to_owned(),
@@ -116,6 +120,8 @@ impl Verdicts {
                     "have only free resources that are revocable or reserved for other roles".to_owned()
                 }
                 Verdict::BelowMinimum => "have less than the minimum allocatable resources".to_owned(),
+Verdict::ExcludedByConstraints => "do not satisfy the framework's offer constraints".to_owned(),
+Verdict::BelowOfferFilters => "have less than the minimum in the framework's offer filters".to_owned(),
                 Verdict::QuotaMet => {
                     "have only resources for which the role's guarantee is already met".to_owned()
                 }
@@ -143,8 +149,8 @@ impl Verdicts {
                     format!("were declined by the framework{}", next.unwrap_or_default())
                 }
             };
-            Some(format!("{count} of {agents} agents {why}"))
-        };
+                Some(format!("{count} of {agents} agents {why}"))
+            };
         self.counts.iter().filter_map(words).collect()
     }
 }
@@ -166,6 +172,9 @@ impl Classifier<'_> {
         if !capabilities.region_aware && agent.is_remote(options.domain.as_ref()) {
             return Verdict::InOtherRegion;
         }
+        if self.framework.excludes(&self.role.name, agent) {
+            return Verdict::ExcludedByConstraints;
+        }
         let free = self.free(agent);
         let guaranteed = self.guaranteed(agent, &free).map(|offer| self.of_offer(key, agent, &offer)).min();
         let fair = self.fair(agent, &free).map_or_else(|why| why, |offer| self.of_offer(key, agent, &offer));
@@ -183,12 +192,12 @@ impl Classifier<'_> {
                 let claim = Claim { role, quota, unsatisfied, capacity, required, available, mutations };
                 claim.choose(free, &mut Random::new(0), &mut Visit::default()).resources
             })
-            .filter(move |offer| is_allocatable(&core.options, offer))
+            .filter(move |offer| self.is_allocatable(offer))
     }
 
     /// Returns the offer that the second stage would make, or the reason why it would make none.
     fn fair(&self, agent: &Agent, free: &Resources) -> Result<Resources, Verdict> {
-        let allocatable = |resources: &Resources| is_allocatable(&self.core.options, resources);
+        let allocatable = |resources: &Resources| self.is_allocatable(resources);
         if !allocatable(free) {
             return Err(self.why_not_free(agent));
         }
@@ -226,8 +235,11 @@ impl Classifier<'_> {
 
     fn why_not_free(&self, agent: &Agent) -> Verdict {
         let core = self.core;
-        if is_allocatable(&core.options, agent.free()) {
+        if self.is_allocatable(agent.free()) {
             return Verdict::NotUsable;
+        }
+        if is_allocatable(&core.options.min_allocatable_resources, agent.free()) {
+            return Verdict::BelowOfferFilters;
         }
         let is_this_framework =
             |framework| core.frameworks.get(framework).is_some_and(|one| one.id == self.framework.id);
@@ -251,6 +263,10 @@ impl Classifier<'_> {
         };
         let shared = agent.shared().iter().filter(|_| capabilities.shared_resources);
         agent.free().iter().chain(shared).filter(mine).cloned().collect()
+    }
+
+    fn is_allocatable(&self, resources: &Resources) -> bool {
+        is_allocatable(self.core.minimum_for(self.framework, &self.role.name), resources)
     }
 
     fn is_short_of(&self, resources: &Resources) -> bool {

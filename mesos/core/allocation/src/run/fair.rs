@@ -1,13 +1,16 @@
 //! The second stage: fair sharing among roles that have no quota or have explicit limits.
 
 use std::borrow::Cow;
+use std::ops::ControlFlow;
 
 use mesos_resources::{Quantities, Resource, Resources};
 
+use super::eligible::Eligible;
 use super::shrink::limited;
-use super::{PREFETCH_BATCH, Run, Visit, is_allocatable, is_headroom};
+use super::{PREFETCH_BATCH, Run, Visit, is_headroom};
 use crate::agent::Agent;
 use crate::framework::Framework;
+use crate::minimum::is_allocatable;
 use crate::mutation::Fix;
 use crate::round_robin::Round;
 use crate::table::{FrameworkKey, RoleKey};
@@ -16,7 +19,7 @@ use crate::table::{FrameworkKey, RoleKey};
 const TRIES_MAX: usize = 4;
 
 /// The roles that can receive resources from an agent.
-enum Scope {
+pub(super) enum Scope {
     All,
     Some(Vec<RoleKey>),
 }
@@ -24,6 +27,7 @@ enum Scope {
 impl Run<'_> {
     /// Offers each agent to the open roles, lowest share first.
     pub(super) fn share(&mut self, visits: &mut [Visit]) {
+        let mut eligible = None;
         for some in visits.chunks_mut(PREFETCH_BATCH) {
             self.prefetch(some);
             for visit in some {
@@ -35,6 +39,11 @@ impl Run<'_> {
                 let due = self.core.agents.get(visit.key).and_then(|agent| agent.round_robin.due());
                 let round = due.map(|round| self.offer_round_robin(visit, round));
                 let scope = match self.scope(visit) {
+                    Scope::All if self.has_many_exclusions(visit.key) => {
+                        let eligible = eligible.get_or_insert_with(|| Eligible::new(self));
+                        self.share_with_eligible(visit, eligible);
+                        Scope::Some(Vec::new())
+                    }
                     Scope::All => self.share_with_all(visit),
                     some => some,
                 };
@@ -99,7 +108,7 @@ impl Run<'_> {
     }
 
     /// Determines which roles can receive resources from the agent, without checking each role.
-    fn scope(&self, visit: &mut Visit) -> Scope {
+    pub(super) fn scope(&self, visit: &mut Visit) -> Scope {
         let core = &*self.core;
         let none = Scope::Some(Vec::new());
         let Some(agent) = core.agents.get(visit.key) else { return none };
@@ -114,15 +123,16 @@ impl Run<'_> {
             |resource: &&Resource| resource.is_unreserved() && !(holds_back && is_headroom(resource));
         let allocatable = match agent.reservations().is_empty() && agent.shared().is_empty() && !holds_back {
             // Most agents need no filtering.
-            true => is_allocatable(&core.options, agent.free()),
-            false => {
-                is_allocatable(&core.options, agent.free().iter().chain(agent.shared()).filter(unreserved))
-            }
+            true => is_allocatable(core.common_minimum(), agent.free()),
+            false => is_allocatable(
+                core.common_minimum(),
+                agent.free().iter().chain(agent.shared()).filter(unreserved),
+            ),
         };
         if allocatable {
             return Scope::All;
         }
-        if !is_allocatable(&core.options, agent.free().iter().chain(agent.shared())) {
+        if !is_allocatable(core.common_minimum(), agent.free().iter().chain(agent.shared())) {
             return none;
         }
         let reserved = agent.reservations().keys();
@@ -132,24 +142,34 @@ impl Run<'_> {
     /// Offers an agent to a role's frameworks, and returns whether any received an offer.
     fn share_with(&mut self, visit: &mut Visit, role: RoleKey) -> bool {
         let Some(mut cursor) = self.core.roles.open(role, &self.core.excluded) else { return false };
-        let mut offered = false;
+        let offers = self.offers.len();
         while let Some(framework) = self.core.roles.get(role).and_then(|role| role.next(&mut cursor)) {
-            match self.fair_part(visit, role, framework) {
-                Part::Some(resources, headroom) => {
-                    self.available -= &headroom;
-                    self.add_offer(visit.key, framework, role, resources);
-                    offered = true;
-                    if !self.core.agents.get(visit.key).is_some_and(Agent::has_offerable) {
-                        break;
-                    }
-                }
-                Part::None => {}
-                Part::NoneForAll => break,
+            if self.offer_fair_part(visit, role, framework).is_break() {
+                break;
             }
         }
         self.core.roles.close(role, &cursor);
-        visit.offered |= offered;
-        offered
+        self.offers.len() > offers
+    }
+
+    /// Offers an agent to one framework. Breaks if nothing is left for the role's other frameworks.
+    pub(super) fn offer_fair_part(
+        &mut self,
+        visit: &mut Visit,
+        role: RoleKey,
+        framework: FrameworkKey,
+    ) -> ControlFlow<()> {
+        let has_more = match self.fair_part(visit, role, framework) {
+            Part::Some(resources, headroom) => {
+                self.available -= &headroom;
+                self.add_offer(visit.key, framework, role, resources);
+                visit.offered = true;
+                self.core.agents.get(visit.key).is_some_and(Agent::has_offerable)
+            }
+            Part::None => true,
+            Part::NoneForAll => false,
+        };
+        if has_more { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
     }
 
     /// Returns the agent's resources to offer to a framework in a role.
@@ -160,14 +180,14 @@ impl Run<'_> {
         else {
             return Part::None;
         };
-        if !self.fits(agent, framework) {
+        if !self.fits(agent, framework, &row.name) {
             return Part::None;
         }
         let shares = framework.capabilities.shared_resources
             && agent.shared().iter().any(|resource| resource.is_reservable_to(&row.name));
         let available = self.available_on(key, agent, shares);
         let mut resources = narrow(available, |resource| resource.is_reservable_to(&row.name));
-        if !is_allocatable(&core.options, &*resources) {
+        if !is_allocatable(core.common_minimum(), &*resources) {
             // The result is the same for the role's other frameworks, unless they can use shared resources.
             return if agent.shared().is_empty() { Part::NoneForAll } else { Part::None };
         }
@@ -183,7 +203,7 @@ impl Run<'_> {
             let keep_reserved = !core.mutations.lacks(Fix::ReservationsAreNotHeld);
             resources = narrow(resources, |resource| keep_reserved && !is_headroom(resource));
         }
-        if !is_allocatable(&core.options, &*resources)
+        if !is_allocatable(core.minimum_for(framework, &row.name), &*resources)
             || self.is_filtered(key, agent, framework, (role, &row.name), &resources)
             || row.has_max_shared_copies(member, key, &resources)
         {

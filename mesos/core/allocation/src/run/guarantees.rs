@@ -5,8 +5,9 @@ use std::borrow::Cow;
 use mesos_resources::{Quantities, Resources};
 
 use super::shrink::{Claim, Selection, serves};
-use super::{PREFETCH_BATCH, Run, Visit, is_allocatable, is_headroom};
+use super::{PREFETCH_BATCH, Run, Visit, is_headroom};
 use crate::Quota;
+use crate::minimum::is_allocatable;
 use crate::ranking::Rank;
 use crate::run::fair::supported;
 use crate::table::{AgentKey, FrameworkKey, QuotaKey, RoleKey};
@@ -100,7 +101,7 @@ impl Run<'_> {
         let Some(mut cursor) = self.core.roles.open(role, &self.core.excluded) else { return };
         while let Some(framework) = self.core.roles.get(role).and_then(|role| role.next(&mut cursor)) {
             let Some(chosen) = self.choose(visit, role, framework, quota, unsatisfied) else { continue };
-            if !is_allocatable(&self.core.options, &chosen.resources) {
+            if !is_allocatable(self.core.common_minimum(), &chosen.resources) {
                 // Other frameworks may be able to use shared resources.
                 let shared = self.core.agents.get(visit.key).is_some_and(|agent| !agent.shared().is_empty());
                 if shared {
@@ -133,7 +134,7 @@ impl Run<'_> {
         let agent = core.agents.get(visit.key)?;
         let framework = core.frameworks.get(framework)?;
         let role = core.roles.get(role)?;
-        if !self.fits(agent, framework) {
+        if !self.fits(agent, framework, &role.name) {
             return None;
         }
         let capacity = core.roles.capacity(&role.name, &core.ledger);
@@ -164,6 +165,9 @@ impl Run<'_> {
     ) -> Option<Resources> {
         let core = &*self.core;
         let (framework, row) = (core.frameworks.get(member)?, core.roles.get(role)?);
+        if !is_allocatable(core.minimum_for(framework, &row.name), &resources) {
+            return None;
+        }
         let resources = supported(Cow::Owned(resources), framework).into_owned();
         let filtered = self.is_filtered(key, core.agents.get(key)?, framework, (role, &row.name), &resources)
             || row.has_max_shared_copies(member, key, &resources);

@@ -1,6 +1,7 @@
 //! Tests the allocator through its public API of inputs and outputs.
 
 mod capabilities;
+mod constraints;
 mod differential;
 mod examples;
 mod explain;

@@ -11,7 +11,7 @@ const RESERVED: &str = "cpus(reservations: [(DYNAMIC,r)]):1";
 pub(crate) fn reserve(what: &Resources) -> Operation {
     Operation {
         r#type: Some(operation::Type::Reserve as i32),
-        reserve: Some(operation::Reserve { resources: what.to_protos() }),
+        reserve: Some(operation::Reserve { resources: what.to_protos(), ..Default::default() }),
         ..Default::default()
     }
 }

@@ -151,7 +151,7 @@ impl Cluster {
                 let message = KillTaskMessage {
                     framework_id: task.framework_id().clone(),
                     task_id: task.id().clone(),
-                    kill_policy: agent.kill_policy(),
+                    kill_policy: self.drain_kill_policy(&agent, task.framework_id(), task.id()),
                 };
                 cx.send(to, ToAgent::KillTask(message));
             }

@@ -17,6 +17,7 @@ use crate::operator::quota::for_allocator;
 use crate::pending::Write;
 use crate::snapshot::MachineState;
 use crate::step::Step;
+use crate::step::time_info;
 
 impl Cluster {
     pub(crate) fn recover(&mut self, registry: Registry, cx: &mut Step<'_>) {
@@ -28,7 +29,7 @@ impl Cluster {
             self.state.quotas.insert(quota.role().to_owned(), quota);
         }
         for agent in registry.deactivated_agents() {
-            let deactivation = Deactivation { drain: agent.drain_info };
+            let deactivation = Deactivation { drain: agent.drain_info, since: time_info(cx.now) };
             self.state.deactivated_agents.insert(agent.agent_id.clone(), deactivation);
         }
         registry.volume_owners().for_each(|owner| self.set_volume_owner(owner));

@@ -255,7 +255,7 @@ impl Cluster {
                 status: Box::new(update.status.clone()),
                 state,
             });
-            self.counters.count_terminal_state(state);
+            self.counters.count_terminal_state(task.framework_id(), state);
             self.counters.count_terminal_reason(state, update.status.source(), reason);
         }
         self.forward(task.framework_id(), update, None, cx);

@@ -199,6 +199,7 @@ impl Cluster {
             }
         }
         for operation in terminal {
+            self.count_terminal_operation(operation.info.r#type(), operation.latest_status.state());
             self.complete_storage_operation(id, &operation, true, cx);
             self.forward_latest_status(id, &operation, cx);
         }

@@ -39,10 +39,10 @@ impl Cluster {
             cx.notify(Some(from), SchedulerEvent::Error(DISCONNECTED.to_owned()));
             return;
         }
-        self.dispatch(&id, call, cx);
+        self.dispatch(from, &id, call, cx);
     }
 
-    fn dispatch(&mut self, id: &FrameworkId, call: Call, cx: &mut Step<'_>) {
+    fn dispatch(&mut self, from: ConnectionId, id: &FrameworkId, call: Call, cx: &mut Step<'_>) {
         let r#type = call.r#type();
         match (r#type, call) {
             (Type::Teardown, _) => {
@@ -93,7 +93,11 @@ impl Cluster {
                 Call { acknowledge_operation_status: Some(acknowledge), .. },
             ) => self.acknowledge_operation(id, &acknowledge, cx),
             (Type::ReconcileOperations, Call { reconcile_operations: Some(reconcile), .. }) => {
+                self.counters.messages_reconcile_operations += 1;
                 self.reconcile_operations(id, &reconcile.operations, cx);
+            }
+            (Type::UpdateFramework, Call { update_framework: Some(update), .. }) => {
+                self.request_framework_update(from, None, update, cx);
             }
             _ => cx.warn(format!("ignoring {} call of framework {id}", r#type.as_str_name())),
         }

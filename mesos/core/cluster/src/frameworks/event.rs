@@ -68,11 +68,28 @@ pub enum SchedulerEvent {
 }
 
 impl SchedulerEvent {
+    /// Returns the type of the v1 event.
+    #[must_use]
+    pub fn event_type(&self) -> event::Type {
+        use event::Type;
+        match self {
+            Self::Subscribed { .. } => Type::Subscribed,
+            Self::Offers { .. } => Type::Offers,
+            Self::Rescind { .. } => Type::Rescind,
+            Self::InverseOffers { .. } => Type::InverseOffers,
+            Self::RescindInverse { .. } => Type::RescindInverseOffer,
+            Self::Update { .. } => Type::Update,
+            Self::OperationUpdate { .. } => Type::UpdateOperationStatus,
+            Self::Message { .. } => Type::Message,
+            Self::Error { .. } => Type::Error,
+            Self::ExecutorExited { .. } | Self::AgentLost { .. } => Type::Failure,
+        }
+    }
+
     /// Converts to a v1 event.
     #[must_use]
     pub fn into_event(self) -> Event {
-        use event::Type;
-        let of = |r#type: Type| Event { r#type: Some(r#type as i32), ..Event::default() };
+        let typed = Event { r#type: Some(self.event_type() as i32), ..Event::default() };
         match self {
             Self::Subscribed { framework, master, .. } => Event {
                 subscribed: Some(event::Subscribed {
@@ -80,22 +97,19 @@ impl SchedulerEvent {
                     heartbeat_interval_seconds: Some(HEARTBEAT_INTERVAL_SECONDS),
                     master_info: Some(*master),
                 }),
-                ..of(Type::Subscribed)
+                ..typed
             },
             Self::Offers { offers, capabilities } => {
                 let offers = offers.iter().map(|offer| offer.to_proto_for(capabilities)).collect();
-                Event { offers: Some(event::Offers { offers }), ..of(Type::Offers) }
+                Event { offers: Some(event::Offers { offers }), ..typed }
             }
-            Self::Rescind(offer_id) => {
-                Event { rescind: Some(event::Rescind { offer_id }), ..of(Type::Rescind) }
+            Self::Rescind(offer_id) => Event { rescind: Some(event::Rescind { offer_id }), ..typed },
+            Self::InverseOffers { offers: inverse_offers, .. } => {
+                Event { inverse_offers: Some(event::InverseOffers { inverse_offers }), ..typed }
             }
-            Self::InverseOffers { offers: inverse_offers, .. } => Event {
-                inverse_offers: Some(event::InverseOffers { inverse_offers }),
-                ..of(Type::InverseOffers)
-            },
             Self::RescindInverse(inverse_offer_id) => Event {
                 rescind_inverse_offer: Some(event::RescindInverseOffer { inverse_offer_id }),
-                ..of(Type::RescindInverseOffer)
+                ..typed
             },
             Self::Update { update, agent_pid } => {
                 let internal::StatusUpdate { mut status, slave_id, executor_id, timestamp, uuid, .. } =
@@ -104,16 +118,16 @@ impl SchedulerEvent {
                 status.executor_id = executor_id.or(status.executor_id);
                 status.timestamp = Some(timestamp);
                 status.uuid = uuid.filter(|uuid| agent_pid.is_some() && !uuid.is_empty());
-                Event { update: Some(event::Update { status }), ..of(Type::Update) }
+                Event { update: Some(event::Update { status }), ..typed }
             }
             Self::OperationUpdate(update) => Event {
                 update_operation_status: Some(event::UpdateOperationStatus { status: update.status }),
-                ..of(Type::UpdateOperationStatus)
+                ..typed
             },
             Self::Message(message) => {
                 let internal::ExecutorToFrameworkMessage { slave_id: agent_id, executor_id, data, .. } =
                     *message;
-                Event { message: Some(event::Message { agent_id, executor_id, data }), ..of(Type::Message) }
+                Event { message: Some(event::Message { agent_id, executor_id, data }), ..typed }
             }
             Self::ExecutorExited(exited) => Event {
                 failure: Some(event::Failure {
@@ -121,13 +135,13 @@ impl SchedulerEvent {
                     executor_id: Some(exited.executor_id),
                     status: Some(exited.status),
                 }),
-                ..of(Type::Failure)
+                ..typed
             },
             Self::AgentLost(agent) => Event {
                 failure: Some(event::Failure { agent_id: Some(agent), executor_id: None, status: None }),
-                ..of(Type::Failure)
+                ..typed
             },
-            Self::Error(message) => Event { error: Some(event::Error { message }), ..of(Type::Error) },
+            Self::Error(message) => Event { error: Some(event::Error { message }), ..typed },
         }
     }
 

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use imbl::{OrdMap, OrdSet};
 use mesos_api::v1::offer::Operation;
+use mesos_api::v1::scheduler::OfferConstraints;
 use mesos_api::v1::{
     AgentId, ExecutorId, ExecutorInfo, FrameworkId, FrameworkInfo, InverseOffer, OfferId, OperationId,
     Task as TaskProto, TaskId, TaskInfo,
@@ -73,6 +74,8 @@ pub struct Framework {
     pub capabilities: FrameworkCapabilities,
     /// The subscribed roles.
     pub roles: BTreeSet<String>,
+    /// The agents that the framework wants offers from.
+    pub offer_constraints: Option<Arc<OfferConstraints>>,
     /// The connection state.
     pub state: FrameworkState,
     /// The time of the first subscription to this master, or the Unix epoch for a recovered framework.
@@ -107,6 +110,8 @@ pub struct Framework {
     pub(crate) accepting: OrdSet<Token>,
     /// A counter that changes with each disconnection, used to detect stale timers.
     pub(crate) epoch: u64,
+    /// The authorization of the latest UPDATE_FRAMEWORK call that was applied.
+    pub(crate) last_update: Option<Token>,
 }
 
 impl Framework {
@@ -140,6 +145,8 @@ impl Framework {
             holders: BTreeMap::new(),
             accepting: OrdSet::new(),
             epoch: 0,
+            offer_constraints: None,
+            last_update: None,
         }
     }
 

@@ -9,10 +9,10 @@ use mesos_api::internal::UpdateFrameworkMessage;
 use mesos_api::v1::{FrameworkId, FrameworkInfo};
 use stout::Time;
 
-use crate::capabilities::FrameworkCapabilities;
+use super::update::constraints_input;
 use crate::cluster::Cluster;
 use crate::connection::SchedulerPeer;
-use crate::effect::{Effect, ToAgent};
+use crate::effect::Effect;
 use crate::frameworks::event::SchedulerEvent;
 use crate::frameworks::framework::{Framework, FrameworkState, roles_of};
 use crate::input::Subscribe;
@@ -65,17 +65,7 @@ impl Cluster {
     fn check_subscription(&self, subscribe: &Subscribe) -> Result<(), String> {
         let call = &*subscribe.subscribe;
         let info = &call.framework_info;
-        validation::framework::info(info)?;
-        let roles = roles_of(info);
-        if let Some(whitelist) = &self.options.roles {
-            let unknown: BTreeSet<_> = roles.difference(whitelist).collect();
-            if !unknown.is_empty() {
-                return Err(format!("Roles {} are not present in master's --roles", braces(unknown)));
-            }
-        }
-        if let Some(role) = call.suppressed_roles.iter().find(|role| !roles.contains(*role)) {
-            return Err(format!("Suppressed role '{role}' is not contained in the list of roles"));
-        }
+        self.check_settings(info, &call.suppressed_roles, call.offer_constraints.as_ref())?;
         if info.user == "root" && !self.options.root_submissions {
             return Err(
                 "User 'root' is not allowed to run frameworks without --root_submissions set".to_owned()
@@ -142,7 +132,8 @@ impl Cluster {
         let info = FrameworkInfo { id: Some(id.clone()), ..call.framework_info };
         cx.info(format!("subscribing framework '{}' as {id}", info.name));
         let state = FrameworkState::Active(subscribe.peer);
-        let framework = Framework::new(id.clone(), info, state, cx.now, &self.options);
+        let mut framework = Framework::new(id.clone(), info, state, cx.now, &self.options);
+        framework.offer_constraints = call.offer_constraints.map(Arc::new);
         self.add_framework(framework, call.suppressed_roles.into_iter().collect(), cx);
         self.schedulers.insert(connection, id.clone());
         cx.push(Effect::WatchScheduler { framework: id.clone(), connection });
@@ -197,7 +188,7 @@ impl Cluster {
         let Some(framework) = self.framework(id) else { return };
         if framework.is_recovered() {
             let is_driver = peer.pid().is_some();
-            self.update_framework(id, &info, suppressed, cx);
+            self.update_framework(id, &info, suppressed, subscribe.offer_constraints, cx);
             self.attach(id, peer, cx);
             if let Some(framework) = self.framework_mut(id) {
                 framework.registered_time = cx.now;
@@ -217,7 +208,7 @@ impl Cluster {
                 self.reject_subscription(connection, "Framework failed over", cx);
                 return;
             }
-            self.update_framework(id, &info, suppressed, cx);
+            self.update_framework(id, &info, suppressed, subscribe.offer_constraints, cx);
             if let Some(framework) = self.framework_mut(id) {
                 framework.reregistered_time = cx.now;
             }
@@ -281,7 +272,7 @@ impl Cluster {
         self.resend_unacknowledged_operation_statuses(id, cx);
     }
 
-    fn observe_update(&self, id: &FrameworkId, cx: &mut Step<'_>) {
+    pub(super) fn observe_update(&self, id: &FrameworkId, cx: &mut Step<'_>) {
         if let Some(framework) = self.state.frameworks.get(id) {
             cx.observe(Observation::FrameworkUpdated(Arc::clone(framework)));
         }
@@ -303,66 +294,13 @@ impl Cluster {
             id: id.clone(),
             info: (*framework.info).clone(),
             used: framework.used_by_agent().map(|(agent, used)| (agent.clone(), used.clone())).collect(),
-            active: framework.is_active(),
+            // Activation triggers offers, so it must follow the constraints.
+            active: framework.is_active() && framework.offer_constraints.is_none(),
             suppressed_roles,
         });
-    }
-
-    /// Applies the `FrameworkInfo` fields that a scheduler is allowed to change.
-    fn update_framework(
-        &mut self,
-        id: &FrameworkId,
-        new: &FrameworkInfo,
-        suppressed_roles: BTreeSet<String>,
-        cx: &mut Step<'_>,
-    ) {
-        cx.allocate(Allocate::UpdateFramework { id: id.clone(), info: new.clone(), suppressed_roles });
-        let roles = roles_of(new);
-        let Some(framework) = self.framework(id) else { return };
-        let lost: Vec<_> = framework
-            .offers
-            .values()
-            .filter(|offer| !roles.contains(&*offer.role))
-            .map(|offer| offer.number)
-            .collect();
-        let old_roles = framework.roles.clone();
-        let old = Arc::clone(&framework.info);
-        for offer in lost {
-            self.return_offer(offer, None, true, cx);
-        }
-        for (what, changed) in [
-            ("user", old.user != new.user),
-            ("checkpoint", old.checkpoint() != new.checkpoint()),
-            ("principal", old.principal() != new.principal()),
-        ] {
-            if changed {
-                cx.warn(format!("framework {id} cannot change FrameworkInfo.{what}; keeping the old value"));
-            }
-        }
-        if let Some(framework) = self.framework_mut(id) {
-            framework.info = Arc::new(FrameworkInfo {
-                id: old.id.clone(),
-                user: old.user.clone(),
-                checkpoint: old.checkpoint,
-                principal: old.principal.clone(),
-                ..new.clone()
-            });
-            framework.capabilities = FrameworkCapabilities::new(&new.capabilities);
-            framework.roles = roles.clone();
-        }
-        for role in old_roles.difference(&roles) {
-            self.untrack_role_if_unused(id, role);
-        }
-        self.track_roles(id);
-    }
-
-    /// Sends the scheduler's new address to the agents that run the framework's tasks or executors.
-    fn send_framework_update_to_agents(&self, id: &FrameworkId, cx: &mut Step<'_>) {
-        let Some(framework) = self.framework(id) else { return };
-        for agent in framework.agents() {
-            if let Some(to) = self.connected_agent(agent) {
-                cx.send(to, ToAgent::UpdateFramework(Box::new(update_message(framework))));
-            }
+        if framework.offer_constraints.is_some() {
+            cx.allocate(constraints_input(framework));
+            cx.allocate(Allocate::ActivateFramework(id));
         }
     }
 }

@@ -12,7 +12,7 @@ use mesos_resources::{Resources, format, validate};
 
 use crate::cluster::Cluster;
 use crate::offers::acceptance::{Acceptance, Planned, PlannedTask};
-use crate::operations::conversion::auth_requests_for;
+use crate::operations::authorization::auth_requests_for;
 use crate::operations::feedback::OperationRef;
 use crate::operations::storage::convert_to_legacy_type;
 use crate::pending::PendingAuthorization;
@@ -255,7 +255,7 @@ impl Cluster {
             message,
         }
         .update(cx);
-        self.counters.count_terminal_state(state);
+        self.counters.count_terminal_state(id, state);
         self.counters.count_terminal_reason(state, Source::Master, reason);
         self.forward(id, update, None, cx);
     }

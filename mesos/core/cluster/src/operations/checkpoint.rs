@@ -18,7 +18,7 @@ const DESTROYED_MAX: usize = 256;
 /// Recently destroyed volumes, oldest first, that have not existed with the same size since.
 ///
 /// An agent that reports one of them has missed its destruction. If the volume has been recreated with
-/// another size, the agent would take the new set for a resize and keep the old data.
+/// another size or role, the agent would take the new set for a resize or a move and keep the old data.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct DestroyedVolumes(Option<Arc<VecDeque<Resource>>>);
 
@@ -26,8 +26,9 @@ impl DestroyedVolumes {
     fn update(&mut self, before: &Resources, after: &Resources) {
         let mut volumes = self.0.take().map(Arc::unwrap_or_clone).unwrap_or_default();
         volumes.retain(|volume| !after.iter().any(|current| current == volume));
-        volumes
-            .extend(before.iter().filter(|it| it.is_persistent_volume() && !after.has_volume(it)).cloned());
+        let moved = before.moved_volumes(after);
+        let gone = before.iter().filter(|it| it.is_persistent_volume() && !after.has_volume(it));
+        volumes.extend(gone.filter(|it| moved.iter().all(|(old, _)| old != it)).cloned());
         volumes.drain(..volumes.len().saturating_sub(DESTROYED_MAX));
         self.0 = (!volumes.is_empty()).then(|| Arc::new(volumes));
     }
@@ -49,7 +50,13 @@ impl Cluster {
         // Use the list only once. A duplicate of this report must not delete the data of the new volumes.
         if let Some(destroyed) = agent.destroyed_volumes.0.take() {
             let reported = Resources::from_protos(reported.iter().cloned()).unwrap_or_default();
-            let recreated = reported.filter(|it| destroyed.contains(it) && agent.checkpointed.has_volume(it));
+            let mut recreated =
+                reported.filter(|it| destroyed.contains(it) && agent.checkpointed.has_volume(it));
+            for (old, new) in reported.moved_volumes(&agent.checkpointed) {
+                if destroyed.contains(old) {
+                    recreated.insert(new.clone());
+                }
+            }
             if !recreated.is_empty() {
                 self.send_checkpoint(id, &recreated, cx);
             }

@@ -1,18 +1,13 @@
 //! The operations that convert an agent's resources immediately: RESERVE, UNRESERVE, CREATE, DESTROY,
 //! GROW_VOLUME and SHRINK_VOLUME.
 
-use std::collections::BTreeSet;
-use std::slice;
 use std::sync::Arc;
 
-use mesos_access::{Action, Object};
 use mesos_api::internal::{ApplyOperationMessage, ResourceVersionUuid};
 use mesos_api::v1::offer::Operation;
 use mesos_api::v1::offer::operation::Type;
-use mesos_api::v1::{
-    self, AgentId, FrameworkId, OperationState, OperationStatus, Resource, ResourceProviderId, Uuid,
-};
-use mesos_resources::{Resources, consumed, conversions, format, operation_provider_id};
+use mesos_api::v1::{self, AgentId, FrameworkId, OperationState, OperationStatus, ResourceProviderId, Uuid};
+use mesos_resources::{Resources, conversions, format, operation_provider_id};
 
 use crate::cluster::Cluster;
 use crate::effect::ToAgent;
@@ -21,56 +16,6 @@ use crate::operations::feedback::{OperationRef, check_id};
 use crate::step::Step;
 use crate::validation;
 use crate::validation::operation::{Requester, resized};
-
-/// Returns the authorization requests for an operation, at least one if its type requires authorization. Its
-/// resources must be in the post-reservation-refinement format.
-pub(crate) fn auth_requests_for(operation: &Operation) -> Vec<(Action, Object)> {
-    let (action, resources) = match operation.r#type() {
-        Type::Reserve => (Action::ReserveResources, operation.reserve.as_ref().map(|it| &it.resources[..])),
-        Type::Unreserve => {
-            (Action::UnreserveResources, operation.unreserve.as_ref().map(|it| &it.resources[..]))
-        }
-        Type::Create => (Action::CreateVolume, operation.create.as_ref().map(|it| &it.volumes[..])),
-        Type::Destroy => (Action::DestroyVolume, operation.destroy.as_ref().map(|it| &it.volumes[..])),
-        Type::GrowVolume | Type::ShrinkVolume => {
-            (Action::ResizeVolume, resized(operation).map(slice::from_ref))
-        }
-        // DESTROY_DISK of any other disk has been converted to its Mesos 1.5 equivalent.
-        Type::DestroyDisk => (Action::DestroyRawDisk, consumed(operation).map(slice::from_ref)),
-        _ => return Vec::new(),
-    };
-    let mut names = BTreeSet::new();
-    let mut auth_requests = Vec::new();
-    for resource in resources.into_iter().flatten() {
-        let name = match action {
-            // Only one reservation can be pushed at a time, and the earlier ones are already authorized.
-            Action::ReserveResources
-            | Action::CreateVolume
-            | Action::ResizeVolume
-            | Action::DestroyRawDisk => Some(reservation_role(resource)),
-            Action::UnreserveResources => {
-                resource.reservations.last().and_then(|reservation| reservation.principal.clone())
-            }
-            _ => resource
-                .disk
-                .as_ref()
-                .and_then(|disk| disk.persistence.as_ref())
-                .map(|persistence| persistence.principal().to_owned()),
-        };
-        if let Some(name) = name.filter(|name| names.insert(name.clone())) {
-            auth_requests.push((action, Object::of_value(name).with_resource(resource.clone())));
-        }
-    }
-    if auth_requests.is_empty() {
-        auth_requests.push((action, Object::any()));
-    }
-    auth_requests
-}
-
-fn reservation_role(resource: &Resource) -> String {
-    let role = resource.reservations.last().and_then(|reservation| reservation.role.clone());
-    role.unwrap_or_else(|| "*".to_owned())
-}
 
 /// Describes an operation type for error messages.
 fn purpose(r#type: Type) -> &'static str {
@@ -92,6 +37,10 @@ pub(crate) fn check(
 ) -> validation::ValidationResult {
     match operation {
         Operation { reserve: Some(reserve), .. } if operation.r#type() == Type::Reserve => {
+            if !reserve.source.is_empty() {
+                validation::reservation_update::check(reserve, requester, agent)?;
+                mesos_resources::conversions(operation).map_err(|error| error.to_string())?;
+            }
             validation::operation::reserve(reserve, requester, agent.capabilities)
         }
         Operation { unreserve: Some(unreserve), .. } if operation.r#type() == Type::Unreserve => {
@@ -196,6 +145,7 @@ impl Cluster {
         let total = agent.total.apply(&unallocated).map_err(|error| error.to_string())?;
         if !agent.capabilities.resource_provider {
             self.checkpoint_total(id, total, cx);
+            self.count_terminal_operation(operation.r#type(), OperationState::OperationFinished);
             return Ok(());
         }
         self.send_operation(framework, id, operation, cx)?;
@@ -274,52 +224,5 @@ impl Cluster {
         if let Some(agent) = self.agent_mut(id) {
             agent.operations.insert(uuid, Arc::new(record));
         }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use mesos_api::v1::offer::operation::{Reserve, Unreserve};
-    use mesos_api::v1::resource::ReservationInfo;
-
-    use super::*;
-
-    fn reserved(role: &str, principal: Option<&str>) -> Resource {
-        Resource {
-            name: "cpus".into(),
-            reservations: vec![ReservationInfo {
-                role: Some(role.into()),
-                principal: principal.map(Into::into),
-                ..ReservationInfo::default()
-            }],
-            ..Resource::default()
-        }
-    }
-
-    fn names(operation: &Operation) -> Vec<Option<String>> {
-        let name = |object: Object| object.value.map(|value| value.to_string());
-        auth_requests_for(operation).into_iter().map(|(_, object)| name(object)).collect()
-    }
-
-    #[test]
-    fn each_reservation_role_is_authorized_once() {
-        let operation = Operation {
-            r#type: Some(Type::Reserve as i32),
-            reserve: Some(Reserve {
-                resources: vec![reserved("a", None), reserved("b", None), reserved("a", None)],
-            }),
-            ..Operation::default()
-        };
-        assert_eq!(names(&operation), [Some("a".into()), Some("b".into())]);
-    }
-
-    #[test]
-    fn operation_without_principals_is_still_authorized() {
-        let operation = Operation {
-            r#type: Some(Type::Unreserve as i32),
-            unreserve: Some(Unreserve { resources: vec![reserved("a", None)] }),
-            ..Operation::default()
-        };
-        assert_eq!(names(&operation), [None]);
     }
 }

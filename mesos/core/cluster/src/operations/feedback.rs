@@ -87,13 +87,14 @@ fn with_operation_ids(operation: &v1::Operation, status: &OperationStatus) -> Op
 impl Cluster {
     /// Drops an operation. If it has an ID, its framework receives a single status update.
     pub(crate) fn drop_operation(
-        &self,
+        &mut self,
         id: &FrameworkId,
         operation: &OperationRef,
         state: OperationState,
         error: &str,
         cx: &mut Step<'_>,
     ) {
+        self.count_terminal_operation(operation.r#type, state);
         cx.warn(format!("dropping {} operation of framework {id}: {error}", operation.r#type.as_str_name()));
         if operation.id.is_some() {
             let status = OperationStatus {
@@ -210,11 +211,15 @@ impl Cluster {
         call: &AcknowledgeOperationStatus,
         cx: &mut Step<'_>,
     ) {
+        self.counters.messages_operation_acknowledgement += 1;
         if let Err(why) = self.try_acknowledge_operation(id, call, cx) {
+            self.counters.invalid_operation_acknowledgements += 1;
             let operation = &call.operation_id;
             cx.warn(format!(
                 "ignoring acknowledgement of operation '{operation}' from framework {id}: {why}"
             ));
+        } else {
+            self.counters.valid_operation_acknowledgements += 1;
         }
     }
 
@@ -304,6 +309,10 @@ impl Cluster {
             ..OperationStatus::default()
         };
         self.send_operation_status(&id, with_operation_ids(operation, &status), operation.uuid.clone(), cx);
+    }
+
+    pub(crate) fn count_terminal_operation(&mut self, r#type: Type, state: OperationState) {
+        *self.state.terminal_operations.entry((r#type, state)).or_default() += 1;
     }
 }
 

@@ -96,7 +96,12 @@ impl Cluster {
         validation::operation::storage(&operation)?;
         let framework = self.framework(&remaining.framework).ok_or("the framework has been removed")?;
         if !allowed {
-            return Err(format!("Not authorized to destroy RAW disks as '{}'", framework.info.principal()));
+            let purpose = match operation.r#type() {
+                Type::DestroyDisk => "destroy RAW disks",
+                Type::DestroyBlock | Type::DestroyVolume => "destroy disks",
+                _ => "create disks",
+            };
+            return Err(format!("Not authorized to {purpose} as '{}'", framework.info.principal()));
         }
         // No capability announces these operations, but exactly the agents that have both of these know them.
         let knows_disk_operations =

@@ -70,6 +70,7 @@ impl Cluster {
         let terminal = (is_operation_terminal(operation.latest_status.state()) && !was_terminal)
             .then(|| operation.clone());
         if let Some(terminal) = terminal {
+            self.count_terminal_operation(terminal.info.r#type(), terminal.latest_status.state());
             self.complete_storage_operation(&id, &terminal, false, cx);
         }
         self.forward_operation_status(&id, uuid, &message.status, cx);

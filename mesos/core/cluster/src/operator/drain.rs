@@ -1,15 +1,16 @@
 //! Agent deactivation and draining.
 //!
-//! The master kills the tasks of a draining agent individually, because Mesos 1.5 agents do not support
-//! draining.
+//! The master kills the tasks individually if the agent lacks the AGENT_DRAINING capability.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use mesos_allocation::Input as Allocate;
+use mesos_api::internal::DrainSlaveMessage;
 use mesos_api::internal::{KillTaskMessage, ShutdownExecutorMessage};
 use mesos_api::v1::task_status::Reason;
 use mesos_api::v1::{AgentId, DrainConfig, DrainInfo, DrainState, KillPolicy};
+use mesos_api::v1::{FrameworkId, TaskId, TimeInfo};
 use mesos_registry::Operation;
 
 use crate::agents::agent::Agent;
@@ -18,6 +19,7 @@ use crate::connection::RequestId;
 use crate::effect::{OperatorError, ToAgent};
 use crate::pending::Write;
 use crate::step::Step;
+use crate::step::time_info;
 use crate::support::id_map::IdSet;
 use crate::tasks::task::is_terminal;
 
@@ -26,6 +28,8 @@ use crate::tasks::task::is_terminal;
 pub struct Deactivation {
     /// The drain configuration and state, or `None` if existing tasks may keep running.
     pub drain: Option<DrainInfo>,
+    /// When this master learned of the deactivation or of the latest drain.
+    pub since: TimeInfo,
 }
 
 impl Deactivation {
@@ -61,14 +65,29 @@ impl Draining {
 }
 
 impl Agent {
-    /// Returns the kill policy set by the drain in progress, if any.
-    pub(crate) fn kill_policy(&self) -> Option<KillPolicy> {
-        let config = self.deactivation?.draining()?;
-        config.max_grace_period.map(|grace_period| KillPolicy { grace_period: Some(grace_period) })
+    /// Returns the drain configuration if a drain is in progress.
+    pub(crate) fn draining(&self) -> Option<DrainConfig> {
+        self.deactivation?.draining()
+    }
+
+    /// Returns when the agent's drain started, or when this master was elected if that is later.
+    #[must_use]
+    pub fn drain_start_time(&self) -> Option<TimeInfo> {
+        self.deactivation.filter(|it| it.drain.is_some()).map(|it| it.since)
     }
 }
 
 impl Cluster {
+    /// Returns the kill policy that the drain in progress imposes on a task, if any.
+    pub(crate) fn drain_kill_policy(
+        &self,
+        agent: &Agent,
+        framework: &FrameworkId,
+        task: &TaskId,
+    ) -> Option<KillPolicy> {
+        agent.draining()?.kill_policy(self.task(framework, task).and_then(|task| task.info().kill_policy))
+    }
+
     pub(crate) fn check_drain(config: &DrainConfig) -> Result<(), OperatorError> {
         match config.max_grace_period {
             Some(period) if period.nanoseconds < 0 => {
@@ -92,7 +111,7 @@ impl Cluster {
         }
         let drain = config.map(|config| DrainInfo { state: DrainState::Draining as i32, config });
         let operation = Operation::DeactivateAgent { id: id.clone(), drain };
-        let change = DeactivationWrite::Deactivate(Deactivation { drain });
+        let change = DeactivationWrite::Deactivate(Deactivation { drain, since: time_info(cx.now) });
         self.write(operation, Write::Deactivation { request, agent: id, change }, cx);
     }
 
@@ -168,8 +187,9 @@ impl Cluster {
     /// Kills the tasks of an agent that is being drained.
     pub(crate) fn kill_tasks_if_draining(&mut self, id: &AgentId, cx: &mut Step<'_>) {
         let Some(agent) = self.state.agents.get(id).map(Arc::clone) else { return };
-        if agent.deactivation.is_none_or(|it| it.draining().is_none()) {
-            return;
+        let Some(config) = agent.draining() else { return };
+        if let Some(to) = self.connected_agent(id).filter(|_| agent.capabilities.agent_draining) {
+            cx.send(to, ToAgent::Drain(DrainSlaveMessage { config }));
         }
         for (framework, tasks) in agent.tasks.iter() {
             for task in tasks.keys() {
@@ -180,9 +200,9 @@ impl Cluster {
                 if let Some(agent) = self.agent_mut(id) {
                     agent.killed_tasks.add(framework.clone(), IdSet::of(task.clone()));
                 }
-                if let Some(to) = self.connected_agent(id) {
+                if let Some(to) = self.connected_agent(id).filter(|_| !agent.capabilities.agent_draining) {
                     let (framework_id, task_id) = (framework.clone(), task.clone());
-                    let kill_policy = agent.kill_policy();
+                    let kill_policy = self.drain_kill_policy(&agent, framework, task);
                     cx.send(to, ToAgent::KillTask(KillTaskMessage { framework_id, task_id, kill_policy }));
                 }
             }
@@ -198,7 +218,7 @@ impl Cluster {
 
     fn advance_drain(&mut self, id: &AgentId, cx: &mut Step<'_>) {
         let Some(agent) = self.agent(id).filter(|agent| agent.is_connected()) else { return };
-        let Some(config) = agent.deactivation.and_then(|it| it.draining()) else { return };
+        let Some(config) = agent.draining() else { return };
         // A task counts until its terminal update is acknowledged.
         if !(agent.tasks.is_empty() && agent.accepting.is_empty() && agent.operations.is_empty()) {
             return;

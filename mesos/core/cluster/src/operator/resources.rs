@@ -11,7 +11,8 @@ use crate::cluster::Cluster;
 use crate::connection::RequestId;
 use crate::effect::OperatorError;
 use crate::input::OperatorAction;
-use crate::operations::conversion::{auth_requests_for, check};
+use crate::operations::authorization::auth_requests_for;
+use crate::operations::conversion::check;
 use crate::operator::actions::NO_AGENT;
 use crate::pending::PendingAllocatorCall;
 use crate::step::Step;
@@ -31,8 +32,8 @@ type AuthRequests = Vec<(Action, Object)>;
 fn operation_of(action: OperatorAction) -> Result<(AgentId, Operation), OperatorAction> {
     let of = |r#type: Type| Operation { r#type: Some(r#type as i32), ..Operation::default() };
     Ok(match action {
-        OperatorAction::Reserve { agent, resources } => {
-            (agent, Operation { reserve: Some(Reserve { resources }), ..of(Type::Reserve) })
+        OperatorAction::Reserve { agent, resources, source } => {
+            (agent, Operation { reserve: Some(Reserve { resources, source }), ..of(Type::Reserve) })
         }
         OperatorAction::Unreserve { agent, resources } => {
             (agent, Operation { unreserve: Some(Unreserve { resources }), ..of(Type::Unreserve) })

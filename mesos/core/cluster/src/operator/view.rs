@@ -29,9 +29,13 @@ impl Agent {
     /// Converts the agent for a GET_AGENTS response or an AGENT_ADDED event.
     #[must_use]
     pub fn to_response(&self) -> response::get_agents::Agent {
-        let provider = |(info, _): &(std::sync::Arc<_>, _)| response::get_agents::agent::ResourceProvider {
-            resource_provider_info: mesos_api::v1::ResourceProviderInfo::clone(info),
-        };
+        let providers = self.resource_providers.iter().map(|(id, (info, _))| {
+            let total = self.total.filter(|it| it.provider_id() == Some(id.value.as_str()));
+            response::get_agents::agent::ResourceProvider {
+                resource_provider_info: (**info).clone(),
+                total_resources: to_endpoint_format(&total),
+            }
+        });
         response::get_agents::Agent {
             agent_info: (*self.info).clone(),
             active: self.is_active(),
@@ -43,9 +47,10 @@ impl Agent {
             allocated_resources: to_endpoint_format(&self.allocated()),
             offered_resources: to_endpoint_format(&self.offered),
             capabilities: self.capabilities.to_proto(),
-            resource_providers: self.resource_providers.values().map(provider).collect(),
+            resource_providers: providers.collect(),
             deactivated: self.deactivation.map(|_| true),
             drain_info: self.deactivation.and_then(|it| it.drain),
+            estimated_drain_start_time: self.drain_start_time(),
         }
     }
 }
@@ -67,6 +72,7 @@ impl Framework {
             inverse_offers: self.inverse_offers.values().map(|offer| (**offer).clone()).collect(),
             allocated_resources: to_endpoint_format(&self.allocated()),
             offered_resources: to_endpoint_format(&offered),
+            offer_constraints: self.offer_constraints.as_deref().cloned(),
         }
     }
 

@@ -66,7 +66,7 @@ impl Cluster {
             message: "Killed before delivery to the agent",
         }
         .update(cx);
-        self.counters.count_terminal_state(TaskState::TaskKilled);
+        self.counters.count_terminal_state(id, TaskState::TaskKilled);
         self.counters.count_terminal_reason(
             TaskState::TaskKilled,
             Source::Master,

@@ -35,6 +35,9 @@ pub(crate) fn task_proto(task: &TaskInfo, framework: &FrameworkId) -> TaskProto 
         container: task.container.clone(),
         user: user(&task.command)
             .or_else(|| task.executor.as_ref().and_then(|executor| user(&executor.command))),
+        health_check: task.health_check.as_ref().map(mesos_api::redact::health_check),
+        kill_policy: task.kill_policy,
+        limits: task.limits.clone(),
         ..TaskProto::default()
     }
 }
@@ -123,7 +126,9 @@ impl Cluster {
             // This cannot fail, because such an agent has no refined reservations.
             let _ = format::downgrade_all(&mut task);
         }
+        let is_new = |executor: &ExecutorInfo| agent.executor(&framework.id, &executor.executor_id).is_none();
         Some(RunTaskMessage {
+            launch_executor: task.executor.as_ref().map(is_new),
             framework_id: None,
             framework: (*framework.info).clone(),
             task,
@@ -229,6 +234,7 @@ impl Cluster {
             let _ = format::downgrade_all(&mut task_group);
         }
         Some(RunTaskGroupMessage {
+            launch_executor: Some(agent.executor(&framework.id, &executor.executor_id).is_none()),
             framework: (*framework.info).clone(),
             executor,
             task_group,

@@ -69,6 +69,9 @@ impl Cluster {
         }
         let again = self.was_recently_sent(&update, &uuid, cx);
         update.status.uuid = Some(uuid);
+        if self.agent(&agent).is_some_and(|agent| agent.draining().is_some()) {
+            update.status.attribute_kill_to_drain();
+        }
         let framework = update.framework_id.clone();
         let task = update.status.task_id.clone();
         let own = self.task(&framework, &task).is_some_and(|task| *task.agent_id() == agent);
@@ -163,7 +166,7 @@ impl Cluster {
         if !is_removable(before) && is_removable(after) {
             // A short task can finish while an earlier update is unacknowledged, in which case only
             // `latest_state` is terminal.
-            self.counters.count_terminal_state(after);
+            self.counters.count_terminal_state(framework, after);
             if status.reason.is_some() && status.state() == after {
                 self.counters.count_terminal_reason(status.state(), status.source(), status.reason());
             }

@@ -37,6 +37,7 @@ pub fn call(call: &Call, principal: Option<&str>) -> ValidationResult {
         Type::Reconcile => ("reconcile", call.reconcile.is_some()),
         Type::ReconcileOperations => ("reconcile_operations", call.reconcile_operations.is_some()),
         Type::Message => ("message", call.message.is_some()),
+        Type::UpdateFramework => ("update_framework", call.update_framework.is_some()),
         Type::Request => ("request", call.request.is_some()),
     };
     if !present {

@@ -16,8 +16,10 @@ const DURATION_SECONDS_MAX: f64 = i64::MAX as f64 / 1e9;
 const LEVELS_MAX: usize = 32;
 /// The maximum number of roles per framework, including their ancestors.
 const ROLES_MAX: usize = 20_000;
+/// The maximum number of quantities in a role's offer filters.
+const FILTER_QUANTITIES_MAX: usize = 1000;
 
-/// Validates a framework's ID, if it has one, and its roles.
+/// Validates a framework's ID, if it has one, its roles and its offer filters.
 ///
 /// # Errors
 ///
@@ -27,7 +29,26 @@ pub fn info(info: &FrameworkInfo) -> ValidationResult {
         with_context(id::id(&name.value), "'FrameworkInfo.id' is not a valid ID")?;
     }
     roles(info)?;
+    offer_filters(info)?;
     tree(info)
+}
+
+fn offer_filters(info: &FrameworkInfo) -> ValidationResult {
+    for (role, filters) in &info.offer_filters {
+        let field = format!("'FrameworkInfo.offer_filters' of role '{role}'");
+        let sets = filters.min_allocatable_resources.as_ref().map_or(&[][..], |it| &it.quantities);
+        let all = || sets.iter().flat_map(|set| &set.quantities);
+        if sets.iter().any(|set| set.quantities.is_empty()) {
+            return Err(format!("{field} has an empty set of quantities"));
+        }
+        if all().count() > FILTER_QUANTITIES_MAX {
+            return Err(format!("{field} has more than {FILTER_QUANTITIES_MAX} quantities"));
+        }
+        if let Some((name, amount)) = all().find(|(_, it)| !(0.0..f64::INFINITY).contains(&it.value)) {
+            return Err(format!("{field} has the invalid quantity {} for '{name}'", amount.value));
+        }
+    }
+    Ok(())
 }
 
 /// Limits the size of a framework's role tree. Ancestor roles also take up memory in the allocator.

@@ -86,6 +86,9 @@ fn member(info: &TaskInfo, framework: &Framework, agent: &Agent) -> Result<Resou
     if info.executor.is_none() {
         return Err("'TaskInfo.executor' must be set".to_owned());
     }
+    if !info.limits.is_empty() && info.container.as_ref().is_none_or(|it| it.shares_cgroups()) {
+        return Err("In a task group, 'limits' requires 'linux_info.share_cgroups' to be false".to_owned());
+    }
     if let Some(container) = &info.container {
         if !container.network_infos.is_empty() {
             return Err("NetworkInfos must not be set on the task".to_owned());

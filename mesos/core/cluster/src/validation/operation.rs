@@ -148,7 +148,7 @@ pub fn reserve(reserve: &Reserve, requester: Requester<'_>, agent: AgentCapabili
             }
             None => {}
         }
-        if item.is_persistent_volume() {
+        if item.is_persistent_volume() && reserve.source.is_empty() {
             return Err(format!("A persistent volume {item} must already be reserved"));
         }
     }

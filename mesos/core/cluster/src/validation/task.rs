@@ -2,8 +2,10 @@
 
 use mesos_api::v1::TaskInfo;
 use mesos_api::v1::executor_info::Type as ExecutorType;
+use mesos_resources::ResourceLimits;
 use mesos_resources::Resources;
 
+use super::agent_support;
 use super::{ValidationResult, check, command, container, executor, id, resource, with_context};
 use crate::agents::agent::Agent;
 use crate::frameworks::framework::Framework;
@@ -118,7 +120,12 @@ pub fn without_executor(task: &TaskInfo, framework: &Framework, agent: &Agent) -
     if let Some(info) = &task.health_check {
         with_context(check::health_check(info), "Task uses invalid health check")?;
     }
+    if task.max_completion_time.is_some_and(|time| time.nanoseconds < 0) {
+        return Err("Task's 'max_completion_time' must be non-negative".to_owned());
+    }
+    agent_support::task(task, agent)?;
     let resources = own_resources(task)?;
+    ResourceLimits::validate(&task.limits, &resources)?;
     if let Some(info) = &task.command {
         with_context(command::command(info), "Task's `CommandInfo` is invalid")?;
     }

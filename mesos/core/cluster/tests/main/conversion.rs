@@ -26,7 +26,7 @@ pub(crate) fn reserved(text: &str) -> Resources {
 }
 
 pub(crate) fn reserve(resources: Vec<Resource>) -> Operation {
-    Operation { reserve: Some(Reserve { resources }), ..of(Type::Reserve) }
+    Operation { reserve: Some(Reserve { resources, ..Default::default() }), ..of(Type::Reserve) }
 }
 
 fn unreserve(resources: Vec<Resource>) -> Operation {

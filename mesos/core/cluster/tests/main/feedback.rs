@@ -169,7 +169,7 @@ fn reserve(storage: &mut Storage) -> (FrameworkId, ConnectionId) {
     let resources = resources("cpus:1").push_reservation(&dynamic("web")).to_protos();
     let reserve = Operation {
         r#type: Some(Type::Reserve.into()),
-        reserve: Some(Reserve { resources }),
+        reserve: Some(Reserve { resources, ..Default::default() }),
         ..Operation::default()
     };
     storage.world.accept(connection, &id, &[offer.id], vec![named("r", reserve)]);

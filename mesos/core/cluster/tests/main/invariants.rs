@@ -229,6 +229,7 @@ impl History {
                 r#type: Some(Type::Reserve as i32),
                 reserve: Some(operation::Reserve {
                     resources: resources("cpus:1").push_reservation(&dynamic("web")).to_protos(),
+                    ..Default::default()
                 }),
                 ..Operation::default()
             }),

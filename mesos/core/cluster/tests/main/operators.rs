@@ -35,7 +35,11 @@ fn operators_need_authorization() {
     for action in [
         OperatorAction::Teardown(id),
         OperatorAction::MarkAgentGone(agent.clone()),
-        OperatorAction::Reserve { agent: agent.clone(), resources: reserved("cpus:1", None) },
+        OperatorAction::Reserve {
+            agent: agent.clone(),
+            source: Vec::new(),
+            resources: reserved("cpus:1", None),
+        },
     ] {
         let request = world.operate(action);
         assert_eq!(world.reply(request), Some(Err(OperatorError::Forbidden)));
@@ -93,7 +97,11 @@ fn operator_reservation_rescinds_offers_to_free_resources() {
     let (agent, link) = world.agent("cpus:4;mem:1024");
     let (id, connection) = world.framework(plain());
     let offer = world.one_offer(&id);
-    let action = OperatorAction::Reserve { agent: agent.clone(), resources: reserved("cpus:2", Some("ops")) };
+    let action = OperatorAction::Reserve {
+        agent: agent.clone(),
+        source: Vec::new(),
+        resources: reserved("cpus:2", Some("ops")),
+    };
     let request = world.operate_as(Subject::named("ops"), action);
     assert_eq!(world.reply(request), Some(Ok(())));
     assert!(world.events(connection).contains(&SchedulerEvent::Rescind(offer.id)));
@@ -118,8 +126,10 @@ fn invalid_or_conflicting_reservations_are_rejected() {
     let (id, connection) = world.framework(plain());
     world.launch(connection, &id, &["t"]);
     let ask = |world: &mut World, agent: &mesos_api::v1::AgentId, resources: Vec<Resource>| {
-        let request = world
-            .operate_as(Subject::named("ops"), OperatorAction::Reserve { agent: agent.clone(), resources });
+        let request = world.operate_as(
+            Subject::named("ops"),
+            OperatorAction::Reserve { agent: agent.clone(), source: Vec::new(), resources },
+        );
         world.reply(request).unwrap().unwrap_err()
     };
     let invalid = |error: OperatorError, text: &str| match error {

@@ -139,7 +139,7 @@ impl Framework {
 fn operation(kind: Type, disk: v1::Resource) -> Operation {
     let mut it = Operation { r#type: Some(kind.into()), ..Operation::default() };
     match kind {
-        Type::Reserve => it.reserve = Some(Reserve { resources: vec![disk] }),
+        Type::Reserve => it.reserve = Some(Reserve { resources: vec![disk], ..Default::default() }),
         Type::Unreserve => it.unreserve = Some(Unreserve { resources: vec![disk] }),
         Type::Create => it.create = Some(Create { volumes: vec![disk] }),
         Type::Destroy => it.destroy = Some(Destroy { volumes: vec![disk] }),

@@ -32,7 +32,7 @@ pub(super) fn reserve(world: &World, cpus: u32) -> ApplyOperationMessage {
         operation_info: offer::Operation {
             id: Some("o".into()),
             r#type: Some(Type::Reserve.into()),
-            reserve: Some(Reserve { resources: resources.to_protos() }),
+            reserve: Some(Reserve { resources: resources.to_protos(), ..Default::default() }),
             ..offer::Operation::default()
         },
         operation_uuid: [1; 16].into(),

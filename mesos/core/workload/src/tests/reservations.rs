@@ -48,7 +48,7 @@ fn volume_directory_is_created_and_removed() {
     let [Effect::SyncResources { create, remove, .. }] = &world.effects[..] else {
         panic!("{:?}", world.effects)
     };
-    let gone = VolumeRemoval { path: "/w/volumes/roles/web a/v".into(), keep_root: false };
+    let gone = VolumeRemoval { path: "/w/volumes/roles/web a/v".into(), keep_root: false, destination: None };
     assert!(create.is_empty() && *remove == [gone]);
 }
 

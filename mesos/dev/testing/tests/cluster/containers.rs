@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use libprocess::{Future, Node, Pid, Promise};
 use mesos_api::v1::{ContainerId, ContainerStatus, Resource, ResourceStatistics};
+use mesos_container::Limits;
 use mesos_containerizer::Signal;
 use mesos_containerizer::{
     Attachment, ContainerConfig, ContainerError, ContainerSummary, Containerizer, Launched, Recovered,
@@ -205,7 +206,7 @@ impl Containerizer for ModelContainerizer {
         Future::ready(self.machine.destroy(&id.value))
     }
 
-    fn update(&self, id: &ContainerId, _: Vec<Resource>, _: BTreeSet<Volume>) -> Future<()> {
+    fn update(&self, id: &ContainerId, _: Vec<Resource>, _: Limits, _: BTreeSet<Volume>) -> Future<()> {
         match self.machine.containers.lock().get(&id.value) {
             Some(Container::Running { .. }) => Future::ready(()),
             _ => unknown(id),

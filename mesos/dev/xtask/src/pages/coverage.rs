@@ -7,17 +7,17 @@ use std::collections::BTreeMap;
 use libprocess::http::header::{CONTENT_TYPE, HeaderValue};
 use libprocess::http::{Client, HeaderMap, Method};
 use mesos_local::{Cluster, Options};
+use rows::{
+    AGENT_CALLS, AGENT_PATHS, Call, Endpoint, LATER_AGENT_CALLS, LATER_FEATURES, LATER_MASTER_CALLS,
+    MASTER_CALLS, MASTER_PATHS, NODE_PATHS,
+};
 
 use crate::workspace::{read, root};
-use rows::{
-    AGENT_CALLS, AGENT_PATHS, Call, Endpoint, LATER_AGENT_CALLS, LATER_MASTER_CALLS, MASTER_CALLS,
-    MASTER_PATHS, NODE_PATHS,
-};
 
 /// Maximum size of a response body.
 const RESPONSE_BYTES_MAX: usize = 16 << 20;
 
-/// Returns the page, with a row for each call and endpoint of Mesos 1.5.
+/// Returns the page, with a row for each call and endpoint of Mesos.
 ///
 /// # Panics
 ///
@@ -53,15 +53,19 @@ async fn tables(cluster: &Cluster) -> String {
     let client = Client::new();
     let mut page = String::from(
         "# API coverage\n\n\
-         This page lists the HTTP calls and endpoints of Mesos 1.5 and whether each is supported. It is generated from the wire\n\
+         This page lists the HTTP calls and endpoints of Mesos 1.5 to 1.11 and whether each is supported. It is generated from the wire\n\
          format tables and by probing a running cluster. Each row names the test that checks the responses for compatibility with\n\
          Mesos. Intentional differences are listed in [differences.md](differences.md). Calls that Mesos does not have are served\n\
          at `/api/ext/v1` (see `mesos api descriptors`).\n",
     );
     page += &calls(&client, "Master", &master, "mesos.v1.master", MASTER_CALLS).await;
     page += &calls(&client, "Agent", &agent, "mesos.v1.agent", AGENT_CALLS).await;
-    page += &table(&client, "Master: calls from later versions", &master, LATER_MASTER_CALLS).await;
-    page += &table(&client, "Agent: calls from later versions", &agent, LATER_AGENT_CALLS).await;
+    page += &table(&client, "Master: calls of Mesos 1.6 to 1.11", &master, LATER_MASTER_CALLS).await;
+    page += &table(&client, "Agent: calls of Mesos 1.6 to 1.11", &agent, LATER_AGENT_CALLS).await;
+    page += "\n## Other features of Mesos 1.6 to 1.11\n\n| Feature | Since | Test |\n|---|---|---|\n";
+    for (version, feature, test) in LATER_FEATURES {
+        page += &format!("| {feature} | {version} | {} |\n", test_reference(test));
+    }
     page += &endpoints(&client, "Master", &master, "master", MASTER_PATHS).await;
     page += &endpoints(&client, "Agent", &agent, "slave(1)", AGENT_PATHS).await;
     page += &endpoints(&client, "Master and agent", &master, "", NODE_PATHS).await;

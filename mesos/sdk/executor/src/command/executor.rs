@@ -27,6 +27,8 @@ pub struct CommandExecutor {
     phase: Phase,
     connected: bool,
     shutting_down: bool,
+    /// Whether the task was killed because of its `max_completion_time`.
+    timed_out: bool,
     acknowledgement_wait_max: Duration,
 }
 
@@ -78,6 +80,7 @@ impl CommandExecutor {
             phase: Phase::Idle,
             connected: false,
             shutting_down: false,
+            timed_out: false,
             acknowledgement_wait_max: tasks::ACKNOWLEDGEMENT_WAIT_MAX,
         }
     }
@@ -124,6 +127,9 @@ impl CommandExecutor {
             ..self.status(&task.task_id, TaskState::TaskRunning)
         });
         driver.run(ended, Self::ended);
+        if let Some(time) = tasks::max_completion_time(&task) {
+            driver.after(time, Self::time_out);
+        }
         if !self.connected {
             checks.pause();
         }
@@ -132,6 +138,13 @@ impl CommandExecutor {
         driver.run(checks.watch(report), |_, _, ()| ());
         let running = Running { task, signal, checks, kill: None, healthy: None, check_status };
         self.phase = Phase::Running(Box::new(running));
+    }
+
+    fn time_out(&mut self, driver: &Driver<Self>) {
+        if matches!(&self.phase, Phase::Running(running) if running.kill.is_none()) {
+            self.timed_out = true;
+            self.kill_task(driver, Duration::ZERO);
+        }
     }
 
     fn grace_period(&self, call: Option<&KillPolicy>, task: &TaskInfo) -> Duration {
@@ -192,7 +205,7 @@ impl CommandExecutor {
             running.kill = Some(Kill { force_at });
             running.checks.stop();
             let Phase::Running(running) = &self.phase else { return };
-            if self.wants_killing {
+            if self.wants_killing && !self.timed_out {
                 driver.update(self.running_status(running, TaskState::TaskKilling));
             }
             signal(driver, running, Signal::SIGTERM);
@@ -220,7 +233,10 @@ impl CommandExecutor {
             Err(problem) => problem,
         };
         log_line(&message);
-        let status = TaskStatus { message: Some(message), ..self.running_status(running, state) };
+        let mut status = TaskStatus { message: Some(message), ..self.running_status(running, state) };
+        if self.timed_out {
+            tasks::set_timed_out(&mut status);
+        }
         self.send_terminal_update(driver, status);
     }
 

@@ -42,10 +42,9 @@ pub(super) fn container(task: &TaskInfo) -> Option<ContainerInfo> {
     Some(container)
 }
 
-/// Returns the task's own resource limits, which are empty if it shares the executor's cgroups.
-pub(super) fn limits(task: &TaskInfo) -> Vec<Resource> {
-    let shares = task.container.as_ref().and_then(|container| container.linux_info.as_ref()?.share_cgroups);
-    if shares.unwrap_or(true) {
+/// Returns the task's own resources, which are empty if it shares the executor's cgroups.
+pub(super) fn resources(task: &TaskInfo) -> Vec<Resource> {
+    if task.container.as_ref().is_none_or(ContainerInfo::shares_cgroups) {
         return Vec::new();
     }
     task.resources

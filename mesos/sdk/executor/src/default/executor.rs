@@ -5,6 +5,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use futures::future::join_all;
+use mesos_api::v1::agent::call::LaunchContainer;
 use mesos_api::v1::executor::event;
 use mesos_api::v1::task_status::Reason;
 use mesos_api::v1::{
@@ -45,6 +46,8 @@ struct Task {
     /// Whether the task's container has been launched.
     launched: bool,
     kill: Option<Kill>,
+    /// Whether the task was killed because of its `max_completion_time`.
+    timed_out: bool,
     checks: Option<Checks>,
     healthy: Option<bool>,
     check_status: Option<CheckStatusInfo>,
@@ -114,6 +117,7 @@ impl DefaultExecutor {
                 group: self.groups_launched,
                 launched: false,
                 kill: None,
+                timed_out: false,
                 checks: None,
                 healthy: None,
                 check_status: None,
@@ -163,6 +167,10 @@ impl DefaultExecutor {
             self.send_kill(driver, task_id, kill);
             return;
         }
+        if let Some(time) = tasks::max_completion_time(&task.info) {
+            let (id, group) = (task_id.clone(), task.group);
+            driver.after(time, move |executor, driver| executor.time_out(driver, &id, group));
+        }
         let runner = Nested {
             containers: self.containers.clone(),
             parent: task.container_id.clone(),
@@ -181,6 +189,14 @@ impl DefaultExecutor {
         driver.run(checks.watch(report), |_, _, ()| ());
         task.checks = Some(checks);
         self.update_state(driver, task_id, TaskState::TaskRunning);
+    }
+
+    /// The group identifies the task, because a later group may reuse its ID.
+    fn time_out(&mut self, driver: &Driver<Self>, task_id: &TaskId, group: u64) {
+        if let Some(task) = self.tasks.get_mut(task_id).filter(|it| it.group == group && it.kill.is_none()) {
+            (task.timed_out, task.kill) = (true, Some(Kill { grace: Duration::ZERO }));
+            self.signal(driver, task_id, Signal::SIGKILL);
+        }
     }
 
     fn checked(&mut self, driver: &Driver<Self>, task_id: &TaskId, checked: Checked) {
@@ -224,13 +240,16 @@ impl DefaultExecutor {
         fill_status: impl FnOnce(&mut TaskStatus, bool),
     ) {
         let Some(task) = self.tasks.get(task_id) else { return };
-        let (group, killed) = (task.group, task.kill.is_some());
+        let (group, killed, timed_out) = (task.group, task.kill.is_some(), task.timed_out);
         if let Some(checks) = &task.checks {
             checks.stop();
         }
         let mut state = TaskState::TaskFailed;
         self.update(driver, task_id, |status| {
             fill_status(status, killed);
+            if timed_out {
+                tasks::set_timed_out(status);
+            }
             state = status.state();
             log_line(&format!("Task {task_id}: {state:?}, {}", status.message()));
         });
@@ -344,20 +363,21 @@ impl Executor for DefaultExecutor {
             return;
         };
         let admitted = self.admit(driver, group, &parent);
-        let launches: Vec<_> =
-            admitted
-                .into_iter()
-                .filter_map(|task_id| {
-                    let task = self.tasks.get(&task_id)?;
-                    let (containers, container_id) = (self.containers.clone(), task.container_id.clone());
-                    let command = container::command(&task.info, &self.ip);
-                    let container = container::container(&task.info);
-                    let limits = container::limits(&task.info);
-                    Some(async move {
-                        (task_id, containers.launch(container_id, command, container, limits).await)
-                    })
-                })
-                .collect();
+        let launches: Vec<_> = admitted
+            .into_iter()
+            .filter_map(|task_id| {
+                let task = self.tasks.get(&task_id)?;
+                let containers = self.containers.clone();
+                let launch = LaunchContainer {
+                    container_id: task.container_id.clone(),
+                    command: container::command(&task.info, &self.ip),
+                    container: container::container(&task.info),
+                    resources: container::resources(&task.info),
+                    limits: task.info.limits.clone(),
+                };
+                Some(async move { (task_id, containers.launch(launch).await) })
+            })
+            .collect();
         driver.run(join_all(launches), |executor, driver, results| executor.launched(driver, results));
     }
 

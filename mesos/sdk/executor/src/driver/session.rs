@@ -210,7 +210,7 @@ impl<E: Executor> Session<E> {
                 warn!(task = %status.task_id, %error, "the agent rejected a status update");
                 self.unacknowledged.refused(status.uuid());
             }
-            None => warn!(%error, "failed to send framework message"),
+            None => warn!(%error, "failed to send a message or heartbeat"),
         }
     }
 
@@ -324,6 +324,8 @@ impl<E: Executor> Session<E> {
                 executor.error(driver, &error.message);
                 self.shut_down();
             }
+            // Only an agent that sends heartbeats accepts them.
+            (event::Type::Heartbeat, _) => self.enqueue(self.agent.call(call::Type::Heartbeat)),
             (event::Type::Shutdown, _) => self.shut_down(),
             (kind, _) => warn!(?kind, "ignoring unknown or incomplete event"),
         }

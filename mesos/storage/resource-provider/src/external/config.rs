@@ -108,7 +108,12 @@ pub(super) fn plugin_info(config: &CsiPluginConfig) -> CsiPluginInfo {
     };
     let containers =
         config.containers.iter().cloned().chain(config.endpoints.iter().map(container)).collect();
-    CsiPluginInfo { r#type: config.r#type.clone(), name: config.name().replace('.', "-"), containers }
+    CsiPluginInfo {
+        r#type: config.r#type.clone(),
+        name: config.name().replace('.', "-"),
+        containers,
+        ..Default::default()
+    }
 }
 
 #[cfg(test)]

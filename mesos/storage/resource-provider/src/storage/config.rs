@@ -2,12 +2,11 @@
 
 use std::time::Duration;
 
-use mesos_api::v1::environment::Variable;
-use mesos_api::v1::{CsiPluginInfo, ResourceProviderInfo};
+use mesos_api::v1::ResourceProviderInfo;
+use mesos_api::v1::resource_provider_info::Storage;
 use mesos_resources::{Resource, Scalar};
 use mesos_storage::disks::Owner;
 use mesos_storage::provider::Settings;
-use serde_json::Value;
 use stout::{Bytes, duration};
 
 use crate::manager::validate_type_and_name;
@@ -27,17 +26,24 @@ const NEVER: Duration = Duration::from_hours(365 * 24);
 /// Returns a message that names the invalid field.
 pub fn check(info: &ResourceProviderInfo) -> Result<(), String> {
     validate_type_and_name(&info.r#type, &info.name)?;
-    let plugin = &info.storage.as_ref().ok_or("'storage' is required")?.plugin;
+    let storage = info.storage.as_ref().ok_or("'storage' is required")?;
+    let plugin = &storage.plugin;
+    if !plugin.endpoints.is_empty() || plugin.target_path_root.is_some() || plugin.target_path_exists() {
+        return Err(
+            "storage.plugin: 'endpoints' and 'target_path_*' apply only to --csi_plugin_config_dir".into()
+        );
+    }
     validate_type_and_name(&plugin.r#type, &plugin.name)
         .map_err(|error| format!("storage.plugin: {error}"))?;
     check_containers(plugin, "storage.plugin.containers")?;
     let owner = Owner { id: "id".into(), reservations: info.default_reservations.clone() };
     Resource::from_proto(owner.pool("profile", Scalar::from_f64(1.0)))
         .map_err(|error| format!("'default_reservations' is invalid: {error}"))?;
-    settings(plugin).map(drop)
+    settings(storage).map(drop)
 }
 
-pub(super) fn settings(plugin: &CsiPluginInfo) -> Result<Settings, String> {
+pub(super) fn settings(storage: &Storage) -> Result<Settings, String> {
+    let plugin = &storage.plugin;
     let mut settings = Settings::default();
     if let Some(text) = variable(plugin, CAPACITY_VARIABLE) {
         let capacity: Bytes =
@@ -52,35 +58,12 @@ pub(super) fn settings(plugin: &CsiPluginInfo) -> Result<Settings, String> {
         }
         settings.refresh_interval = interval.min(NEVER);
     }
-    Ok(settings)
-}
-
-/// Carries over `storage.reconciliation_interval_seconds` of Mesos 1.9, for which the Mesos 1.5 message has no
-/// field. `json` is the document that `info` was read from.
-///
-/// # Errors
-///
-/// Returns a message that names the invalid field.
-pub fn parse_later_fields(info: &mut ResourceProviderInfo, json: &Value) -> Result<(), String> {
-    let Some(seconds) = json.pointer("/storage/reconciliation_interval_seconds").filter(|it| !it.is_null())
-    else {
-        return Ok(());
-    };
-    let interval = seconds.as_f64().and_then(|seconds| Duration::try_from_secs_f64(seconds).ok());
-    let interval =
-        interval.ok_or("'storage.reconciliation_interval_seconds' must be a number that is not negative")?;
-    let value = Some(duration::format(if interval.is_zero() { NEVER } else { interval }));
-    for container in info.storage.iter_mut().flat_map(|storage| &mut storage.plugin.containers) {
-        let variables =
-            &mut container.command.get_or_insert_default().environment.get_or_insert_default().variables;
-        variables.retain(|variable| variable.name != REFRESH_VARIABLE);
-        variables.push(Variable {
-            name: REFRESH_VARIABLE.to_owned(),
-            value: value.clone(),
-            ..Variable::default()
-        });
+    if let Some(seconds) = storage.reconciliation_interval_seconds {
+        let interval = Duration::try_from_secs_f64(seconds)
+            .map_err(|_| "'storage.reconciliation_interval_seconds' must be a number that is not negative")?;
+        settings.refresh_interval = if interval.is_zero() { NEVER } else { interval.min(NEVER) };
     }
-    Ok(())
+    Ok(settings)
 }
 
 #[cfg(test)]
@@ -143,9 +126,8 @@ mod tests {
                 r#""storage":{"#,
                 &format!(r#""storage":{{"reconciliation_interval_seconds":{seconds},"#),
             );
-            let mut info = info(&json);
-            parse_later_fields(&mut info, &serde_json::from_str(&json).unwrap())?;
-            settings(&info.storage.unwrap().plugin).map(|settings| settings.refresh_interval)
+            let info = info(&json);
+            settings(&info.storage.unwrap()).map(|settings| settings.refresh_interval)
         };
         assert_eq!((interval("2.5"), interval("0")), (Ok(Duration::from_millis(2500)), Ok(NEVER)));
         assert!(interval("-1").unwrap_err().contains("'storage.reconciliation_interval_seconds'"));

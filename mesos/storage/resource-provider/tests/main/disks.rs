@@ -125,7 +125,7 @@ async fn destroying_a_persistent_volume_wipes_it() {
     let info = volume.disk.as_mut().unwrap();
     info.persistence = Some(mesos_api::json::from_str(r#"{"id":"p"}"#).unwrap());
     info.volume = Some(mesos_api::json::from_str(r#"{"container_path":"p","mode":"RW"}"#).unwrap());
-    let reserve = Some(Reserve { resources: vec![disk] });
+    let reserve = Some(Reserve { resources: vec![disk], ..Default::default() });
     let create = Some(Create { volumes: vec![volume.clone()] });
     let destroy = Some(Destroy { volumes: vec![volume.clone()] });
     let reserve = Operation { r#type: Some(Type::Reserve.into()), reserve, ..Default::default() };

@@ -1,6 +1,7 @@
 //! `cgroups/cpu`: limits and measures a container's CPU usage.
 
 use mesos_api::v1::ResourceStatistics;
+use mesos_container::Limits;
 use mesos_linux::cgroups::{Cgroup, Version};
 use nix::unistd::{SysconfVar, sysconf};
 
@@ -53,19 +54,24 @@ impl Cpu {
         let Some(cpus) = subject.record.resources.limits().cpus else { return Ok(()) };
         let revocable = self.revocable_low_priority && subject.record.resources.has_revocable("cpus");
         let shares = ((if revocable { SHARES_REVOCABLE } else { SHARES } * cpus) as u64).max(SHARES_MIN);
-        let quota = ((PERIOD as f64 * cpus) as u64).max(QUOTA_MIN);
+        let limits = subject.record.limits.or(Limits { cpus: self.limits.then_some(cpus), mem_bytes: None });
+        let quota = limits.finite().cpus.map(|cpus| ((PERIOD as f64 * cpus) as u64).max(QUOTA_MIN));
         match self.cpu.version() {
             Version::V1 => {
                 cgroup.write("cpu.shares", shares)?;
-                if self.limits {
+                if let Some(quota) = quota {
                     cgroup.write("cpu.cfs_period_us", PERIOD)?;
                     cgroup.write("cpu.cfs_quota_us", quota)?;
+                } else if cgroup.has("cpu.cfs_quota_us") {
+                    cgroup.write("cpu.cfs_quota_us", -1)?;
                 }
             }
             Version::V2 => {
                 cgroup.write("cpu.weight", weight(shares))?;
-                if self.limits {
+                if let Some(quota) = quota {
                     cgroup.write("cpu.max", format_args!("{quota} {PERIOD}"))?;
+                } else if cgroup.has("cpu.max") {
+                    cgroup.write("cpu.max", "max")?;
                 }
             }
         }
@@ -120,7 +126,7 @@ impl Isolator for Cpu {
             statistics.processes = Some(subtree.iter().flat_map(Cgroup::processes).flatten().count() as u32);
             statistics.threads = Some(subtree.iter().flat_map(Cgroup::threads).sum::<usize>() as u32);
         }
-        if self.limits {
+        if self.limits || subject.record.limits.cpus.is_some() {
             let count = |name| value(name).map(|value| u32::try_from(value).unwrap_or(u32::MAX));
             statistics.cpus_nr_periods = count("nr_periods");
             statistics.cpus_nr_throttled = count("nr_throttled");

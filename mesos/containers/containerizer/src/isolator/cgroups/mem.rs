@@ -79,13 +79,15 @@ pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Bo
 
 /// Sets the memory limits. The hard limit is never lowered, because that could kill a container that
 /// currently uses more.
-fn set_limits(cgroup: &Cgroup, limit: u64, swap: bool) -> Result<(), KernelError> {
+fn set_limits(cgroup: &Cgroup, request: u64, limit: u64, swap: bool) -> Result<(), KernelError> {
     let [soft, hard] = match cgroup.version() {
         Version::V1 => ["memory.soft_limit_in_bytes", "memory.limit_in_bytes"],
         // Memory below `memory.low` is reclaimed last.
         Version::V2 => ["memory.low", "memory.max"],
     };
-    cgroup.write(soft, limit)?;
+    // The hard limit alone cannot tell a new cgroup from one with an infinite limit.
+    let is_new = !cgroup.read_number(soft).is_ok_and(|soft| (1..UNLIMITED).contains(&soft));
+    cgroup.write(soft, request)?;
     if cgroup.version() == Version::V2 {
         // A cgroup has no more protection than its parent, which holds only containers.
         cgroup.write("../memory.low", "max")?;
@@ -97,7 +99,7 @@ fn set_limits(cgroup: &Cgroup, limit: u64, swap: bool) -> Result<(), KernelError
         Version::V2 => cgroup.write("memory.swap.max", 0),
     };
     // Order matters: the memory limit can never exceed the combined memory and swap limit.
-    if now >= UNLIMITED {
+    if is_new && now >= UNLIMITED {
         cgroup.write(hard, limit)?;
         with_swap()
     } else if limit > now {
@@ -227,8 +229,10 @@ impl Isolator for Memory {
     }
 
     fn update(&self, subject: &Subject) -> Result<(), BoxError> {
-        let Some(limit) = subject.record.resources.limits().mem_bytes else { return Ok(()) };
-        Ok(set_limits(&self.memory.cgroup(subject), limit.max(MEMORY_MIN), self.swap)?)
+        let Some(request) = subject.record.resources.limits().mem_bytes else { return Ok(()) };
+        let request = request.max(MEMORY_MIN);
+        let limit = subject.record.limits.mem_bytes.map_or(request, |limit| limit.max(request));
+        Ok(set_limits(&self.memory.cgroup(subject), request, limit, self.swap)?)
     }
 
     fn usage(
@@ -305,7 +309,7 @@ mod tests {
             if limit > 64 << 20 {
                 write("memory.max", "67108864");
             }
-            set_limits(&cgroup, limit, false).unwrap();
+            set_limits(&cgroup, limit, limit, false).unwrap();
             assert_eq!(cgroup.read_number("memory.low").unwrap(), limit);
             assert_eq!(cgroup.read_number("memory.max").unwrap(), hard);
         }

@@ -9,14 +9,11 @@ use std::rc::Rc;
 use std::sync::Arc;
 use std::time::Duration;
 
-use mesos_api::v1::task_status::Reason;
-use mesos_api::v1::{ResourceStatistics, TaskState};
+use mesos_api::v1::ResourceStatistics;
 use nix::fcntl::{OFlag, open};
 use nix::sys::stat::Mode;
-use stout::Bytes;
 
 use super::{Quota, quotas};
-use crate::Termination;
 use crate::isolation::IsolationOptions;
 use crate::isolator::container_map::ContainerMap;
 use crate::isolator::{BoxError, Isolator, Launch, LimitWatch, Subject};
@@ -40,19 +37,6 @@ pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Bo
         quotas: Arc::default(),
         used: Arc::default(),
     }))
-}
-
-impl Quota {
-    fn limitation(&self, used: u64) -> Termination {
-        let (used, bytes) = (Bytes(used), Bytes(self.bytes));
-        Termination {
-            state: Some(TaskState::TaskFailed),
-            reason: Some(Reason::ContainerLimitationDisk),
-            message: Some(format!("Disk usage ({used}) exceeds quota ({bytes})")),
-            limited_resources: self.resources.clone(),
-            ..Termination::default()
-        }
-    }
 }
 
 /// Returns the disk usage below a directory, counting each file once. Symlinks are not followed, so volumes

@@ -6,22 +6,41 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::sync::OnceLock;
 use std::sync::{Mutex, PoisonError};
+use std::time::Duration;
 
+use libprocess::Node;
+use libprocess::metrics::PullGauge;
 use mesos_api::v1::ResourceStatistics;
 use mesos_container::Id;
 use mesos_linux::xfs::{Directory, Quotas};
 use stout::interval::IntervalSet;
 
 use super::{Quota, quotas};
+use crate::Termination;
 use crate::isolation::IsolationOptions;
+use crate::isolator::LimitWatch;
+use crate::isolator::container_map::ContainerMap;
 use crate::isolator::{BoxError, Isolator, Launch, Subject};
 use crate::launch_info::LaunchInfo;
 use crate::usage::Processes;
 
+/// The number of project IDs that a metric examines. IDs are assigned in ascending order.
+const SCANNED_MAX: usize = 100_000;
+
+/// How far a container may exceed its quota before it is killed, so that the excess can be measured.
+const KILL_HEADROOM_BYTES: u64 = 10 << 20;
+
 struct Xfs {
     projects: IntervalSet<u32>,
     enforce: bool,
+    /// The interval of the usage checks, if containers are killed for exceeding a quota.
+    kill_interval: Option<Duration>,
+    quotas: Arc<ContainerMap<Vec<Quota>>>,
+    work_dir: PathBuf,
+    gauges: OnceLock<Vec<PullGauge>>,
     /// The directories that each container uses. The lock is held while project IDs are allocated.
     used: Mutex<BTreeMap<Id, BTreeSet<PathBuf>>>,
 }
@@ -32,7 +51,16 @@ pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Bo
     if projects.is_empty() || projects.contains(0) {
         return Err("--xfs_project_range must not be empty or include 0".into());
     }
-    let xfs = Xfs { projects, enforce: options.enforce_container_disk_quota, used: Mutex::default() };
+    let kills = options.enforce_container_disk_quota && options.xfs_kill_containers;
+    let xfs = Xfs {
+        projects,
+        enforce: options.enforce_container_disk_quota,
+        work_dir: options.work_dir.clone(),
+        kill_interval: kills.then(|| options.container_disk_watch_interval.max(Duration::from_millis(1))),
+        quotas: Arc::default(),
+        gauges: OnceLock::new(),
+        used: Mutex::default(),
+    };
     // The directory does not exist yet on an agent's first start.
     let work_dir = options.work_dir.ancestors().find(|path| path.exists()).unwrap_or(Path::new("."));
     xfs.open(work_dir).map_err(|error| {
@@ -47,6 +75,13 @@ pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Bo
 /// Returns the quotas to enforce. A `MOUNT` disk is already limited by its size.
 fn enforceable_quotas(subject: &Subject) -> Vec<Quota> {
     quotas(subject).into_iter().filter(|quota| !quota.is_mounted()).collect()
+}
+
+fn excess(quota: &Quota) -> Option<Termination> {
+    let directory = Directory::open(&quota.directory).ok()?;
+    let project = directory.project().ok().filter(|project| *project != 0)?;
+    let used = directory.used(project).ok()?.bytes;
+    (used > quota.bytes).then(|| quota.limitation(used))
 }
 
 impl Xfs {
@@ -83,7 +118,8 @@ impl Xfs {
     fn set_quota(&self, quota: &Quota) -> io::Result<()> {
         let directory = self.open(&quota.directory)?;
         let project = self.project(&directory)?.map_or_else(|| self.assign(&directory), Ok)?;
-        directory.limit(project, self.enforce.then_some(quota.bytes))
+        let headroom = self.kill_interval.map_or(0, |_| KILL_HEADROOM_BYTES);
+        directory.limit(project, self.enforce.then_some(quota.bytes.saturating_add(headroom)))
     }
 
     /// Removes a directory's limit, because even deleting the directory may need a little space.
@@ -125,7 +161,20 @@ impl Isolator for Xfs {
     }
 
     fn update(&self, subject: &Subject) -> Result<(), BoxError> {
-        self.set(&subject.id, &enforceable_quotas(subject))
+        self.set(&subject.id, &self.quotas.insert(&subject.id, enforceable_quotas(subject)))
+    }
+
+    fn watch(&self, subject: &Subject) -> Option<LimitWatch> {
+        let (interval, all, id) = (self.kill_interval?, Arc::clone(&self.quotas), subject.id.clone());
+        Some(Box::pin(async move {
+            loop {
+                let quotas = all.get(&id)?;
+                match tokio::task::spawn_blocking(move || quotas.iter().find_map(excess)).await.ok()? {
+                    None => tokio::time::sleep(interval).await,
+                    exceeded => return exceeded,
+                }
+            }
+        }))
     }
 
     fn usage(
@@ -143,7 +192,30 @@ impl Isolator for Xfs {
     }
 
     fn cleanup(&self, subject: &Subject) -> Result<(), BoxError> {
+        self.quotas.remove(&subject.id);
         self.set(&subject.id, &[])
+    }
+
+    fn register_metrics(&self, node: &Node) {
+        let (projects, work_dir, total) =
+            (self.projects.clone(), self.work_dir.clone(), self.projects.count());
+        let count_free = move || {
+            let directory = Directory::open(&work_dir).ok()?;
+            let used = projects
+                .iter()
+                .take(SCANNED_MAX)
+                .filter(|id| directory.used(*id).is_ok_and(|it| it.files > 0));
+            Some(total as f64 - used.count() as f64)
+        };
+        let free = move || {
+            let count_free = count_free.clone();
+            async move { tokio::task::spawn_blocking(count_free).await.ok().flatten() }
+        };
+        let gauges = [
+            node.metrics().pull("containerizer/mesos/disk/project_ids_total", move || total as f64),
+            node.metrics().pull_later("containerizer/mesos/disk/project_ids_free", free),
+        ];
+        self.gauges.get_or_init(|| gauges.into_iter().flatten().collect());
     }
 }
 

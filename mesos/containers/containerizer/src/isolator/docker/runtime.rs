@@ -6,18 +6,20 @@ use crate::isolation::IsolationOptions;
 use crate::isolator::{BoxError, Isolator, Launch};
 use crate::launch_info::LaunchInfo;
 
-struct Runtime;
+struct Runtime {
+    ignored: bool,
+}
 
 pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, BoxError> {
     match options.uses("filesystem/linux") {
-        true => Ok(Box::new(Runtime)),
+        true => Ok(Box::new(Runtime { ignored: options.docker_ignore_runtime })),
         false => Err("filesystem/linux is required: add it to --isolation".into()),
     }
 }
 
 impl Isolator for Runtime {
     fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), BoxError> {
-        if let Some(image) = &launch.config.image {
+        if let Some(image) = launch.config.image.as_ref().filter(|_| !self.ignored) {
             // Variables from any other source override the image's.
             let others = std::mem::take(&mut info.environment);
             info.environment = image.environment();

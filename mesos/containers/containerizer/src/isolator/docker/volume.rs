@@ -18,8 +18,13 @@ use crate::isolator::volumes::{bind, volumes};
 use crate::isolator::{BoxError, Isolator, Launch, Subject};
 use crate::launch_info::{LaunchInfo, RootedPath};
 use crate::runtime::{ContainerDir, RuntimeDir};
+use crate::sandbox;
+use crate::volumes::change_owner;
 
-struct Volumes(PendingCleanups<Plugins>);
+struct Volumes {
+    cleanups: PendingCleanups<Plugins>,
+    changes_owner: bool,
+}
 
 /// The plugin search path.
 struct Plugins(String);
@@ -44,7 +49,10 @@ pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Bo
         return Err("filesystem/linux is required: add it to --isolation".into());
     }
     let plugins = Plugins(options.docker_volume_plugins_dir.clone());
-    Ok(Box::new(Volumes(PendingCleanups::new(options, "docker_volume", plugins))))
+    Ok(Box::new(Volumes {
+        cleanups: PendingCleanups::new(options, "docker_volume", plugins),
+        changes_owner: options.docker_volume_chown,
+    }))
 }
 
 /// Validates a name, which is used in paths both here and in plugins.
@@ -84,19 +92,20 @@ impl Volumes {
             name: checked("name", &volume.name)?,
             user: format!("mesos-{}-{}", subject.id, acquired.len()),
         };
-        let (driver, request) = (Driver::find(&self.0.releaser.0, &mounted.driver)?, mounted.request());
+        let (driver, request) =
+            (Driver::find(&self.cleanups.releaser.0, &mounted.driver)?, mounted.request());
         driver.call("Plugin.Activate", &json!({}))??;
         create_if_missing(&driver, volume)?;
         if acquired.is_empty() {
-            self.0.open(subject)?;
+            self.cleanups.open(subject)?;
         }
         acquired.push(mounted);
-        self.0.checkpoint(&subject.id, acquired)?;
+        self.cleanups.checkpoint(&subject.id, acquired)?;
         let response = driver.call("VolumeDriver.Mount", &request)?;
         if response.is_err() {
             // Unmounting after a rejected mount could take the volume away from another container.
             acquired.pop();
-            self.0.checkpoint(&subject.id, acquired)?;
+            self.cleanups.checkpoint(&subject.id, acquired)?;
         }
         let path = response?["Mountpoint"].as_str().map(PathBuf::from);
         Ok(path
@@ -131,6 +140,12 @@ impl Isolator for Volumes {
             let Some(source) = source.and_then(|source| source.docker_volume.as_ref()) else { continue };
             let path = self.mount(launch.subject, source, &mut acquired);
             let path = path.map_err(|problem| format!("volume '{}': {problem}", volume.container_path))?;
+            if self.changes_owner
+                && let Some((user, group)) = sandbox::owner(launch.subject.record.user.as_deref())?
+            {
+                change_owner(&path, (user.as_raw(), group.as_raw()))
+                    .map_err(|error| format!("failed to change the owner of {}: {error}", path.display()))?;
+            }
             bind(launch, info, volume, RootedPath::at(path))?;
             info.volumes.insert(index);
         }
@@ -138,10 +153,10 @@ impl Isolator for Volumes {
     }
 
     fn cleanup(&self, subject: &Subject) -> Result<(), BoxError> {
-        self.0.close(subject)
+        self.cleanups.close(subject)
     }
 
     fn retry_cleanup(&self, runtime: &RuntimeDir) -> Result<(), BoxError> {
-        self.0.release_due(runtime)
+        self.cleanups.release_due(runtime)
     }
 }

@@ -1,6 +1,10 @@
 //! `linux/seccomp`: restricts a container's system calls.
 
+use std::path::{Component, Path, PathBuf};
+
+use mesos_api::v1::SeccompInfo;
 use mesos_linux::capabilities::Capabilities;
+use mesos_linux::seccomp::Filters;
 use mesos_linux::seccomp::Profile;
 
 use crate::isolation::IsolationOptions;
@@ -11,29 +15,55 @@ use crate::launch_info::LaunchInfo;
 const PROFILE_SIZE_MAX: u64 = 1 << 20;
 
 struct Seccomp {
-    profile: Profile,
+    directory: PathBuf,
+    default_profile: Option<Profile>,
     /// The capabilities of containers that have no bounding set of their own.
     default_capabilities: Capabilities,
 }
 
 pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, BoxError> {
-    let path = options
-        .seccomp_profile
-        .as_ref()
-        .ok_or("a profile is required: set --seccomp_config_dir and --seccomp_profile_name")?;
+    let default_path = options.seccomp_profile.as_deref();
+    let directory = options.seccomp_config_dir.as_deref().or(default_path.and_then(Path::parent));
+    let directory = directory
+        .ok_or("a profile is required: set --seccomp_config_dir, and --seccomp_profile_name for a default")?;
+    let default_capabilities = Capabilities::bounding()?;
+    let default_profile = default_path.map(|path| read(path, default_capabilities)).transpose()?;
+    Ok(Box::new(Seccomp { directory: directory.to_owned(), default_profile, default_capabilities }))
+}
+
+/// Reads a profile and checks that it compiles.
+fn read(path: &Path, capabilities: Capabilities) -> Result<Profile, String> {
     let invalid = |problem: String| format!("profile {}: {problem}", path.display());
     let text = stout::fs::read_text(path, PROFILE_SIZE_MAX).map_err(|error| invalid(error.to_string()))?;
     let profile: Profile = serde_json::from_str(&text).map_err(|error| invalid(error.to_string()))?;
-    let default_capabilities = Capabilities::bounding()?;
-    profile.compile(default_capabilities).map_err(invalid)?;
-    Ok(Box::new(Seccomp { profile, default_capabilities }))
+    profile.compile(capabilities).map_err(invalid)?;
+    Ok(profile)
+}
+
+impl Seccomp {
+    fn requested(&self, request: &SeccompInfo, capabilities: Capabilities) -> Result<Filters, String> {
+        match (request.profile_name.as_deref().map(Path::new), request.unconfined()) {
+            (None, true) => Ok(Filters::default()),
+            (Some(name), false) if name.components().all(|part| matches!(part, Component::Normal(_))) => {
+                read(&self.directory.join(name), capabilities)?.compile(capabilities)
+            }
+            (Some(_), false) => Err("'seccomp.profile_name' must be a file in --seccomp_config_dir".into()),
+            _ => Err("'seccomp' must set exactly one of 'profile_name' and 'unconfined'".into()),
+        }
+    }
 }
 
 impl Isolator for Seccomp {
     /// Runs after `linux/capabilities`, because a profile's rules can depend on capabilities.
-    fn prepare(&self, _: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), BoxError> {
-        info.seccomp =
-            self.profile.compile(info.bounding_capabilities.unwrap_or(self.default_capabilities))?;
+    fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), BoxError> {
+        let capabilities = info.bounding_capabilities.unwrap_or(self.default_capabilities);
+        if let Some(request) = launch.linux_info().and_then(|linux| linux.seccomp.as_ref()) {
+            info.seccomp = self.requested(request, capabilities)?;
+        } else if let Some(target) = launch.debug_target()? {
+            info.seccomp = target.into_workload_isolation().seccomp;
+        } else if let Some(profile) = &self.default_profile {
+            info.seccomp = profile.compile(capabilities)?;
+        }
         Ok(())
     }
 }

@@ -19,8 +19,7 @@ pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Bo
 
 impl Isolator for Pid {
     fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), BoxError> {
-        let linux = launch.config.container.as_ref().and_then(|container| container.linux_info.as_ref());
-        let shares = linux.is_some_and(|linux| linux.share_pid_namespace());
+        let shares = launch.linux_info().is_some_and(|linux| linux.share_pid_namespace());
         match launch.parent {
             Some(parent) if shares || launch.config.class == ContainerClass::Debug => {
                 info.children = Children::In(of(Namespace::Pid, parent)?);

@@ -1,6 +1,7 @@
 //! `volume/host_path`: mounts host files and directories into a container.
 
 use std::path::Path;
+use std::path::{Component, PathBuf};
 
 use mesos_api::v1::Volume;
 use mesos_api::v1::mount_propagation::Mode;
@@ -11,11 +12,16 @@ use crate::isolation::IsolationOptions;
 use crate::isolator::{BoxError, Isolator, Launch};
 use crate::launch_info::{LaunchInfo, RootedPath};
 
-struct HostPath;
+struct HostPath {
+    /// The directories in which missing paths are created.
+    creatable: Vec<PathBuf>,
+}
 
 pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, BoxError> {
+    let listed = options.host_path_volume_force_creation.iter().flat_map(std::env::split_paths);
+    let creatable = listed.filter(|path| path.is_absolute()).collect();
     match options.uses("filesystem/linux") || options.uses("filesystem/shared") {
-        true => Ok(Box::new(HostPath)),
+        true => Ok(Box::new(HostPath { creatable })),
         false => Err("filesystem/linux is required: add it to --isolation".into()),
     }
 }
@@ -37,13 +43,27 @@ fn host_path(volume: &Volume) -> Result<Option<&str>, BoxError> {
     Ok(Some(&host.path))
 }
 
+impl HostPath {
+    /// Returns the source for a missing path, which is created when it is mounted.
+    fn create_directory(&self, path: &str) -> Result<RootedPath, BoxError> {
+        let mut roots = self.creatable.iter();
+        let found =
+            roots.find_map(|root| Some(RootedPath::new(root, Path::new(path).strip_prefix(root).ok()?)));
+        let source = found.filter(|it| !it.path.components().any(|part| part == Component::ParentDir));
+        let source = source.ok_or_else(|| format!("volume source '{path}' does not exist on this host"))?;
+        std::fs::create_dir_all(&source.root)
+            .map_err(|error| format!("failed to create '{path}': {error}"))?;
+        Ok(source)
+    }
+}
+
 impl Isolator for HostPath {
     fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), BoxError> {
         for (index, volume) in volumes(launch).filter(|(_, volume)| volume.image.is_none()) {
             let Some(path) = host_path(volume)? else { continue };
             match Path::new(path).is_absolute() {
                 true if Path::new(path).exists() => bind(launch, info, volume, RootedPath::at(path))?,
-                true => return Err(format!("volume source '{path}' does not exist on this host").into()),
+                true => bind(launch, info, volume, self.create_directory(path)?)?,
                 false => bind_from_sandbox(launch, info, volume, &launch.subject.record, Path::new(path))?,
             }
             info.volumes.insert(index);

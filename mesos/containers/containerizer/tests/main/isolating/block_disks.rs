@@ -129,12 +129,12 @@ fn block_disk_follows_updates_with_and_without_a_rootfs() {
             for (mode, expected) in [("RO", "r-\n"), ("RW", "rw\nwritten\n")] {
                 let resources = ["devices/node", "file"].map(|path| block(Some((path, mode))));
                 f.containerizer
-                    .update(id, resources.into(), [node.clone(), file.clone()].into())
+                    .update(id, resources.into(), Default::default(), [node.clone(), file.clone()].into())
                     .await
                     .unwrap();
                 assert_eq!(run_debug(&f, nested(id, mode), &script).await, expected, "{id}");
                 if id == &image || mode == "RW" {
-                    f.containerizer.update(id, Vec::new(), [].into()).await.unwrap();
+                    f.containerizer.update(id, Vec::new(), Default::default(), [].into()).await.unwrap();
                     assert_eq!([owner(&node.directory), owner(&file.directory)], [0, 0]);
                     run_debug(
                         &f,
@@ -174,7 +174,10 @@ fn block_disk_rules_coexist_with_gpus() {
             ("both", vec![gpu, block(Some(("devices/node", "RO")))], Some(&node), "r-\nrw\n"),
             ("disk", vec![block(None)], Some(&node), "rw\n--\n"),
         ] {
-            f.containerizer.update(&id, resources, volume.into_iter().cloned().collect()).await.unwrap();
+            f.containerizer
+                .update(&id, resources, Default::default(), volume.into_iter().cloned().collect())
+                .await
+                .unwrap();
             assert_eq!(run_debug(&f, nested(&id, name), &script).await, expected, "{name}");
         }
         f
@@ -243,7 +246,10 @@ fn volume_that_is_a_symlink_has_an_owner_and_a_mode() {
                 .unwrap();
             f.wait_for_file(id, "up").await;
             run_debug(&f, nested(id, "1"), "touch a/new && ls b/ && ! touch b/new").await;
-            f.containerizer.update(id, vec![read_only("c")], [a, c].into()).await.unwrap();
+            f.containerizer
+                .update(id, vec![read_only("c")], Default::default(), [a, c].into())
+                .await
+                .unwrap();
             run_debug(&f, nested(id, "2"), "rm a/new && ls c/ && ! touch c/new").await;
         }
         f

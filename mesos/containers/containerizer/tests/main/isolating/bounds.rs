@@ -53,7 +53,10 @@ fn cpus_set_shares_and_an_enforced_quota() {
         assert!(usage.cpus_throttled_time_secs.unwrap() > 0.0 && usage.cpus_user_time_secs.is_some());
         assert_eq!((usage.processes, usage.threads, usage.cpus_limit), (Some(1), Some(1), Some(0.1)));
 
-        f.containerizer.update(&id, vec![resource("cpus", 2.0)], Default::default()).await.unwrap();
+        f.containerizer
+            .update(&id, vec![resource("cpus", 2.0)], Default::default(), Default::default())
+            .await
+            .unwrap();
         let child = nested(&id, "child");
         assert_eq!(f.run(&child, &cat_cgroup_files("cpu", &["cpu.shares"])).await, exited(0));
         assert_eq!(f.read(&child, "stdout"), "2048\n");
@@ -99,7 +102,10 @@ fn memory_is_measured_and_its_hard_limit_is_never_lowered() {
         config.resources = vec![resource("mem", 64.0)];
         f.containerizer.launch(&id, config).await.unwrap();
         let limits = async |mem| {
-            f.containerizer.update(&id, vec![resource("mem", mem)], Default::default()).await.unwrap();
+            f.containerizer
+                .update(&id, vec![resource("mem", mem)], Default::default(), Default::default())
+                .await
+                .unwrap();
             let child = nested(&id, &format!("for-{mem}"));
             let files = ["memory.soft_limit_in_bytes", "memory.limit_in_bytes"];
             assert_eq!(f.run(&child, &cat_cgroup_files("memory", &files)).await, exited(0));

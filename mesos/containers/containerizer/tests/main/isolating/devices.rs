@@ -102,7 +102,10 @@ fn gpus_are_assigned_exclusively() {
         let error = launch(&f, &more).await.unwrap_err().to_string();
         assert!(error.contains("1 gpus were requested, but only 0 are available"), "{error}");
         for (id, gpus) in [(&one, 0.0), (&other, 2.0)] {
-            f.containerizer.update(id, vec![resource("gpus", gpus)], Default::default()).await.unwrap();
+            f.containerizer
+                .update(id, vec![resource("gpus", gpus)], Default::default(), Default::default())
+                .await
+                .unwrap();
         }
         assert_eq!((has(&f, &one).await, has(&f, &other).await), ([false, false], [true, true]));
         assert!(is_permitted(&f, &one, ": </dev/zero").await);

@@ -18,6 +18,7 @@ fixture::tests![
     perf_events_are_counted_in_v2,
     other_v2_controllers_are_enabled_and_block_io_is_measured,
     xfs_limits_sandbox_and_volume_separately,
+    xfs_kills_a_container_over_its_quota_on_request,
     xfs_only_measures_without_enforcement_and_reuses_project_ids,
 ];
 
@@ -135,11 +136,30 @@ fn xfs_limits_sandbox_and_volume_separately() {
 
         let f = f.restarted().await;
         f.containerizer.recover(Vec::new()).await.unwrap();
-        f.containerizer.update(&id, vec![resource("disk", 4.0), disk], config.volumes).await.unwrap();
+        f.containerizer
+            .update(&id, vec![resource("disk", 4.0), disk], Default::default(), config.volumes)
+            .await
+            .unwrap();
         assert!(fits(&f, &id, "a", 3).await && !fits(&f, &id, "a", 5).await);
         let usage = f.containerizer.usage(&id).await.unwrap();
         assert_eq!(usage.disk_limit_bytes, Some(4 << 20));
         assert!(usage.disk_statistics[1].used_bytes >= Some(3 << 20), "{usage:?}");
+        f
+    });
+}
+
+fn xfs_kills_a_container_over_its_quota_on_request() {
+    let container_disk_watch_interval = std::time::Duration::from_millis(50);
+    let options = IsolationOptions {
+        xfs_kill_containers: true,
+        container_disk_watch_interval,
+        ..xfs("[300-399]", true)
+    };
+    isolated_with(options, |f| async {
+        let id = ContainerId::from("c");
+        launch(&f, &id, ("disk", 1.0), "dd if=/dev/zero of=a bs=1M count=3; exec sleep 600").await;
+        let end = f.containerizer.wait(&id).await.unwrap().unwrap();
+        assert!(end.message.unwrap().contains("exceeds quota"));
         f
     });
 }

@@ -112,7 +112,10 @@ fn volumes_can_be_added_and_removed_in_a_running_container_with_rootfs() {
         };
         // Request the update before there is a root filesystem to mount into.
         let launched = f.containerizer.launch(&id, config);
-        f.containerizer.update(&id, Vec::new(), [a.clone(), b.clone()].into()).await.unwrap();
+        f.containerizer
+            .update(&id, Vec::new(), Default::default(), [a.clone(), b.clone()].into())
+            .await
+            .unwrap();
         launched.await.unwrap();
         assert_eq!(run_debug(&f, nested(&id, "1"), "cat data/*/name && touch data/b/new").await, "ab");
         assert!(b.directory.join("new").exists() && !f.sandbox(&id).join("data/b/name").exists());
@@ -122,13 +125,13 @@ fn volumes_can_be_added_and_removed_in_a_running_container_with_rootfs() {
         let disk = json!({ "volume": { "container_path": "data/c", "mode": "RO" } });
         let disk =
             v1::Resource { disk: Some(mesos_api::json::from_value(&disk).unwrap()), ..resource("disk", 1.0) };
-        f.containerizer.update(&id, vec![disk], [c].into()).await.unwrap();
+        f.containerizer.update(&id, vec![disk], Default::default(), [c].into()).await.unwrap();
         assert_eq!(run_debug(&f, nested(&id, "2"), "cat data/*/name && ! touch data/c/new").await, "c");
 
         // A symlink to a host directory does not resolve.
         symlink(&a.directory, f.sandbox(&id).join("out")).unwrap();
         let misled = Volume { path: "out/b".into(), ..b };
-        assert!(f.containerizer.update(&id, Vec::new(), [misled].into()).await.is_err());
+        assert!(f.containerizer.update(&id, Vec::new(), Default::default(), [misled].into()).await.is_err());
         assert!(a.directory.join("name").exists() && !a.directory.join("b").exists());
         f
     });

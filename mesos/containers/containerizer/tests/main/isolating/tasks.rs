@@ -95,7 +95,10 @@ fn task_is_throttled_to_its_own_cpus() {
         assert_eq!((all.cpus_nr_throttled, all.processes), (Some(0), Some(2)));
         // The root's quota can be lowered below the task's as soon as the task has terminated.
         f.containerizer.destroy(&task).await.unwrap();
-        f.containerizer.update(&root, vec![resource("cpus", 0.04)], Default::default()).await.unwrap();
+        f.containerizer
+            .update(&root, vec![resource("cpus", 0.04)], Default::default(), Default::default())
+            .await
+            .unwrap();
         f
     });
 }

@@ -65,7 +65,7 @@ fn linked_volume_follows_the_access_mode_of_its_resource() {
         f.containerizer.launch(&id, config).await.unwrap();
         run_debug(&f, nested(&id, "1"), "ls a/ && ! touch a/new").await;
         assert_eq!(f.run(&nested(&id, "2"), "cd ../../a && ! touch new").await, exited(0));
-        f.containerizer.update(&id, read_only("b"), [a, b.clone()].into()).await.unwrap();
+        f.containerizer.update(&id, read_only("b"), Default::default(), [a, b.clone()].into()).await.unwrap();
         fs::write(b.directory.join("file"), "of another").unwrap();
         assert_eq!(
             run_debug(&f, nested(&id, "3"), "cat b/file && touch a/new && ! touch b/new").await,

@@ -30,7 +30,7 @@ pub(super) async fn cpu_cap_is_enforced_measured_and_updated() {
         assert!(used > 0.0 && used < cap * 1.2, "used {used} of {cap} CPUs");
     };
     assert_capped(0.5).await;
-    f.jobs.update(&id("a"), scalar("cpus", 0.2), [].into()).await.unwrap();
+    f.jobs.update(&id("a"), scalar("cpus", 0.2), Default::default(), [].into()).await.unwrap();
     assert_capped(0.2).await;
 }
 
@@ -38,7 +38,7 @@ pub(super) async fn memory_cap_is_enforced_and_updated() {
     let f = capped("windows/mem", scalar("mem", 64.0), probe(&["serve", "0"])).await;
     f.launch("a.over", probe(&["allocate", "200"])).await;
     assert_eq!(f.wait("a.over").await, Exited(1));
-    f.jobs.update(&id("a"), scalar("mem", 512.0), [].into()).await.unwrap();
+    f.jobs.update(&id("a"), scalar("mem", 512.0), Default::default(), [].into()).await.unwrap();
     f.launch("a.within", probe(&["allocate", "200"])).await;
     assert_eq!(f.wait("a.within").await, Exited(0));
 }

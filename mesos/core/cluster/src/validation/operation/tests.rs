@@ -15,6 +15,8 @@ const ALL: AgentCapabilities = AgentCapabilities {
     reservation_refinement: true,
     resource_provider: false,
     resize_volume: true,
+    agent_draining: true,
+    task_resource_limits: true,
     agent_operation_feedback: false,
 };
 
@@ -61,7 +63,10 @@ fn expect(validated: ValidationResult, error: Option<&str>) {
 fn reserve_is_validated() {
     let framework = of_p();
     let check = |resources: Vec<Proto>, error: Option<&str>| {
-        expect(reserve(&Reserve { resources }, Requester::Framework(&framework), ALL), error);
+        expect(
+            reserve(&Reserve { resources, ..Default::default() }, Requester::Framework(&framework), ALL),
+            error,
+        );
     };
     check(reserved("web", Some("p")), None);
     check(resources("cpus:1").to_protos(), Some("is not dynamically reserved"));
@@ -79,7 +84,7 @@ fn reserve_is_validated() {
 fn framework_without_principal_may_reserve_with_or_without_one() {
     let framework = framework("f");
     let validated = |principal| {
-        let reserve = Reserve { resources: reserved("web", principal) };
+        let reserve = Reserve { resources: reserved("web", principal), ..Default::default() };
         super::reserve(&reserve, Requester::Framework(&framework), ALL)
     };
     expect(validated(None), None);
@@ -90,7 +95,7 @@ fn framework_without_principal_may_reserve_with_or_without_one() {
 fn reserve_for_an_unsubscribed_role_is_rejected() {
     let mut framework = of_p();
     framework.roles = BTreeSet::from(["ops".to_owned()]);
-    let reserve = Reserve { resources: reserved("web", Some("p")) };
+    let reserve = Reserve { resources: reserved("web", Some("p")), ..Default::default() };
     expect(
         super::reserve(&reserve, Requester::Framework(&framework), ALL),
         Some("but the framework only has roles '{ ops }'"),
@@ -108,7 +113,7 @@ fn hierarchical_and_refined_reservations_require_agent_capabilities() {
     let check = |resources: &Resources, agent: AgentCapabilities, error: Option<&str>| {
         let mut unallocated = resources.clone();
         unallocated.unallocate();
-        let reserve = Reserve { resources: unallocated.to_protos() };
+        let reserve = Reserve { resources: unallocated.to_protos(), ..Default::default() };
         expect(super::reserve(&reserve, Requester::Operator(Some("p")), agent), error);
     };
     check(&once, ALL, None);
@@ -121,7 +126,7 @@ fn hierarchical_and_refined_reservations_require_agent_capabilities() {
 
 #[test]
 fn operator_cannot_reserve_allocated_resources() {
-    let allocated = Reserve { resources: reserved("web", Some("p")) };
+    let allocated = Reserve { resources: reserved("web", Some("p")), ..Default::default() };
     expect(reserve(&allocated, Requester::Operator(Some("p")), ALL), Some("with an allocated resource"));
 }
 

@@ -215,7 +215,8 @@ impl Allocator {
             Input::Recover { expected_agents, .. } => self.calls.push(format!("recover {expected_agents}")),
             Input::UpdateWeights(weights) => self.calls.push(format!("weights {}", weights.len())),
             Input::UsedUp(agent) => self.calls.push(format!("used up {agent}")),
-            Input::RequestResources { .. }
+            Input::SetConstraints { .. }
+            | Input::RequestResources { .. }
             | Input::UpdateWhitelist(_)
             | Input::GetInverseOfferStatuses { .. }
             | Input::SetQuota { .. }

@@ -61,6 +61,7 @@ pub(super) const LATER_MASTER_CALLS: &[Call] = &[
     ("GET_OPERATIONS", "", "mesos/cli reservations_and_volumes_are_created_and_released"),
     ("GROW_VOLUME", UNKNOWN_VOLUME, "mesos/cli resized_volume_keeps_its_data"),
     ("SHRINK_VOLUME", UNKNOWN_VOLUME, "mesos/cli resized_volume_keeps_its_data"),
+    ("UPDATE_QUOTA", "{}", "mesos/cli quota_config_limits_offers_after_a_failover"),
     ("DRAIN_AGENT", UNKNOWN_AGENT, "mesos/cli agent_is_deactivated_drained_reactivated_and_marked_gone"),
     ("DEACTIVATE_AGENT", UNKNOWN_AGENT, "mesos/cli agent_is_deactivated_drained_reactivated_and_marked_gone"),
     ("REACTIVATE_AGENT", UNKNOWN_AGENT, "mesos/cli agent_is_deactivated_drained_reactivated_and_marked_gone"),
@@ -73,6 +74,29 @@ pub(super) const LATER_AGENT_CALLS: &[Call] = &[
         r#"{"resource_provider_id":{"value":"none"}}"#,
         "mesos/cli marking_a_provider_gone_terminates_its_operations",
     ),
+];
+
+/// The other additions up to Mesos 1.11: version, description and test.
+pub(super) const LATER_FEATURES: &[(&str, &str, &str)] = &[
+    ("1.6", "`max_completion_time`", "mesos/cli task_fails_at_its_max_completion_time"),
+    ("1.6", "Operations `GROW_VOLUME` and `SHRINK_VOLUME`", "mesos/cli resized_volume_keeps_its_data"),
+    ("1.6", "Operation feedback", "mesos/cli marking_a_provider_gone_terminates_its_operations"),
+    ("1.7", "Per-framework metrics", "mesos/cli role_change_rescinds_offers_and_keeps_tasks"),
+    ("1.8", "Executor call `HEARTBEAT`", "mesos/cli executor_heartbeat_is_accepted"),
+    ("1.8", "`seccomp`", "mesos/cli task_seccomp_profile_replaces_the_default"),
+    ("1.8", "`offer_filters`", "mesos/core/allocation offer_filters_replace_the_default_minimum"),
+    ("1.9", "Scheduler call `UPDATE_FRAMEWORK`", "mesos/cli role_change_rescinds_offers_and_keeps_tasks"),
+    ("1.9", "`ipc_mode` and `shm_size`", "mesos/cli ipc_mode_selects_the_namespace_and_shared_memory"),
+    ("1.9", "Registry format", "mesos/core/registry quotas_and_drains_of_mesos_1_11_survive_a_rewrite"),
+    ("1.10", "`limits` and `share_cgroups`", "mesos/cli memory_limit_replaces_the_request_as_the_hard_limit"),
+    ("1.10", "Reservation updates", "mesos/cli reservation_update_moves_a_volume_with_its_data"),
+    (
+        "1.10",
+        "Executor domain socket",
+        "mesos/cli domain_socket_serves_only_the_executor_api_and_survives_a_restart",
+    ),
+    ("1.11", "`CSI_VOLUME`", "mesos/cli multi_writer_volume_is_published_on_two_agents"),
+    ("1.11", "`offer_constraints`", "mesos/cli offer_constraints_select_agents_and_are_listed"),
 ];
 
 const CONTAINER: &str = r#"{"container_id":{"value":"none"}}"#;

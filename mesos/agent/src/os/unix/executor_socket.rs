@@ -1,0 +1,23 @@
+//! The Unix socket of the executor API.
+
+use std::fs::{self, Permissions};
+use std::io;
+use std::os::unix::fs::{FileTypeExt, PermissionsExt};
+use std::path::Path;
+
+use libprocess::Node;
+use tokio::net::{UnixListener, UnixStream};
+
+/// Serves the executor API of the process `id` until the node stops. A stale socket is replaced.
+pub(crate) async fn serve(node: &Node, path: &Path, id: &str) -> io::Result<()> {
+    let is_socket = fs::symlink_metadata(path).is_ok_and(|it| it.file_type().is_socket());
+    if is_socket && UnixStream::connect(path).await.is_err() {
+        fs::remove_file(path)?;
+    }
+    path.parent().map_or(Ok(()), fs::create_dir_all)?;
+    let listener = UnixListener::bind(path)?;
+    // Executors run as any user, and are authenticated as they are over TCP.
+    fs::set_permissions(path, Permissions::from_mode(0o666))?;
+    node.run_io(node.serve_unix(listener, vec![format!("/{id}/api/v1/executor"), "/api/v1/executor".into()]));
+    Ok(())
+}

@@ -1,0 +1,32 @@
+//! Properties of tasks that masters, agents and executors share.
+
+use crate::v1::task_status::Reason;
+use crate::v1::{ContainerInfo, DrainConfig, KillPolicy};
+use crate::v1::{TaskState, TaskStatus};
+
+impl ContainerInfo {
+    /// Returns whether a nested container shares its parent's cgroups, which is the default.
+    #[must_use]
+    pub fn shares_cgroups(&self) -> bool {
+        self.linux_info.as_ref().and_then(|linux| linux.share_cgroups).unwrap_or(true)
+    }
+}
+
+impl DrainConfig {
+    /// Returns the policy that replaces a task's `own` during this drain, if any.
+    #[must_use]
+    pub fn kill_policy(&self, own: Option<KillPolicy>) -> Option<KillPolicy> {
+        let limit = self.max_grace_period?;
+        let shorter = own.and_then(|it| it.grace_period).filter(|it| it.nanoseconds < limit.nanoseconds);
+        Some(KillPolicy { grace_period: shorter.or(Some(limit)) })
+    }
+}
+
+impl TaskStatus {
+    /// Sets `REASON_AGENT_DRAINING` if this status reports a kill.
+    pub fn attribute_kill_to_drain(&mut self) {
+        if matches!(self.state(), TaskState::TaskKilling | TaskState::TaskKilled) {
+            self.set_reason(Reason::AgentDraining);
+        }
+    }
+}

@@ -1,0 +1,17 @@
+"""Sums squares by remainder on two executors, once for each argument. `pause` first waits for a line of input."""
+
+import os
+import sys
+from operator import add
+
+from pyspark import SparkContext
+
+with SparkContext(appName="squares") as spark:
+    for step in sys.argv[1:]:
+        if step == "pause":
+            input()
+        agents = set()
+        while len(agents) < 2:
+            agents = set(spark.range(4, numSlices=4).map(lambda _: os.environ["MESOS_SLAVE_ID"]).collect())
+        sums = spark.range(1000, numSlices=4).map(lambda n: (n % 3, n * n)).reduceByKey(add)
+        print(step, sorted(sums.collect()), flush=True)

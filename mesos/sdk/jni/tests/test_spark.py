@@ -1,0 +1,79 @@
+import os
+import signal
+
+from cluster import LIBRARY, SPARK, TESTS, ClusterTest, eventually, free_port, get, processes_in
+
+SUMS = [(key, sum(n * n for n in range(key, 1000, 3))) for key in range(3)]
+SETTINGS = [
+    f"mesos.executor.home={SPARK}",
+    "executor.memory=512m",
+    "ui.enabled=false",
+    "driver.host=127.0.0.1",
+]
+
+
+class Spark(ClusterTest):
+    def submit(self, master, *steps, options=()):
+        settings = [f"--conf=spark.{it}" for it in SETTINGS]
+        job = [*settings, *options, TESTS / "spark_job.py", *steps]
+        return self.start(SPARK / "bin/spark-submit", f"--master=mesos://{master}", *job, **LIBRARY)
+
+    def cluster(self, cpus=1):
+        master = self.master()
+        self.agent(master.address, cpus)
+        self.agent(master.address, cpus)
+        return master
+
+    def test_job_runs_on_two_agents(self):
+        master = self.cluster()
+        self.assertIn(f"run {SUMS}", self.submit(master.address, "run").finish())
+        (framework,) = eventually(lambda: get(master.port, "/frameworks")["completed_frameworks"])
+        self.assertEqual(len({task["slave_id"] for task in framework["completed_tasks"]}), 2)
+
+    def test_fine_grained_mode_uses_the_executor_driver(self):
+        job = self.submit(self.cluster(cpus=2).address, "run", options=["--conf=spark.mesos.coarse=false"])
+        self.assertIn(f"run {SUMS}", job.finish())
+
+    def test_job_survives_a_master_failover_and_a_killed_executor(self):
+        url = self.three_masters()
+        self.agent(url)
+        self.agent(url)
+        job = self.submit(url, "run", "pause")
+        job.expect(f"run {SUMS}")
+        self.leader().kill()
+        leader = self.leader()
+        eventually(lambda: [it for it in get(leader.port, "/frameworks")["frameworks"] if it["active"]])
+        executors = [pid for pid, command in processes_in(self.root) if "ExecutorBackend\0--" in command]
+        os.kill(max(executors), signal.SIGKILL)
+        job.expect("TASK_FAILED")
+        job.resume()
+        self.assertIn(f"pause {SUMS}", job.finish())
+
+    def test_dispatcher_runs_a_job_in_cluster_mode(self):
+        master, port = self.cluster(cpus=2), free_port()
+        main = "org.apache.spark.deploy.mesos.MesosClusterDispatcher"
+        flags = [
+            "--master",
+            f"mesos://{master.address}",
+            "--host",
+            "127.0.0.1",
+            "--port",
+            port,
+            "--webui-port",
+            0,
+        ]
+        self.start(SPARK / "bin/spark-class", main, *flags, **LIBRARY).expect("Started REST server")
+        options = ["--deploy-mode=cluster", "--conf=spark.master.rest.enabled=true"]
+        eventually(lambda: get(master.port, "/frameworks")["frameworks"])
+        self.submit(f"127.0.0.1:{port}", "run", options=options).finish()
+        eventually(
+            lambda: [
+                it
+                for it in get(master.port, "/frameworks")["frameworks"]
+                if it["name"] == "Spark Cluster" and it["completed_tasks"]
+            ]
+        )
+        (sandbox,) = self.root.glob("*/slaves/*/frameworks/*/executors/driver-*/runs/latest")
+        self.assertIn(
+            f"run {SUMS}", (sandbox / "stdout").read_text(), (sandbox / "stderr").read_text()[-5000:]
+        )
