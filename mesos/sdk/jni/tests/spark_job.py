@@ -1,4 +1,4 @@
-"""Sums squares by remainder on two executors, once for each argument. `pause` first waits for a line of input."""
+"""Sums squares by remainder on two executors, once for each argument. `pause` waits for input."""
 
 import os
 import sys
