@@ -76,6 +76,7 @@ mod files;
 #[cfg(all(any(test, fuzzing), feature = "tls"))]
 pub(crate) mod fuzz;
 mod messages;
+mod policy;
 mod request;
 mod response;
 mod route;
@@ -90,7 +91,7 @@ pub use authentication::principal::Principal;
 pub use authentication::{Authentication, Authenticator, CombinedAuthenticator};
 #[cfg(feature = "tls")]
 #[cfg_attr(docsrs, doc(cfg(feature = "tls")))]
-pub use authentication::{BasicAuthenticator, basic_authorization};
+pub use authentication::{BasicAuthenticator, basic_authorization, basic_credentials};
 pub use body::Body;
 pub use body::event_stream::{Event, Events, events};
 pub use body::parts::Parts;
@@ -102,7 +103,8 @@ pub use hyper::header;
 pub use hyper::{HeaderMap, Method, StatusCode};
 pub use messages::message::{Arrival, Delivery, Incoming, drain, encode_message};
 #[cfg(feature = "remote")]
-pub(crate) use messages::message::{append_message, encode_traced, message_bytes};
+pub(crate) use messages::message::{OptionalHeaders, append_message, encode_with, message_bytes};
+pub use policy::{AccessPolicy, Certificate, MessageOrigin, Verdict};
 pub use request::{Params, Query, Request};
 pub use response::{Reply, Response};
 pub use route::Route;

@@ -27,6 +27,12 @@ mod task;
 mod tests;
 mod token;
 
+use std::collections::HashMap;
+use std::net::SocketAddr;
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::{Arc, Weak};
+use std::time::Duration;
+
 #[cfg(feature = "serde")]
 pub use ask::codec::Json;
 #[cfg(feature = "prost")]
@@ -36,28 +42,22 @@ pub use ask::error::AskError;
 pub use ask::remote_pid::RemotePid;
 pub(crate) use ask::server::IncomingRequest;
 pub(crate) use ask::wire::is_ask_message;
-pub use faults::{Direction, Fault, Faults, InFlightMessage, Rule};
-pub use network::{Network, Port};
-pub(crate) use settings::Settings;
-
-use std::collections::HashMap;
-use std::net::SocketAddr;
-use std::sync::atomic::{AtomicUsize, Ordering};
-use std::sync::{Arc, Weak};
-use std::time::Duration;
-
 use bytes::Bytes;
+pub use faults::{Direction, Fault, Faults, InFlightMessage, Rule};
+use network::CustomNetwork;
+pub use network::{Network, Port};
 use parking_lot::Mutex;
+use peer::{ALL_PENDING_BYTES_MAX, Peer, Stage};
+pub(crate) use settings::Settings;
+use task::Task;
 use tokio::sync::watch;
 use tracing::warn;
 
-use crate::http::{MESSAGE_BYTES_MAX, encode_traced};
+use crate::http::{AccessPolicy, OptionalHeaders};
+use crate::http::{MESSAGE_BYTES_MAX, encode_with};
 use crate::pid::{AnyProcess, Hook, Link};
 use crate::tls::Tls;
 use crate::{Clock, Node, Upid, open_files, trace};
-use network::CustomNetwork;
-use peer::{ALL_PENDING_BYTES_MAX, Peer, Stage};
-use task::Task;
 
 /// Former name of [`InFlightMessage`].
 #[deprecated(note = "use `InFlightMessage`")]
@@ -100,6 +100,7 @@ enum WeakTransport {
 pub(crate) struct Sockets {
     runtime: tokio::runtime::Handle,
     tls: Option<Tls>,
+    policy: Option<Arc<dyn AccessPolicy>>,
     peers: Mutex<Peers>,
     /// The total number of bytes queued for all peers.
     pending_bytes: Arc<AtomicUsize>,
@@ -132,10 +133,15 @@ struct Peers {
 }
 
 impl Transport {
-    fn sockets(runtime: tokio::runtime::Handle, tls: Option<Tls>, closed: bool) -> Self {
+    fn sockets(
+        runtime: tokio::runtime::Handle,
+        tls: Option<Tls>,
+        policy: Option<Arc<dyn AccessPolicy>>,
+        closed: bool,
+    ) -> Self {
         let peers = Mutex::new(Peers { closed, ..Peers::default() });
         let (pending_bytes, tasks) = (Arc::default(), watch::Sender::new(()));
-        Self::Sockets(Arc::new(Sockets { runtime, tls, peers, pending_bytes, tasks }))
+        Self::Sockets(Arc::new(Sockets { runtime, tls, policy, peers, pending_bytes, tasks }))
     }
 
     fn custom(network: Arc<dyn Network>) -> Self {
@@ -265,6 +271,10 @@ impl Remote {
 }
 
 impl Sockets {
+    fn token(&self, to: SocketAddr) -> Option<String> {
+        self.policy.as_ref()?.token(to)
+    }
+
     async fn close(&self) {
         {
             let mut peers = self.peers.lock();
@@ -279,8 +289,16 @@ impl Sockets {
 
     fn send(self: &Arc<Self>, from: &Upid, to: &Upid, name: &str, body: &[u8]) {
         let trace = trace::outgoing();
-        let long = (body.len() >= LONG_BODY_BYTES_MIN)
-            .then(|| encode_traced(&from.to_string(), to.id(), name, body, trace));
+        let long = (body.len() >= LONG_BODY_BYTES_MIN).then(|| {
+            let token = self.token(to.address());
+            encode_with(
+                &from.to_string(),
+                to.id(),
+                name,
+                body,
+                OptionalHeaders { trace, token: token.as_deref() },
+            )
+        });
         let disconnected = self.with_peer(to.address(), Purpose::Message, |peer| match long {
             Some(message) => peer.push(message),
             None => peer.append(from, to.id(), name, body, trace),
@@ -329,7 +347,7 @@ impl Sockets {
         } else {
             peers.is_full = false;
         }
-        let mut peer = Peer::new(&self.pending_bytes);
+        let mut peer = Peer::new(&self.pending_bytes, self.token(address));
         let result = f(&mut peer);
         let task = self.connection(address, peers.next(), &mut peer);
         peers.by_address.insert(address, peer);

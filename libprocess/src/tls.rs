@@ -20,6 +20,7 @@
 //! # Ok(()) }
 //! ```
 
+mod certificate;
 mod context;
 mod files;
 mod settings;
@@ -27,21 +28,33 @@ mod stream;
 
 use std::fmt;
 use std::sync::Arc;
+use std::sync::OnceLock;
 use std::time::{Duration, Instant};
 
+use files::Stamps;
 use openssl::ssl::{SslAcceptor, SslConnector};
 use parking_lot::Mutex;
-use tracing::{error, info};
-
-use files::Stamps;
 pub use settings::Settings;
 pub(crate) use stream::Accepted;
+use tracing::{error, info};
 
 /// Returns the URL scheme for peers that share this program's `LIBPROCESS_SSL_*` variables: `https` if
-/// `LIBPROCESS_SSL_ENABLED` is true, and `http` otherwise.
+/// `LIBPROCESS_SSL_ENABLED` is true or there is a [client default](set_client_default), and `http` otherwise.
 pub fn scheme() -> &'static str {
     // Any other error in the variables is reported when they are used.
-    if matches!(Settings::from_environment(), Ok(None)) { "http" } else { "https" }
+    if matches!(Settings::from_environment(), Ok(None)) && CLIENT_DEFAULT.get().is_none() {
+        "http"
+    } else {
+        "https"
+    }
+}
+
+pub(crate) static CLIENT_DEFAULT: OnceLock<Settings> = OnceLock::new();
+
+/// Sets what [`tls_from_environment`](crate::http::ClientBuilder::tls_from_environment) uses if the variables
+/// do not enable TLS, for a program with a configuration file. Only the first call has an effect.
+pub fn set_client_default(settings: Settings) {
+    CLIENT_DEFAULT.get_or_init(|| settings);
 }
 
 /// The minimum interval between checks for changed files.

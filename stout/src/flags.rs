@@ -78,6 +78,7 @@ mod help;
 mod ignored;
 mod nearest;
 mod parser;
+mod presets;
 mod spec;
 mod value;
 
@@ -90,6 +91,7 @@ pub use help::{docs_table, help};
 pub use ignored::{IgnoredFlag, ignored_table};
 pub use nearest::nearest;
 pub use parser::{FlagsError, Parsed, Parser};
+pub use presets::Presets;
 pub use spec::{Flag, FlagSpec};
 pub use value::{FilePolicy, FlagValue};
 

@@ -11,6 +11,7 @@
 
 mod baseline;
 mod master;
+mod secure;
 mod shape;
 
 use std::process::ExitCode;
@@ -18,7 +19,6 @@ use std::process::ExitCode;
 use bars::Limit;
 use bench_support::agents::Agents;
 use libprocess::Node;
-
 use master::Master;
 use shape::Shape;
 
@@ -73,6 +73,9 @@ fn main() -> ExitCode {
     bars.extend(
         runtime.block_on(measure_over_network(shapes().map(|(shape, _, memory)| (scaled(shape), memory)))),
     );
+    if wanted(secure::SHAPE) {
+        bars.push(runtime.block_on(secure::measure(scaled(secure::SHAPE))));
+    }
     println!();
     bars::print_bars(&bars);
     ExitCode::SUCCESS

@@ -40,7 +40,7 @@ impl Master {
         Self::start_with(self.directory, &shape.arguments())
     }
 
-    fn start_with(directory: TempDir, shape: &[String]) -> Self {
+    pub(crate) fn start_with(directory: TempDir, shape: &[String]) -> Self {
         let path = directory.path().to_string_lossy().into_owned();
         let child = Child::start([FLAG.to_owned(), path].iter().chain(shape));
         Self { child, directory }
@@ -75,14 +75,15 @@ impl Master {
     }
 }
 
-fn new_directory() -> TempDir {
+pub(crate) fn new_directory() -> TempDir {
     tempfile::tempdir().expect("failed to create the registry directory")
 }
 
 /// Runs a master until standard input is closed.
 pub(crate) fn child(arguments: &[String]) -> ExitCode {
     let directory = arguments.iter().skip_while(|argument| *argument != FLAG).nth(1).map(PathBuf::from);
-    let flags = Flags { work_dir: directory, ..Flags::default() };
+    let flags = directory.as_deref().and_then(crate::secure::flags).unwrap_or_default();
+    let flags = Flags { work_dir: directory, ..flags };
     child::serve(async {
         let (node, master) = bench_support::master::start(flags).await;
         match Shape::read(arguments) {

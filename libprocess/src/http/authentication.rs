@@ -6,9 +6,8 @@ mod combined;
 pub(super) mod principal;
 
 #[cfg(feature = "tls")]
-pub use basic::{BasicAuthenticator, basic_authorization};
+pub use basic::{BasicAuthenticator, basic_authorization, basic_credentials};
 pub use combined::CombinedAuthenticator;
-
 use futures::future::BoxFuture;
 
 use super::{Principal, Request, Response};

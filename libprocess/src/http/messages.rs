@@ -31,6 +31,7 @@ use self::head::{Found, Head, Part};
 use self::responses::Responses;
 use self::sender::Sender;
 use super::Arrival;
+use super::Verdict;
 use crate::http::server::budget::Share;
 use crate::http::server::peer::{Peer, Phase};
 use crate::http::server::receive::{BUDGET_EXHAUSTED, Receiver};
@@ -75,6 +76,10 @@ pub(super) struct Messages {
     rate: Option<TransferRate>,
     /// That body's share of the memory budget.
     share: Share,
+    /// The unresolved verdict on the next message.
+    verdict: Option<Verdict>,
+    /// Whether a pending verdict has accepted the next message.
+    is_accepted: bool,
 }
 
 /// The state of the unconsumed bytes in the buffer.
@@ -85,6 +90,8 @@ enum Remainder {
     /// A message from this node, which is not the node that sent the previous message, if any.
     Of(SocketAddr),
     Other,
+    /// A message that the service has not accepted.
+    Unaccepted,
 }
 
 impl Messages {
@@ -97,6 +104,8 @@ impl Messages {
             buffer: BytesMut::new(),
             responses: Responses::default(),
             delivered: false,
+            verdict: None,
+            is_accepted: false,
             rate: None,
             share: Share::default(),
         }
@@ -131,6 +140,12 @@ impl Messages {
                 Remainder::Of(node) => {
                     self.receiver.position.wait_for_older(node).await;
                     continue;
+                }
+                Remainder::Unaccepted => {
+                    if self.resolve_verdict().await {
+                        continue;
+                    }
+                    return Ok(End::Rejected);
                 }
                 Remainder::Other if self.share.is_held() && self.buffer.len() > PUSHBACK_BYTES_MAX => {
                     let text = "chunk is too large for a message with multiple chunks";
@@ -182,6 +197,17 @@ impl Messages {
             }
             if other_node {
                 break Remainder::Of(self.sender.pid().address());
+            }
+            if !take(&mut self.is_accepted) {
+                let verdict = self.receiver.check_message(
+                    self.sender.pid(),
+                    &self.head.name,
+                    self.head.token.as_deref(),
+                );
+                if !matches!(verdict, Verdict::Accept) {
+                    self.verdict = Some(verdict);
+                    break Remainder::Unaccepted;
+                }
             }
             let body = if body.len() <= COPIED_BYTES_MAX {
                 taken += end;
@@ -250,6 +276,18 @@ impl Messages {
             read
         });
         Ok(if read.await? == 0 { Read::End } else { Read::Some })
+    }
+
+    /// Returns whether the next message is accepted, and responds if it is not.
+    async fn resolve_verdict(&mut self) -> bool {
+        let Some(verdict) = self.verdict.take() else { return false };
+        match verdict.resolve().await {
+            Ok(()) => self.is_accepted = true,
+            Err(reason) => {
+                self.peer.reject(StatusCode::FORBIDDEN, reason).await;
+            }
+        }
+        self.is_accepted
     }
 }
 

@@ -7,6 +7,7 @@ use bytes::Bytes;
 use hyper::{HeaderMap, Method, Uri};
 use parking_lot::Mutex;
 
+use super::Certificate;
 use super::{BodyReader, Principal, accept, target};
 use crate::routes::Admitted;
 
@@ -29,6 +30,8 @@ pub struct Request {
     pub peer: SocketAddr,
     /// The authenticated principal, if the request has been authenticated.
     pub principal: Option<Principal>,
+    /// The verified client certificate, if the connection has one.
+    pub certificate: Option<Arc<Certificate>>,
     /// The first path segment, decoded. This is normally the id of a process.
     pub process: String,
     /// The rest of the path after [`process`](Self::process), including its leading slash, or empty if there
@@ -99,6 +102,7 @@ impl Request {
             body,
             peer,
             principal: None,
+            certificate: None,
             process,
             rest,
             params: Params::default(),

@@ -17,6 +17,7 @@ use tokio::sync::watch;
 
 use super::{Node, NodeBuilder};
 use crate::builtin;
+use crate::http::AccessPolicy;
 use crate::http::{Authenticator, Limits};
 use crate::routes::Routes;
 use crate::tls::Tls;
@@ -31,6 +32,7 @@ pub(super) struct Settings {
     realms: Realms,
     firewall: Firewall,
     limits: Limits,
+    policy: Option<Arc<dyn AccessPolicy>>,
 }
 
 /// A node's address and listening socket. There is no socket if the node uses a custom network.
@@ -51,6 +53,7 @@ pub(super) struct Server {
     served: watch::Receiver<()>,
     firewall: Firewall,
     limits: Limits,
+    policy: Option<Arc<dyn AccessPolicy>>,
 }
 
 /// A server that is waiting for its node to be constructed.
@@ -74,9 +77,12 @@ impl Server {
     pub(super) fn new(settings: Settings, listener: Listener) -> (Self, PendingServer) {
         let (stopping, stop) = watch::channel(false);
         let (serving, served) = watch::channel(());
-        let Settings { delegate, realms, firewall, limits } = settings;
+        let Settings { delegate, realms, firewall, limits, policy } = settings;
         let opening = PendingServer { socket: listener.socket, stop, serving };
-        (Self { delegate, realms, firewall, limits, mounts: Routes::default(), stopping, served }, opening)
+        (
+            Self { delegate, realms, firewall, limits, policy, mounts: Routes::default(), stopping, served },
+            opening,
+        )
     }
 
     /// Signals the server to stop accepting requests.
@@ -144,6 +150,11 @@ impl Node {
     fn delegate(&self) -> Option<&str> {
         self.inner.server.delegate.as_deref()
     }
+
+    /// Returns the policy that was set with [`NodeBuilder::access_policy`].
+    pub fn access_policy(&self) -> Option<&Arc<dyn AccessPolicy>> {
+        self.inner.server.policy.as_ref()
+    }
 }
 
 impl NodeBuilder {
@@ -206,6 +217,14 @@ impl NodeBuilder {
     #[cfg_attr(docsrs, doc(cfg(feature = "tls")))]
     pub fn tls(mut self, tls: Tls) -> Self {
         self.tls = Some(tls);
+        self
+    }
+
+    /// Sets the policy that checks each message and request from a socket.
+    pub fn access_policy(mut self, policy: Arc<dyn AccessPolicy>) -> Self {
+        #[cfg(feature = "remote")]
+        self.remote.policy.replace(Arc::clone(&policy));
+        self.server.policy = Some(policy);
         self
     }
 }

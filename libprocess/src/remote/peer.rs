@@ -8,6 +8,7 @@ use std::sync::atomic::AtomicUsize;
 use tokio::sync::{Notify, oneshot};
 
 use super::queue::Queue;
+use crate::http::OptionalHeaders;
 use crate::http::{append_message, message_bytes};
 use crate::pid::{AnyProcess, Hooks, Link};
 use crate::trace::TraceContext;
@@ -44,6 +45,7 @@ pub(super) struct Peer {
     pub(super) remote_hooks: Hooks,
     /// The sender of the last message, with its cached text form.
     sender: Option<(Upid, String)>,
+    token: Option<Arc<str>>,
 }
 
 #[derive(Default, Clone, Copy, PartialEq, Eq, Debug)]
@@ -88,8 +90,8 @@ impl Drop for Predecessor {
 
 impl Peer {
     /// Creates a peer whose queue counts toward the node's total in `pending_bytes`.
-    pub(super) fn new(pending_bytes: &Arc<AtomicUsize>) -> Self {
-        Self { queue: Queue::counted(pending_bytes), ..Self::default() }
+    pub(super) fn new(pending_bytes: &Arc<AtomicUsize>, token: Option<String>) -> Self {
+        Self { queue: Queue::counted(pending_bytes), token: token.map(Arc::from), ..Self::default() }
     }
 
     /// Switches to a new connection. Its task must hold the returned sender.
@@ -117,10 +119,11 @@ impl Peer {
             Some(sender) if sender.0 == *from => sender,
             _ => (from.clone(), from.to_string()),
         };
-        let text = sender.1.as_str();
-        let bytes = message_bytes(text, to_id, name, body);
+        let (text, token) = (sender.1.as_str(), self.token.clone());
+        let headers = OptionalHeaders { trace, token: token.as_deref() };
+        let bytes = message_bytes(text, to_id, name, body) + headers.token.map_or(0, str::len);
         let disconnected = self.add(bytes, |queue| {
-            queue.append(bytes, |segment| append_message(segment, text, to_id, name, body, trace));
+            queue.append(bytes, |segment| append_message(segment, text, to_id, name, body, headers));
         });
         self.sender = Some(sender);
         disconnected

@@ -4,6 +4,7 @@ use std::fmt;
 use std::sync::Arc;
 
 use super::{Faults, Network, Remote, Transport};
+use crate::http::AccessPolicy;
 use crate::tls::Tls;
 use crate::{Clock, NodeBuilder};
 
@@ -12,6 +13,7 @@ use crate::{Clock, NodeBuilder};
 pub(crate) struct Settings {
     network: Option<Arc<dyn Network>>,
     faults: Option<Faults>,
+    pub(crate) policy: Option<Arc<dyn AccessPolicy>>,
 }
 
 impl Settings {
@@ -24,7 +26,7 @@ impl Settings {
     pub(crate) fn open(self, tls: Option<Tls>, clock: &Clock, local_only: bool) -> Remote {
         let transport = match self.network {
             Some(network) => Transport::custom(network),
-            None => Transport::sockets(tokio::runtime::Handle::current(), tls, local_only),
+            None => Transport::sockets(tokio::runtime::Handle::current(), tls, self.policy, local_only),
         };
         Remote::new(transport, self.faults.map(|faults| (faults, clock.clone())))
     }

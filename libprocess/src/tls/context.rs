@@ -121,7 +121,7 @@ fn reason(file: &Path, error: &ErrorStack) -> String {
     std::fs::File::open(file).map_or_else(|cause| cause.to_string(), |_| error.to_string())
 }
 
-fn file_error(what: &'static str, path: &Path, reason: &str) -> TlsError {
+pub(super) fn file_error(what: &'static str, path: &Path, reason: &str) -> TlsError {
     TlsError::File { what, path: path.display().to_string(), reason: reason.to_owned() }
 }
 

@@ -13,6 +13,7 @@ use tokio::time::timeout;
 use tokio_openssl::SslStream;
 
 use super::Tls;
+use crate::http::Certificate;
 
 /// The handshake timeout. This is real time, because the peer does not follow the node's clock.
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(10);
@@ -135,12 +136,7 @@ async fn begins_with_handshake(stream: &TcpStream) -> io::Result<bool> {
 
 /// Returns whether a certificate lists an IP address.
 fn is_for(certificate: &X509Ref, ip: IpAddr) -> bool {
-    let octets = match ip {
-        IpAddr::V4(ip) => ip.octets().to_vec(),
-        IpAddr::V6(ip) => ip.octets().to_vec(),
-    };
-    let names = certificate.subject_alt_names();
-    names.is_some_and(|names| names.iter().any(|name| name.ipaddress() == Some(&octets)))
+    Certificate::of(certificate).addresses.contains(&ip)
 }
 
 /// Returns whether a certificate matches a host name, exactly or by a wildcard for its first label.

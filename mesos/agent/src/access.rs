@@ -1,10 +1,12 @@
 //! HTTP authentication realms of the agent, and the credentials that the agent and its executors use.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use libprocess::{Node, NodeBuilder};
 use mesos_api::v1::{ContainerId, ExecutorInfo};
 use mesos_auth::{Credential, Credentials, JwtAuthenticator};
+use mesos_auth::{Reloading, Role};
 use mesos_daemon::access::{self, AccessError, HttpAuthenticators, RealmConfig, credentials, tokens};
 use mesos_modules::AccessModules;
 
@@ -26,7 +28,7 @@ pub(crate) struct Identity {
     /// The credential for authenticating with the master.
     pub(crate) credential: Option<Credential>,
     /// Issues the tokens that executors authenticate with. `None` without `--jwt_secret_key`.
-    pub(crate) tokens: Option<JwtAuthenticator>,
+    pub(crate) tokens: Option<Arc<Reloading<JwtAuthenticator>>>,
 }
 
 /// Configures a node to host an agent.
@@ -35,14 +37,18 @@ pub(crate) fn prepare(node: NodeBuilder) -> NodeBuilder {
 }
 
 /// Returns the realms in which the flags require authentication against `--http_credentials`.
-fn realm_configs(flags: &AgentFlags) -> impl Iterator<Item = RealmConfig<'_>> {
+pub(crate) fn realm_configs(flags: &AgentFlags) -> impl Iterator<Item = RealmConfig<'_>> {
     let all = [
         (flags.access.authenticate_http_readonly, READONLY, "authenticate_http_readonly"),
         (flags.access.authenticate_http_readwrite, READWRITE, "authenticate_http_readwrite"),
     ];
     let (authenticators, needs) = (flags.access.http_authenticators.as_str(), "http_credentials");
     let all = all.into_iter().filter(|(config, ..)| *config);
-    all.map(move |(_, realm, flag)| RealmConfig { realm, flag, authenticators, needs })
+    all.map(move |(_, realm, flag)| {
+        let roles: &[Role] =
+            if realm == READONLY { &[Role::Operator, Role::Master] } else { &[Role::Operator] };
+        RealmConfig { realm, flag, authenticators, needs, roles }
+    })
 }
 
 /// Rejects all requests in the realms that require authentication, until [`guard`] installs their
@@ -60,18 +66,23 @@ pub(crate) fn guard(
     let of_flag = |flag| move |source| AccessError::Credentials { flag, source };
     let credential = flags.credential.as_deref().map(Credentials::read_one).transpose();
     let credential = credential.map_err(of_flag("credential"))?;
-    let key = flags.jwt_secret_key.as_deref().map(std::fs::read).transpose();
-    let key = key.map_err(|error| AccessError::Key(error.to_string()))?;
+    let key = flags.jwt_secret_key.as_deref().map(|path| tokens(EXECUTOR, path)).transpose()?;
     let credentials = credentials("http_credentials", flags.http_credentials.as_deref())?;
-    let guards = HttpAuthenticators { credentials, key, modules: modules.authenticators.clone() };
+    let guards = HttpAuthenticators {
+        credentials,
+        key,
+        is_secure: flags.access.is_secure(),
+        modules: modules.authenticators.clone(),
+    };
     for config in realm_configs(flags) {
         guards.guard(node, config)?;
     }
-    let made = guards.key.as_ref().map(|key| tokens(EXECUTOR, key)).transpose()?;
+    let made = guards.key.clone();
     if flags.authenticate_http_executors {
         let of_executors = HttpAuthenticators { key: guards.key, ..HttpAuthenticators::default() };
         let (flag, needs) = ("authenticate_http_executors", "jwt_secret_key");
-        of_executors.guard(node, RealmConfig { realm: EXECUTOR, flag, authenticators: "", needs })?;
+        of_executors
+            .guard(node, RealmConfig { realm: EXECUTOR, flag, authenticators: "", needs, roles: &[] })?;
     }
     Ok(Identity { credential, tokens: made })
 }
@@ -83,7 +94,7 @@ impl Identity {
     /// Returns the token that local resource providers authenticate with, if the agent has a signing key.
     pub(crate) fn provider_token(&self) -> Option<String> {
         let claims = BTreeMap::from([("cid_prefix".to_owned(), PROVIDER_CONTAINERS.to_owned())]);
-        self.tokens.as_ref()?.token(&claims).ok()
+        self.tokens.as_ref()?.get().token(&claims).ok()
     }
 
     /// Returns the token that an executor authenticates with, if the agent has a signing key.
@@ -100,6 +111,7 @@ impl Identity {
             ("cid".to_owned(), container.value.clone()),
         ]);
         tokens
+            .get()
             .token(&claims)
             .map(Some)
             .map_err(|error| format!("failed to generate the executor's authentication token: {error}"))

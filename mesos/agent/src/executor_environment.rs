@@ -16,6 +16,8 @@ pub(crate) struct HostFiles {
     pub(crate) socket: Option<PathBuf>,
     /// Whether the socket's directory holds nothing else, so that containers may mount it.
     has_socket_directory: bool,
+    /// Whether the socket also serves the calls for nested containers.
+    serves_containers: bool,
     /// `libmesos.so`, if it is installed.
     library: Option<PathBuf>,
 }
@@ -34,6 +36,7 @@ impl HostFiles {
                 .http_executor_domain_sockets
                 .then(|| std::path::absolute(&socket).unwrap_or(socket)),
             has_socket_directory: flags.domain_socket_location.is_none(),
+            serves_containers: flags.access.is_secure(),
             library: configured.chain(installed).find_map(|path| mesos_os::canonicalize(&path).ok()),
         }
     }
@@ -62,5 +65,8 @@ impl HostFiles {
             });
         }
         config.environment.insert("MESOS_DOMAIN_SOCKET".to_owned(), text(socket));
+        if self.serves_containers {
+            config.environment.insert("MESOS_AGENT_API_SOCKET".to_owned(), text(socket));
+        }
     }
 }

@@ -421,8 +421,22 @@ stout::flags! {
             seccomp_config_dir: Option<PathBuf>,
 
             /// Name of the seccomp profile in --seccomp_config_dir that lists the system calls containers may
-            /// make. The profile uses Docker's format.
+            /// make. The profile uses Docker's format. The name builtin selects the built-in profile.
             seccomp_profile_name: Option<String>,
+
+            /// Allow a container to disable its seccomp profile.
+            allow_unconfined_seccomp: bool = true,
+
+            /// Colon-separated directories that Mesos containers may mount, including their contents.
+            allowed_host_paths: String = String::from("/"),
+
+            /// Hide each sandbox from other containers and from the host's users. Requires the
+            /// filesystem/linux isolator.
+            private_sandboxes: bool,
+
+            /// Run a command that names no user as its image's USER, unless that is root. Requires the
+            /// docker/runtime isolator.
+            use_image_user: bool,
 
             /// Interval at which the disk/du isolator measures the disk usage of containers.
             #[flag(check(at_least(Duration::from_millis(1))))]

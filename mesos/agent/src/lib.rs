@@ -49,6 +49,7 @@ mod recovery;
 mod registration;
 mod runs;
 mod sandbox;
+mod security;
 mod start;
 mod task_status;
 mod unregistration;

@@ -118,6 +118,8 @@ pub(crate) fn profiles(
 struct PluginContainers {
     containerizer: Arc<dyn Containerizer>,
     layout: Layout,
+    /// Whether to exempt plugins, which mount volumes, from the restrictions for tasks.
+    privileged: bool,
 }
 
 impl Containers for PluginContainers {
@@ -133,6 +135,7 @@ impl Containers for PluginContainers {
             resources: info.resources,
             container: info.container,
             standalone: true,
+            privileged: self.privileged,
             shared_directories: shared.to_vec(),
             // Pass on `PATH` so that the plugin finds the same commands as the operator's shell.
             environment: std::env::var("PATH").map(|path| ("PATH".to_owned(), path)).into_iter().collect(),
@@ -220,7 +223,7 @@ impl AgentProcess {
 
     pub(crate) fn plugin_containers(&self) -> Arc<dyn Containers> {
         let (containerizer, layout) = (Arc::clone(&self.containerizer), self.workload.layout().clone());
-        Arc::new(PluginContainers { containerizer, layout })
+        Arc::new(PluginContainers { privileged: self.setup.flags.access.is_secure(), containerizer, layout })
     }
 
     /// Stops the local resource providers, the built-in plugin, the external volumes and the manager.

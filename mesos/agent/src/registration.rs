@@ -260,7 +260,8 @@ impl AgentProcess {
     pub(crate) fn pinged(&mut self, cx: &mut Context<Self>, from: &Upid, connected: bool) {
         // Respond even while recovering or shutting down, so that the master sees that the agent is alive.
         cx.send(from, &PongSlaveMessage {});
-        if self.workload.phase() == Phase::Running {
+        let is_leader = self.leader.as_ref().is_some_and(|leader| leader.pid.address() == from.address());
+        if is_leader && self.workload.phase() == Phase::Running {
             if connected {
                 self.expect_ping(cx);
             } else {

@@ -69,6 +69,7 @@ pub(crate) async fn spawn(
     parts: Parts,
 ) -> Result<(Pid<AgentProcess>, Finished), StartError> {
     flags.check().map_err(invalid("executor_reregistration_retry_interval"))?;
+    mesos_daemon::security::check_node(node, &flags.access, mesos_auth::Role::Agent)?;
     let started = node.now();
     crate::access::close(node, &flags);
     let id = node.generate_id(AGENT_ID_PREFIX);
@@ -81,7 +82,8 @@ pub(crate) async fn spawn(
     create_directories(node, &flags).await?;
     os::check_host(node, &flags).await?;
     let programs = [parts.command_executor, parts.default_executor];
-    let options = options::options(&flags, &upid, programs, node.tls().is_some())?;
+    let options =
+        options::options(&flags, &upid, programs, node.tls().is_some() && !flags.access.is_secure())?;
     let catalogue = Catalogue::read(&flags.modules.listed, &BUILT_IN).map_err(of_modules)?;
     let extensions = match parts.extensions {
         Some(extensions) => extensions,
@@ -136,7 +138,7 @@ pub(crate) async fn spawn(
     let (finished_sender, finished) = watch::channel(None);
     let host_files = HostFiles::find(&flags);
     if let Some(path) = &host_files.socket {
-        let served = os::serve_executor_socket(node, path, &id).await;
+        let served = os::serve_executor_socket(node, path, &id, &flags).await;
         served.map_err(|error| {
             invalid("domain_socket_location")(format!("cannot listen on {}: {error}", path.display()))
         })?;

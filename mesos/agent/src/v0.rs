@@ -33,12 +33,16 @@ pub(crate) fn install(cx: &mut Context<AgentProcess>) {
     install_from_master(cx);
     install_from_executors(cx);
     // Schedulers can also send this directly, because offers include the agent's address.
-    cx.install(|agent, cx, _from, message: FrameworkToExecutorMessage| {
+    cx.install(|agent, cx, from, message: FrameworkToExecutorMessage| {
         let (framework, executor, data) = (message.framework_id, message.executor_id, message.data);
-        agent.step(cx, Input::FrameworkMessage { framework, executor, data });
+        if agent.may_speak_for(&framework, from) {
+            agent.step(cx, Input::FrameworkMessage { framework, executor, data });
+        }
     });
     cx.install(|agent, cx, from, message: StatusUpdateAcknowledgementMessage| {
-        agent.acknowledged(cx, from, message)
+        if agent.may_speak_for(&message.framework_id, from) {
+            agent.acknowledged(cx, from, message);
+        }
     });
 }
 
@@ -224,6 +228,13 @@ impl AgentProcess {
             warn!(%from, %framework, "ignoring a message that is not from an executor of the framework");
         }
         found.map(|executor| executor.info.executor_id.clone())
+    }
+
+    /// Returns whether to accept a message that a scheduler can also send directly.
+    fn may_speak_for(&self, framework: &FrameworkId, from: &Upid) -> bool {
+        let is_scheduler =
+            || self.workload.framework(framework).is_some_and(|it| it.pid == Some(from.to_string()));
+        self.setup.identity.credential.is_none() || is_scheduler() || self.is_leader(from)
     }
 }
 

@@ -4,6 +4,7 @@ use std::borrow::Cow;
 
 use crate::v1::ExecutorInfo;
 use crate::v1::HealthCheck;
+use crate::v1::{CommandInfo, ContainerInfo, Image, ResourceProviderInfo, Secret};
 
 /// Replaces the user name and password in a URI with `***`.
 ///
@@ -31,9 +32,8 @@ pub fn uri(uri: &str) -> Cow<'_, str> {
 #[must_use]
 pub fn executor(executor: &ExecutorInfo) -> ExecutorInfo {
     let mut executor = executor.clone();
-    for each in executor.command.iter_mut().flat_map(|command| &mut command.uris) {
-        each.value = uri(&each.value).into_owned();
-    }
+    executor.command = executor.command.as_ref().map(command);
+    executor.container = executor.container.as_ref().map(container);
     executor
 }
 
@@ -45,6 +45,62 @@ pub fn health_check(check: &HealthCheck) -> Box<HealthCheck> {
         (command.environment, command.uris) = (None, Vec::new());
     }
     check
+}
+
+const MASK: &str = "***";
+
+/// Returns a command without the values of its secrets and the credentials in its URIs.
+#[must_use]
+pub fn command(command: &CommandInfo) -> CommandInfo {
+    let mut command = command.clone();
+    for each in &mut command.uris {
+        each.value = uri(&each.value).into_owned();
+    }
+    command
+        .environment
+        .iter_mut()
+        .flat_map(|it| &mut it.variables)
+        .flat_map(|it| &mut it.secret)
+        .for_each(mask);
+    command
+}
+
+/// Returns a container without the values of its secrets and registry logins.
+#[must_use]
+pub fn container(container: &ContainerInfo) -> ContainerInfo {
+    let mut container = container.clone();
+    container.mesos.iter_mut().flat_map(|it| &mut it.image).for_each(mask_login);
+    for volume in &mut container.volumes {
+        volume.image.iter_mut().for_each(mask_login);
+        let Some(source) = &mut volume.source else { continue };
+        source.secret.iter_mut().for_each(mask);
+        for csi in source.csi_volume.iter_mut().flat_map(|it| &mut it.static_provisioning) {
+            csi.node_stage_secrets.values_mut().chain(csi.node_publish_secrets.values_mut()).for_each(mask);
+        }
+    }
+    container
+}
+
+/// Returns a resource provider without the secrets of its plugin's containers.
+#[must_use]
+pub fn provider(provider: &ResourceProviderInfo) -> ResourceProviderInfo {
+    let mut provider = provider.clone();
+    for plugin in provider.storage.iter_mut().flat_map(|it| &mut it.plugin.containers) {
+        plugin.command = plugin.command.as_ref().map(command);
+        plugin.container = plugin.container.as_ref().map(container);
+    }
+    provider
+}
+
+fn mask(secret: &mut Secret) {
+    secret.value.iter_mut().for_each(|value| value.data = MASK.into());
+}
+
+#[allow(deprecated, reason = "clients still set `credential`")]
+fn mask_login(image: &mut Image) {
+    let Some(docker) = &mut image.docker else { return };
+    docker.config.iter_mut().for_each(mask);
+    docker.credential.iter_mut().flat_map(|it| &mut it.secret).for_each(|secret| MASK.clone_into(secret));
 }
 
 #[cfg(test)]

@@ -423,6 +423,23 @@ impl Api {
     fn timeout_text(&self) -> String {
         stout::duration::format(self.response_timeout)
     }
+
+    /// Returns a client for the master that this one redirects to.
+    pub(crate) async fn leader(&self) -> anyhow::Result<Self> {
+        self.require_master().await?;
+        let call = master::Call { r#type: Some(master::call::Type::GetHealth as i32), ..Default::default() };
+        Ok(self.post("/api/v1", &call, ContentType::Protobuf).await?.0)
+    }
+
+    pub(crate) fn url(&self, path: &str) -> String {
+        self.address.url(path)
+    }
+
+    /// Returns the status of a GET request without a password, or `None` if there is no response.
+    pub(crate) async fn probe(&self, url: &str) -> Option<StatusCode> {
+        let request = self.client.request(Method::GET, url, HeaderMap::new(), "");
+        Some(timeout(self.response_timeout, request).await.ok()?.ok()?.status)
+    }
 }
 
 /// Repeats `attempt` for up to `limit` while it fails with [`RequestError::NoLeader`].

@@ -13,6 +13,7 @@ pub(crate) mod operations;
 mod program;
 mod quota;
 mod run;
+pub(crate) mod security;
 pub(crate) mod volumes;
 mod weights;
 
@@ -90,6 +91,9 @@ pub(crate) enum Command {
     /// Schedule machine maintenance and drain agents
     #[command(subcommand, after_help = examples::MAINTENANCE)]
     Maintenance(maintenance::Maintenance),
+    /// Create certificates and credentials, and check a cluster's security
+    #[command(subcommand, after_help = examples::security::ALL)]
+    Security(security::Security),
     /// List pending resource operations, or manage reservations and persistent volumes
     #[command(after_help = examples::OPERATIONS)]
     Operations(operations::Operations),

@@ -20,6 +20,7 @@ mod operations;
 mod ps;
 mod quota;
 mod run;
+mod security;
 mod status;
 mod version;
 mod volumes;
@@ -69,6 +70,7 @@ pub(crate) async fn perform(command: Command, directory: &mut Option<Temporary>)
         Command::Weights(Weights::List(args)) => show(args.watch, || weights::list(&args.what)).await?,
         Command::Weights(Weights::Set(args)) => weights::set(args).await?,
         Command::Maintenance(command) => maintenance::maintenance(command).await?,
+        Command::Security(command) => return security::security(command).await,
         Command::Containers(command) => return containers::containers(command).await,
         Command::Images(Images::List(args)) => images::list(args).await?,
         Command::Images(Images::Prune(args)) => images::prune(args).await?,

@@ -5,6 +5,7 @@ use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
 use clap::{Arg, Command};
+use libprocess::tls::{self, Settings};
 use serde::Deserialize;
 
 use crate::address::Address;
@@ -22,6 +23,12 @@ pub(crate) struct Config {
     principal: Option<String>,
     /// Default for `MESOS_SECRET`.
     secret: Option<String>,
+    /// The user that tasks on an existing cluster run as.
+    pub(crate) user: Option<String>,
+    /// Enables TLS. The three paths are relative to the configuration file.
+    ca_file: Option<PathBuf>,
+    cert_file: Option<PathBuf>,
+    key_file: Option<PathBuf>,
 }
 
 impl Config {
@@ -43,10 +50,29 @@ impl Config {
 
     fn read(path: &Path, must_exist: bool) -> Result<Self, String> {
         match std::fs::read_to_string(path) {
-            Ok(text) => Self::parse(&text).map_err(|problem| format!("{}: {problem}", path.display())),
+            Ok(text) => Self::parse(&text)
+                .and_then(|config| config.enable_tls(path).map(|()| config))
+                .map_err(|problem| format!("{}: {problem}", path.display())),
             Err(error) if error.kind() == ErrorKind::NotFound && !must_exist => Ok(Self::default()),
             Err(error) => Err(format!("cannot read {}: {error}", path.display())),
         }
+    }
+
+    fn enable_tls(&self, path: &Path) -> Result<(), String> {
+        let files = [&self.ca_file, &self.cert_file, &self.key_file];
+        if files.iter().all(|file| file.is_none()) {
+            return Ok(());
+        }
+        if self.cert_file.is_some() != self.key_file.is_some() {
+            return Err("cert_file and key_file must be set together".to_owned());
+        }
+        let path = mesos_os::canonicalize(path).map_err(|error| error.to_string())?;
+        let mut settings = Settings::default();
+        [settings.ca_file, settings.cert_file, settings.key_file] =
+            files.map(|file| Some(path.parent()?.join(file.as_ref()?)));
+        settings.verify_cert = true;
+        tls::set_client_default(settings);
+        Ok(())
     }
 
     fn parse(text: &str) -> Result<Self, String> {

@@ -7,8 +7,11 @@ use std::process::ExitCode;
 
 use anyhow::Context as _;
 use mesos_agent::{Agent, AgentFlags, Parts};
+use mesos_auth::Role;
 use mesos_daemon::logging;
+use mesos_daemon::security::findings;
 use mesos_master::{Components, Master};
+use stout::flags::Presets;
 use stout::flags::{Flags, IgnoredFlag, Parsed, Parser};
 
 use crate::commands::{execute, local};
@@ -24,10 +27,20 @@ pub(crate) fn dispatch(arguments: &[String]) -> Option<ExitCode> {
         [] => return None,
     };
     match command.as_str() {
-        "master" => {
-            Some(with_flags("mesos master", MASTER, rest, daemon(mesos_master::IGNORED_FLAGS), master))
-        }
-        "agent" => Some(with_flags("mesos agent", AGENT, rest, daemon(mesos_agent::IGNORED_FLAGS), agent)),
+        "master" => Some(with_flags(
+            "mesos master",
+            MASTER,
+            rest,
+            daemon(mesos_master::IGNORED_FLAGS, mesos_master::Flags::presets),
+            master,
+        )),
+        "agent" => Some(with_flags(
+            "mesos agent",
+            AGENT,
+            rest,
+            daemon(mesos_agent::IGNORED_FLAGS, AgentFlags::presets),
+            agent,
+        )),
         "local" => {
             // Dropped last, after the runtime, so that nothing writes to the directory during its removal.
             let mut directory = None;
@@ -99,9 +112,13 @@ flag, 130 after Ctrl-C before the launch or after a second Ctrl-C.",
 );
 
 /// Makes a parser accept the remaining flags of Apache Mesos, and the address variables of libprocess.
-fn daemon(ignored: &[IgnoredFlag]) -> impl FnOnce(Parser) -> Parser {
+fn daemon(
+    ignored: &[IgnoredFlag],
+    presets: fn(&mut Presets<'_>) -> Result<(), String>,
+) -> impl FnOnce(Parser) -> Parser {
     move |parser| {
         let parser = parser
+            .presets(presets)
             .ignoring(ignored.iter().copied())
             .fallback("LIBPROCESS_IP", "ip", &["ip_discovery_command"])
             .fallback("LIBPROCESS_ADVERTISE_IP", "advertise_ip", &[])
@@ -172,9 +189,10 @@ async fn master(flags: mesos_master::Flags) -> anyhow::Result<ExitCode> {
     let mut interrupts = Interrupts::listen()?;
     let verbosity = logging::init(&flags.logging, "mesos-master")?;
     let is_json = flags.logging.is_json();
-    let node = Master::prepare(flags.network.node(flags.port)?).start().await;
+    let node = flags.node()?.start().await;
     let node = node.with_context(|| format!("cannot listen on port {}", flags.port))?;
     let components = Components::load(&node, &flags, verbosity).await?;
+    findings::log(&node, &flags, Role::Master);
     let mut master = Master::start_with(&node, flags, components)?;
     announce("mesos master", node.address(), is_json);
     let result = tokio::select! {
@@ -197,14 +215,15 @@ async fn agent(mut flags: AgentFlags) -> anyhow::Result<ExitCode> {
     let mut leave = os::leave_events()?;
     let verbosity = logging::init(&flags.logging, "mesos-agent")?;
     let is_json = flags.logging.is_json();
-    let node = Agent::prepare(flags.network.node(flags.port)?).start().await;
+    let node = flags.node()?.start().await;
     let node = node.with_context(|| format!("cannot listen on port {}", flags.port))?;
     // Other processes use paths under the work directory, so they must not depend on the current directory.
     flags.work_dir =
         std::path::absolute(&flags.work_dir).context("failed to resolve --work_dir to an absolute path")?;
     let _lock = crate::work_dir::lock(&flags.work_dir)?;
     let parts = Parts { verbosity, ..mesos_local::helpers::parts() };
-    let agent = Agent::start(&node, flags, parts).await?;
+    let agent = Agent::start(&node, flags.clone(), parts).await?;
+    findings::log(&node, &flags, Role::Agent);
     announce("mesos agent", node.address(), is_json);
     tokio::select! {
         () = interrupts.next() => agent.stop().await,

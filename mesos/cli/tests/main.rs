@@ -22,6 +22,7 @@ mod modules;
 mod observed;
 mod partitions;
 mod rotation;
+mod secure;
 mod storage;
 mod stored;
 mod webui;

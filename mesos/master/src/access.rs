@@ -1,8 +1,10 @@
 //! Authentication setup: HTTP realms and the v0 authenticator.
 
 use libprocess::{Node, NodeBuilder};
+use mesos_auth::Role;
 use mesos_auth::cram_md5::CramMd5Authenticator;
 use mesos_daemon::access::{self, AccessError, HttpAuthenticators, RealmConfig, credentials};
+use mesos_daemon::security;
 use mesos_modules::{Catalogue, MasterExtensions, MasterFlags, ModuleError};
 
 use crate::flags::Flags;
@@ -27,7 +29,7 @@ pub(crate) fn prepare(node: NodeBuilder) -> NodeBuilder {
 }
 
 /// Returns the realms for which the flags require authentication.
-fn realm_configs(flags: &Flags) -> impl Iterator<Item = RealmConfig<'_>> {
+pub(crate) fn realm_configs(flags: &Flags) -> impl Iterator<Item = RealmConfig<'_>> {
     let authenticators = flags.access.http_authenticators.as_str();
     let all = [
         (flags.access.authenticate_http_readonly, READONLY, "authenticate_http_readonly", authenticators),
@@ -45,6 +47,7 @@ fn realm_configs(flags: &Flags) -> impl Iterator<Item = RealmConfig<'_>> {
         flag,
         authenticators,
         needs: CREDENTIALS,
+        roles: if realm == SCHEDULER { &[Role::Framework, Role::Operator] } else { &[Role::Operator] },
     })
 }
 
@@ -68,11 +71,13 @@ pub(crate) fn guard(
     flags: &Flags,
     modules: &MasterExtensions,
 ) -> Result<Option<CramMd5Authenticator>, AccessError> {
+    security::check_node(node, &flags.access, Role::Master)?;
     let needs = CREDENTIALS;
     let credentials = credentials(needs, flags.credentials.as_deref())?;
     let guards = HttpAuthenticators {
         credentials: credentials.clone(),
         key: None,
+        is_secure: flags.access.is_secure(),
         modules: modules.access.authenticators.clone(),
     };
     for config in realm_configs(flags) {

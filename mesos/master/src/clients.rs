@@ -2,7 +2,9 @@
 
 use std::collections::HashMap;
 
+use libprocess::Node;
 use libprocess::{Context, FutureError, Upid};
+use mesos_api::internal::AuthenticationCompletedMessage;
 use mesos_api::internal::{AuthenticateMessage, AuthenticationErrorMessage};
 use mesos_auth::cram_md5::CramMd5Authenticator;
 use tracing::{info, warn};
@@ -38,8 +40,8 @@ impl Clients {
     }
 
     /// Returns the principal of an authenticated client.
-    pub(crate) fn principal(&self, client: &Upid) -> Option<String> {
-        self.principals.get(client).cloned()
+    pub(crate) fn principal(&self, node: &Node, client: &Upid) -> Option<String> {
+        certified(node, client).or_else(|| self.principals.get(client).cloned())
     }
 
     /// Clears a client's authentication, because a different process may later use the same PID.
@@ -65,6 +67,9 @@ impl MasterProcess {
             }
             Err(error) => return warn!(%from, %error, "dropping malformed authentication request"),
         };
+        if certified(cx.node(), &client).is_some() {
+            return cx.send(from, &AuthenticationCompletedMessage {});
+        }
         let Some(authenticator) = &self.clients.authenticator else {
             // Reply so that the client does not keep waiting. It then continues unauthenticated, as in Mesos.
             info!(%client, "rejecting authentication request: no credentials are configured");
@@ -122,4 +127,9 @@ impl MasterProcess {
             Some(_) => {}
         }
     }
+}
+
+/// Returns the principal in a client's certificate, which replaces CRAM-MD5 under the secure profile.
+fn certified(node: &Node, client: &Upid) -> Option<String> {
+    node.access_policy()?.principal(client.address())
 }

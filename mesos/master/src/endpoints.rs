@@ -163,8 +163,9 @@ pub(crate) async fn flags(master: Pid<MasterProcess>, request: Request) -> Resul
         return Err(Response::forbidden("Not authorized to view the flags"));
     }
     let view = gate::view(&master).await?;
-    let json =
-        state_json::to_vec(&serde_json::json!({ "flags": stout::flags::to_json(&view.identity.flags) }));
+    let json = state_json::to_vec(
+        &serde_json::json!({ "flags": mesos_daemon::security::effective_flags(&view.identity.flags) }),
+    );
     Ok(Response::jsonp(json, request.query.get("jsonp")))
 }
 

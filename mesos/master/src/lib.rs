@@ -65,6 +65,7 @@ mod reregistration;
 mod roles;
 mod routes;
 mod scheduler_api;
+mod security;
 mod state_json;
 mod subscribers;
 mod throttle;

@@ -151,7 +151,11 @@ impl Process for Observer {
     const ID_PREFIX: &'static str = "slave-observer";
 
     fn initialize(&mut self, cx: &mut Context<Self>) {
-        cx.install(|observer, _cx, _from, _: PongSlaveMessage| observer.pong());
+        cx.install(|observer, _cx, from, _: PongSlaveMessage| {
+            if from.address() == observer.pid.address() {
+                observer.pong();
+            }
+        });
         self.ping(cx);
     }
 }

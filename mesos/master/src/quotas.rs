@@ -4,12 +4,16 @@ use std::sync::Arc;
 
 use libprocess::Pid;
 use libprocess::http::Request;
+use libprocess::http::Response;
 use mesos_access::{Action, Object};
 use mesos_api::ext::v1::QuotaConfig;
 use mesos_api::v1::WeightInfo;
+use mesos_api::v1::master::call::UpdateQuota;
 use mesos_api::v1::quota::{QuotaInfo, QuotaRequest, QuotaStatus};
 use mesos_auth::Approvers;
+use mesos_cluster::Snapshot;
 use mesos_cluster::{OperatorAction, RoleQuota, validation};
+use mesos_resources::{Quantities, Resource, roles};
 
 use crate::gate::{self, Rejection};
 use crate::process::MasterProcess;
@@ -76,4 +80,43 @@ pub(crate) async fn weights(
 pub(crate) fn set(request: QuotaRequest) -> OperatorAction {
     let force = request.force();
     OperatorAction::SetQuota { info: validation::quota::requested(request), force }
+}
+
+/// Rejects a limit that a role already exceeds, as Mesos does without `force`.
+pub(crate) async fn check_consumption(
+    master: &Pid<MasterProcess>,
+    view: &View,
+    request: &Request,
+    call: &UpdateQuota,
+) -> Result<(), Rejection> {
+    let approvers = gate::approvers(master, request, &[Action::UpdateQuota]).await?;
+    // The update itself rejects the other roles, without revealing their consumption.
+    let checked = call.quota_configs.iter().filter(|it| {
+        !it.limits.is_empty() && approvers.allow(Action::UpdateQuota, || Object::of_value(&*it.role))
+    });
+    for config in checked {
+        for (name, amount) in consumed(&view.snapshot, &config.role).iter() {
+            if let Some(limit) =
+                config.limits.get(name.as_str()).filter(|limit| limit.value < amount.as_f64())
+            {
+                return Err(Response::bad_request(format!(
+                    "Role '{}' is already consuming {amount} {name}, more than the limit {}; use 'force' to override this check",
+                    config.role, limit.value
+                )));
+            }
+        }
+    }
+    Ok(())
+}
+
+/// Returns the reservations of a role and its descendants, and the unreserved resources that they use.
+fn consumed(snapshot: &Snapshot, role: &str) -> Quantities {
+    let is_within =
+        |other: Option<&str>| other.is_some_and(|it| it == role || roles::is_strict_subrole(it, role));
+    let is_used = |it: &Resource| it.is_unreserved() && !it.is_revocable() && is_within(it.allocation_role());
+    let used =
+        snapshot.frameworks.values().flat_map(|framework| framework.used()).map(|all| all.filter(is_used));
+    let reserved =
+        snapshot.agents.values().map(|agent| agent.total.filter(|it| is_within(it.reservation_role())));
+    used.chain(reserved).fold(Quantities::new(), |sum, part| sum + &part.quantities())
 }

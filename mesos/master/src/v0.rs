@@ -221,7 +221,7 @@ impl MasterProcess {
         }
         let driver = from.clone();
         self.after_authentication(cx, from, move |master, cx| {
-            let principal = master.clients.principal(&driver);
+            let principal = master.clients.principal(cx.node(), &driver);
             if principal.is_none() && master.identity.flags.authenticate_frameworks {
                 refuse(cx, &driver, &format!("Framework at {driver} is not authenticated"));
                 return;
@@ -276,7 +276,7 @@ impl MasterProcess {
         let agent = from.clone();
         self.after_authentication(cx, from, move |master, cx| {
             let Some(peer) = master.agent_peer(cx, &agent) else { return };
-            let principal = master.clients.principal(&agent);
+            let principal = master.clients.principal(cx.node(), &agent);
             if principal.is_none() && master.identity.flags.authenticate_agents {
                 warn!(%agent, "rejecting unauthenticated agent");
                 cx.send(&agent, &ShutdownMessage { message: Some("Agent is not authenticated".to_owned()) });

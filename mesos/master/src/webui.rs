@@ -76,7 +76,7 @@ const RESPONSE_TIMEOUT: Duration = Duration::from_secs(20);
 const PENDING_BYTES_MAX: usize = 256 << 10;
 
 /// Proxies `/agents/AGENT/...` to the agent, for clients that can reach only the master. The request's
-/// credentials are forwarded, so the agent does its own authorization.
+/// identity is forwarded, so the agent does its own authorization.
 pub(crate) async fn proxy(master: Pid<MasterProcess>, request: Request) -> Result<Response, Rejection> {
     gate::require_get(&request)?;
     let view = gate::view(&master).await?;
@@ -98,8 +98,21 @@ pub(crate) async fn proxy(master: Pid<MasterProcess>, request: Request) -> Resul
     // Assume that agents have the same TLS settings as the master. Use plain HTTP if downgrade is allowed.
     let secure = master.node().tls().is_some_and(|tls| !tls.settings().support_downgrade);
     let url = url(if secure { "https" } else { "http" }, &pid, path, &request);
-    let client = gate::ask(&master, |master, _cx| master.client.clone()).await?;
-    fetch(master.node(), &client, &url, &request).await
+    let (client, is_secure) =
+        gate::ask(&master, |master, _cx| (master.client.clone(), master.identity.flags.access.is_secure()))
+            .await?;
+    fetch(master.node(), &client, &url, identity_headers(&request, is_secure)).await
+}
+
+/// Returns the headers that identify the client to an agent. Under the secure profile, the master's certificate
+/// vouches for the principal, so the agent never sees a password.
+fn identity_headers(request: &Request, is_secure: bool) -> HeaderMap {
+    let principal =
+        request.principal.as_ref().filter(|_| is_secure).and_then(|it| it.value.as_ref()?.parse().ok());
+    let delegated = principal.map(|name| (header::HeaderName::from_static(mesos_auth::ON_BEHALF_OF), name));
+    let credentials =
+        request.headers.get(header::AUTHORIZATION).map(|value| (header::AUTHORIZATION, value.clone()));
+    delegated.or(credentials).into_iter().collect()
 }
 
 /// Returns the URL of an agent endpoint. File and metrics endpoints belong to the node rather than to the
@@ -121,11 +134,7 @@ fn url(scheme: &str, pid: &str, path: &str, request: &Request) -> String {
     url
 }
 
-async fn fetch(node: &Node, client: &Client, url: &str, request: &Request) -> Result<Response, Rejection> {
-    let mut headers = HeaderMap::new();
-    if let Some(credentials) = request.headers.get(header::AUTHORIZATION) {
-        headers.insert(header::AUTHORIZATION, credentials.clone());
-    }
+async fn fetch(node: &Node, client: &Client, url: &str, headers: HeaderMap) -> Result<Response, Rejection> {
     let asked = client.request(Method::GET, url, headers, "");
     let upstream = node.clock().timeout(RESPONSE_TIMEOUT, asked).await.ok_or_else(|| {
         Response::gateway_timeout(format!(

@@ -43,6 +43,11 @@ impl Given {
             }
         }
     }
+
+    pub(super) fn peek(&self, name: &str) -> Option<String> {
+        let text = without_artifacts(&self.texts.get(name)?.value);
+        Some(content(text, FilePolicy::Uri).unwrap_or(text.into()).trim().to_owned())
+    }
 }
 
 fn read<T: FlagValue>(flag: &Flag<T>, text: &str) -> Result<T, String> {

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use super::given::Text;
+use super::presets::{Apply, Presets};
 use super::{FlagSpec, Flags, Given, IgnoredFlag, help, nearest};
 
 /// A flag parser for one program.
@@ -15,6 +16,7 @@ pub struct Parser {
     prefix: String,
     ignored: Vec<IgnoredFlag>,
     fallbacks: Vec<Fallback>,
+    presets: Option<Apply>,
 }
 
 /// See [`Parser::fallback`].
@@ -78,6 +80,7 @@ impl Parser {
             prefix: String::new(),
             ignored: Vec::new(),
             fallbacks: Vec::new(),
+            presets: None,
         }
     }
 
@@ -147,11 +150,22 @@ impl Parser {
         collector.given.texts.extend(from_command_line);
         self.fallbacks.iter().for_each(|fallback| collector.read_fallback(fallback, &self.environment));
         self.ignored.iter().for_each(|flag| collector.check_ignored(flag));
+        let mut presets = Presets { given: &mut collector.given, warnings: &mut collector.warnings };
+        if let Some(Err(problem)) = self.presets.map(|apply| apply(&mut presets)) {
+            collector.problem(problem);
+        }
         let flags = F::read(&mut collector.given);
         if collector.given.problems.is_empty() {
             return Ok(Parsed::Flags { flags, warnings: collector.warnings });
         }
         Err(FlagsError { problems: collector.given.problems })
+    }
+
+    /// Sets a function that adds flags after the command line and the environment have been read.
+    #[must_use]
+    pub fn presets(mut self, apply: Apply) -> Parser {
+        self.presets = Some(apply);
+        self
     }
 }
 

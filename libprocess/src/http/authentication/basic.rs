@@ -51,7 +51,7 @@ impl BasicAuthenticator {
     }
 
     fn check(&self, request: &Request) -> Option<Principal> {
-        let (name, secret) = credentials(request.header("authorization")?)?;
+        let (name, secret) = basic_credentials(request)?;
         let known = self.digests.get(&name);
         let same = openssl::memcmp::eq(known.unwrap_or(&NO_DIGEST), &sha256(&secret));
         (known.is_some() && same).then(|| Principal::new(name))
@@ -104,6 +104,11 @@ fn credentials(value: &str) -> Option<(String, Vec<u8>)> {
     let colon = decoded.iter().position(|byte| *byte == b':')?;
     let name = String::from_utf8(decoded.get(..colon)?.to_vec()).ok()?;
     Some((name, decoded.get(colon + 1..)?.to_vec()))
+}
+
+/// Returns the name and secret of a request that uses Basic authentication.
+pub fn basic_credentials(request: &Request) -> Option<(String, Vec<u8>)> {
+    credentials(request.header("authorization")?)
 }
 
 #[cfg(test)]

@@ -97,7 +97,8 @@ impl ClientBuilder {
     /// an error that explains the problem.
     #[must_use]
     pub fn tls_from_environment(mut self) -> Self {
-        self.trust.node = Settings::from_environment().transpose().map(|settings| {
+        let default = || crate::tls::CLIENT_DEFAULT.get().cloned().map(Ok);
+        self.trust.node = Settings::from_environment().transpose().or_else(default).map(|settings| {
             let mut settings = settings?;
             if settings.key_file.as_ref().is_some_and(|path| File::open(path).is_err()) {
                 (settings.key_file, settings.cert_file) = (None, None);

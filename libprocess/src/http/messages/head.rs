@@ -33,6 +33,7 @@ pub(super) struct Head {
     /// The id of the recipient.
     pub(super) id: String,
     pub(super) name: String,
+    pub(super) token: Option<String>,
     /// The trace context of the message.
     pub(super) trace: Option<TraceContext>,
     framing: Framing,
@@ -113,6 +114,7 @@ impl Head {
         }
         let Ok((id, name)) = message::receiver(path) else { return Read::Other };
         (self.id, self.name, self.framing) = (id, name, framing);
+        self.token = parsed.token.and_then(|it| std::str::from_utf8(it).ok()).map(str::to_owned);
         self.trace = parsed.trace();
         self.from.clear();
         self.from.push_str(from);
@@ -134,6 +136,7 @@ enum Read {
 struct MessageHeaders<'a> {
     sender: Option<&'a [u8]>,
     agent: Option<&'a [u8]>,
+    token: Option<&'a [u8]>,
     length: Option<&'a [u8]>,
     chunked: bool,
     traces: Traces<'a>,
@@ -172,7 +175,8 @@ impl<'a> MessageHeaders<'a> {
                     }
                     parsed.chunked = true;
                 }
-                6 if is("expect") => return None,
+                16 if is(message::TOKEN) && parsed.token.replace(header.value).is_some() => return None,
+                6 if is("expect") || is("origin") => return None,
                 7 if is("upgrade") || is("trailer") => return None,
                 16 if is("content-encoding") => return None,
                 _ => {}

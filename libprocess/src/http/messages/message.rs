@@ -19,6 +19,16 @@ use crate::trace::{TRACEPARENT, TraceContext};
 /// The header that marks a POST as a message and identifies its sender.
 pub(in crate::http) const SENDER: &str = "libprocess-from";
 
+/// The header with the sender's [token](crate::http::AccessPolicy::token).
+pub(in crate::http) const TOKEN: &str = "libprocess-token";
+
+/// The headers that C++ libprocess neither sends nor reads.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct OptionalHeaders<'a> {
+    pub(crate) trace: Option<TraceContext>,
+    pub(crate) token: Option<&'a str>,
+}
+
 /// The `User-Agent` prefix that has the same effect.
 pub(in crate::http) const AGENT_PREFIX: &str = "libprocess/";
 
@@ -111,19 +121,19 @@ pub(in crate::http) fn is_from_peer(from: &str, peer: SocketAddr) -> bool {
 /// assert!(bytes.ends_with(b"\r\n\r\n2\r\nhi\r\n0\r\n\r\n"));
 /// ```
 pub fn encode_message(from: &str, to_id: &str, name: &str, body: &[u8]) -> Vec<u8> {
-    encode_traced(from, to_id, name, body, None)
+    encode_with(from, to_id, name, body, OptionalHeaders::default())
 }
 
 /// Encodes a message with an optional trace context.
-pub(crate) fn encode_traced(
+pub(crate) fn encode_with(
     from: &str,
     to_id: &str,
     name: &str,
     body: &[u8],
-    trace: Option<TraceContext>,
+    headers: OptionalHeaders<'_>,
 ) -> Vec<u8> {
     let mut bytes = Vec::with_capacity(message_bytes(from, to_id, name, body));
-    append_message(&mut bytes, from, to_id, name, body, trace);
+    append_message(&mut bytes, from, to_id, name, body, headers);
     bytes
 }
 
@@ -139,7 +149,7 @@ pub(crate) fn append_message(
     to_id: &str,
     name: &str,
     body: &[u8],
-    trace: Option<TraceContext>,
+    headers: OptionalHeaders<'_>,
 ) {
     bytes.extend_from_slice(b"POST /");
     escape(bytes, to_id, b"/?#%");
@@ -152,7 +162,12 @@ pub(crate) fn append_message(
     bytes.extend_from_slice(b"\r\nLibprocess-From: ");
     bytes.extend_from_within(sender);
     bytes.extend_from_slice(b"\r\nConnection: Keep-Alive\r\nHost: \r\n");
-    if let Some(trace) = trace {
+    if let Some(token) = headers.token {
+        bytes.extend_from_slice(b"Libprocess-Token: ");
+        escape(bytes, token, b"");
+        bytes.extend_from_slice(b"\r\n");
+    }
+    if let Some(trace) = headers.trace {
         // Writing to a `Vec` cannot fail.
         let _ = write!(bytes, "{TRACEPARENT}: {trace}\r\n");
     }
@@ -226,7 +241,13 @@ mod tests {
         let traced = |body| {
             let trace = TraceContext::root();
             let header = format!("{TRACEPARENT}: {trace}\r\n");
-            let bytes = encode_traced("a(1)@127.0.0.1:5050", "b(1)", "Ping", body, Some(trace));
+            let bytes = encode_with(
+                "a(1)@127.0.0.1:5050",
+                "b(1)",
+                "Ping",
+                body,
+                OptionalHeaders { trace: Some(trace), token: None },
+            );
             String::from_utf8(bytes).unwrap().replacen(&header, "", 1)
         };
         for body in [&b""[..], b"hi"] {

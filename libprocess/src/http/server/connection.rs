@@ -56,9 +56,10 @@ pub(in crate::http) fn serve_connection<T: Transport + 'static>(
     server: Arc<Server>,
     stopped: watch::Receiver<bool>,
 ) -> impl Future<Output = ()> + Send + use<T> {
+    let certificate = transport.certificate().map(Arc::new);
     let peer = Peer::new(transport, &server.limits);
     let position = server.delivery_order.position(&peer, address.ip());
-    serve(Arc::new(Receiver { server, peer, address, position }), stopped)
+    serve(Arc::new(Receiver { server, peer, address, position, certificate }), stopped)
 }
 
 async fn serve(receiver: Arc<Receiver>, mut stopped: watch::Receiver<bool>) {

@@ -22,6 +22,7 @@ use tokio::net::TcpStream;
 use tokio::sync::oneshot;
 use tokio::time::{Instant, Sleep, sleep_until};
 
+use crate::http::Certificate;
 use crate::http::Limits;
 use crate::http::body::pipe::{PipeError, Watch};
 
@@ -58,6 +59,11 @@ pub(in crate::http) trait Transport: AsyncRead + AsyncWrite + Send + Unpin {
 
     /// Lets TCP acknowledge several segments at once, until the connection is next idle.
     fn delay_acks(&self) {}
+
+    /// Returns the client's certificate. A handshake fails unless a certificate that it requests is valid.
+    fn certificate(&self) -> Option<Certificate> {
+        None
+    }
 }
 
 #[cfg(feature = "tls")]
@@ -80,6 +86,10 @@ impl Transport for tokio_openssl::SslStream<TcpStream> {
 
     fn delay_acks(&self) {
         self.get_ref().delay_acks();
+    }
+
+    fn certificate(&self) -> Option<Certificate> {
+        self.ssl().peer_certificate().as_deref().map(Certificate::of)
     }
 }
 

@@ -10,6 +10,7 @@ use futures::FutureExt;
 use futures::future::{BoxFuture, Either, select};
 use http_body_util::BodyExt;
 use hyper::body::{Body as _, Incoming as Stream};
+use hyper::header::ORIGIN;
 use hyper::header::{CONTENT_ENCODING, EXPECT, TRANSFER_ENCODING};
 use hyper::http::request::Parts;
 use hyper::{HeaderMap, Method, StatusCode, Uri};
@@ -30,6 +31,7 @@ use crate::http::server::{cross_site, host};
 use crate::http::{
     Admission, BodyPolicy, BodyReader, Delivery, Incoming, Reply, Request, Response, accept, target,
 };
+use crate::http::{Certificate, MessageOrigin, Verdict};
 use crate::{Upid, panic, trace};
 
 /// The body of a rejected request is drained if it is at most this large, so that the connection can be
@@ -45,6 +47,7 @@ pub(in crate::http) struct Receiver {
     pub(in crate::http) peer: Peer,
     pub(in crate::http) address: SocketAddr,
     pub(in crate::http) position: Position,
+    pub(in crate::http) certificate: Option<Arc<Certificate>>,
 }
 
 /// The peer has disconnected, so no response can be sent.
@@ -86,6 +89,11 @@ enum Step {
 }
 
 impl Receiver {
+    pub(in crate::http) fn check_message(&self, from: &Upid, name: &str, token: Option<&str>) -> Verdict {
+        let origin = MessageOrigin { from, name, token, certificate: self.certificate.as_deref() };
+        self.server.service.check_message(&origin)
+    }
+
     pub(in crate::http) fn client_key(&self) -> ClientKey {
         self.address.ip().into()
     }
@@ -148,6 +156,12 @@ impl Receiver {
             );
             return Err(self.reject(Response::bad_request(text), expects, body).await);
         }
+        let token = head.headers.get(message::TOKEN).and_then(|value| value.to_str().ok());
+        let verdict = match head.headers.contains_key(ORIGIN) {
+            true => Verdict::Reject("a browser may not send messages"),
+            false => self.check_message(&from.parse().unwrap_or_else(|_| Upid::nobody()), &name, token),
+        };
+        verdict.resolve().await.map_err(|reason| Rejection::Close(Response::forbidden(reason)))?;
         let mut share = Share::default();
         let body =
             self.collect(&head.headers, body, self.server.limits.message_bytes_max, &mut share).await?;
@@ -175,10 +189,11 @@ impl Receiver {
         if let Some(rejection) = cross_site::rejection(&method, &headers) {
             return Step::Refused(rejection);
         }
-        let request = match Request::received(method, uri, headers, self.address) {
+        let mut request = match Request::received(method, uri, headers, self.address) {
             Ok(request) => Box::new(request),
             Err(text) => return Step::Refused(Response::bad_request(text)),
         };
+        request.certificate.clone_from(&self.certificate);
         cross_site::jsonp_rejection(&request).map_or_else(|| self.admit(request), Step::Refused)
     }
 

@@ -1,6 +1,7 @@
 //! The interface between a server and its application.
 
 use crate::http::{Admission, Arrival, BodyPolicy, Delivery, Incoming, Reply, Request};
+use crate::http::{MessageOrigin, Verdict};
 
 /// A handler for the messages and requests that a [server](crate::http::serve) receives.
 ///
@@ -26,4 +27,9 @@ pub trait Service: Send + Sync + 'static {
     ///
     /// The path starts with `/` and contains no `/..`. The request has not been authenticated.
     fn route(&self, request: Box<Request>) -> Reply;
+
+    /// Decides whether to deliver a message. The default accepts all.
+    fn check_message(&self, _origin: &MessageOrigin<'_>) -> Verdict {
+        Verdict::Accept
+    }
 }

@@ -1,8 +1,10 @@
 //! The adapter between the HTTP server and a node.
 
+use std::net::SocketAddr;
 use std::sync::Arc;
 
 use super::firewall::Firewall;
+use crate::http::{AccessPolicy, MessageOrigin, Verdict};
 use crate::http::{Admission, Arrival, Delivery, Incoming, Reply, Request, Response, Service};
 use crate::node::WeakNode;
 use crate::pid::AnyProcess;
@@ -14,15 +16,26 @@ pub(super) struct NodeService {
     node: WeakNode,
     clock: Clock,
     firewall: Firewall,
+    address: SocketAddr,
+    policy: Option<Arc<dyn AccessPolicy>>,
 }
 
 impl NodeService {
     pub(super) fn new(node: &Node, firewall: Firewall) -> Self {
-        Self { node: node.downgrade(), clock: node.clock().clone(), firewall }
+        Self {
+            node: node.downgrade(),
+            clock: node.clock().clone(),
+            firewall,
+            address: node.address(),
+            policy: node.access_policy().cloned(),
+        }
     }
 
     /// Resolves a request to its endpoint and access checks.
     fn find(&self, node: &Node, request: &mut Request) -> Result<Admitted, Admission> {
+        if let Some(response) = self.policy.as_ref().and_then(|policy| policy.intercept(request)) {
+            return Err(response.into());
+        }
         let disabled = || Response::forbidden(format!("Endpoint '{}' is disabled", request.path));
         if self.firewall.refuses(request) {
             return Err(disabled().into());
@@ -36,7 +49,10 @@ impl NodeService {
             return Err(disabled().into());
         }
         request.params = endpoint.parameters(path).map_err(Response::bad_request)?;
-        let guard = node.guard(id, &endpoint);
+        let mut guard = node.guard(id, &endpoint);
+        if let (Some(policy), None) = (&self.policy, &endpoint.route.realm) {
+            guard.authenticator = policy.default_authenticator(&endpoint.route.path);
+        }
         Ok(Admitted { endpoint, guard })
     }
 }
@@ -101,6 +117,10 @@ impl Service for NodeService {
             Some(node) if node.receive(from, id, name, body) => Delivery::Delivered,
             _ => Delivery::NoSuchProcess,
         }
+    }
+
+    fn check_message(&self, origin: &MessageOrigin<'_>) -> Verdict {
+        self.policy.as_ref().map_or(Verdict::Accept, |policy| policy.check_message(self.address, origin))
     }
 
     fn admit(&self, request: &mut Request) -> Admission {

@@ -44,6 +44,10 @@ pub(super) async fn call(agent: Pid<AgentProcess>, request: Request) -> Result<R
     let (call, records): (Call, _) = media.read_call(&request).await?;
     validation::call(&call)
         .map_err(|error| Response::bad_request(format!("Failed to validate agent::Call: {error}")))?;
+    let has_token = request.principal.as_ref().is_some_and(|it| it.value.is_none());
+    if has_token && view.setup.flags.access.is_secure() && validation::container_id(&call).is_none() {
+        return Err(Response::forbidden("A token is valid only for calls on containers"));
+    }
     let kind = call.r#type();
     media.check_call(kind.as_str_name(), kind == Type::AttachContainerInput)?;
     let audit = modified_object(&call).map(|object| Audit::new(&request, kind.as_str_name(), object));

@@ -44,7 +44,7 @@ pub(super) async fn flags(agent: Pid<AgentProcess>, request: Request) -> Result<
     is_get(&request)?;
     let view = common::view(&agent).await?;
     common::allowed(&view, &request, Action::ViewFlags).await?;
-    let flags = json!({ "flags": stout::flags::to_json(&view.setup.flags) });
+    let flags = json!({ "flags": mesos_daemon::security::effective_flags(&view.setup.flags) });
     Ok(json_response(&request, flags.to_string().into_bytes()))
 }
 

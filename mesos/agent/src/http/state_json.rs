@@ -65,6 +65,10 @@ impl StateJson<'_> {
         if let Some(domain) = &info.domain {
             map.serialize_entry("domain", &Domain(domain))?;
         }
+        if let Some(drain) = self.view.workload.drain() {
+            map.serialize_entry("drain_config", &model::Proto(&drain.config))?;
+            map.serialize_entry("estimated_drain_start_time_seconds", &drain.since.as_secs_f64())?;
+        }
         map.serialize_entry("attributes", &Attributes(&info.attributes))?;
         if let Some(leader) = &self.view.leader {
             let hostname = leader.info.as_ref().and_then(|info| info.hostname.clone());
@@ -105,7 +109,7 @@ impl StateJson<'_> {
         if let Some(file) = &flags.logging.external_log_file {
             map.serialize_entry("external_log_file", file)?;
         }
-        map.serialize_entry("flags", &stout::flags::to_json(flags))
+        map.serialize_entry("flags", &mesos_daemon::security::effective_flags(flags))
     }
 }
 

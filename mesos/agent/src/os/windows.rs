@@ -22,8 +22,10 @@ pub(crate) const SWITCH_USER: bool = false;
 const UNSUPPORTED: &str = "not supported on Windows";
 
 /// The prefixes of the flags that must keep their defaults.
-const LINUX_FLAGS: [&str; 30] = [
+const LINUX_FLAGS: [&str; 35] = [
+    "allow_unconfined_seccomp",
     "allowed_devices",
+    "allowed_host_paths",
     "bounding_capabilities",
     "cgroups_",
     "check_agent_port_range_only",
@@ -46,11 +48,14 @@ const LINUX_FLAGS: [&str; 30] = [
     "network_cni_",
     "nvidia_",
     "perf_",
+    "private_sandboxes",
+    "profile",
     "resource_provider_config_dir",
     "revocable_cpu_low_priority",
     "sandbox_directory",
     "seccomp_",
     "switch_user",
+    "use_image_user",
     "volume_gid_range",
     "xfs_",
 ];
@@ -149,6 +154,11 @@ impl LocalVolumes {
 }
 
 /// Does nothing, because `--http_executor_domain_sockets` is rejected on Windows.
-pub(crate) async fn serve_executor_socket(_: &Node, _: &std::path::Path, _: &str) -> std::io::Result<()> {
+pub(crate) async fn serve_executor_socket(
+    _: &Node,
+    _: &std::path::Path,
+    _: &str,
+    _: &AgentFlags,
+) -> std::io::Result<()> {
     Ok(())
 }

@@ -1,5 +1,6 @@
 //! Examples and notes shown at the end of each command's help.
 
+pub(super) mod security;
 pub(super) mod volumes;
 
 pub(super) const ALL: &str = "Examples:

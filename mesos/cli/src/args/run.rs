@@ -35,7 +35,7 @@ pub(crate) struct Run {
     /// URI to fetch into the sandbox before the command runs; can be repeated
     #[arg(long = "uri", value_name = "URI")]
     pub(crate) uris: Vec<String>,
-    /// User to run the command as. Defaults to the current user
+    /// User to run the command as. Defaults to the user in the configuration file, or the current user
     #[arg(long)]
     pub(crate) user: Option<String>,
     /// Role to request resources for. Defaults to the role of the volumes, or to '*' without --volume
@@ -56,6 +56,9 @@ pub(crate) struct Run {
     /// Program and arguments to run without a shell
     #[arg(last = true, value_name = "PROGRAM")]
     pub(crate) program: Vec<String>,
+    /// The framework's user, if the configuration file sets one.
+    #[arg(skip)]
+    pub(crate) default_user: Option<String>,
 }
 
 impl Run {
@@ -68,6 +71,7 @@ impl Run {
             let master = from_environment.as_deref().or(config.master()).unwrap_or(DEFAULT_MASTER);
             self.master = Some(master.parse().map_err(|problem| format!("MESOS_MASTER: {problem}"))?);
         }
+        self.default_user = config.user.clone().filter(|_| self.master.is_some());
         if self.master.is_none() && (std::env::var_os("MESOS_MASTER").is_some() || config.master().is_some())
         {
             crate::output::note(

@@ -76,7 +76,9 @@ pub(crate) async fn execute(flags: ExecuteFlags) -> anyhow::Result<ExitCode> {
 
 fn info(flags: &ExecuteFlags) -> anyhow::Result<FrameworkInfo> {
     use mesos_api::v1::framework_info::{Capability, capability};
-    let mut info = framework("mesos-execute instance", &flags.role, &mesos_os::user_name());
+    let user = crate::config::Config::load().map_err(anyhow::Error::msg)?.user;
+    let mut info =
+        framework("mesos-execute instance", &flags.role, &user.unwrap_or_else(mesos_os::user_name));
     info.checkpoint = Some(flags.checkpoint);
     info.principal.clone_from(&flags.principal);
     for name in flags.framework_capabilities.iter().flat_map(|names| names.split(',')) {

@@ -120,7 +120,11 @@ async fn follow(args: &Run, leader: &Leader, task: TaskInfo, interrupts: &mut In
     let (launcher, events) = Launcher::new(Plan { tasks: vec![task], group: None });
     let launcher = launcher.with_attachments(volumes.as_ref().map(|it| it.attachments.clone()));
     let role = volumes.as_ref().map(|it| it.role.as_str()).or(args.role.as_deref());
-    let mut info = framework("mesos run", role.unwrap_or("*"), &mesos_os::user_name());
+    let mut info = framework(
+        "mesos run",
+        role.unwrap_or("*"),
+        &args.default_user.clone().unwrap_or_else(mesos_os::user_name),
+    );
     info.failover_timeout = Some(FAILOVER_TIMEOUT.as_secs_f64());
     let mut config = Config::new(leader.for_scheduler(), info);
     config.answer_wait_max = args.timeout;

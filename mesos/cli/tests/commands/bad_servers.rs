@@ -24,6 +24,8 @@ fn server(serve: impl Fn(TcpStream, &str) + Send + 'static) -> String {
 fn responding(response: &'static str) -> String {
     server(move |mut stream, own| {
         let _ = stream.read(&mut [0; 65536]);
+        // Otherwise the client could reuse the connection while it is being closed.
+        let response = response.replacen("\r\n", "\r\nConnection: close\r\n", 1);
         let _ = stream.write_all(response.replace("OWN", own).as_bytes());
     })
 }

@@ -56,7 +56,7 @@ impl Browser {
         let mut arguments: Vec<String> = ARGUMENTS.map(str::to_owned).to_vec();
         arguments.push(format!("--user-data-dir={}", scratch.join("profile")));
         let options = json!({ "binary": BROWSER, "args": arguments });
-        let wanted = json!({ "goog:chromeOptions": options, "goog:loggingPrefs": { "browser": "ALL" } });
+        let wanted = json!({ "acceptInsecureCerts": true, "goog:chromeOptions": options, "goog:loggingPrefs": { "browser": "ALL" } });
         let session =
             ask(&address, "POST", "/session", &json!({ "capabilities": { "alwaysMatch": wanted } }));
         let session = session["sessionId"].as_str().expect("a session").to_owned();

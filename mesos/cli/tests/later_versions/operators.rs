@@ -34,7 +34,12 @@ fn quota_config_limits_offers_after_a_failover() {
     let mut info = framework_info("limited");
     info["role"] = "web".into();
     let mut framework = Framework::subscribe(cluster.master(), info);
-    assert_eq!(offer_cpus(&framework.offer()), 0.5);
+    framework.run(|offer| {
+        assert_eq!(offer_cpus(offer), 0.5);
+        command_task("task", offer, "sleep 1000")
+    });
+    let lower = json!({ "quota_configs": [{ "role": "web", "limits": { "cpus": { "value": 0.05 } } }] });
+    assert!(call(&cluster, "UPDATE_QUOTA", lower).text().contains("already consuming 0.1 cpus"));
     assert_eq!(framework.ask_master("GET_QUOTA")["status"]["configs"], config(0.5));
     assert_eq!(call(&cluster, "UPDATE_QUOTA", json!({ "quota_configs": [{ "role": "web" }] })).status, 200);
     assert_eq!(framework.ask_master("GET_QUOTA")["status"], json!({}));
@@ -88,4 +93,23 @@ fn drain_caps_the_grace_period_and_gives_its_reason() {
     let agent = &framework.ask_master("GET_AGENTS")["agents"][0];
     assert_eq!(agent["drain_info"]["config"]["max_grace_period"]["nanoseconds"], 1_000_000_000);
     assert!(agent["estimated_drain_start_time"].is_object(), "{agent}");
+}
+
+#[test]
+fn shared_volume_in_several_offers_can_be_destroyed() {
+    let cluster = Cluster::separate(1, &[], &[]);
+    let agent = json!({ "value": get_json(cluster.master(), "/slaves")["slaves"][0]["id"] });
+    let (mut shared, mut info) = (volume("a"), framework_info("holder"));
+    shared["shared"] = json!({});
+    let volumes = json!({ "agent_id": agent, "volumes": [shared], "resources": [reserved_disk("a")] });
+    for kind in ["RESERVE_RESOURCES", "CREATE_VOLUMES"] {
+        assert_eq!(call(&cluster, kind, volumes.clone()).status, 202);
+    }
+    (info["role"], info["capabilities"]) = ("a".into(), json!([{ "type": "SHARED_RESOURCES" }]));
+    let mut framework = Framework::subscribe(cluster.master(), info);
+    framework.run(|offer| command_task("task", offer, "sleep 1000"));
+    let first = framework.offer();
+    framework.kill("task");
+    assert!([first, framework.offer()].iter().all(|offer| offer.to_string().contains("persistence")));
+    assert_eq!(call(&cluster, "DESTROY_VOLUMES", volumes).status, 202);
 }

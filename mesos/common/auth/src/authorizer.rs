@@ -6,6 +6,8 @@ use libprocess::Future;
 use libprocess::http::Principal;
 use mesos_access::{Action, Object, Subject};
 
+use crate::Reloading;
+
 /// Decides whether a subject may perform an action on an object.
 ///
 /// An authorizer may be asynchronous, for example to query a server. It returns an [`Approver`], which then
@@ -38,4 +40,10 @@ pub trait Approver: Send + Sync + 'static {
 pub fn subject_of(principal: Option<&Principal>) -> Subject {
     let Some(principal) = principal else { return Subject::unknown() };
     Subject { principal: principal.value.clone(), claims: principal.claims.clone() }
+}
+
+impl<A: Authorizer> Authorizer for Reloading<A> {
+    fn approver(&self, subject: &Subject, action: Action) -> Future<Arc<dyn Approver>> {
+        self.get().approver(subject, action)
+    }
 }

@@ -13,8 +13,6 @@ pub use authenticatee::authenticate;
 pub use authenticator::CramMd5Authenticator;
 use openssl::error::ErrorStack;
 use openssl::hash::MessageDigest;
-use openssl::pkey::PKey;
-use openssl::sign::Signer;
 pub use verifier::Verifier;
 
 /// The name of the mechanism in messages.
@@ -22,9 +20,7 @@ const MECHANISM: &str = "CRAM-MD5";
 
 /// Returns the proof that the client knows the secret: the HMAC-MD5 of the challenge, in hexadecimal.
 fn digest(secret: &str, challenge: &[u8]) -> Result<String, ErrorStack> {
-    let key = PKey::hmac(secret.as_bytes())?;
-    let digest = Signer::new(MessageDigest::md5(), &key)?.sign_oneshot_to_vec(challenge)?;
-    Ok(digest.iter().map(|byte| format!("{byte:02x}")).collect())
+    crate::crypto::hmac(MessageDigest::md5(), secret, challenge)
 }
 
 #[cfg(test)]

@@ -5,7 +5,10 @@ use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 
 use serde::Deserialize;
+use serde::Serialize;
 use tracing::warn;
+
+use crate::{Role, crypto};
 
 /// Maximum size of a credentials file.
 const FILE_BYTES_MAX: u64 = 16 << 20;
@@ -29,7 +32,7 @@ pub struct Credential {
 /// assert_eq!(Credentials::parse(json), Credentials::parse("ann hunter2\n"));
 /// ```
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Credentials(Vec<Credential>);
+pub struct Credentials(Vec<Entry>);
 
 /// An error reading a credentials file. It gives the location of the problem, but never the file's contents.
 #[derive(Debug, thiserror::Error)]
@@ -44,7 +47,50 @@ pub struct CredentialsError {
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Listed {
-    credentials: Vec<Credential>,
+    credentials: Vec<Entry>,
+}
+
+/// An entry of a credentials file, with either form of the secret.
+#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct Entry {
+    pub(crate) principal: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) secret: Option<String>,
+    /// A fast hash is enough for a random secret. CRAM-MD5 cannot use it.
+    pub(crate) secret_sha256: Option<String>,
+    pub(crate) role: Option<Role>,
+}
+
+impl Entry {
+    fn check(&self) -> Result<(), String> {
+        let problem = match (&self.secret, &self.secret_sha256) {
+            (Some(_), None) => return Ok(()),
+            (None, Some(hash)) if hash.len() == 64 && hash.bytes().all(|it| it.is_ascii_hexdigit()) => {
+                return Ok(());
+            }
+            (None, Some(_)) => "64 hexadecimal digits in 'secret_sha256'",
+            _ => "exactly one of 'secret' and 'secret_sha256'",
+        };
+        Err(format!("principal '{}': expecting {problem}", self.principal))
+    }
+
+    fn hash(&self) -> Option<String> {
+        let stored = self.secret_sha256.as_deref().map(str::to_ascii_lowercase);
+        stored.or_else(|| Some(crypto::sha256(self.secret.as_ref()?.as_bytes())))
+    }
+}
+
+impl From<Credential> for Entry {
+    fn from(Credential { principal, secret }: Credential) -> Self {
+        Self { principal, secret: Some(secret), ..Self::default() }
+    }
+}
+
+impl fmt::Debug for Entry {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Entry").field("principal", &self.principal).finish_non_exhaustive()
+    }
 }
 
 impl Credentials {
@@ -67,7 +113,11 @@ impl Credentials {
     pub fn read_one(path: &Path) -> Result<Credential, CredentialsError> {
         let mut all = Self::read(path)?.0;
         match (all.pop(), all.len()) {
-            (Some(credential), 0) => Ok(credential),
+            (Some(Entry { principal, secret: Some(secret), .. }), 0) => Ok(Credential { principal, secret }),
+            (Some(_), 0) => Err(CredentialsError {
+                path: path.to_owned(),
+                problem: "a client's secret cannot be hashed".into(),
+            }),
             (last, others) => {
                 let problem = format!(
                     "expected exactly one credential, found {}",
@@ -88,12 +138,12 @@ impl Credentials {
         if !text.trim_start().starts_with('{') {
             let lines = text.lines().enumerate().filter(|(_, line)| !line.trim().is_empty());
             return lines
-                .map(|(index, line)| Credential::parse_line(index + 1, line))
+                .map(|(index, line)| Credential::parse_line(index + 1, line).map(Entry::from))
                 .collect::<Result<_, _>>()
                 .map(Self);
         }
         if let Ok(one) = serde_json::from_str::<Credential>(text) {
-            return Ok(Self(vec![one]));
+            return Ok(Self(vec![one.into()]));
         }
         let listed = serde_json::from_str::<Listed>(text).map_err(|error| {
             let (line, column) = (error.line(), error.column());
@@ -103,19 +153,24 @@ impl Credentials {
             let unknown = key.map(|(key, _)| format!("unknown key '{key}', ")).unwrap_or_default();
             format!("line {line}, column {column}: {unknown}expecting {{\"credentials\": [{{\"principal\": ..., \"secret\": ...}}]}}")
         })?;
+        listed.credentials.iter().try_for_each(Entry::check)?;
         Ok(Self(listed.credentials))
     }
 
-    /// Returns an iterator over the credentials.
-    pub fn iter(&self) -> impl Iterator<Item = &Credential> {
-        self.0.iter()
+    fn find(&self, principal: &str) -> Option<&Entry> {
+        self.0.iter().rfind(|entry| entry.principal == principal)
+    }
+
+    /// Returns a principal's entry if the secret matches.
+    pub(crate) fn verify_secret(&self, principal: &str, secret: &[u8]) -> Option<&Entry> {
+        let given = crypto::sha256(secret);
+        self.find(principal).filter(|entry| entry.hash().is_some_and(|hash| crypto::equal(hash, given)))
     }
 
     /// Returns the secret of a principal. If it is listed more than once, the last entry wins.
     #[must_use]
     pub fn secret(&self, principal: &str) -> Option<&str> {
-        let found = self.0.iter().rfind(|credential| credential.principal == principal);
-        found.map(|credential| credential.secret.as_str())
+        self.find(principal)?.secret.as_deref()
     }
 }
 

@@ -2,6 +2,9 @@
 
 use std::collections::BTreeMap;
 use std::fmt;
+use std::io;
+use std::path::Path;
+use std::sync::Arc;
 use std::time::{Duration, SystemTime};
 
 use base64::Engine as _;
@@ -15,10 +18,14 @@ use openssl::pkey::{PKey, Private};
 use openssl::sign::Signer;
 use serde_json::{Map, Value, json};
 
+use crate::{Reloading, crypto};
+
 /// Issues and verifies `Bearer` tokens. The resulting principal has claims but no name.
 pub struct JwtAuthenticator {
     challenge: String,
     key: PKey<Private>,
+    /// The key before the last rotation, whose tokens remain valid.
+    previous: Option<PKey<Private>>,
 }
 
 impl JwtAuthenticator {
@@ -29,7 +36,24 @@ impl JwtAuthenticator {
     ///
     /// Fails if the key is invalid.
     pub fn new(realm: &str, key: &[u8]) -> Result<Self, ErrorStack> {
-        Ok(Self { challenge: format!("Bearer realm=\"{realm}\""), key: PKey::hmac(key)? })
+        Ok(Self { challenge: challenge(realm), key: PKey::hmac(key)?, previous: None })
+    }
+
+    /// Reads the key at `path`, and the previous one if `PATH.previous` exists.
+    ///
+    /// # Errors
+    ///
+    /// Fails if a key is unreadable or empty.
+    pub fn read(realm: &str, path: &Path) -> io::Result<Self> {
+        let current = Self::new(realm, &std::fs::read(path)?)?;
+        let previous = stout::fs::read_if_exists(path.with_added_extension("previous"))?;
+        Ok(Self { previous: previous.as_deref().map(PKey::hmac).transpose()?, ..current })
+    }
+
+    /// Returns an authenticator with the same keys for another realm.
+    #[must_use]
+    pub fn for_realm(keys: Arc<Reloading<Self>>, realm: &str) -> Arc<dyn Authenticator> {
+        Arc::new(InRealm { keys, challenge: challenge(realm) })
     }
 
     /// Issues a token with these claims. No expiration time is added.
@@ -40,12 +64,12 @@ impl JwtAuthenticator {
     pub fn token(&self, claims: &BTreeMap<String, String>) -> Result<String, ErrorStack> {
         let encode = |part: Value| URL_SAFE_NO_PAD.encode(part.to_string());
         let signed = format!("{}.{}", encode(json!({ "alg": "HS256", "typ": "JWT" })), encode(json!(claims)));
-        let signature = URL_SAFE_NO_PAD.encode(self.sign(&signed)?);
+        let signature = URL_SAFE_NO_PAD.encode(Self::sign(&self.key, &signed)?);
         Ok(format!("{signed}.{signature}"))
     }
 
-    fn sign(&self, text: &str) -> Result<Vec<u8>, ErrorStack> {
-        Signer::new(MessageDigest::sha256(), &self.key)?.sign_oneshot_to_vec(text.as_bytes())
+    fn sign(key: &PKey<Private>, text: &str) -> Result<Vec<u8>, ErrorStack> {
+        Signer::new(MessageDigest::sha256(), key)?.sign_oneshot_to_vec(text.as_bytes())
     }
 
     /// Verifies a token and returns its claims, or the reason for rejecting it.
@@ -65,8 +89,8 @@ impl JwtAuthenticator {
             return Err("The header has an unsupported critical extension");
         }
         let signature = URL_SAFE_NO_PAD.decode(signature).map_err(|_| "The signature is not base64url")?;
-        let expected = self.sign(signed).map_err(|_| "The signature cannot be verified")?;
-        if expected.len() != signature.len() || !openssl::memcmp::eq(&expected, &signature) {
+        let signs = |key| Self::sign(key, signed).is_ok_and(|expected| crypto::equal(expected, &signature));
+        if !(signs(&self.key) || self.previous.as_ref().is_some_and(signs)) {
             return Err("The signature is invalid");
         }
         let payload = part(payload).ok_or("The payload is not JSON in base64url")?;
@@ -81,6 +105,20 @@ impl JwtAuthenticator {
         let text = |value: Value| value.as_str().map_or_else(|| value.to_string(), str::to_owned);
         Ok(payload.into_iter().map(|(name, value)| (name, text(value))).collect())
     }
+
+    fn check(&self, request: &Request, challenge: &str) -> Authentication {
+        let token = request.header("authorization").and_then(|value| value.trim().split_once(' '));
+        let token = token.filter(|(scheme, _)| scheme.eq_ignore_ascii_case("bearer"));
+        match token {
+            None => Authentication::unauthorized(challenge),
+            Some((_, token)) => match self.claims(token.trim_start(), SystemTime::now()) {
+                Ok(claims) => Authentication::Authenticated(Principal { value: None, claims }),
+                Err(problem) => Authentication::unauthorized(format!(
+                    "{challenge}, error=\"invalid_token\", error_description=\"{problem}\"",
+                )),
+            },
+        }
+    }
 }
 
 fn part(encoded: &str) -> Option<Map<String, Value>> {
@@ -93,19 +131,7 @@ impl Authenticator for JwtAuthenticator {
     }
 
     fn authenticate<'a>(&'a self, request: &'a Request) -> BoxFuture<'a, Result<Authentication, Failure>> {
-        let token = request.header("authorization").and_then(|value| value.trim().split_once(' '));
-        let token = token.filter(|(scheme, _)| scheme.eq_ignore_ascii_case("bearer"));
-        let found = match token {
-            None => Authentication::unauthorized(&self.challenge),
-            Some((_, token)) => match self.claims(token.trim_start(), SystemTime::now()) {
-                Ok(claims) => Authentication::Authenticated(Principal { value: None, claims }),
-                Err(problem) => Authentication::unauthorized(format!(
-                    "{}, error=\"invalid_token\", error_description=\"{problem}\"",
-                    self.challenge
-                )),
-            },
-        };
-        ready(Ok(found)).boxed()
+        ready(Ok(self.check(request, &self.challenge))).boxed()
     }
 }
 
@@ -113,6 +139,25 @@ impl Authenticator for JwtAuthenticator {
 impl fmt::Debug for JwtAuthenticator {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("JwtAuthenticator").field("challenge", &self.challenge).finish_non_exhaustive()
+    }
+}
+
+fn challenge(realm: &str) -> String {
+    format!("Bearer realm=\"{realm}\"")
+}
+
+struct InRealm {
+    keys: Arc<Reloading<JwtAuthenticator>>,
+    challenge: String,
+}
+
+impl Authenticator for InRealm {
+    fn scheme(&self) -> String {
+        self.keys.get().scheme()
+    }
+
+    fn authenticate<'a>(&'a self, request: &'a Request) -> BoxFuture<'a, Result<Authentication, Failure>> {
+        ready(Ok(self.keys.get().check(request, &self.challenge))).boxed()
     }
 }
 
@@ -129,7 +174,7 @@ mod tests {
         assert_eq!(jwt.claims(&token, now), Ok(claims.clone()));
         let signed = |header: &str, payload: &str| {
             let signed = format!("{}.{}", URL_SAFE_NO_PAD.encode(header), URL_SAFE_NO_PAD.encode(payload));
-            format!("{signed}.{}", URL_SAFE_NO_PAD.encode(jwt.sign(&signed).unwrap()))
+            format!("{signed}.{}", URL_SAFE_NO_PAD.encode(JwtAuthenticator::sign(&jwt.key, &signed).unwrap()))
         };
         let own = "{\"alg\":\"HS256\"}";
         let read = |token: &str| jwt.claims(token, now);

@@ -19,14 +19,26 @@
 #![forbid(unsafe_code)]
 
 mod approvers;
+pub mod authority;
 mod authorizer;
+mod bundle;
 pub mod cram_md5;
 mod credentials;
+mod crypto;
 mod jwt;
 mod local;
+mod members;
+mod peers;
+mod reloading;
+mod role;
 
 pub use approvers::Approvers;
 pub use authorizer::{Approver, Authorizer, subject_of};
+pub use bundle::Bundle;
 pub use credentials::{Credential, Credentials, CredentialsError};
 pub use jwt::JwtAuthenticator;
 pub use local::LocalAuthorizer;
+pub use members::{MemberAuthenticator, ON_BEHALF_OF};
+pub use peers::{DIALBACK_PATH, PeerPolicy};
+pub use reloading::Reloading;
+pub use role::Role;

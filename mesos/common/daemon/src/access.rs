@@ -5,12 +5,15 @@ use std::path::Path;
 use std::sync::Arc;
 
 use libprocess::Node;
-use libprocess::http::{Authenticator, BasicAuthenticator, CombinedAuthenticator};
+use libprocess::http::{Authenticator, CombinedAuthenticator};
 use mesos_access::{Acls, InvalidAcls};
+use mesos_auth::authority::read_json;
 use mesos_auth::{Authorizer, Credentials, CredentialsError, JwtAuthenticator, LocalAuthorizer};
+use mesos_auth::{Bundle, MemberAuthenticator, Reloading, Role};
 
 use crate::flags::AccessFlags;
 use crate::requests::Logged;
+use crate::security;
 
 /// Name of the built-in authenticator.
 const BASIC: &str = "basic";
@@ -54,15 +57,20 @@ pub enum AccessError {
         /// The name of the built-in implementation.
         built_in: &'static str,
     },
+    /// The secure profile cannot be set up.
+    #[error("--profile=secure: {0}")]
+    Profile(String),
 }
 
 /// The available HTTP authentication methods.
 #[derive(Default)]
 pub struct HttpAuthenticators {
     /// Credentials for Basic authentication.
-    pub credentials: Option<Arc<Credentials>>,
+    pub credentials: Option<Arc<Reloading<Credentials>>>,
     /// The key for verifying JWT bearer tokens.
-    pub key: Option<Vec<u8>>,
+    pub key: Option<Arc<Reloading<JwtAuthenticator>>>,
+    /// Whether the secure profile is selected, so that certificates authenticate too.
+    pub is_secure: bool,
     /// Authenticator modules by name.
     pub modules: BTreeMap<String, Arc<dyn Authenticator>>,
 }
@@ -78,6 +86,8 @@ pub struct RealmConfig<'a> {
     pub authenticators: &'a str,
     /// The flag that provides the credentials.
     pub needs: &'static str,
+    /// The roles that may use the realm.
+    pub roles: &'static [Role],
 }
 
 /// Rejects all requests to a realm until its authenticators are [installed](HttpAuthenticators::guard).
@@ -90,7 +100,7 @@ impl HttpAuthenticators {
     ///
     /// # Errors
     ///
-    /// Fails if no authenticator is available, an authenticator name is unknown, or the key is invalid.
+    /// Fails if no authenticator is available or an authenticator name is unknown.
     pub fn guard(&self, node: &Node, config: RealmConfig<'_>) -> Result<(), AccessError> {
         let RealmConfig { realm, flag, needs, .. } = config;
         let mut authenticators: Vec<Arc<dyn Authenticator>> = Vec::new();
@@ -98,8 +108,12 @@ impl HttpAuthenticators {
             match (self.modules.get(name), &self.credentials) {
                 (Some(module), _) => authenticators.push(Arc::clone(module)),
                 (None, Some(credentials)) if name == BASIC => {
-                    let pairs = credentials.iter().map(|one| (one.principal.as_str(), one.secret.as_str()));
-                    authenticators.push(Arc::new(BasicAuthenticator::new(realm, pairs)));
+                    authenticators.push(Arc::new(MemberAuthenticator {
+                        realm: if self.is_secure { security::REALM } else { realm }.to_owned(),
+                        credentials: Arc::clone(credentials),
+                        accepts_certificates: self.is_secure,
+                        roles: config.roles,
+                    }));
                 }
                 (None, None) if name == BASIC => {}
                 _ => {
@@ -109,7 +123,7 @@ impl HttpAuthenticators {
             }
         }
         if let Some(key) = &self.key {
-            authenticators.push(Arc::new(tokens(realm, key)?));
+            authenticators.push(JwtAuthenticator::for_realm(Arc::clone(key), realm));
         }
         if authenticators.is_empty() {
             return Err(AccessError::MissingCredentials { flag, needs });
@@ -124,8 +138,10 @@ impl HttpAuthenticators {
 /// # Errors
 ///
 /// Fails if the key is invalid.
-pub fn tokens(realm: &str, key: &[u8]) -> Result<JwtAuthenticator, AccessError> {
-    JwtAuthenticator::new(realm, key).map_err(|error| AccessError::Key(error.to_string()))
+pub fn tokens(realm: &'static str, key: &Path) -> Result<Arc<Reloading<JwtAuthenticator>>, AccessError> {
+    Reloading::new(key, |path| JwtAuthenticator::read(realm, path))
+        .map(Arc::new)
+        .map_err(|error| AccessError::Key(error.to_string()))
 }
 
 /// Reads the credentials file given by `flag`, if it is set.
@@ -133,8 +149,11 @@ pub fn tokens(realm: &str, key: &[u8]) -> Result<JwtAuthenticator, AccessError> 
 /// # Errors
 ///
 /// Fails if the file cannot be read or parsed.
-pub fn credentials(flag: &'static str, path: Option<&Path>) -> Result<Option<Arc<Credentials>>, AccessError> {
-    let read = |path| Credentials::read(path).map(Arc::new);
+pub fn credentials(
+    flag: &'static str,
+    path: Option<&Path>,
+) -> Result<Option<Arc<Reloading<Credentials>>>, AccessError> {
+    let read = |path| Reloading::new(path, Credentials::read).map(Arc::new);
     path.map(read).transpose().map_err(|source| AccessError::Credentials { flag, source })
 }
 
@@ -156,9 +175,25 @@ pub fn authorizer(
     if name != LOCAL {
         return Err(AccessError::Unknown { flag, name: name.to_owned(), built_in: LOCAL });
     }
+    if flags.is_secure() && flags.acls.is_none() {
+        let reloading = Reloading::new(&flags.security_dir.join(Bundle::ACLS), |path| {
+            read_acls(path).map(LocalAuthorizer::new)
+        });
+        return Ok(Arc::new(reloading.map_err(AccessError::Profile)?));
+    }
     let acls = flags.acls.as_ref().map(Acls::from_json).transpose()?;
     // Even without ACLs, executors are restricted to their own objects.
     Ok(Arc::new(LocalAuthorizer::new(acls.unwrap_or_default())))
+}
+
+/// Reads a file of ACLs.
+///
+/// # Errors
+///
+/// Fails if the file is unreadable or invalid.
+pub fn read_acls(path: &Path) -> Result<Acls, String> {
+    let json = read_json(path).map_err(|error| error.to_string())?;
+    Acls::from_json(&json).map_err(|error| format!("{}: {error}", path.display()))
 }
 
 #[cfg(test)]

@@ -88,6 +88,25 @@ stout::flags! {
     /// Flags for HTTP authentication and authorization.
     pub struct AccessFlags {
         "Access" {
+            /// Set of defaults: default, which is compatible with Mesos, or secure, which enables TLS,
+            /// authentication, ACLs and task isolation with the files in --security_dir.
+            #[flag(check(one_of(&["default", "secure"])))]
+            profile: String = String::from("default"),
+
+            /// Directory for --profile=secure: the one from 'mesos security init', or this node's
+            /// subdirectory of it.
+            security_dir: PathBuf = PathBuf::from(crate::security::DEFAULT_DIRECTORY),
+
+            /// Reject messages with a forged sender. Applies if the daemon has credentials.
+            authenticate_peers: bool = true,
+
+            /// Comma-separated hostnames that requests may use, as a defense against DNS rebinding. IP
+            /// addresses are always allowed, and * allows all names.
+            allowed_hosts: String = String::from("*"),
+
+            /// Allow the jsonp query parameter.
+            allow_jsonp: bool = true,
+
             /// Require authentication for read-only HTTP endpoints. The health and version endpoints remain
             /// public.
             authenticate_http_readonly: bool,
@@ -101,10 +120,18 @@ stout::flags! {
             http_authenticators: String = String::from("basic"),
 
             /// Access control lists (ACLs) for authorization, as JSON in the Apache Mesos format. If unset,
-            /// all actions are allowed.
+            /// all actions are allowed, except with --profile=secure.
             #[flag(file, check(acls))]
             acls: Option<serde_json::Value>,
         }
+    }
+}
+
+impl AccessFlags {
+    /// Returns whether the secure profile is selected.
+    #[must_use]
+    pub fn is_secure(&self) -> bool {
+        self.profile == "secure"
     }
 }
 

@@ -31,6 +31,7 @@ pub mod monitoring;
 pub mod network;
 mod os;
 pub mod requests;
+pub mod security;
 pub mod stream;
 pub mod streaming;
 pub mod version;

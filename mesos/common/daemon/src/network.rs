@@ -58,6 +58,15 @@ impl NetworkFlags {
     ///
     /// Fails if the flags conflict or the IP discovery command fails.
     pub fn node(&self, port: u16) -> Result<NodeBuilder, NetworkError> {
+        self.node_with(port, tls_from_environment()?)
+    }
+
+    /// Like [`node`](Self::node), with the given TLS configuration.
+    ///
+    /// # Errors
+    ///
+    /// See [`node`](Self::node).
+    pub fn node_with(&self, port: u16, tls: Option<Tls>) -> Result<NodeBuilder, NetworkError> {
         let ip = self.listen_ip()?;
         let mut limits = Limits::default();
         limits.require_peer_address_ip_match = ip_match(std::env::var(IP_MATCH).ok())?;
@@ -68,8 +77,8 @@ impl NetworkFlags {
             .bind(SocketAddr::new(ip, port))
             .limits(limits)
             .disable_endpoints(disabled);
-        if let Some(settings) = Settings::from_environment()? {
-            node = node.tls(Tls::new(settings)?);
+        if let Some(tls) = tls {
+            node = node.tls(tls);
         }
         if let Some(ip) = self.advertise_ip {
             node = node.advertise_ip(ip);
@@ -125,6 +134,11 @@ fn discover_ip(command: &str) -> Result<IpAddr, NetworkError> {
 
 fn resolves_to(name: &str, ip: IpAddr) -> bool {
     (name, 0).to_socket_addrs().is_ok_and(|mut addresses| addresses.any(|address| address.ip() == ip))
+}
+
+/// Loads the configuration in the `LIBPROCESS_SSL_*` variables.
+pub(crate) fn tls_from_environment() -> Result<Option<Tls>, TlsError> {
+    Settings::from_environment()?.map(Tls::new).transpose()
 }
 
 #[cfg(test)]

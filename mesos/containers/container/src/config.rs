@@ -86,6 +86,8 @@ pub struct ContainerConfig {
     /// privileges and no isolator applies to it: `user` only owns the sandbox and volumes and fetches URIs,
     /// and the variables of `command` are only used for the logger. It cannot have nested containers.
     pub stand_in: Option<String>,
+    /// Whether the restrictions on capabilities, system calls, host paths and the image's user are lifted.
+    pub privileged: bool,
 }
 
 impl ContainerConfig {

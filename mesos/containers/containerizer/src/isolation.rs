@@ -14,6 +14,7 @@ use mesos_modules::Extension;
 pub use options::{IsolationOptions, PortRange};
 
 use crate::devices::DeviceOwners;
+use crate::isolator::private_sandboxes;
 use crate::isolator::volume_groups;
 use crate::isolator::{BoxError, Creation, ISOLATORS, Isolator, Launch, LimitWatch, Subject, module};
 use crate::launch_info::LaunchInfo;
@@ -28,6 +29,9 @@ const MODULE: &str = "module";
 
 /// The name, in error messages, of the step that assigns devices to a container's user.
 const DEVICE_OWNERS: &str = "device ownership";
+
+/// The isolators that do not apply to a privileged container.
+const RESTRICTIONS: [&str; 3] = ["linux/capabilities", "linux/nnp", "linux/seccomp"];
 
 /// An error in the isolation configuration.
 #[derive(Debug, thiserror::Error)]
@@ -93,6 +97,9 @@ impl Isolation {
             isolators.push(("volume groups", groups.map_err(rejected("volume_gid_range"))?));
         }
         isolators.extend(modules.into_iter().map(|module| (MODULE, module::create(module))));
+        // It comes last, because earlier mounts may have their source in another sandbox.
+        let private = private_sandboxes::create(&options).map_err(|error| error.to_string());
+        isolators.extend(private.map_err(rejected("private_sandboxes"))?.map(|it| ("private sandboxes", it)));
         let proxy_isolators = [("stand-in", Box::new(ProxyIsolator) as _)];
         let device_owners = DeviceOwners::new(&options.work_dir);
         Ok(Self(Arc::new(Inner { names, launcher, isolators, proxy_isolators, device_owners })))
@@ -177,6 +184,9 @@ impl Isolation {
         }
         let mut info = LaunchInfo::default();
         for &(name, ref isolator) in self.of(launch.subject) {
+            if launch.config.privileged && RESTRICTIONS.contains(&name) {
+                continue;
+            }
             isolator.prepare(launch, &mut info).map_err(|problem| failed(name, problem))?;
         }
         if let Some(launcher) = &self.0.launcher {

@@ -12,6 +12,7 @@ mod namespaces;
 mod network;
 mod pending_cleanups;
 mod posix;
+pub(crate) mod private_sandboxes;
 mod secrets;
 mod table;
 mod volumes;

@@ -7,6 +7,7 @@ use mesos_linux::KernelError;
 use mesos_linux::capabilities::Capabilities;
 use mesos_linux::cgroups::{Cgroup, Version};
 use mesos_linux::namespaces::{Children, Namespace};
+use mesos_linux::process::Identity;
 use mesos_linux::seccomp::Filters;
 use mesos_provisioner::RuntimeConfig;
 use serde::{Deserialize, Serialize};
@@ -48,6 +49,9 @@ pub(crate) struct LaunchInfo {
     pub(crate) rlimits: Vec<(String, Option<u64>, Option<u64>)>,
     /// The capability bounding set, which also applies to all descendants.
     pub(crate) bounding_capabilities: Option<Capabilities>,
+    /// The user and group IDs of the image's `USER`, if the command runs with them.
+    #[serde(default)]
+    pub(crate) image_user: Option<(u32, u32)>,
     /// Supplementary groups in addition to the user's own.
     #[serde(default)]
     pub(crate) groups: Vec<u32>,
@@ -133,6 +137,17 @@ impl LaunchInfo {
     pub(crate) fn root(&self) -> &Path {
         self.rootfs.as_deref().unwrap_or(Path::new("/"))
     }
+
+    /// Returns the command's identity. An image's user writes to the sandbox through its owner's group.
+    pub(crate) fn identity(&self, owner: Identity) -> Identity {
+        let identity = match self.image_user {
+            Some((user, group)) => {
+                Identity { user: user.into(), group: group.into(), groups: vec![owner.group] }
+            }
+            None => owner,
+        };
+        identity.with_groups(&self.groups)
+    }
 }
 
 /// A path resolved inside `root`, which symlinks cannot escape. An empty path refers to `root` itself.
@@ -177,4 +192,6 @@ pub(crate) enum Mount {
     },
     /// A filesystem without a backing device.
     Virtual { kind: String, to: RootedPath, options: String },
+    /// Hides the contents of a directory, except for one sandbox below it.
+    Mask { directory: PathBuf, except: PathBuf },
 }

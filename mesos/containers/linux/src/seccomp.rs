@@ -14,6 +14,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::capabilities::Capabilities;
 
+mod builtin;
 pub(crate) mod names;
 
 /// A seccomp profile in its JSON form.

@@ -73,6 +73,17 @@ pub struct InvalidAcls {
     pub problem: String,
 }
 
+/// The outcome of one access control list.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Decision {
+    /// The list's name.
+    pub list: &'static str,
+    /// The index of the first matching entry. Without one, `permissive` decides.
+    pub entry: Option<usize>,
+    /// Whether the list allows the request.
+    pub allowed: bool,
+}
+
 impl InvalidAcls {
     fn new(field: &str, problem: impl Into<String>) -> Self {
         Self { field: field.to_owned(), problem: problem.into() }
@@ -115,20 +126,8 @@ impl Acls {
     /// Returns the approver for `subject` performing `action`.
     #[must_use]
     pub fn approver(&self, subject: &Subject, action: Action) -> ObjectApprover {
-        // ACLs that were written before these lists existed keep their meaning.
-        let is_omitted = action.rules().iter().all(|rule| !self.lists.contains_key(rule.field));
-        let action = match action {
-            Action::MarkResourceProviderGone if is_omitted => Action::ModifyResourceProviderConfig,
-            Action::CreateBlockDisk
-            | Action::DestroyBlockDisk
-            | Action::CreateMountDisk
-            | Action::DestroyMountDisk
-            | Action::ViewResourceProvider
-                if is_omitted =>
-            {
-                return ObjectApprover { policy: Policy::Lists(Vec::new()) };
-            }
-            _ => action,
+        let Some(action) = self.governing(action) else {
+            return ObjectApprover { policy: Policy::Lists(Vec::new()) };
         };
         let policy = match Policy::for_token_bearer(subject, action) {
             Some(policy) => policy,
@@ -146,6 +145,41 @@ impl Acls {
         let entries = entries.filter(|acl| acl.principals.matches(principal));
         let entries = entries.map(|acl| (acl.objects.clone(), acl.principals != Entity::None));
         List { rule, entries: entries.collect(), default: self.permissive }
+    }
+
+    /// Returns the action whose lists decide, or `None` if everything is allowed. This keeps the meaning of
+    /// ACLs that were written before some lists existed.
+    fn governing(&self, action: Action) -> Option<Action> {
+        if action.rules().iter().any(|rule| self.lists.contains_key(rule.field)) {
+            return Some(action);
+        }
+        match action {
+            Action::MarkResourceProviderGone => Some(Action::ModifyResourceProviderConfig),
+            Action::CreateBlockDisk
+            | Action::DestroyBlockDisk
+            | Action::CreateMountDisk
+            | Action::DestroyMountDisk
+            | Action::ViewResourceProvider => None,
+            _ => Some(action),
+        }
+    }
+
+    /// Returns whether a request that matches no entry is allowed.
+    pub fn is_permissive(&self) -> bool {
+        self.permissive
+    }
+
+    /// Returns the decision of each list for an action on a named object. All of them must allow it.
+    pub fn explain(&self, principal: &str, action: Action, object: Option<&str>) -> Vec<Decision> {
+        let decide = |rule: &Rule| {
+            let (list, object) = (self.list(Some(principal), *rule), object.filter(|_| rule.names_objects()));
+            let mut entries = self.lists.get(rule.field).into_iter().flatten();
+            let entry = entries.position(|acl| {
+                acl.principals.matches(Some(principal)) && list.matches(&acl.objects, object)
+            });
+            Decision { list: rule.field, entry, allowed: list.allows(object) }
+        };
+        self.governing(action).into_iter().flat_map(Action::rules).map(decide).collect()
     }
 }
 

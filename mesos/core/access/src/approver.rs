@@ -114,14 +114,8 @@ impl List {
     }
 
     /// Returns whether the list allows `name`. `None` is an unknown object.
-    fn allows(&self, name: Option<&str>) -> bool {
-        let matches = |objects: &Entity| match (objects, name) {
-            (Entity::Some(values), Some(name)) if self.rule.objects == "roles" => {
-                values.iter().any(|value| role_matches(value, name))
-            }
-            _ => objects.matches(name),
-        };
-        let found = self.entries.iter().find(|(objects, _)| matches(objects));
+    pub(crate) fn allows(&self, name: Option<&str>) -> bool {
+        let found = self.entries.iter().find(|(objects, _)| self.matches(objects, name));
         found.map_or(self.default, |(objects, allowed)| *allowed && *objects != Entity::None)
     }
 
@@ -134,6 +128,15 @@ impl List {
             }
         }
         self.default
+    }
+
+    pub(crate) fn matches(&self, objects: &Entity, name: Option<&str>) -> bool {
+        match (objects, name) {
+            (Entity::Some(values), Some(name)) if self.rule.objects == "roles" => {
+                values.iter().any(|value| role_matches(value, name))
+            }
+            _ => objects.matches(name),
+        }
     }
 }
 

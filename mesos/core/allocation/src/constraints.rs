@@ -148,15 +148,16 @@ impl Pattern {
             return Err(format!("a regular expression is longer than {REGEX_BYTES_MAX} bytes"));
         }
         let build = |text: &str| RegexBuilder::new(text).size_limit(REGEX_BYTES_MAX).build();
-        let text = expand_quotes(source);
+        let text = from_re2(source);
         // Check it alone first, because the group would make `a)(b` valid.
         let anchored = build(&text).and_then(|_| build(&format!(r"\A(?:{text})\z")));
         anchored.map(Self).map_err(|error| format!("invalid regular expression '{source:.100}': {error}"))
     }
 }
 
-/// Replaces RE2's `\Q...\E`, which Java's `Pattern.quote` produces, with escaped text.
-fn expand_quotes(mut source: &str) -> String {
+/// Replaces RE2's `\Q...\E`, which Java's `Pattern.quote` produces, with escaped text, and escapes the
+/// hyphen in `[\w-.]`.
+fn from_re2(mut source: &str) -> String {
     let mut expanded = String::new();
     while let Some((before, after)) = source.split_once('\\') {
         expanded.push_str(before);
@@ -170,6 +171,9 @@ fn expand_quotes(mut source: &str) -> String {
         } else {
             expanded.push('\\');
             expanded.extend(escaped);
+            if escaped.is_some_and(|class| "dswDSW".contains(class)) && source.starts_with('-') {
+                expanded.push('\\');
+            }
         }
     }
     expanded + source

@@ -360,7 +360,7 @@ pub fn new_task(info: &TaskInfo, state: v1::TaskState, framework: &FrameworkId) 
         resources: info.resources.clone(),
         labels: info.labels.clone(),
         discovery: info.discovery.clone(),
-        container: info.container.clone(),
+        container: info.container.as_ref().map(redact::container),
         user,
         health_check: info.health_check.as_ref().map(redact::health_check),
         kill_policy: info.kill_policy,

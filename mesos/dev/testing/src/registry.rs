@@ -202,6 +202,11 @@ impl TestImage {
         Some(Self { directory, source: "oci:oci:test".to_owned() })
     }
 
+    /// Sets the image's `USER`.
+    pub fn set_user(&self, user: &str) {
+        run("umoci", &["config", "--image", "oci:test", "--config.user", user], self.directory.path());
+    }
+
     /// Adds a layer that places the contents of `directory` at `path`.
     ///
     /// # Panics

@@ -54,6 +54,7 @@ pub const LAYERS: [&[&str]; 13] = [
         "actors-benches",
         "cluster-benches",
         "mesos-testing",
+        "mesos-fuzz-targets",
         "mesos-xtask",
     ],
 ];

@@ -37,7 +37,7 @@ pub(super) async fn flags(incoming: Incoming) -> Result<Response, Rejection> {
     if !approvers.allow(Action::ViewFlags, Object::any) {
         return Err(Response::forbidden("Not authorized to view the flags"));
     }
-    let values = stout::flags::to_json(&incoming.view.identity.flags);
+    let values = mesos_daemon::security::effective_flags(&incoming.view.identity.flags);
     let flags =
         values.into_iter().map(|(name, value)| Flag { name, value: value.as_str().map(str::to_owned) });
     let response =

@@ -6,7 +6,7 @@ use libprocess::http::Response;
 use mesos_access::{Action, Object};
 use mesos_api::v1::DrainConfig;
 use mesos_api::v1::master::Call;
-use mesos_api::v1::master::call::{DrainAgent, SetLoggingLevel};
+use mesos_api::v1::master::call::{DrainAgent, SetLoggingLevel, Type};
 use mesos_api::v1::offer::operation::{GrowVolume, ShrinkVolume};
 use mesos_cluster::OperatorAction;
 use mesos_daemon::requests::Audit;
@@ -18,6 +18,11 @@ use crate::quotas;
 
 /// Runs the call's action in the cluster model.
 pub(super) async fn operate(incoming: Incoming, call: Call) -> Result<Response, Rejection> {
+    if let Some(update) =
+        call.update_quota.as_ref().filter(|it| call.r#type() == Type::UpdateQuota && !it.force())
+    {
+        quotas::check_consumption(&incoming.master, &incoming.view, &incoming.request, update).await?;
+    }
     let Some((action, done)) = action(call) else {
         return Err(Response::bad_request(
             "Failed to validate master::Call: the field required by its type is missing",
@@ -51,7 +56,6 @@ fn action(call: Call) -> Option<(OperatorAction, fn() -> Response)> {
         ..
     } = call;
     // Only the field that matches the call's type is used. Validation has checked that it is set.
-    use mesos_api::v1::master::call::Type;
     let r#type = Type::try_from(call.r#type?).ok()?;
     Some(match r#type {
         Type::Teardown => (OperatorAction::Teardown(teardown?.framework_id), Response::ok),

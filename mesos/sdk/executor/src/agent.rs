@@ -60,12 +60,8 @@ pub(crate) struct Agent {
 
 impl Agent {
     pub(crate) fn new(options: &Options) -> Self {
-        let client = match std::env::var_os("MESOS_DOMAIN_SOCKET").filter(|path| !path.is_empty()) {
-            Some(path) => Client::builder().unix_socket(path),
-            None => Client::builder().tls_from_environment(),
-        };
         Self {
-            client: client.build(),
+            client: client("MESOS_DOMAIN_SOCKET"),
             url: format!("{}/api/v1/executor", options.agent_url),
             headers: headers(options),
             content_type: options.content_type,
@@ -185,4 +181,13 @@ impl Events {
 
 fn decode<M: Message>(content_type: ContentType, record: &[u8]) -> Result<M, String> {
     content_type.decode(record).map_err(|error| format!("failed to decode event: {error}"))
+}
+
+/// Returns a client for the Unix socket in a variable, or for TCP if it is unset.
+pub(crate) fn client(variable: &str) -> Client {
+    let client = match std::env::var_os(variable).filter(|path| !path.is_empty()) {
+        Some(path) => Client::builder().unix_socket(path),
+        None => Client::builder().tls_from_environment(),
+    };
+    client.build()
 }

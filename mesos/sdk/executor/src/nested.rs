@@ -35,7 +35,7 @@ pub(crate) struct Containers {
 impl Containers {
     pub(crate) fn new(options: &Options) -> Self {
         Self {
-            client: Client::builder().tls_from_environment().build(),
+            client: crate::agent::client("MESOS_AGENT_API_SOCKET"),
             url: format!("{}/api/v1", options.agent_url),
             headers: headers(options),
             content_type: options.content_type,

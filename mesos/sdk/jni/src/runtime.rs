@@ -1,5 +1,7 @@
 //! The libprocess node that all drivers, logs and states of a JVM share.
 
+use std::path::PathBuf;
+use std::sync::Arc;
 use std::sync::OnceLock;
 use std::time::Duration;
 
@@ -42,8 +44,11 @@ fn start() -> std::result::Result<Runtime, Box<dyn std::error::Error>> {
     if logging.initialize_driver_logging {
         mesos_daemon::logging::init(&logging, "libmesos")?;
     }
+    let bundle = std::env::var_os("MESOS_FRAMEWORK_SECURITY_DIR").map(PathBuf::from);
+    let (tls, peers) = mesos_daemon::security::transport(bundle.as_deref(), mesos_auth::Role::Framework)?;
+    let port = variables::<PortFlags>("LIBPROCESS_")?.port;
     let builder =
-        variables::<NetworkFlags>("LIBPROCESS_")?.node(variables::<PortFlags>("LIBPROCESS_")?.port)?;
+        variables::<NetworkFlags>("LIBPROCESS_")?.node_with(port, tls)?.access_policy(Arc::new(peers));
     let tokio = tokio::runtime::Builder::new_multi_thread().worker_threads(2).enable_all().build()?;
     let node = tokio.block_on(builder.start())?;
     // SAFETY: the function does not unwind, and stays mapped because the library keeps its class loader alive.

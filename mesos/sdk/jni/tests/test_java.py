@@ -80,7 +80,7 @@ class Programs:
         assert declared.total() >= 107, declared
         assert not declared - linked, f"never called: {declared - linked}"
 
-    def java(self, *arguments, sources="java"):
+    def java(self, *arguments, sources="java", **environment):
         classes = self.classes / sources
         command = [
             JAVA,
@@ -89,7 +89,9 @@ class Programs:
             "-cp",
             f"{classes}:{self.jar}",
         ]
-        program = self.start(*command, *arguments, JAVA_COMMAND=" ".join(map(str, command)), **LIBRARY)
+        program = self.start(
+            *command, *arguments, JAVA_COMMAND=" ".join(map(str, command)), **LIBRARY, **environment
+        )
         self.addCleanup(lambda: self.assertNotIn("WARNING", program.output()[:20000]))
         return program
 
@@ -141,6 +143,14 @@ class Programs:
                 getattr(master, action)()
             program.resume()
         program.finish()
+
+    def test_driver_authenticates_with_its_certificate(self):
+        for command in ["init", "add-principal framework me --host 127.0.0.1"]:
+            self.start(MESOS, "security", *command.split(), "--dir=security").finish()
+        master = self.master("--profile=secure", "--security_dir=security")
+        self.java(
+            "Drivers", "leaks", master.address, MESOS_FRAMEWORK_SECURITY_DIR="security/frameworks/me"
+        ).finish()
 
     def test_local_cluster_ends_with_the_jvm(self):
         self.java("Drivers", "local", "local").finish()

@@ -1,4 +1,5 @@
 import os
+import shutil
 import signal
 
 from cluster import LIBRARY, SPARK, TESTS, ClusterTest, eventually, free_port, get, processes_in
@@ -46,7 +47,7 @@ class Spark(ClusterTest):
         executors = [pid for pid, command in processes_in(self.root) if "ExecutorBackend\0--" in command]
         os.kill(max(executors), signal.SIGKILL)
         job.expect("TASK_FAILED")
-        job.resume()
+        (self.root / "resume").touch()
         self.assertIn(f"pause {SUMS}", job.finish())
 
     def test_dispatcher_runs_a_job_in_cluster_mode(self):
@@ -64,6 +65,8 @@ class Spark(ClusterTest):
         ]
         self.start(SPARK / "bin/spark-class", main, *flags, **LIBRARY).expect("Started REST server")
         options = ["--deploy-mode=cluster", "--conf=spark.master.rest.enabled=true"]
+        shutil.copy(TESTS / "spark-submit", shutil.copytree(SPARK / "bin", self.root / "spark/bin"))
+        options.append(f"--conf=spark.mesos.executor.home={self.root}/spark")
         eventually(lambda: get(master.port, "/frameworks")["frameworks"])
         self.submit(f"127.0.0.1:{port}", "run", options=options).finish()
         eventually(

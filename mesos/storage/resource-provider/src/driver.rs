@@ -4,6 +4,7 @@ mod connection;
 
 use std::time::Duration;
 
+use connection::{Connection, Events, SubscribeError};
 use libprocess::http::Client;
 use libprocess::{Context, Node, Pid, Process};
 use mesos_api::v1::resource_provider::call::update_publish_resources_status::Status;
@@ -16,7 +17,6 @@ use tokio::sync::{mpsc, oneshot};
 use tracing::{info, warn};
 
 use crate::Provider;
-use connection::{Connection, Events, SubscribeError};
 
 /// The connection settings of a resource provider.
 #[derive(Debug, Clone)]
@@ -56,13 +56,12 @@ impl<P: Provider> Clone for Driver<P> {
 /// Starts a provider on `node`. It runs until it is [stopped](Driver::stop) or the agent [rejects its
 /// ID](Provider::disowned).
 pub fn start<P: Provider>(node: &Node, config: Config, provider: P) -> Driver<P> {
-    let process = ProviderProcess {
-        config,
-        provider,
-        client: Client::builder().tls_from_environment().build(),
-        link: None,
-        subscriptions: 0,
+    let client = match node.tls().filter(|_| node.access_policy().is_some()) {
+        // This is the agent's own node, whose settings need not come from the environment.
+        Some(tls) => Client::builder().tls(tls),
+        None => Client::builder().tls_from_environment(),
     };
+    let process = ProviderProcess { config, provider, client: client.build(), link: None, subscriptions: 0 };
     Driver { pid: node.spawn(process) }
 }
 

@@ -60,7 +60,7 @@ pub(super) async fn resource_providers(incoming: Incoming) -> Result<Response, E
     let providers = incoming.view.workload.providers().values();
     let providers = providers.filter(|_| approvers.allow(Action::ViewResourceProvider, Object::any));
     let provider = |provider: &Arc<ProviderState>| get_resource_providers::ResourceProvider {
-        resource_provider_info: provider.info.clone(),
+        resource_provider_info: mesos_api::redact::provider(&provider.info),
         total_resources: provider.total.filter(is_visible).to_protos(),
     };
     let get_resource_providers =
@@ -70,7 +70,7 @@ pub(super) async fn resource_providers(incoming: Incoming) -> Result<Response, E
 
 pub(super) async fn flags(incoming: Incoming) -> Result<Response, ErrorResponse> {
     common::allowed(&incoming.view, &incoming.request, Action::ViewFlags).await?;
-    let values = stout::flags::to_json(&incoming.view.setup.flags);
+    let values = mesos_daemon::security::effective_flags(&incoming.view.setup.flags);
     let flags =
         values.into_iter().map(|(name, value)| Flag { name, value: value.as_str().map(str::to_owned) });
     let get_flags = GetFlags { flags: flags.collect() };

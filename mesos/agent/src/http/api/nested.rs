@@ -15,6 +15,7 @@ use mesos_workload::paths::container_text;
 use super::{Incoming, validation};
 use crate::http::containers::{self, ContainerFilter};
 use crate::http::{ErrorResponse, common};
+use crate::security::DEFAULT_USER;
 
 /// An operation on a nested or standalone container.
 #[derive(Debug, Clone, Copy)]
@@ -71,6 +72,9 @@ pub(super) async fn authorize(
         Some(command) if command.user.is_some() && !common::subject(&incoming.request).claims.is_empty() => {
             may_run(incoming, id, command).await
         }
+        Some(command) if command.user.is_some() && incoming.view.setup.flags.access.is_secure() => {
+            check_user(incoming, &common::subject(&incoming.request), Object::any(), command).await
+        }
         _ => Ok(()),
     }
 }
@@ -80,11 +84,25 @@ async fn may_run(incoming: &Incoming, id: &ContainerId, command: &CommandInfo) -
     // A container without an executor is launched for a resource provider.
     let Some((framework, _)) = incoming.view.owner(id) else { return Ok(()) };
     let subject = Subject::maybe_named(framework.info.principal.as_deref());
+    check_user(incoming, &subject, Object::any().with_framework(framework.info.clone()), command).await
+}
+
+async fn check_user(
+    incoming: &Incoming,
+    subject: &Subject,
+    object: Object,
+    command: &CommandInfo,
+) -> Result<(), ErrorResponse> {
     let task = TaskInfo { command: Some(command.clone()), ..TaskInfo::default() };
-    let object = Object::any().with_task_info(task).with_framework(framework.info.clone());
-    match incoming.view.setup.authorizer.authorize(&subject, Action::RunTask, object).await {
+    match incoming
+        .view
+        .setup
+        .authorizer
+        .authorize(subject, Action::RunTask, object.with_task_info(task))
+        .await
+    {
         Ok(true) => Ok(()),
-        _ => Err(Response::forbidden("")),
+        _ => Err(Response::forbidden(format!("Not authorized to run as user '{}'", command.user()))),
     }
 }
 
@@ -135,8 +153,10 @@ pub(super) fn config(
     container: Option<ContainerInfo>,
 ) -> ContainerConfig {
     let workload = &incoming.view.workload;
-    let user = command.user.clone().filter(|_| workload.options().switch_user);
     let standalone = id.parent.is_none();
+    let default_user =
+        (standalone && incoming.view.setup.flags.access.is_secure()).then(|| DEFAULT_USER.to_owned());
+    let user = command.user.clone().or(default_user).filter(|_| workload.options().switch_user);
     let directory = workload.layout().container(&id.value);
     ContainerConfig { user, container, standalone, ..ContainerConfig::new(command, directory) }
 }
@@ -257,6 +277,10 @@ pub(super) async fn list(incoming: Incoming, call: GetContainers) -> Result<Resp
 }
 
 fn limits(launch: &mesos_api::v1::agent::call::LaunchContainer) -> Result<ResourceLimits, String> {
+    let shares = launch.container.as_ref().and_then(|it| it.linux_info.as_ref()?.share_cgroups);
+    if !launch.limits.is_empty() && launch.container_id.parent.is_some() && shares == Some(true) {
+        return Err("'limits' requires 'linux_info.share_cgroups' to be false".to_owned());
+    }
     let requests = mesos_resources::Resources::from_protos(launch.resources.iter().cloned());
     ResourceLimits::validate(&launch.limits, &requests.unwrap_or_default())
 }

@@ -1,5 +1,7 @@
 //! Isolation configuration from the flags.
 
+use std::path::Path;
+
 use libprocess::Node;
 use mesos_api::v1::Resource;
 use mesos_containerizer::{CsiVolumesHandle, Isolation, IsolationOptions, PortRange};
@@ -36,12 +38,20 @@ fn options(flags: &AgentFlags, resources: &[Resource]) -> Result<IsolationOption
     }
     let seccomp_profile = match (&flags.seccomp_config_dir, &flags.seccomp_profile_name) {
         (Some(directory), Some(name)) => Some(directory.join(name)),
+        (None, Some(name)) if name == "builtin" => Some(name.into()),
         (None, Some(_)) => {
             let reason = "requires --seccomp_config_dir".to_owned();
             return Err(StartError::Flag { flag: "seccomp_profile_name", reason });
         }
         (_, None) => None,
     };
+    let mut allowed_host_paths: Vec<_> =
+        std::env::split_paths(&flags.allowed_host_paths).filter(|it| *it != Path::new("")).collect();
+    if allowed_host_paths.iter().any(|path| path.is_relative()) {
+        return Err(invalid("allowed_host_paths")("expected absolute paths".to_owned()));
+    }
+    // Executors with an image mount the directory of the domain socket.
+    allowed_host_paths.extend(std::path::absolute(flags.runtime_dir.join("sockets")));
     Ok(IsolationOptions {
         isolation: flags.isolation.clone(),
         launcher: flags.launcher.clone(),
@@ -81,6 +91,10 @@ fn options(flags: &AgentFlags, resources: &[Resource]) -> Result<IsolationOption
         docker_volume_chown: flags.docker_volume_chown,
         volume_gid_range: flags.volume_gid_range.clone(),
         xfs_kill_containers: flags.xfs_kill_containers,
+        allow_unconfined_seccomp: flags.allow_unconfined_seccomp,
+        allowed_host_paths,
+        private_sandboxes: flags.private_sandboxes,
+        use_image_user: flags.use_image_user,
         docker_ignore_runtime: flags.docker_ignore_runtime,
         host_path_volume_force_creation: flags.host_path_volume_force_creation.clone(),
         seccomp_config_dir: flags.seccomp_config_dir.clone(),

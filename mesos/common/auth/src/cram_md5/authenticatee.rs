@@ -6,6 +6,7 @@ use mesos_api::internal::{
     AuthenticationFailedMessage, AuthenticationMechanismsMessage, AuthenticationStartMessage,
     AuthenticationStepMessage,
 };
+use stout::WireMessage;
 
 use super::{MECHANISM, digest};
 use crate::Credential;
@@ -35,7 +36,7 @@ impl Process for Authenticatee {
     const ID_PREFIX: &'static str = "crammd5-authenticatee";
 
     fn initialize(&mut self, cx: &mut Context<Self>) {
-        cx.install(|process, cx, from, message: AuthenticationMechanismsMessage| {
+        on(cx, |process, cx, from, message: AuthenticationMechanismsMessage| {
             if message.mechanisms.iter().any(|mechanism| mechanism == MECHANISM) {
                 cx.send(from, &AuthenticationStartMessage { mechanism: MECHANISM.to_owned(), data: None });
             } else {
@@ -48,12 +49,7 @@ impl Process for Authenticatee {
                 );
             }
         });
-        cx.install(|process, cx, from, message: AuthenticationStepMessage| {
-            if from.address() != process.master.address() {
-                // Ignore challenges from other nodes, which could relay the response to the master to
-                // impersonate this client.
-                return;
-            }
+        on(cx, |process, cx, from, message: AuthenticationStepMessage| {
             let Credential { principal, secret } = &process.credential;
             match digest(secret, &message.data) {
                 Ok(digest) => {
@@ -63,9 +59,9 @@ impl Process for Authenticatee {
                 Err(error) => process.fail(cx, error.to_string()),
             }
         });
-        cx.install(|process, cx, _from, _: AuthenticationCompletedMessage| process.end(cx, true));
-        cx.install(|process, cx, _from, _: AuthenticationFailedMessage| process.end(cx, false));
-        cx.install(|process, cx, _from, message: AuthenticationErrorMessage| {
+        on(cx, |process, cx, _from, _: AuthenticationCompletedMessage| process.end(cx, true));
+        on(cx, |process, cx, _from, _: AuthenticationFailedMessage| process.end(cx, false));
+        on(cx, |process, cx, _from, message: AuthenticationErrorMessage| {
             process.fail(cx, message.error().to_owned());
         });
         if let Some(outcome) = &self.outcome {
@@ -95,4 +91,17 @@ impl Authenticatee {
         }
         cx.terminate();
     }
+}
+
+/// Installs a handler for messages from the master's node. Another node could fail the attempt, or relay a
+/// challenge to impersonate this client.
+fn on<M: WireMessage + 'static>(
+    cx: &mut Context<Authenticatee>,
+    handler: fn(&mut Authenticatee, &mut Context<Authenticatee>, &Upid, M),
+) {
+    cx.install(move |process, cx, from, message| {
+        if from.address() == process.master.address() {
+            handler(process, cx, from, message);
+        }
+    });
 }

@@ -5,6 +5,8 @@ use std::fmt::Debug;
 use libprocess::Future;
 
 use crate::Credentials;
+use crate::Reloading;
+use crate::crypto;
 
 /// Verifies responses to challenges. Implemented by [`Credentials`] and by modules.
 pub trait Verifier: Debug + Send + Sync {
@@ -18,10 +20,14 @@ impl Verifier for Credentials {
         let secret = self.secret(principal);
         // Compute a digest even for an unknown principal, so that timing does not reveal which principals
         // exist.
-        let is_same =
-            super::digest(secret.unwrap_or("unknown"), challenge.as_bytes()).is_ok_and(|expected| {
-                expected.len() == digest.len() && openssl::memcmp::eq(expected.as_bytes(), digest.as_bytes())
-            });
+        let is_same = super::digest(secret.unwrap_or("unknown"), challenge.as_bytes())
+            .is_ok_and(|expected| crypto::equal(expected, digest));
         Future::ready(secret.is_some() && is_same)
+    }
+}
+
+impl<V: Verifier> Verifier for Reloading<V> {
+    fn verify(&self, principal: &str, challenge: &str, digest: &str) -> Future<bool> {
+        self.get().verify(principal, challenge, digest)
     }
 }

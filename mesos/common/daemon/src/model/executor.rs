@@ -41,7 +41,7 @@ pub struct CommandInfo<'a>(pub &'a v1::CommandInfo);
 
 impl Serialize for CommandInfo<'_> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let command = self.0;
+        let command = mesos_api::redact::command(self.0);
         let mut map = serializer.serialize_map(None)?;
         if let Some(shell) = command.shell {
             map.serialize_entry("shell", &shell)?;
@@ -53,7 +53,7 @@ impl Serialize for CommandInfo<'_> {
         if let Some(environment) = &command.environment {
             map.serialize_entry("environment", &Proto(environment))?;
         }
-        let uri = |uri: &v1::command_info::Uri| json!({ "value": mesos_api::redact::uri(&uri.value), "executable": uri.executable() });
+        let uri = |uri: &v1::command_info::Uri| json!({ "value": uri.value, "executable": uri.executable() });
         let uris: Vec<_> = command.uris.iter().map(uri).collect();
         map.serialize_entry("uris", &uris)?;
         map.end()

@@ -37,7 +37,7 @@ impl Serialize for Task<'_> {
             map.serialize_entry("discovery", &Proto(discovery))?;
         }
         if let Some(container) = &task.container {
-            map.serialize_entry("container", &Proto(container))?;
+            map.serialize_entry("container", &Proto(&mesos_api::redact::container(container)))?;
         }
         if let Some(check) = &task.health_check {
             map.serialize_entry("health_check", &Proto(&**check))?;
@@ -79,7 +79,7 @@ impl Serialize for PendingTask<'_> {
             map.serialize_entry("discovery", &Proto(discovery))?;
         }
         if let Some(container) = &task.container {
-            map.serialize_entry("container", &Proto(container))?;
+            map.serialize_entry("container", &Proto(&mesos_api::redact::container(container)))?;
         }
         if !task.limits.is_empty() {
             map.serialize_entry("limits", &Limits(&task.limits))?;

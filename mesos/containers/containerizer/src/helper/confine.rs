@@ -52,7 +52,7 @@ pub(super) fn enter(info: &LaunchInfo) -> Result<(), String> {
         // Clone these while the namespace still propagates mounts.
         let shared: Vec<Tree> = info.shared.iter().map(|path| copy(path)).collect::<Result<_, _>>()?;
         mounts::isolate_mount_propagation()?;
-        info.mounts.iter().try_for_each(mount)?;
+        info.mounts.iter().try_for_each(|it| mount(it, info))?;
         if let Some(tree) = shared_memory {
             let target = find(&RootedPath::new(info.root(), SHARED_MEMORY), Missing::MakeDirectory)?;
             tree.attach(&target, false)
@@ -114,16 +114,23 @@ fn find(RootedPath { root, path }: &RootedPath, missing: Missing) -> Result<Path
     found.map_err(|cause| KernelError::new("open", &whole, cause))
 }
 
-fn mount(mount: &Mount) -> Result<(), KernelError> {
+fn mount(mount: &Mount, info: &LaunchInfo) -> Result<(), KernelError> {
     match mount {
         Mount::Virtual { kind, to, options } => {
             let target = find(to, Missing::MakeDirectory)?;
             mounts::virtual_file_system(kind, &target.path(), options)
         }
+        Mount::Mask { directory, except } => {
+            let failed = |cause| KernelError::new("mount on", except, cause);
+            let sandbox = Tree::of(&find(&RootedPath::new(except, ""), Missing::Fail)?).map_err(failed)?;
+            mounts::virtual_file_system("tmpfs", directory, "mode=0755")?;
+            std::fs::create_dir_all(except).map_err(failed)?;
+            sandbox.attach(&PathHandle::at(except)?, false).map_err(failed)
+        }
         Mount::Secret { data, to, make, user, staging } => {
             mounts::virtual_file_system("tmpfs", staging, "mode=0700")?;
             let file = staging.join("secret");
-            write_secret(&file, data, user.as_deref())
+            write_secret(&file, data, user.as_deref(), info)
                 .map_err(|cause| KernelError::new("write", &file, cause))?;
             let target = find(to, if *make { Missing::MakeFile } else { Missing::Fail })?;
             mounts::bind(&file, &target.path())?;
@@ -144,10 +151,10 @@ fn mount(mount: &Mount) -> Result<(), KernelError> {
     }
 }
 
-fn write_secret(path: &Path, data: &[u8], user: Option<&str>) -> io::Result<()> {
+fn write_secret(path: &Path, data: &[u8], user: Option<&str>, info: &LaunchInfo) -> io::Result<()> {
     let mut file = OpenOptions::new().write(true).create_new(true).mode(0o400).open(path)?;
     file.write_all(data)?;
-    match user.map(Identity::of).transpose()?.flatten() {
+    match user.map(Identity::of).transpose()?.flatten().map(|owner| info.identity(owner)) {
         Some(owner) => fchown(&file, Some(owner.user.as_raw()), Some(owner.group.as_raw())),
         None => Ok(()),
     }

@@ -97,7 +97,7 @@ fn become_command(
     stdin.take_control()?;
     confine::limit(isolation)?;
     if let Some((name, identity)) = user {
-        become_user(name, &identity.with_groups(&isolation.groups), isolation.effective_capabilities)?;
+        become_user(name, &isolation.identity(identity), isolation.effective_capabilities)?;
     }
     // Switching users resets the parent death signal. A container cannot be identified without its
     // supervisor.

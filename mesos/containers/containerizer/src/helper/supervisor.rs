@@ -141,6 +141,9 @@ fn owner(spec: &Spec) -> Result<Owner, String> {
     let Some(name) = spec.user.as_deref().filter(|_| nix::unistd::geteuid().is_root()) else {
         return Ok(None);
     };
+    if let Some((user, group)) = spec.task.as_ref().unwrap_or(&spec.isolation).image_user {
+        return Ok(Some((user.into(), group.into())));
+    }
     match User::from_name(name) {
         Ok(Some(user)) => Ok(Some((user.uid, user.gid))),
         Ok(None) => Err(format!("user '{name}' does not exist")),

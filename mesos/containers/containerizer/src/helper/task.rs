@@ -58,7 +58,7 @@ fn run(directory: &ContainerDir) -> Result<Infallible, String> {
     confine::enter(info)?;
     confine::limit(info)?;
     if let Some((name, identity)) = user {
-        become_user(name, &identity.with_groups(&info.groups), info.effective_capabilities)?;
+        become_user(name, &info.identity(identity), info.effective_capabilities)?;
     }
     change_directory(info, &spec.sandbox)?;
     confine::drop_privileges(info)?;

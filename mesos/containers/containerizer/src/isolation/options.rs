@@ -90,6 +90,14 @@ pub struct IsolationOptions {
     pub volume_gid_range: Option<String>,
     /// `--xfs_kill_containers`: whether to kill a container that exceeds its XFS quota.
     pub xfs_kill_containers: bool,
+    /// `--allow_unconfined_seccomp`: whether a container may disable its profile.
+    pub allow_unconfined_seccomp: bool,
+    /// `--allowed_host_paths`: the directories that containers may mount.
+    pub allowed_host_paths: Vec<PathBuf>,
+    /// `--private_sandboxes`: whether a container sees only its own sandbox.
+    pub private_sandboxes: bool,
+    /// `--use_image_user`: whether to apply an image's `USER`.
+    pub use_image_user: bool,
     /// `--docker_ignore_runtime`: whether to ignore an image's runtime configuration.
     pub docker_ignore_runtime: bool,
     /// `--host_path_volume_force_creation`: colon-separated directories in which missing volumes are created.
@@ -137,6 +145,10 @@ impl Default for IsolationOptions {
             seccomp_config_dir: None,
             host_path_volume_force_creation: None,
             docker_ignore_runtime: false,
+            allow_unconfined_seccomp: true,
+            allowed_host_paths: vec!["/".into()],
+            private_sandboxes: false,
+            use_image_user: false,
             docker_volume_chown: false,
             volume_gid_range: None,
             xfs_kill_containers: false,

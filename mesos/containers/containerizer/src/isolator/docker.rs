@@ -2,4 +2,5 @@
 
 mod driver;
 pub(super) mod runtime;
+mod user;
 pub(super) mod volume;

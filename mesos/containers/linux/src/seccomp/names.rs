@@ -11,6 +11,10 @@ pub(crate) fn name(number: i64) -> Option<&'static str> {
     COMMON.iter().chain(ARCH_SPECIFIC).find(|(_, known)| *known == number)?.0.strip_prefix("SYS_")
 }
 
+pub(super) fn all() -> impl Iterator<Item = &'static str> {
+    COMMON.iter().chain(ARCH_SPECIFIC).filter_map(|(name, _)| name.strip_prefix("SYS_"))
+}
+
 macro_rules! table {
     ($($name:ident)*) => { &[$((stringify!($name), libc::$name)),*] };
 }

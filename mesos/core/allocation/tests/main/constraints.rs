@@ -57,6 +57,7 @@ fn predicates_follow_the_mesos_rules() {
         ("rack", "text_matches", "a|1", false),
         ("rack", "text_matches", r"\Qa+\E\d", true),
         ("rack", "text_not_matches", "(?i)A.*", false),
+        ("rack", "text_matches", r"[\w-+]+", true),
         ("level", "text_equals", "x", true),
         ("level", "text_not_equals", "1", true),
         ("level", "not_exists", "", false),

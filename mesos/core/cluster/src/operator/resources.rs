@@ -135,24 +135,21 @@ impl Cluster {
     ) -> Result<(), String> {
         let conversions = conversions(&operation.operation).map_err(|error| error.to_string())?;
         let mut required: Resources = conversions.iter().map(|conversion| &conversion.consumed).sum();
-        let mut recovered = Resources::new();
+        let shared = required.shared();
         let Some(agent) = self.agent(&operation.agent) else { return Ok(()) };
         for number in agent.offers.clone() {
             let Some(offer) = self.state.offers.get(&number) else { continue };
             let mut offered = offer.resources.clone();
             offered.unallocate();
             let left = &required - &offered;
-            if left == required {
+            // Every offer can hold a copy of a shared volume.
+            if left == required && &shared - &offered == shared {
                 continue; // This offer has none of the required resources.
             }
             required = left;
-            recovered += &offered;
             // The filter stops the allocator from reoffering these resources before it receives the
             // operation.
             self.return_offer(number, Some(Filters::default()), true, cx);
-            if recovered.apply(&operation.operation).is_ok() {
-                break;
-            }
         }
         Ok(())
     }

@@ -32,7 +32,7 @@ impl Agent {
         let providers = self.resource_providers.iter().map(|(id, (info, _))| {
             let total = self.total.filter(|it| it.provider_id() == Some(id.value.as_str()));
             response::get_agents::agent::ResourceProvider {
-                resource_provider_info: (**info).clone(),
+                resource_provider_info: mesos_api::redact::provider(info),
                 total_resources: to_endpoint_format(&total),
             }
         });

@@ -32,7 +32,7 @@ pub(crate) fn task_proto(task: &TaskInfo, framework: &FrameworkId) -> TaskProto 
         resources: task.resources.clone(),
         labels: task.labels.clone(),
         discovery: task.discovery.clone(),
-        container: task.container.clone(),
+        container: task.container.as_ref().map(mesos_api::redact::container),
         user: user(&task.command)
             .or_else(|| task.executor.as_ref().and_then(|executor| user(&executor.command))),
         health_check: task.health_check.as_ref().map(mesos_api::redact::health_check),

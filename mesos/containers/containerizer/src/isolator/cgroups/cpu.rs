@@ -61,7 +61,9 @@ impl Cpu {
                 cgroup.write("cpu.shares", shares)?;
                 if let Some(quota) = quota {
                     cgroup.write("cpu.cfs_period_us", PERIOD)?;
-                    cgroup.write("cpu.cfs_quota_us", quota)?;
+                    cgroup.write("cpu.cfs_quota_us", quota).map_err(|error| {
+                        format!("{error}; the cpus in 'limits' must not exceed those of the parent cgroup")
+                    })?;
                 } else if cgroup.has("cpu.cfs_quota_us") {
                     cgroup.write("cpu.cfs_quota_us", -1)?;
                 }

@@ -2,17 +2,22 @@
 
 use mesos_provisioner::RuntimeConfig;
 
+use super::user;
 use crate::isolation::IsolationOptions;
 use crate::isolator::{BoxError, Isolator, Launch};
 use crate::launch_info::LaunchInfo;
 
 struct Runtime {
     ignored: bool,
+    uses_image_user: bool,
 }
 
 pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, BoxError> {
     match options.uses("filesystem/linux") {
-        true => Ok(Box::new(Runtime { ignored: options.docker_ignore_runtime })),
+        true => Ok(Box::new(Runtime {
+            ignored: options.docker_ignore_runtime,
+            uses_image_user: options.use_image_user,
+        })),
         false => Err("filesystem/linux is required: add it to --isolation".into()),
     }
 }
@@ -25,9 +30,15 @@ impl Isolator for Runtime {
             info.environment = image.environment();
             info.environment.extend(others);
             info.image = Some(image.clone());
+            if self.uses_image_user && launch.config.command.user.is_none() && !launch.config.privileged {
+                info.image_user = user::prepare(launch, image.user.as_deref().unwrap_or_default())?;
+            }
         }
         // A task's check must resolve its program the same way as the task.
-        if let Some(image) = launch.debug_target()?.and_then(|spec| spec.into_workload_isolation().image) {
+        if let Some(target) = launch.debug_target()?.map(|spec| spec.into_workload_isolation())
+            && let Some(image) = target.image
+        {
+            info.image_user = target.image_user.filter(|_| launch.config.command.user.is_none());
             info.image = Some(RuntimeConfig { working_dir: image.working_dir, ..RuntimeConfig::default() });
         }
         Ok(())

@@ -16,6 +16,7 @@ const PROFILE_SIZE_MAX: u64 = 1 << 20;
 
 struct Seccomp {
     directory: PathBuf,
+    allows_unconfined: bool,
     default_profile: Option<Profile>,
     /// The capabilities of containers that have no bounding set of their own.
     default_capabilities: Capabilities,
@@ -28,11 +29,19 @@ pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Bo
         .ok_or("a profile is required: set --seccomp_config_dir, and --seccomp_profile_name for a default")?;
     let default_capabilities = Capabilities::bounding()?;
     let default_profile = default_path.map(|path| read(path, default_capabilities)).transpose()?;
-    Ok(Box::new(Seccomp { directory: directory.to_owned(), default_profile, default_capabilities }))
+    Ok(Box::new(Seccomp {
+        directory: directory.to_owned(),
+        allows_unconfined: options.allow_unconfined_seccomp,
+        default_profile,
+        default_capabilities,
+    }))
 }
 
 /// Reads a profile and checks that it compiles.
 fn read(path: &Path, capabilities: Capabilities) -> Result<Profile, String> {
+    if path == Path::new("builtin") || path.ends_with("builtin") && !path.exists() {
+        return Ok(Profile::builtin());
+    }
     let invalid = |problem: String| format!("profile {}: {problem}", path.display());
     let text = stout::fs::read_text(path, PROFILE_SIZE_MAX).map_err(|error| invalid(error.to_string()))?;
     let profile: Profile = serde_json::from_str(&text).map_err(|error| invalid(error.to_string()))?;
@@ -43,7 +52,11 @@ fn read(path: &Path, capabilities: Capabilities) -> Result<Profile, String> {
 impl Seccomp {
     fn requested(&self, request: &SeccompInfo, capabilities: Capabilities) -> Result<Filters, String> {
         match (request.profile_name.as_deref().map(Path::new), request.unconfined()) {
-            (None, true) => Ok(Filters::default()),
+            (None, true) if self.allows_unconfined => Ok(Filters::default()),
+            (None, true) => Err("'seccomp.unconfined' is forbidden by --no-allow_unconfined_seccomp".into()),
+            (Some(_), false) if self.directory.as_os_str().is_empty() => {
+                Err("'seccomp.profile_name' requires --seccomp_config_dir".into())
+            }
             (Some(name), false) if name.components().all(|part| matches!(part, Component::Normal(_))) => {
                 read(&self.directory.join(name), capabilities)?.compile(capabilities)
             }

@@ -15,13 +15,17 @@ use crate::launch_info::{LaunchInfo, RootedPath};
 struct HostPath {
     /// The directories in which missing paths are created.
     creatable: Vec<PathBuf>,
+    allowed: Vec<PathBuf>,
 }
 
 pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, BoxError> {
     let listed = options.host_path_volume_force_creation.iter().flat_map(std::env::split_paths);
-    let creatable = listed.filter(|path| path.is_absolute()).collect();
+    let creatable: Vec<_> = listed.filter(|path| path != Path::new("")).collect();
+    if creatable.iter().any(|path| path.is_relative()) {
+        return Err("--host_path_volume_force_creation must list absolute paths".into());
+    }
     match options.uses("filesystem/linux") || options.uses("filesystem/shared") {
-        true => Ok(Box::new(HostPath { creatable })),
+        true => Ok(Box::new(HostPath { creatable, allowed: options.allowed_host_paths.clone() })),
         false => Err("filesystem/linux is required: add it to --isolation".into()),
     }
 }
@@ -43,13 +47,33 @@ fn host_path(volume: &Volume) -> Result<Option<&str>, BoxError> {
     Ok(Some(&host.path))
 }
 
+/// Returns a path relative to the first of `roots` that contains it.
+fn below(roots: &[PathBuf], path: &str) -> Option<RootedPath> {
+    let found =
+        roots.iter().find_map(|root| Some(RootedPath::new(root, Path::new(path).strip_prefix(root).ok()?)));
+    found.filter(|it| !it.path.components().any(|part| part == Component::ParentDir))
+}
+
 impl HostPath {
+    fn source(&self, path: &str, privileged: bool) -> Result<RootedPath, BoxError> {
+        let is_unrestricted = privileged || self.allowed.iter().any(|root| root == Path::new("/"));
+        let allowed = match is_unrestricted || self.allowed.iter().any(|root| root == Path::new(path)) {
+            true => RootedPath::at(path),
+            // A symbolic link must not lead out of the allowed directory.
+            false => below(&self.allowed, path).ok_or_else(|| {
+                format!("volume source '{path}' is not in the agent's --allowed_host_paths")
+            })?,
+        };
+        if Path::new(path).exists() {
+            return Ok(allowed);
+        }
+        let created = self.create_directory(path)?;
+        Ok(if is_unrestricted || !allowed.root.exists() { created } else { allowed })
+    }
+
     /// Returns the source for a missing path, which is created when it is mounted.
     fn create_directory(&self, path: &str) -> Result<RootedPath, BoxError> {
-        let mut roots = self.creatable.iter();
-        let found =
-            roots.find_map(|root| Some(RootedPath::new(root, Path::new(path).strip_prefix(root).ok()?)));
-        let source = found.filter(|it| !it.path.components().any(|part| part == Component::ParentDir));
+        let source = below(&self.creatable, path);
         let source = source.ok_or_else(|| format!("volume source '{path}' does not exist on this host"))?;
         std::fs::create_dir_all(&source.root)
             .map_err(|error| format!("failed to create '{path}': {error}"))?;
@@ -62,8 +86,7 @@ impl Isolator for HostPath {
         for (index, volume) in volumes(launch).filter(|(_, volume)| volume.image.is_none()) {
             let Some(path) = host_path(volume)? else { continue };
             match Path::new(path).is_absolute() {
-                true if Path::new(path).exists() => bind(launch, info, volume, RootedPath::at(path))?,
-                true => bind(launch, info, volume, self.create_directory(path)?)?,
+                true => bind(launch, info, volume, self.source(path, launch.config.privileged)?)?,
                 false => bind_from_sandbox(launch, info, volume, &launch.subject.record, Path::new(path))?,
             }
             info.volumes.insert(index);

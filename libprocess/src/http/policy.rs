@@ -1,0 +1,111 @@
+//! Node-wide access control for messages and requests.
+
+use std::fmt;
+use std::net::{IpAddr, SocketAddr};
+use std::sync::Arc;
+
+use futures::future::BoxFuture;
+
+use super::{Authenticator, Request, Response};
+use crate::Upid;
+
+/// Decides which messages and requests a node accepts from its sockets. The default methods accept all.
+///
+/// A message names its own sender, so without a policy any client can impersonate any process. Install one
+/// with [`NodeBuilder::access_policy`](crate::NodeBuilder::access_policy). Methods must not block.
+pub trait AccessPolicy: fmt::Debug + Send + Sync + 'static {
+    /// Returns the token that accompanies messages to a node, in the `Libprocess-Token` header. It must be
+    /// printable ASCII without spaces.
+    fn token(&self, _to: SocketAddr) -> Option<String> {
+        None
+    }
+
+    /// Checks a message for the node whose advertised address is `own`.
+    fn check_message(&self, _own: SocketAddr, _origin: &MessageOrigin<'_>) -> Verdict {
+        Verdict::Accept
+    }
+
+    /// Returns the principal that sent the latest accepted message from a node.
+    fn principal(&self, _node: SocketAddr) -> Option<String> {
+        None
+    }
+
+    /// Returns a response for a request that must not be routed. The body has not been read.
+    fn intercept(&self, _request: &Request) -> Option<Response> {
+        None
+    }
+
+    /// Returns the authenticator for a route that has no realm. `path` is relative to its process.
+    fn default_authenticator(&self, _path: &str) -> Option<Arc<dyn Authenticator>> {
+        None
+    }
+}
+
+/// The evidence of where a message comes from.
+#[derive(Clone, Copy)]
+#[non_exhaustive]
+pub struct MessageOrigin<'a> {
+    /// The sender that the message names.
+    pub from: &'a Upid,
+    /// The message's name.
+    pub name: &'a str,
+    /// The sender's [token](AccessPolicy::token).
+    pub token: Option<&'a str>,
+    /// The connection's verified client certificate.
+    pub certificate: Option<&'a Certificate>,
+}
+
+/// The decision about a message.
+pub enum Verdict {
+    /// Deliver it.
+    Accept,
+    /// Respond with 403 and this reason, and close the connection.
+    Reject(&'static str),
+    /// Hold back the connection's messages until the future accepts or rejects this one.
+    Pending(BoxFuture<'static, Result<(), &'static str>>),
+}
+
+impl Verdict {
+    pub(super) async fn resolve(self) -> Result<(), &'static str> {
+        match self {
+            Self::Accept => Ok(()),
+            Self::Reject(reason) => Err(reason),
+            Self::Pending(decision) => decision.await,
+        }
+    }
+}
+
+/// The identity in an X.509 certificate.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Certificate {
+    /// The subject's first `CN`.
+    pub common_name: Option<String>,
+    /// The subject's first `OU`.
+    pub organizational_unit: Option<String>,
+    /// The serial number in uppercase hexadecimal.
+    pub serial: String,
+    /// The DNS names among the subject alternative names.
+    pub hostnames: Vec<String>,
+    /// The IP addresses among the subject alternative names.
+    pub addresses: Vec<IpAddr>,
+}
+
+impl fmt::Debug for MessageOrigin<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("MessageOrigin")
+            .field("from", &self.from)
+            .field("name", &self.name)
+            .finish_non_exhaustive()
+    }
+}
+
+impl fmt::Debug for Verdict {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Accept => f.write_str("Accept"),
+            Self::Reject(reason) => f.debug_tuple("Reject").field(reason).finish(),
+            Self::Pending(_) => f.write_str("Pending"),
+        }
+    }
+}

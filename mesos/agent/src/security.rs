@@ -1,0 +1,85 @@
+//! The agent's part of the secure profile.
+
+use libprocess::NodeBuilder;
+use mesos_auth::{Bundle, Role};
+use mesos_daemon::security::{DaemonNode, Profile};
+use stout::flags::Presets;
+
+use crate::{AgentFlags, access};
+
+const ISOLATION: &str = "cgroups/cpu,cgroups/mem,cgroups/pids,filesystem/linux,namespaces/pid,namespaces/ipc,\
+                         linux/capabilities,linux/nnp,linux/seccomp,volume/secret";
+
+/// The flags that add an isolator.
+const OPTIONAL_ISOLATORS: [(&str, &str); 2] =
+    [("image_providers", ",docker/runtime"), ("csi_plugin_config_dir", ",volume/csi")];
+
+/// A task can request any of these as an ambient capability, so none may lead to root.
+const CAPABILITIES: &str = r#"{"capabilities":["NET_BIND_SERVICE"]}"#;
+
+/// The user of a standalone container that names none.
+pub(crate) const DEFAULT_USER: &str = "nobody";
+
+impl AgentFlags {
+    /// Sets the flags that follow from `--profile`.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the agent's files in `--security_dir` cannot be read.
+    pub fn presets(flags: &mut Presets<'_>) -> Result<(), String> {
+        let Some(mut profile) = Profile::apply(flags, Role::Agent)? else { return Ok(()) };
+        profile.set("http_credentials", &profile.file(Bundle::CREDENTIALS));
+        profile.set("jwt_secret_key", &profile.file(Bundle::JWT_KEY));
+        let optional = OPTIONAL_ISOLATORS.into_iter().filter(|(flag, _)| profile.flags.get(flag).is_some());
+        let isolation = optional.fold(ISOLATION.to_owned(), |all, (_, isolator)| all + isolator);
+        for (name, value) in [
+            ("allow_unconfined_seccomp", "false"),
+            ("allowed_host_paths", ""),
+            ("authorizer", "local"),
+            ("bounding_capabilities", CAPABILITIES),
+            ("cgroups_pids_max", "8192"),
+            ("containerizers", "mesos"),
+            ("isolation", &isolation),
+            ("launcher", "linux"),
+            ("seccomp_profile_name", "builtin"),
+        ] {
+            profile.set(name, value);
+        }
+        profile.enable(&[
+            "authenticate_http_executors",
+            "cgroups_enable_cfs",
+            "disallow_sharing_agent_ipc_namespace",
+            "disallow_sharing_agent_pid_namespace",
+            "http_executor_domain_sockets",
+            "private_sandboxes",
+            "switch_user",
+            "use_image_user",
+        ]);
+        if profile.flags.get("http_executor_domain_sockets").is_some_and(|value| value != "true") {
+            return Err("--profile=secure requires --http_executor_domain_sockets, because executors have no TLS settings".to_owned());
+        }
+        // The agent's own environment may contain secrets.
+        if profile.flags.get("executor_environment_variables").is_none() {
+            profile.flags.replace("executor_environment_variables", "{}");
+        }
+        Ok(())
+    }
+
+    /// Returns the builder of a node for an agent with these flags.
+    ///
+    /// # Errors
+    ///
+    /// Fails if a flag, variable or file is invalid.
+    pub fn node(&self) -> std::io::Result<NodeBuilder> {
+        let node = DaemonNode {
+            role: Role::Agent,
+            network: &self.network,
+            port: self.port,
+            access: &self.access,
+            has_credentials: self.credential.is_some(),
+            http_credentials: self.http_credentials.as_deref(),
+            realms: access::realm_configs(self).collect(),
+        };
+        node.builder().map(access::prepare)
+    }
+}

@@ -1,0 +1,46 @@
+//! Examples of `mesos security`.
+
+pub(crate) const ALL: &str = "Examples:
+  mesos security init                                  for a cluster on this machine
+  mesos master --profile=secure --work_dir=/var/lib/mesos
+  mesos security check";
+
+pub(crate) const INIT: &str = "Examples:
+  mesos security init                                  for a cluster on this machine
+  mesos security init --master m1.example --agent a1.example --agent a2.example,10.0.0.12
+
+Copy each node's subdirectory to /etc/mesos/security on that node. Keep ca.key on one machine.";
+
+pub(crate) const ADD_NODE: &str = "Examples:
+  mesos security add-node agent a3.example";
+
+pub(crate) const ADD_PRINCIPAL: &str = "Examples:
+  mesos security add-principal operator prometheus --read-only
+  mesos security add-principal framework spark --user spark --host 10.0.0.20";
+
+pub(crate) const ROTATE: &str = "Examples:
+  mesos security rotate                                renew all certificates
+  mesos security rotate admin --secrets --revoke       after a leak
+
+Daemons reload changed files within a second.";
+
+pub(crate) const REMOVE: &str = "Examples:
+  mesos security remove a3.example";
+
+pub(crate) const LIST: &str = "Examples:
+  mesos security list";
+
+pub(crate) const SYNC: &str = "Examples:
+  mesos security sync                                  after editing acls.json";
+
+pub(crate) const CHECK: &str = "Examples:
+  mesos security check
+  mesos security check --master 10.0.0.1:5050 --json
+
+Exit status: 0 without findings, 1 with findings or if a daemon cannot be checked.";
+
+pub(crate) const CAN: &str = "Examples:
+  mesos security can spark run_tasks root
+  mesos security can ann VIEW_FLAGS --acls acls.json
+
+Exit status: 0 if the action is allowed, 1 otherwise.";

@@ -1,0 +1,175 @@
+//! Arguments of `mesos security`.
+
+use std::path::PathBuf;
+
+use clap::builder::{PossibleValuesParser, TypedValueParser};
+use clap::{Args, Subcommand, value_parser};
+use mesos_access::Action;
+use mesos_auth::Role;
+use mesos_daemon::security::DEFAULT_DIRECTORY;
+
+use super::List;
+use super::examples::security as examples;
+
+/// Subcommands of `mesos security`.
+#[derive(Debug, Subcommand)]
+pub(crate) enum Security {
+    /// Create a certificate authority and the files for --profile=secure
+    #[command(after_help = examples::INIT)]
+    Init(Init),
+    /// Create the files for another master or agent
+    #[command(after_help = examples::ADD_NODE)]
+    AddNode(AddNode),
+    /// Create a certificate, a secret and ACLs for an operator or framework
+    #[command(after_help = examples::ADD_PRINCIPAL)]
+    AddPrincipal(AddPrincipal),
+    /// Replace certificates and secrets
+    #[command(after_help = examples::ROTATE)]
+    Rotate(Rotate),
+    /// Revoke a node's or principal's certificates, secret and permissions
+    #[command(after_help = examples::REMOVE)]
+    Remove {
+        /// Name of the node or principal, or ROLE/NAME
+        name: String,
+        #[command(flatten)]
+        directory: Directory,
+    },
+    /// List the nodes and principals, and when their certificates expire
+    #[command(after_help = examples::LIST)]
+    List {
+        #[command(flatten)]
+        directory: Directory,
+        /// Print JSON
+        #[arg(long)]
+        json: bool,
+    },
+    /// Validate acls.json and copy it to each node's subdirectory
+    #[command(after_help = examples::SYNC)]
+    Sync(Directory),
+    /// Report the weaknesses of a running cluster and how to fix them
+    #[command(after_help = examples::CHECK)]
+    Check(List),
+    /// Explain whether the ACLs allow an action
+    #[command(after_help = examples::CAN)]
+    Can(Can),
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct Directory {
+    /// Directory of the certificate authority
+    #[arg(long, alias = "security_dir", env = "MESOS_SECURITY_DIR", default_value = DEFAULT_DIRECTORY, hide_env_values = true)]
+    pub(crate) dir: PathBuf,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct Issuer {
+    #[command(flatten)]
+    pub(crate) directory: Directory,
+    /// Validity of new certificates
+    #[arg(long, default_value_t = 365, value_parser = value_parser!(u32).range(1..=7300))]
+    pub(crate) days: u32,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct Init {
+    /// Names and addresses of one master; can be repeated. Defaults to this machine
+    #[arg(long = "master", value_name = "HOST[,HOST]")]
+    pub(crate) masters: Vec<String>,
+    /// Names and addresses of one agent; can be repeated. Without --master, defaults to this machine
+    #[arg(long = "agent", value_name = "HOST[,HOST]")]
+    pub(crate) agents: Vec<String>,
+    /// Name of the first operator
+    #[arg(long, default_value = "admin", value_name = "NAME")]
+    pub(crate) operator: String,
+    /// User that the operator may run tasks as; can be repeated
+    #[arg(long = "user", default_value = "nobody", value_name = "USER")]
+    pub(crate) users: Vec<String>,
+    #[command(flatten)]
+    pub(crate) issuer: Issuer,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct AddNode {
+    /// Kind of node
+    #[arg(value_parser = either(Role::Master, Role::Agent))]
+    pub(crate) kind: Role,
+    /// Its names and addresses
+    #[arg(value_name = "HOST[,HOST]")]
+    pub(crate) hosts: String,
+    #[command(flatten)]
+    pub(crate) issuer: Issuer,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct AddPrincipal {
+    /// Kind of principal
+    #[arg(value_parser = either(Role::Operator, Role::Framework))]
+    pub(crate) kind: Role,
+    /// Its name
+    pub(crate) name: String,
+    /// User that it may run tasks as; can be repeated
+    #[arg(long = "user", default_value = "nobody", value_name = "USER")]
+    pub(crate) users: Vec<String>,
+    /// Role that a framework may use; can be repeated. Defaults to '*' and its name
+    #[arg(long = "role", value_name = "ROLE")]
+    pub(crate) roles: Vec<String>,
+    /// Hosts of a framework that uses libmesos.so
+    #[arg(long, value_name = "HOST[,HOST]")]
+    pub(crate) host: Option<String>,
+    /// Allow an operator only to view the cluster
+    #[arg(long, conflicts_with = "users")]
+    pub(crate) read_only: bool,
+    #[command(flatten)]
+    pub(crate) issuer: Issuer,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct Rotate {
+    /// Nodes or principals, each as NAME or ROLE/NAME. Defaults to all
+    pub(crate) names: Vec<String>,
+    /// Also replace the secrets of operators and frameworks
+    #[arg(long)]
+    pub(crate) secrets: bool,
+    /// Also replace the agents' keys for executor tokens. Tokens of the previous key stay valid
+    #[arg(long)]
+    pub(crate) jwt_key: bool,
+    /// Revoke the earlier certificates, which breaks the connections that use them
+    #[arg(long)]
+    pub(crate) revoke: bool,
+    #[command(flatten)]
+    pub(crate) issuer: Issuer,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct Can {
+    /// Principal that performs the action
+    #[arg(value_name = "PRINCIPAL")]
+    pub(crate) subject: String,
+    /// Name of an ACL, such as run_tasks, or of an action, such as RUN_TASK
+    #[arg(value_parser = action)]
+    pub(crate) action: Action,
+    /// User, role, principal or path that the action applies to
+    pub(crate) object: Option<String>,
+    /// Use the ACLs in this file instead of the master's
+    #[arg(long, value_name = "FILE")]
+    pub(crate) acls: Option<PathBuf>,
+    #[command(flatten)]
+    pub(crate) list: List,
+}
+
+fn either(one: Role, other: Role) -> impl TypedValueParser<Value = Role> {
+    PossibleValuesParser::new([one.name(), other.name()])
+        .map(move |name| if name == one.name() { one } else { other })
+}
+
+fn action(text: &str) -> Result<Action, String> {
+    let name = text.to_ascii_lowercase().replace('-', "_");
+    let lists = |action: &Action| action.rules().iter().map(|rule| rule.field);
+    let found = Action::ALL
+        .iter()
+        .find(|it| it.name().eq_ignore_ascii_case(&name) || lists(it).any(|list| list == name));
+    found.copied().ok_or_else(|| match stout::flags::nearest(&name, Action::ALL.iter().flat_map(lists)) {
+        Some(nearest) => format!("unknown action: did you mean '{nearest}'?"),
+        None => "expected the name of an ACL, such as run_tasks".to_owned(),
+    })
+}

@@ -1,0 +1,74 @@
+//! `mesos security check`: examines the leading master and its agents.
+
+use std::collections::BTreeMap;
+
+use anyhow::{Context, Result};
+use futures::StreamExt;
+use libprocess::http::{Method, StatusCode};
+use mesos_api::v1::master::call::Type;
+use mesos_auth::{DIALBACK_PATH, Role};
+use mesos_daemon::security::findings::{Daemon, Finding};
+use serde_json::{Value, json};
+
+use crate::api::Api;
+use crate::args::List;
+use crate::output::{line, note, plain};
+
+const CONCURRENCY: usize = 32;
+/// The number of daemons that the text output names for each finding.
+const NAMES_MAX: usize = 5;
+
+const UNCHECKED: Finding = Finding {
+    id: "unchecked",
+    problem: "the daemon could not be checked",
+    fix: "make it reachable, and use a principal that may view its flags",
+};
+
+pub(super) async fn examine(api: &Api) -> Result<Daemon> {
+    let response: Option<Value> = serde_json::from_slice(&api.endpoint(Method::GET, "/flags").await?).ok();
+    let flags = response.and_then(|it| it.get("flags")?.as_object().cloned());
+    Ok(Daemon {
+        flags: flags.context("the response of /flags is invalid")?,
+        accepts_plaintext: api.probe(&api.url("/health").replacen("https:", "http:", 1)).await
+            == Some(StatusCode::OK),
+        authenticates_peers: api.probe(&api.url(DIALBACK_PATH)).await == Some(StatusCode::FORBIDDEN),
+    })
+}
+
+/// Returns a daemon's name and findings.
+async fn findings((role, api): (Role, Api)) -> (String, Vec<Finding>) {
+    let examined = examine(&api).await.inspect_err(|error| note(&format!("warning: {error:#}")));
+    (format!("{role} {}", api.url("")), examined.map_or(vec![UNCHECKED], |daemon| daemon.findings(role)))
+}
+
+/// Prints the findings, and returns whether there are none.
+pub(super) async fn check(args: &List) -> Result<bool> {
+    let master = Api::master(&args.master).await?;
+    let leader = master.leader().await?;
+    let mut daemons = vec![(Role::Master, leader.clone())];
+    daemons.extend((master.url("") != leader.url("")).then_some((Role::Master, master)));
+    for agent in leader.call_master(Type::GetAgents).await?.get_agents.unwrap_or_default().agents {
+        daemons.push((Role::Agent, leader.agent(&agent)?));
+    }
+    let checked: Vec<_> = futures::stream::iter(daemons).map(findings).buffered(CONCURRENCY).collect().await;
+    let mut all = BTreeMap::<Finding, Vec<&str>>::new();
+    for (name, findings) in &checked {
+        findings.iter().for_each(|finding| all.entry(*finding).or_default().push(name));
+    }
+    if args.json {
+        let findings = all.iter().map(
+            |(it, names)| json!({ "id": it.id, "problem": it.problem, "fix": it.fix, "daemons": names }),
+        );
+        line(&json!({ "daemons": checked.len(), "findings": Value::from_iter(findings) }).to_string())?;
+    } else {
+        all.iter().try_for_each(|(finding, names)| line(&describe(finding, names)))?;
+        line(&format!("daemons checked: {}, findings: {}", checked.len(), all.len()))?;
+    }
+    Ok(all.is_empty())
+}
+
+fn describe(Finding { id, problem, fix }: &Finding, names: &[&str]) -> String {
+    let (named, others) = names.split_at(names.len().min(NAMES_MAX));
+    let more = if others.is_empty() { String::new() } else { format!(" and {} more", others.len()) };
+    format!("{id}: {problem}\n  on:  {}{more}\n  fix: {fix}\n", plain(&named.join(", ")))
+}

@@ -1,0 +1,125 @@
+//! The commands that change the directory of a certificate authority.
+
+use std::path::Path;
+
+use anyhow::{Error, Result, bail, ensure};
+use mesos_auth::Role;
+use mesos_auth::authority::{Authority, Grants, Member, Rotation};
+use serde_json::{Value, json};
+
+use crate::args::security::{AddNode, AddPrincipal, Init, Issuer, Rotate};
+use crate::output::{line, note, plain, print, table};
+
+/// Returns the hosts under which this machine reaches itself.
+fn this_machine() -> String {
+    let own = mesos_os::hostname().and_then(|name| Member::node(Role::Master, &name).ok());
+    own.into_iter()
+        .flat_map(|it| it.hosts)
+        .fold("localhost,127.0.0.1".to_owned(), |all, host| format!("{all},{host}"))
+}
+
+pub(super) fn init(mut args: Init) -> Result<()> {
+    if args.masters.is_empty() {
+        args.masters.push(this_machine());
+        args.agents.extend(args.agents.is_empty().then(this_machine));
+    }
+    let masters = args.masters.iter().map(|hosts| Member::node(Role::Master, hosts));
+    let nodes = masters.chain(args.agents.iter().map(|hosts| Member::node(Role::Agent, hosts)));
+    let members: Result<Vec<_>, _> =
+        nodes.chain([Member::principal(Role::Operator, &args.operator, None)]).collect();
+    let members = members.map_err(Error::msg)?;
+    for (index, member) in members.iter().enumerate() {
+        ensure!(
+            !members.iter().take(index).any(|it| it.conflicts_with(member)),
+            "'{}' is listed twice",
+            member.name
+        );
+    }
+    let mut authority = Authority::create(&args.issuer.directory.dir)?;
+    let (grants, mut config) = (Grants { users: args.users, ..Grants::default() }, Default::default());
+    for member in members {
+        config = authority.add(member, &grants, args.issuer.days)?.join("config.toml");
+    }
+    authority.save()?;
+    list(&authority, false)?;
+    line("\nStart each daemon with --profile=secure and its DIRECTORY in --security_dir. Then run:")?;
+    line(&format!("  export MESOS_CONFIG={}\n  mesos security check", config.display()))
+}
+
+pub(super) fn add_node(args: &AddNode) -> Result<()> {
+    add(&args.issuer, Member::node(args.kind, &args.hosts), &Grants::default()).map(drop)
+}
+
+pub(super) fn add_principal(args: AddPrincipal) -> Result<()> {
+    match args.kind {
+        Role::Framework => ensure!(!args.read_only, "--read-only applies only to an operator"),
+        _ => ensure!(
+            args.roles.is_empty() && args.host.is_none(),
+            "--role and --host apply only to a framework"
+        ),
+    }
+    let member = Member::principal(args.kind, &args.name, args.host.as_deref());
+    let roles = if args.roles.is_empty() { vec!["*".to_owned(), args.name] } else { args.roles };
+    save(&add(&args.issuer, member, &Grants { users: args.users, roles, read_only: args.read_only })?)
+}
+
+/// Adds a member and prints its directory.
+fn add(issuer: &Issuer, member: Result<Member, String>, grants: &Grants) -> Result<Authority> {
+    let mut authority = Authority::open(&issuer.directory.dir)?;
+    let bundle = authority.add(member.map_err(Error::msg)?, grants, issuer.days)?;
+    authority.save()?;
+    line(&bundle.display().to_string()).map(|()| authority)
+}
+
+pub(super) fn rotate(args: &Rotate) -> Result<()> {
+    let mut authority = Authority::open(&args.issuer.directory.dir)?;
+    let mut selected = args
+        .names
+        .iter()
+        .map(|name| find(&authority, name))
+        .collect::<Result<std::collections::BTreeSet<_>>>()?;
+    if selected.is_empty() {
+        selected.extend(0..authority.members().len());
+    }
+    let rotation = Rotation { secret: args.secrets, jwt_key: args.jwt_key, revoke: args.revoke };
+    let rotated =
+        selected.into_iter().try_for_each(|index| authority.rotate(index, rotation, args.issuer.days));
+    // Record the certificates that were issued before a failure.
+    save(&authority)?;
+    Ok(rotated?)
+}
+
+pub(super) fn remove(directory: &Path, name: &str) -> Result<()> {
+    let mut authority = Authority::open(directory)?;
+    authority.remove(find(&authority, name)?)?;
+    save(&authority)
+}
+
+fn find(authority: &Authority, name: &str) -> Result<usize> {
+    let matches = |it: &Member| it.name == name || format!("{}/{}", it.role, it.name) == name;
+    let mut found = authority.members().iter().enumerate().filter(|(_, member)| matches(member));
+    match (found.next(), found.next()) {
+        (Some((index, _)), None) => Ok(index),
+        (None, _) => bail!("no node or principal is named '{}'; see 'mesos security list'", plain(name)),
+        _ => bail!("'{name}' is ambiguous: specify master/{name} or agent/{name}"),
+    }
+}
+
+pub(super) fn save(authority: &Authority) -> Result<()> {
+    authority.save()?;
+    note("updated the subdirectories; copy them to any other machines that use them");
+    Ok(())
+}
+
+pub(super) fn list(authority: &Authority, as_json: bool) -> Result<()> {
+    let members = authority.members().iter().map(|it| (it, authority.bundle(it).display().to_string()));
+    if as_json {
+        let objects = members.map(|(it, path)| {
+            json!({ "role": it.role, "name": it.name, "hosts": it.hosts, "expires": it.expires, "directory": path })
+        });
+        return line(&Value::from_iter(objects).to_string());
+    }
+    let rows: Vec<_> =
+        members.map(|(it, path)| [it.role.to_string(), it.name.clone(), it.expires.clone(), path]).collect();
+    print(table(["ROLE", "NAME", "EXPIRES", "DIRECTORY"], &rows).as_bytes())
+}

@@ -1,0 +1,9 @@
+//! The secure profile, `mesos security`, and the authentication of peers.
+
+mod commands;
+mod fixture;
+mod matrix;
+mod operation;
+mod peers;
+mod secrets;
+mod tasks;

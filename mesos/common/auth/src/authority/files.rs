@@ -1,0 +1,44 @@
+//! Private files, with their paths in errors.
+
+use std::io::{self, Error};
+use std::path::Path;
+
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+
+const FILE_BYTES_MAX: u64 = 64 << 20;
+
+fn failed(action: &str, path: &Path) -> impl FnOnce(Error) -> Error {
+    move |error| Error::new(error.kind(), format!("failed to {action} {}: {error}", path.display()))
+}
+
+pub(super) fn create_directory(path: &Path) -> io::Result<()> {
+    std::fs::create_dir_all(path)
+        .and_then(|()| mesos_os::set_mode(path, 0o700))
+        .map_err(failed("create", path))
+}
+
+pub(super) fn read(path: &Path) -> io::Result<String> {
+    stout::fs::read_text(path, FILE_BYTES_MAX)
+}
+
+/// Reads a JSON file of an authority or a bundle.
+///
+/// # Errors
+///
+/// Fails if the file is unreadable or invalid.
+pub fn read_json<T: DeserializeOwned>(path: &Path) -> io::Result<T> {
+    serde_json::from_str(&read(path)?).map_err(|error| failed("parse", path)(error.into()))
+}
+
+/// Replaces a file atomically, unless it already has these contents.
+pub(super) fn write(path: &Path, contents: impl AsRef<[u8]>) -> io::Result<()> {
+    if std::fs::read(path).is_ok_and(|old| old == contents.as_ref()) {
+        return Ok(());
+    }
+    stout::fs::write_atomic(path, contents.as_ref())
+}
+
+pub(super) fn write_json(path: &Path, value: &impl Serialize) -> io::Result<()> {
+    write(path, serde_json::to_string_pretty(value)? + "\n")
+}

@@ -1,0 +1,139 @@
+//! A node or principal of a cluster, and its client configuration.
+
+use std::net::{IpAddr, ToSocketAddrs};
+use std::path::Path;
+
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+
+use super::Grants;
+use crate::credentials::Entry;
+use crate::{Bundle, Role};
+
+/// The maximum length of a certificate's common name (RFC 5280).
+pub(super) const COMMON_NAME_MAX: usize = 64;
+const HOSTNAME_MAX: usize = 253;
+
+/// A holder of a certificate.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Member {
+    /// The role in its certificate.
+    pub role: Role,
+    /// The principal, or a node's first host.
+    pub name: String,
+    /// The hostnames and IP addresses in its certificate.
+    pub hosts: Vec<String>,
+    /// When its latest certificate expires.
+    pub expires: String,
+    pub(super) serials: Vec<String>,
+    pub(super) secret_sha256: Option<String>,
+}
+
+impl Member {
+    /// Describes a master or an agent by its comma-separated hostnames and addresses.
+    ///
+    /// # Errors
+    ///
+    /// Fails if a host is invalid, or if there is no address and a hostname does not resolve.
+    pub fn node(role: Role, hosts: &str) -> Result<Self, String> {
+        let hosts = resolve(hosts)?;
+        Ok(Self::new(role, hosts.first().cloned().unwrap_or_default(), hosts))
+    }
+
+    /// Describes an operator or a framework. Only a v0 driver needs `hosts`.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the name or a host is invalid.
+    pub fn principal(role: Role, name: &str, hosts: Option<&str>) -> Result<Self, String> {
+        if !is_name(name, COMMON_NAME_MAX, "-_.@") {
+            return Err(format!(
+                "invalid principal '{}': expected a letter or digit, then up to 63 of those and '-_.@'",
+                name.escape_debug()
+            ));
+        }
+        Ok(Self::new(role, name.to_owned(), hosts.map_or(Ok(Vec::new()), resolve)?))
+    }
+
+    fn new(role: Role, name: String, hosts: Vec<String>) -> Self {
+        Self { role, name, hosts, expires: String::new(), serials: Vec::new(), secret_sha256: None }
+    }
+
+    /// Returns whether the two have the same name. Only a master and an agent may share one.
+    pub fn conflicts_with(&self, other: &Self) -> bool {
+        self.name.eq_ignore_ascii_case(&other.name)
+            && (self.role == other.role || !self.role.is_daemon() || !other.role.is_daemon())
+    }
+
+    /// Returns `HOST:PORT` of a master that listens on the default port.
+    pub fn master_address(&self) -> String {
+        if self.name.contains(':') { format!("[{}]:5050", self.name) } else { format!("{}:5050", self.name) }
+    }
+
+    pub(super) fn credential(&self) -> Option<Entry> {
+        let secret_sha256 = Some(self.secret_sha256.clone()?);
+        Some(Entry { principal: self.name.clone(), secret: None, secret_sha256, role: Some(self.role) })
+    }
+
+    /// Returns the configuration file of the `mesos` command.
+    pub(super) fn client_config(&self, master: Option<&Self>, grants: &Grants) -> String {
+        let master = master.map(Self::master_address);
+        let settings = [
+            ("master", master.as_deref()),
+            ("principal", Some(&self.name)),
+            ("user", grants.users.first().map(String::as_str)),
+            ("ca_file", Some(Bundle::CA)),
+            ("cert_file", Some(Bundle::CERTIFICATE)),
+            ("key_file", Some(Bundle::KEY)),
+        ];
+        settings
+            .into_iter()
+            .filter_map(|(name, value)| Some(format!("{name} = {}\n", json!(value?))))
+            .collect()
+    }
+}
+
+/// Returns a shell script that configures the scheduler library and `libmesos.so`.
+pub(super) fn environment(bundle: &Path) -> String {
+    let directory = bundle.to_string_lossy().replace('\'', r"'\''");
+    let mut script = format!(
+        "# Change this path if you move the directory.\nexport MESOS_FRAMEWORK_SECURITY_DIR='{directory}'\n"
+    );
+    for name in ["ENABLED", "VERIFY_CERT", "VERIFY_IPADD"] {
+        script += &format!("export LIBPROCESS_SSL_{name}=true\n");
+    }
+    for (name, file) in [("CA", Bundle::CA), ("CERT", Bundle::CERTIFICATE), ("KEY", Bundle::KEY)] {
+        script += &format!("export LIBPROCESS_SSL_{name}_FILE=\"$MESOS_FRAMEWORK_SECURITY_DIR/{file}\"\n");
+    }
+    script
+}
+
+fn is_name(text: &str, length_max: usize, punctuation: &str) -> bool {
+    text.len() <= length_max
+        && text.starts_with(|first: char| first.is_ascii_alphanumeric())
+        && text.chars().all(|it| it.is_ascii_alphanumeric() || punctuation.contains(it))
+}
+
+/// Splits a list of hosts. Peers are identified by address, so the names are resolved if the list has none.
+fn resolve(list: &str) -> Result<Vec<String>, String> {
+    let is_address = |host: &String| host.parse::<IpAddr>().is_ok();
+    let mut hosts: Vec<_> = list.split(',').map(|host| host.trim().to_ascii_lowercase()).collect();
+    if let Some(host) = hosts.iter().find(|host| !is_address(host) && !is_name(host, HOSTNAME_MAX, "-_.")) {
+        return Err(format!(
+            "invalid host '{}': expected a hostname or an IP address without a port",
+            host.escape_debug()
+        ));
+    }
+    if !hosts.iter().any(is_address) {
+        for name in hosts.clone() {
+            let found = (name.as_str(), 0).to_socket_addrs();
+            let found = found
+                .map_err(|_| format!("'{name}' does not resolve: add its address, as in {name},10.0.0.1"))?;
+            hosts.extend(found.map(|address| address.ip().to_string()));
+        }
+    }
+    let mut seen = std::collections::HashSet::new();
+    hosts.retain(|host| seen.insert(host.clone()));
+    Ok(hosts)
+}

@@ -1,0 +1,92 @@
+//! The directory with one member's certificate, key and settings.
+
+use std::path::{Path, PathBuf};
+
+use libprocess::http::Certificate;
+use libprocess::tls::Settings;
+
+use crate::Role;
+
+/// The files that an [`Authority`](crate::authority::Authority) issues to one member.
+#[derive(Clone, Debug)]
+pub struct Bundle {
+    /// The absolute path.
+    pub directory: PathBuf,
+    /// The member's certificate when the bundle was opened.
+    pub certificate: Certificate,
+}
+
+impl Bundle {
+    pub(crate) const CA: &str = "ca.pem";
+    pub(crate) const CERTIFICATE: &str = "cert.pem";
+    pub(crate) const KEY: &str = "key.pem";
+    pub(crate) const REVOKED: &str = "revoked.json";
+    /// The file with a daemon's ACLs.
+    pub const ACLS: &str = "acls.json";
+    /// The file with the hashed secrets of a daemon's clients.
+    pub const CREDENTIALS: &str = "credentials.json";
+    /// The file with an agent's key for executor tokens.
+    pub const JWT_KEY: &str = "jwt.key";
+    /// The file with a master's `user:password` for ZooKeeper.
+    pub const ZOOKEEPER: &str = "zookeeper.secret";
+
+    /// Opens a member's own directory.
+    ///
+    /// # Errors
+    ///
+    /// Fails if it has no certificate with this role.
+    pub fn open(directory: &Path, role: Role) -> Result<Self, String> {
+        let path = directory.join(Self::CERTIFICATE);
+        let certificate =
+            Certificate::read(&path).map_err(|error| format!("{error}; 'mesos security init' creates it"))?;
+        if Role::of(&certificate).is_none_or(|(found, _)| found != role) {
+            return Err(format!("the certificate {} does not have the role '{role}'", path.display()));
+        }
+        Ok(Self {
+            directory: std::path::absolute(directory).map_err(|error| error.to_string())?,
+            certificate,
+        })
+    }
+
+    /// Like [`open`](Self::open), but also accepts an authority's directory. There it selects the only member
+    /// with this role, or the one whose certificate is for `host`.
+    ///
+    /// # Errors
+    ///
+    /// Fails unless exactly one member matches.
+    pub fn find(directory: &Path, role: Role, host: &str) -> Result<Self, String> {
+        let members = Self::parent(directory, role);
+        let Ok(entries) = std::fs::read_dir(&members) else { return Self::open(directory, role) };
+        let mut all: Vec<_> = entries.flatten().filter_map(|it| Self::open(&it.path(), role).ok()).collect();
+        if all.len() > 1 {
+            all.retain(|bundle| bundle.hosts().any(|it| it.eq_ignore_ascii_case(host)));
+        }
+        let count = all.len();
+        all.pop().filter(|_| count == 1).ok_or_else(|| {
+            format!(
+                "{} has {count} certificates for '{host}': specify one of its subdirectories",
+                members.display()
+            )
+        })
+    }
+
+    /// Returns the directory of an authority that holds the bundles of a role.
+    pub(crate) fn parent(authority: &Path, role: Role) -> PathBuf {
+        authority.join(format!("{role}s"))
+    }
+
+    /// Returns the certificate's hostnames, then its addresses.
+    pub fn hosts(&self) -> impl Iterator<Item = String> {
+        let addresses = self.certificate.addresses.iter().map(ToString::to_string);
+        self.certificate.hostnames.iter().cloned().chain(addresses)
+    }
+
+    /// Returns TLS settings that verify every certificate, and admit clients that have none.
+    pub fn tls_settings(&self) -> Settings {
+        let mut settings = Settings::default();
+        [settings.ca_file, settings.cert_file, settings.key_file] =
+            [Self::CA, Self::CERTIFICATE, Self::KEY].map(|name| Some(self.directory.join(name)));
+        (settings.verify_cert, settings.verify_ip_address) = (true, true);
+        settings
+    }
+}

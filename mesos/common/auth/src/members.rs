@@ -1,0 +1,62 @@
+//! HTTP authentication by secret or by client certificate.
+
+use std::sync::Arc;
+
+use futures::future::{BoxFuture, FutureExt, ready};
+use libprocess::Failure;
+use libprocess::http::{Authentication, Authenticator, Method, Principal, Request, basic_credentials};
+
+use crate::{Credentials, Reloading, Role};
+
+/// The header in which a master names the operator whose request it proxies to an agent.
+pub const ON_BEHALF_OF: &str = "mesos-on-behalf-of";
+
+/// Authenticates the members that have certain roles.
+#[derive(Debug)]
+pub struct MemberAuthenticator {
+    /// The realm in the challenge.
+    pub realm: String,
+    /// The secrets for Basic authentication.
+    pub credentials: Arc<Reloading<Credentials>>,
+    /// Whether a request without a secret is authenticated by its certificate.
+    pub accepts_certificates: bool,
+    /// The allowed roles. A credential without a role is always allowed, and a master only as a proxy.
+    pub roles: &'static [Role],
+}
+
+impl MemberAuthenticator {
+    fn identify(&self, request: &Request) -> Option<(Option<Role>, String)> {
+        let certified =
+            request.certificate.as_deref().filter(|_| self.accepts_certificates).and_then(Role::of);
+        // Clients that have a principal but no secret send an empty one.
+        if let Some((principal, secret)) = basic_credentials(request)
+            && !(secret.is_empty() && certified.is_some_and(|(_, name)| name == principal))
+        {
+            return Some((self.credentials.get().verify_secret(&principal, &secret)?.role, principal));
+        }
+        let (role, principal) = match certified? {
+            (Role::Master, _) => {
+                (Role::Master, request.header(ON_BEHALF_OF).filter(|_| request.method == Method::GET)?)
+            }
+            other => other,
+        };
+        Some((Some(role), principal.to_owned()))
+    }
+}
+
+impl Authenticator for MemberAuthenticator {
+    fn scheme(&self) -> String {
+        "Basic".to_owned()
+    }
+
+    fn authenticate<'a>(&'a self, request: &'a Request) -> BoxFuture<'a, Result<Authentication, Failure>> {
+        let outcome = match self.identify(request) {
+            None => Authentication::unauthorized(format!("Basic realm=\"{}\"", self.realm)),
+            Some((Some(role), _)) if !self.roles.contains(&role) => {
+                Authentication::Forbidden(format!("The role '{role}' may not use this endpoint"))
+            }
+            Some((_, principal)) => Authentication::Authenticated(Principal::new(principal)),
+        };
+        ready(Ok(outcome)).boxed()
+    }
+}

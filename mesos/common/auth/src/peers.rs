@@ -1,0 +1,132 @@
+//! Authentication of the senders of libprocess messages.
+
+mod certificates;
+mod dialback;
+
+use std::io;
+use std::net::SocketAddr;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use certificates::Certificates;
+pub use dialback::DIALBACK_PATH;
+use dialback::Dialback;
+use futures::{FutureExt, TryFutureExt};
+use libprocess::Upid;
+use libprocess::http::{AccessPolicy, MessageOrigin, Request, Response, Verdict};
+use libprocess::tls::Tls;
+use parking_lot::Mutex;
+use tracing::warn;
+
+use crate::{Bundle, Role};
+
+/// The number of remembered peers at which older entries are dropped.
+const PEERS_MAX: usize = 1 << 18;
+
+/// An access policy that rejects messages with a forged sender.
+///
+/// A framework that embeds a replicated log protects it by installing this on the node of each replica:
+///
+/// ```
+/// let policy = mesos_auth::PeerPolicy::new(None)?;
+/// let builder = libprocess::Node::builder().access_policy(std::sync::Arc::new(policy));
+/// # std::io::Result::Ok(())
+/// ```
+#[derive(Debug)]
+pub struct PeerPolicy {
+    dialback: Arc<Dialback>,
+    certificates: Option<Arc<Certificates>>,
+}
+
+impl PeerPolicy {
+    /// Creates a policy that has the named sender confirm each new token. Peers without such a policy are
+    /// accepted with a warning. `tls` is the node's configuration.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the system provides no random numbers.
+    pub fn new(tls: Option<&Tls>) -> io::Result<Self> {
+        Ok(Self { dialback: Arc::new(Dialback::new(tls)?), certificates: None })
+    }
+
+    /// Creates a policy that requires a certificate with the sender's address and a suitable role.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the bundle's revocation list is unreadable.
+    pub fn with_certificates(tls: &Tls, bundle: &Bundle) -> io::Result<Self> {
+        Ok(Self { certificates: Some(Arc::new(Certificates::new(bundle)?)), ..Self::new(Some(tls))? })
+    }
+
+    fn check(&self, own: SocketAddr, origin: &MessageOrigin<'_>) -> Result<Verdict, &'static str> {
+        let node = origin.from.address();
+        let Some(certificates) = &self.certificates else {
+            return Ok(self.dialback.check(own, node, origin.token));
+        };
+        let (role, principal) = certificates.check(origin)?;
+        let token =
+            origin.token.ok_or("the secure profile rejects peers that do not authenticate messages")?;
+        // Frameworks of different principals can share a host, so the certificate's address is not enough.
+        let verdict = if role == Role::Framework {
+            self.dialback.check(own, node, Some(token))
+        } else {
+            Verdict::Accept
+        };
+        Ok(match verdict {
+            Verdict::Accept => {
+                certificates.remember(node, principal);
+                Verdict::Accept
+            }
+            Verdict::Pending(confirmed) => {
+                let (certificates, principal) = (Arc::clone(certificates), principal.to_owned());
+                Verdict::Pending(confirmed.map_ok(move |()| certificates.remember(node, &principal)).boxed())
+            }
+            rejected => rejected,
+        })
+    }
+}
+
+impl AccessPolicy for PeerPolicy {
+    fn token(&self, to: SocketAddr) -> Option<String> {
+        self.dialback.token(&to.to_string())
+    }
+
+    fn check_message(&self, own: SocketAddr, origin: &MessageOrigin<'_>) -> Verdict {
+        match self.check(own, origin) {
+            Ok(Verdict::Accept) => Verdict::Accept,
+            Ok(Verdict::Pending(decision)) => {
+                let (from, name) = (origin.from.clone(), origin.name.to_owned());
+                Verdict::Pending(
+                    decision.inspect_err(move |reason| log_rejection(&from, &name, reason)).boxed(),
+                )
+            }
+            Ok(Verdict::Reject(reason)) | Err(reason) => {
+                log_rejection(origin.from, origin.name, reason);
+                Verdict::Reject(reason)
+            }
+        }
+    }
+
+    fn principal(&self, node: SocketAddr) -> Option<String> {
+        self.certificates.as_ref()?.principal(node)
+    }
+
+    fn intercept(&self, request: &Request) -> Option<Response> {
+        if let (Some(certificates), Some(certificate)) = (&self.certificates, &request.certificate)
+            && let Err(reason) = certificates.check_revocation(certificate)
+        {
+            return Some(Response::forbidden(reason));
+        }
+        (request.path == DIALBACK_PATH).then(|| self.dialback.respond(request))
+    }
+}
+
+/// Logs at most one rejection per second, because anyone can cause them.
+fn log_rejection(from: &Upid, name: &str, reason: &str) {
+    static LAST: Mutex<Option<Instant>> = Mutex::new(None);
+    let mut last = LAST.lock();
+    if last.is_none_or(|it| it.elapsed() >= Duration::from_secs(1)) {
+        *last = Some(Instant::now());
+        warn!(%from, name, reason, "rejecting a message");
+    }
+}

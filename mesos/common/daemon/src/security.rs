@@ -1,0 +1,140 @@
+//! The secure profile, and the access policy of a daemon's node.
+
+pub mod findings;
+mod policy;
+mod profile;
+
+use std::io;
+use std::path::Path;
+use std::sync::Arc;
+
+use libprocess::http::{Authenticator, CombinedAuthenticator};
+use libprocess::tls::Tls;
+use libprocess::{Node, NodeBuilder};
+use mesos_api::{json, redact};
+use mesos_auth::authority::read_json;
+use mesos_auth::{Bundle, MemberAuthenticator, PeerPolicy, Role};
+use policy::DaemonPolicy;
+pub use profile::Profile;
+use serde_json::{Map, Value};
+use stout::flags::Flags;
+
+use crate::access::{self, AccessError, RealmConfig};
+use crate::flags::{AccessFlags, NetworkFlags};
+use crate::network::tls_from_environment;
+use crate::requests::Logged;
+
+/// The default of `--security_dir`.
+pub const DEFAULT_DIRECTORY: &str = "/etc/mesos/security";
+
+/// The realm in all challenges of the secure profile, so that a browser asks for a password only once.
+pub(crate) const REALM: &str = "mesos";
+
+/// The settings from which a daemon's node is built.
+#[derive(Debug)]
+pub struct DaemonNode<'a> {
+    /// The role that its certificate must have.
+    pub role: Role,
+    /// Its addresses.
+    pub network: &'a NetworkFlags,
+    /// Its port.
+    pub port: u16,
+    /// Its access flags.
+    pub access: &'a AccessFlags,
+    /// Whether it authenticates to or for its peers.
+    pub has_credentials: bool,
+    /// The credentials of its HTTP clients.
+    pub http_credentials: Option<&'a Path>,
+    /// The realms that require authentication. They reject all requests until the daemon has started.
+    pub realms: Vec<RealmConfig<'a>>,
+}
+
+impl DaemonNode<'_> {
+    /// Returns the node's builder.
+    ///
+    /// # Errors
+    ///
+    /// Fails if a flag, variable or file is invalid.
+    pub fn builder(&self) -> io::Result<NodeBuilder> {
+        let is_secure = self.access.is_secure();
+        let (tls, peers) = transport(is_secure.then_some(&self.access.security_dir), self.role)?;
+        let peers = (is_secure || self.has_credentials && self.access.authenticate_peers).then_some(peers);
+        let policy =
+            DaemonPolicy::new(self.access, peers, self.default_authenticator().map_err(io::Error::other)?);
+        let builder = self.network.node_with(self.port, tls).map_err(io::Error::other)?;
+        let closed = |builder: NodeBuilder, config: &RealmConfig<'_>| {
+            builder.authenticator(config.realm, Arc::new(CombinedAuthenticator::new([])))
+        };
+        Ok(self.realms.iter().fold(builder, closed).access_policy(Arc::new(policy)))
+    }
+
+    /// Returns the authenticator for the routes that the default profile leaves public.
+    fn default_authenticator(&self) -> Result<Option<Arc<dyn Authenticator>>, AccessError> {
+        let path = self
+            .http_credentials
+            .filter(|_| self.access.is_secure() && self.access.authenticate_http_readonly);
+        let Some(credentials) = access::credentials("security_dir", path)? else { return Ok(None) };
+        // Schedulers use these routes to find the leader.
+        let roles: &[Role] =
+            if self.role == Role::Master { &[Role::Operator, Role::Framework] } else { &[Role::Operator] };
+        let members =
+            MemberAuthenticator { realm: REALM.to_owned(), credentials, accepts_certificates: true, roles };
+        Ok(Some(Arc::new(Logged(members))))
+    }
+}
+
+/// Returns a node's TLS configuration and peer policy, from its bundle or else from the environment.
+///
+/// # Errors
+///
+/// Fails if a variable or file is invalid.
+pub fn transport(bundle: Option<&Path>, role: Role) -> io::Result<(Option<Tls>, PeerPolicy)> {
+    let Some(directory) = bundle else {
+        let tls = tls_from_environment().map_err(io::Error::other)?;
+        return PeerPolicy::new(tls.as_ref()).map(|peers| (tls, peers));
+    };
+    let bundle = Bundle::open(directory, role).map_err(io::Error::other)?;
+    let tls = Tls::new(bundle.tls_settings()).map_err(io::Error::other)?;
+    PeerPolicy::with_certificates(&tls, &bundle).map(|peers| (Some(tls), peers))
+}
+
+/// Checks that a started node can work under the selected profile.
+///
+/// # Errors
+///
+/// Fails if the node was not built for the profile, or its certificate does not cover its address.
+pub fn check_node(node: &Node, access: &AccessFlags, role: Role) -> Result<(), AccessError> {
+    if !access.is_secure() {
+        return Ok(());
+    }
+    if node.tls().is_none() || node.access_policy().is_none() {
+        return Err(AccessError::Profile("only 'mesos master' and 'mesos agent' support it".to_owned()));
+    }
+    let (bundle, ip) =
+        (Bundle::open(&access.security_dir, role).map_err(AccessError::Profile)?, node.address().ip());
+    if bundle.certificate.addresses.contains(&ip) {
+        return Ok(());
+    }
+    Err(AccessError::Profile(format!(
+        "the {role}'s address is {ip}, but its certificate is for {}; set --ip, or run 'mesos security add-node'",
+        Vec::from_iter(bundle.hosts()).join(", ")
+    )))
+}
+
+/// Returns a daemon's flags without secrets. Under the secure profile, `acls` has the current file's contents.
+pub fn effective_flags(flags: &impl Flags) -> Map<String, Value> {
+    let mut all = stout::flags::to_json(flags);
+    let text = |name: &str| all.get(name).and_then(Value::as_str);
+    if let (Some("secure"), None, Some(directory)) = (text("profile"), text("acls"), text("security_dir"))
+        && let Ok(acls) = read_json::<Value>(&Path::new(directory).join(Bundle::ACLS))
+    {
+        all.insert("acls".to_owned(), acls.to_string().into());
+    }
+    if let Some(Value::String(text)) = all.get_mut("default_container_info")
+        && let Ok(container) = json::from_str(text)
+        && redact::container(&container) != container
+    {
+        *text = json::to_string(&redact::container(&container));
+    }
+    all
+}

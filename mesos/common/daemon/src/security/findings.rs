@@ -1,0 +1,233 @@
+//! The weaknesses of a daemon's configuration, for `mesos security check` and the startup log.
+
+use libprocess::Node;
+use mesos_access::{Acls, Action, Object, Subject};
+use mesos_api::v1::FrameworkInfo;
+use mesos_auth::Role;
+use serde::Serialize;
+use serde_json::{Map, Value};
+use stout::flags::Flags;
+use tracing::warn;
+
+const PROFILE: &str = "use --profile=secure";
+
+/// One weakness.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+pub struct Finding {
+    /// A stable identifier.
+    pub id: &'static str,
+    /// The consequence.
+    pub problem: &'static str,
+    /// The remedy.
+    pub fix: &'static str,
+}
+
+/// What is known about a daemon, which may be one of Apache Mesos.
+#[derive(Debug)]
+pub struct Daemon {
+    /// Its flags, as `/flags` reports them.
+    pub flags: Map<String, Value>,
+    /// Whether it accepts connections without TLS.
+    pub accepts_plaintext: bool,
+    /// Whether it rejects messages with a forged sender.
+    pub authenticates_peers: bool,
+}
+
+/// A condition for being safe, then the fields of a [`Finding`].
+type Check = (fn(&Daemon) -> bool, &'static str, &'static str, &'static str);
+
+const UNAUTHENTICATED_PEERS: &str = "legacy-peers";
+
+const COMMON: &[Check] = &[
+    (|it| !it.accepts_plaintext, "tls", "traffic and passwords are not encrypted", PROFILE),
+    (
+        |it| it.authenticates_peers,
+        "peers",
+        "anyone can impersonate a master, agent or log replica",
+        "give the daemon credentials, or use --profile=secure",
+    ),
+    (
+        |it| !it.authenticates_peers || it.is_secure(),
+        UNAUTHENTICATED_PEERS,
+        "peers of Apache Mesos, of release 0.1.0 or without credentials can be impersonated",
+        PROFILE,
+    ),
+    (
+        |it| it.is_on("authenticate_http_readonly"),
+        "http-read",
+        "anyone can read state and files",
+        "set --authenticate_http_readonly",
+    ),
+    (
+        |it| it.is_on("authenticate_http_readwrite"),
+        "http-write",
+        "anyone can use the operator API",
+        "set --authenticate_http_readwrite",
+    ),
+    (
+        |it| it.acls().is_none_or(|acls| !acls.is_permissive()),
+        "acls",
+        "actions without an ACL are allowed",
+        "set permissive to false in the ACLs",
+    ),
+    (
+        |it| it.flags.contains_key("profile") && !it.lists("allowed_hosts", "*"),
+        "hosts",
+        "a website can reach the daemon by DNS rebinding",
+        "set --allowed_hosts",
+    ),
+    (
+        |it| it.text("allow_jsonp") == "false",
+        "jsonp",
+        "a website can read endpoints with JSONP",
+        "set --no-allow_jsonp",
+    ),
+];
+
+const MASTER: &[Check] = &[
+    (|it| it.is_on("authenticate_agents"), "agents", "any agent can join", "set --authenticate_agents"),
+    (
+        |it| it.is_on("authenticate_frameworks") && it.is_on("authenticate_http_frameworks"),
+        "frameworks",
+        "any framework can run tasks",
+        "set --authenticate_frameworks and --authenticate_http_frameworks",
+    ),
+    (
+        |it| it.acls().is_none_or(|acls| !allows_root(&acls)),
+        "root",
+        "any principal can run tasks as root",
+        "restrict run_tasks in the ACLs",
+    ),
+    (
+        |it| it.text("zk").is_empty() || it.text("zk").contains('@'),
+        "zookeeper",
+        "any ZooKeeper client can change the leader",
+        "add user:password@ to --zk",
+    ),
+];
+
+const AGENT: &[Check] = &[
+    (
+        |it| it.is_on("authenticate_http_executors"),
+        "executors",
+        "anyone can impersonate an executor",
+        "set --jwt_secret_key and --authenticate_http_executors",
+    ),
+    (|it| it.is_on("switch_user"), "task-user", "tasks run as the agent's user", "set --switch_user"),
+    (
+        |it| {
+            it.isolates(&["cgroups/cpu", "cgroups/mem"])
+                || it.isolates(&["cgroups/all"])
+                || it.isolates(&["cgroups"])
+        },
+        "limits",
+        "tasks have no CPU or memory limit",
+        "add cgroups/cpu and cgroups/mem to --isolation",
+    ),
+    (
+        |it| {
+            it.isolates(&["linux/seccomp"])
+                && !it.text("seccomp_profile_name").is_empty()
+                && it.text("allow_unconfined_seccomp") == "false"
+        },
+        "seccomp",
+        "tasks can make any system call",
+        "use linux/seccomp with --seccomp_profile_name and --no-allow_unconfined_seccomp",
+    ),
+    (
+        |it| {
+            it.isolates(&["linux/nnp", "linux/capabilities"]) && !it.text("bounding_capabilities").is_empty()
+        },
+        "privileges",
+        "tasks can gain privileges",
+        "use linux/nnp and linux/capabilities with --bounding_capabilities",
+    ),
+    (
+        |it| it.is_on("private_sandboxes"),
+        "sandboxes",
+        "tasks can read each other's sandboxes",
+        "set --private_sandboxes",
+    ),
+    (
+        |it| it.isolates(&["namespaces/pid"]) && it.is_on("disallow_sharing_agent_pid_namespace"),
+        "processes",
+        "tasks can see each other's processes",
+        "use namespaces/pid with --disallow_sharing_agent_pid_namespace",
+    ),
+    (
+        |it| it.flags.contains_key("profile") && !it.lists("allowed_host_paths", "/"),
+        "host-paths",
+        "tasks can request any host path as a volume",
+        "set --allowed_host_paths",
+    ),
+    (
+        |it| !it.lists("containerizers", "docker"),
+        "docker",
+        "a Docker task can take over the host",
+        "remove docker from --containerizers, and use --image_providers",
+    ),
+];
+
+impl Daemon {
+    /// Returns the weaknesses of a master or an agent.
+    #[must_use]
+    pub fn findings(&self, role: Role) -> Vec<Finding> {
+        let checks = COMMON.iter().chain(if role == Role::Master { MASTER } else { AGENT });
+        checks
+            .filter(|(is_safe, ..)| !is_safe(self))
+            .map(|&(_, id, problem, fix)| Finding { id, problem, fix })
+            .collect()
+    }
+
+    fn text(&self, flag: &str) -> &str {
+        self.flags.get(flag).and_then(Value::as_str).unwrap_or_default()
+    }
+
+    fn is_on(&self, flag: &str) -> bool {
+        self.text(flag) == "true"
+    }
+
+    fn is_secure(&self) -> bool {
+        self.text("profile") == "secure"
+    }
+
+    fn lists(&self, flag: &str, item: &str) -> bool {
+        self.text(flag).split([',', ':']).any(|it| it.trim() == item)
+    }
+
+    fn isolates(&self, isolators: &[&str]) -> bool {
+        isolators.iter().all(|name| self.lists("isolation", name))
+    }
+
+    /// Returns the ACLs, or `None` if a module decides or their format is unknown.
+    #[must_use]
+    pub fn acls(&self) -> Option<Acls> {
+        match self.text("acls") {
+            _ if self.text("authorizer") != "local" && self.text("authorizers") != "local" => None,
+            "" => Some(Acls::default()),
+            text => Acls::from_json(&serde_json::from_str(text).ok()?).ok(),
+        }
+    }
+}
+
+fn allows_root(acls: &Acls) -> bool {
+    let framework = FrameworkInfo { user: "root".to_owned(), ..FrameworkInfo::default() };
+    acls.approver(&Subject::unknown(), Action::RunTask).approved(&Object::any().with_framework(framework))
+}
+
+/// Logs the weaknesses of a daemon that is starting. On loopback, only the limit of peer authentication matters.
+pub fn log(node: &Node, flags: &impl Flags, role: Role) {
+    let daemon = Daemon {
+        flags: super::effective_flags(flags),
+        accepts_plaintext: node.tls().is_none_or(|tls| tls.settings().support_downgrade),
+        authenticates_peers: node
+            .access_policy()
+            .is_some_and(|policy| policy.token(node.address()).is_some()),
+    };
+    let is_local = daemon.text("ip").parse::<std::net::IpAddr>().is_ok_and(|ip| ip.is_loopback());
+    for Finding { id, problem, fix } in daemon.findings(role) {
+        if !is_local || id == UNAUTHENTICATED_PEERS {
+            warn!(id, "security: {problem}; {fix}");
+        }
+    }
+}

@@ -1,0 +1,101 @@
+//! The checks that apply to every message and request of a daemon.
+
+use std::fmt;
+use std::net::{Ipv4Addr, SocketAddr};
+use std::sync::Arc;
+
+use libprocess::http::{AccessPolicy, Authenticator, MessageOrigin, Request, Response, Verdict};
+use mesos_auth::PeerPolicy;
+
+use crate::flags::AccessFlags;
+
+/// The only paths that accept an executor's or provider's token under the secure profile.
+const TOKEN_PATHS: [&str; 3] = ["/api/v1", "/api/v1/executor", "/api/v1/resource_provider"];
+
+pub(super) struct DaemonPolicy {
+    peers: Option<PeerPolicy>,
+    default_authenticator: Option<Arc<dyn Authenticator>>,
+    /// `None` allows all names.
+    hosts: Option<Vec<String>>,
+    allows_jsonp: bool,
+    restricts_tokens: bool,
+}
+
+impl DaemonPolicy {
+    pub(super) fn new(
+        flags: &AccessFlags,
+        peers: Option<PeerPolicy>,
+        default_authenticator: Option<Arc<dyn Authenticator>>,
+    ) -> Self {
+        let hosts: Vec<_> =
+            flags.allowed_hosts.split(',').map(|host| name_of(host.trim()).to_owned()).collect();
+        Self {
+            peers,
+            default_authenticator,
+            hosts: hosts.iter().all(|host| host != "*").then_some(hosts),
+            allows_jsonp: flags.allow_jsonp,
+            // A module may have tokens of its own.
+            restricts_tokens: flags.is_secure() && flags.http_authenticators == "basic",
+        }
+    }
+
+    fn allows_host(&self, request: &Request) -> bool {
+        let Some(allowed) = &self.hosts else { return true };
+        request.header("host").map(name_of).is_none_or(|name| {
+            name.starts_with('[')
+                || name.parse::<Ipv4Addr>().is_ok()
+                || allowed.iter().any(|it| it.eq_ignore_ascii_case(name))
+        })
+    }
+}
+
+/// Removes the port and the dot of an absolute name.
+fn name_of(host: &str) -> &str {
+    host.split(':').next().unwrap_or(host).trim_end_matches('.')
+}
+
+fn misuses_token(request: &Request) -> bool {
+    let scheme = request.header("authorization").and_then(|value| value.split_whitespace().next());
+    let path = request.path.strip_prefix("/slave(1)").unwrap_or(&request.path);
+    scheme.is_some_and(|it| it.eq_ignore_ascii_case("bearer")) && !TOKEN_PATHS.contains(&path)
+}
+
+impl AccessPolicy for DaemonPolicy {
+    fn token(&self, to: SocketAddr) -> Option<String> {
+        self.peers.as_ref()?.token(to)
+    }
+
+    fn check_message(&self, own: SocketAddr, origin: &MessageOrigin<'_>) -> Verdict {
+        self.peers.as_ref().map_or(Verdict::Accept, |peers| peers.check_message(own, origin))
+    }
+
+    fn principal(&self, node: SocketAddr) -> Option<String> {
+        self.peers.as_ref()?.principal(node)
+    }
+
+    fn intercept(&self, request: &Request) -> Option<Response> {
+        let reason = if !self.allows_host(request) {
+            "The name in the 'Host' header is not in --allowed_hosts"
+        } else if !self.allows_jsonp && request.query.get("jsonp").is_some() {
+            "The 'jsonp' parameter is disabled; see --allow_jsonp"
+        } else if self.restricts_tokens && misuses_token(request) {
+            "A token is not valid for this endpoint"
+        } else {
+            return self.peers.as_ref()?.intercept(request);
+        };
+        Some(Response::forbidden(reason))
+    }
+
+    fn default_authenticator(&self, path: &str) -> Option<Arc<dyn Authenticator>> {
+        self.default_authenticator.clone().filter(|_| path.trim_start_matches('/') != "health")
+    }
+}
+
+impl fmt::Debug for DaemonPolicy {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("DaemonPolicy")
+            .field("peers", &self.peers)
+            .field("hosts", &self.hosts)
+            .finish_non_exhaustive()
+    }
+}

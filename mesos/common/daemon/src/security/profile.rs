@@ -1,0 +1,90 @@
+//! The flag values that `--profile=secure` sets on both daemons.
+
+use std::path::Path;
+
+use libprocess::tls::Settings;
+use mesos_auth::{Bundle, Role};
+use stout::flags::Presets;
+
+const SOURCE: &str = "--profile=secure";
+
+/// The secure profile while it is applied to a daemon's flags.
+#[derive(Debug)]
+pub struct Profile<'a, 'b> {
+    /// The daemon's flags.
+    pub flags: &'a mut Presets<'b>,
+    bundle: Bundle,
+}
+
+impl<'a, 'b> Profile<'a, 'b> {
+    /// Sets the flags that both daemons have. Returns `None` if the profile is not selected.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the daemon's bundle cannot be found, or a flag contradicts the profile.
+    pub fn apply(flags: &'a mut Presets<'b>, role: Role) -> Result<Option<Self>, String> {
+        let directory = flags.get("security_dir");
+        if flags.get("profile").is_none_or(|profile| profile != "secure") {
+            return directory
+                .filter(|it| it != super::DEFAULT_DIRECTORY)
+                .map_or(Ok(None), |_| Err(format!("--security_dir requires {SOURCE}")));
+        }
+        if flags.get("authenticate_peers").is_some_and(|value| value != "true") {
+            return Err(format!("{SOURCE} always authenticates peers: remove --authenticate_peers"));
+        }
+        let ip = flags.get("advertise_ip").or(flags.get("ip")).filter(|ip| ip != "0.0.0.0" && ip != "::");
+        let host = flags.get("hostname").or(ip.clone()).or_else(mesos_os::hostname).unwrap_or_default();
+        let directory = Path::new(directory.as_deref().unwrap_or(super::DEFAULT_DIRECTORY));
+        let bundle = Bundle::find(directory, role, &host)
+            .or_else(|error| Bundle::find(directory, role, ip.as_ref().ok_or(error)?));
+        let mut profile = Self { flags, bundle: bundle.map_err(|error| format!("{SOURCE}: {error}"))? };
+        profile.set_identity(ip);
+        profile.enable(&["authenticate_http_readonly", "authenticate_http_readwrite"]);
+        profile.set("allow_jsonp", "false");
+        profile.set("http_authenticators", "basic");
+        if profile.flags.get("acls").is_some() {
+            profile.flags.warn(format!("flag '--acls' overrides the ACLs of {SOURCE}"));
+        }
+        if !matches!(Settings::from_environment(), Ok(None)) {
+            profile.flags.warn(format!("the LIBPROCESS_SSL_* variables have no effect with {SOURCE}"));
+        }
+        Ok(Some(profile))
+    }
+
+    /// Makes the daemon advertise the name and address for which clients can verify its certificate.
+    fn set_identity(&mut self, ip: Option<String>) {
+        let certificate = &self.bundle.certificate;
+        self.flags.replace("security_dir", self.bundle.directory.to_string_lossy());
+        if let ([only], None, None) =
+            (&certificate.addresses[..], &ip, self.flags.get("ip_discovery_command"))
+        {
+            self.flags.replace("advertise_ip", only.to_string());
+        }
+        let hostname = self
+            .flags
+            .get("hostname")
+            .or(certificate.hostnames.first().cloned())
+            .or(ip)
+            .or(self.bundle.hosts().next());
+        let mut hosts = certificate.hostnames.clone();
+        hosts.extend(hostname.clone().filter(|name| !certificate.hostnames.contains(name)));
+        self.flags.replace("hostname", hostname.unwrap_or_default());
+        self.set("allowed_hosts", &hosts.join(","));
+    }
+
+    /// Sets a flag, or warns if it was given with another value.
+    pub fn set(&mut self, name: &'static str, value: &str) {
+        self.flags.preset(SOURCE, name, value);
+    }
+
+    /// Sets boolean flags.
+    pub fn enable(&mut self, names: &[&'static str]) {
+        names.iter().for_each(|name| self.set(name, "true"));
+    }
+
+    /// Returns the path of a file in the daemon's bundle.
+    #[must_use]
+    pub fn file(&self, name: &str) -> String {
+        self.bundle.directory.join(name).to_string_lossy().into_owned()
+    }
+}

@@ -1,0 +1,52 @@
+//! The master's part of the secure profile.
+
+use libprocess::NodeBuilder;
+use mesos_auth::{Bundle, Role};
+use mesos_coordination::ZooKeeperUrl;
+use mesos_daemon::security::{DaemonNode, Profile};
+use stout::flags::Presets;
+
+use crate::{Flags, access};
+
+const SECRET_BYTES_MAX: u64 = 4096;
+
+impl Flags {
+    /// Sets the flags that follow from `--profile`.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the master's files in `--security_dir` cannot be read.
+    pub fn presets(flags: &mut Presets<'_>) -> Result<(), String> {
+        let Some(mut profile) = Profile::apply(flags, Role::Master)? else { return Ok(()) };
+        profile.enable(&["authenticate_agents", "authenticate_frameworks", "authenticate_http_frameworks"]);
+        profile.set("credentials", &profile.file(Bundle::CREDENTIALS));
+        profile.set("http_framework_authenticators", "basic");
+        profile.set("authorizers", "local");
+        if let Some(Ok(url)) =
+            profile.flags.get("zk").filter(|url| !url.contains('@')).map(|url| url.parse::<ZooKeeperUrl>())
+        {
+            let login = stout::fs::read_text(profile.file(Bundle::ZOOKEEPER), SECRET_BYTES_MAX)
+                .map_err(|error| error.to_string())?;
+            profile.flags.replace("zk", url.with_credentials(Some(login.trim().to_owned())).with_password());
+        }
+        Ok(())
+    }
+
+    /// Returns the builder of a node for a master with these flags.
+    ///
+    /// # Errors
+    ///
+    /// Fails if a flag, variable or file is invalid.
+    pub fn node(&self) -> std::io::Result<NodeBuilder> {
+        let node = DaemonNode {
+            role: Role::Master,
+            network: &self.network,
+            port: self.port,
+            access: &self.access,
+            has_credentials: self.credentials.is_some() || self.authenticators != access::CRAM_MD5,
+            http_credentials: self.credentials.as_deref(),
+            realms: access::realm_configs(self).collect(),
+        };
+        node.builder().map(access::prepare)
+    }
+}
