@@ -519,6 +519,9 @@
 //! broken connection, link to the remote actor. To learn why a remote actor exited, use a
 //! [monitor](crate::Context::monitor). Enable [`tls`](crate::tls) to encrypt all traffic.
 //!
+//! A message names its own sender. To verify senders, or to filter requests for a whole node, install an
+//! [`AccessPolicy`](crate::http::AccessPolicy).
+//!
 //! # Remote calls
 //!
 //! To get a reply from another node, declare a [`Request`](crate::remote::Request) with its reply type, install a

@@ -23,6 +23,7 @@
 mod certificate;
 mod context;
 mod files;
+mod revocation;
 mod settings;
 mod stream;
 
@@ -34,8 +35,10 @@ use std::time::{Duration, Instant};
 use files::Stamps;
 use openssl::ssl::{SslAcceptor, SslConnector};
 use parking_lot::Mutex;
+use revocation::Revoked;
 pub use settings::Settings;
 pub(crate) use stream::Accepted;
+use tokio::sync::Notify;
 use tracing::{error, info};
 
 /// Returns the URL scheme for peers that share this program's `LIBPROCESS_SSL_*` variables: `https` if
@@ -69,11 +72,13 @@ pub struct Tls {
 struct Inner {
     settings: Settings,
     current: Mutex<Current>,
+    reloaded: Notify,
 }
 
 struct Current {
     acceptor: SslAcceptor,
     connector: SslConnector,
+    revoked: Revoked,
     /// The metadata of the files at the time they were loaded.
     stamps: Stamps,
     last_check: Instant,
@@ -125,7 +130,9 @@ impl Tls {
     /// Returns an error if a file is unreadable or invalid, or a cipher or curve is unknown.
     pub fn new(settings: Settings) -> Result<Self, TlsError> {
         let current = Current::read(&settings)?;
-        Ok(Self { inner: Arc::new(Inner { settings, current: Mutex::new(current) }) })
+        Ok(Self {
+            inner: Arc::new(Inner { settings, current: Mutex::new(current), reloaded: Notify::new() }),
+        })
     }
 
     /// Returns the settings that this configuration was built from.
@@ -143,8 +150,8 @@ impl Tls {
 
     fn with_current<R>(&self, f: impl FnOnce(&Current) -> R) -> R {
         let mut current = self.inner.current.lock();
-        if current.last_check.elapsed() >= CHECK_INTERVAL {
-            current.refresh(&self.inner.settings);
+        if current.last_check.elapsed() >= CHECK_INTERVAL && current.refresh(&self.inner.settings) {
+            self.inner.reloaded.notify_waiters();
         }
         f(&current)
     }
@@ -154,16 +161,18 @@ impl Current {
     fn read(settings: &Settings) -> Result<Self, TlsError> {
         // Taken before reading, so that a concurrent change is detected by a later check.
         let stamps = Stamps::of(settings);
-        let acceptor = context::acceptor(settings)?;
-        let connector = context::connector(settings)?;
-        Ok(Self { acceptor, connector, stamps, last_check: Instant::now() })
+        let revoked = Revoked::read(settings)?;
+        let acceptor = context::acceptor(settings, revoked.clone())?;
+        let connector = context::connector(settings, revoked.clone())?;
+        Ok(Self { acceptor, connector, revoked, stamps, last_check: Instant::now() })
     }
 
-    fn refresh(&mut self, settings: &Settings) {
+    /// Returns whether the files have changed.
+    fn refresh(&mut self, settings: &Settings) -> bool {
         self.last_check = Instant::now();
         let stamps = Stamps::of(settings);
         if stamps == self.stamps {
-            return;
+            return false;
         }
         match Self::read(settings) {
             Ok(new) => {
@@ -176,6 +185,7 @@ impl Current {
                 self.stamps = stamps;
             }
         }
+        true
     }
 }
 

@@ -3,3 +3,8 @@
 /// Uninhabited without the `tls` feature, so every `Option<Tls>` is `None`.
 #[derive(Debug, Clone)]
 pub enum Tls {}
+
+#[cfg(feature = "http")]
+impl Tls {
+    pub(crate) async fn watch_files(&self) {}
+}

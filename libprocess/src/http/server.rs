@@ -21,6 +21,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures::FutureExt;
+use futures::future::OptionFuture;
 use socket2::{SockRef, Socket};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::watch;
@@ -76,10 +77,12 @@ pub async fn serve(
     let mut spare = ReservedDescriptor::of(&listener);
     let mut is_full = false;
     let mut shutdown = std::pin::pin!(shutdown);
+    let mut reloading = std::pin::pin!(OptionFuture::from(tls.as_ref().map(Tls::watch_files)));
     loop {
         tokio::select! {
             biased;
             () = &mut shutdown => break,
+            Some(()) = &mut reloading => {}
             Some(ended) = connections.join_next_with_id() => {
                 open_connections.leave(ended.as_ref().map_or_else(JoinError::id, |(task, ())| *task));
                 log_panic(ended);
@@ -144,7 +147,11 @@ async fn serve_secure(
             serve_connection(stream, address, server, stopped).await;
         }
         Ok(Accepted::Secure(stream)) => {
-            serve_connection(stream, address, server, stopped).await;
+            let revoked = tls.outdated(stream.ssl());
+            tokio::select! {
+                () = serve_connection(stream, address, server, stopped) => {}
+                () = revoked => warn!(%address, "closing a connection: the client's certificate is revoked"),
+            }
         }
         Err(error) => tracing::debug!(peer = %address, %error, "rejecting connection"),
     }

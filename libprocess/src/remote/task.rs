@@ -124,7 +124,12 @@ impl Task {
         let connecting = async { Ok(tls.connect(stream, self.address).await) };
         match self.unless_aborted(connecting).await? {
             Ok(mut secured) => {
-                let served = self.unless_aborted(self.serve_over(tokio::io::split(&mut secured))).await;
+                let outdated = tls.outdated(secured.ssl());
+                let serving = self.unless_aborted(self.serve_over(tokio::io::split(&mut secured)));
+                let served = tokio::select! {
+                    served = serving => served,
+                    never = self.close_after(outdated) => match never {},
+                };
                 self.forget_unsent(&served, secured.get_ref());
                 served
             }
@@ -138,6 +143,20 @@ impl Task {
                 Err(error)
             }
         }
+    }
+
+    /// Closes the connection gracefully after `event`. Its links and queued messages move to a successor.
+    #[cfg(feature = "tls")]
+    async fn close_after(&self, event: impl Future<Output = ()>) -> std::convert::Infallible {
+        event.await;
+        if let Some(peer) = self.sockets.peers.lock().by_address.get_mut(&self.address)
+            && peer.connection == self.connection
+            && peer.stage != Stage::Aborted
+        {
+            peer.stage = Stage::Closing;
+            self.signals.work.notify_one();
+        }
+        std::future::pending().await
     }
 
     #[cfg(not(feature = "tls"))]
@@ -221,6 +240,9 @@ impl Task {
             if peer.queue.bytes() <= LOW_WATER_BYTES {
                 peer.has_capacity.notify_waiters();
             }
+        }
+        if peer.stage == Stage::Closing {
+            return Next::Finish;
         }
         if let Some(segment) = peer.queue.take() {
             return Next::Write(segment);

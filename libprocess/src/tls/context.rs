@@ -10,12 +10,12 @@ use openssl::ssl::{
 use openssl::x509::X509;
 use openssl::x509::store::X509StoreBuilder;
 
-use super::{Settings, TlsError};
+use super::{Revoked, Settings, TlsError};
 
 /// The cipher list that OpenSSL requires for protocol versions that it considers too weak by default.
 const WEAK_CIPHERS: &str = "DEFAULT@SECLEVEL=0";
 
-pub(super) fn acceptor(settings: &Settings) -> Result<SslAcceptor, TlsError> {
+pub(super) fn acceptor(settings: &Settings, revoked: Revoked) -> Result<SslAcceptor, TlsError> {
     let mut builder = SslAcceptor::mozilla_intermediate_v5(SslMethod::tls_server()).map_err(openssl_error)?;
     common(&mut builder, settings)?;
     let verify = match (settings.verify_cert, settings.require_cert) {
@@ -23,16 +23,17 @@ pub(super) fn acceptor(settings: &Settings) -> Result<SslAcceptor, TlsError> {
         (true, false) => SslVerifyMode::PEER,
         (false, false) => SslVerifyMode::NONE,
     };
-    builder.set_verify(verify);
+    builder.set_verify_callback(verify, revoked.verifier());
     // OpenSSL requires a session id context when client certificates are used.
     builder.set_session_id_context(b"libprocess").map_err(openssl_error)?;
     Ok(builder.build())
 }
 
-pub(super) fn connector(settings: &Settings) -> Result<SslConnector, TlsError> {
+pub(super) fn connector(settings: &Settings, revoked: Revoked) -> Result<SslConnector, TlsError> {
     let mut builder = SslConnector::builder(SslMethod::tls_client()).map_err(openssl_error)?;
     common(&mut builder, settings)?;
-    builder.set_verify(if settings.verify_cert { SslVerifyMode::PEER } else { SslVerifyMode::NONE });
+    let verify = if settings.verify_cert { SslVerifyMode::PEER } else { SslVerifyMode::NONE };
+    builder.set_verify_callback(verify, revoked.verifier());
     Ok(builder.build())
 }
 

@@ -7,7 +7,7 @@ use super::Settings;
 
 /// The metadata of the files named in the settings.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) struct Stamps([Option<Stamp>; 4]);
+pub(super) struct Stamps([Option<Stamp>; 5]);
 
 /// A file's modification time, size and inode. The inode changes when the file is replaced.
 #[derive(Debug, PartialEq, Eq)]
@@ -20,8 +20,8 @@ struct Stamp {
 
 impl Stamps {
     pub(super) fn of(settings: &Settings) -> Self {
-        let Settings { key_file, cert_file, ca_file, ca_dir, .. } = settings;
-        Self([key_file, cert_file, ca_file, ca_dir].map(|path| path.as_deref().and_then(stamp)))
+        let Settings { key_file, cert_file, ca_file, ca_dir, revoked_file, .. } = settings;
+        Self([key_file, cert_file, ca_file, ca_dir, revoked_file].map(|path| path.as_deref().and_then(stamp)))
     }
 }
 

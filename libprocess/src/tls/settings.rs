@@ -27,6 +27,9 @@ pub struct Settings {
     pub ca_dir: Option<PathBuf>,
     /// `CA_FILE`: the trusted CA certificates, in PEM format.
     pub ca_file: Option<PathBuf>,
+    /// `REVOKED_FILE`: the serial numbers of revoked peer certificates, one per line in hexadecimal. A node also
+    /// closes established connections with such peers. Apache Mesos does not have this variable.
+    pub revoked_file: Option<PathBuf>,
     /// `CIPHERS`: the cipher list for TLS 1.2 and earlier, in OpenSSL syntax.
     pub ciphers: Option<String>,
     /// `ECDH_CURVES`: a colon-separated list of elliptic curves.
@@ -53,6 +56,7 @@ impl Default for Settings {
             verify_ip_address: false,
             ca_dir: None,
             ca_file: None,
+            revoked_file: None,
             ciphers: None,
             ecdh_curves: None,
             tls_1_0: false,
@@ -121,6 +125,7 @@ impl Settings {
             verify_ip_address: variables.flag("VERIFY_IPADD", false)?,
             ca_dir: variables.path("CA_DIR"),
             ca_file: variables.path("CA_FILE"),
+            revoked_file: variables.path("REVOKED_FILE"),
             ciphers: variables.get("CIPHERS"),
             ecdh_curves: variables.get("ECDH_CURVES").filter(|curves| curves != "auto"),
             tls_1_0: variables.flag("ENABLE_TLS_V1_0", false)?,

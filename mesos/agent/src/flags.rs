@@ -131,8 +131,8 @@ stout::flags! {
             disk_profile_adaptor: Option<String>,
 
             /// Capabilities of the agent, as JSON. MULTI_ROLE, HIERARCHICAL_ROLE and RESERVATION_REFINEMENT
-            /// cannot be disabled. RESOURCE_PROVIDER, which resource providers require, is enabled only if
-            /// listed or by --local_volumes.
+            /// cannot be disabled. RESOURCE_PROVIDER, which resource providers and operation feedback
+            /// require, is disabled by a list that omits it, unless --local_volumes is set.
             agent_features: Option<serde_json::Value>,
         }
 

@@ -29,7 +29,7 @@ pub(crate) const URI_ADAPTOR: &str = "org_apache_mesos_UriDiskProfileAdaptor";
 /// Returns whether the flags enable the `RESOURCE_PROVIDER` capability.
 pub(crate) fn is_enabled(flags: &AgentFlags) -> Result<bool, StartError> {
     use agent_info::capability::Type;
-    let Some(value) = &flags.agent_features else { return Ok(flags.local_volumes) };
+    let Some(value) = &flags.agent_features else { return Ok(true) };
     let capabilities =
         value.get("capabilities").and_then(serde_json::Value::as_array).cloned().unwrap_or_default();
     let features: Result<Vec<agent_info::Capability>, String> = capabilities.iter().map(message).collect();

@@ -6,13 +6,31 @@ use crate::v1::ExecutorInfo;
 use crate::v1::HealthCheck;
 use crate::v1::{CommandInfo, ContainerInfo, Image, ResourceProviderInfo, Secret};
 
-/// Replaces the user name and password in a URI with `***`.
+/// Replaces the user name, the password, and signatures or tokens in the query of a URI with `***`.
 ///
 /// ```
 /// assert_eq!(mesos_api::redact::uri("https://me:secret@example.org/a"), "https://***@example.org/a");
 /// ```
 #[must_use]
 pub fn uri(uri: &str) -> Cow<'_, str> {
+    let uri = without_login(uri);
+    let Some((start, query)) = uri.split_once('?').filter(|(start, _)| start.contains("://")) else {
+        return uri;
+    };
+    let parameters = query.split('&').map(|parameter| match parameter.split_once('=') {
+        Some((name, _)) if is_secret_name(&name.to_ascii_lowercase()) => format!("{name}={MASK}"),
+        _ => parameter.to_owned(),
+    });
+    format!("{start}?{}", Vec::from_iter(parameters).join("&")).into()
+}
+
+fn is_secret_name(name: &str) -> bool {
+    ["auth", "credential", "delegation", "jwt", "key", "password", "secret", "sig", "signature", "token"]
+        .iter()
+        .any(|suffix| name.ends_with(suffix))
+}
+
+fn without_login(uri: &str) -> Cow<'_, str> {
     let Some((scheme, rest)) = uri.split_once("://") else { return uri.into() };
     let authority = rest.split(['/', '?', '#']).next().unwrap_or(rest);
     let host = authority.rsplit('@').next().unwrap_or(authority);
@@ -113,6 +131,7 @@ mod tests {
             ("ftp://me:p@ss@[::1]/a", Some("ftp://***@[::1]/a")),
             ("s3n://key:se/cr+et@bucket/a", Some("s3n://***@bucket/a")),
             ("http://me:pa#ss@h/a", Some("http://***@h/a")),
+            ("https://h/a?v=1&X-Amz-Signature=s&sig=t", Some("https://h/a?v=1&X-Amz-Signature=***&sig=***")),
             ("abfs://container@account/a", None),
             ("http://h:81/a@b", None),
             ("http://[::1]/a@b", None),

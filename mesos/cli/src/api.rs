@@ -361,7 +361,9 @@ impl Api {
                 Err(cause(error).context(RequestError::Unreachable(format!("cannot reach {}", self.name()))))
             }
             Ok(Err(error)) => {
-                Err(cause(error)
+                let hint =
+                    if url.starts_with("http:") { " (if it requires TLS, set MESOS_CONFIG)" } else { "" };
+                Err(anyhow::anyhow!("{}{hint}", cause(error))
                     .context(RequestError::NoResponse(format!("{} did not respond", self.name()))))
             }
             Err(_) => bail!("{} did not respond within {} (--timeout)", self.name(), self.timeout_text()),

@@ -25,10 +25,11 @@ pub(crate) struct Config {
     secret: Option<String>,
     /// The user that tasks on an existing cluster run as.
     pub(crate) user: Option<String>,
-    /// Enables TLS. The three paths are relative to the configuration file.
+    /// Enables TLS. The paths are relative to the configuration file.
     ca_file: Option<PathBuf>,
     cert_file: Option<PathBuf>,
     key_file: Option<PathBuf>,
+    revoked_file: Option<PathBuf>,
 }
 
 impl Config {
@@ -59,7 +60,7 @@ impl Config {
     }
 
     fn enable_tls(&self, path: &Path) -> Result<(), String> {
-        let files = [&self.ca_file, &self.cert_file, &self.key_file];
+        let files = [&self.ca_file, &self.cert_file, &self.key_file, &self.revoked_file];
         if files.iter().all(|file| file.is_none()) {
             return Ok(());
         }
@@ -68,7 +69,7 @@ impl Config {
         }
         let path = mesos_os::canonicalize(path).map_err(|error| error.to_string())?;
         let mut settings = Settings::default();
-        [settings.ca_file, settings.cert_file, settings.key_file] =
+        [settings.ca_file, settings.cert_file, settings.key_file, settings.revoked_file] =
             files.map(|file| Some(path.parent()?.join(file.as_ref()?)));
         settings.verify_cert = true;
         tls::set_client_default(settings);

@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use clap::builder::{PossibleValuesParser, TypedValueParser};
+use clap::builder::{NonEmptyStringValueParser, PossibleValuesParser, TypedValueParser};
 use clap::{Args, Subcommand, value_parser};
 use mesos_access::Action;
 use mesos_auth::Role;
@@ -26,6 +26,14 @@ pub(crate) enum Security {
     /// Replace certificates and secrets
     #[command(after_help = examples::ROTATE)]
     Rotate(Rotate),
+    /// Revoke the certificates that a rotation has replaced
+    #[command(after_help = examples::REVOKE)]
+    Revoke {
+        /// Nodes or principals, each as NAME or ROLE/NAME. Defaults to all
+        names: Vec<String>,
+        #[command(flatten)]
+        directory: Directory,
+    },
     /// Revoke a node's or principal's certificates, secret and permissions
     #[command(after_help = examples::REMOVE)]
     Remove {
@@ -82,7 +90,7 @@ pub(crate) struct Init {
     #[arg(long, default_value = "admin", value_name = "NAME")]
     pub(crate) operator: String,
     /// User that the operator may run tasks as; can be repeated
-    #[arg(long = "user", default_value = "nobody", value_name = "USER")]
+    #[arg(long = "user", default_value = "nobody", value_name = "USER", value_parser = NonEmptyStringValueParser::new())]
     pub(crate) users: Vec<String>,
     #[command(flatten)]
     pub(crate) issuer: Issuer,
@@ -108,10 +116,10 @@ pub(crate) struct AddPrincipal {
     /// Its name
     pub(crate) name: String,
     /// User that it may run tasks as; can be repeated
-    #[arg(long = "user", default_value = "nobody", value_name = "USER")]
+    #[arg(long = "user", default_value = "nobody", value_name = "USER", value_parser = NonEmptyStringValueParser::new())]
     pub(crate) users: Vec<String>,
     /// Role that a framework may use; can be repeated. Defaults to '*' and its name
-    #[arg(long = "role", value_name = "ROLE")]
+    #[arg(long = "role", value_name = "ROLE", value_parser = role)]
     pub(crate) roles: Vec<String>,
     /// Hosts of a framework that uses libmesos.so
     #[arg(long, value_name = "HOST[,HOST]")]
@@ -133,9 +141,6 @@ pub(crate) struct Rotate {
     /// Also replace the agents' keys for executor tokens. Tokens of the previous key stay valid
     #[arg(long)]
     pub(crate) jwt_key: bool,
-    /// Revoke the earlier certificates, which breaks the connections that use them
-    #[arg(long)]
-    pub(crate) revoke: bool,
     #[command(flatten)]
     pub(crate) issuer: Issuer,
 }
@@ -172,4 +177,8 @@ fn action(text: &str) -> Result<Action, String> {
         Some(nearest) => format!("unknown action: did you mean '{nearest}'?"),
         None => "expected the name of an ACL, such as run_tasks".to_owned(),
     })
+}
+
+fn role(text: &str) -> Result<String, String> {
+    mesos_resources::validate::role(text).map(|()| text.to_owned()).map_err(|error| error.to_string())
 }

@@ -19,6 +19,7 @@ pub(super) async fn security(command: Security) -> anyhow::Result<ExitCode> {
         Security::AddNode(args) => members::add_node(&args)?,
         Security::AddPrincipal(args) => members::add_principal(args)?,
         Security::Rotate(args) => members::rotate(&args)?,
+        Security::Revoke { names, directory } => members::revoke(&directory.dir, &names)?,
         Security::Remove { name, directory } => members::remove(&directory.dir, &name)?,
         Security::List { directory, json } => members::list(&Authority::open(&directory.dir)?, json)?,
         Security::Sync(directory) => members::save(&Authority::open(&directory.dir)?)?,

@@ -22,6 +22,8 @@ fn init_creates_private_files_and_overwrites_nothing() {
         ("security init --dir other --agent 127.0.0.2 --agent 127.0.0.2", "listed twice"),
         ("security add-principal framework ADMIN", "already exists"),
         ("security add-principal operator a/b", "invalid principal"),
+        ("security add-principal framework f --role a//b", "invalid value"),
+        ("security add-node agent 0.0.0.0", "invalid host"),
         ("security rotate --dir other", "mesos security init"),
         ("security remove localhost", "ambiguous"),
         ("security can admin run_tasks root --acls security/acls.json", "denied"),
@@ -37,6 +39,8 @@ fn init_creates_private_files_and_overwrites_nothing() {
     }
     let decision = secure.succeed("security can admin RUN_TASK nobody --acls security/acls.json", &[]);
     assert_eq!(decision, "allowed: run_tasks[0] is the first match\n");
+    finish(Command::new("chmod").args(["-R", "o+rX", &secure.scratch.join("security")]));
+    secure.fail("master --work_dir=m --profile=secure", &[], "every user can read");
 }
 
 #[test]
@@ -48,6 +52,8 @@ fn explicit_flag_overrides_the_profile_with_a_warning_and_a_finding() {
     });
     assert!(secure.masters[0].daemon.log().contains("flag '--allow_jsonp' overrides the value 'false'"));
     secure.fail("security check", &[], "jsonp:");
+    secure.scratch.file("security/masters/localhost/acls.json", "{");
+    secure.fail("security check", &[], "acls-file:");
 }
 
 #[test]

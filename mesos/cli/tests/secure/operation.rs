@@ -104,13 +104,15 @@ fn secrets_certificates_and_acls_change_without_a_restart() {
     };
     let old = clients();
     expect(&old, [200, 200]);
+    assert_eq!(old[0].get(&secure.masters[0], "/logging/toggle").0, 403);
     secure.fail("security can ann update_weights web", &[], "denied: no entry of update_weights matches");
-    secure.succeed("security rotate ann --secrets --revoke", &[]);
+    secure.succeed("security rotate ann --secrets", &[]);
+    secure.succeed("security revoke ann", &[]);
     let new = clients();
-    expect(&old, [403, 401]);
+    expect(&old, [0, 401]);
     expect(&new, [200, 200]);
     secure.succeed("security remove ann", &[]);
-    expect(&new, [403, 401]);
+    expect(&new, [0, 401]);
 }
 
 #[test]
@@ -134,6 +136,11 @@ fn operator_commands_work_with_the_generated_configuration() {
         secure.run("volumes create data --size 16MB", &[]).code.filter(|code| *code == 0)
     });
     assert_eq!(secure.succeed("run --volume data:data", &["touch data/file && id -un"]), "nobody\n");
+    secure.fail(
+        "run --master MASTER",
+        &[&format!("ls {}", secure.scratch.join("agent-127.0.0.1/csi"))],
+        "Permission denied",
+    );
     for command in [
         "execute --name=hello --command=true",
         "cat hello stdout",
@@ -160,4 +167,25 @@ fn operator_commands_work_with_the_generated_configuration() {
     let id = agents["get_agents"]["agents"][0]["agent_info"]["id"]["value"].as_str().unwrap();
     assert_eq!(secure.client(Some(ADMIN)).get(&secure.masters[0], &format!("/agents/{id}/flags")).0, 200);
     until("the volume to be free", || secure.run("volumes destroy data", &[]).code.filter(|code| *code == 0));
+}
+
+#[test]
+fn revocation_keeps_rotated_daemons_connected_and_disconnects_removed_ones() {
+    let Some(mut secure) = Secure::init("") else { return };
+    secure.start(&[]);
+    for (command, reloads) in [("security rotate", 1), ("security revoke", 2)] {
+        secure.succeed(command, &["master/localhost", "agent/localhost"]);
+        for node in [&secure.masters[0], &secure.agents[0]] {
+            until("a reload", || {
+                (node.daemon.log().matches("reloaded TLS").count() >= reloads).then_some(())
+            });
+        }
+        secure.succeed("run --master MASTER true", &[]);
+    }
+    let metrics = secure.client(Some(ADMIN)).get(&secure.masters[0], "/metrics/snapshot").1;
+    let metrics: serde_json::Value = serde_json::from_str(&metrics).unwrap();
+    assert_eq!(metrics["master/messages_reregister_slave"], 0.0);
+    secure.succeed("security remove agent/localhost", &[]);
+    secure.until_agents(0);
+    secure.fail("containers launch true", &[], "verification failed");
 }

@@ -50,8 +50,6 @@ pub struct Rotation {
     pub secret: bool,
     /// Replace an agent's key for executor tokens.
     pub jwt_key: bool,
-    /// Revoke the earlier certificates.
-    pub revoke: bool,
 }
 
 impl Authority {
@@ -122,7 +120,7 @@ impl Authority {
         }
         acls::grant(&mut self.acls, &member, grants);
         self.state.members.push(member);
-        self.rotate(self.members().len() - 1, Rotation { secret: true, jwt_key: true, revoke: false }, days)?;
+        self.rotate(self.members().len() - 1, Rotation { secret: true, jwt_key: true }, days)?;
         Ok(bundle)
     }
 
@@ -137,9 +135,6 @@ impl Authority {
         create_directory(&bundle)?;
         let issued = self.ca.issue(member, days)?;
         issued.write(&bundle.join(Bundle::CERTIFICATE), &bundle.join(Bundle::KEY))?;
-        if rotation.revoke {
-            self.state.revoked.extend(member.serials.drain(..));
-        }
         member.serials.push(issued.serial()?);
         member.expires = issued.expiry();
         if rotation.secret && !member.role.is_daemon() {
@@ -155,6 +150,12 @@ impl Authority {
             write(&path, crypto::random_secret()?)?;
         }
         Ok(())
+    }
+
+    /// Revokes all but the latest certificate of the member at an index.
+    pub fn revoke_earlier(&mut self, index: usize) {
+        let serials = &mut self.state.members[index].serials;
+        self.state.revoked.extend(serials.drain(..serials.len().saturating_sub(1)));
     }
 
     /// Revokes the certificates of the member at an index, and deletes its secret, permissions and bundle.
@@ -181,13 +182,14 @@ impl Authority {
         write_json(&self.directory.join(MEMBERS), &self.state)?;
         write_json(&self.directory.join(Bundle::ACLS), &self.acls)?;
         let ca = read(&self.directory.join(Bundle::CA))?;
+        let revoked: String = self.state.revoked.iter().flat_map(|serial| [serial, "\n"]).collect();
         let credentials =
             json!({ "credentials": Vec::from_iter(self.members().iter().filter_map(Member::credential)) });
         for member in self.members() {
             let bundle = self.bundle(member);
             create_directory(&bundle)?;
             write(&bundle.join(Bundle::CA), &ca)?;
-            write_json(&bundle.join(Bundle::REVOKED), &self.state.revoked)?;
+            write(&bundle.join(Bundle::REVOKED), &revoked)?;
             if member.role.is_daemon() {
                 write_json(&bundle.join(Bundle::ACLS), &self.acls)?;
                 write_json(&bundle.join(Bundle::CREDENTIALS), &credentials)?;

@@ -20,7 +20,7 @@ impl Bundle {
     pub(crate) const CA: &str = "ca.pem";
     pub(crate) const CERTIFICATE: &str = "cert.pem";
     pub(crate) const KEY: &str = "key.pem";
-    pub(crate) const REVOKED: &str = "revoked.json";
+    pub(crate) const REVOKED: &str = "revoked.txt";
     /// The file with a daemon's ACLs.
     pub const ACLS: &str = "acls.json";
     /// The file with the hashed secrets of a daemon's clients.
@@ -34,13 +34,22 @@ impl Bundle {
     ///
     /// # Errors
     ///
-    /// Fails if it has no certificate with this role.
+    /// Fails if it has no certificate with this role, or if every user can read its key.
     pub fn open(directory: &Path, role: Role) -> Result<Self, String> {
         let path = directory.join(Self::CERTIFICATE);
         let certificate =
             Certificate::read(&path).map_err(|error| format!("{error}; 'mesos security init' creates it"))?;
         if Role::of(&certificate).is_none_or(|(found, _)| found != role) {
             return Err(format!("the certificate {} does not have the role '{role}'", path.display()));
+        }
+        let key = directory.join(Self::KEY);
+        let allows = |path: &Path, bit| path.metadata().is_ok_and(|it| mesos_os::mode(&it) & bit != 0);
+        if allows(directory, 0o001) && allows(&key, 0o004) {
+            return Err(format!(
+                "every user can read {}: run 'chmod -R o= {}'",
+                key.display(),
+                directory.display()
+            ));
         }
         Ok(Self {
             directory: std::path::absolute(directory).map_err(|error| error.to_string())?,
@@ -57,7 +66,8 @@ impl Bundle {
     pub fn find(directory: &Path, role: Role, host: &str) -> Result<Self, String> {
         let members = Self::parent(directory, role);
         let Ok(entries) = std::fs::read_dir(&members) else { return Self::open(directory, role) };
-        let mut all: Vec<_> = entries.flatten().filter_map(|it| Self::open(&it.path(), role).ok()).collect();
+        let paths = entries.flatten().map(|it| it.path()).filter(|it| it.join(Self::CERTIFICATE).exists());
+        let mut all = paths.map(|path| Self::open(&path, role)).collect::<Result<Vec<_>, _>>()?;
         if all.len() > 1 {
             all.retain(|bundle| bundle.hosts().any(|it| it.eq_ignore_ascii_case(host)));
         }
@@ -84,8 +94,9 @@ impl Bundle {
     /// Returns TLS settings that verify every certificate, and admit clients that have none.
     pub fn tls_settings(&self) -> Settings {
         let mut settings = Settings::default();
-        [settings.ca_file, settings.cert_file, settings.key_file] =
-            [Self::CA, Self::CERTIFICATE, Self::KEY].map(|name| Some(self.directory.join(name)));
+        [settings.ca_file, settings.cert_file, settings.key_file, settings.revoked_file] =
+            [Self::CA, Self::CERTIFICATE, Self::KEY, Self::REVOKED]
+                .map(|name| Some(self.directory.join(name)));
         (settings.verify_cert, settings.verify_ip_address) = (true, true);
         settings
     }

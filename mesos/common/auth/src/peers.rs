@@ -53,7 +53,7 @@ impl PeerPolicy {
     ///
     /// # Errors
     ///
-    /// Fails if the bundle's revocation list is unreadable.
+    /// Fails if the bundle's certificate has no role.
     pub fn with_certificates(tls: &Tls, bundle: &Bundle) -> io::Result<Self> {
         Ok(Self { certificates: Some(Arc::new(Certificates::new(bundle)?)), ..Self::new(Some(tls))? })
     }
@@ -112,11 +112,6 @@ impl AccessPolicy for PeerPolicy {
     }
 
     fn intercept(&self, request: &Request) -> Option<Response> {
-        if let (Some(certificates), Some(certificate)) = (&self.certificates, &request.certificate)
-            && let Err(reason) = certificates.check_revocation(certificate)
-        {
-            return Some(Response::forbidden(reason));
-        }
         (request.path == DIALBACK_PATH).then(|| self.dialback.respond(request))
     }
 }

@@ -8,7 +8,7 @@ use crate::approver::{List, ObjectApprover, Policy};
 use crate::{Action, Rule, Subject};
 
 /// The paths that `get_endpoints` accepts. Other endpoints have dedicated actions.
-const PATHS: [&str; 9] = [
+pub const ENDPOINT_PATHS: &[&str] = &[
     "/containerizer/debug",
     "/containers",
     "/files/debug",
@@ -205,10 +205,12 @@ impl Acl {
                 ));
             }
             if rule.objects == "paths"
-                && let Some(unknown) = values.iter().find(|value| !PATHS.contains(&value.as_str()))
+                && let Some(unknown) = values.iter().find(|value| !ENDPOINT_PATHS.contains(&value.as_str()))
             {
-                let problem =
-                    format!("contains unsupported path '{unknown}': expected one of {}", PATHS.join(", "));
+                let problem = format!(
+                    "contains unsupported path '{unknown}': expected one of {}",
+                    ENDPOINT_PATHS.join(", ")
+                );
                 return Err(InvalidAcls::new(&path, problem));
             }
         }

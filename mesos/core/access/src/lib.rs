@@ -22,7 +22,7 @@ mod approver;
 mod object;
 mod subject;
 
-pub use acls::{Acls, Decision, InvalidAcls};
+pub use acls::{Acls, Decision, ENDPOINT_PATHS, InvalidAcls};
 pub use action::{Action, Rule, UnknownAction};
 pub use approver::ObjectApprover;
 pub use object::Object;

@@ -20,9 +20,15 @@ pub(crate) const ADD_PRINCIPAL: &str = "Examples:
 
 pub(crate) const ROTATE: &str = "Examples:
   mesos security rotate                                renew all certificates
-  mesos security rotate admin --secrets --revoke       after a leak
+  mesos security rotate admin --secrets                also replace the password
 
 Daemons reload changed files within a second.";
+
+pub(crate) const REVOKE: &str = "Examples:
+  mesos security rotate admin --secrets
+  mesos security revoke admin
+
+Copy a node's new files to it first, or it loses its connections.";
 
 pub(crate) const REMOVE: &str = "Examples:
   mesos security remove a3.example";

@@ -1,5 +1,6 @@
 //! The commands that change the directory of a certificate authority.
 
+use std::collections::BTreeSet;
 use std::path::Path;
 
 use anyhow::{Error, Result, bail, ensure};
@@ -9,6 +10,8 @@ use serde_json::{Value, json};
 
 use crate::args::security::{AddNode, AddPrincipal, Init, Issuer, Rotate};
 use crate::output::{line, note, plain, print, table};
+
+const UPDATED: &str = "updated the subdirectories; copy them to any other machines that use them";
 
 /// Returns the hosts under which this machine reaches itself.
 fn this_machine() -> String {
@@ -47,7 +50,7 @@ pub(super) fn init(mut args: Init) -> Result<()> {
 }
 
 pub(super) fn add_node(args: &AddNode) -> Result<()> {
-    add(&args.issuer, Member::node(args.kind, &args.hosts), &Grants::default()).map(drop)
+    add(&args.issuer, Member::node(args.kind, &args.hosts), &Grants::default())
 }
 
 pub(super) fn add_principal(args: AddPrincipal) -> Result<()> {
@@ -60,28 +63,23 @@ pub(super) fn add_principal(args: AddPrincipal) -> Result<()> {
     }
     let member = Member::principal(args.kind, &args.name, args.host.as_deref());
     let roles = if args.roles.is_empty() { vec!["*".to_owned(), args.name] } else { args.roles };
-    save(&add(&args.issuer, member, &Grants { users: args.users, roles, read_only: args.read_only })?)
+    add(&args.issuer, member, &Grants { users: args.users, roles, read_only: args.read_only })?;
+    note(UPDATED);
+    Ok(())
 }
 
 /// Adds a member and prints its directory.
-fn add(issuer: &Issuer, member: Result<Member, String>, grants: &Grants) -> Result<Authority> {
+fn add(issuer: &Issuer, member: Result<Member, String>, grants: &Grants) -> Result<()> {
     let mut authority = Authority::open(&issuer.directory.dir)?;
     let bundle = authority.add(member.map_err(Error::msg)?, grants, issuer.days)?;
     authority.save()?;
-    line(&bundle.display().to_string()).map(|()| authority)
+    line(&bundle.display().to_string())
 }
 
 pub(super) fn rotate(args: &Rotate) -> Result<()> {
     let mut authority = Authority::open(&args.issuer.directory.dir)?;
-    let mut selected = args
-        .names
-        .iter()
-        .map(|name| find(&authority, name))
-        .collect::<Result<std::collections::BTreeSet<_>>>()?;
-    if selected.is_empty() {
-        selected.extend(0..authority.members().len());
-    }
-    let rotation = Rotation { secret: args.secrets, jwt_key: args.jwt_key, revoke: args.revoke };
+    let selected = select(&authority, &args.names)?;
+    let rotation = Rotation { secret: args.secrets, jwt_key: args.jwt_key };
     let rotated =
         selected.into_iter().try_for_each(|index| authority.rotate(index, rotation, args.issuer.days));
     // Record the certificates that were issued before a failure.
@@ -89,9 +87,28 @@ pub(super) fn rotate(args: &Rotate) -> Result<()> {
     Ok(rotated?)
 }
 
+pub(super) fn revoke(directory: &Path, names: &[String]) -> Result<()> {
+    let mut authority = Authority::open(directory)?;
+    select(&authority, names)?.into_iter().for_each(|index| authority.revoke_earlier(index));
+    save(&authority)
+}
+
+/// Returns the indices of the named members, or of all if none is named.
+fn select(authority: &Authority, names: &[String]) -> Result<BTreeSet<usize>> {
+    if names.is_empty() {
+        return Ok((0..authority.members().len()).collect());
+    }
+    names.iter().map(|name| find(authority, name)).collect()
+}
+
 pub(super) fn remove(directory: &Path, name: &str) -> Result<()> {
     let mut authority = Authority::open(directory)?;
     authority.remove(find(&authority, name)?)?;
+    for role in [Role::Master, Role::Operator] {
+        if authority.members().iter().all(|member| member.role != role) {
+            note(&format!("warning: no {role} is left"));
+        }
+    }
     save(&authority)
 }
 
@@ -107,7 +124,7 @@ fn find(authority: &Authority, name: &str) -> Result<usize> {
 
 pub(super) fn save(authority: &Authority) -> Result<()> {
     authority.save()?;
-    note("updated the subdirectories; copy them to any other machines that use them");
+    note(UPDATED);
     Ok(())
 }
 

@@ -1,6 +1,6 @@
 //! The ACL entries of members. Entries that an operator has written are kept, and take precedence.
 
-use mesos_access::{Action, Rule};
+use mesos_access::{Action, ENDPOINT_PATHS, Rule};
 use serde_json::{Value, json};
 
 use super::Member;
@@ -38,6 +38,9 @@ fn objects(member: &Member, grants: &Grants, action: Action, rule: &Rule) -> Opt
     let any = json!({ "type": "ANY" });
     Some(match (member.role, action) {
         (Role::Master | Role::Agent, _) | (_, Action::RegisterAgent) => return None,
+        (Role::Operator, Action::GetEndpointWithPath) if grants.read_only => {
+            json!({ "values": Vec::from_iter(ENDPOINT_PATHS.iter().filter(|path| **path != "/logging/toggle")) })
+        }
         (Role::Operator, _) if grants.read_only => return is_read(rule).then_some(any),
         (_, Action::RunTask) => json!({ "values": grants.users }),
         (Role::Operator, _) => any,

@@ -86,6 +86,7 @@ impl Member {
             ("ca_file", Some(Bundle::CA)),
             ("cert_file", Some(Bundle::CERTIFICATE)),
             ("key_file", Some(Bundle::KEY)),
+            ("revoked_file", Some(Bundle::REVOKED)),
         ];
         settings
             .into_iter()
@@ -103,7 +104,12 @@ pub(super) fn environment(bundle: &Path) -> String {
     for name in ["ENABLED", "VERIFY_CERT", "VERIFY_IPADD"] {
         script += &format!("export LIBPROCESS_SSL_{name}=true\n");
     }
-    for (name, file) in [("CA", Bundle::CA), ("CERT", Bundle::CERTIFICATE), ("KEY", Bundle::KEY)] {
+    for (name, file) in [
+        ("CA", Bundle::CA),
+        ("CERT", Bundle::CERTIFICATE),
+        ("KEY", Bundle::KEY),
+        ("REVOKED", Bundle::REVOKED),
+    ] {
         script += &format!("export LIBPROCESS_SSL_{name}_FILE=\"$MESOS_FRAMEWORK_SECURITY_DIR/{file}\"\n");
     }
     script
@@ -124,6 +130,9 @@ fn resolve(list: &str) -> Result<Vec<String>, String> {
             "invalid host '{}': expected a hostname or an IP address without a port",
             host.escape_debug()
         ));
+    }
+    if let Some(host) = hosts.iter().find(|host| host.parse::<IpAddr>().is_ok_and(|ip| ip.is_unspecified())) {
+        return Err(format!("invalid host '{host}': expected the address that peers connect to"));
     }
     if !hosts.iter().any(is_address) {
         for name in hosts.clone() {

@@ -1,21 +1,19 @@
 //! Checks of the client certificates that messages arrive with.
 
-use std::collections::{HashMap, HashSet};
+use std::collections::HashMap;
 use std::io;
 use std::net::SocketAddr;
 
-use libprocess::http::{Certificate, MessageOrigin};
+use libprocess::http::MessageOrigin;
 use parking_lot::RwLock;
 
 use super::PEERS_MAX;
-use crate::authority::read_json;
-use crate::{Bundle, Reloading, Role};
+use crate::{Bundle, Role};
 
 #[derive(Debug)]
 pub(super) struct Certificates {
     own_role: Role,
     own_principal: String,
-    revoked: Reloading<HashSet<String>>,
     principals: RwLock<Principals>,
 }
 
@@ -30,22 +28,12 @@ impl Certificates {
     pub(super) fn new(bundle: &Bundle) -> io::Result<Self> {
         let (own_role, principal) =
             Role::of(&bundle.certificate).ok_or(io::Error::other("the certificate has no role"))?;
-        let revoked = Reloading::new(&bundle.directory.join(Bundle::REVOKED), read_json)?;
-        Ok(Self { own_role, own_principal: principal.to_owned(), revoked, principals: RwLock::default() })
-    }
-
-    pub(super) fn check_revocation(&self, certificate: &Certificate) -> Result<(), &'static str> {
-        if self.revoked.get().contains(&certificate.serial) {
-            Err("the certificate has been revoked")
-        } else {
-            Ok(())
-        }
+        Ok(Self { own_role, own_principal: principal.to_owned(), principals: RwLock::default() })
     }
 
     /// Returns the sender's role and principal if it may send this message.
     pub(super) fn check<'a>(&self, origin: &MessageOrigin<'a>) -> Result<(Role, &'a str), &'static str> {
         let certificate = origin.certificate.ok_or("a message requires a client certificate")?;
-        self.check_revocation(certificate)?;
         let allowed = Role::of(certificate).filter(|(role, _)| role.may_send(self.own_role, origin.name));
         let (role, principal) = allowed.ok_or("the certificate's role may not send this message")?;
         if !certificate.addresses.contains(&origin.from.address().ip().to_canonical()) {

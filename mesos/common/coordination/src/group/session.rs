@@ -1,6 +1,7 @@
 //! Operations on a ZooKeeper session.
 
-use std::future::Future;
+use std::future::{Future, poll_fn};
+use std::task::Poll;
 use std::time::Duration;
 
 use libprocess::Clock;
@@ -211,10 +212,18 @@ pub(super) async fn list_members(
 
 /// Waits for a watcher to fire.
 ///
-/// A watcher panics if its session ends without an event, as happens at runtime shutdown. It therefore runs
-/// in its own task, which shuts down with the runtime. The caller's next read reports any error.
+/// A watcher panics if it is polled after its session was dropped, as happens at runtime shutdown. It is therefore
+/// polled only once, in a task that nothing else wakes. The caller's next read reports any error.
 pub(super) async fn changed(watcher: OneshotWatcher) {
-    let _ = tokio::spawn(watcher.changed()).await;
+    let (mut event, mut is_woken) = (Box::pin(watcher.changed()), false);
+    let woken = poll_fn(move |cx| {
+        if std::mem::replace(&mut is_woken, true) {
+            Poll::Ready(())
+        } else {
+            event.as_mut().poll(cx).map(drop)
+        }
+    });
+    let _ = tokio::spawn(woken).await;
 }
 
 /// Retries a read after each connection loss. A retry blocks until the client reconnects or the session ends.

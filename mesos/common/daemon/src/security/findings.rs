@@ -71,6 +71,12 @@ const COMMON: &[Check] = &[
         "set permissive to false in the ACLs",
     ),
     (
+        |it| !it.is_secure() || !it.uses_acls() || it.acls().is_some(),
+        "acls-file",
+        "acls.json is invalid, so the previous ACLs apply and a restart will fail",
+        "run 'mesos security sync' and copy the daemon's directory again",
+    ),
+    (
         |it| it.flags.contains_key("profile") && !it.lists("allowed_hosts", "*"),
         "hosts",
         "a website can reach the daemon by DNS rebinding",
@@ -199,11 +205,16 @@ impl Daemon {
         isolators.iter().all(|name| self.lists("isolation", name))
     }
 
+    fn uses_acls(&self) -> bool {
+        self.text("authorizer") == "local" || self.text("authorizers") == "local"
+    }
+
     /// Returns the ACLs, or `None` if a module decides or their format is unknown.
     #[must_use]
     pub fn acls(&self) -> Option<Acls> {
         match self.text("acls") {
-            _ if self.text("authorizer") != "local" && self.text("authorizers") != "local" => None,
+            _ if !self.uses_acls() => None,
+            "" if self.is_secure() => None,
             "" => Some(Acls::default()),
             text => Acls::from_json(&serde_json::from_str(text).ok()?).ok(),
         }

@@ -1,7 +1,7 @@
 //! `--private_sandboxes`: hides each sandbox even from containers of the same user.
 //!
-//! On the host, only root can enter the directories that hold sandboxes and images. A container gets an empty
-//! file system in place of that directory, with its own sandbox mounted at the usual path.
+//! On the host, only root can enter the directories that hold sandboxes, images and volumes. A container gets an
+//! empty file system in place of that directory, with its own sandbox mounted at the usual path.
 
 use std::fs::{self, Permissions};
 use std::os::unix::fs::{MetadataExt, PermissionsExt};
@@ -11,7 +11,7 @@ use super::{BoxError, Isolator, Launch};
 use crate::IsolationOptions;
 use crate::launch_info::{LaunchInfo, Mount};
 
-const DIRECTORIES: [&str; 3] = ["slaves", "containers", "provisioner"];
+const DIRECTORIES: [&str; 5] = ["slaves", "containers", "provisioner", "volumes", "csi"];
 
 /// The sticky bit distinguishes this mode from one that an operator has set.
 const CLOSED: u32 = 0o1700;

@@ -95,9 +95,13 @@ impl Cluster {
         }
     }
 
-    fn apply_agent_update(&mut self, id: &AgentId, report: Report, cx: &mut Step<'_>) {
+    fn apply_agent_update(&mut self, id: &AgentId, mut report: Report, cx: &mut Step<'_>) {
         let Some(agent) = self.agent(id) else { return };
         let own = |item: &Resource| item.provider_id().is_none();
+        // An agent without providers sends an empty list after it registers, which must not rescind its offers.
+        if agent.resource_providers.is_empty() && agent.total.iter().all(own) {
+            report.providers.take_if(|it| it.known.is_empty() && it.total.is_empty());
+        }
         let revocable = match &report.oversubscribed {
             Some(revocable) => revocable.clone(),
             None => agent.total.filter(|item| own(item) && item.is_revocable()),
