@@ -135,11 +135,9 @@ fn operator_commands_work_with_the_generated_configuration() {
     until("the storage provider", || {
         secure.run("volumes create data --size 16MB", &[]).code.filter(|code| *code == 0)
     });
-    assert_eq!(secure.succeed("run --volume data:data", &["touch data/file && id -un"]), "nobody\n");
-    secure.fail(
-        "run --master MASTER",
-        &[&format!("ls {}", secure.scratch.join("agent-127.0.0.1/csi"))],
-        "Permission denied",
+    assert_eq!(
+        secure.succeed("run --volume data:data", &["touch data/file && stat -Lc %U:%A data | cut -c-7,15-"]),
+        "nobody:---\n"
     );
     for command in [
         "execute --name=hello --command=true",
