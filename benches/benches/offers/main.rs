@@ -4,7 +4,6 @@
 //! every second to 50 schedulers that decline everything. The result is the master's CPU time per offer,
 //! including background work such as pinging agents. A run takes 90 seconds.
 
-mod agents;
 mod master;
 mod schedulers;
 
@@ -12,10 +11,9 @@ use std::process::ExitCode;
 use std::time::Duration;
 
 use bars::Limit;
-use mesos_api::ContentType;
-
-use agents::Agents;
+use bench_support::synthetic::{Agents, PING_INTERVAL};
 use master::Master;
+use mesos_api::ContentType;
 use schedulers::{DeclineMode, Schedulers};
 
 const AGENTS: [usize; 2] = [1_000, 5_000];
@@ -60,7 +58,7 @@ async fn measure(quick: bool) -> Vec<String> {
     println!("{:>7}{:>12}{:>12}{:>12}{:>12}", "agents", "one call", "each", "one call", "each");
     let mut bars = Vec::new();
     for count in AGENTS {
-        agents.grow(scaled(count), if quick { Duration::ZERO } else { agents::PING_INTERVAL }).await;
+        agents.grow(scaled(count), if quick { Duration::ZERO } else { PING_INTERVAL }).await;
         print!("{:>7}", scaled(count));
         for (variant, (content_type, decline_mode, cycles)) in VARIANTS.into_iter().enumerate() {
             let schedulers =

@@ -6,3 +6,4 @@ pub mod agents;
 pub mod child;
 pub mod master;
 pub mod resources;
+pub mod synthetic;

@@ -87,6 +87,8 @@ pub(crate) fn install(cx: &mut Context<AgentProcess>) {
             endpoints::containers,
         );
     }
+    let command = "Returns the command line of a task as JSON. Query parameters: framework_id, task_id.";
+    route(cx, READONLY, "/task-command", command, endpoints::task_command);
     let debug = "Returns the containerizer's pending operations and the time that each container spent in each \
          state.";
     route(cx, READONLY, "/containerizer/debug", debug, endpoints::containerizer_debug);

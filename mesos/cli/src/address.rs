@@ -24,6 +24,12 @@ impl Address {
         format!("{}://{}:{}", to.scheme(), to.host_str()?, to.port_or_known_default()?).parse().ok()
     }
 
+    /// Returns the address of another port on the same host.
+    pub(crate) fn with_port(&self, port: u16) -> Self {
+        let (host, _) = self.authority.rsplit_once(':').unwrap_or_default();
+        Self { scheme: self.scheme.clone(), authority: format!("{host}:{port}") }
+    }
+
     fn check(authority: &str) -> Option<()> {
         let (host, port) = authority.rsplit_once(':')?;
         port.parse::<u16>().ok().filter(|port| *port != 0)?;

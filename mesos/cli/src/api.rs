@@ -41,7 +41,7 @@ const MASTER: &str = "master";
 pub(crate) struct NotFound {
     daemon: String,
     /// The daemon's explanation, which may be empty.
-    text: String,
+    pub(crate) text: String,
 }
 
 impl std::fmt::Display for NotFound {
@@ -105,7 +105,7 @@ impl Api {
         if matches!(master.master, Leader::At(_)) {
             return find().await;
         }
-        retry_without_leader(master.timeout, || async {
+        retry_without_leader(MASTER, master.timeout, || async {
             let api = find().await?;
             api.require_master().await.map_err(unreachable_leader)?;
             Ok(api)
@@ -269,18 +269,22 @@ impl Api {
         headers.insert(header::CONTENT_TYPE, protobuf);
         headers.insert(header::ACCEPT, header::HeaderValue::from_static(accept.name()));
         let body = ContentType::Protobuf.encode(call);
-        retry_without_leader(self.response_timeout, || self.post_once(path, &headers, &body)).await
+        retry_without_leader(self.role, self.response_timeout, || {
+            self.send_to_leader(Method::POST, path, &headers, &body)
+        })
+        .await
     }
 
-    async fn post_once(
+    pub(crate) async fn send_to_leader(
         &self,
+        method: Method,
         path: &str,
         headers: &HeaderMap,
         body: &[u8],
     ) -> anyhow::Result<(Self, ClientResponse)> {
         let mut daemon = self.clone();
         for redirects in 0..=REDIRECTS_MAX {
-            let response = daemon.request(Method::POST, path, headers.clone(), body.to_vec()).await;
+            let response = daemon.request(method.clone(), path, headers.clone(), body.to_vec()).await;
             // The others redirect to a crashed leader until its ZooKeeper session expires.
             let response = if redirects > 0 { response.map_err(unreachable_leader) } else { response }?;
             if response.status == StatusCode::TEMPORARY_REDIRECT {
@@ -445,7 +449,11 @@ impl Api {
 }
 
 /// Repeats `attempt` for up to `limit` while it fails with [`RequestError::NoLeader`].
-async fn retry_without_leader<T, F>(limit: Duration, attempt: impl Fn() -> F) -> anyhow::Result<T>
+pub(crate) async fn retry_without_leader<T, F>(
+    role: &str,
+    limit: Duration,
+    attempt: impl Fn() -> F,
+) -> anyhow::Result<T>
 where
     F: Future<Output = anyhow::Result<T>>,
 {
@@ -460,7 +468,7 @@ where
                 if began.elapsed() >= Duration::from_secs(1) {
                     let limit = stout::duration::format(limit);
                     NOTE.call_once(|| {
-                        crate::output::note(&format!("waiting up to {limit} for a leading master"))
+                        crate::output::note(&format!("waiting up to {limit} for a leading {role}"))
                     });
                 }
                 sleep(RETRY_DELAY).await;

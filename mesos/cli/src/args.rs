@@ -6,6 +6,7 @@ pub(crate) mod csi;
 mod example_tests;
 mod examples;
 mod images;
+pub(crate) mod job;
 pub(crate) mod log;
 mod login;
 pub(crate) mod maintenance;
@@ -64,15 +65,18 @@ pub(crate) enum Command {
     /// Launch and monitor a task or task group (see 'mesos execute --help' for flags)
     #[command(disable_help_flag = true)]
     Execute(RawArgs),
+    /// Run services, batch jobs and scheduled jobs
+    #[command(subcommand, after_help = examples::job::ALL)]
+    Job(job::Job),
     /// List agents, or mark agents as gone
     #[command(after_help = examples::AGENTS)]
     Agents(operations::Agents),
     /// List frameworks, or tear one down
     #[command(after_help = examples::FRAMEWORKS)]
     Frameworks(operations::Frameworks),
-    /// List tasks
+    /// List tasks, or kill one
     #[command(after_help = examples::TASKS)]
-    Tasks(Watched<ListAll>),
+    Tasks(operations::Tasks),
     /// List running tasks with their memory usage and CPU time
     #[command(after_help = examples::PS)]
     Ps(Watched<List>),

@@ -9,6 +9,7 @@ mod execute;
 mod explain;
 mod files;
 mod images;
+mod job;
 mod launcher;
 mod list;
 mod local;
@@ -32,7 +33,9 @@ use std::time::Duration;
 pub(crate) use execute::{ExecuteFlags, execute};
 pub(crate) use local::{LocalFlags, local};
 
-use crate::args::operations::{Agents, ChangeAgents, ChangeFrameworks, Frameworks, Operations};
+use crate::args::operations::{
+    Agents, ChangeAgents, ChangeFrameworks, ChangeTasks, Frameworks, Operations, Tasks,
+};
 use crate::args::{Api, Command, Explain, Files, Images, Quota, Weights};
 use crate::os::Interrupts;
 use crate::output;
@@ -58,7 +61,9 @@ pub(crate) async fn perform(command: Command, directory: &mut Option<Temporary>)
             show(args.watch, || operations::list(&args.what)).await?;
         }
         Command::Volumes(args) => volumes::volumes(args).await?,
-        Command::Tasks(args) => show(args.watch, || list::tasks(&args.what)).await?,
+        Command::Job(command) => return job::job(command).await,
+        Command::Tasks(Tasks { change: Some(ChangeTasks::Kill(args)), .. }) => operations::kill(args).await?,
+        Command::Tasks(Tasks { list: args, .. }) => show(args.watch, || list::tasks(&args.what)).await?,
         Command::Roles(args) => show(args.watch, || list::roles(&args.what)).await?,
         Command::Ps(args) => show(args.watch, || ps::ps(&args.what)).await?,
         Command::State(args) => show(args.watch, || list::state(&args.what.master)).await?,

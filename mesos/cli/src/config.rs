@@ -19,6 +19,8 @@ pub(crate) struct Config {
     master: Option<String>,
     /// Default for `MESOS_AGENT`.
     agent: Option<String>,
+    /// Default for `MESOS_JOB_SERVER`.
+    job_server: Option<String>,
     /// Default for `MESOS_PRINCIPAL`.
     principal: Option<String>,
     /// Default for `MESOS_SECRET`.
@@ -99,6 +101,7 @@ impl Config {
             let value = match arg.get_env().and_then(OsStr::to_str) {
                 Some("MESOS_MASTER") => self.master.clone(),
                 Some("MESOS_AGENT") => self.agent.clone(),
+                Some("MESOS_JOB_SERVER") => self.job_server.clone(),
                 Some("MESOS_PRINCIPAL") => self.principal.clone(),
                 Some("MESOS_SECRET") => self.secret.clone(),
                 _ => None,

@@ -23,6 +23,9 @@ pub(crate) fn dispatch(arguments: &[String]) -> Option<ExitCode> {
     let (command, rest) = match arguments.get(1..)? {
         // `mesos help COMMAND` is equivalent to `mesos COMMAND --help`.
         [help, command] if help == "help" => (command, &["--help".to_owned()][..]),
+        [help, job, serve] if [help, job, serve] == ["help", "job", "serve"] => {
+            (job, &[serve.clone(), "--help".to_owned()][..])
+        }
         [command, rest @ ..] => (command, rest),
         [] => return None,
     };
@@ -41,6 +44,15 @@ pub(crate) fn dispatch(arguments: &[String]) -> Option<ExitCode> {
             daemon(mesos_agent::IGNORED_FLAGS, AgentFlags::presets),
             agent,
         )),
+        "job" => rest.strip_prefix(&["serve".to_owned()]).map(|rest| {
+            with_flags(
+                "mesos job serve",
+                JOB_SERVER,
+                rest,
+                daemon(&[], mesos_job_server::Flags::presets),
+                job_server,
+            )
+        }),
         "local" => {
             // Dropped last, after the runtime, so that nothing writes to the directory during its removal.
             let mut directory = None;
@@ -83,8 +95,19 @@ Examples:
 
 Exit status: 0 after Ctrl-C, SIGTERM or SIGUSR1, 1 on a fatal error, 2 on an invalid flag.",
 );
+const JOB_SERVER: (&str, &str) = (
+    "Run the job server, the framework behind 'mesos job'. Ctrl-C stops it, and its tasks keep running.",
+    "Every flag can also be set in the environment: --work_dir is MESOS_WORK_DIR.
+
+Examples:
+  mesos job serve --master=10.0.0.1:5050 --work_dir=/var/lib/mesos-jobs
+  mesos job serve --master=zk://zk1:2181/mesos --zk=zk://zk1:2181/jobs --quorum=2 --work_dir=jobs
+
+Exit status: 0 after Ctrl-C or SIGTERM, 1 on a fatal error or lost leadership, 2 on an invalid flag.",
+);
+
 const LOCAL: (&str, &str) = (
-    "Run a cluster of one master and one or more agents in this process. Ctrl-C shuts down the cluster \
+    "Run a cluster of a master, agents and a job server in this process. Ctrl-C shuts down the cluster \
      and its tasks; a second Ctrl-C kills them immediately. The number of agents is limited by ulimit -n \
      and memory. Master and agent flags that are not listed here are read from the environment, as \
      MESOS_NAME.",
@@ -232,4 +255,20 @@ async fn agent(mut flags: AgentFlags) -> anyhow::Result<ExitCode> {
     }
     node.shutdown().await;
     Ok(ExitCode::SUCCESS)
+}
+
+async fn job_server(flags: mesos_job_server::Flags) -> anyhow::Result<ExitCode> {
+    let mut interrupts = Interrupts::listen()?;
+    logging::init(&flags.logging, "mesos-jobs")?;
+    let node = flags.node()?.start().await;
+    let node = node.with_context(|| format!("cannot listen on port {}", flags.port))?;
+    let server = mesos_job_server::Server::start(&node, &flags).map_err(anyhow::Error::msg)?;
+    announce("mesos job server", node.address(), flags.logging.is_json());
+    let outcome = tokio::select! {
+        () = interrupts.next() => Ok(ExitCode::SUCCESS),
+        reason = server.failed() => Err(anyhow::anyhow!("the job server stopped: {reason}")),
+    };
+    server.stop().await;
+    node.shutdown().await;
+    outcome
 }

@@ -6,7 +6,6 @@ use anyhow::{Context as _, bail};
 use futures::stream::{self, StreamExt, TryStreamExt};
 use libprocess::http::ClientResponse;
 use mesos_api::v1::{AgentId, ExecutorId, FileInfo, FrameworkId, Task, agent, master};
-
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 
 use crate::api::Api;
@@ -61,7 +60,7 @@ impl Sandbox {
     /// Locates the sandbox of the task given on the command line.
     pub(crate) async fn find(place: &SandboxArgs) -> anyhow::Result<Self> {
         let master = Api::master(&place.master).await?;
-        let task = find(&master, place).await?;
+        let task = find_task(&master, place, true).await?;
         let executor = task.executor_id.unwrap_or_else(|| ExecutorId { value: task.task_id.value.clone() });
         let mut sandbox = Self::of(&master, &task.agent_id, &task.framework_id, &executor).await?;
         // Each task of a group has its own directory within the executor's sandbox.
@@ -171,9 +170,18 @@ fn call(kind: agent::call::Type) -> agent::Call {
     agent::Call { r#type: Some(kind as i32), ..Default::default() }
 }
 
-async fn find(master: &Api, place: &SandboxArgs) -> anyhow::Result<Task> {
+pub(crate) async fn find_task(
+    master: &Api,
+    place: &SandboxArgs,
+    includes_completed: bool,
+) -> anyhow::Result<Task> {
     let tasks = master.call_master(master::call::Type::GetTasks).await?.get_tasks.unwrap_or_default();
-    let all = tasks.tasks.into_iter().chain(tasks.unreachable_tasks).chain(tasks.completed_tasks);
+    // The full ID of a completed task must not select another task as a prefix.
+    let is_exact = |task: &Task| task.task_id.value == place.task;
+    let is_active = tasks.tasks.iter().any(is_exact);
+    let completed =
+        tasks.completed_tasks.into_iter().filter(|task| includes_completed || !is_active && is_exact(task));
+    let all = tasks.tasks.into_iter().chain(tasks.unreachable_tasks).chain(completed);
     let mut found: Vec<Task> = all
         .filter(|task| task.task_id.value.starts_with(&place.task))
         .filter(|task| place.framework.as_ref().is_none_or(|id| *id == task.framework_id.value))

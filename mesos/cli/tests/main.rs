@@ -15,6 +15,7 @@ mod failover;
 mod fetcher;
 mod harness;
 mod hostile;
+mod jobs;
 mod later_versions;
 mod lifecycle;
 mod logs;

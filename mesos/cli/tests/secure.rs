@@ -2,6 +2,7 @@
 
 mod commands;
 mod fixture;
+mod jobs;
 mod matrix;
 mod operation;
 mod peers;

@@ -178,6 +178,12 @@ impl Cluster {
         join_all(stops).await;
         self.master.shutdown().await;
     }
+
+    /// Returns the master's node, on whose port other actors can serve too.
+    #[must_use]
+    pub fn master_node(&self) -> &Node {
+        &self.master
+    }
 }
 
 async fn listen(address: SocketAddr, prepare: fn(NodeBuilder) -> NodeBuilder) -> Result<Node, StartError> {

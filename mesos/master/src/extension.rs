@@ -79,6 +79,11 @@ pub(crate) async fn call(master: Pid<MasterProcess>, request: Request) -> Result
             .await?;
             return Ok(Response::ok());
         }
+        Type::KillTask => {
+            let kill = call.kill_task.ok_or_else(|| invalid("Expecting 'kill_task' to be present"))?;
+            operator_actions::run(&master, &request, OperatorAction::KillTask(kill)).await?;
+            return Ok(Response::accepted());
+        }
         Type::ListTasks => {
             let params = call.list_tasks.unwrap_or_default();
             let visibility = gate::visibility(&master, &request).await?;

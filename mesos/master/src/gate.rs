@@ -184,16 +184,11 @@ pub(crate) fn redirect(leader: &MasterInfo, request: &Request) -> Response {
         // The node delegated this path to the master, so add the master's prefix.
         format!("/{MASTER_ID}{}", request.path)
     };
-    let mut location = format!("{}{path}", base(leader));
-    let mut separator = '?';
-    for (name, value) in request.query.iter() {
-        location.push(separator);
-        location.push_str(&encode(name));
-        location.push('=');
-        location.push_str(&encode(value));
-        separator = '&';
-    }
-    Response::temporary_redirect(&location)
+    Response::temporary_redirect(&format!(
+        "{}{}",
+        base(leader),
+        mesos_daemon::requests::target(&path, request)
+    ))
 }
 
 /// Returns the `//host:port` prefix of a master's URLs.
@@ -210,24 +205,11 @@ pub(crate) fn no_leader() -> Response {
     Response::service_unavailable("No leader elected")
 }
 
-/// Percent-encodes a path segment or query component.
-pub(crate) fn encode(text: &str) -> String {
-    let mut encoded = String::with_capacity(text.len());
-    for byte in text.bytes() {
-        match byte {
-            b'A'..=b'Z' | b'a'..=b'z' | b'0'..=b'9' | b'-' | b'_' | b'.' | b'~' => {
-                encoded.push(char::from(byte))
-            }
-            byte => encoded.push_str(&format!("%{byte:02X}")),
-        }
-    }
-    encoded
-}
-
 #[cfg(test)]
 mod tests {
-    use super::*;
     use libprocess::http::Principal;
+
+    use super::*;
 
     fn leader() -> MasterInfo {
         MasterInfo { hostname: Some("m1".into()), port: 5050, ..MasterInfo::default() }

@@ -100,6 +100,9 @@ fn describe(action: &OperatorAction) -> (&'static str, String) {
         }
         Action::StartMaintenance(ids) => ("START_MAINTENANCE", machines(ids)),
         Action::StopMaintenance(ids) => ("STOP_MAINTENANCE", machines(ids)),
+        Action::KillTask(kill) => {
+            ("KILL_TASK", format!("task {} of framework {}", kill.task_id, kill.framework_id))
+        }
         Action::ReleaseVolumeOwner(id) => ("RELEASE_OWNER", format!("volume owner {id}")),
     }
 }

@@ -2,13 +2,10 @@
 
 use libprocess::NodeBuilder;
 use mesos_auth::{Bundle, Role};
-use mesos_coordination::ZooKeeperUrl;
 use mesos_daemon::security::{DaemonNode, Profile};
 use stout::flags::Presets;
 
 use crate::{Flags, access};
-
-const SECRET_BYTES_MAX: u64 = 4096;
 
 impl Flags {
     /// Sets the flags that follow from `--profile`.
@@ -22,14 +19,7 @@ impl Flags {
         profile.set("credentials", &profile.file(Bundle::CREDENTIALS));
         profile.set("http_framework_authenticators", "basic");
         profile.set("authorizers", "local");
-        if let Some(Ok(url)) =
-            profile.flags.get("zk").filter(|url| !url.contains('@')).map(|url| url.parse::<ZooKeeperUrl>())
-        {
-            let login = stout::fs::read_text(profile.file(Bundle::ZOOKEEPER), SECRET_BYTES_MAX)
-                .map_err(|error| error.to_string())?;
-            profile.flags.replace("zk", url.with_credentials(Some(login.trim().to_owned())).with_password());
-        }
-        Ok(())
+        profile.authenticate_with_zookeeper()
     }
 
     /// Returns the builder of a node for a master with these flags.

@@ -1,7 +1,6 @@
 //! The web UI and its proxy to agents.
 
 use std::error::Error;
-use std::hash::{DefaultHasher, Hash, Hasher};
 use std::pin::pin;
 use std::time::Duration;
 
@@ -10,20 +9,21 @@ use libprocess::http::{
     Body, Client, ClientResponse, HeaderMap, Method, Request, Response, StatusCode, Writer, header, pipe,
 };
 use libprocess::{Node, Pid};
-use mesos_webui::{Asset, SECURITY_POLICY};
+use mesos_daemon::requests::encode;
+use mesos_daemon::webui;
 
 use crate::gate::{self, Rejection};
 use crate::process::{MASTER_ID, MasterProcess};
 
 /// Serves the index page at `/`. Every master serves it, not only the leader.
 pub(crate) async fn index(_master: Pid<MasterProcess>, request: Request) -> Result<Response, Rejection> {
-    file(&request, "index.html")
+    Ok(webui::asset(&request, "index.html"))
 }
 
 /// Serves the assets under `/static/`.
 pub(crate) async fn asset(_master: Pid<MasterProcess>, request: Request) -> Result<Response, Rejection> {
     let path = within_master(&request).strip_prefix("/static/").ok_or_else(Response::not_found)?;
-    file(&request, path)
+    Ok(webui::asset(&request, path))
 }
 
 /// Returns the path without the optional `/master` prefix.
@@ -31,37 +31,13 @@ fn within_master(request: &Request) -> &str {
     if request.process == MASTER_ID { &request.rest } else { &request.path }
 }
 
-fn file(request: &Request, path: &str) -> Result<Response, Rejection> {
-    gate::require_get(request)?;
-    let asset = mesos_webui::find(path).ok_or_else(Response::not_found)?;
-    let tag = entity_tag(asset);
-    let known = request.header("if-none-match").is_some_and(|tags| tags.contains(&tag));
-    let response = if known {
-        Response::new(StatusCode::NOT_MODIFIED)
-    } else {
-        Response::ok().with_body(asset.media_type, asset.bytes)
-    };
-    // Clients must revalidate every time, because an upgrade changes the assets. The `ETag` makes that cheap.
-    let response = response.with_header(header::CACHE_CONTROL, "no-cache").with_header(header::ETAG, tag);
-    Ok(response
-        .with_header(header::CONTENT_SECURITY_POLICY, SECURITY_POLICY)
-        .with_header(header::X_CONTENT_TYPE_OPTIONS, "nosniff")
-        .with_header(header::REFERRER_POLICY, "no-referrer")
-        .with_header(header::X_FRAME_OPTIONS, "DENY"))
-}
-
-fn entity_tag(asset: &Asset) -> String {
-    let mut hasher = DefaultHasher::new();
-    asset.bytes.hash(&mut hasher);
-    format!("\"{:016x}\"", hasher.finish())
-}
-
 /// The agent endpoints that can be proxied through the master. All are read-only.
-const PROXIED_ENDPOINTS: [&str; 9] = [
+const PROXIED_ENDPOINTS: [&str; 10] = [
     "state",
     "flags",
     "containers",
     "storage",
+    "task-command",
     "monitor/statistics",
     "metrics/snapshot",
     "files/browse",
@@ -120,15 +96,15 @@ fn identity_headers(request: &Request, is_secure: bool) -> HeaderMap {
 fn url(scheme: &str, pid: &str, path: &str, request: &Request) -> String {
     let (id, address) = pid.split_once('@').unwrap_or(("slave(1)", pid));
     let of_node = path.starts_with("files/") || path.starts_with("metrics/");
-    let process = if of_node { String::new() } else { format!("{}/", gate::encode(id)) };
+    let process = if of_node { String::new() } else { format!("{}/", encode(id)) };
     let mut url = format!("{scheme}://{address}/{process}{path}");
     let mut separator = '?';
     // Drop `jsonp`: a proxied script would run with the master's origin.
     for (name, value) in request.query.iter().filter(|(name, _)| *name != "jsonp") {
         url.push(separator);
-        url.push_str(&gate::encode(name));
+        url.push_str(&encode(name));
         url.push('=');
-        url.push_str(&gate::encode(value));
+        url.push_str(&encode(value));
         separator = '&';
     }
     url
@@ -210,16 +186,5 @@ mod tests {
             url("https", "slave(1)@[::1]:5051", "state", &Request::get("/agents/A/state")),
             "https://[::1]:5051/slave%281%29/state"
         );
-    }
-
-    #[test]
-    fn assets_have_an_etag_and_honor_if_none_match() {
-        let first = file(&Request::get("/"), "index.html").unwrap();
-        assert_eq!(first.headers["content-security-policy"].to_str().unwrap(), SECURITY_POLICY);
-        let mut again = Request::get("/");
-        again.headers.insert("if-none-match", first.headers["etag"].clone());
-        assert_eq!(file(&again, "index.html").unwrap().status, StatusCode::NOT_MODIFIED);
-        assert_eq!(file(&Request::get("/"), "../lib.rs").unwrap_err().status, StatusCode::NOT_FOUND);
-        assert_eq!(file(&Request::post("/", ""), "index.html").unwrap_err().status, 405);
     }
 }

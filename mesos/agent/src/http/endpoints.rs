@@ -2,7 +2,7 @@
 
 use libprocess::Pid;
 use libprocess::http::{Method, Request, Response};
-use mesos_access::Action;
+use mesos_access::{Action, Object};
 use mesos_api::json::v0;
 use mesos_container::{ContainerState, ContainerSummary};
 use mesos_workload::paths::container_text;
@@ -46,6 +46,31 @@ pub(super) async fn flags(agent: Pid<AgentProcess>, request: Request) -> Result<
     common::allowed(&view, &request, Action::ViewFlags).await?;
     let flags = json!({ "flags": mesos_daemon::security::effective_flags(&view.setup.flags) });
     Ok(json_response(&request, flags.to_string().into_bytes()))
+}
+
+/// Requires access to the sandbox, because a command line can be as sensitive as the task's output.
+pub(super) async fn task_command(
+    agent: Pid<AgentProcess>,
+    request: Request,
+) -> Result<Response, ErrorResponse> {
+    is_get(&request)?;
+    let (framework, task) = request
+        .query
+        .get("framework_id")
+        .zip(request.query.get("task_id"))
+        .ok_or_else(|| Response::bad_request("Expecting 'framework_id' and 'task_id'"))?;
+    let view = common::view(&agent).await?;
+    let approvers = common::approvers(&view, &request, &[Action::AccessSandbox]).await?;
+    let frameworks = view.workload.frameworks().values().chain(view.workload.completed_frameworks());
+    let command = frameworks.filter(|it| it.id().value == framework).find_map(|framework| {
+        let mut executors = framework.executors.values().chain(framework.completed.iter().rev());
+        let executor =
+            executors.find(|it| it.commands.contains_key(task) || it.launched.contains_key(task))?;
+        let object =
+            || Object::any().with_framework(framework.info.clone()).with_executor(executor.info.clone());
+        approvers.allow(Action::AccessSandbox, object).then(|| executor.command_of(task))?
+    });
+    Ok(json_response(&request, json!({ "command": command }).to_string().into_bytes()))
 }
 
 pub(super) async fn containers(

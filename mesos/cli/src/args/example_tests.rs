@@ -84,6 +84,9 @@ fn check(command: &str) -> Result<(), String> {
     match arguments.get(1).map_or("", String::as_str) {
         "master" => flags::<mesos_master::Flags>(&arguments[2..]),
         "agent" => flags::<AgentFlags>(&arguments[2..]),
+        "job" if arguments.get(2).is_some_and(|it| it == "serve") => {
+            flags::<mesos_job_server::Flags>(&arguments[3..])
+        }
         "local" => flags::<LocalFlags>(&arguments[2..]),
         "execute" => flags::<ExecuteFlags>(&arguments[2..]),
         _ => match Args::try_read(arguments) {

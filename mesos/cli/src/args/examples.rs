@@ -1,5 +1,6 @@
 //! Examples and notes shown at the end of each command's help.
 
+pub(super) mod job;
 pub(super) mod security;
 pub(super) mod volumes;
 
@@ -415,3 +416,7 @@ pub(super) const LOG_BENCHMARK: &str = "Examples:
   mesos log benchmark --path /tmp/log --quorum 1 --input sizes --keep 10
 
 Each output line has the size of an entry and the time taken to commit it.";
+
+pub(super) const TASKS_KILL: &str = "Examples:
+  mesos tasks kill web.0.7
+  mesos tasks kill web.0.7 --grace-period 0secs";

@@ -49,6 +49,32 @@ pub(crate) struct Teardown {
     pub(crate) master: Master,
 }
 
+/// Arguments of `mesos tasks`, which lists the tasks if no subcommand is given.
+#[derive(Debug, Args)]
+#[command(args_conflicts_with_subcommands = true)]
+pub(crate) struct Tasks {
+    #[command(subcommand)]
+    pub(crate) change: Option<ChangeTasks>,
+    #[command(flatten)]
+    pub(crate) list: Watched<ListAll>,
+}
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum ChangeTasks {
+    /// Kill a task of any framework, which may then start another one
+    #[command(after_help = examples::TASKS_KILL)]
+    Kill(KillTask),
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct KillTask {
+    #[command(flatten)]
+    pub(crate) task: super::SandboxArgs,
+    /// Time between SIGTERM and SIGKILL. Defaults to the task's own
+    #[arg(long, value_name = "DURATION", value_parser = stout::duration::parse)]
+    pub(crate) grace_period: Option<std::time::Duration>,
+}
+
 /// Arguments of `mesos operations`, which lists the operations if no subcommand is given.
 #[derive(Debug, Args)]
 #[command(args_conflicts_with_subcommands = true)]

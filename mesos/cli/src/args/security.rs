@@ -121,9 +121,12 @@ pub(crate) struct AddPrincipal {
     /// Role that a framework may use; can be repeated. Defaults to '*' and its name
     #[arg(long = "role", value_name = "ROLE", value_parser = role)]
     pub(crate) roles: Vec<String>,
-    /// Hosts of a framework that uses libmesos.so
+    /// Hosts of a framework that uses libmesos.so, or of all job servers
     #[arg(long, value_name = "HOST[,HOST]")]
     pub(crate) host: Option<String>,
+    /// Add the files that 'mesos job serve' needs to authenticate operators
+    #[arg(long, requires = "host")]
+    pub(crate) job_server: bool,
     /// Allow an operator only to view the cluster
     #[arg(long, conflicts_with = "users")]
     pub(crate) read_only: bool,

@@ -115,7 +115,7 @@ async fn follow(
 }
 
 /// Returns the offset of the last `lines` lines of a file, and its current size.
-async fn last_lines_of(sandbox: &Sandbox, path: &str, lines: usize) -> anyhow::Result<(u64, u64)> {
+pub(super) async fn last_lines_of(sandbox: &Sandbox, path: &str, lines: usize) -> anyhow::Result<(u64, u64)> {
     let sized = sandbox.read(path, u64::MAX >> 1).await;
     let (_, end) = sized.map_err(|error| named(error, path))?;
     // A file cannot have more lines than bytes, so there is no need to scan it.

@@ -80,13 +80,22 @@ pub(crate) async fn local(flags: LocalFlags, directory: &mut Option<Temporary>) 
         options.agent.isolation = AgentFlags::ISOLATION_WITHOUT_LIMITS.to_owned();
     }
     options.agent.local_volumes |= flags.local_volumes;
+    let job_flags = job_server_flags(&options);
     let cluster = match Cluster::start_unless(options, interrupts.next()).await {
         Err(StartError::Stopped) => return Ok(ExitCode::SUCCESS),
         started => started.context("cannot start the cluster")?,
     };
+    let server = job_flags.and_then(|flags| {
+        let flags = mesos_job_server::Flags { master: cluster.master().into(), ..flags };
+        mesos_job_server::Server::start(cluster.master_node(), &flags).map_err(|error| error.to_string())
+    });
+    let server = server.inspect_err(|error| crate::output::note(&format!("warning: no job server: {error}")));
     let announced = announce(&flags, &cluster);
     if announced.is_ok() {
         interrupts.next().await;
+    }
+    if let Ok(server) = server {
+        server.stop().await;
     }
     end(&cluster, &mut interrupts).await;
     announced.map(|()| ExitCode::SUCCESS)
@@ -137,4 +146,18 @@ pub(super) fn embedded(directory: &mut Option<Temporary>) -> anyhow::Result<Opti
     let mut options = Options::new(directory.insert(Temporary::make()?).path());
     options.agent.executor_shutdown_grace_period = Duration::from_secs(1);
     Ok(options)
+}
+
+/// Returns the flags of a job server that shares the master's port and access control.
+fn job_server_flags(Options { master, work_dir, .. }: &Options) -> Result<mesos_job_server::Flags, String> {
+    if master.authenticate_frameworks || master.authenticate_http_frameworks || master.authorizers != "local"
+    {
+        return Err("the master restricts frameworks, so use 'mesos job serve'".to_owned());
+    }
+    Ok(mesos_job_server::Flags {
+        work_dir: work_dir.join("jobs"),
+        access: master.access.clone(),
+        credentials: master.credentials.clone(),
+        ..Default::default()
+    })
 }

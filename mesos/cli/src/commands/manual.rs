@@ -13,6 +13,7 @@ fn full_command() -> Command {
     Args::command()
         .mut_subcommand("master", with::<mesos_master::Flags>)
         .mut_subcommand("agent", with::<mesos_agent::AgentFlags>)
+        .mut_subcommand("job", |job| job.mut_subcommand("serve", with::<mesos_job_server::Flags>))
         .mut_subcommand("local", with::<LocalFlags>)
         .mut_subcommand("execute", with::<ExecuteFlags>)
 }

@@ -2,6 +2,7 @@
 
 use anyhow::{Context as _, bail};
 use mesos_api::ContentType;
+use mesos_api::ext::v1 as ext;
 use mesos_api::v1::master::Call;
 use mesos_api::v1::master::call::{
     CreateVolumes, DestroyVolumes, MarkAgentGone, ReserveResources, Teardown, Type, UnreserveResources,
@@ -9,6 +10,7 @@ use mesos_api::v1::master::call::{
 use mesos_api::v1::resource::disk_info::Persistence;
 use mesos_api::v1::resource::{ReservationInfo, reservation_info};
 use mesos_api::v1::{AgentId, Operation, Resource, Volume, volume};
+use mesos_api::v1::{DurationInfo, KillPolicy};
 use mesos_resources::Resources;
 
 use super::agent_name::{agents, find};
@@ -45,6 +47,20 @@ pub(super) async fn teardown(args: operations::Teardown) -> anyhow::Result<()> {
     master.require_master().await?;
     let teardown = Some(Teardown { framework_id: args.framework.into() });
     master.raw(&Call { teardown, ..of(Type::Teardown) }, ContentType::Protobuf).await.map(drop)
+}
+
+pub(super) async fn kill(args: operations::KillTask) -> anyhow::Result<()> {
+    let master = Api::master(&args.task.master).await?;
+    let task = crate::sandbox::find_task(&master, &args.task, false).await?;
+    let nanoseconds = args.grace_period.map(|period| i64::try_from(period.as_nanos())).transpose()?;
+    let kill_policy =
+        nanoseconds.map(|nanoseconds| KillPolicy { grace_period: Some(DurationInfo { nanoseconds }) });
+    let done = format!("killing task {}", crate::output::plain(&task.task_id.value));
+    let kill_task =
+        Some(ext::call::KillTask { framework_id: task.framework_id, task_id: task.task_id, kill_policy });
+    let call = ext::Call { r#type: Some(ext::call::Type::KillTask.into()), kill_task, ..Default::default() };
+    master.raw_extension(&call, ContentType::Protobuf).await?;
+    crate::output::line(&done)
 }
 
 pub(super) async fn gone(args: Agents) -> anyhow::Result<()> {

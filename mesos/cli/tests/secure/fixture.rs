@@ -47,10 +47,9 @@ impl Secure {
         self.until_agents(1);
     }
 
-    fn node(&self, kind: &str, ip: &str, flags: &[&str]) -> Node {
+    pub(super) fn node(&self, kind: &str, ip: &str, flags: &[&str]) -> Node {
         let (port, mut command) = (free_port(), mesos(&self.scratch));
-        command.args([
-            kind,
+        command.args(kind.split(' ')).args([
             "--profile=secure",
             "--security_dir=security",
             "--ip",

@@ -118,6 +118,9 @@ impl Authority {
             Role::Framework => write(&bundle.join("env"), member::environment(&bundle))?,
             Role::Agent => {}
         }
+        if member.serves_operators {
+            write(&bundle.join(Bundle::ZOOKEEPER), format!("{}:{}", member.name, crypto::random_secret()?))?;
+        }
         acls::grant(&mut self.acls, &member, grants);
         self.state.members.push(member);
         self.rotate(self.members().len() - 1, Rotation { secret: true, jwt_key: true }, days)?;
@@ -190,7 +193,7 @@ impl Authority {
             create_directory(&bundle)?;
             write(&bundle.join(Bundle::CA), &ca)?;
             write(&bundle.join(Bundle::REVOKED), &revoked)?;
-            if member.role.is_daemon() {
+            if member.role.is_daemon() || member.serves_operators {
                 write_json(&bundle.join(Bundle::ACLS), &self.acls)?;
                 write_json(&bundle.join(Bundle::CREDENTIALS), &credentials)?;
             }

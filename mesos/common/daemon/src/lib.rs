@@ -35,3 +35,4 @@ pub mod security;
 pub mod stream;
 pub mod streaming;
 pub mod version;
+pub mod webui;

@@ -191,6 +191,31 @@ fn truncate(mut text: String) -> String {
     text
 }
 
+/// Returns a path with the query of `request`, for a redirect.
+#[must_use]
+pub fn target(path: &str, request: &Request) -> String {
+    let mut target = Vec::from_iter(path.split('/').map(encode)).join("/");
+    for (number, (name, value)) in request.query.iter().enumerate() {
+        target.extend([if number == 0 { "?" } else { "&" }, &encode(name), "=", &encode(value)]);
+    }
+    target
+}
+
+/// Percent-encodes a path segment or query component.
+#[must_use]
+pub fn encode(text: &str) -> String {
+    let mut encoded = String::with_capacity(text.len());
+    for byte in text.bytes() {
+        match byte {
+            b'A'..=b'Z' | b'a'..=b'z' | b'0'..=b'9' | b'-' | b'_' | b'.' | b'~' => {
+                encoded.push(char::from(byte))
+            }
+            byte => encoded.push_str(&format!("%{byte:02X}")),
+        }
+    }
+    encoded
+}
+
 #[cfg(test)]
 mod tests {
     use libprocess::http::Principal;

@@ -108,7 +108,9 @@ pub fn check_node(node: &Node, access: &AccessFlags, role: Role) -> Result<(), A
         return Ok(());
     }
     if node.tls().is_none() || node.access_policy().is_none() {
-        return Err(AccessError::Profile("only 'mesos master' and 'mesos agent' support it".to_owned()));
+        return Err(AccessError::Profile(
+            "only 'mesos master', 'mesos agent' and 'mesos job serve' support it".to_owned(),
+        ));
     }
     let (bundle, ip) =
         (Bundle::open(&access.security_dir, role).map_err(AccessError::Profile)?, node.address().ip());

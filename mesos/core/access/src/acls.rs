@@ -154,6 +154,7 @@ impl Acls {
             return Some(action);
         }
         match action {
+            Action::KillTask => Some(Action::TeardownFramework),
             Action::MarkResourceProviderGone => Some(Action::ModifyResourceProviderConfig),
             Action::CreateBlockDisk
             | Action::DestroyBlockDisk

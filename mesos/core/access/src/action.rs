@@ -189,6 +189,8 @@ actions! {
     DeactivateAgent = 52 "DEACTIVATE_AGENT" { deactivate_agents: agents }
     /// Resume scheduling new tasks on an agent.
     ReactivateAgent = 53 "REACTIVATE_AGENT" { reactivate_agents: agents }
+    /// Kill a task of any framework. If this list is omitted, `teardown_frameworks` applies. Not in Apache Mesos.
+    KillTask = 1001 "KILL_TASK" { kill_tasks: users }
 }
 
 impl Action {
@@ -233,8 +235,8 @@ mod tests {
             assert_eq!(Action::from_number(action.number()), Some(*action));
         }
         let numbers: BTreeSet<i32> = Action::ALL.iter().map(|action| action.number()).collect();
-        // All actions of Mesos 1.5, plus the supported actions of later versions.
-        assert_eq!(numbers, (1..=49).chain(51..=53).collect());
+        // All actions of Mesos 1.5, plus the supported actions of later versions, and our own.
+        assert_eq!(numbers, (1..=49).chain(51..=53).chain([1001]).collect());
         assert_eq!(Action::from_number(0), None);
     }
 

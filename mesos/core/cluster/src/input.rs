@@ -299,4 +299,6 @@ pub enum OperatorAction {
     StopMaintenance(Vec<mesos_api::v1::MachineId>),
     /// RELEASE_OWNER, an extension to Mesos that ends the volume claims of the owner with this ID.
     ReleaseVolumeOwner(String),
+    /// Kills a task as if its framework had asked for it.
+    KillTask(mesos_api::ext::v1::call::KillTask),
 }

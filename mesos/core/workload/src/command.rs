@@ -84,6 +84,13 @@ fn run(program: &Program, name: &str) -> CommandInfo {
     }
 }
 
+/// Returns a shell command, or a program with its quoted arguments.
+pub(crate) fn command_line(command: &CommandInfo) -> String {
+    let arguments =
+        command.arguments.iter().skip(command.value.is_some().into()).filter(|_| !command.shell());
+    Vec::from_iter(command.value.clone().into_iter().chain(arguments.map(|it| format!("{it:?}")))).join(" ")
+}
+
 fn describe_command(command: &CommandInfo) -> String {
     let shell = command.shell.unwrap_or(true);
     match (&command.value, shell) {

@@ -397,6 +397,7 @@ impl Workload {
             completed: Default::default(),
             unaccepted: Default::default(),
             completing: Default::default(),
+            commands: Default::default(),
             pending_termination: None,
         };
         // Fill in the framework ID if the executor info omits it.

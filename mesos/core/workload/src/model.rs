@@ -121,6 +121,8 @@ pub struct Executor {
     pub unaccepted: BTreeSet<(String, Uuid)>,
     /// Terminated tasks whose terminal update was acknowledged, until the acknowledgement is checkpointed.
     pub completing: BTreeSet<String>,
+    /// The command line of each task, for display. It is not checkpointed.
+    pub commands: BTreeMap<String, std::sync::Arc<str>>,
     /// The reason that the agent is destroying the container.
     pub pending_termination: Option<Termination>,
 }
@@ -219,6 +221,18 @@ impl Executor {
         self.is_queued(task) || self.launched.contains_key(task) || self.terminated.contains_key(task)
     }
 
+    /// Returns the command line of a task, or of its custom executor. After an agent restart, only the shortened one
+    /// in the executor's name is known.
+    pub fn command_of(&self, task: &str) -> Option<String> {
+        match self.commands.get(task) {
+            Some(line) => Some(line.to_string()),
+            None if self.for_command_task => {
+                Some(self.info.name().split_once("(Command: ")?.1.strip_suffix(')')?.to_owned())
+            }
+            None => self.info.command.as_ref().map(crate::command::command_line),
+        }
+    }
+
     /// Returns whether the task is queued for this executor.
     pub fn is_queued(&self, task: &str) -> bool {
         self.queued.iter().any(|queued| queued.task_id.value == task)
@@ -270,6 +284,10 @@ impl Executor {
 
     pub(crate) fn enqueue(&mut self, tasks: &[TaskInfo], group: bool) {
         self.queued.extend_from_slice(tasks);
+        let line = |task: &TaskInfo| {
+            Some((task.task_id.value.clone(), crate::command::command_line(task.command.as_ref()?).into()))
+        };
+        self.commands.extend(tasks.iter().filter_map(line));
         if group {
             self.queued_groups.push(tasks.iter().map(|task| task.task_id.value.clone()).collect());
         }
@@ -287,8 +305,10 @@ impl Executor {
     pub(crate) fn complete(&mut self, task: &str) {
         self.completing.remove(task);
         if let Some(task) = self.terminated.remove(task) {
-            if self.completed.len() >= COMPLETED_TASKS_MAX {
-                self.completed.pop_front();
+            if self.completed.len() >= COMPLETED_TASKS_MAX
+                && let Some(oldest) = self.completed.pop_front()
+            {
+                self.commands.remove(&oldest.task_id.value);
             }
             self.completed.push_back(task);
         }

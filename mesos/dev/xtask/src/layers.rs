@@ -14,6 +14,7 @@ pub const LAYERS: [&[&str]; 13] = [
         "mesos-registry",
         "mesos-cluster",
         "mesos-images",
+        "mesos-jobs",
         "mesos-paxos",
         "mesos-updates",
         "mesos-storage",
@@ -44,7 +45,7 @@ pub const LAYERS: [&[&str]; 13] = [
         "mesos-daemon",
     ],
     &["mesos-docker", "mesos-driver"],
-    &["mesos-master", "mesos-agent", "mesos-jni"],
+    &["mesos-master", "mesos-agent", "mesos-job-server", "mesos-jni"],
     &["mesos-local", "bench-support"],
     &[
         "mesos-cli",

@@ -14,6 +14,8 @@ const PAGES = [
   [/^\/agents\/([^/]+)\/log$/, () => import('./pages/log.js')],
   [/^\/frameworks$/, () => import('./pages/frameworks.js')],
   [/^\/frameworks\/([^/]+)$/, () => import('./pages/framework.js')],
+  [/^\/jobs$/, () => import('./pages/jobs.js')],
+  [/^\/jobs\/([^/]+)$/, () => import('./pages/job.js')],
   [/^\/tasks$/, () => import('./pages/tasks.js')],
   [/^\/tasks\/([^/]+)\/([^/]+)$/, () => import('./pages/task.js')],
   [/^\/roles$/, () => import('./pages/roles.js')],
@@ -29,6 +31,7 @@ const PAGES = [
 // Path, name, key after `g`, and what is counted there.
 const MENU = [
   ['/', 'Overview', 'o'],
+  ['/jobs', 'Jobs', 'j'],
   ['/tasks', 'Tasks', 't', ['master/tasks_running']],
   ['/agents', 'Agents', 'a', ['master/slaves_connected', 'master/slaves_disconnected']],
   ['/frameworks', 'Frameworks', 'f', ['master/frameworks_connected', 'master/frameworks_disconnected']],

@@ -19,9 +19,11 @@ impl<S: Scheduler> SchedulerProcess<S> {
             Ok(MasterAddress::ZooKeeper(url)) => {
                 let group = Group::start(cx.node(), url.clone(), self.config.zk_session_timeout);
                 let pid = cx.pid();
-                ZooKeeperDetector::new(group, &url).watch(Box::new(move |detected| {
-                    pid.tell(move |process, cx| process.detected(cx, detected));
-                }));
+                ZooKeeperDetector::new(self.group.insert(group).clone(), &url).watch(Box::new(
+                    move |detected| {
+                        pid.tell(move |process, cx| process.detected(cx, detected));
+                    },
+                ));
             }
             Err(error) => self.fail(cx, error.to_string()),
         }

@@ -7,6 +7,7 @@ use libprocess::http::Client;
 use libprocess::{Context, Node, Pid, Process, Promise, Timer};
 use mesos_api::v1::FrameworkId;
 use mesos_api::v1::scheduler::{Call, Event, call, event};
+use mesos_coordination::Group;
 use stout::Backoff;
 use tokio::sync::{mpsc, oneshot};
 use tracing::{debug, info};
@@ -35,6 +36,7 @@ pub fn start<S: Scheduler>(node: &Node, mut config: Config, scheduler: S) -> Run
         link: Link::Down,
         subscriptions: 0,
         watchdog: None,
+        group: None,
         ended: Some(ended),
     });
     Running { driver: driver(&pid), ended: future }
@@ -59,6 +61,8 @@ pub(crate) struct SchedulerProcess<S> {
     pub(crate) subscriptions: u64,
     pub(crate) backoff: Backoff,
     watchdog: Option<Timer>,
+    /// The ZooKeeper session that finds the master.
+    pub(crate) group: Option<Group>,
     ended: Option<Promise<Option<FrameworkId>>>,
 }
 
@@ -81,6 +85,10 @@ impl<S: Scheduler> Process for SchedulerProcess<S> {
 
     fn initialize(&mut self, cx: &mut Context<Self>) {
         self.find_master(cx);
+    }
+
+    fn finalize(&mut self, _cx: &mut Context<Self>) {
+        drop(self.group.as_ref().map(Group::leave));
     }
 }
 

@@ -61,7 +61,8 @@ pub(super) fn add_principal(args: AddPrincipal) -> Result<()> {
             "--role and --host apply only to a framework"
         ),
     }
-    let member = Member::principal(args.kind, &args.name, args.host.as_deref());
+    let mut member = Member::principal(args.kind, &args.name, args.host.as_deref());
+    member.iter_mut().for_each(|member| member.serves_operators = args.job_server);
     let roles = if args.roles.is_empty() { vec!["*".to_owned(), args.name] } else { args.roles };
     add(&args.issuer, member, &Grants { users: args.users, roles, read_only: args.read_only })?;
     note(UPDATED);

@@ -26,6 +26,9 @@ pub struct Member {
     pub hosts: Vec<String>,
     /// When its latest certificate expires.
     pub expires: String,
+    /// Whether a framework authenticates operators itself, and so receives their hashed secrets and the ACLs.
+    #[serde(default)]
+    pub serves_operators: bool,
     pub(super) serials: Vec<String>,
     pub(super) secret_sha256: Option<String>,
 }
@@ -57,7 +60,15 @@ impl Member {
     }
 
     fn new(role: Role, name: String, hosts: Vec<String>) -> Self {
-        Self { role, name, hosts, expires: String::new(), serials: Vec::new(), secret_sha256: None }
+        Self {
+            role,
+            name,
+            hosts,
+            expires: String::new(),
+            serves_operators: false,
+            serials: Vec::new(),
+            secret_sha256: None,
+        }
     }
 
     /// Returns whether the two have the same name. Only a master and an agent may share one.

@@ -4,9 +4,11 @@ use std::path::Path;
 
 use libprocess::tls::Settings;
 use mesos_auth::{Bundle, Role};
+use mesos_coordination::ZooKeeperUrl;
 use stout::flags::Presets;
 
 const SOURCE: &str = "--profile=secure";
+const SECRET_BYTES_MAX: u64 = 4096;
 
 /// The secure profile while it is applied to a daemon's flags.
 #[derive(Debug)]
@@ -75,6 +77,22 @@ impl<'a, 'b> Profile<'a, 'b> {
     /// Sets a flag, or warns if it was given with another value.
     pub fn set(&mut self, name: &'static str, value: &str) {
         self.flags.preset(SOURCE, name, value);
+    }
+
+    /// Adds the bundle's ZooKeeper login to `--zk`, unless that has one.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the login cannot be read.
+    pub fn authenticate_with_zookeeper(&mut self) -> Result<(), String> {
+        if let Some(Ok(url)) =
+            self.flags.get("zk").filter(|url| !url.contains('@')).map(|url| url.parse::<ZooKeeperUrl>())
+        {
+            let login = stout::fs::read_text(self.file(Bundle::ZOOKEEPER), SECRET_BYTES_MAX)
+                .map_err(|error| error.to_string())?;
+            self.flags.replace("zk", url.with_credentials(Some(login.trim().to_owned())).with_password());
+        }
+        Ok(())
     }
 
     /// Sets boolean flags.

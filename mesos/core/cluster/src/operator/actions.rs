@@ -92,6 +92,7 @@ impl Cluster {
                 };
                 vec![(Action::TeardownFramework, object)]
             }
+            OperatorAction::KillTask(kill) => vec![(Action::KillTask, self.check_kill(kill)?)],
             OperatorAction::MarkAgentGone(_) | OperatorAction::ReleaseVolumeOwner(_) => {
                 vec![(Action::MarkAgentGone, Object::any())]
             }
@@ -151,6 +152,10 @@ impl Cluster {
         }
         match action {
             OperatorAction::Teardown(id) => self.teardown_by_operator(request, &id, cx),
+            OperatorAction::KillTask(kill) => {
+                let result = self.kill_by_operator(kill, cx);
+                self.reply(request, result, cx);
+            }
             OperatorAction::MarkAgentGone(id) => self.mark_gone(Some(request), id, cx),
             OperatorAction::DrainAgent { agent, config } => {
                 self.deactivate_agent(request, agent, Some(config), cx);

@@ -1,16 +1,20 @@
 //! The KILL call.
 
+use mesos_access::Object;
+use mesos_api::ext::v1::call::KillTask;
 use mesos_api::internal::KillTaskMessage;
 use mesos_api::v1::scheduler::call::{Kill, reconcile};
 use mesos_api::v1::task_status::{Reason, Source};
 use mesos_api::v1::{FrameworkId, TaskId, TaskState};
 
+use crate::OperatorError;
 use crate::accounting::take_entry;
 use crate::cluster::Cluster;
 use crate::effect::ToAgent;
 use crate::step::Step;
 use crate::support::id_map::IdSet;
 use crate::tasks::status::MasterUpdate;
+use crate::tasks::task::is_terminal;
 
 impl Cluster {
     pub(crate) fn kill(&mut self, id: &FrameworkId, kill: &Kill, cx: &mut Step<'_>) {
@@ -74,5 +78,34 @@ impl Cluster {
         );
         self.forward(id, update, None, cx);
         true
+    }
+
+    /// Validates an operator's kill, and returns the object to authorize.
+    pub(crate) fn check_kill(&self, kill: &KillTask) -> Result<Object, OperatorError> {
+        let KillTask { framework_id, task_id, kill_policy } = kill;
+        if kill_policy.and_then(|policy| policy.grace_period).is_some_and(|period| period.nanoseconds < 0) {
+            return Err(OperatorError::Invalid("The grace period must not be negative".to_owned()));
+        }
+        let task = self.task(framework_id, task_id).filter(|task| !is_terminal(task.state()));
+        let (framework, task) = self.framework(framework_id).zip(task).ok_or_else(|| {
+            OperatorError::NotFound(format!(
+                "Framework {framework_id} has no task '{task_id}' on a registered agent"
+            ))
+        })?;
+        let principal = framework.info.principal.as_deref().map_or_else(Object::any, Object::of_value);
+        Ok(principal
+            .with_framework(framework.info.clone())
+            .with_task(mesos_api::v1::Task::clone(&task.info())))
+    }
+
+    pub(crate) fn kill_by_operator(
+        &mut self,
+        kill: KillTask,
+        cx: &mut Step<'_>,
+    ) -> Result<(), OperatorError> {
+        self.check_kill(&kill)?;
+        let KillTask { framework_id, task_id, kill_policy } = kill;
+        self.kill(&framework_id, &Kill { task_id, agent_id: None, kill_policy }, cx);
+        Ok(())
     }
 }

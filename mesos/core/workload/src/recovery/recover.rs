@@ -223,6 +223,7 @@ impl Workload {
             completed: Default::default(),
             unaccepted: Default::default(),
             completing: Default::default(),
+            commands: Default::default(),
             pending_termination: run
                 .never_forked
                 .then(|| Termination { never_ran: true, ..Termination::default() }),

@@ -74,6 +74,7 @@ pub(crate) struct RunningMaster {
 pub(crate) struct Running {
     pub(crate) masters: BTreeMap<NodeId, RunningMaster>,
     pub(crate) agents: BTreeMap<NodeId, Agent>,
+    pub(crate) job_servers: BTreeMap<NodeId, mesos_job_server::Server>,
 }
 
 pub(crate) struct Cluster {
@@ -254,7 +255,7 @@ impl Cluster {
     }
 }
 
-fn start_log(boot: &Boot, group: &[Upid], quorum: usize) -> Log {
+pub(crate) fn start_log(boot: &Boot, group: &[Upid], quorum: usize) -> Log {
     let network = Network::default();
     network.set(group.iter().cloned());
     let prefix = "registrar/".to_owned();

@@ -40,6 +40,11 @@ impl Plan {
             Some([seconds, fails]) => {
                 Self { seconds: Some(*seconds).filter(|seconds| *seconds != u8::MAX), fails: *fails == 1 }
             }
+            None => match task.command.as_ref().map(|command| command.value()) {
+                Some("finish") => Self { seconds: Some(4), fails: false },
+                Some("fail") => Self { seconds: Some(1), fails: true },
+                _ => Self { seconds: None, fails: false },
+            },
             other => panic!("{} has no valid plan in its data: {other:?}", task.task_id),
         }
     }

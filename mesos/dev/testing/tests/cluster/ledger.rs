@@ -30,7 +30,7 @@ pub(crate) struct Entry {
     /// Whether it runs until it is killed.
     pub(crate) service: bool,
     /// Whether an executor has started it.
-    started: bool,
+    pub(crate) started: bool,
     /// The latest state reported to its scheduler.
     pub(crate) state: TaskState,
     /// Whether its scheduler has received a terminal update from the agent.

@@ -15,6 +15,7 @@ mod containers;
 mod election;
 mod executor;
 mod faults;
+mod jobs;
 mod ledger;
 mod operator;
 mod quotas;
@@ -25,10 +26,9 @@ mod supervision;
 use std::sync::Arc;
 use std::time::Duration;
 
+use cluster::{Cluster, Shape, TIMEOUT_MAX, quota};
 use libprocess_test::{Simulation, check, find, sweep};
 use mesos_cluster::Snapshot;
-
-use cluster::{Cluster, Shape, TIMEOUT_MAX, quota};
 use operator::Operator;
 use scheduler::Demand;
 

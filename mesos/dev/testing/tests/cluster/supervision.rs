@@ -62,7 +62,7 @@ impl Cluster {
 
     fn supervise(&self, sim: &mut Simulation) {
         for (id, reason) in self.ended(sim) {
-            sim.note(&format!("master {} exited: {reason}", id.index()));
+            sim.note(&format!("machine {} exited: {reason}", id.index()));
             sim.crash(id);
         }
         for id in self.all() {
@@ -97,7 +97,8 @@ impl Cluster {
             let outcome = running.master.wait().now_or_never()?;
             Some((*id, outcome.err().unwrap_or_default()))
         });
-        ended.collect()
+        let servers = running.job_servers.iter().filter(|(id, _)| sim.is_up(**id));
+        ended.chain(servers.filter_map(|(id, server)| Some((*id, server.failed().now_or_never()?)))).collect()
     }
 
     /// Checks each master's allocations since the previous check against the quotas.

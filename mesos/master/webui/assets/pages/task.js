@@ -4,7 +4,7 @@ import { agentPath, extra, get, poll } from '../api.js';
 import { line } from '../chart.js';
 import { h, show } from '../dom.js';
 import { ACTIVE_STATES, ago, amount, bytes, count, cpuTime, duration, exact, resource, state, STATES, sums, words } from '../format.js';
-import { card, facts, heading, id, link, loading, nameOf, problem } from '../parts.js';
+import { ask as confirm, card, facts, heading, id, link, loading, nameOf, problem, tell } from '../parts.js';
 import { tail } from './log.js';
 
 export default function page(body, { arguments: [framework, task], signal }) {
@@ -13,6 +13,7 @@ export default function page(body, { arguments: [framework, task], signal }) {
   const output = h('div');
   show(body, top, output);
   let followed = null;
+  let command = null;
   const ask = () => extra('LIST_TASKS', { framework_id: { value: framework }, task_id: { value: task }, limit: 10 }, signal);
   const take = ({ tasks = [], frameworks, agents }) => {
     const told = tasks[0];
@@ -21,16 +22,19 @@ export default function page(body, { arguments: [framework, task], signal }) {
         h('p', {}, 'The master retains only the most recently completed tasks of each framework, up to ', h('code', {}, '--max_completed_tasks_per_framework'), '. Tasks that completed before the master started are not listed.')));
       return;
     }
-    show(top, heading(told.name || task, { ...above, note: state(told.state) }), details(told, nameOf(frameworks), nameOf(agents)), tasks.length > 1 && h('p', { class: 'notice' }, 'This framework has reused this task ID. Showing the most recent task.'));
+    show(top, heading(told.name || task, { ...above, note: state(told.state), actions: killButton(told) }), details(told, command, nameOf(frameworks), nameOf(agents)), tasks.length > 1 && h('p', { class: 'notice' }, 'This framework has reused this task ID. Showing the most recent task.'));
     const run = `${told.agent_id.value} ${sandbox(told)}`;
     if (followed !== run && told.statuses?.length > 0) {
       followed = run;
+      // The output card reports an agent that cannot be reached.
+      get(agentPath(told.agent_id.value, 'task-command'), { framework_id: framework, task_id: task }, signal)
+        .then((found) => { ({ command } = found); refresh(); }, () => {});
       show(output, logs(told, signal));
       // It looks after itself from now on.
       top.querySelector('[data-own=use]').replaceChildren(use(told, signal));
     }
   };
-  poll(2000, ask, take, (error) => show(top, heading(task, above), problem(error)), signal);
+  const refresh = poll(2000, ask, take, (error) => show(top, heading(task, above), problem(error)), signal);
 }
 
 /** Where the agent shows the files of a task. */
@@ -42,7 +46,17 @@ function sandbox(task) {
   return nested ? `${root}/tasks/${task.task_id.value}` : root;
 }
 
-function details(task, framework, agent) {
+function killButton({ framework_id, task_id, name, state: current }) {
+  const run = async () => {
+    await extra('KILL_TASK', { framework_id, task_id });
+    tell(`Killing ${name}.`);
+  };
+  const dialog = { title: `Kill ${name}?`, text: 'Its framework may start another task in its place.', action: 'Kill task', run };
+  return ACTIVE_STATES.includes(current) && current !== 'TASK_UNREACHABLE'
+    && h('button', { type: 'button', class: 'danger', onclick: () => confirm(dialog) }, 'Kill…');
+}
+
+function details(task, command, framework, agent) {
   const container = task.statuses?.findLast((status) => status.container_status)?.container_status;
   const addresses = container?.network_infos?.flatMap((info) => info.ip_addresses ?? []).map((one) => one.ip_address);
   const ports = task.discovery?.ports?.ports?.map((port) => `${port.name ?? ''} ${port.number}${port.protocol ? `/${port.protocol}` : ''}`.trim());
@@ -63,6 +77,7 @@ function details(task, framework, agent) {
       ['Container', container?.container_id && id(container.container_id.value)],
       ['Addresses', addresses?.join(', ')],
       ['Ports', ports?.join(', ')],
+      ['Command', command && id(command)],
       ['Image', task.container?.docker?.image ?? task.container?.mesos?.image?.docker?.name],
       ['Labels', task.labels?.labels?.map(({ key, value }) => h('span', { class: 'label' }, key, value !== undefined && `=${value}`))],
     ]), h('p', {}, h('a', { class: 'button', href: link.files(task.agent_id.value, sandbox(task)) }, 'Browse sandbox'))));

@@ -66,6 +66,7 @@ pub(super) const MASTER_EXTENSION: &[Call] = &[
         Changes,
         "Schedules or cancels maintenance for the given machines without affecting others.",
     ),
+    ("KILL_TASK", Changes, "Kills a task of any framework."),
     ("LIST_TASKS", Reads, "Returns a filtered page of tasks, with counts."),
     ("LIST_OFFERS", Reads, "Returns a page of outstanding offers."),
     ("LIST_ABSENT_AGENTS", Reads, "Lists agents that are recovered, unreachable or gone."),

@@ -1,22 +1,27 @@
-//! Simulated agents that register their resources and respond to pings.
+//! Simulated agents that register their resources, respond to pings and report each task as running.
 
 use std::sync::Arc;
 use std::time::Duration;
 
 use libprocess::{Context, Node, Process, Upid};
 use mesos_api::internal::{PingSlaveMessage, PongSlaveMessage, RegisterSlaveMessage, SlaveRegisteredMessage};
+use mesos_api::internal::{
+    RunTaskMessage, StatusUpdate, StatusUpdateAcknowledgementMessage, StatusUpdateMessage,
+};
 use mesos_api::v1::{AgentInfo, Attribute, agent_info, value};
+use mesos_api::v1::{TaskState, TaskStatus};
 use mesos_resources::Resources;
 use tokio::sync::Semaphore;
 
 /// Interval at which the master pings an agent, starting at its registration.
-pub(crate) const PING_INTERVAL: Duration = Duration::from_secs(15);
+pub const PING_INTERVAL: Duration = Duration::from_secs(15);
 
 const RETRY_INTERVAL: Duration = Duration::from_secs(1);
 
 const RESOURCES: &str = "cpus:24;mem:4096;disk:4096;ports:[31000-32000]";
 
-pub(crate) struct Agents {
+/// Agents that share one node.
+pub struct Agents {
     node: Node,
     master: Upid,
     count: usize,
@@ -25,7 +30,8 @@ pub(crate) struct Agents {
 }
 
 impl Agents {
-    pub(crate) async fn start(master: &str) -> Self {
+    /// Starts the node, without agents.
+    pub async fn start(master: &str) -> Self {
         let node = Node::builder().start().await.expect("failed to start a node on loopback");
         let master = format!("master@{master}").parse().expect("invalid master address");
         Self { node, master, count: 0, registered: Arc::new(Semaphore::new(0)) }
@@ -33,7 +39,7 @@ impl Agents {
 
     /// Registers agents until there are `count`, spread across `over` so that the master does not ping them
     /// all at once.
-    pub(crate) async fn grow(&mut self, count: usize, over: Duration) {
+    pub async fn grow(&mut self, count: usize, over: Duration) {
         let added = count - self.count;
         for number in self.count..count {
             let (master, registered) = (self.master.clone(), Arc::clone(&self.registered));
@@ -45,7 +51,8 @@ impl Agents {
         self.count = count;
     }
 
-    pub(crate) async fn stop(self) {
+    /// Stops all agents.
+    pub async fn stop(self) {
         self.node.shutdown().await;
     }
 }
@@ -67,6 +74,8 @@ impl Process for Agent {
             }
         });
         cx.install(|_agent, cx, from, _: PingSlaveMessage| cx.send(from, &PongSlaveMessage {}));
+        cx.install(|_agent, cx, from, run: RunTaskMessage| cx.send(from, &running(run, cx.upid())));
+        cx.install(|_agent, _cx, _from, _: StatusUpdateAcknowledgementMessage| {});
         cx.link(&self.master);
         self.register(cx);
     }
@@ -104,4 +113,24 @@ fn registration(number: usize) -> RegisterSlaveMessage {
             .to_vec(),
         ..Default::default()
     }
+}
+
+/// Returns the only update of a task.
+fn running(RunTaskMessage { framework, task, .. }: RunTaskMessage, agent: &Upid) -> StatusUpdateMessage {
+    let (agent_id, uuid) = (Some(task.agent_id), Some(vec![1; 16]));
+    let status = TaskStatus {
+        task_id: task.task_id,
+        state: TaskState::TaskRunning.into(),
+        agent_id: agent_id.clone(),
+        uuid: uuid.clone(),
+        ..Default::default()
+    };
+    let update = StatusUpdate {
+        framework_id: framework.id.unwrap_or_default(),
+        slave_id: agent_id,
+        status,
+        uuid,
+        ..Default::default()
+    };
+    StatusUpdateMessage { update, pid: Some(agent.to_string()) }
 }

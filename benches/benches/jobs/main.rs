@@ -1,0 +1,135 @@
+//! The job framework with 1,000 synthetic agents: the time to place a service, and the takeover by a standby.
+//!
+//! The master, three servers and the agents share one process, and communicate over loopback. The benchmark
+//! appoints the leader itself, so ZooKeeper's session timeout is not included.
+
+use std::path::Path;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use bars::Limit;
+use bench_support::synthetic::Agents;
+use libprocess::Node;
+use mesos_api::v1::MasterInfo;
+use mesos_coordination::{StandaloneContender, StandaloneDetector};
+use mesos_job_server::{Flags, Parts, Server};
+use mesos_jobs::{Change, Spec};
+use mesos_log::{Log, Network, Options};
+use mesos_master::Master;
+
+const AGENTS: u32 = 1_000;
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
+const TIMEOUT: Duration = Duration::from_secs(120);
+
+#[global_allocator]
+static HEAP: mesos_heap::Heap = mesos_heap::Heap::new();
+
+struct Replica {
+    node: Node,
+    server: Server,
+    detector: Arc<StandaloneDetector>,
+    info: MasterInfo,
+}
+
+impl Replica {
+    async fn start(master: &Node, directory: &Path, network: &Network) -> Self {
+        let node = Node::builder().dedicated_workers().start().await.expect("failed to start a node");
+        let log = Log::start(
+            &node,
+            directory.join("log"),
+            network.clone(),
+            Options { quorum: 2, ..Options::default() },
+        );
+        network.set(network.members().into_iter().chain([log.upid().clone()]));
+        let flags =
+            Flags { master: master.address().into(), work_dir: directory.to_owned(), ..Flags::default() };
+        let parts = flags.parts(&node).expect("invalid flags");
+        let info =
+            MasterInfo { id: parts.id.clone(), pid: Some(log.upid().to_string()), ..MasterInfo::default() };
+        let (detector, contender) =
+            (Arc::<StandaloneDetector>::default(), Arc::new(StandaloneContender::new(Arc::default())));
+        let server = Server::start_with(&node, Parts { log, contender, detector: detector.clone(), ..parts });
+        Self { node, server, detector, info }
+    }
+
+    /// Waits until it is the leader and has this many healthy instances.
+    async fn wait(&self, count: u32) {
+        let began = Instant::now();
+        while self.server.read(|jobs, _| Ok(jobs.list(&|_| true).first().map_or(0, |job| job.healthy))).await
+            != Ok(count as usize)
+        {
+            assert!(began.elapsed() < TIMEOUT, "timed out waiting for {count} instances");
+            tokio::time::sleep(POLL_INTERVAL).await;
+        }
+    }
+
+    async fn elect(&self, count: u32) {
+        self.detector.appoint(Some(self.info.clone()));
+        self.wait(count).await;
+    }
+
+    async fn run(&self, count: u32) {
+        let spec = Spec::parse(&format!("name = 'web'\ncommand = 'serve'\nports.http = 0\ncount = {count}"))
+            .expect("invalid job");
+        self.server
+            .change(spec.name.clone(), Change::Apply(spec.into()), |_| true)
+            .await
+            .expect("failed to apply the job");
+        self.wait(count).await;
+    }
+}
+
+/// Returns the seconds until all instances run, until a standby leads, and until it has started one more.
+async fn measure(agent_count: u32, count: u32) -> [f64; 3] {
+    let directory = tempfile::tempdir().expect("failed to create a directory");
+    let master =
+        Master::prepare(Node::builder().dedicated_workers()).start().await.expect("failed to start a node");
+    let _master = Master::start(&master, mesos_master::Flags::default()).expect("failed to start the master");
+    let mut agents = Agents::start(&master.address().to_string()).await;
+    agents.grow(agent_count as usize, Duration::ZERO).await;
+    let (network, mut replicas) = (Network::default(), Vec::new());
+    for name in ["a", "b", "c"] {
+        replicas.push(Replica::start(&master, &directory.path().join(name), &network).await);
+    }
+    replicas[0].elect(0).await;
+
+    let began = Instant::now();
+    replicas[0].run(count).await;
+    let placed = began.elapsed();
+    // A second change is acknowledged only after all earlier updates are stored.
+    replicas[0].run(count).await;
+    replicas.remove(0).node.shutdown().await;
+    let began = Instant::now();
+    replicas[0].elect(count).await;
+    let leads = began.elapsed();
+    replicas[0].run(count + 1).await;
+    let times = [placed, leads, began.elapsed()].map(|time| time.as_secs_f64());
+
+    for node in replicas.iter().map(|replica| &replica.node).chain([&master]) {
+        node.shutdown().await;
+    }
+    agents.stop().await;
+    times
+}
+
+#[tokio::main]
+async fn main() {
+    let agents = if bars::is_quick() { AGENTS / 100 } else { AGENTS };
+    println!(
+        "{:>10}{:>12}{:>14}{:>12}{:>16}",
+        "instances", "placed, s", "us/instance", "leads, s", "next task, s"
+    );
+    let mut rows = Vec::new();
+    for count in [agents, 3 * agents, 10 * agents] {
+        let [placed, leads, launches] = measure(agents, count).await;
+        let each = placed * 1e6 / f64::from(count);
+        println!("{count:>10}{placed:>12.2}{each:>14.0}{leads:>12.2}{launches:>16.2}");
+        rows.push((placed, each, leads));
+    }
+    let (placed, each, leads) = rows[2];
+    bars::print_bars(&[
+        Limit::AtMost(10.0).bar("jobs/placement/seconds", placed),
+        Limit::AtMost(1.2).bar("jobs/placement/growth_of_cost_per_instance", each / rows[0].1),
+        Limit::AtMost(1.0).bar("jobs/takeover/seconds", leads),
+    ]);
+}

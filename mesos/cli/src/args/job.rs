@@ -1,0 +1,178 @@
+//! Arguments of `mesos job`.
+
+use std::path::PathBuf;
+
+use clap::builder::NonEmptyStringValueParser as Name;
+use clap::{Args, Subcommand, ValueEnum};
+
+use super::examples::job as examples;
+use super::{Master, RawArgs, Watched};
+use crate::address::Address;
+
+/// Subcommands of `mesos job`.
+#[derive(Debug, Subcommand)]
+pub(crate) enum Job {
+    /// Write an example job file, NAME.toml
+    #[command(after_help = examples::INIT)]
+    Init(Init),
+    /// Show what a job file would change, and whether the job fits
+    #[command(after_help = examples::PLAN)]
+    Plan(File),
+    /// Create or update a job, and wait for the result
+    #[command(after_help = examples::APPLY)]
+    Apply(Waited<File>),
+    /// List the jobs
+    #[command(after_help = examples::LIST)]
+    List(Watched<Server>),
+    /// Show a job's instances, and why any of them is not running
+    #[command(after_help = examples::STATUS)]
+    Status(Watched<Named>),
+    /// Print the output of an instance
+    #[command(after_help = examples::LOGS)]
+    Logs(Logs),
+    /// List the addresses of healthy instances
+    #[command(after_help = examples::ENDPOINTS)]
+    Endpoints(Endpoints),
+    /// Change the number of instances
+    #[command(after_help = examples::SCALE)]
+    Scale {
+        #[command(flatten)]
+        job: Waited<Named>,
+        /// New number of instances
+        count: u32,
+    },
+    /// Replace the tasks of a service by a rolling update, or run another job now
+    #[command(after_help = examples::RESTART)]
+    Restart(Waited<Named>),
+    /// Return to an earlier version
+    #[command(after_help = examples::ROLLBACK)]
+    Rollback {
+        #[command(flatten)]
+        job: Waited<Named>,
+        /// Version to restore. Defaults to the last one that succeeded and differs from the current one
+        #[arg(long, value_name = "VERSION")]
+        to: Option<u64>,
+    },
+    /// Stop a job's tasks and its schedule
+    #[command(after_help = examples::STOP)]
+    Stop {
+        #[command(flatten)]
+        job: Waited<Named>,
+        /// Also remove the job and its history. Its volumes remain
+        #[arg(long)]
+        purge: bool,
+    },
+    /// Let an instance whose agent is lost start elsewhere, with empty local volumes
+    #[command(after_help = examples::RELEASE)]
+    Release {
+        #[command(flatten)]
+        job: Waited<Named>,
+        /// Index of the instance
+        instance: u32,
+    },
+    /// Run the job server (see 'mesos job serve --help' for flags)
+    #[command(disable_help_flag = true)]
+    Serve(RawArgs),
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct Server {
+    /// Job servers, separated by commas. Defaults to that of 'mesos local', or port 5052 on the master's host
+    #[arg(
+        long,
+        env = "MESOS_JOB_SERVER",
+        value_name = "HOST:PORT",
+        value_delimiter = ',',
+        hide_env_values = true
+    )]
+    pub(crate) server: Vec<Address>,
+    #[command(flatten)]
+    pub(crate) master: Master,
+    /// Print JSON
+    #[arg(long)]
+    pub(crate) json: bool,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct Named {
+    /// Name of the job
+    #[arg(value_name = "JOB", value_parser = Name::new())]
+    pub(crate) name: String,
+    #[command(flatten)]
+    pub(crate) server: Server,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct File {
+    /// Job file in TOML or JSON, or - for standard input
+    pub(crate) file: PathBuf,
+    #[command(flatten)]
+    pub(crate) server: Server,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct Waited<A: Args> {
+    #[command(flatten)]
+    pub(crate) what: A,
+    /// Return as soon as the change is stored
+    #[arg(long, short)]
+    pub(crate) detach: bool,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct Init {
+    /// Name of the job
+    #[arg(default_value = "web")]
+    pub(crate) name: String,
+    /// Kind of job
+    #[arg(long, default_value = "service")]
+    pub(crate) kind: Template,
+    /// Write NAME.json instead
+    #[arg(long)]
+    pub(crate) json: bool,
+}
+
+#[derive(Clone, Copy, Debug, ValueEnum)]
+pub(crate) enum Template {
+    Service,
+    Batch,
+    Scheduled,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct Logs {
+    #[command(flatten)]
+    pub(crate) job: Named,
+    /// Index of the instance
+    #[arg(long, short, default_value_t = 0)]
+    pub(crate) instance: u32,
+    /// Number of the run. Defaults to the latest
+    #[arg(long)]
+    pub(crate) run: Option<u64>,
+    /// Use the instance's last terminated task
+    #[arg(long, short)]
+    pub(crate) previous: bool,
+    /// Print standard error instead of standard output
+    #[arg(long)]
+    pub(crate) stderr: bool,
+    /// Number of lines to print from the end
+    #[arg(long, short = 'n', default_value_t = 100)]
+    pub(crate) lines: usize,
+    /// Keep printing until Ctrl-C
+    #[arg(long, short, conflicts_with = "json")]
+    pub(crate) follow: bool,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct Endpoints {
+    /// Name of the job. Defaults to all jobs
+    pub(crate) job: Option<String>,
+    /// Name of a port. Only the addresses are then printed
+    #[arg(long, value_name = "NAME")]
+    pub(crate) port: Option<String>,
+    /// Print JSON in the format of Prometheus' http_sd and file_sd
+    #[arg(long)]
+    pub(crate) prometheus: bool,
+    #[command(flatten)]
+    pub(crate) server: Server,
+}

@@ -1,0 +1,95 @@
+//! Requests to the leading job server.
+
+use std::time::Duration;
+
+use anyhow::{Context, Result, anyhow};
+use libprocess::http::{HeaderMap, Method, StatusCode};
+use mesos_daemon::requests::encode;
+use mesos_job_server::DEFAULT_PORT;
+use mesos_jobs::view::Status;
+use serde::de::DeserializeOwned;
+
+use crate::api::{Api, NotFound, RequestError, retry_without_leader};
+use crate::args::job::Server;
+
+const ROLE: &str = "job server";
+
+pub(super) struct Client {
+    servers: Vec<Api>,
+    pub(super) timeout: Duration,
+}
+
+impl Client {
+    pub(super) async fn new(Server { server, master, .. }: &Server) -> Result<Self> {
+        let api = |address| Api::new(ROLE, "", address, master.timeout).with_credentials(&master.login);
+        let mut servers: Vec<_> = server.iter().cloned().map(api).collect();
+        if servers.is_empty() {
+            let address = master.master.address(master.timeout).await?;
+            let embedded = api(address.clone());
+            let is_embedded = embedded.probe(&address.url("/jobs/health")).await == Some(StatusCode::OK);
+            servers.push(if is_embedded { embedded } else { api(address.with_port(DEFAULT_PORT)) });
+        }
+        Ok(Self { servers, timeout: master.timeout })
+    }
+
+    pub(super) async fn status(&self, job: &str) -> Result<Status> {
+        self.get(&format!("jobs/{}", encode(job))).await
+    }
+
+    pub(super) async fn get<T: DeserializeOwned>(&self, path: &str) -> Result<T> {
+        decode(&self.request(Method::GET, path, "").await?)
+    }
+
+    pub(super) async fn post<T: DeserializeOwned>(&self, path: &str, body: &str) -> Result<T> {
+        decode(&self.request(Method::POST, path, body).await?)
+    }
+
+    async fn request(&self, method: Method, path: &str, body: &str) -> Result<String> {
+        let path = format!("/jobs/v1/{path}");
+        let response = retry_without_leader(ROLE, self.timeout, || self.try_each(&method, &path, body)).await;
+        let response = response.map_err(|error| match (error.downcast_ref(), error.downcast_ref()) {
+            (Some(NotFound { text, .. }), _) if text.starts_with("there is no job") => {
+                NoJob(text.clone()).into()
+            }
+            (_, Some(RequestError::Unreachable(_))) => {
+                anyhow!("{error:#}; start 'mesos job serve' or 'mesos local', or set --server")
+            }
+            _ => error,
+        });
+        Ok(String::from_utf8(response?)?)
+    }
+
+    /// Goes on to the next server only if that cannot repeat a change.
+    async fn try_each(&self, method: &Method, path: &str, body: &str) -> Result<Vec<u8>> {
+        let mut failure = anyhow!("no job server is configured");
+        for server in &self.servers {
+            let error =
+                match server.send_to_leader(method.clone(), path, &HeaderMap::new(), body.as_bytes()).await {
+                    Ok((leader, response)) => return leader.read(response).await,
+                    Err(error) => error,
+                };
+            match (error.downcast_ref(), failure.downcast_ref()) {
+                (Some(RequestError::Unreachable(_)), Some(RequestError::NoLeader(_))) => {}
+                (Some(RequestError::Unreachable(_) | RequestError::NoLeader(_)), _) => failure = error,
+                _ => return Err(error),
+            }
+        }
+        Err(failure)
+    }
+}
+
+fn decode<T: DeserializeOwned>(body: &str) -> Result<T> {
+    serde_json::from_str(body).context("the job server returned an invalid response")
+}
+
+/// The server's error for an unknown job.
+#[derive(Debug)]
+pub(super) struct NoJob(String);
+
+impl std::fmt::Display for NoJob {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(f, "{}; see 'mesos job list'", self.0)
+    }
+}
+
+impl std::error::Error for NoJob {}

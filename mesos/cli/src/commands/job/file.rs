@@ -1,0 +1,40 @@
+//! Reads and writes job files.
+
+use std::io::{Read, Write};
+use std::path::Path;
+
+use anyhow::{Context, Result, anyhow};
+use mesos_jobs::Spec;
+use mesos_jobs::spec::FILE_BYTES_MAX;
+use serde_json::{Value, json};
+
+use crate::args::job::{Init, Template};
+use crate::output::{line, plain};
+
+pub(super) fn init(args: &Init) -> Result<()> {
+    let template = match args.kind {
+        Template::Service => include_str!("templates/service.toml"),
+        Template::Batch => include_str!("templates/batch.toml"),
+        Template::Scheduled => include_str!("templates/scheduled.toml"),
+    };
+    let text = format!("name = {}\n{template}", json!(args.name));
+    Spec::parse(&text).map_err(|error| anyhow!("invalid name: {}", error.problem))?;
+    let (extension, text) =
+        if args.json { ("json", format!("{:#}\n", toml::from_str::<Value>(&text)?)) } else { ("toml", text) };
+    let path = format!("{}.{extension}", args.name);
+    let written = std::fs::File::create_new(&path).and_then(|mut file| file.write_all(text.as_bytes()));
+    written.with_context(|| format!("cannot create {path}"))?;
+    line(&format!("wrote {path}; start it with 'mesos job apply {path}'"))
+}
+
+/// Returns the text of a valid job file, and its definition.
+pub(super) fn read(path: &Path) -> Result<(String, Spec)> {
+    let text = if path == "-" {
+        std::io::read_to_string(std::io::stdin().take(FILE_BYTES_MAX as u64 + 1))
+            .context("cannot read the job file")?
+    } else {
+        stout::fs::read_text(path, FILE_BYTES_MAX as u64)?
+    };
+    let spec = Spec::parse(&text).map_err(|error| anyhow!(plain(&format!("{}: {error}", path.display()))))?;
+    Ok((text, spec))
+}

@@ -1,0 +1,25 @@
+//! The job framework with real tasks.
+
+mod commands;
+mod failover;
+mod getting_started;
+mod webui;
+
+use crate::harness::Shell;
+
+const SERVICE: &str = "command = 'exec sleep 1000'\nupdate.healthy_for = '100ms'";
+
+/// Writes `NAME.toml`.
+fn write(shell: &Shell<'_>, name: &str, lines: &[&str]) {
+    shell.scratch.file(
+        &format!("{name}.toml"),
+        &format!("name = '{name}'\nresources.mem = 32\n{}\n", lines.join("\n")),
+    );
+}
+
+/// Returns a field of each running instance.
+fn running(shell: &Shell<'_>, job: &str, field: &str) -> Vec<String> {
+    let status = shell.json(&format!("job status {job}"));
+    let instances = status["instances"].as_array().unwrap().iter().filter(|it| it["state"] == "running");
+    instances.map(|it| it[field].as_str().unwrap().to_owned()).collect()
+}

@@ -1,0 +1,105 @@
+//! `mesos job` and `mesos tasks kill` on `mesos local`.
+
+use super::{SERVICE, running, write};
+use crate::harness::{Cluster, Shell, until};
+
+#[test]
+fn service_is_replaced_after_a_kill_a_drain_and_a_teardown() {
+    let cluster = Cluster::local(2);
+    let shell = Shell::of(&cluster);
+    write(&shell, "web", &[SERVICE]);
+    shell.output("job apply web.toml");
+    shell.output("job scale web 2");
+    let replaces = |command: String| {
+        let before = running(&shell, "web", "task_id");
+        shell.output(&command);
+        until(&command, || {
+            Some(running(&shell, "web", "task_id")).filter(|now| now.len() == 2 && now[0] != before[0])
+        });
+    };
+    replaces("tasks kill web.0".to_owned());
+    shell.fails("tasks kill web.0.1", "has no task");
+    replaces(format!("maintenance drain {}", running(&shell, "web", "agent_id")[0]));
+    replaces(format!(
+        "frameworks teardown {}",
+        shell.json("job status web")["framework_id"].as_str().unwrap()
+    ));
+    assert_eq!(shell.rows("job list"), ["web service running 1 2/2"]);
+    assert_eq!(shell.output("job stop web --purge"), "web: removed\n");
+    shell.fails("job status web", "there is no job 'web'");
+}
+
+#[test]
+fn plan_rejects_invalid_and_oversized_jobs() {
+    let cluster = Cluster::local(1);
+    let shell = Shell::of(&cluster);
+    shell.output("job init");
+    shell.fails("job init", "cannot create web.toml");
+    shell.fails("job init ../x", "invalid name");
+    assert_eq!(shell.json("job plan web.toml")["fits"], true);
+    shell.output("quota set small --limit cpus:0.2");
+    for (line, error) in [
+        ("resources.cpus = 1000", "room for 0 of 1 instances: not enough cpus on 1 agent"),
+        ("role = 'small'\ncount = 3", "room for 2 of 3 instances: the quota of role 'small'"),
+        ("cont = 1", "web.toml: line 5: cont: unknown key; did you mean 'count'?"),
+    ] {
+        write(&shell, "web", &[SERVICE, line]);
+        shell.fails("job plan web.toml", error);
+    }
+}
+
+#[test]
+fn retry_of_a_batch_job_finds_its_volume_and_secret() {
+    let cluster = Cluster::local(2);
+    let shell = Shell::of(&cluster);
+    let command = "command = 'cat data/file || { echo $KEY > data/file; exit 1; }'";
+    write(
+        &shell,
+        "once",
+        &[
+            command,
+            "kind = 'batch'",
+            "role = 'db'",
+            "restart.retries = 1",
+            "secrets.KEY.value = 'sesame'",
+            "volumes = [{ path = 'data', size = 8 }]",
+        ],
+    );
+    shell.output("job apply once.toml");
+    assert_eq!(shell.output("job logs once"), "sesame\n");
+    write(&shell, "slow", &["kind = 'batch'", "args = ['sleep', '1000']", "timeout = '200ms'"]);
+    shell.fails("job apply slow.toml", "the timeout expired");
+}
+
+#[test]
+fn scheduled_job_runs_until_it_is_stopped() {
+    let cluster = Cluster::local(1);
+    let shell = Shell::of(&cluster);
+    write(&shell, "tick", &["kind = 'scheduled'", "command = 'true'", "schedule.cron = '* * * * * *'"]);
+    shell.output("job apply tick.toml");
+    until("two runs", || {
+        shell.json("job status tick")["runs"]
+            .as_array()?
+            .iter()
+            .filter(|it| it["state"] == "succeeded")
+            .nth(1)
+            .map(drop)
+    });
+    assert!(shell.json("job stop tick")["next_run"].is_null());
+}
+
+#[test]
+fn failing_health_check_fails_the_rollout() {
+    let cluster = Cluster::local(1);
+    let shell = Shell::of(&cluster);
+    write(
+        &shell,
+        "ill",
+        &[
+            SERVICE,
+            "update.max_failures = 1",
+            "health = { command = 'false', grace_period = 0, failures = 1 }",
+        ],
+    );
+    shell.fails("job apply ill.toml", "the health check failed");
+}

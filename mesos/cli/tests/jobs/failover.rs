@@ -1,0 +1,45 @@
+//! `mesos job serve` under SIGKILL.
+
+use mesos_testing::{ZooKeeper, free_port};
+
+use super::{SERVICE, running, write};
+use crate::harness::{Cluster, Daemon, Shell, get, until};
+
+fn serve(shell: &Shell<'_>, port: u16, flags: &str) -> Daemon {
+    let command =
+        shell.command(&format!("job serve --ip=127.0.0.1 --port={port} --work_dir=jobs-{port}{flags}"));
+    let daemon = Daemon::spawn(shell.scratch, &format!("server-{port}"), command);
+    until("the server", || std::net::TcpStream::connect(("127.0.0.1", port)).ok());
+    daemon
+}
+
+#[test]
+fn acknowledged_job_survives_a_kill_of_the_only_server() {
+    let cluster = Cluster::separate(1, &[], &[]);
+    let (shell, port) = (Shell::of(&cluster), free_port());
+    let mut server = serve(&shell, port, "");
+    write(&shell, "web", &[SERVICE]);
+    shell.output(&format!("job apply web.toml --detach --server 127.0.0.1:{port}"));
+    server.kill();
+    let _server = serve(&shell, port, "");
+    until("the task", || running(&shell, &format!("web --server 127.0.0.1:{port}"), "task_id").pop());
+}
+
+#[test]
+fn standby_takes_over_without_restarting_a_task() {
+    let Some(zookeeper) = ZooKeeper::shared() else { return };
+    let cluster = Cluster::separate(1, &[], &[]);
+    let (shell, ports) = (Shell::of(&cluster), [(); 3].map(|()| free_port()));
+    let flags = format!(" --zk={} --quorum=2 --zk_session_timeout=6secs", zookeeper.url("/jobs"));
+    let mut servers = ports.map(|port| serve(&shell, port, &flags));
+    let addresses = ports.map(|port| format!("127.0.0.1:{port}"));
+    let option = format!("--server {}", addresses.join(","));
+    write(&shell, "web", &[SERVICE, "count = 2"]);
+    shell.output(&format!("job apply web.toml {option}"));
+    let before = running(&shell, &format!("web {option}"), "task_id");
+
+    servers[addresses.iter().position(|address| get(address, "/jobs/v1/jobs").status == 200).unwrap()].kill();
+    shell.output(&format!("job scale web 3 {option}"));
+    assert_eq!(running(&shell, &format!("web {option}"), "task_id")[..2], before);
+    assert_eq!(shell.rows("tasks --all").len(), 3);
+}

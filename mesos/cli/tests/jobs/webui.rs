@@ -1,0 +1,59 @@
+//! The job pages and the kill button, in a browser.
+
+use std::path::Path;
+
+use super::write;
+use crate::harness::{Browser, Cluster, Shell};
+
+const COMMAND: &str = "exec sleep 1000 # <img src=x onerror=alert(1)>";
+
+fn shows(browser: &Browser, text: &str) {
+    browser.until(&format!("return document.querySelector('main').innerText.includes({text:?})"));
+}
+
+/// Clicks a button, and confirms its dialog with a value for any field.
+fn confirm(browser: &Browser, button: &str, value: &str) {
+    browser.run(&format!(
+        "[...document.querySelectorAll('main button')].find((it) => it.textContent === '{button}…').click();
+         document.querySelectorAll('dialog input').forEach((it) => it.value = '{value}');
+         document.querySelector('dialog [type=submit]').click()"
+    ));
+    browser.until("return !document.querySelector('dialog')");
+}
+
+#[test]
+fn operator_scales_kills_restarts_and_stops() {
+    let Some(browser) = Browser::start() else { return };
+    let cluster = Cluster::local(1);
+    let (shell, master) = (Shell::of(&cluster), cluster.master());
+    write(&shell, "web", &[&format!("command = '{COMMAND}'"), "update.healthy_for = '100ms'"]);
+    shell.output("job apply web.toml");
+    let screenshot = |name: &str| {
+        browser.save_screenshot(&Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("{name}.png")))
+    };
+    let follow_link = || browser.run("document.querySelector('tbody a').click()");
+
+    browser.set_viewport(1280, 800, "light");
+    browser.open(&format!("http://{master}/#/jobs"));
+    shows(&browser, "1 of 1 up to date");
+    screenshot("jobs");
+    follow_link();
+    shows(&browser, COMMAND);
+    confirm(&browser, "Scale", "2");
+    shows(&browser, "2 of 2 up to date");
+    screenshot("job");
+    follow_link();
+    shows(&browser, "Timeline");
+    shows(&browser, &format!("Command\n{COMMAND}"));
+    confirm(&browser, "Kill", "");
+    shows(&browser, "Killed");
+
+    // The server's own frame.
+    browser.open(&format!("http://{master}/jobs#/jobs/web"));
+    shows(&browser, "web.0.3");
+    confirm(&browser, "Restart", "");
+    shows(&browser, "web.1.5");
+    confirm(&browser, "Stop", "");
+    shows(&browser, "stopped");
+    assert_eq!(browser.console_errors(), [""; 0]);
+}

@@ -1,0 +1,159 @@
+//! Parsing of TOML and JSON job files, with the line and field of each error.
+
+use std::fmt;
+
+use serde::Deserializer;
+use serde::de::{DeserializeSeed, Error, IgnoredAny, MapAccess, SeqAccess, Visitor};
+use serde_json::Value;
+
+use super::diff::leaves;
+use super::validate::{Problem, require};
+use super::{FILE_BYTES_MAX, Spec};
+
+/// An invalid job file.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("line {line}: {field}{}{problem}", if field.is_empty() { "" } else { ": " })]
+pub struct FileError {
+    /// The line of the field, or of its table if it is missing.
+    pub line: usize,
+    /// The field's path. Empty for a syntax error.
+    pub field: String,
+    /// What is wrong.
+    pub problem: String,
+}
+
+impl Spec {
+    /// Parses and validates a job file, which is JSON if it starts with `{` and otherwise TOML.
+    ///
+    /// # Errors
+    ///
+    /// Returns the first problem.
+    pub fn parse(text: &str) -> Result<Self, FileError> {
+        let syntax = |line, problem| FileError { line, field: String::new(), problem };
+        if text.len() > FILE_BYTES_MAX {
+            return Err(syntax(1, format!("a job file has at most {FILE_BYTES_MAX} bytes")));
+        }
+        let text = text.trim_start_matches('\u{feff}');
+        let spec = if is_json(text) {
+            serde_json::from_str::<Value>(text).map_err(|error| syntax(error.line(), message(&error)))?;
+            from_json(text)
+        } else {
+            from_toml(
+                &toml::from_str(text)
+                    .map_err(|error| syntax(toml_line(text, &error), error.message().to_owned()))?,
+            )
+        };
+        spec.map_err(|(field, problem)| FileError { line: line_of(text, &field), field, problem })
+    }
+}
+
+fn is_json(text: &str) -> bool {
+    text.trim_start().starts_with('{')
+}
+
+fn from_toml(document: &Value) -> Result<Spec, Problem> {
+    // `inf` and `nan` have become null, which would mean that the field is not set.
+    for (field, value) in leaves(document) {
+        require(!value.is_null(), &field, "expected a finite number")?;
+    }
+    from_json(&document.to_string())
+}
+
+fn from_json(text: &str) -> Result<Spec, Problem> {
+    let mut spec: Spec = serde_path_to_error::deserialize(&mut serde_json::Deserializer::from_str(text))
+        .map_err(|error| (error.path().to_string().trim_matches('.').to_owned(), message(error.inner())))?;
+    // A shell does not accept the line endings of a file that was saved on Windows.
+    let commands = spec.command.iter_mut().chain(spec.health.iter_mut().flat_map(|it| &mut it.command));
+    commands.for_each(|command| *command = command.replace("\r\n", "\n"));
+    spec.validate().map(|()| spec)
+}
+
+/// Returns serde's message without its position and Rust types, and with a suggestion for an unknown name.
+fn message(error: &serde_json::Error) -> String {
+    let text = error.to_string();
+    let text = text.rsplit_once(" at line ").map_or(&*text, |(start, _)| start);
+    let mut names = text.split('`').skip(1).step_by(2);
+    let unknown = names.next().filter(|_| text.starts_with("unknown "));
+    if let Some(nearest) = unknown.and_then(|name| stout::flags::nearest(&name.to_lowercase(), names)) {
+        let what = if text.starts_with("unknown field") { "key" } else { "value" };
+        return format!("unknown {what}; did you mean '{nearest}'?");
+    }
+    let terms = [
+        ("`", "'"),
+        ("unknown field", "unknown key"),
+        ("unknown variant", "unknown value"),
+        ("expected u32", "expected a whole number that is not negative"),
+        ("expected u16", "expected a number from 0 to 65535"),
+        ("expected f64", "expected a number"),
+        ("expected a map", "expected a table"),
+        ("expected a sequence", "expected a list"),
+    ];
+    terms.iter().fold(text.to_owned(), |text, (rust, plain)| text.replace(rust, plain))
+}
+
+fn toml_line(text: &str, error: &toml::de::Error) -> usize {
+    text.bytes().take(error.span().map_or(0, |span| span.start)).filter(|byte| *byte == b'\n').count() + 1
+}
+
+/// Returns the line of a field, or of its closest ancestor in the file.
+fn line_of(text: &str, field: &str) -> usize {
+    let path: Vec<_> = field.split(['.', '[', ']']).filter(|part| !part.is_empty()).collect();
+    let find = |length| {
+        let probe = Probe(&path[..length]);
+        if is_json(text) {
+            probe.deserialize(&mut serde_json::Deserializer::from_str(text)).err().map(|error| error.line())
+        } else {
+            probe
+                .deserialize(toml::Deserializer::parse(text).ok()?)
+                .err()
+                .map(|error| toml_line(text, &error))
+        }
+    };
+    (1..=path.len()).rev().find_map(find).unwrap_or(1)
+}
+
+/// Fails at the end of a path, which makes the parser report that position.
+struct Probe<'a>(&'a [&'a str]);
+
+impl<'de> DeserializeSeed<'de> for Probe<'_> {
+    type Value = ();
+
+    fn deserialize<D: Deserializer<'de>>(self, deserializer: D) -> Result<(), D::Error> {
+        deserializer.deserialize_any(self)
+    }
+}
+
+impl<'de> Visitor<'de> for Probe<'_> {
+    type Value = ();
+
+    fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("a table or a list")
+    }
+
+    fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<(), A::Error> {
+        let (first, rest) = self.0.split_first().ok_or_else(|| Error::custom("found"))?;
+        while let Some(key) = map.next_key::<String>()? {
+            if key == *first {
+                map.next_value_seed(Probe(rest))?;
+            } else {
+                map.next_value::<IgnoredAny>()?;
+            }
+        }
+        Ok(())
+    }
+
+    fn visit_seq<A: SeqAccess<'de>>(self, mut items: A) -> Result<(), A::Error> {
+        let (first, rest) = self.0.split_first().ok_or_else(|| Error::custom("found"))?;
+        for index in 0_usize.. {
+            let item = if first.parse() == Ok(index) {
+                items.next_element_seed(Probe(rest))?
+            } else {
+                items.next_element::<IgnoredAny>()?.map(drop)
+            };
+            if item.is_none() {
+                break;
+            }
+        }
+        Ok(())
+    }
+}

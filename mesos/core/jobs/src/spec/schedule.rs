@@ -1,0 +1,76 @@
+//! Cron schedules. Times are seconds since the epoch.
+
+use croner::Cron;
+use croner::parser::{CronParser, FixedTimeRule, Year};
+use jiff::tz::TimeZone;
+use jiff::{Timestamp, ZonedDateTime};
+use serde::{Deserialize, Serialize};
+
+use super::any_case;
+
+/// The `schedule` table.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields, expecting = "a table")]
+pub struct Schedule {
+    /// A cron expression, optionally with a first field for seconds.
+    pub cron: String,
+    /// An IANA time zone. Defaults to UTC.
+    pub time_zone: Option<String>,
+    /// What happens if the previous run is still active.
+    #[serde(default, deserialize_with = "any_case")]
+    pub overlap: Overlap,
+    /// What happens to runs that were due while no server was the leader.
+    #[serde(default, deserialize_with = "any_case")]
+    pub missed: Missed,
+}
+
+/// The policy for overlapping runs.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Overlap {
+    /// Skip the new run.
+    #[default]
+    Skip,
+    /// Start it when the previous one ends. At most one run waits.
+    Queue,
+    /// Cancel the previous run.
+    Replace,
+    /// Run both.
+    Allow,
+}
+
+/// The policy for missed runs.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Missed {
+    /// Start the latest one.
+    #[default]
+    Run,
+    /// Wait for the next one.
+    Skip,
+}
+
+impl Schedule {
+    pub(super) fn pattern(&self) -> Result<Cron, String> {
+        let parser = CronParser::builder().year(Year::Disallowed).sloppy_ranges(true);
+        let parser = parser.fixed_time_rule(FixedTimeRule::NoWildcard).build();
+        parser.parse(&self.cron).map_err(|error| error.to_string())
+    }
+
+    pub(super) fn zoned(&self, time: i64) -> Option<ZonedDateTime> {
+        let zone = TimeZone::get(self.time_zone.as_deref().map_or("UTC", str::trim)).ok()?;
+        Some(Timestamp::from_second(time).ok()?.to_zoned_datetime(zone))
+    }
+
+    /// Returns the first occurrence after `time`.
+    pub fn next(&self, time: i64) -> Option<i64> {
+        let found = self.pattern().ok()?.find_next_occurrence(&self.zoned(time)?, false).ok()?;
+        Some(found.timestamp().as_second())
+    }
+
+    /// Returns the last occurrence up to `time`.
+    pub(crate) fn previous(&self, time: i64) -> Option<i64> {
+        let found = self.pattern().ok()?.find_previous_occurrence(&self.zoned(time)?, true).ok()?;
+        Some(found.timestamp().as_second())
+    }
+}

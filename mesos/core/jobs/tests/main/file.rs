@@ -1,0 +1,109 @@
+//! Job files.
+
+use mesos_jobs::view::format_time;
+use mesos_jobs::{Change, Error, Spec};
+
+use crate::harness::{Harness, spec};
+
+#[test]
+fn error_names_the_line_and_field() {
+    for (lines, expected) in [
+        ("cuont = 3", "line 3: cuont: unknown key; did you mean 'count'?"),
+        ("[resources]\ncpu = 1", "line 4: resources.cpu: unknown key; did you mean 'cpus'?"),
+        ("kind = 'servce'", "line 3: kind: unknown value; did you mean 'service'?"),
+        ("count = ", "line 3: "),
+        ("name = 'b'", "line 3: duplicate key"),
+        ("count = -1", "line 3: count: invalid value: integer '-1', expected a whole number"),
+        ("count = 100001", "line 3: count: must be at most 100000"),
+        ("\nlimits.cpus = inf", "line 4: limits.cpus: expected a finite number"),
+        ("resources.mem = '1 parsec'", "line 3: resources.mem: expected a size"),
+        ("kill_grace_period = '-1s'", "line 3: kill_grace_period: expected a duration"),
+        ("[health]\npath = '/'", "line 3: health: requires either"),
+        ("[health]\nport = 'http'", "line 4: health.port: must be a name in 'ports'"),
+        ("ports.a = 0\nenv.PORT_A = '1'", "line 4: env.PORT_A: defines a variable that is already defined"),
+        (
+            "[[volumes]]\npath = 'a'\nhost_path = '/a'\n[[volumes]]\npath = '../b'\nsize = 1",
+            "line 7: volumes[1].path:",
+        ),
+        ("update.min_healthy = 2", "line 3: update.min_healthy: must be at most count"),
+        ("schedule.cron = '0 0 30 2 *'", "line 3: schedule.cron: matches no date"),
+        ("[schedule]\ncron = '@daily'\ntime_zone = 'Mars'", "line 5: schedule.time_zone:"),
+        ("schedule.cron = '@daily'", "line 3: schedule: requires kind"),
+    ] {
+        let error = Spec::parse(&format!("name = 'a'\ncommand = 'b'\n{lines}\n")).unwrap_err().to_string();
+        assert!(error.starts_with(expected), "{lines}: {error}");
+    }
+    for (text, expected) in [
+        ("{\"command\": \"b\",\n\"name\": \"../a\"}", "line 2: name: expected a letter"),
+        ("{\"resources\": {\n\"cpu\": 1\n}}", "line 2: resources.cpu: unknown key"),
+        ("{\"name\": \"a\", \"name\": \"b\"}", "line 1: duplicate field 'name'"),
+        ("{}\nx", "line 2: trailing characters"),
+        ("", "line 1: name: is required"),
+        (&"{\"a\":".repeat(10_000), "line 1: recursion limit"),
+        (&format!("a = {}", "[".repeat(10_000)), "line 1: "),
+        (&" ".repeat(300_000), "line 1: a job file has at most"),
+    ] {
+        let error = Spec::parse(text).unwrap_err().to_string();
+        assert!(error.starts_with(expected), "{text:.60}: {error}");
+    }
+}
+
+#[test]
+fn variants_of_a_file_are_equal() {
+    let clean = spec("kind = 'batch'; command = \"a\\nb\"; timeout = '1h30m'; resources.mem = '1536MB'");
+    for text in [
+        "\u{feff}name = 'job' \r\nkind = 'Batch'\r\ncommand = '''a\r\nb'''\r\ntimeout = '90mins'\r\nresources.mem = '1.5 GiB'",
+        r#" {"name": "job", "kind": "BATCH", "command": "a\nb", "timeout": 5400, "resources": {"mem": 1536}}"#,
+        &serde_json::to_string(&clean).unwrap(),
+    ] {
+        assert_eq!(Spec::parse(text).as_ref(), Ok(&clean), "{text}");
+    }
+}
+
+#[test]
+fn daily_job_runs_once_on_the_days_when_clocks_change() {
+    let job = spec(
+        "command = 'a'; kind = 'scheduled'; schedule = { cron = '30 2 * * *', time_zone = 'Europe/Berlin' }",
+    );
+    let next = |time| job.schedule.as_ref().unwrap().next(time).unwrap();
+    for (start, expected) in [
+        (1_774_699_200, ["2026-03-29 03:00", "2026-03-30 02:30"]),
+        (1_792_843_200, ["2026-10-25 02:30", "2026-10-26 02:30"]),
+    ] {
+        assert_eq!(
+            [next(start), next(next(start))].map(|time| format_time(time, &job)[..16].to_owned()),
+            expected
+        );
+    }
+}
+
+#[test]
+fn plan_and_status_show_no_secret() {
+    let mut harness = Harness::new(&["a"]);
+    harness.apply("command = 'a'; secrets.KEY.value = 'hidden1'; uris = ['https://me:hidden@host/a']");
+    let plan = harness
+        .scheduler
+        .plan(&spec("command = 'a'; count = 3; secrets.KEY.value = 'hidden2'"), &|_| true)
+        .unwrap();
+    assert_eq!(
+        Vec::from_iter(plan.differences.iter().map(|it| &it.field)),
+        ["count", "secrets.KEY.value", "uris[0]"]
+    );
+    assert_eq!((plan.start, plan.replace, plan.stop), (2, 1, 0));
+    assert!(!format!("{plan:?} {:?}", harness.status()).contains("hidden"));
+}
+
+#[test]
+fn change_requires_permission_for_the_old_and_the_new_definition() {
+    let mut harness = Harness::new(&["a"]);
+    let deny = |harness: &mut Harness, change| {
+        let outcome =
+            harness.scheduler.change("job", change, &|it| it.user.as_deref() != Some("root"), harness.now);
+        assert!(matches!(outcome, Err(Error::Forbidden { .. })), "{outcome:?}");
+    };
+    harness.apply("command = 'a'; user = 'root'").run(10);
+    deny(&mut harness, Change::Apply(spec("command = 'a'").into()));
+    deny(&mut harness, Change::Stop { purge: false });
+    harness.apply("command = 'a'").run(10);
+    deny(&mut harness, Change::Rollback { version: None });
+}

@@ -1,0 +1,86 @@
+//! The connection to the master, through the scheduler library.
+
+use libprocess::Node;
+use mesos_api::v1::scheduler::{Call, call, event};
+use mesos_api::v1::{FrameworkInfo, InverseOffer, Offer, OfferId, TaskStatus};
+use mesos_jobs::Event;
+use mesos_scheduler::{Config, Driver, Scheduler};
+use tracing::warn;
+
+/// Receives the events of one connection.
+pub type Events = Box<dyn Fn(Event) + Send>;
+
+/// Opens a connection for a framework.
+pub type Connector = Box<dyn FnMut(FrameworkInfo, Events) -> Box<dyn Connection> + Send>;
+
+/// A subscription that follows the leading master until it is dropped.
+pub trait Connection: Send {
+    /// Sends a call with the framework's ID.
+    fn call(&self, call: Call);
+}
+
+pub(crate) fn over_http(node: &Node, mut config: Config) -> Connector {
+    let node = node.clone();
+    // An update is acknowledged only when it is in the log.
+    config.explicit_acknowledgements = true;
+    Box::new(move |framework, events| {
+        config.framework = framework;
+        Box::new(Http(mesos_scheduler::start(&node, config.clone(), Forwarder(events)).driver()))
+    })
+}
+
+struct Http(Driver);
+
+impl Connection for Http {
+    fn call(&self, call: Call) {
+        self.0.call(call);
+    }
+}
+
+impl Drop for Http {
+    fn drop(&mut self) {
+        self.0.stop();
+    }
+}
+
+struct Forwarder(Events);
+
+impl Scheduler for Forwarder {
+    fn subscribed(&mut self, _: &Driver, subscribed: event::Subscribed) {
+        self.0(Event::Subscribed(subscribed.framework_id));
+    }
+
+    fn disconnected(&mut self, _: &Driver) {
+        self.0(Event::Disconnected("the subscription ended".to_owned()));
+    }
+
+    fn unavailable(&mut self, _: &Driver, reason: String) {
+        self.0(Event::Disconnected(reason));
+    }
+
+    fn offers(&mut self, _: &Driver, offers: Vec<Offer>) {
+        self.0(Event::Offers(offers));
+    }
+
+    fn rescinded(&mut self, _: &Driver, offer: OfferId) {
+        self.0(Event::Rescinded(offer));
+    }
+
+    fn inverse_offers(&mut self, _: &Driver, offers: Vec<InverseOffer>) {
+        self.0(Event::InverseOffers(offers));
+    }
+
+    fn update(&mut self, _: &Driver, status: TaskStatus) {
+        self.0(Event::Update(Box::new(status)));
+    }
+
+    fn refused(&mut self, _: &Driver, kind: call::Type, error: String) {
+        warn!(call = kind.as_str_name(), error, "a call to the master failed; subscribing again");
+        self.0(Event::CallFailed(error));
+    }
+
+    fn error(&mut self, _: &Driver, error: String) {
+        warn!(error, "the master rejected the subscription");
+        self.0(Event::Error(error));
+    }
+}

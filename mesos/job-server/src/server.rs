@@ -1,0 +1,119 @@
+//! The handle of a running server.
+
+use std::net::SocketAddr;
+use std::sync::Arc;
+
+use futures::FutureExt;
+use futures::future::Shared;
+use libprocess::{Failure, Future, Node, Pid, Promise};
+use mesos_api::v1::FrameworkInfo;
+use mesos_coordination::{MasterContender, MasterDetector};
+use mesos_jobs::{Change, Error, Rollout, Scheduler, Spec};
+use mesos_log::Log;
+use stout::Time;
+
+use crate::api::{self, Api};
+use crate::process::ServerProcess;
+use crate::{Connector, Flags, access};
+
+/// What a server depends on. [`Flags::parts`] returns the usual ones.
+pub struct Parts {
+    /// Identifies this run of the server in the election.
+    pub id: String,
+    /// The framework's name, default user, principal and URL.
+    pub framework: FrameworkInfo,
+    /// This server's replica.
+    pub log: Log,
+    /// Joins the election among the servers.
+    pub contender: Arc<dyn MasterContender>,
+    /// Reports its winner.
+    pub detector: Arc<dyn MasterDetector>,
+    /// Connects to the master.
+    pub connector: Connector,
+}
+
+/// Why a request did not succeed.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Rejection {
+    /// This server is not the leader. Has the leader's address if it is known.
+    Standby(Option<SocketAddr>),
+    /// The model rejected the request.
+    Invalid(Error),
+    /// The server stopped, and the change may or may not be stored.
+    Interrupted,
+}
+
+/// A running job server. Clones refer to the same one.
+#[derive(Clone)]
+pub struct Server {
+    pid: Pid<ServerProcess>,
+    contender: Arc<dyn MasterContender>,
+    failure: Shared<Future<String>>,
+}
+
+impl Server {
+    /// Starts a server, with its API under `/jobs` on the node's port.
+    ///
+    /// # Errors
+    ///
+    /// Fails if a flag or file is invalid, or the node already has a job server.
+    pub fn start(node: &Node, flags: &Flags) -> Result<Self, Failure> {
+        let authorizer = access::guard(node, flags)?;
+        let server = Self::start_with(node, flags.parts(node)?);
+        node.spawn_as(api::ID, Api { server: server.clone(), authorizer })?;
+        Ok(server)
+    }
+
+    /// Starts a server without an HTTP API.
+    pub fn start_with(node: &Node, parts: Parts) -> Self {
+        let ((promise, failure), contender) = (Promise::pair(), Arc::clone(&parts.contender));
+        Self {
+            pid: node.spawn(ServerProcess::new(parts, promise)),
+            contender,
+            failure: FutureExt::shared(failure),
+        }
+    }
+
+    /// Changes a job, and returns when a quorum has stored the change.
+    ///
+    /// # Errors
+    ///
+    /// See [`Rejection`].
+    pub async fn change(
+        &self,
+        name: String,
+        change: Change,
+        allowed: impl Fn(&Spec) -> bool + Send + 'static,
+    ) -> Result<Rollout, Rejection> {
+        let changed = self.pid.ask(move |server, cx| server.change(cx, &name, change, &allowed));
+        let (rollout, stored) = changed.await.unwrap_or(Err(Rejection::Standby(None)))?;
+        stored.await.map(|()| rollout).map_err(|_| Rejection::Interrupted)
+    }
+
+    /// Reads the leader's state.
+    ///
+    /// # Errors
+    ///
+    /// Fails on a standby, or with the error of `read`.
+    pub async fn read<T: Send + 'static>(
+        &self,
+        read: impl FnOnce(&Scheduler, Time) -> Result<T, Error> + Send + 'static,
+    ) -> Result<T, Rejection> {
+        let reply =
+            self.pid.ask(|server, cx| read(server.scheduler()?, cx.now()).map_err(Rejection::Invalid));
+        reply.await.unwrap_or(Err(Rejection::Standby(None)))
+    }
+
+    /// Completes with the reason when the server stops, for example after it lost the election.
+    pub async fn failed(&self) -> String {
+        self.failure.clone().await.unwrap_or_else(|_| "the server has stopped".to_owned())
+    }
+
+    /// Stops the server, so that a standby takes over at once. Tasks keep running.
+    pub async fn stop(&self) {
+        self.pid.terminate();
+        // Both fail only if the node is already shutting down.
+        let _ = self.pid.wait().await;
+        let _ = self.contender.withdraw().await;
+    }
+}

@@ -1,0 +1,147 @@
+//! Builds a server's node and parts from its flags.
+
+use std::io;
+use std::sync::Arc;
+
+use libprocess::{Failure, Node, NodeBuilder};
+use mesos_api::v1::{FrameworkInfo, Label, Labels};
+use mesos_auth::{Bundle, Credentials, Role};
+use mesos_coordination::{
+    Group, MasterAddress, MasterContender, MasterDetector, StandaloneContender, StandaloneDetector,
+    ZooKeeperContender, ZooKeeperDetector,
+};
+use mesos_daemon::security::{DaemonNode, Profile};
+use mesos_log::{Log, Network};
+use mesos_scheduler::Config;
+use stout::flags::Presets;
+
+use crate::{Flags, Parts, access, api, connection};
+
+/// The master's web UI links to the frameworks with this label.
+const LABEL: &str = "mesos.jobs";
+
+impl Flags {
+    /// Sets the flags that follow from `--profile`, and checks those that depend on each other.
+    ///
+    /// # Errors
+    ///
+    /// Fails if flags conflict, or the files in `--security_dir` cannot be read.
+    pub fn presets(flags: &mut Presets<'_>) -> Result<(), String> {
+        if let Some(mut profile) = Profile::apply(flags, Role::Framework)? {
+            let credentials = profile.file(Bundle::CREDENTIALS);
+            if !std::path::Path::new(&credentials).exists() {
+                return Err(format!(
+                    "{credentials} is missing: create the framework principal with --job-server"
+                ));
+            }
+            profile.set("credentials", &credentials);
+            profile.authenticate_with_zookeeper()?;
+        }
+        match (flags.get("zk"), flags.get("quorum").as_deref()) {
+            (Some(_), None) => return Err("--zk requires --quorum".to_owned()),
+            (None, Some(quorum)) if quorum != "1" => return Err("--quorum requires --zk".to_owned()),
+            _ => {}
+        }
+        if flags.get("credential").is_some() && flags.get("authenticate_http_readwrite").is_none() {
+            return Err(
+                "--credential requires --authenticate_http_readwrite, or anyone could run tasks with it"
+                    .to_owned(),
+            );
+        }
+        Ok(())
+    }
+
+    /// Returns the builder of a node for a server with these flags.
+    ///
+    /// # Errors
+    ///
+    /// Fails if a flag, variable or file is invalid.
+    pub fn node(&self) -> io::Result<NodeBuilder> {
+        let node = DaemonNode {
+            role: Role::Framework,
+            network: &self.network,
+            port: self.port,
+            access: &self.access,
+            has_credentials: true,
+            http_credentials: self.credentials.as_deref(),
+            realms: access::realms(self),
+        };
+        Ok(node.builder()?.delegate(api::ID).pages_realm(access::READONLY).settings_realm(access::READWRITE))
+    }
+
+    /// Opens the log, and prepares the election and the connection to the master.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the work directory or a credential is unusable.
+    pub fn parts(&self, node: &Node) -> Result<Parts, Failure> {
+        let master = match &self.master {
+            MasterAddress::Standalone(address) => address.clone(),
+            MasterAddress::ZooKeeper(url) => url.with_password(),
+        };
+        let mut config = Config::new(master, self.framework(node));
+        config.credential = self.credential.as_deref().map(Credentials::read_one).transpose()?;
+        config.framework.principal = config.credential.as_ref().map(|it| it.principal.clone());
+        if self.access.is_secure() {
+            let bundle =
+                Bundle::open(&self.access.security_dir, Role::Framework).map_err(io::Error::other)?;
+            libprocess::tls::set_client_default(bundle.tls_settings());
+            config.framework.principal = config.framework.principal.or(bundle.certificate.common_name);
+        }
+        let (contender, detector) = self.election(node);
+        Ok(Parts {
+            id: uuid::Uuid::new_v4().to_string(),
+            framework: config.framework.clone(),
+            log: self.open_log(node)?,
+            contender,
+            detector,
+            connector: connection::over_http(node, config),
+        })
+    }
+
+    fn framework(&self, node: &Node) -> FrameworkInfo {
+        let user = || if self.access.is_secure() { "nobody".to_owned() } else { mesos_os::user_name() };
+        FrameworkInfo {
+            name: self.framework_name.clone(),
+            user: self.default_user.clone().unwrap_or_else(user),
+            hostname: self.network.hostname.clone(),
+            webui_url: Some(format!(
+                "{}://{}/#/jobs",
+                node.tls().map_or("http", |_| "https"),
+                node.address()
+            )),
+            labels: Some(Labels { labels: vec![Label { key: LABEL.to_owned(), value: None }] }),
+            ..FrameworkInfo::default()
+        }
+    }
+
+    fn election(&self, node: &Node) -> (Arc<dyn MasterContender>, Arc<dyn MasterDetector>) {
+        // A child path keeps the servers out of the masters' election, even with the same URL.
+        let Some(url) = self.zk.as_ref().map(|url| url.child("job_servers")) else {
+            let detector = Arc::new(StandaloneDetector::default());
+            return (Arc::new(StandaloneContender::new(Arc::clone(&detector))), detector);
+        };
+        let group = Group::start(node, url.clone(), self.zk_session_timeout);
+        (Arc::new(ZooKeeperContender::new(group.clone())), Arc::new(ZooKeeperDetector::new(group, &url)))
+    }
+
+    fn open_log(&self, node: &Node) -> io::Result<Log> {
+        let directory = self.work_dir.join("jobs_log");
+        stout::fs::create_dir_durable(&directory)?;
+        // Job files can contain secrets.
+        mesos_os::set_mode(&directory, 0o700)?;
+        let (peers, network) = (self.zk.as_ref().map(|url| url.child("job_replicas")), Network::default());
+        let options = mesos_log::Options {
+            quorum: self.quorum.unwrap_or(1) as usize,
+            metrics_prefix: "jobs/".to_owned(),
+            identity: peers.as_ref().map(|url| url.path().to_owned()),
+            auto_initialize: true,
+        };
+        let log = Log::start(node, directory, network.clone(), options);
+        if let Some(url) = peers {
+            Group::start(node, url, self.zk_session_timeout)
+                .discover_peers(log.upid(), move |all| network.set(all));
+        }
+        Ok(log)
+    }
+}

@@ -1,0 +1,55 @@
+// The job server's API, and the elements that both job pages use.
+
+import { ApiError } from '../../api.js';
+import { meter } from '../../chart.js';
+import { h } from '../../dom.js';
+import { badge } from '../../format.js';
+
+/**
+ * @typedef {object} Summary
+ * @property {string} name
+ * @property {string} kind
+ * @property {string} state
+ * @property {number} version
+ * @property {number} count
+ * @property {number} healthy
+ * @property {number} done
+ * @property {?number} next_run
+ * @property {{state: string, error: ?string}} rollout
+ */
+
+/** Whether the page is part of the master's web UI. */
+export const isOnMaster = document.body.dataset.server !== 'jobs';
+
+const ROOT = location.pathname.replace(/(master\/?|jobs)?$/, '');
+
+/** @type {Record<string, string>} */
+const TONES = {
+  running: 'good', scheduled: 'done', succeeded: 'done', failed: 'bad', unhealthy: 'bad',
+  deploying: 'wait', pending: 'wait', queued: 'wait', staging: 'wait', starting: 'wait',
+  backoff: 'warn', degraded: 'warn', missed: 'warn', rolling_back: 'warn',
+};
+
+/**
+ * Sends a request to the job server.
+ * @param {string} path
+ * @param {RequestInit} options
+ * @returns {Promise<unknown>}
+ */
+export async function request(path, options) {
+  const response = await fetch(`${ROOT}jobs/v1/${path}`, { redirect: 'manual', ...options }).catch(() => {
+    throw new ApiError('The job server is not responding.', 0);
+  });
+  if (response.type === 'opaqueredirect') throw new ApiError('This job server is no longer the leader. Reload the page.', 307);
+  if (!response.ok) throw new ApiError(await response.text() || `The job server returned status ${response.status}.`, response.status);
+  return response.json();
+}
+
+/** @type {(state: string) => Element} */
+export const stateBadge = (state) => badge(state.replace('_', ' '), TONES[state] ?? 'off', undefined);
+
+/** @type {(job: Summary) => Element} */
+export function progress({ kind, done, count }) {
+  const text = `${done} of ${count} ${kind === 'service' ? 'up to date' : 'succeeded'}`;
+  return h('span', { class: 'used' }, meter(done, count, { label: 'Progress', text }), h('small', {}, text));
+}
