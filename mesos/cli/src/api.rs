@@ -365,8 +365,11 @@ impl Api {
                 Err(cause(error).context(RequestError::Unreachable(format!("cannot reach {}", self.name()))))
             }
             Ok(Err(error)) => {
-                let hint =
-                    if url.starts_with("http:") { " (if it requires TLS, set MESOS_CONFIG)" } else { "" };
+                let hint = if url.starts_with("http:") {
+                    " (if it requires TLS, set MESOS_CONFIG)"
+                } else {
+                    " (after a TLS alert, check whether the certificate is revoked or expired)"
+                };
                 Err(anyhow::anyhow!("{}{hint}", cause(error))
                     .context(RequestError::NoResponse(format!("{} did not respond", self.name()))))
             }

@@ -130,16 +130,10 @@ impl Api {
     async fn act(self, request: Request) -> Outcome {
         let invalid = |error: serde_json::Error| Response::bad_request(format!("invalid request: {error}"));
         let body = Some(request.body.trim_ascii()).filter(|body| !body.is_empty()).unwrap_or(b"{}");
-        let action =
-            json!({ parameter(&request, "action"): serde_json::from_slice::<Value>(body).map_err(invalid)? })
-                .to_string();
-        self.change(
-            &request,
-            parameter(&request, "name"),
-            serde_json::from_str(&action).map_err(invalid)?,
-            &action,
-        )
-        .await
+        let (action, arguments) =
+            (parameter(&request, "action"), Value::Object(serde_json::from_slice(body).map_err(invalid)?));
+        let change = serde_json::from_value(json!({ &action: arguments })).map_err(invalid)?;
+        self.change(&request, parameter(&request, "name"), change, &format!("{action} {arguments}")).await
     }
 
     async fn change(self, request: &Request, name: String, change: Change, action: &str) -> Outcome {

@@ -42,6 +42,9 @@ impl Flags {
             (None, Some(quorum)) if quorum != "1" => return Err("--quorum requires --zk".to_owned()),
             _ => {}
         }
+        if flags.get("default_user").is_some_and(|user| user.trim().is_empty()) {
+            return Err("--default_user must not be empty".to_owned());
+        }
         if flags.get("credential").is_some() && flags.get("authenticate_http_readwrite").is_none() {
             return Err(
                 "--credential requires --authenticate_http_readwrite, or anyone could run tasks with it"

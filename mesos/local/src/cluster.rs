@@ -194,6 +194,8 @@ async fn listen(address: SocketAddr, prepare: fn(NodeBuilder) -> NodeBuilder) ->
 async fn agent(options: &Options, master: SocketAddr, number: usize) -> Result<(Node, Agent), StartError> {
     let node = listen(SocketAddr::new(options.ip, 0), Agent::prepare).await?;
     let work_dir = options.work_dir.join(format!("agent-{number}"));
+    // The port changes with each start, which requires a new agent ID. Recovery reports a link that remains.
+    let _ = mesos_os::remove_alias(&work_dir.join("meta/slaves/latest"));
     let count = PORTS_PER_AGENT.min((PORTS_END - PORTS_BEGIN) / options.agents);
     let begin = PORTS_BEGIN + (number - 1) * count;
     let ports = format!("ports:[{begin}-{}]", begin + count - 1);

@@ -60,6 +60,7 @@ pub(crate) async fn local(flags: LocalFlags, directory: &mut Option<Temporary>) 
         }
         None => directory.insert(Temporary::make()?).path().to_owned(),
     };
+    let _lock = crate::work_dir::lock(&work_dir)?;
     let mut options = Options::new(work_dir);
     options.agents = flags.agents;
     options.ip = flags.ip;

@@ -39,8 +39,8 @@ fn plan_rejects_invalid_and_oversized_jobs() {
     assert_eq!(shell.json("job plan web.toml")["fits"], true);
     shell.output("quota set small --limit cpus:0.2");
     for (line, error) in [
-        ("resources.cpus = 1000", "room for 0 of 1 instances: not enough cpus on 1 agent"),
-        ("role = 'small'\ncount = 3", "room for 2 of 3 instances: the quota of role 'small'"),
+        ("resources.cpus = 1000", "capacity for 0 of 1 instances: not enough cpus on 1 agent"),
+        ("role = 'small'\ncount = 3", "capacity for 2 of 3 instances: the quota of role 'small'"),
         ("cont = 1", "web.toml: line 5: cont: unknown key; did you mean 'count'?"),
     ] {
         write(&shell, "web", &[SERVICE, line]);

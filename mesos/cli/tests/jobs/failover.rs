@@ -3,7 +3,7 @@
 use mesos_testing::{ZooKeeper, free_port};
 
 use super::{SERVICE, running, write};
-use crate::harness::{Cluster, Daemon, Shell, get, until};
+use crate::harness::{Cluster, Daemon, Scratch, Shell, get, until};
 
 fn serve(shell: &Shell<'_>, port: u16, flags: &str) -> Daemon {
     let command =
@@ -42,4 +42,29 @@ fn standby_takes_over_without_restarting_a_task() {
     shell.output(&format!("job scale web 3 {option}"));
     assert_eq!(running(&shell, &format!("web {option}"), "task_id")[..2], before);
     assert_eq!(shell.rows("tasks --all").len(), 3);
+}
+
+#[test]
+fn local_cluster_keeps_its_jobs_and_volumes_in_its_work_directory() {
+    let (scratch, port) = (Scratch::new(), free_port());
+    let shell = Shell { scratch: &scratch, master: &format!("127.0.0.1:{port}") };
+    write(
+        &shell,
+        "count",
+        &[
+            "kind = 'batch'",
+            "role = 'db'",
+            "command = 'echo >> data/a; wc -l < data/a'",
+            "volumes = [{ path = 'data', size = 8 }]",
+        ],
+    );
+    for (command, expected) in [("job apply count.toml", "1"), ("job restart count", "2")] {
+        let mut local =
+            Daemon::spawn(&scratch, expected, shell.command(&format!("local --port={port} --work_dir=work")));
+        local.until_printed("the cluster", |output| output.find("ready"));
+        shell.output(command);
+        assert_eq!(shell.output("job logs count").trim(), expected);
+        local.signal(nix::sys::signal::Signal::SIGTERM);
+        assert!(local.wait().success());
+    }
 }

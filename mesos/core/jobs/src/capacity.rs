@@ -62,7 +62,7 @@ impl Host {
         }
         for _ in 0..spec.placement.max_per_agent.unwrap_or(u32::MAX) {
             let Some(&index) = unplaced.last() else { return Ok(()) };
-            self.claim(&Request { spec, index, used: &BTreeSet::new(), principal: &None })?;
+            self.claim(&Request { spec, index, serial: 0, used: &BTreeSet::new(), principal: &None })?;
             unplaced.pop();
         }
         Err(AGENT_LIMIT.to_owned())

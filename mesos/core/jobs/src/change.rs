@@ -57,7 +57,7 @@ pub enum Error {
     #[error("there is no job '{}'", .0.escape_debug())]
     NotFound(String),
     /// The caller lacks a permission.
-    #[error("not authorized to manage jobs with user '{user}' and role '{role}', or their volumes")]
+    #[error("not authorized to manage jobs with user '{user}' and role '{role}'; see 'mesos security can'")]
     Forbidden {
         /// The job's user.
         user: String,
@@ -123,7 +123,7 @@ impl Scheduler {
             }
             Change::Release { instance } => job.release(instance, now)?,
         }
-        self.subscription.retry_rejected_roles();
+        self.subscription.retry_role(&job.spec().role);
         Ok(job.header.rollout.clone())
     }
 
@@ -187,7 +187,7 @@ impl Scheduler {
             )?;
             require(
                 keeps_volumes(job.spec(), &spec),
-                "the role of a job with local volumes, and their size, cannot be changed",
+                "volumes: the size and role of a local volume cannot change; use another path",
             )?;
         }
         self.check_limits(&spec).map(|()| Arc::new(spec))
@@ -250,7 +250,7 @@ impl Job {
 
     fn release(&mut self, index: u32, now: Time) -> Result<(), Error> {
         let is_idle = self.instances.iter().all(|(key, it)| key.index != index || it.tasks.is_empty());
-        require(is_idle, &format!("instance {index} has a task"))?;
+        require(is_idle, &format!("instance {index} has a task: stop the job first"))?;
         let instance = self.instances.get_mut(&Key::permanent(index)).filter(|it| it.pin.is_some());
         let instance =
             instance.ok_or_else(|| Error::Invalid(format!("instance {index} has no local volume")))?;

@@ -13,6 +13,9 @@ use crate::spec::{Spec, Volume};
 
 pub(crate) const AGENT_LIMIT: &str = "max_per_agent is reached";
 
+/// The number of free ports among which new tasks rotate.
+const PORTS_ROTATED: u64 = 1000;
+
 /// How long before its maintenance an agent is vacated.
 const MAINTENANCE_LEAD: Duration = Duration::from_mins(10);
 
@@ -44,6 +47,8 @@ pub(crate) struct Claim {
 pub(crate) struct Request<'a> {
     pub(crate) spec: &'a Spec,
     pub(crate) index: u32,
+    /// Varies the port, so that a client with a stale endpoint is unlikely to reach another task.
+    pub(crate) serial: u64,
     /// The volumes that already hold data.
     pub(crate) used: &'a BTreeSet<String>,
     pub(crate) principal: &'a Option<String>,
@@ -104,7 +109,7 @@ impl Host {
         }
         let (any, fixed): (Vec<_>, Vec<_>) = request.spec.ports.iter().partition(|(_, number)| **number == 0);
         for (name, number) in fixed.into_iter().chain(any) {
-            claim.add_port(&mut left, name, *number)?;
+            claim.add_port(&mut left, name, *number, request.serial)?;
         }
         self.resources = left;
         Ok(claim)
@@ -132,10 +137,14 @@ impl Claim {
         if missing.is_zero() { Ok(()) } else { Err(format!("not enough {name}")) }
     }
 
-    fn add_port(&mut self, left: &mut Resources, name: &str, number: u16) -> Result<(), String> {
+    fn add_port(&mut self, left: &mut Resources, name: &str, number: u16, serial: u64) -> Result<(), String> {
         let select = |source: &Resource| {
             let ranges = source.ranges()?;
-            let port = if number == 0 { ranges.iter().find(|port| *port > 0)? } else { number.into() };
+            let port = if number == 0 {
+                ranges.iter().nth(serial.checked_rem(ranges.count().min(PORTS_ROTATED))? as usize)?
+            } else {
+                number.into()
+            };
             let part = Resource::new("ports", Value::Ranges(Ranges::from_iter([port..=port]).into()));
             let part = v1::Resource { reservations: source.reservations().to_vec(), ..part.to_proto() };
             u16::try_from(port).ok().filter(|_| ranges.contains(port)).zip(Resource::from_proto(part).ok())
@@ -158,6 +167,9 @@ impl Claim {
     ) -> Result<(), String> {
         let id = volume.persistence_id(&request.spec.name, request.index);
         if let Some(existing) = left.iter().find(|it| it.persistence_id() == Some(&id)).cloned() {
+            if volume.size.is_some_and(|size| existing.scalar() < Some(Scalar::from_f64(size.0.into()))) {
+                return Err(format!("volume '{id}' exists with a smaller size"));
+            }
             left.remove(&existing);
             let mut attached = existing.to_proto();
             attached.disk.get_or_insert_default().volume = Some(mount(volume));
@@ -167,7 +179,7 @@ impl Claim {
         let size = volume
             .size
             .filter(|_| !request.used.contains(&id))
-            .ok_or_else(|| format!("volume '{id}' is not available"))?;
+            .ok_or_else(|| format!("volume '{id}' is not available to role '{}'", request.spec.role))?;
         let size = Scalar::from_f64(size.0.into());
         let mut disk = candidates(left, "disk")
             .into_iter()

@@ -1,6 +1,7 @@
 //! The assignment of pending instances to offers. No offer is held beyond one step.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
 
 use mesos_api::v1::offer::{Operation, operation};
 use mesos_api::v1::scheduler::Call;
@@ -18,7 +19,12 @@ use crate::scheduler::Step;
 /// The master offers declined resources earlier if they grow, or if the role is revived.
 const FILTER: Filters = Filters { refuse_seconds: Some(30.0) };
 
+/// How long an instance waits for an agent of its own if only some agents are offered.
+const SPREAD_TIMEOUT: Duration = Duration::from_secs(2);
+
 pub(crate) struct Offers {
+    /// The number of agents that have been offered during this subscription.
+    known_agents: usize,
     agents: Vec<Offered>,
     principal: Option<String>,
 }
@@ -37,7 +43,12 @@ struct Offered {
 }
 
 impl Offers {
-    pub(crate) fn new(offers: impl Iterator<Item = Offer>, principal: Option<String>, now: Time) -> Self {
+    pub(crate) fn new(
+        offers: impl Iterator<Item = Offer>,
+        known_agents: usize,
+        principal: Option<String>,
+        now: Time,
+    ) -> Self {
         let mut merged = BTreeMap::new();
         for mut offer in offers {
             let role = offer.allocation_info.take().and_then(|it| it.role).unwrap_or_default();
@@ -62,7 +73,7 @@ impl Offers {
             operations: Vec::new(),
             tasks: Vec::new(),
         });
-        Self { agents: agents.collect(), principal }
+        Self { known_agents, agents: agents.collect(), principal }
     }
 
     pub(crate) fn is_empty(&self) -> bool {
@@ -129,6 +140,10 @@ struct Group {
 struct Search {
     groups: Vec<Group>,
     shortage: Shortage,
+    /// Whether some known agents are not offered.
+    is_partial: bool,
+    /// Whether the current instance may wait for those.
+    may_wait: bool,
 }
 
 impl Search {
@@ -155,7 +170,9 @@ impl Search {
                 })),
             }
         }
-        Self { groups: groups.into_values().collect(), shortage }
+        let is_partial =
+            offers.agents.iter().filter(|it| it.role == version.spec.role).count() < offers.known_agents;
+        Self { groups: groups.into_values().collect(), shortage, is_partial, may_wait: false }
     }
 
     /// Claims resources on the least loaded agent of the least loaded group, or on the agent at `required`.
@@ -177,6 +194,9 @@ impl Search {
             });
             let (candidate, group) = best.min_by_key(|(candidate, group)| (group.current, *candidate))?;
             let Candidate { current, total, position } = candidate;
+            if current > 0 && required.is_none() && self.is_partial && self.may_wait {
+                return None;
+            }
             let claimed = match request.spec.placement.max_per_agent {
                 Some(limit) if total >= limit => Err(AGENT_LIMIT.to_owned()),
                 _ => agents[position].host.claim(request),
@@ -198,7 +218,7 @@ impl Search {
 
 impl Job {
     /// Launches as many pending instances as possible, and records the remaining demand.
-    pub(crate) fn place(&mut self, offers: &mut Offers, launches: &mut u64, now: Time) {
+    pub(crate) fn place(&mut self, offers: &mut Offers, launches: &mut u64, step: &mut Step) {
         let pending: Vec<_> =
             self.instances.iter().filter_map(|(key, it)| Some((*key, it.pending_since?))).collect();
         self.demand.clear();
@@ -208,11 +228,15 @@ impl Job {
                 if offers.is_empty() { Search::default() } else { Search::new(self, &version, offers) };
             let mut latest = None;
             for &(key, since) in run {
-                if let Some((position, claim)) = self.find(key.index, &version, &mut search, offers) {
+                search.may_wait = !step.has_reached(since + SPREAD_TIMEOUT);
+                if let Some((position, claim)) =
+                    self.find(key.index, *launches, &version, &mut search, offers)
+                {
                     *launches += 1;
-                    self.launch(key, *launches, &mut offers.agents[position], claim, now);
+                    self.launch(key, *launches, &mut offers.agents[position], claim, step.now);
                 } else {
-                    latest = latest.max(Some(since));
+                    // The later time revives the role, so that the agents that were passed over are offered again.
+                    latest = latest.max(Some(if search.may_wait { since } else { since + SPREAD_TIMEOUT }));
                 }
             }
             self.shortage = search.shortage.describe().or(self.shortage.take()).filter(|_| latest.is_some());
@@ -227,6 +251,7 @@ impl Job {
     fn find(
         &self,
         index: u32,
+        serial: u64,
         Version { spec, .. }: &Version,
         search: &mut Search,
         offers: &mut Offers,
@@ -247,8 +272,13 @@ impl Job {
             return None;
         }
         let none = BTreeSet::new();
-        let request =
-            Request { spec, index, used: pin.map_or(&none, |pin| &pin.used), principal: &offers.principal };
+        let request = Request {
+            spec,
+            index,
+            serial,
+            used: pin.map_or(&none, |pin| &pin.used),
+            principal: &offers.principal,
+        };
         search.claim(&mut offers.agents, &request, required)
     }
 

@@ -1,6 +1,6 @@
 //! The leader's state machine: events in, a log entry and effects out.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::mem::take;
 use std::time::Duration;
 
@@ -110,6 +110,7 @@ pub struct Scheduler {
     pub(crate) framework: FrameworkInfo,
     pub(crate) subscription: Subscription,
     offers: Vec<Offer>,
+    known_agents: BTreeSet<AgentId>,
     reconcile_at: Time,
     step: Step,
 }
@@ -133,6 +134,7 @@ impl Scheduler {
             framework,
             subscription: Subscription::default(),
             offers: Vec::new(),
+            known_agents: BTreeSet::new(),
             reconcile_at: now,
             step: Step::default(),
         }
@@ -145,6 +147,7 @@ impl Scheduler {
                 self.step.log(format!("subscribed as framework {id}"));
                 (self.state.identity.framework_id, self.reconcile_at) = (Some(id.value), now);
                 self.offers.clear();
+                self.known_agents.clear();
                 self.subscription.subscribed();
                 for job in self.state.jobs.values_mut() {
                     job.due = now;
@@ -214,14 +217,15 @@ impl Scheduler {
         self.connect(&mut step);
         step.is_subscribed = self.subscription.is_up;
         self.reconcile(&mut step);
+        self.known_agents.extend(self.offers.iter().map(|offer| offer.agent_id.clone()));
         let offers = take(&mut self.offers).into_iter().filter(|_| step.is_subscribed);
-        let mut offers = Offers::new(offers, self.framework.principal.clone(), now);
+        let mut offers = Offers::new(offers, self.known_agents.len(), self.framework.principal.clone(), now);
         let mut due = step.due;
         self.state.jobs.retain(|name, job| {
             if job.due <= now || !job.demand.is_empty() && !offers.is_empty() {
                 step.due = Time::MAX;
                 job.advance(&mut step);
-                job.place(&mut offers, &mut self.state.identity.launches, now);
+                job.place(&mut offers, &mut self.state.identity.launches, &mut step);
                 job.due = step.due;
                 entry.add_changes(name, job);
             }

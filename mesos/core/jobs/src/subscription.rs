@@ -52,20 +52,22 @@ impl Subscription {
         let requested = self.requested.take().unwrap_or_default();
         match Vec::from_iter(requested.difference(&self.accepted))[..] {
             [] => self.accepted.clear(),
-            [role] => drop(self.rejected.insert(role.clone(), (error.clone(), now + REJECTED_ROLE_DELAY))),
+            [role] => drop(self.rejected.insert(role.clone(), (error, now + REJECTED_ROLE_DELAY))),
             _ => self.is_probing = true,
         }
-        self.close(error, now);
+        self.close("subscribing again".to_owned(), now);
     }
 
-    pub(crate) fn retry_rejected_roles(&mut self) {
-        self.rejected.clear();
+    pub(crate) fn retry_role(&mut self, role: &str) {
+        self.rejected.remove(role);
     }
 
     /// Returns why a role cannot receive offers.
     pub(crate) fn problem(&self, role: &str) -> Option<String> {
         match self.rejected.get(role) {
-            Some((error, _)) => Some(format!("the master rejected the framework: {error}")),
+            Some((error, _)) => {
+                Some(format!("the master rejected the job server's principal or this role: {error}"))
+            }
             None => self.error.as_ref().map(|error| format!("not connected to the master: {error}")),
         }
     }

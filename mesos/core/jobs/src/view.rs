@@ -43,6 +43,8 @@ pub struct Status {
     pub versions: Vec<u64>,
     /// The framework of the tasks.
     pub framework_id: Option<String>,
+    /// Why the server cannot follow the tasks, in which case their states may be outdated.
+    pub warning: Option<String>,
     /// The recent runs, oldest first.
     pub runs: Vec<Run>,
     /// One row for each task, and for each instance that waits for one or has ended.

@@ -1,6 +1,6 @@
 //! Import of the LevelDB directory of an Apache Mesos replica.
 
-mod check;
+mod leveldb;
 #[cfg(test)]
 mod tests;
 
@@ -14,7 +14,6 @@ use mesos_api::internal::log as proto;
 use mesos_api::internal::log::record;
 use mesos_api::protobuf;
 use mesos_paxos::{Action, Change, Metadata, Status};
-use rusty_leveldb::{DB, LdbIterator};
 use tempfile::TempDir;
 use tracing::info;
 
@@ -23,7 +22,7 @@ use crate::storage::{Mark, Storage, StorageError};
 
 /// Directory that the LevelDB files are moved to after the import, so that the stale data is not used again.
 const KEPT: &str = "leveldb";
-/// Working directory for reading the LevelDB and building the new store.
+/// Working directory for building the new store.
 const WORK: &str = "import";
 /// Name of the new store until the old files have been moved. It takes effect once [`CURRENT`] is gone, so a
 /// crash never leaves both a LevelDB and segments. If both exist, Mesos has run since the import.
@@ -79,7 +78,7 @@ pub(crate) fn preview(directory: &Path) -> Result<Option<TempDir>, StorageError>
 pub fn check_leveldb(directory: &Path) -> Result<(), String> {
     let exists =
         must_be_unused(directory).and_then(|()| has_leveldb(directory)).map_err(|error| error.to_string())?;
-    if exists { check::database(&Directory::new(directory)) } else { Ok(()) }
+    if exists { leveldb::read(&Directory::new(directory)).map(drop) } else { Ok(()) }
 }
 
 fn failed(directory: &Path, reason: impl ToString) -> StorageError {
@@ -99,7 +98,7 @@ fn has_leveldb(directory: &Path) -> Result<bool, StorageError> {
              it",
         )),
         (false, false) if has("MANIFEST-") && !has(IMPORTED) => {
-            Err(failed(directory, check::corrupt(CURRENT, "it is missing")))
+            Err(failed(directory, leveldb::corrupt(CURRENT, "it is missing")))
         }
         (leveldb, _) => Ok(leveldb),
     }
@@ -139,27 +138,12 @@ fn belongs(path: &Path) -> bool {
 
 /// Builds a store in `work` and returns the number of records.
 fn convert(directory: &Path, work: &Path) -> Result<usize, String> {
-    // Work on a copy, because opening a LevelDB modifies it.
-    let copy = Directory::new(work.join("copy"));
-    for file in files(directory).map_err(|error| error.to_string())? {
-        // Old LevelDB versions name their tables `.sst`.
-        let name = file.file_name().unwrap_or_default().to_string_lossy().replace(".sst", ".ldb");
-        let copied = fs::read(&file).and_then(|contents| copy.write(&name, &contents));
-        copied.map_err(|error| format!("failed to copy '{}': {error}", file.display()))?;
-    }
-    check::database(&copy)?;
-    write(&work.join("copy"), Arc::new(Directory::new(work)))
-}
-
-/// Writes all records of a LevelDB to a single-segment store.
-fn write(source: &Path, disk: Arc<dyn Disk>) -> Result<usize, String> {
-    let options = rusty_leveldb::Options { create_if_missing: false, ..Default::default() };
-    let mut database = DB::open(source, options).map_err(|error| error.to_string())?;
-    let mut records = database.new_iter().map_err(|error| error.to_string())?;
-    let mut storage = Storage::open_single(disk).map_err(|error| error.to_string())?;
+    let entries = leveldb::read(&Directory::new(directory))?;
+    fs::create_dir_all(work).map_err(|error| error.to_string())?;
+    let mut storage =
+        Storage::open_single(Arc::new(Directory::new(work))).map_err(|error| error.to_string())?;
     let (mut count, mut changes) = (0, Vec::new());
-    while records.advance() {
-        let Some((key, value)) = records.current() else { break };
+    for (key, value) in entries.into_pairs() {
         let key = String::from_utf8_lossy(&key).into_owned();
         push(&value, &mut changes).map_err(|reason| format!("failed to read record '{key}': {reason}"))?;
         count += 1;

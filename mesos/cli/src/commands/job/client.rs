@@ -8,11 +8,15 @@ use mesos_daemon::requests::encode;
 use mesos_job_server::DEFAULT_PORT;
 use mesos_jobs::view::Status;
 use serde::de::DeserializeOwned;
+use tokio::time::{sleep, timeout};
 
 use crate::api::{Api, NotFound, RequestError, retry_without_leader};
 use crate::args::job::Server;
 
 const ROLE: &str = "job server";
+/// How long to wait for a server when there is another candidate.
+const SEARCH_TIMEOUT: Duration = Duration::from_secs(5);
+const PROBE_INTERVAL: Duration = Duration::from_millis(200);
 
 pub(super) struct Client {
     servers: Vec<Api>,
@@ -25,9 +29,9 @@ impl Client {
         let mut servers: Vec<_> = server.iter().cloned().map(api).collect();
         if servers.is_empty() {
             let address = master.master.address(master.timeout).await?;
-            let embedded = api(address.clone());
-            let is_embedded = embedded.probe(&address.url("/jobs/health")).await == Some(StatusCode::OK);
-            servers.push(if is_embedded { embedded } else { api(address.with_port(DEFAULT_PORT)) });
+            let candidates = [api(address.clone()), api(address.with_port(DEFAULT_PORT))];
+            let found = timeout(SEARCH_TIMEOUT, first_healthy(&candidates)).await;
+            servers.push(found.unwrap_or(&candidates[1]).clone());
         }
         Ok(Self { servers, timeout: master.timeout })
     }
@@ -59,15 +63,25 @@ impl Client {
         Ok(String::from_utf8(response?)?)
     }
 
+    async fn send(&self, server: &Api, method: &Method, path: &str, body: &str) -> Result<Vec<u8>> {
+        let limit =
+            if method == Method::GET && self.servers.len() > 1 { SEARCH_TIMEOUT } else { Duration::MAX };
+        let sent =
+            timeout(limit, server.send_to_leader(method.clone(), path, &HeaderMap::new(), body.as_bytes()))
+                .await;
+        let (leader, response) =
+            sent.map_err(|_| RequestError::NoLeader("the job server did not respond".to_owned()))??;
+        leader.read(response).await
+    }
+
     /// Goes on to the next server only if that cannot repeat a change.
     async fn try_each(&self, method: &Method, path: &str, body: &str) -> Result<Vec<u8>> {
         let mut failure = anyhow!("no job server is configured");
         for server in &self.servers {
-            let error =
-                match server.send_to_leader(method.clone(), path, &HeaderMap::new(), body.as_bytes()).await {
-                    Ok((leader, response)) => return leader.read(response).await,
-                    Err(error) => error,
-                };
+            let error = match self.send(server, method, path, body).await {
+                Ok(response) => return Ok(response),
+                Err(error) => error,
+            };
             match (error.downcast_ref(), failure.downcast_ref()) {
                 (Some(RequestError::Unreachable(_)), Some(RequestError::NoLeader(_))) => {}
                 (Some(RequestError::Unreachable(_) | RequestError::NoLeader(_)), _) => failure = error,
@@ -75,6 +89,18 @@ impl Client {
             }
         }
         Err(failure)
+    }
+}
+
+/// Keeps trying, because `mesos local &` may still be starting.
+async fn first_healthy(candidates: &[Api]) -> &Api {
+    loop {
+        for api in candidates {
+            if api.probe(&api.url("/jobs/health")).await == Some(StatusCode::OK) {
+                return api;
+            }
+        }
+        sleep(PROBE_INTERVAL).await;
     }
 }
 

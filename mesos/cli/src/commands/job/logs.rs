@@ -17,8 +17,12 @@ pub(super) async fn logs(args: Logs) -> Result<()> {
         .into_iter()
         .filter(|it| it.index == args.instance && args.run.is_none_or(|run| run == it.run));
     let task = rows.rev().find_map(|it| it.task_id.filter(|_| !args.previous).or(it.previous_task_id));
-    let task =
-        task.with_context(|| format!("instance {} has no such task; see 'mesos job status'", args.instance))?;
+    let task = task.with_context(|| {
+        format!(
+            "instance {} does not exist or has not started such a task; see 'mesos job status'",
+            args.instance
+        )
+    })?;
     let place = SandboxArgs { master: args.job.server.master, framework: status.framework_id, task };
     let file = if args.stderr { "stderr" } else { "stdout" };
     if !args.job.server.json {

@@ -34,16 +34,19 @@ pub(super) async fn plan(args: &File) -> Result<()> {
         match &free.shortage {
             _ if !fits => {}
             Some(shortage) if free.instances < plan.start => line(&plain(&format!(
-                "it fits, but there is room for only {} more now: {shortage}",
+                "it fits, but there is capacity for only {} more now: {shortage}",
                 free.instances
             )))?,
+            Some(_) if free.instances == 0 && plan.replace > 0 && spec.kind == Kind::Service => {
+                line("it fits only if old tasks stop first, which update.min_healthy must allow")?;
+            }
             _ => line("it fits")?,
         }
     }
     if !fits {
         let shortage = plain(&total.shortage.unwrap_or_default());
         bail!(
-            "the job can never fit on these agents, which have room for {} of {} instances: {shortage}",
+            "the job can never fit on these agents, which have capacity for {} of {} instances: {shortage}",
             total.instances,
             spec.count
         );

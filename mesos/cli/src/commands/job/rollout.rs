@@ -47,6 +47,9 @@ impl Submission<'_> {
     async fn send(&self, path: &str, body: &str) -> Result<()> {
         let client = Client::new(self.server).await?;
         let rollout: Rollout = client.post(path, body).await?;
+        if !rollout.state.is_active() {
+            note("the job is unchanged");
+        }
         if self.detach {
             return self.report(&json!(rollout), &format!("{}: the change is stored", self.job));
         }
@@ -61,6 +64,12 @@ impl Submission<'_> {
         };
         self.report(&json!(status.summary), &headline(&status))?;
         let error = plain(status.summary.rollout.error.as_deref().unwrap_or_default());
+        if status.summary.rollout.failures > 0 && !error.is_empty() {
+            note(&format!(
+                "for a failed task's output, run 'mesos job logs {} --previous --stderr'",
+                self.job
+            ));
+        }
         match status.summary.rollout.state {
             RolloutState::Succeeded => Ok(()),
             RolloutState::RolledBack => {

@@ -55,6 +55,7 @@ pub(super) async fn status(args: &Named) -> Result<Vec<u8>> {
         Vec::from_iter(status.versions.iter().map(u64::to_string)).join(", ")
     );
     text.extend(status.summary.rollout.error.iter().map(|error| format!("last error: {}\n", plain(error))));
+    text.extend(status.warning.iter().map(|warning| format!("warning: {}\n", plain(warning))));
     if !status.runs.is_empty() {
         let rows = status.runs.iter().map(|run| {
             [

@@ -43,12 +43,17 @@ impl Spec {
                     .map_err(|error| syntax(toml_line(text, &error), error.message().to_owned()))?,
             )
         };
-        spec.map_err(|(field, problem)| FileError { line: line_of(text, &field), field, problem })
+        spec.map_err(|(field, problem)| {
+            // serde quotes a value of the wrong type.
+            let hidden = problem.rsplit_once(", expected ").filter(|_| field.starts_with("secrets"));
+            let problem = hidden.map(|(_, expected)| format!("expected {expected}")).unwrap_or(problem);
+            FileError { line: line_of(text, &field), field, problem }
+        })
     }
 }
 
 fn is_json(text: &str) -> bool {
-    text.trim_start().starts_with('{')
+    text.trim_start().starts_with(['{', '/'])
 }
 
 fn from_toml(document: &Value) -> Result<Spec, Problem> {
@@ -74,7 +79,10 @@ fn message(error: &serde_json::Error) -> String {
     let text = text.rsplit_once(" at line ").map_or(&*text, |(start, _)| start);
     let mut names = text.split('`').skip(1).step_by(2);
     let unknown = names.next().filter(|_| text.starts_with("unknown "));
-    if let Some(nearest) = unknown.and_then(|name| stout::flags::nearest(&name.to_lowercase(), names)) {
+    if let Some(nearest) = unknown.and_then(|name| {
+        stout::flags::nearest(&name.to_lowercase(), names.clone())
+            .or_else(|| names.find(|it| name.starts_with(it)))
+    }) {
         let what = if text.starts_with("unknown field") { "key" } else { "value" };
         return format!("unknown {what}; did you mean '{nearest}'?");
     }

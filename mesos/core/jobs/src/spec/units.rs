@@ -73,7 +73,7 @@ impl<'de> Deserialize<'de> for Size {
         };
         let valid =
             megabytes.filter(|it| (0.0..=u32::MAX.into()).contains(it)).map(|it| Self(it.ceil() as u32));
-        valid.ok_or_else(|| Error::custom(r#"expected a size such as "512MB" or "2GB""#))
+        valid.ok_or_else(|| Error::custom(r#"expected a size in MB, GB or TB, such as "512MB" or "2GB""#))
     }
 }
 

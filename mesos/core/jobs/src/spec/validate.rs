@@ -122,7 +122,7 @@ impl Spec {
         check(
             host_path.is_some() || !path.contains('/'),
             ".path",
-            "expected the name of a directory in the sandbox",
+            "expected the name of a directory in the sandbox, without '/'",
         )?;
         let is_same = |other: &Volume| other.path == *path || name.is_some() && other.name == *name;
         check(!self.volumes.iter().take(index).any(is_same), "", "has the path or name of another volume")?;
@@ -169,7 +169,7 @@ impl Spec {
         require(
             self.restart.delay <= self.restart.max_delay,
             "restart.delay",
-            "must be at most restart.max_delay",
+            "must be at most restart.max_delay, which defaults to 1m",
         )?;
         require(is_service || update == Update::default(), "update", "applies only to a service")?;
         require(update.parallel != Some(0), "update.parallel", POSITIVE)?;
@@ -190,7 +190,15 @@ impl Spec {
 }
 
 fn validate_schedule(schedule: &Schedule) -> Result<(), Problem> {
-    schedule.pattern().map_err(|problem| ("schedule.cron".to_owned(), problem))?;
+    schedule.pattern().map_err(|problem| {
+        (
+            "schedule.cron".to_owned(),
+            format!(
+                "{} (expected minute 0-59, hour 0-23, day 1-31, month 1-12, weekday 0-7)",
+                problem.trim_end_matches('.')
+            ),
+        )
+    })?;
     require(
         schedule.zoned(0).is_some(),
         "schedule.time_zone",

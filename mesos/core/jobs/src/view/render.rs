@@ -29,6 +29,7 @@ impl Scheduler {
             summary: job.summary(),
             spec: job.spec().redacted(),
             versions,
+            warning: self.subscription.problem(&job.spec().role),
             framework_id: self.state.identity.framework_id.clone(),
             runs: job.header.runs.clone(),
             instances: listed.flat_map(|(key, instance)| self.rows(job, *key, instance, now)).collect(),
@@ -103,6 +104,15 @@ impl Scheduler {
                 "backoff",
                 Some(format!("retrying in {}s after {message}", (at.max(now) - now).as_secs() + 1)),
             )),
+            _ if instance.pending_since.is_some() && instance.is_healthy() && job.shortage.is_some() => {
+                Some(row(
+                    "pending",
+                    Some(format!(
+                        "{}; the old task stops first only if update.min_healthy allows it",
+                        self.obstacle(job, key)
+                    )),
+                ))
+            }
             _ if instance.pending_since.is_some() => Some(row("pending", Some(self.obstacle(job, key)))),
             _ => instance.tasks.is_empty().then(|| row("stopped", None)),
         };

@@ -11,6 +11,8 @@ fn error_names_the_line_and_field() {
         ("cuont = 3", "line 3: cuont: unknown key; did you mean 'count'?"),
         ("[resources]\ncpu = 1", "line 4: resources.cpu: unknown key; did you mean 'cpus'?"),
         ("kind = 'servce'", "line 3: kind: unknown value; did you mean 'service'?"),
+        ("resources.memory = 1", "line 3: resources.memory: unknown key; did you mean 'mem'?"),
+        ("secrets.A = 'hidden'", "line 3: secrets.A: expected a table"),
         ("count = ", "line 3: "),
         ("name = 'b'", "line 3: duplicate key"),
         ("count = -1", "line 3: count: invalid value: integer '-1', expected a whole number"),

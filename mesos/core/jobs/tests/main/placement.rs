@@ -38,6 +38,19 @@ fn instance_waits_for_its_volume_until_it_is_released() {
     harness.run(1);
     harness.fail_over(0).run(100);
     assert_eq!((&*harness.placement(), &*harness.reason()), ("b", "waiting for volume 'job.0.data' on a"));
-    harness.change(Change::Release { instance: 0 }).run(1);
+    harness.change(Change::Release { instance: 0 }).run(3);
     assert_eq!(harness.placement(), "b b");
+}
+
+#[test]
+fn instance_waits_briefly_for_an_agent_that_is_offered_elsewhere() {
+    for (seconds, expected) in [(1, "a b"), (3, "a a")] {
+        let mut harness = Harness::new(&["a", "b"]);
+        harness.apply("command = 'one'").run(1);
+        let absent = harness.agents.pop_last();
+        harness.change(Change::Scale { count: 2 }).run(seconds);
+        harness.agents.extend(absent);
+        harness.run(1);
+        assert_eq!(harness.placement(), expected);
+    }
 }

@@ -134,7 +134,7 @@ fn role_that_the_master_denies_affects_only_its_own_job() {
     harness.apply("command = 'one'; role = 'denied'").run(5);
     assert_eq!(
         (harness.tasks.len(), &*harness.reason()),
-        (1, "the master rejected the framework: Not authorized")
+        (1, "the master rejected the job server's principal or this role: Not authorized")
     );
 }
 

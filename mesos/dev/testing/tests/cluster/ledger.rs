@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use mesos_api::internal::StatusUpdate;
-use mesos_api::v1::task_status::Source;
+use mesos_api::v1::task_status::{Reason, Source};
 use mesos_api::v1::{AgentId, FrameworkId, TaskState};
 use mesos_cluster::{Snapshot, is_terminal};
 use parking_lot::Mutex;
@@ -96,7 +96,9 @@ impl Ledger {
             return;
         }
         assert!(!entry.delivered.contains(&uuid), "{state:?} of {task} was redelivered after a later update");
-        assert!(!entry.ended, "{task} terminated as {:?} but is now {state:?}", entry.state);
+        // An agent cannot checkpoint the update of a task that it does not know, so a restart can repeat it.
+        let is_repeated = state == entry.state && update.status.reason() == Reason::Reconciliation;
+        assert!(!entry.ended || is_repeated, "{task} terminated as {:?} but is now {state:?}", entry.state);
         if update.status.source() == Source::Executor {
             let next = entry.created.iter().find(|created| !entry.delivered.contains(created));
             assert_eq!(Some(&uuid), next, "{state:?} of {task} is not the executor's next update");

@@ -1,6 +1,7 @@
 use std::collections::BTreeMap;
 
 use mesos_paxos::Value;
+use rusty_leveldb::DB;
 
 use super::*;
 use crate::offline;
@@ -102,7 +103,7 @@ fn corruption_of_any_leveldb_file_is_detected() {
             let mut corrupt = whole.clone();
             corrupt[at] ^= 0x10;
             fs::write(&file, corrupt).unwrap();
-            assert!(check::database(&Directory::new(directory.path())).is_err(), "byte {at} of {name}");
+            assert!(leveldb::read(&Directory::new(directory.path())).is_err(), "byte {at} of {name}");
         }
         let corrupt = import_leveldb(directory.path()).unwrap_err();
         fs::remove_file(&file).unwrap();

@@ -1,9 +1,9 @@
-//! Integrity check of a LevelDB.
+//! A strict reader of LevelDB.
 //!
-//! The crate that reads LevelDB silently skips corrupt data, and a replica that has lost data must not vote.
+//! `rusty-leveldb` skips some corrupt data and panics on other, and a replica that has lost data must not vote.
 //! The formats are specified in LevelDB's `doc/log_format.md` and `doc/table_format.md`.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Display;
 
 use libprocess::disk::Disk;
@@ -26,8 +26,8 @@ pub(super) fn corrupt(file: &str, why: impl Display) -> String {
     )
 }
 
-/// Checks the files that the database references. A crash may have left others partly written.
-pub(super) fn database(disk: &dyn Disk) -> Result<(), String> {
+/// Reads the files that the database references. A crash may have left others partly written.
+pub(super) fn read(disk: &dyn Disk) -> Result<Entries, String> {
     let read = |name: &str| disk.read(name).map_err(|error| corrupt(name, error));
     let records = |name: &str| {
         journal(&read(name)?).map_err(|at| corrupt(name, format!("invalid record at byte {at}")))
@@ -38,24 +38,33 @@ pub(super) fn database(disk: &dyn Disk) -> Result<(), String> {
     for edit in records(name)? {
         manifest.apply(&edit).ok_or_else(|| corrupt(name, "invalid manifest record"))?;
     }
-    for (_, number) in manifest.tables {
-        let name = format!("{number:06}.ldb");
-        table(&read(&name)?).ok_or_else(|| corrupt(&name, "invalid block"))?;
-    }
+    let first_journal = manifest.journal.ok_or_else(|| corrupt(name, "it names no journal"))?;
     let names = disk.list("").map_err(|error| error.to_string())?;
-    let numbers = names.iter().filter_map(|name| name.strip_suffix(".log")?.parse::<usize>().ok());
-    let later = numbers.filter(|number| *number > manifest.journal);
-    for number in later.chain((manifest.journal > 0).then_some(manifest.journal)) {
-        records(&format!("{number:06}.log"))?;
+    let mut entries = Entries::default();
+    for (_, number) in manifest.tables {
+        // Old LevelDB versions name their tables `.sst`.
+        let name = Some(format!("{number:06}.sst"))
+            .filter(|it| names.contains(it))
+            .unwrap_or(format!("{number:06}.ldb"));
+        entries.add_table(&read(&name)?).ok_or_else(|| corrupt(&name, "invalid block"))?;
     }
-    Ok(())
+    let numbers = names.iter().filter_map(|name| name.strip_suffix(".log")?.parse::<usize>().ok());
+    let later = numbers.filter(|number| *number > first_journal);
+    for number in later.chain((first_journal > 0).then_some(first_journal)) {
+        let name = format!("{number:06}.log");
+        records(&name)?
+            .iter()
+            .try_for_each(|batch| entries.add_batch(batch))
+            .ok_or_else(|| corrupt(&name, "invalid write batch"))?;
+    }
+    Ok(entries)
 }
 
 /// The files that the database references.
 #[derive(Default)]
 struct Manifest {
     /// The first journal whose contents are not yet in the tables.
-    journal: usize,
+    journal: Option<usize>,
     /// The level and file number of each table.
     tables: BTreeSet<(usize, usize)>,
 }
@@ -68,7 +77,7 @@ impl Manifest {
             let (numbers, texts) = match number(edit)? {
                 1 => (0, 1),
                 2 => {
-                    self.journal = number(edit)?;
+                    self.journal = Some(number(edit)?);
                     (0, 0)
                 }
                 3 | 4 | 9 => (1, 0),
@@ -87,8 +96,7 @@ impl Manifest {
                 number(edit)?;
             }
             for _ in 0..texts {
-                let length = number(edit)?;
-                edit.split_off(..length)?;
+                text(edit)?;
             }
         }
         Some(())
@@ -97,6 +105,11 @@ impl Manifest {
 
 fn number(bytes: &mut &[u8]) -> Option<usize> {
     prost::decode_length_delimiter(bytes).ok()
+}
+
+fn text<'a>(bytes: &mut &'a [u8]) -> Option<&'a [u8]> {
+    let length = number(bytes)?;
+    bytes.split_off(..length)
 }
 
 fn checksum(bytes: &[u8]) -> [u8; 4] {
@@ -156,20 +169,61 @@ fn is_torn_write(rest: &[u8], remaining: usize) -> bool {
         && (HEAD..rest.len()).all(|at| fragment(&rest[at..]).is_none())
 }
 
-/// Verifies all blocks of a table.
-fn table(contents: &[u8]) -> Option<()> {
-    let mut footer = contents.last_chunk::<FOOTER>()?.strip_suffix(&MAGIC)?;
-    // The filter index, then the data index.
-    for _ in 0..2 {
-        let index = block(contents, &mut footer)?;
-        let (rest, restarts) = index.split_last_chunk()?;
-        let restarts = (u32::from_le_bytes(*restarts) as usize).checked_mul(4)?;
-        let entries = &mut rest.get(..rest.len().checked_sub(restarts)?)?;
-        while !entries.is_empty() {
-            let (_shared, key, value) = (number(entries)?, number(entries)?, number(entries)?);
-            entries.split_off(..key)?;
-            block(contents, &mut entries.split_off(..value)?)?;
+/// The latest sequence number and value of each key. A deleted key has no value.
+#[derive(Default)]
+pub(super) struct Entries(BTreeMap<Vec<u8>, (u64, Option<Vec<u8>>)>);
+
+impl Entries {
+    const DELETION: u8 = 0;
+    const VALUE: u8 = 1;
+
+    /// Returns the keys and values in the order of the keys.
+    pub(super) fn into_pairs(self) -> impl Iterator<Item = (Vec<u8>, Vec<u8>)> {
+        self.0.into_iter().filter_map(|(key, (_, value))| Some((key, value?)))
+    }
+
+    fn add(&mut self, key: &[u8], sequence: u64, kind: u8, value: &[u8]) -> Option<()> {
+        let latest = self.0.entry(key.to_vec()).or_default();
+        if sequence >= latest.0 {
+            *latest = (sequence, (kind == Self::VALUE).then(|| value.to_vec()));
         }
+        matches!(kind, Self::DELETION | Self::VALUE).then_some(())
+    }
+
+    /// A batch has its first sequence number, a count, and the operations.
+    fn add_batch(&mut self, batch: &[u8]) -> Option<()> {
+        let (first, rest) = batch.split_first_chunk()?;
+        let (count, mut rest) = rest.split_first_chunk()?;
+        for index in 0..u32::from_le_bytes(*count) {
+            let (kind, key) = (*rest.split_off_first()?, text(&mut rest)?);
+            let value = if kind == Self::VALUE { text(&mut rest)? } else { &[] };
+            self.add(key, u64::from_le_bytes(*first).checked_add(index.into())?, kind, value)?;
+        }
+        rest.is_empty().then_some(())
+    }
+
+    fn add_table(&mut self, contents: &[u8]) -> Option<()> {
+        let mut footer = contents.last_chunk::<FOOTER>()?.strip_suffix(&MAGIC)?;
+        // The filter index, then the data index.
+        visit(&block(contents, &mut footer)?, |_, mut handle| block(contents, &mut handle).map(drop))?;
+        visit(&block(contents, &mut footer)?, |_, mut handle| {
+            visit(&block(contents, &mut handle)?, |key, value| {
+                let (key, tag) = key.split_last_chunk()?;
+                self.add(key, u64::from_le_bytes(*tag) >> 8, tag[0], value)
+            })
+        })
+    }
+}
+
+/// Calls `each` with the keys and values of a block. A key shares a prefix with the previous one.
+fn visit(block: &[u8], mut each: impl FnMut(&[u8], &[u8]) -> Option<()>) -> Option<()> {
+    let (rest, restarts) = block.split_last_chunk()?;
+    let restarts = (u32::from_le_bytes(*restarts) as usize).checked_mul(4)?;
+    let (entries, mut key) = (&mut rest.get(..rest.len().checked_sub(restarts)?)?, Vec::new());
+    while !entries.is_empty() {
+        let (shared, own, value) = (number(entries)?, number(entries)?, number(entries)?);
+        key = [key.get(..shared)?, entries.split_off(..own)?].concat();
+        each(&key, entries.split_off(..value)?)?;
     }
     Some(())
 }
