@@ -11,8 +11,9 @@ use crate::{Bars, Plan};
 type Pattern = fn(usize) -> String;
 
 /// The fraction of the agents that each framework accepts.
-const PATTERNS: [(&str, Pattern); 3] = [
+const PATTERNS: [(&str, Pattern); 4] = [
     ("90%", |framework| format!(".*[^{}]", framework % 10)),
+    ("50%", |framework| format!(".*[{}]", &"01234567890123"[framework % 10..][..5])),
     ("10%", |framework| format!(".*{}", framework % 10)),
     ("0.1%", |framework| format!(".*{framework:03}")),
 ];

@@ -16,8 +16,10 @@ use crate::ranking::Rank;
 use crate::roles::without;
 use crate::table::{AgentKey, FrameworkKey, Key, NodeKey, RoleKey};
 
-/// The number of frameworks that a walk can skip in the time of a scan.
+/// The number of frameworks that a walk can skip in the time of the shortest scan.
 const SKIPPED_MAX: usize = 16;
+/// The number of frameworks that a scan compares while a walk skips one.
+const SCANNED_PER_STEP: usize = 16;
 
 /// The frameworks that want offers in the second stage of one run.
 #[derive(Default)]
@@ -114,8 +116,11 @@ fn slot<T: Default>(list: &mut Vec<T>, key: impl Key) -> &mut T {
 }
 
 impl Run<'_> {
-    pub(super) fn has_many_exclusions(&self, agent: AgentKey) -> bool {
-        self.core.agents.get(agent).is_some_and(|agent| agent.excluded_by.len() > SKIPPED_MAX)
+    /// Returns the cost of a scan in steps of a walk, unless the agent has too few exclusions for one.
+    pub(super) fn scan_cost(&self, agent: AgentKey) -> Option<usize> {
+        let excluded = self.core.agents.get(agent)?.excluded_by.len();
+        (excluded > SKIPPED_MAX)
+            .then(|| self.core.wanting_offers.len().saturating_sub(excluded) / SCANNED_PER_STEP)
     }
 
     /// Offers an agent in fair order. The first framework usually takes it, so the others are sorted on demand.

@@ -27,7 +27,8 @@ pub(super) enum Scope {
 impl Run<'_> {
     /// Offers each agent to the open roles, lowest share first.
     pub(super) fn share(&mut self, visits: &mut [Visit]) {
-        let mut eligible = None;
+        // Each step by which a walk exceeds the cost of a scan selects the scan for one more agent.
+        let (mut eligible, mut scans) = (None, 0);
         for some in visits.chunks_mut(PREFETCH_BATCH) {
             self.prefetch(some);
             for visit in some {
@@ -39,17 +40,23 @@ impl Run<'_> {
                 let due = self.core.agents.get(visit.key).and_then(|agent| agent.round_robin.due());
                 let round = due.map(|round| self.offer_round_robin(visit, round));
                 let scope = match self.scope(visit) {
-                    Scope::All if self.has_many_exclusions(visit.key) => {
+                    Scope::All if scans > 0 && self.scan_cost(visit.key).is_some() => {
+                        scans -= 1;
                         let eligible = eligible.get_or_insert_with(|| Eligible::new(self));
                         self.share_with_eligible(visit, eligible);
                         Scope::Some(Vec::new())
                     }
-                    Scope::All => self.share_with_all(visit),
+                    Scope::All => {
+                        let mut steps = 0;
+                        let scope = self.share_with_all(visit, &mut steps);
+                        scans += self.scan_cost(visit.key).map_or(0, |cost| steps.saturating_sub(cost));
+                        scope
+                    }
                     some => some,
                 };
                 if let Scope::Some(roles) = scope {
                     for role in roles {
-                        self.share_with(visit, role);
+                        self.share_with(visit, role, &mut 0);
                     }
                 }
                 // The turn stays pending until some framework receives an offer.
@@ -88,11 +95,11 @@ impl Run<'_> {
 
     /// Walks over all roles while the agent has allocatable resources that any role can use. Returns the
     /// remaining scope.
-    fn share_with_all(&mut self, visit: &mut Visit) -> Scope {
+    fn share_with_all(&mut self, visit: &mut Visit, steps: &mut usize) -> Scope {
         let mut walk = self.core.roles.tree.walk();
         let mut scope = Scope::All;
         while let Some(role) = self.core.roles.tree.next(&mut walk) {
-            if self.share_with(visit, role) {
+            if self.share_with(visit, role, steps) {
                 scope = self.scope(visit);
                 if matches!(scope, Scope::Some(_)) {
                     break;
@@ -140,10 +147,11 @@ impl Run<'_> {
     }
 
     /// Offers an agent to a role's frameworks, and returns whether any received an offer.
-    fn share_with(&mut self, visit: &mut Visit, role: RoleKey) -> bool {
+    fn share_with(&mut self, visit: &mut Visit, role: RoleKey, steps: &mut usize) -> bool {
         let Some(mut cursor) = self.core.roles.open(role, &self.core.excluded) else { return false };
         let offers = self.offers.len();
         while let Some(framework) = self.core.roles.get(role).and_then(|role| role.next(&mut cursor)) {
+            *steps += 1;
             if self.offer_fair_part(visit, role, framework).is_break() {
                 break;
             }
