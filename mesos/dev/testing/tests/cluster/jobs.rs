@@ -106,8 +106,9 @@ async fn keep_changing(node: Node, server: Server, history: SharedHistory) {
                 1 + number % 3
             ),
             3 if api.is_none() => "name = 'api'\ncommand = 'serve'\ncount = 2".to_owned(),
+            // Without a health check, it would pass as healthy while a partition delays its failure.
             3 if api.is_some_and(|it| it.state == "running") => {
-                "name = 'api'\ncommand = 'fail'\ncount = 2".to_owned()
+                "name = 'api'\ncommand = 'fail'\ncount = 2\nhealth.command = 'fail'".to_owned()
             }
             _ => format!("name = 'idle-{number}'\ncommand = 'serve'\ncount = 0"),
         };
