@@ -2,14 +2,13 @@
 
 use std::time::Duration;
 
+use mesos_agent::AgentFlags;
 use mesos_api::internal::{KillTaskMessage, ShutdownExecutorMessage, ShutdownFrameworkMessage};
 use mesos_api::v1::{
     ExecutorId, FrameworkId, TaskId, TaskState,
     executor::event::Type,
     task_status::{Reason, Source},
 };
-
-use mesos_agent::AgentFlags;
 
 use crate::fixture::{
     Executor, Fixture, agent_pid, framework, paused, run, run_task, send_update, task, tests, until,
@@ -252,7 +251,10 @@ fn update_is_delayed_until_its_checkpoint_succeeds() {
         for _ in 0..3 {
             fixture.clock.advance(Duration::from_secs(1)).await;
         }
-        assert!(fixture.master.received.is_empty(), "the update was sent before it was checkpointed");
+        // The agent may have repeated its registration.
+        while let Ok((_, received)) = fixture.master.received.try_recv() {
+            assert!(matches!(received, Received::Register(_)), "{received:?} was sent before the checkpoint");
+        }
         std::fs::remove_dir(&file).unwrap();
         fixture.clock.advance(Duration::from_secs(1)).await;
         fixture.clock.resume();
