@@ -3,6 +3,7 @@
 use std::io;
 use std::sync::Arc;
 
+use libprocess::metrics::Described;
 use libprocess::{Failure, Node, NodeBuilder};
 use mesos_api::v1::{FrameworkInfo, Label, Labels};
 use mesos_auth::{Bundle, Credentials, Role};
@@ -19,6 +20,19 @@ use crate::{Flags, Parts, access, api, connection};
 
 /// The master's web UI links to the frameworks with this label.
 const LABEL: &str = "mesos.jobs";
+
+const METRICS: [Described; 2] = [
+    Described::gauge(
+        "jobs/log/recovered",
+        "mesos_jobs_log_recovered",
+        "1 once this job server's replica has recovered, 0 before.",
+    ),
+    Described::gauge(
+        "jobs/log/ensemble_size",
+        "mesos_jobs_log_replicas",
+        "Number of known replicas of the job log.",
+    ),
+];
 
 impl Flags {
     /// Sets the flags that follow from `--profile`, and checks those that depend on each other.
@@ -140,6 +154,7 @@ impl Flags {
             identity: peers.as_ref().map(|url| url.path().to_owned()),
             auto_initialize: true,
         };
+        node.metrics().describe(&METRICS);
         let log = Log::start(node, directory, network.clone(), options);
         if let Some(url) = peers {
             Group::start(node, url, self.zk_session_timeout)
