@@ -67,6 +67,12 @@ impl Pass<'_> {
         let is_obsolete =
             |task: &Task| !task.is_current(self.revision) && (is_replaced || !task.is_healthy());
         instance.stop(is_obsolete, self.spec.update.drain_delay.0, step);
+        // An update that supersedes another can leave two outdated tasks. The older one is the proven one.
+        let mut outdated =
+            instance.tasks.iter().filter(|task| task.is_healthy() && !task.is_current(self.revision));
+        if let Some(surplus) = outdated.nth(1).map(|task| task.id.clone()) {
+            instance.stop(|task| task.id == surplus, self.spec.update.drain_delay.0, step);
+        }
         instance.request_task(needs_task && (!self.spec.is_stateful() || instance.tasks.is_empty()), step);
     }
 }

@@ -144,3 +144,11 @@ fn purged_job_stays_removed() {
     harness.change(Change::Stop { purge: true }).run(10);
     assert_eq!((harness.fail_over(0).scheduler.list(&|_| true).len(), harness.tasks.len()), (0, 0));
 }
+
+#[test]
+fn superseded_update_leaves_one_task_when_the_next_one_fails() {
+    let mut harness = running(&["a"], 1);
+    harness.apply("command = 'two'").run(1);
+    assert_eq!(harness.apply("command = 'fail'; update.auto_rollback = false").run(30), 1);
+    assert_eq!(Vec::from_iter(harness.tasks.keys()), ["job.0.1"]);
+}
