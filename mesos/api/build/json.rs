@@ -179,8 +179,8 @@ fn read_field(field: &Field, bit: usize) -> String {
                 Kind::Enum(kind) => format!("optional_name::<{kind}>"),
                 _ => "optional".to_owned(),
             };
-            let store = format!("self.{} = value.map({path}::{variant})", field.rust);
-            format!("{{ let mut value = None; reader.{read}(&mut value)?; {store}; Ok(()) }}")
+            let store = format!("super::read::set_oneof({slot}, value.map({path}::{variant}))");
+            format!("{{ let mut value = None; reader.{read}(&mut value)?; {store} }}")
         }
         (Presence::Required, Kind::Enum(kind)) => {
             format!("reader.required_name::<{kind}>({slot}, &mut seen, {bit})")

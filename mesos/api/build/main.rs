@@ -36,7 +36,7 @@ fn main() -> Result<(), Box<dyn Error>> {
     patch::add_v0_fields(&mut files)?;
     let model = model::Model::new(&files, &diff)?;
     let mut config = prost_build::Config::new();
-    config.btree_map(["."]);
+    config.btree_map(["."]).prost_path("crate::protobuf::runtime");
     // These large and rare fields would otherwise add to the size of every `Resource`, `Operation`, `Task`
     // or `Call`.
     for field in [

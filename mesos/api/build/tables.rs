@@ -48,11 +48,9 @@ fn table(index: usize, message: &Message, model: &Model) -> String {
             // proto3 preserves unknown enum numbers.
             Kind::Enum(_) if matches!(field.presence, Presence::Implicit) => "Kind::Plain".to_owned(),
             Kind::Enum(path) => format!("Kind::Enum({})", numbers(path, model)),
-            Kind::Message(name) => match model.messages.iter().position(|other| other.name == *name) {
-                Some(other) => format!("Kind::Message(&TABLE_{other})"),
-                None => panic!("{name} has no table"),
-            },
-            Kind::Scalar(_) | Kind::Map(_) | Kind::WellKnown(_) => "Kind::Plain".to_owned(),
+            Kind::Message(name) => format!("Kind::Message(&TABLE_{})", find(name, model).0),
+            Kind::Map(Some(value)) => format!("Kind::Message(&{})", map_entry(value, model)),
+            Kind::Scalar(_) | Kind::Map(None) | Kind::WellKnown(_) => "Kind::Plain".to_owned(),
         };
         only_plain &= kind == "Kind::Plain";
         if matches!(field.presence, Presence::Required) {
@@ -73,6 +71,23 @@ fn table(index: usize, message: &Message, model: &Model) -> String {
 }};
 ",
         message.path
+    )
+}
+
+/// Returns a message and the index of its table.
+fn find<'a>(name: &str, model: &'a Model) -> (usize, &'a Message) {
+    let found = model.messages.iter().enumerate().find(|(_, message)| message.name == name);
+    found.unwrap_or_else(|| panic!("{name} has no table"))
+}
+
+/// Generates the table for the entries of a map whose values are messages.
+fn map_entry(value: &str, model: &Model) -> String {
+    let (index, Message { path, .. }) = find(value, model);
+    format!(
+        r#"Table {{ size: ::core::mem::size_of::<(String, {path})>(), required: 0, only_plain: false, fields: &[
+    Field {{ number: 1, name: "key", repeated: false, kind: Kind::Plain }},
+    Field {{ number: 2, name: "value", repeated: false, kind: Kind::Message(&TABLE_{index}) }},
+] }}"#
     )
 }
 

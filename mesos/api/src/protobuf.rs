@@ -19,15 +19,15 @@ mod check;
 mod fast_path;
 mod generated;
 mod normalize;
+pub(crate) mod runtime;
 mod subscribe;
 mod wire;
 
 use std::borrow::Cow;
 
+use check::Finding;
 pub(crate) use check::Table;
 pub use wire::{Entry, Value};
-
-use check::Finding;
 
 use crate::Message;
 

@@ -2,6 +2,8 @@
 
 use mesos_api::json;
 use mesos_api::protobuf::{self, DecodeError};
+use mesos_api::v1::quota::QuotaConfig;
+use mesos_api::v1::scheduler::attribute_constraint::Predicate;
 use mesos_api::v1::scheduler::{Call, Event, call};
 use mesos_api::v1::{
     CapabilityInfo, CsiPluginContainerInfo, FrameworkInfo, TaskInfo, TaskState, TaskStatus,
@@ -206,4 +208,28 @@ fn nesting_depth_is_limited() {
         ));
         assert!(error.is_err(), "{open}");
     }
+}
+
+#[test]
+fn values_of_a_map_are_validated() {
+    let limit = field(3, &[field(1, b"cpus"), field(2, &[])].concat());
+    assert_eq!(missing::<QuotaConfig>(&[field(1, b"web"), limit].concat()), "limits[0].value.value");
+}
+
+#[test]
+fn json_sets_at_most_one_field_of_a_oneof() {
+    let read = json::from_str::<Predicate>;
+    let with_nulls = read(r#"{"text_equals":null,"exists":{},"not_exists":null}"#).unwrap();
+    assert_eq!(json::to_string(&with_nulls), r#"{"exists":{}}"#);
+    assert_eq!(
+        read(r#"{"exists":{},"not_exists":{}}"#).unwrap_err().to_string(),
+        "field 'not_exists': another field of the same oneof is already set"
+    );
+}
+
+#[test]
+fn map_value_of_zero_is_encoded_with_its_required_field() {
+    let config: QuotaConfig = json::from_str(r#"{"role":"web","limits":{"gpus":{"value":0}}}"#).unwrap();
+    let limit = field(3, &[field(1, b"gpus"), field(2, &[9, 0, 0, 0, 0, 0, 0, 0, 0])].concat());
+    assert_eq!(protobuf::encode(&config), [field(1, b"web"), limit].concat());
 }

@@ -2,6 +2,7 @@
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
+use std::mem::discriminant;
 
 use super::error::Failure;
 use super::number::{Number, Problem};
@@ -468,4 +469,14 @@ impl ReadJson for f32 {
 
 fn quoted_number(text: &str) -> Result<Number<'_>, Failure> {
     Number::parse(text).ok_or_else(|| JsonError::field("expected a number, found a string"))
+}
+
+/// Stores a member of a `oneof`. A `null` member leaves the others unchanged.
+pub(super) fn set_oneof<T>(slot: &mut Option<T>, member: Option<T>) -> Result<(), Failure> {
+    let Some(member) = member else { return Ok(()) };
+    if slot.as_ref().is_some_and(|earlier| discriminant(earlier) != discriminant(&member)) {
+        return Err(JsonError::field("another field of the same oneof is already set"));
+    }
+    *slot = Some(member);
+    Ok(())
 }
