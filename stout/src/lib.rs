@@ -26,6 +26,8 @@
 
 mod backoff;
 mod bytes;
+#[cfg(all(windows, feature = "certificates"))]
+pub mod certificates;
 pub mod duration;
 pub mod flags;
 pub mod fs;

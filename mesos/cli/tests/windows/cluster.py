@@ -125,14 +125,14 @@ class Certificate:
         context.load_cert_chain(self.file, self.key)
         return context
 
-    def install(self):
-        """Adds the certificate to the root store of the Wine prefix."""
+    def install(self, store="Root"):
+        """Adds the certificate to a store of the Wine prefix."""
         der = ssl.PEM_cert_to_DER_cert(self.file.read_text())
         digest = hashlib.sha1(der).digest()
         blob = b"".join(
             struct.pack("<III", kind, 1, len(data)) + data for kind, data in [(3, digest), (32, der)]
         )
-        key = rf"HKLM\Software\Microsoft\SystemCertificates\Root\Certificates\{digest.hex().upper()}"
+        key = rf"HKLM\Software\Microsoft\SystemCertificates\{store}\Certificates\{digest.hex().upper()}"
         wine("reg", "add", key, "/v", "Blob", "/t", "REG_BINARY", "/d", blob.hex(), "/f").check_returncode()
 
 

@@ -41,6 +41,9 @@ class MixedCluster(unittest.TestCase):
     def setUpClass(cls):
         trusted = Certificate(ROOT / "trusted")
         trusted.install()
+        cls.disallowed = Certificate(ROOT / "disallowed")
+        cls.disallowed.install()
+        cls.disallowed.install("Disallowed")
         cls.cluster = Cluster(ROOT)
         cls.addClassCleanup(cls.cluster.stop)
         cls.cluster.subscribe()
@@ -84,11 +87,13 @@ class MixedCluster(unittest.TestCase):
 
     def test_failures_name_their_cause(self):
         untrusted = {"value": self.cluster.https(Certificate(ROOT / "untrusted")) + "/credentials"}
+        disallowed = {"value": self.cluster.https(self.disallowed) + "/credentials"}
         for command, cause in [
             ("exit 3010", "exited with status 3010"),
             ({"shell": False, "value": "missing.exe"}, "not found"),
             ({"value": "exit", "user": "root"}, "'command.user' is not supported on Windows"),
             ({"value": "exit", "uris": [untrusted]}, "certificate verify failed"),
+            ({"value": "exit", "uris": [disallowed]}, "certificate verify failed"),
         ]:
             for executor in EXECUTORS:
                 self.assertIn(cause, self.launch(command, executor).expect("TASK_FAILED")["message"])

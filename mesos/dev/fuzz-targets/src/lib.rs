@@ -17,12 +17,13 @@ use tokio::runtime::{Builder, Runtime};
 pub type Feed = fn(&[u8]);
 
 /// The targets, by the name of their corpus directory.
-pub const TARGETS: [(&str, Feed); 12] = [
+pub const TARGETS: [(&str, Feed); 13] = [
     ("json", messages::json),
     ("protobuf", messages::protobuf),
     ("flags", text::flags),
     ("resources", text::resources),
     ("images", text::images),
+    ("jobs", text::jobs),
     ("acls", access::acls),
     ("jwt", access::jwt),
     ("cram-md5", access::cram_md5),

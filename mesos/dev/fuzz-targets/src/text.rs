@@ -1,4 +1,4 @@
-//! Flags, resources, attributes, image names and manifests.
+//! Flags, resources, attributes, image names, manifests and job files.
 
 use std::net::IpAddr;
 use std::path::PathBuf;
@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use mesos_images::manifest::{Configuration, Document, LegacyImage, archive};
 use mesos_images::{Credentials, ImageName, Platform, Source};
+use mesos_jobs::Spec;
 use mesos_resources::Resources;
 use stout::flags::{Flags, Parsed, Parser};
 
@@ -73,4 +74,13 @@ pub(crate) fn images(bytes: &[u8]) {
         archive::layer(bytes),
         Credentials::parse(&text),
     ));
+}
+
+/// An accepted job is read back unchanged from the log's encoding, and its next run is in the future.
+pub(crate) fn jobs(bytes: &[u8]) {
+    const NOW: i64 = 1_800_000_000;
+    let Ok(spec) = Spec::parse(&String::from_utf8_lossy(bytes)) else { return };
+    let stored = serde_json::to_vec(&spec).expect("a job can be encoded");
+    assert_eq!(serde_json::from_slice::<Spec>(&stored).expect("a stored job can be read"), spec);
+    assert!(spec.schedule.is_none_or(|schedule| schedule.next(NOW).is_none_or(|next| next > NOW)));
 }

@@ -56,17 +56,8 @@ pub(crate) fn open_cache_directory(path: &Path) -> io::Result<(PathBuf, File)> {
 }
 
 pub(crate) fn trust_system(tls: &mut SslContextBuilder) {
-    // The user's store includes the machine's.
-    let Ok(store) = schannel::cert_store::CertStore::open_current_user("ROOT") else { return };
-    let for_servers = store.certs().filter(|certificate| match certificate.valid_uses() {
-        // The extended key usage `serverAuth`.
-        Ok(schannel::cert_context::ValidUses::Oids(uses)) => {
-            uses.iter().any(|oid| oid == "1.3.6.1.5.5.7.3.1")
-        }
-        uses => uses.is_ok(),
-    });
-    for certificate in for_servers.filter_map(|it| openssl::x509::X509::from_der(it.to_der()).ok()) {
-        let _ = tls.cert_store_mut().add_cert(certificate);
+    for der in stout::certificates::trusted_roots() {
+        let _ = openssl::x509::X509::from_der(&der).and_then(|root| tls.cert_store_mut().add_cert(root));
     }
 }
 

@@ -1,7 +1,6 @@
 use std::collections::BTreeMap;
 
 use mesos_paxos::Value;
-use rusty_leveldb::DB;
 
 use super::*;
 use crate::offline;
@@ -129,7 +128,7 @@ fn torn_journal_write_is_not_corruption() {
 #[test]
 fn failed_import_leaves_the_leveldb_in_place() {
     let directory = mesos();
-    let mut database = DB::open(directory.path(), rusty_leveldb::Options::default()).unwrap();
+    let mut database = rusty_leveldb::DB::open(directory.path(), rusty_leveldb::Options::default()).unwrap();
     // Long enough to span several journal blocks.
     database.put(b"0000000040", &b"something else".repeat(6000)).unwrap();
     database.close().unwrap();
