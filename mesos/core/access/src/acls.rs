@@ -306,4 +306,40 @@ mod tests {
             "{error}"
         );
     }
+
+    #[test]
+    fn omitted_later_list_keeps_the_meaning_of_older_acls() {
+        let entry = |principal: &str, objects: &str| json!([{ "principals": { "values": [principal] }, objects: { "type": "ANY" } }]);
+        for (action, list, objects, when_omitted) in [
+            (Action::KillTask, "kill_tasks", "users", [true, false]),
+            (
+                Action::MarkResourceProviderGone,
+                "mark_resource_providers_gone",
+                "resource_providers",
+                [true, false],
+            ),
+            (Action::ViewResourceProvider, "view_resource_providers", "resource_providers", [true, true]),
+            (Action::CreateBlockDisk, "create_block_disks", "roles", [true, true]),
+            (Action::DestroyBlockDisk, "destroy_block_disks", "roles", [true, true]),
+            (Action::CreateMountDisk, "create_mount_disks", "roles", [true, true]),
+            (Action::DestroyMountDisk, "destroy_mount_disks", "roles", [true, true]),
+            (Action::DestroyRawDisk, "destroy_raw_disks", "roles", [false, false]),
+            (Action::ResizeVolume, "resize_volumes", "roles", [false, false]),
+        ] {
+            let decisions = |acls: &Value| {
+                let acls = Acls::from_json(acls).unwrap();
+                ["old", "new"].map(|name| {
+                    acls.approver(&Subject::maybe_named(Some(name)), action).approved(&crate::Object::any())
+                })
+            };
+            let mut acls = json!({
+                "permissive": false,
+                "teardown_frameworks": entry("old", "framework_principals"),
+                "modify_resource_provider_configs": entry("old", "resource_providers"),
+            });
+            assert_eq!(decisions(&acls), when_omitted, "{list}");
+            acls[list] = entry("new", objects);
+            assert_eq!(decisions(&acls), [false, true], "{list}");
+        }
+    }
 }

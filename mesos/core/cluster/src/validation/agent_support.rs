@@ -43,3 +43,31 @@ fn container(container: &ContainerInfo, agent: &Agent) -> ValidationResult {
         .filter(|(is_set, ..)| *is_set)
         .try_for_each(|(_, name, minor)| require(agent, name, minor))
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn field_is_rejected_by_name_for_an_agent_before_its_version() {
+        let linux = |field| format!(r#""container": {{"type": "MESOS", "linux_info": {{{field}}}}}"#);
+        for (name, field, minor) in [
+            ("'max_completion_time'", r#""max_completion_time": {"nanoseconds": 1}"#.to_owned(), 6),
+            ("'linux_info.seccomp'", linux(r#""seccomp": {}"#), 8),
+            ("'linux_info.ipc_mode'", linux(r#""ipc_mode": "PRIVATE""#), 9),
+            ("'linux_info.shm_size'", linux(r#""shm_size": 1"#), 9),
+            ("'limits'", r#""limits": {"cpus": {"value": 1}}"#.to_owned(), 10),
+        ] {
+            let required = r#""name": "t", "task_id": {"value": "t"}, "agent_id": {"value": "a"}"#;
+            let info = mesos_api::json::from_str(&format!("{{{required}, {field}}}")).unwrap();
+            let on_version = |minor: u32| {
+                let mut agent = crate::testing::agent("a");
+                (agent.version, agent.capabilities.task_resource_limits) =
+                    (format!("1.{minor}.0"), minor >= 10);
+                task(&info, &agent)
+            };
+            assert!(on_version(minor - 1).unwrap_err().contains(name), "{name}");
+            assert_eq!(on_version(minor), Ok(()));
+        }
+    }
+}

@@ -6,15 +6,16 @@ use std::os::unix::fs::symlink;
 use std::process::Command;
 
 use mesos_api::v1::{self, ContainerId};
-use mesos_containerizer::{ContainerClass, ContainerConfig, Helper, PULL, Volume};
+use mesos_containerizer::{ContainerClass, ContainerConfig, Helper, IsolationOptions, PULL, Volume};
 use mesos_provisioner::RuntimeConfig;
 use serde_json::json;
 
 use super::files::root;
-use super::{container, isolated, resource};
+use super::{container, isolated, isolated_with, resource};
 use crate::fixture::{self, Fixture, LAUNCH, exited, nested, shell, until};
 
 fixture::tests![
+    allowed_devices_appear_in_a_rootfs,
     image_cannot_overwrite_the_agent_executable,
     image_working_directory_cannot_escape_to_the_host,
     volumes_can_be_added_and_removed_in_a_running_container_with_rootfs,
@@ -162,4 +163,23 @@ fn name_servers_reach_the_rootfs_when_resolv_conf_is_a_symlink_in_host_and_image
         assert_eq!(f.read(&id, "stdout"), "nameserver 127.0.0.53\n");
         f
     });
+}
+
+fn allowed_devices_appear_in_a_rootfs() {
+    let device = json!({ "device": { "path": "/dev/fuse" }, "access": { "read": true, "write": true } });
+    for (isolation, code) in [("filesystem/linux", 1), ("filesystem/linux,linux/devices", 0)] {
+        let options = IsolationOptions {
+            isolation: isolation.into(),
+            allowed_devices: Some(
+                mesos_api::json::from_value(&json!({ "allowed_devices": [device] })).unwrap(),
+            ),
+            ..IsolationOptions::default()
+        };
+        isolated_with(options, |f| async move {
+            let id = ContainerId::from("c");
+            f.containerizer.launch(&id, with_root(&f, &id, "test -c /dev/fuse")).await.unwrap();
+            assert_eq!(f.wait(&id).await, exited(code), "{isolation}");
+            f
+        });
+    }
 }
