@@ -204,7 +204,10 @@ impl Args {
 
     fn try_read(arguments: Vec<String>) -> Result<Self, clap::Error> {
         let mut command = Self::command();
-        let config = Config::load().map_err(|problem| {
+        // `mesos security init` creates the file that `MESOS_CONFIG` may already name.
+        let is_init = arguments.get(1..3).is_some_and(|words| words == ["security", "init"]);
+        let loaded = if is_init { Ok(Config::default()) } else { Config::load() };
+        let config = loaded.map_err(|problem| {
             match command.try_get_matches_from_mut(&arguments) {
                 // --help and --version work even if the config file is invalid.
                 Err(early_exit) if !early_exit.use_stderr() => early_exit,

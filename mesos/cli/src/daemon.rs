@@ -263,6 +263,7 @@ async fn job_server(flags: mesos_job_server::Flags) -> anyhow::Result<ExitCode> 
     let node = flags.node()?.start().await;
     let node = node.with_context(|| format!("cannot listen on port {}", flags.port))?;
     mesos_daemon::version::serve(&node)?;
+    findings::log(&node, &flags, Role::Framework);
     let server = mesos_job_server::Server::start(&node, &flags).map_err(anyhow::Error::msg)?;
     announce("mesos job server", node.address(), flags.logging.is_json());
     let outcome = tokio::select! {

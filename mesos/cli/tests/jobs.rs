@@ -5,7 +5,7 @@ mod failover;
 mod getting_started;
 mod webui;
 
-use crate::harness::Shell;
+use crate::harness::{Daemon, Shell, get, until};
 
 const SERVICE: &str = "command = 'exec sleep 1000'\nupdate.healthy_for = '100ms'";
 
@@ -22,4 +22,14 @@ fn running(shell: &Shell<'_>, job: &str, field: &str) -> Vec<String> {
     let status = shell.json(&format!("job status {job}"));
     let instances = status["instances"].as_array().unwrap().iter().filter(|it| it["state"] == "running");
     instances.map(|it| it[field].as_str().unwrap().to_owned()).collect()
+}
+
+/// Starts a job server.
+fn serve(shell: &Shell<'_>, port: u16, flags: &str) -> Daemon {
+    let command =
+        shell.command(&format!("job serve --ip=127.0.0.1 --port={port} --work_dir=jobs-{port}{flags}"));
+    let daemon = Daemon::spawn(shell.scratch, &format!("server-{port}"), command);
+    until("the server", || std::net::TcpStream::connect(("127.0.0.1", port)).ok());
+    until("its API", || (get(&format!("127.0.0.1:{port}"), "/jobs/v1/jobs").status != 404).then_some(()));
+    daemon
 }

@@ -42,14 +42,22 @@ pub(crate) fn guard(node: &Node, flags: &Flags) -> Result<Arc<dyn Authorizer>, A
     access::authorizer(&flags.access, "acls", "local", None)
 }
 
+pub(crate) async fn approvers(
+    authorizer: &dyn Authorizer,
+    request: &Request,
+    actions: &'static [Action],
+) -> Result<Approvers, Response> {
+    let approvers = Approvers::ask(authorizer, &subject_of(request.principal.as_ref()), actions).await;
+    approvers.map_err(|error| Response::internal_server_error(error.to_string()))
+}
+
 /// Returns a test for the jobs on which a request's principal may perform all `actions`.
 pub(crate) async fn permission(
     authorizer: &dyn Authorizer,
     request: &Request,
     actions: &'static [Action],
 ) -> Result<impl Fn(&Spec) -> bool + Send + use<>, Response> {
-    let approvers = Approvers::ask(authorizer, &subject_of(request.principal.as_ref()), actions).await;
-    let approvers = approvers.map_err(|error| Response::internal_server_error(error.to_string()))?;
+    let approvers = approvers(authorizer, request, actions).await?;
     Ok(move |spec: &Spec| {
         let user = || {
             Object::any().with_framework(FrameworkInfo {

@@ -4,8 +4,10 @@ use std::sync::Arc;
 
 use libprocess::http::{Method, Reply, Request, Response, Route};
 use libprocess::{Context, Process};
+use mesos_access::{Action, Object};
 use mesos_auth::Authorizer;
 use mesos_daemon::requests::{self, Audit};
+use mesos_daemon::security::effective_flags;
 use mesos_daemon::webui;
 use mesos_jobs::spec::FILE_BYTES_MAX;
 use mesos_jobs::view::Endpoint;
@@ -13,8 +15,8 @@ use mesos_jobs::{Change, Error, Spec};
 use serde::Serialize;
 use serde_json::{Value, json};
 
-use crate::access::{CHANGE, READONLY, READWRITE, VIEW, permission};
-use crate::{Rejection, Server};
+use crate::access::{CHANGE, READONLY, READWRITE, VIEW, approvers, permission};
+use crate::{Flags, Rejection, Server};
 
 pub(crate) const ID: &str = "jobs";
 /// The number of concurrent requests to one route.
@@ -26,6 +28,7 @@ type Outcome = Result<Response, Response>;
 pub(crate) struct Api {
     pub(crate) server: Server,
     pub(crate) authorizer: Arc<dyn Authorizer>,
+    pub(crate) flags: Arc<Flags>,
 }
 
 impl Process for Api {
@@ -38,6 +41,7 @@ impl Process for Api {
         cx.serve("static", "Serves the static assets of the web UI.", |request: Request| {
             webui::asset(&request, request.path.split_once("/static/").unwrap_or_default().1)
         });
+        self.add(cx, Method::GET, "flags", "Returns the flags of the job server.", Self::flags);
         self.add(cx, Method::GET, "v1/jobs", "Lists the jobs.", Self::list);
         self.add(cx, Method::GET, "v1/jobs/{name}", "Returns the status of a job.", Self::status);
         self.add(
@@ -89,6 +93,14 @@ impl Api {
                 Reply::later(async move { outcome.await.unwrap_or_else(|rejection| rejection) })
             })
         });
+    }
+
+    async fn flags(self, request: Request) -> Outcome {
+        let approvers = approvers(&*self.authorizer, &request, &[Action::ViewFlags]).await?;
+        if !approvers.allow(Action::ViewFlags, Object::any) {
+            return Err(Response::forbidden("not authorized to view the flags"));
+        }
+        respond(&request, Ok(json!({ "flags": effective_flags(&*self.flags) })))
     }
 
     async fn list(self, request: Request) -> Outcome {
@@ -189,7 +201,7 @@ fn reject(request: &Request, rejection: Rejection) -> Response {
             "the leader stopped, and the change may not be stored: check the job's status",
         ),
         Rejection::Invalid(error @ Error::NotFound(_)) => Response::not_found().with_text(error.to_string()),
-        Rejection::Invalid(error @ Error::Forbidden { .. }) => Response::forbidden(error.to_string()),
+        Rejection::Invalid(error @ Error::Forbidden(_)) => Response::forbidden(error.to_string()),
         Rejection::Invalid(Error::Invalid(problem)) => Response::bad_request(problem),
     }
 }

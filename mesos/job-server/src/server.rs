@@ -60,7 +60,7 @@ impl Server {
     pub fn start(node: &Node, flags: &Flags) -> Result<Self, Failure> {
         let authorizer = access::guard(node, flags)?;
         let server = Self::start_with(node, flags.parts(node)?);
-        node.spawn_as(api::ID, Api { server: server.clone(), authorizer })?;
+        node.spawn_as(api::ID, Api { server: server.clone(), authorizer, flags: Arc::new(flags.clone()) })?;
         Ok(server)
     }
 

@@ -10,6 +10,7 @@ use mesos_daemon::security::DEFAULT_DIRECTORY;
 
 use super::List;
 use super::examples::security as examples;
+use crate::address::Address;
 
 /// Subcommands of `mesos security`.
 #[derive(Debug, Subcommand)]
@@ -56,10 +57,25 @@ pub(crate) enum Security {
     Sync(Directory),
     /// Report the weaknesses of a running cluster and how to fix them
     #[command(after_help = examples::CHECK)]
-    Check(List),
+    Check(Check),
     /// Explain whether the ACLs allow an action
     #[command(after_help = examples::CAN)]
     Can(Can),
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct Check {
+    #[command(flatten)]
+    pub(crate) list: List,
+    /// Job servers to check as well, separated by commas
+    #[arg(
+        long,
+        env = "MESOS_JOB_SERVER",
+        value_name = "HOST:PORT",
+        value_delimiter = ',',
+        hide_env_values = true
+    )]
+    pub(crate) job_server: Vec<Address>,
 }
 
 #[derive(Debug, Args)]

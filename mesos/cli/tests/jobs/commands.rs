@@ -1,6 +1,6 @@
-//! `mesos job` and `mesos tasks kill` on `mesos local`.
+//! `mesos job` and related commands.
 
-use super::{SERVICE, running, write};
+use super::{SERVICE, running, serve, write};
 use crate::harness::{Cluster, Shell, until};
 
 #[test]
@@ -102,4 +102,19 @@ fn failing_health_check_fails_the_rollout() {
         ],
     );
     shell.fails("job apply ill.toml", "the health check failed");
+}
+
+#[test]
+fn security_check_reports_an_open_job_server() {
+    let cluster = Cluster::separate(0, &[], &[]);
+    let (shell, port) = (Shell::of(&cluster), mesos_testing::free_port());
+    let _server = serve(&shell, port, "");
+    let report = shell.exits(&format!("security check --json --job-server 127.0.0.1:{port}"), 1).stdout;
+    let report: serde_json::Value = serde_json::from_str(&report).unwrap();
+    let findings = report["findings"].as_array().unwrap().iter();
+    let own = findings.filter(|it| it["daemons"].to_string().contains("job server"));
+    assert_eq!(
+        Vec::from_iter(own.filter_map(|it| it["id"].as_str())).join(" "),
+        "acls hosts http-read http-write jsonp legacy-peers root tls"
+    );
 }

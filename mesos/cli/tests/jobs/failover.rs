@@ -1,17 +1,10 @@
-//! `mesos job serve` under SIGKILL.
+//! `mesos job serve` when servers fail.
 
 use mesos_testing::{ZooKeeper, free_port};
+use nix::sys::signal::Signal;
 
-use super::{SERVICE, running, write};
+use super::{SERVICE, running, serve, write};
 use crate::harness::{Cluster, Daemon, Scratch, Shell, get, until};
-
-fn serve(shell: &Shell<'_>, port: u16, flags: &str) -> Daemon {
-    let command =
-        shell.command(&format!("job serve --ip=127.0.0.1 --port={port} --work_dir=jobs-{port}{flags}"));
-    let daemon = Daemon::spawn(shell.scratch, &format!("server-{port}"), command);
-    until("the server", || std::net::TcpStream::connect(("127.0.0.1", port)).ok());
-    daemon
-}
 
 #[test]
 fn acknowledged_job_survives_a_kill_of_the_only_server() {
@@ -64,7 +57,15 @@ fn local_cluster_keeps_its_jobs_and_volumes_in_its_work_directory() {
         local.until_printed("the cluster", |output| output.find("ready"));
         shell.output(command);
         assert_eq!(shell.output("job logs count").trim(), expected);
-        local.signal(nix::sys::signal::Signal::SIGTERM);
+        local.signal(Signal::SIGTERM);
         assert!(local.wait().success());
     }
+}
+
+#[test]
+fn client_skips_a_server_that_hangs() {
+    let cluster = Cluster::local(1);
+    let (shell, silent) = (Shell::of(&cluster), std::net::TcpListener::bind("127.0.0.1:0").unwrap());
+    let servers = format!("{},{}", silent.local_addr().unwrap(), cluster.master());
+    assert_eq!(shell.json(&format!("job list --server {servers}")), serde_json::json!([]));
 }

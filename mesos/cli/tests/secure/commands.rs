@@ -5,7 +5,7 @@ use std::process::Command;
 use serde_json::Value;
 
 use super::fixture::{ADMIN, Secure};
-use crate::harness::{Cluster, finish, mesos, until};
+use crate::harness::{Cluster, Scratch, finish, mesos, until};
 
 #[test]
 fn init_creates_private_files_and_overwrites_nothing() {
@@ -68,4 +68,16 @@ fn check_lists_what_is_open_by_default() {
                     privileges processes root sandboxes seccomp tls";
     assert_eq!((checked.code, &*ids.join(" ")), (Some(1), expected));
     assert!(!cluster.daemon().log().contains("security:"), "a daemon on loopback logs no findings");
+}
+
+#[test]
+fn init_creates_the_configuration_that_the_environment_names() {
+    let scratch = Scratch::new();
+    let run = |words: &[&str]| {
+        let mut command = mesos(&scratch);
+        command.env("MESOS_CONFIG", scratch.join(&format!("{ADMIN}/config.toml")));
+        finish(command.arg("security").args(words).args(["--dir", &scratch.join("security")]))
+    };
+    assert_eq!(run(&["init"]).code, Some(0));
+    assert!(run(&["rotate", "admin"]).stderr.contains("rotated operator/admin\n"));
 }

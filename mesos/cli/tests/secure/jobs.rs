@@ -29,6 +29,9 @@ fn job_server_grants_no_user_that_the_operator_lacks() {
         );
     }
 
+    let report = secure.succeed("security check --job-server", &[&server.address]);
+    assert_eq!(report, "daemons checked: 3, findings: 0\n");
+
     let (option, job) = (
         ["--server", &server.address],
         "name = 'web'\ncommand = 'id -un; exec sleep 1000'\nupdate.healthy_for = 0",

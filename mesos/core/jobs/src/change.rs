@@ -56,14 +56,12 @@ pub enum Error {
     /// The job does not exist, or the caller may not view it.
     #[error("there is no job '{}'", .0.escape_debug())]
     NotFound(String),
-    /// The caller lacks a permission.
-    #[error("not authorized to manage jobs with user '{user}' and role '{role}'; see 'mesos security can'")]
-    Forbidden {
-        /// The job's user.
-        user: String,
-        /// The job's role.
-        role: String,
-    },
+    /// The caller lacks a permission for what the text describes.
+    #[error(
+        "not authorized to manage {0}: that requires run_tasks and register_frameworks, and for local volumes \
+         reserve_resources and create_volumes; see 'mesos security can'"
+    )]
+    Forbidden(String),
     /// The request is impossible.
     #[error("{0}")]
     Invalid(String),
@@ -73,9 +71,11 @@ fn require(holds: bool, problem: &str) -> Result<(), Error> {
     if holds { Ok(()) } else { Err(Error::Invalid(problem.to_owned())) }
 }
 
-fn authorize(spec: &Spec, allowed: Permission<'_>) -> Result<(), Error> {
-    let denied = || Error::Forbidden { user: spec.user.clone().unwrap_or_default(), role: spec.role.clone() };
-    allowed(spec).then_some(()).ok_or_else(denied)
+/// The error omits the user and the role, because the caller may be unable to view the job.
+fn authorize_stored(spec: &Spec, allowed: Permission<'_>) -> Result<(), Error> {
+    allowed(spec)
+        .then_some(())
+        .ok_or_else(|| Error::Forbidden(format!("a stored version of job '{}'", spec.name)))
 }
 
 impl Scheduler {
@@ -158,7 +158,9 @@ impl Scheduler {
                     version.map_or("earlier stable version".to_owned(), |number| format!("version {number}"));
                 let spec =
                     &found.ok_or_else(|| Error::Invalid(format!("job '{name}' has no {missing}")))?.spec;
-                authorize(spec, allowed).and_then(|()| self.check_limits(spec)).map(|()| Arc::clone(spec))
+                authorize_stored(spec, allowed)
+                    .and_then(|()| self.check_limits(spec))
+                    .map(|()| Arc::clone(spec))
             }
             Change::Restart {} => self.check_limits(job.spec()).map(|()| Arc::clone(job.spec())),
             _ => Ok(Arc::clone(job.spec())),
@@ -169,7 +171,7 @@ impl Scheduler {
         let job = self.state.jobs.get(name);
         job.iter()
             .flat_map(|job| job.header.versions_in_use())
-            .try_for_each(|it| authorize(&it.spec, allowed))?;
+            .try_for_each(|it| authorize_stored(&it.spec, allowed))?;
         Ok(job)
     }
 
@@ -179,7 +181,10 @@ impl Scheduler {
         spec.validate().map_err(|(field, problem)| Error::Invalid(format!("{field}: {problem}")))?;
         let mut spec = spec.clone();
         spec.user.get_or_insert_with(|| self.framework.user.clone());
-        authorize(&spec, allowed)?;
+        if !allowed(&spec) {
+            let (user, role) = (spec.user.unwrap_or_default(), spec.role);
+            return Err(Error::Forbidden(format!("jobs with user '{user}' and role '{role}'")));
+        }
         if let Some(job) = self.changeable(name, allowed)? {
             require(
                 job.spec().kind == spec.kind,

@@ -1,4 +1,4 @@
-//! `mesos security check`: examines the leading master and its agents.
+//! `mesos security check`: examines the leading master, its agents and the named job servers.
 
 use std::collections::BTreeMap;
 
@@ -11,9 +11,10 @@ use mesos_daemon::security::findings::{Daemon, Finding};
 use serde_json::{Value, json};
 
 use crate::api::Api;
-use crate::args::List;
+use crate::args::security::Check;
 use crate::output::{line, note, plain};
 
+const JOB_SERVER: &str = "job server";
 const CONCURRENCY: usize = 32;
 /// The number of daemons that the text output names for each finding.
 const NAMES_MAX: usize = 5;
@@ -38,17 +39,22 @@ pub(super) async fn examine(api: &Api) -> Result<Daemon> {
 /// Returns a daemon's name and findings.
 async fn findings((role, api): (Role, Api)) -> (String, Vec<Finding>) {
     let examined = examine(&api).await.inspect_err(|error| note(&format!("warning: {error:#}")));
-    (format!("{role} {}", api.url("")), examined.map_or(vec![UNCHECKED], |daemon| daemon.findings(role)))
+    let kind = if role == Role::Framework { JOB_SERVER.to_owned() } else { role.to_string() };
+    (format!("{kind} {}", api.url("")), examined.map_or(vec![UNCHECKED], |daemon| daemon.findings(role)))
 }
 
 /// Prints the findings, and returns whether there are none.
-pub(super) async fn check(args: &List) -> Result<bool> {
+pub(super) async fn check(Check { list: args, job_server }: &Check) -> Result<bool> {
     let master = Api::master(&args.master).await?;
     let leader = master.leader().await?;
     let mut daemons = vec![(Role::Master, leader.clone())];
     daemons.extend((master.url("") != leader.url("")).then_some((Role::Master, master)));
     for agent in leader.call_master(Type::GetAgents).await?.get_agents.unwrap_or_default().agents {
         daemons.push((Role::Agent, leader.agent(&agent)?));
+    }
+    for address in job_server {
+        let api = Api::new(JOB_SERVER, "--job-server", address.clone(), args.master.timeout);
+        daemons.push((Role::Framework, api.with_credentials(&args.master.login)));
     }
     let checked: Vec<_> = futures::stream::iter(daemons).map(findings).buffered(CONCURRENCY).collect().await;
     let mut all = BTreeMap::<Finding, Vec<&str>>::new();

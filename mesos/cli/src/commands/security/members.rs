@@ -81,8 +81,10 @@ pub(super) fn rotate(args: &Rotate) -> Result<()> {
     let mut authority = Authority::open(&args.issuer.directory.dir)?;
     let selected = select(&authority, &args.names)?;
     let rotation = Rotation { secret: args.secrets, jwt_key: args.jwt_key };
-    let rotated =
-        selected.into_iter().try_for_each(|index| authority.rotate(index, rotation, args.issuer.days));
+    let rotated = selected.into_iter().try_for_each(|index| {
+        let rotated = authority.rotate(index, rotation, args.issuer.days);
+        rotated.map(|()| note(&format!("rotated {}", full_name(&authority.members()[index]))))
+    });
     // Record the certificates that were issued before a failure.
     save(&authority)?;
     Ok(rotated?)
@@ -90,7 +92,10 @@ pub(super) fn rotate(args: &Rotate) -> Result<()> {
 
 pub(super) fn revoke(directory: &Path, names: &[String]) -> Result<()> {
     let mut authority = Authority::open(directory)?;
-    select(&authority, names)?.into_iter().for_each(|index| authority.revoke_earlier(index));
+    for index in select(&authority, names)? {
+        note(&format!("revoking the earlier certificates of {}", full_name(&authority.members()[index])));
+        authority.revoke_earlier(index);
+    }
     save(&authority)
 }
 
@@ -104,7 +109,9 @@ fn select(authority: &Authority, names: &[String]) -> Result<BTreeSet<usize>> {
 
 pub(super) fn remove(directory: &Path, name: &str) -> Result<()> {
     let mut authority = Authority::open(directory)?;
-    authority.remove(find(&authority, name)?)?;
+    let index = find(&authority, name)?;
+    note(&format!("removing {}", full_name(&authority.members()[index])));
+    authority.remove(index)?;
     for role in [Role::Master, Role::Operator] {
         if authority.members().iter().all(|member| member.role != role) {
             note(&format!("warning: no {role} is left"));
@@ -113,8 +120,12 @@ pub(super) fn remove(directory: &Path, name: &str) -> Result<()> {
     save(&authority)
 }
 
+fn full_name(member: &Member) -> String {
+    format!("{}/{}", member.role, member.name)
+}
+
 fn find(authority: &Authority, name: &str) -> Result<usize> {
-    let matches = |it: &Member| it.name == name || format!("{}/{}", it.role, it.name) == name;
+    let matches = |it: &Member| it.name == name || full_name(it) == name;
     let mut found = authority.members().iter().enumerate().filter(|(_, member)| matches(member));
     match (found.next(), found.next()) {
         (Some((index, _)), None) => Ok(index),

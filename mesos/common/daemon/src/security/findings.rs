@@ -61,7 +61,7 @@ const COMMON: &[Check] = &[
     (
         |it| it.is_on("authenticate_http_readwrite"),
         "http-write",
-        "anyone can use the operator API",
+        "anyone can make changes through the API",
         "set --authenticate_http_readwrite",
     ),
     (
@@ -90,6 +90,20 @@ const COMMON: &[Check] = &[
     ),
 ];
 
+const ROOT: Check = (
+    |it| it.acls().is_none_or(|acls| !allows_root(&acls)),
+    "root",
+    "any principal can run tasks as root",
+    "restrict run_tasks in the ACLs",
+);
+
+const ZOOKEEPER: Check = (
+    |it| it.text("zk").is_empty() || it.text("zk").contains('@'),
+    "zookeeper",
+    "any ZooKeeper client can change the leader",
+    "add user:password@ to --zk",
+);
+
 const MASTER: &[Check] = &[
     (|it| it.is_on("authenticate_agents"), "agents", "any agent can join", "set --authenticate_agents"),
     (
@@ -98,18 +112,8 @@ const MASTER: &[Check] = &[
         "any framework can run tasks",
         "set --authenticate_frameworks and --authenticate_http_frameworks",
     ),
-    (
-        |it| it.acls().is_none_or(|acls| !allows_root(&acls)),
-        "root",
-        "any principal can run tasks as root",
-        "restrict run_tasks in the ACLs",
-    ),
-    (
-        |it| it.text("zk").is_empty() || it.text("zk").contains('@'),
-        "zookeeper",
-        "any ZooKeeper client can change the leader",
-        "add user:password@ to --zk",
-    ),
+    ROOT,
+    ZOOKEEPER,
 ];
 
 const AGENT: &[Check] = &[
@@ -175,11 +179,17 @@ const AGENT: &[Check] = &[
 ];
 
 impl Daemon {
-    /// Returns the weaknesses of a master or an agent.
+    /// Returns the weaknesses of a master, an agent, or a job server, which has the role of a framework.
     #[must_use]
     pub fn findings(&self, role: Role) -> Vec<Finding> {
-        let checks = COMMON.iter().chain(if role == Role::Master { MASTER } else { AGENT });
-        checks
+        let specific = match role {
+            Role::Master => MASTER,
+            Role::Agent => AGENT,
+            Role::Framework | Role::Operator => &[ROOT, ZOOKEEPER],
+        };
+        COMMON
+            .iter()
+            .chain(specific)
             .filter(|(is_safe, ..)| !is_safe(self))
             .map(|&(_, id, problem, fix)| Finding { id, problem, fix })
             .collect()
@@ -206,7 +216,8 @@ impl Daemon {
     }
 
     fn uses_acls(&self) -> bool {
-        self.text("authorizer") == "local" || self.text("authorizers") == "local"
+        // A job server has neither flag.
+        ["authorizer", "authorizers"].iter().all(|flag| matches!(self.text(flag), "" | "local"))
     }
 
     /// Returns the ACLs, or `None` if a module decides or their format is unknown.

@@ -101,7 +101,7 @@ fn change_requires_permission_for_the_old_and_the_new_definition() {
     let deny = |harness: &mut Harness, change| {
         let outcome =
             harness.scheduler.change("job", change, &|it| it.user.as_deref() != Some("root"), harness.now);
-        assert!(matches!(outcome, Err(Error::Forbidden { .. })), "{outcome:?}");
+        assert_eq!(outcome.unwrap_err(), Error::Forbidden("a stored version of job 'job'".to_owned()));
     };
     harness.apply("command = 'a'; user = 'root'").run(10);
     deny(&mut harness, Change::Apply(spec("command = 'a'").into()));

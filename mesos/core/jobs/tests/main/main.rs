@@ -5,3 +5,4 @@ mod harness;
 mod placement;
 mod runs;
 mod services;
+mod stored;
