@@ -162,7 +162,7 @@ pub(crate) struct RawArgs {
 }
 
 /// Options for connecting to a master.
-#[derive(Debug, ClapArgs)]
+#[derive(Clone, Debug, ClapArgs)]
 pub(crate) struct Master {
     /// Address of any master (requests are redirected to the leader), or a ZooKeeper URL:
     /// zk://HOST:PORT,HOST:PORT/PATH

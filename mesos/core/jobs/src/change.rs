@@ -255,11 +255,15 @@ impl Job {
 
     fn release(&mut self, index: u32, now: Time) -> Result<(), Error> {
         let is_idle = self.instances.iter().all(|(key, it)| key.index != index || it.tasks.is_empty());
-        require(is_idle, &format!("instance {index} has a task: stop the job first"))?;
         let instance = self.instances.get_mut(&Key::permanent(index)).filter(|it| it.pin.is_some());
         let instance =
             instance.ok_or_else(|| Error::Invalid(format!("instance {index} has no local volume")))?;
-        (instance.pin, instance.is_changed) = (None, true);
+        require(
+            is_idle,
+            &format!("instance {index} has a task: wait until its agent is unreachable, or stop the job"),
+        )?;
+        instance.released.extend(instance.pin.take().map(|pin| pin.hostname));
+        instance.is_changed = true;
         self.begin_rollout(self.header.goal, now);
         Ok(())
     }

@@ -48,6 +48,9 @@ pub(crate) struct Instance {
     pub(crate) last_exit: Option<Exit>,
     pub(crate) outcome: Option<Outcome>,
     pub(crate) pin: Option<Pin>,
+    /// The hostnames of the agents whose volumes this instance has released. Their data is stale.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub(crate) released: BTreeSet<String>,
     #[serde(skip)]
     pub(crate) retry_at: Option<Time>,
     /// When it started to wait for an offer.

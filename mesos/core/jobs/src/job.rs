@@ -218,9 +218,9 @@ impl Job {
 
     /// Removes the selected instances unless they have a task or a volume.
     pub(crate) fn remove_instances(&mut self, selected: impl Fn(Key) -> bool) {
-        let unused = self
-            .instances
-            .extract_if(.., |key, it| it.tasks.is_empty() && it.pin.is_none() && selected(*key));
+        let unused = self.instances.extract_if(.., |key, it| {
+            it.tasks.is_empty() && it.pin.is_none() && it.released.is_empty() && selected(*key)
+        });
         self.removed.extend(unused.map(|(key, _)| key));
     }
 

@@ -15,6 +15,7 @@ use crate::instance::{Key, Phase, Pin, Task};
 use crate::job::{Job, Version};
 use crate::launch::task_info;
 use crate::scheduler::Step;
+use crate::spec::Volume;
 
 /// The master offers declined resources earlier if they grow, or if the role is revived.
 const FILTER: Filters = Filters { refuse_seconds: Some(30.0) };
@@ -140,6 +141,8 @@ struct Group {
 struct Search {
     groups: Vec<Group>,
     shortage: Shortage,
+    /// The positions of the agents that have a volume which the current instance has released.
+    stale: BTreeSet<usize>,
     /// Whether some known agents are not offered.
     is_partial: bool,
     /// Whether the current instance may wait for those.
@@ -172,7 +175,14 @@ impl Search {
         }
         let is_partial =
             offers.agents.iter().filter(|it| it.role == version.spec.role).count() < offers.known_agents;
-        Self { groups: groups.into_values().collect(), shortage, is_partial, may_wait: false }
+        Self { groups: groups.into_values().collect(), shortage, is_partial, ..Self::default() }
+    }
+
+    fn exclude_stale(&mut self, offers: &Offers, is_stale: impl Fn(&Offered) -> bool) {
+        for (position, _) in offers.agents.iter().enumerate().filter(|(_, it)| is_stale(it)) {
+            self.stale.insert(position);
+            self.shortage.add("the released volume still exists".to_owned());
+        }
     }
 
     /// Claims resources on the least loaded agent of the least loaded group, or on the agent at `required`.
@@ -188,6 +198,7 @@ impl Search {
                     *group
                         .candidates
                         .iter()
+                        .filter(|it| !self.stale.contains(&it.position))
                         .find(|it| required.is_none_or(|position| position == it.position))?,
                     group,
                 ))
@@ -260,18 +271,27 @@ impl Job {
             offers.agents.iter().position(|it| it.role == spec.role && is_wanted(it))
         };
         let pin = spec.volumes.iter().find(|volume| volume.size.is_some()).and_then(|_| self.pin(index));
+        let none = BTreeSet::new();
+        let released = self.instances.get(&Key::permanent(index)).map_or(&none, |it| &it.released);
+        let has =
+            |it: &Offered, volume: &Volume| it.host.has_volume(&volume.persistence_id(&spec.name, index));
         // An agent keeps its volumes when it registers with a new ID.
-        let has = |it: &Offered, id: &str| {
-            it.host.has_volume(id) && pin.is_none_or(|pin| pin.hostname == it.hostname)
+        let is_own = |it: &Offered, volume: &Volume| match pin {
+            Some(pin) => pin.hostname == it.hostname && !released.contains(&it.hostname),
+            None => released.is_empty() || volume.size.is_none(),
         };
-        let mut ids = spec.persistent_volumes().map(|volume| volume.persistence_id(&spec.name, index));
-        let required = pin
-            .and_then(|pin| position(&|it| it.agent == pin.agent))
-            .or_else(|| ids.find_map(|id| position(&|it| has(it, &id))));
+        let required = pin.and_then(|pin| position(&|it| it.agent == pin.agent)).or_else(|| {
+            spec.persistent_volumes().find_map(|volume| position(&|it| is_own(it, volume) && has(it, volume)))
+        });
         if required.is_none() && (pin.is_some() || spec.volumes.iter().any(|volume| volume.name.is_some())) {
             return None;
         }
-        let none = BTreeSet::new();
+        search.stale.clear();
+        if pin.is_none() && !released.is_empty() {
+            search.exclude_stale(offers, |it| {
+                spec.volumes.iter().any(|volume| volume.size.is_some() && has(it, volume))
+            });
+        }
         let request = Request {
             spec,
             index,

@@ -16,7 +16,8 @@ use stout::Time;
 pub(crate) struct Harness {
     pub(crate) scheduler: Scheduler,
     pub(crate) now: Time,
-    /// The total resources by name. The first letter of a name is the agent's zone.
+    /// The total resources by name. The first letter of a name is the agent's zone, and the hostname
+    /// is the name without a trailing `+`.
     pub(crate) agents: BTreeMap<String, Resources>,
     pub(crate) tasks: BTreeMap<String, TaskInfo>,
     pub(crate) launches: Vec<(i64, TaskInfo)>,
@@ -106,7 +107,7 @@ impl Harness {
             let offer = self.revived.first().map(|role| Offer {
                 id: name.as_str().into(),
                 agent_id: name.as_str().into(),
-                hostname: name.clone(),
+                hostname: name.trim_end_matches('+').to_owned(),
                 attributes: vec![zone],
                 resources: (total - &Resources::from_protos(used).unwrap()).to_protos(),
                 allocation_info: Some(resource::AllocationInfo { role: Some(role.clone()) }),

@@ -54,3 +54,25 @@ fn instance_waits_briefly_for_an_agent_that_is_offered_elsewhere() {
         assert_eq!(harness.placement(), expected);
     }
 }
+
+#[test]
+fn instance_never_returns_to_a_released_volume() {
+    let mut harness = Harness::new(&["a", "a+"]);
+    let spare = harness.agents.pop_last();
+    harness
+        .apply("command = 'one'; role = 'db'; count = 2; volumes = [{ path = 'data', size = 10 }]")
+        .run(10);
+    harness.change(Change::Stop { purge: false }).run(10);
+    harness.change(Change::Release { instance: 0 }).run(10);
+    harness.fail_over(0).change(Change::Restart {}).run(10);
+    assert_eq!(harness.placement(), "a");
+    assert!(harness.reason().contains("the released volume still exists"), "{}", harness.reason());
+
+    harness.agents.extend(spare);
+    harness.run(3);
+    assert_eq!(harness.placement(), "a+ a");
+    harness.agents.pop_last();
+    harness.report("job.0.4", TaskState::TaskUnreachable);
+    harness.run(100);
+    assert_eq!(harness.placement(), "a");
+}
