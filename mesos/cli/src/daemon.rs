@@ -264,7 +264,10 @@ async fn job_server(flags: mesos_job_server::Flags) -> anyhow::Result<ExitCode> 
     let node = node.with_context(|| format!("cannot listen on port {}", flags.port))?;
     mesos_daemon::version::serve(&node)?;
     findings::log(&node, &flags, Role::Framework);
-    let server = mesos_job_server::Server::start(&node, &flags).map_err(anyhow::Error::msg)?;
+    let server = mesos_job_server::Server::start(&node, &flags).map_err(|failure| {
+        let causes: Vec<_> = anyhow::Chain::new(failure.error()).map(ToString::to_string).collect();
+        anyhow::anyhow!(causes.join(": "))
+    })?;
     announce("mesos job server", node.address(), flags.logging.is_json());
     let outcome = tokio::select! {
         () = interrupts.next() => Ok(ExitCode::SUCCESS),

@@ -1,7 +1,7 @@
 //! `mesos job` and related commands.
 
 use super::{SERVICE, running, serve, write};
-use crate::harness::{Cluster, Shell, until};
+use crate::harness::{Cluster, Daemon, Shell, until};
 
 #[test]
 fn service_is_replaced_after_a_kill_a_drain_and_a_teardown() {
@@ -117,4 +117,19 @@ fn security_check_reports_an_open_job_server() {
         Vec::from_iter(own.filter_map(|it| it["id"].as_str())).join(" "),
         "acls hosts http-read http-write jsonp legacy-peers root tls"
     );
+    shell.fails(&format!("security check --job-server {}", cluster.master()), "is not a job server");
+    shell.fails("job serve --ip=127.0.0.1 --port=0 --work_dir=w --credentials=absent", "absent");
+}
+
+#[test]
+fn logs_follow_an_instance_to_its_next_task() {
+    let cluster = Cluster::local(1);
+    let shell = Shell::of(&cluster);
+    write(&shell, "web", &["command = 'echo started; exec sleep 1000'", "update.healthy_for = 0"]);
+    shell.output("job apply web.toml");
+    let mut logs = Daemon::spawn(shell.scratch, "logs", shell.command("job logs web --follow"));
+    logs.until_printed("the first task", |output| output.find("started"));
+    shell.output("tasks kill web.0");
+    logs.until_printed("the second task", |output| output.find("started\nstarted\n"));
+    assert!(logs.log().contains("following task web.0.2"));
 }

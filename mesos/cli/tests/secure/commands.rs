@@ -80,4 +80,7 @@ fn init_creates_the_configuration_that_the_environment_names() {
     };
     assert_eq!(run(&["init"]).code, Some(0));
     assert!(run(&["rotate", "admin"]).stderr.contains("rotated operator/admin\n"));
+    for expected in ["certificates revoked: 1", "nothing to revoke"] {
+        assert!(run(&["revoke", "admin"]).stderr.contains(expected), "{expected}");
+    }
 }

@@ -155,10 +155,12 @@ impl Authority {
         Ok(())
     }
 
-    /// Revokes all but the latest certificate of the member at an index.
-    pub fn revoke_earlier(&mut self, index: usize) {
+    /// Revokes all but the latest certificate of the member at an index, and returns their number.
+    pub fn revoke_earlier(&mut self, index: usize) -> usize {
         let serials = &mut self.state.members[index].serials;
-        self.state.revoked.extend(serials.drain(..serials.len().saturating_sub(1)));
+        let count = serials.len().saturating_sub(1);
+        self.state.revoked.extend(serials.drain(..count));
+        count
     }
 
     /// Revokes the certificates of the member at an index, and deletes its secret, permissions and bundle.

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use anyhow::{Context, Result};
+use anyhow::{Context, Result, ensure};
 use futures::StreamExt;
 use libprocess::http::{Method, StatusCode};
 use mesos_api::v1::master::call::Type;
@@ -38,7 +38,12 @@ pub(super) async fn examine(api: &Api) -> Result<Daemon> {
 
 /// Returns a daemon's name and findings.
 async fn findings((role, api): (Role, Api)) -> (String, Vec<Finding>) {
-    let examined = examine(&api).await.inspect_err(|error| note(&format!("warning: {error:#}")));
+    let examined = examine(&api).await.and_then(|daemon| {
+        let is_job_server = daemon.flags.contains_key("framework_name");
+        ensure!(role != Role::Framework || is_job_server, "{} is not a job server", api.url(""));
+        Ok(daemon)
+    });
+    let examined = examined.inspect_err(|error| note(&format!("warning: {error:#}")));
     let kind = if role == Role::Framework { JOB_SERVER.to_owned() } else { role.to_string() };
     (format!("{kind} {}", api.url("")), examined.map_or(vec![UNCHECKED], |daemon| daemon.findings(role)))
 }
@@ -53,7 +58,7 @@ pub(super) async fn check(Check { list: args, job_server }: &Check) -> Result<bo
         daemons.push((Role::Agent, leader.agent(&agent)?));
     }
     for address in job_server {
-        let api = Api::new(JOB_SERVER, "--job-server", address.clone(), args.master.timeout);
+        let api = Api::new(JOB_SERVER, " (--job-server)", address.clone(), args.master.timeout);
         daemons.push((Role::Framework, api.with_credentials(&args.master.login)));
     }
     let checked: Vec<_> = futures::stream::iter(daemons).map(findings).buffered(CONCURRENCY).collect().await;

@@ -87,14 +87,20 @@ pub(super) fn rotate(args: &Rotate) -> Result<()> {
     });
     // Record the certificates that were issued before a failure.
     save(&authority)?;
+    note("the old certificates stay valid until you run 'mesos security revoke'");
     Ok(rotated?)
 }
 
 pub(super) fn revoke(directory: &Path, names: &[String]) -> Result<()> {
     let mut authority = Authority::open(directory)?;
     for index in select(&authority, names)? {
-        note(&format!("revoking the earlier certificates of {}", full_name(&authority.members()[index])));
-        authority.revoke_earlier(index);
+        let name = full_name(&authority.members()[index]);
+        note(&match authority.revoke_earlier(index) {
+            0 => format!(
+                "{name}: nothing to revoke; its certificate stays valid until you rotate and revoke it"
+            ),
+            count => format!("{name}: earlier certificates revoked: {count}"),
+        });
     }
     save(&authority)
 }
