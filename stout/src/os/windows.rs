@@ -120,7 +120,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn write_is_retried_while_a_reader_does_not_share_the_file() {
+    fn atomic_write_waits_for_a_reader_that_does_not_share_the_file() {
         let directory = tempfile::tempdir().unwrap();
         let path = directory.path().join("state");
         fs::write(&path, "old").unwrap();
@@ -128,9 +128,10 @@ mod tests {
         assert!(crate::fs::write_atomic(&path, b"new").is_err());
         assert_eq!(fs::read(&path).unwrap(), b"old");
         assert_eq!(fs::read_dir(directory.path()).unwrap().count(), 1);
-        let reader = std::cell::Cell::new(Some(reader));
-        retry(|| fs::write(&path, "retried").inspect_err(|_| drop(reader.take()))).unwrap();
-        assert!(reader.take().is_none(), "the first attempt must fail");
+        std::thread::spawn(move || {
+            std::thread::sleep(Duration::from_millis(50));
+            drop(reader);
+        });
         crate::fs::write_atomic(&path, b"new").unwrap();
         assert_eq!(fs::read(&path).unwrap(), b"new");
     }
