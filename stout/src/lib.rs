@@ -29,6 +29,7 @@ mod bytes;
 #[cfg(all(windows, feature = "certificates"))]
 pub mod certificates;
 pub mod duration;
+pub mod error;
 pub mod flags;
 pub mod fs;
 pub mod interval;
@@ -37,6 +38,8 @@ pub mod path;
 #[cfg(target_os = "linux")]
 pub mod proc;
 pub mod recordio;
+#[doc(hidden)]
+pub mod testing;
 mod time;
 mod version;
 mod wire;
