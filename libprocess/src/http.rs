@@ -104,7 +104,7 @@ pub use hyper::{HeaderMap, Method, StatusCode};
 pub use messages::message::{Arrival, Delivery, Incoming, drain, encode_message};
 #[cfg(feature = "remote")]
 pub(crate) use messages::message::{OptionalHeaders, append_message, encode_with, message_bytes};
-pub use policy::{AccessPolicy, Certificate, MessageOrigin, Verdict};
+pub use policy::{AccessPolicy, Certificate, MessageOrigin, UnreachableCallback, Verdict};
 pub use request::{Params, Query, Request};
 pub use response::{Reply, Response};
 pub use route::Route;

@@ -21,6 +21,7 @@ mod monitors;
 mod network;
 mod peer;
 mod queue;
+mod reachability;
 mod settings;
 mod task;
 #[cfg(test)]
@@ -102,6 +103,8 @@ pub(crate) struct Sockets {
     tls: Option<Tls>,
     policy: Option<Arc<dyn AccessPolicy>>,
     peers: Mutex<Peers>,
+    /// The address to connect to in place of an advertised one.
+    routes: Mutex<HashMap<SocketAddr, SocketAddr>>,
     /// The total number of bytes queued for all peers.
     pending_bytes: Arc<AtomicUsize>,
     /// Each connection's task holds a receiver.
@@ -141,7 +144,8 @@ impl Transport {
     ) -> Self {
         let peers = Mutex::new(Peers { closed, ..Peers::default() });
         let (pending_bytes, tasks) = (Arc::default(), watch::Sender::new(()));
-        Self::Sockets(Arc::new(Sockets { runtime, tls, policy, peers, pending_bytes, tasks }))
+        let routes = Mutex::default();
+        Self::Sockets(Arc::new(Sockets { runtime, tls, policy, peers, routes, pending_bytes, tasks }))
     }
 
     fn custom(network: Arc<dyn Network>) -> Self {
@@ -354,7 +358,7 @@ impl Sockets {
         drop(peers);
         if let Some(mut peer) = evicted {
             peer.disconnect();
-            peer.end();
+            peer.end("the connection was closed to make room for another".into());
         }
         self.runtime.spawn(task.run());
         Some(result)

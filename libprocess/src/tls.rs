@@ -37,7 +37,7 @@ use openssl::ssl::{SslAcceptor, SslConnector};
 use parking_lot::Mutex;
 use revocation::Revoked;
 pub use settings::Settings;
-pub(crate) use stream::Accepted;
+pub(crate) use stream::{Accepted, Subject};
 use tokio::sync::Notify;
 use tracing::{error, info};
 

@@ -35,11 +35,26 @@ pub trait AccessPolicy: fmt::Debug + Send + Sync + 'static {
         None
     }
 
+    /// Called when the node's connections to `node` start to go to `via`, or with `None` when they stop. A
+    /// policy that opens its own connections to peers needs the same route.
+    fn set_route(&self, _node: SocketAddr, _via: Option<SocketAddr>) {}
+
+    /// Registers a callback for each sender whose message is rejected because the policy cannot connect to it.
+    fn watch_unreachable(&self, _notify: UnreachableCallback) {}
+
+    /// Returns a test for the certificates of servers that are trusted at any of their addresses.
+    fn trusted_servers(&self) -> Option<fn(&Certificate) -> bool> {
+        None
+    }
+
     /// Returns the authenticator for a route that has no realm. `path` is relative to its process.
     fn default_authenticator(&self, _path: &str) -> Option<Arc<dyn Authenticator>> {
         None
     }
 }
+
+/// Receives a sender that cannot be reached, and the cause.
+pub type UnreachableCallback = Box<dyn Fn(&Upid, &str) + Send + Sync>;
 
 /// The evidence of where a message comes from.
 #[derive(Clone, Copy)]

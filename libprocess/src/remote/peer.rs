@@ -12,7 +12,7 @@ use crate::http::OptionalHeaders;
 use crate::http::{append_message, message_bytes};
 use crate::pid::{AnyProcess, Hooks, Link};
 use crate::trace::TraceContext;
-use crate::{Exit, Upid};
+use crate::{Exit, Failure, FutureError, Promise, Upid};
 
 /// The maximum number of bytes queued for one peer. A stalled peer is disconnected at this limit, and
 /// processes linked to it receive exit notifications.
@@ -31,6 +31,7 @@ pub(super) struct Peer {
     /// state.
     pub(super) connection: u64,
     pub(super) stage: Stage,
+    pub(super) handshake: Handshake,
     pub(super) queue: Queue,
     pub(super) signals: Signals,
     /// Notifies senders that are waiting for queue capacity.
@@ -57,6 +58,29 @@ pub(super) enum Stage {
     Closing,
     /// A message was dropped, so no later message may be sent.
     Aborted,
+}
+
+/// Whether the current connection has been established.
+pub(super) enum Handshake {
+    /// Holds the callers that wait for it.
+    Pending(Vec<Promise<()>>),
+    Done,
+}
+
+impl Default for Handshake {
+    fn default() -> Self {
+        Self::Pending(Vec::new())
+    }
+}
+
+impl Handshake {
+    /// Completes the handshake, and returns its waiters.
+    pub(super) fn finish(&mut self) -> Vec<Promise<()>> {
+        match std::mem::replace(self, Self::Done) {
+            Self::Pending(waiters) => waiters,
+            Self::Done => Vec::new(),
+        }
+    }
 }
 
 /// The signals for a connection's task.
@@ -102,6 +126,7 @@ impl Peer {
         let ended = self.ended.replace(ended);
         self.connection = connection;
         self.stage = Stage::Open;
+        self.handshake = Handshake::Pending(self.handshake.finish());
         self.queue.abandon();
         (ended.map(|ended| Predecessor { abort: before.abort, ended }), ends)
     }
@@ -168,7 +193,10 @@ impl Peer {
     }
 
     /// Notifies all waiters, links and hooks that the connection has closed.
-    pub(super) fn end(self) {
+    pub(super) fn end(mut self, cause: Failure) {
+        for waiter in self.handshake.finish() {
+            waiter.complete(Err(FutureError::Failed(cause.clone())));
+        }
         self.has_capacity.notify_waiters();
         self.links.into_iter().for_each(|((pid, _), linker)| linker.exited(pid));
         self.hooks.call(&Exit::ConnectionLost);

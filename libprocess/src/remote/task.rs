@@ -46,7 +46,11 @@ pub(super) struct Task {
 }
 
 pub(super) async fn connect(address: SocketAddr) -> io::Result<TcpStream> {
-    let connecting = timeout(CONNECT_TIMEOUT, TcpStream::connect(address));
+    connect_within(address, CONNECT_TIMEOUT).await
+}
+
+pub(super) async fn connect_within(address: SocketAddr, wait_max: Duration) -> io::Result<TcpStream> {
+    let connecting = timeout(wait_max, TcpStream::connect(address));
     let stream = connecting.await.map_err(|_| io::Error::other("connection timed out"))??;
     // If nothing listens on a local port, a socket that is assigned that same port connects to itself. That
     // would keep a restarting node from binding its address.
@@ -82,17 +86,36 @@ enum Next {
 
 impl Task {
     pub(super) async fn run(self) {
-        if let Err(error) = self.serve().await {
-            debug!(address = %self.address, %error, "connection to remote node closed");
-        }
-        self.end();
+        let cause = match self.serve().await {
+            Ok(()) => io::ErrorKind::NotConnected.into(),
+            Err(error) => {
+                debug!(address = %self.address, %error, "connection to remote node closed");
+                error
+            }
+        };
+        self.end(cause);
     }
 
     async fn serve(&self) -> io::Result<()> {
-        let stream = self.unless_aborted(connect(self.address)).await?;
+        let stream = self.open().await?;
         match &self.sockets.tls {
             None => self.serve_plain(stream).await,
             Some(tls) => self.serve_secure(tls, stream).await,
+        }
+    }
+
+    async fn open(&self) -> io::Result<TcpStream> {
+        self.unless_aborted(connect(self.sockets.route(self.address))).await
+    }
+
+    /// Notifies the callers that wait for this connection to be established.
+    fn established(&self) {
+        let waiters = match self.sockets.peers.lock().by_address.get_mut(&self.address) {
+            Some(peer) if peer.connection == self.connection => peer.handshake.finish(),
+            _ => Vec::new(),
+        };
+        for waiter in waiters {
+            waiter.set(());
         }
     }
 
@@ -136,7 +159,7 @@ impl Task {
             // The peer may not support TLS.
             Err(error) if tls.settings().support_downgrade => {
                 debug!(address = %self.address, %error, "TLS handshake with remote node failed; downgrading to plaintext");
-                self.serve_plain(self.unless_aborted(connect(self.address)).await?).await
+                self.serve_plain(self.open().await?).await
             }
             Err(error) => {
                 tracing::warn!(address = %self.address, %error, "TLS handshake with remote node failed");
@@ -168,6 +191,7 @@ impl Task {
         &self,
         (mut responses, mut messages): (impl AsyncRead + Unpin, impl AsyncWrite + Unpin),
     ) -> io::Result<()> {
+        self.established();
         tokio::select! {
             written = self.write(&mut messages) => written?,
             // Responses are discarded; end of input means that the peer is gone.
@@ -259,7 +283,7 @@ impl Task {
     }
 
     /// Removes the peer and notifies its links, unless it has or needs a newer connection.
-    fn end(self) {
+    fn end(self, cause: io::Error) {
         let mut peers = self.sockets.peers.lock();
         let connection = peers.next();
         let Some(peer) = peers.by_address.get_mut(&self.address) else { return };
@@ -275,7 +299,7 @@ impl Task {
         let peer = peers.by_address.remove(&self.address);
         drop(peers);
         if let Some(peer) = peer {
-            peer.end();
+            peer.end(cause.into());
         }
     }
 }

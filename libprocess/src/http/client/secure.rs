@@ -17,7 +17,8 @@ use tower_service::Service;
 
 use super::ClientBuilder;
 use super::connector::Error;
-use crate::tls::{Settings, Tls, TlsError};
+use crate::http::Certificate;
+use crate::tls::{Settings, Subject, Tls, TlsError};
 
 pub(super) type Stream = MaybeHttpsStream<TokioIo<TcpStream>>;
 
@@ -28,6 +29,8 @@ pub(super) struct Trust {
     node: Option<Result<Tls, TlsError>>,
     trusted: Vec<PathBuf>,
     anyone: bool,
+    /// Selects the certificates that need not contain the server's IP address.
+    servers: Option<fn(&Certificate) -> bool>,
 }
 
 /// A connector for `https` URLs.
@@ -44,7 +47,8 @@ impl Secure {
 
     pub(super) async fn connect(&self, http: HttpConnector, uri: Uri) -> Result<Stream, Error> {
         if let Some(node) = &self.trust.node {
-            return connect_as_node(node.as_ref().map_err(ToString::to_string)?, http, uri).await;
+            let tls = node.as_ref().map_err(ToString::to_string)?;
+            return connect_as_node(tls, self.trust.servers, http, uri).await;
         }
         let tls = self.connector.get_or_init(|| https(http, &self.trust));
         tls.clone().map_err(Error::from)?.call(uri).await
@@ -53,13 +57,23 @@ impl Secure {
 
 /// Connects with a node's TLS configuration, which also accepts a certificate for the host name that an
 /// address resolves to, and reloads files that have changed.
-async fn connect_as_node(tls: &Tls, mut http: HttpConnector, uri: Uri) -> Result<Stream, Error> {
+async fn connect_as_node(
+    tls: &Tls,
+    servers: Option<fn(&Certificate) -> bool>,
+    mut http: HttpConnector,
+    uri: Uri,
+) -> Result<Stream, Error> {
     let host = uri.host().unwrap_or_default().trim_matches(['[', ']']).to_owned();
     let stream = http.call(uri).await?;
     // An IP address in a URL counts as a name of the server.
     let (ssl, subject) = tls.to_host(&host, true).await?;
     let mut stream = SslStream::new(ssl, stream)?;
     let connected = Pin::new(&mut stream).connect().await;
+    let is_trusted = servers.is_some_and(|trusts| {
+        let certificate = stream.ssl().peer_certificate();
+        certificate.is_some_and(|certificate| trusts(&Certificate::of(&certificate)))
+    });
+    let subject = if is_trusted { Subject::Checked } else { subject };
     subject.check(stream.ssl(), connected).await?;
     Ok(MaybeHttpsStream::Https(stream))
 }
@@ -105,6 +119,16 @@ impl ClientBuilder {
             }
             Tls::new(settings)
         });
+        self
+    }
+
+    /// Accepts a server at an IP address that its certificate lacks, if `trusts` returns true for that
+    /// certificate. The certificate must still pass all other checks. This applies with
+    /// [`tls`](Self::tls) and [`tls_from_environment`](Self::tls_from_environment), and not to URLs with a
+    /// host name.
+    #[must_use]
+    pub fn trust_servers(mut self, trusts: Option<fn(&Certificate) -> bool>) -> Self {
+        self.trust.servers = trusts;
         self
     }
 
