@@ -274,6 +274,12 @@ pub enum Input {
     ShutdownTimeout(RunKey),
     /// The master requests that all tasks be killed.
     Drain(mesos_api::v1::DrainConfig),
+    /// The machine is shutting down: kill all tasks, report that, and exit.
+    Evacuate,
+    /// An executor's time to kill its tasks during an evacuation has expired.
+    EvacuationKillTimeout(RunKey),
+    /// The time for frameworks to acknowledge the updates of an evacuation has expired.
+    EvacuationReportTimeout,
 }
 
 /// The kind and content of an executor's subscription.

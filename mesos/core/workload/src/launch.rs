@@ -277,6 +277,12 @@ impl Workload {
         if self.phase == Phase::Terminating {
             return;
         }
+        if self.evacuation.is_some() {
+            let message = "The agent's machine is shutting down";
+            let details = StatusDetails { state: lost, reason: Reason::AgentDraining, message };
+            self.drop_launch(framework, &launch, details, now, out);
+            return;
+        }
         if let Some(part) = self.unknown_resources(&launch) {
             let message =
                 format!("The checkpointed resources being used by the {part} are unknown to the agent");

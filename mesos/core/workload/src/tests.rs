@@ -2,6 +2,7 @@
 //! effects.
 
 mod corrupt_resources;
+mod evacuation;
 mod kill;
 mod launch;
 mod operations;

@@ -5,6 +5,7 @@ use mesos_api::v1::{AgentId, AgentInfo, ExecutorId, FrameworkId, TaskId, framewo
 use mesos_resources::Resources;
 use stout::Time;
 
+use crate::evacuation::Evacuation;
 use crate::events::{Effect, Garbage, Input, RunKey};
 use crate::ids::Ids;
 use crate::launch::MasterAssumptions;
@@ -48,6 +49,7 @@ pub struct Workload {
     pub(crate) ids: Ids,
     pub(crate) launches: u64,
     pub(crate) drain: Option<Arc<crate::Drain>>,
+    pub(crate) evacuation: Option<Evacuation>,
     pub(crate) providers: BTreeMap<String, Arc<ProviderState>>,
     /// The IDs of permanently removed providers.
     pub(crate) removed_providers: Arc<BTreeSet<String>>,
@@ -80,6 +82,7 @@ impl Workload {
             ids,
             launches: 0,
             drain: None,
+            evacuation: None,
             providers: BTreeMap::new(),
             removed_providers: Arc::default(),
             oversubscribed: None,
@@ -247,7 +250,11 @@ impl Workload {
             }
             Input::RegistrationTimeout(run) => self.registration_timeout(&run, out),
             Input::ShutdownTimeout(run) => self.shutdown_timeout(&run, out),
+            Input::Evacuate => self.evacuation = self.evacuation.or(Some(Evacuation::Requested)),
+            Input::EvacuationKillTimeout(run) => self.evacuation_kill_timeout(&run, out),
+            Input::EvacuationReportTimeout => self.finish_evacuation(out),
         }
+        self.continue_evacuation(now, out);
     }
 
     pub(crate) fn agent_id(&self) -> AgentId {
