@@ -208,9 +208,10 @@ stout::flags! {
         }
 
         "Recovery" {
-            /// How to handle running executors after an agent restart: reconnect, which reconnects to them,
-            /// or cleanup, which shuts them down and then exits the agent.
-            #[flag(check(one_of(&["reconnect", "cleanup"])))]
+            /// How to handle running executors after an agent restart: reconnect, which reconnects to them;
+            /// cleanup, which shuts them down and then exits the agent; or drain, which kills their tasks,
+            /// reports that to the master and then exits the agent.
+            #[flag(check(one_of(&["reconnect", "cleanup", "drain"])))]
             recover: String = String::from("reconnect"),
 
             /// Time that executors wait for a restarting agent before they exit.
@@ -345,8 +346,8 @@ stout::flags! {
             /// Directory under which to mount cgroup hierarchies that are not already mounted.
             cgroups_hierarchy: PathBuf = PathBuf::from("/sys/fs/cgroup"),
 
-            /// Name of the parent cgroup of all containers in each hierarchy. Agents on the same host must
-            /// use different values.
+            /// Name of the parent cgroup of all containers in each hierarchy. Agents on the same host can
+            /// share it.
             #[flag(check(below_hierarchy))]
             cgroups_root: String = String::from("mesos"),
 
@@ -363,6 +364,11 @@ stout::flags! {
 
             /// Maximum number of processes and threads per container. Requires the cgroups/pids isolator.
             cgroups_pids_max: Option<u64>,
+
+            /// Soft limit on the open files of each process in a container that requests none. The hard limit
+            /// is the agent's. Defaults to the agent's soft limit.
+            #[flag(check(at_least(Some(64))))]
+            default_container_open_files: Option<u64>,
 
             /// Primary handle (the upper 16 bits) of the network class ID assigned to containers, for example
             /// 0x0012. Requires the cgroups/net_cls isolator.
@@ -621,6 +627,7 @@ mod tests {
             &["--executor_reregistration_timeout=20secs"][..],
             &["--reconfiguration_policy=foo"],
             &["--recover=nothing"],
+            &["--default_container_open_files=0"],
             &["--gc_disk_headroom=1.5"],
             &["--containerizers=rkt"],
             &["--cgroups_root=/mesos"],

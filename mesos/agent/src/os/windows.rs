@@ -22,7 +22,7 @@ pub(crate) const SWITCH_USER: bool = false;
 const UNSUPPORTED: &str = "not supported on Windows";
 
 /// The prefixes of the flags that must keep their defaults.
-const LINUX_FLAGS: [&str; 35] = [
+const LINUX_FLAGS: [&str; 36] = [
     "allow_unconfined_seccomp",
     "allowed_devices",
     "allowed_host_paths",
@@ -33,6 +33,7 @@ const LINUX_FLAGS: [&str; 35] = [
     "container_ports_",
     "csi_",
     "default_container_dns",
+    "default_container_open_files",
     "default_container_shm_size",
     "disallow_sharing_agent_",
     "disk_profile_adaptor",

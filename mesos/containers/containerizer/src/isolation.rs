@@ -14,6 +14,7 @@ use mesos_modules::Extension;
 pub use options::{IsolationOptions, PortRange};
 
 use crate::devices::DeviceOwners;
+use crate::isolator::open_files;
 use crate::isolator::private_sandboxes;
 use crate::isolator::volume_groups;
 use crate::isolator::{BoxError, Creation, ISOLATORS, Isolator, Launch, LimitWatch, Subject, module};
@@ -95,6 +96,10 @@ impl Isolation {
         if let Some(range) = &options.volume_gid_range {
             let groups = volume_groups::create(range, &options.work_dir).map_err(|error| error.to_string());
             isolators.push(("volume groups", groups.map_err(rejected("volume_gid_range"))?));
+        }
+        if let Some(limit) = options.default_container_open_files {
+            let files = open_files::create(limit).map_err(|error| error.to_string());
+            isolators.push(("open files", files.map_err(rejected("default_container_open_files"))?));
         }
         isolators.extend(modules.into_iter().map(|module| (MODULE, module::create(module))));
         // It comes last, because earlier mounts may have their source in another sandbox.

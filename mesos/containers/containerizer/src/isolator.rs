@@ -10,6 +10,7 @@ mod linux;
 pub(crate) mod module;
 mod namespaces;
 mod network;
+pub(crate) mod open_files;
 mod pending_cleanups;
 mod posix;
 pub(crate) mod private_sandboxes;

@@ -62,6 +62,7 @@ fn options(flags: &AgentFlags, resources: &[Resource]) -> Result<IsolationOption
         cgroups_limit_swap: flags.cgroups_limit_swap,
         cgroups_cpu_enable_pids_and_tids_count: flags.cgroups_cpu_enable_pids_and_tids_count,
         cgroups_pids_max: flags.cgroups_pids_max,
+        default_container_open_files: flags.default_container_open_files,
         cgroups_net_cls_primary_handle: flags.cgroups_net_cls_primary_handle.clone(),
         cgroups_net_cls_secondary_handles: flags.cgroups_net_cls_secondary_handles.clone(),
         revocable_cpu_low_priority: flags.revocable_cpu_low_priority,

@@ -93,7 +93,11 @@ fn all_cgroups(options: &IsolationOptions) -> Vec<&'static str> {
     };
     let all = ISOLATORS.iter().filter_map(|row| Some((row.name, row.name.strip_prefix("cgroups/")?)));
     let is_available = |name| {
-        hierarchies.find(&controller(name)).or_else(|| built_in(options, &hierarchies, name)).is_some()
+        let controller = controller(name);
+        match hierarchies.find(&controller) {
+            Some(hierarchy) => hierarchy.may_use(&options.cgroups_root, &controller),
+            None => built_in(options, &hierarchies, name).is_some(),
+        }
     };
     let all = all.filter(|(_, name)| *name != "perf_event" || options.perf_events.is_some());
     all.filter(|&(_, name)| is_available(name)).map(|(name, _)| name).collect()

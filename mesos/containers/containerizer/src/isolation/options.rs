@@ -31,6 +31,8 @@ pub struct IsolationOptions {
     pub cgroups_cpu_enable_pids_and_tids_count: bool,
     /// `--cgroups_pids_max`: the maximum number of processes and threads per container.
     pub cgroups_pids_max: Option<u64>,
+    /// `--default_container_open_files`: the soft limit of containers that request none.
+    pub default_container_open_files: Option<u64>,
     /// `--cgroups_net_cls_primary_handle`: the upper 16 bits of each container's class ID.
     pub cgroups_net_cls_primary_handle: Option<String>,
     /// `--cgroups_net_cls_secondary_handles`: the inclusive range for the lower 16 bits of the class ID.
@@ -120,6 +122,7 @@ impl Default for IsolationOptions {
             revocable_cpu_low_priority: true,
             allowed_devices: None,
             cgroups_pids_max: None,
+            default_container_open_files: None,
             cgroups_net_cls_primary_handle: None,
             cgroups_net_cls_secondary_handles: None,
             effective_capabilities: None,

@@ -10,6 +10,9 @@ use serde::{Deserialize, Serialize};
 use super::Cgroup;
 use crate::KernelError;
 
+/// The extended attributes that systemd 251 and later set on a delegated cgroup.
+const DELEGATED: [&str; 2] = ["trusted.delegate", "user.delegate"];
+
 /// The version of the cgroup interface.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Version {
@@ -129,7 +132,7 @@ fn offered(controller: &str) -> bool {
 
 impl Hierarchy {
     /// Creates a cgroup whose children can use `controller`. In v2, this enables the controller in every
-    /// ancestor too.
+    /// ancestor too, except those above a cgroup that systemd has delegated.
     ///
     /// # Errors
     ///
@@ -140,7 +143,13 @@ impl Hierarchy {
         if self.version == Version::V1 {
             return Ok(());
         }
-        let mut above: Vec<&Path> = root.ancestors().collect();
+        let top = self.delegated_ancestor(root).unwrap_or(Path::new(""));
+        if !self.may_use(root, controller) {
+            let cause =
+                std::io::Error::other(format!("systemd has not delegated the controller '{controller}'"));
+            return Err(KernelError::at("enable a controller in", &self.path.join(top))(cause));
+        }
+        let mut above: Vec<&Path> = root.ancestors().filter(|path| path.starts_with(top)).collect();
         above.reverse();
         for path in above {
             let cgroup = Cgroup::new(self, path);
@@ -150,6 +159,29 @@ impl Hierarchy {
             }
         }
         Ok(())
+    }
+
+    /// Returns whether a controller of this hierarchy can be enabled for the cgroup `root`.
+    #[must_use]
+    pub fn may_use(&self, root: &Path, controller: &str) -> bool {
+        let Some(delegated) = self.delegated_ancestor(root) else { return true };
+        let offered = Cgroup::new(self, delegated).read("cgroup.controllers").unwrap_or_default();
+        offered.split_ascii_whitespace().any(|offer| offer == controller)
+    }
+
+    /// Returns the nearest v2 cgroup at or above `cgroup` that systemd has marked as delegated. Only systemd
+    /// may write to the cgroups above it.
+    fn delegated_ancestor<'a>(&self, cgroup: &'a Path) -> Option<&'a Path> {
+        if self.version == Version::V1 {
+            return None;
+        }
+        cgroup.ancestors().find(|ancestor| {
+            let mut value = [0];
+            let path = self.path.join(ancestor);
+            DELEGATED
+                .iter()
+                .any(|name| rustix::fs::getxattr(&path, *name, &mut value) == Ok(1) && value == *b"1")
+        })
     }
 }
 
@@ -188,5 +220,30 @@ mod tests {
             let text = fs::read_to_string(path.join(cgroup).join("cgroup.subtree_control")).unwrap();
             assert_eq!(text, "+memory", "{cgroup}");
         }
+    }
+
+    #[test]
+    fn cgroups_above_a_delegated_one_are_not_written() {
+        let directory = tempfile::tempdir().unwrap();
+        let path = directory.path().to_owned();
+        let hierarchy = Hierarchy { version: Version::V2, path: path.clone() };
+        let cgroups = ["", "a.slice", "a.slice/b.service", "a.slice/b.service/tasks"];
+        fs::create_dir_all(path.join(cgroups[3])).unwrap();
+        for cgroup in cgroups {
+            fs::write(path.join(cgroup).join("cgroup.subtree_control"), "").unwrap();
+        }
+        fs::write(path.join(cgroups[2]).join("cgroup.controllers"), "cpu memory\n").unwrap();
+        let marked =
+            rustix::fs::setxattr(path.join(cgroups[2]), DELEGATED[1], b"1", rustix::fs::XattrFlags::empty());
+        if marked.is_err() {
+            return stout::testing::skip("the temporary directory has no extended attributes");
+        }
+
+        let error = hierarchy.prepare(Path::new(cgroups[3]), "hugetlb").unwrap_err().to_string();
+        assert!(error.ends_with("b.service: systemd has not delegated the controller 'hugetlb'"), "{error}");
+        hierarchy.prepare(Path::new(cgroups[3]), "memory").unwrap();
+        let enabled =
+            cgroups.map(|it| fs::read_to_string(path.join(it).join("cgroup.subtree_control")).unwrap());
+        assert_eq!(enabled, ["", "", "+memory", "+memory"]);
     }
 }
