@@ -10,7 +10,7 @@
 //! - [`monitoring`] describes the metrics and maps them to Prometheus names; [`history`] records recent
 //!   values;
 //! - [`flags`] declares the flags common to both daemons, and [`network`] builds a node from them;
-//! - [`background`] runs long work at low priority;
+//! - [`background`] runs long work at low priority, and [`service`] reports readiness to systemd;
 //! - [`access`] configures authentication and authorization, and [`endpoint`] authorizes access to HTTP
 //!   endpoints.
 
@@ -32,6 +32,7 @@ pub mod network;
 mod os;
 pub mod requests;
 pub mod security;
+pub mod service;
 pub mod stream;
 pub mod streaming;
 pub mod version;

@@ -181,7 +181,10 @@ pub fn init(flags: &LoggingFlags, program: &str) -> Result<Verbosity, LoggingErr
     let filter = Filter::new(base, flags.log_requests);
     let (layer, handle) = reload::Layer::<EnvFilter, Registry>::new(EnvFilter::new(filter.text()));
     let (json, color) = (flags.is_json(), std::io::stderr().is_terminal());
-    let terminal = (!flags.quiet).then(|| format::layer(json, color, std::io::stderr));
+    let terminal = (!flags.quiet).then(|| match !json && crate::os::logs_to_journal() {
+        true => format::journal_layer(std::io::stderr),
+        false => format::layer(json, color, std::io::stderr),
+    });
     let file = file.map(|file| format::layer(json, false, file));
     let layers: Vec<_> = terminal.into_iter().chain(file).collect();
     // This fails if other code has already installed a global subscriber.

@@ -4,10 +4,10 @@ use std::fmt::{self, Write};
 
 use serde_json::{Map, Value};
 use tracing::field::{Field, Visit};
-use tracing::{Event, Subscriber};
+use tracing::{Event, Level, Subscriber};
 use tracing_subscriber::Layer;
 use tracing_subscriber::field::RecordFields;
-use tracing_subscriber::fmt::format::{DefaultFields, Writer};
+use tracing_subscriber::fmt::format::{DefaultFields, Format, Full, Writer};
 use tracing_subscriber::fmt::time::{FormatTime, SystemTime};
 use tracing_subscriber::fmt::{FmtContext, FormatEvent, FormatFields, MakeWriter};
 use tracing_subscriber::registry::LookupSpan;
@@ -20,6 +20,41 @@ where
 {
     let layer = tracing_subscriber::fmt::layer().with_ansi(color && !json).with_writer(writer);
     if json { layer.event_format(Json).boxed() } else { layer.fmt_fields(Plain).boxed() }
+}
+
+/// Returns a layer that writes text for the systemd journal.
+pub(super) fn journal_layer<S, W>(writer: W) -> Box<dyn Layer<S> + Send + Sync>
+where
+    S: Subscriber + for<'a> LookupSpan<'a>,
+    W: for<'a> MakeWriter<'a> + Send + Sync + 'static,
+{
+    let layer = tracing_subscriber::fmt::layer().with_ansi(false).with_writer(writer);
+    layer.fmt_fields(Plain).event_format(Journal(Format::default().without_time())).boxed()
+}
+
+/// Formats an event without a timestamp, which the journal adds, and with the prefix that sets its priority.
+struct Journal(Format<Full, ()>);
+
+impl<S, N> FormatEvent<S, N> for Journal
+where
+    S: Subscriber + for<'a> LookupSpan<'a>,
+    N: for<'a> FormatFields<'a> + 'static,
+{
+    fn format_event(
+        &self,
+        context: &FmtContext<'_, S, N>,
+        mut writer: Writer<'_>,
+        event: &Event<'_>,
+    ) -> fmt::Result {
+        let priority = match *event.metadata().level() {
+            Level::ERROR => 3,
+            Level::WARN => 4,
+            Level::INFO => 6,
+            _ => 7,
+        };
+        write!(writer, "<{priority}>")?;
+        self.0.format_event(context, writer, event)
+    }
 }
 
 /// Formats fields as text with control characters escaped. Many values are untrusted: a newline could forge a
@@ -134,6 +169,17 @@ pub(crate) mod tests {
         let log = logged(false, emit);
         assert!(!log.trim_end().contains(char::is_control), "{log:?}");
         assert!(log.ends_with("name=a\\n INFO audit: \"b\"\\u{1b}[2J\\u{9b} count=3 good=true\n"), "{log:?}");
+    }
+
+    #[test]
+    fn journal_format_has_a_priority_and_no_timestamp() {
+        let directory = tempfile::tempdir().unwrap();
+        let path = directory.path().join("log");
+        let layer = journal_layer(LogFile::open(path.clone()).unwrap());
+        tracing::subscriber::with_default(tracing_subscriber::registry().with(layer), emit);
+        let log = std::fs::read_to_string(path).unwrap();
+        assert!(log.starts_with("<4> WARN here: of a\\n"), "{log}");
+        assert_eq!(log.lines().count(), 1, "{log}");
     }
 
     #[test]

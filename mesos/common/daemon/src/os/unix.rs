@@ -1,8 +1,12 @@
 //! Implementations for Unix.
 
+use std::ffi::OsStr;
 use std::fs::{File, Metadata};
 use std::io;
+use std::os::linux::net::SocketAddrExt;
+use std::os::unix::ffi::OsStrExt;
 use std::os::unix::fs::MetadataExt;
+use std::os::unix::net::{SocketAddr, UnixDatagram};
 use std::path::{Component, Path, PathBuf};
 
 use nix::fcntl::{OFlag, open, openat};
@@ -61,4 +65,22 @@ pub(crate) fn group_name(gid: u32) -> Option<String> {
 /// Returns the file that a requested path names. The result can be outside `root`.
 pub(crate) fn resolve(root: &Path, relative: &Path) -> PathBuf {
     root.join(relative)
+}
+
+/// Sends a datagram to a socket path, or to an abstract name that starts with `@`. Never blocks.
+pub(crate) fn notify_service_manager(socket: &OsStr, message: &str) -> io::Result<()> {
+    let address = match socket.as_bytes().strip_prefix(b"@") {
+        Some(name) => SocketAddr::from_abstract_name(name)?,
+        None => SocketAddr::from_pathname(socket)?,
+    };
+    let sender = UnixDatagram::unbound()?;
+    sender.set_nonblocking(true)?;
+    sender.send_to_addr(message.as_bytes(), &address).map(drop)
+}
+
+/// Returns whether standard error is connected to the systemd journal.
+pub(crate) fn logs_to_journal() -> bool {
+    let Ok(journal) = std::env::var("JOURNAL_STREAM") else { return false };
+    nix::sys::stat::fstat(io::stderr())
+        .is_ok_and(|stream| journal == format!("{}:{}", stream.st_dev, stream.st_ino))
 }

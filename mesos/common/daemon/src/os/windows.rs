@@ -47,3 +47,11 @@ pub(crate) fn resolve(root: &Path, relative: &Path) -> PathBuf {
         target.filter(|target| target.starts_with(root)).unwrap_or(path)
     })
 }
+
+pub(crate) fn notify_service_manager(_socket: &std::ffi::OsStr, _message: &str) -> io::Result<()> {
+    Err(io::ErrorKind::Unsupported.into())
+}
+
+pub(crate) fn logs_to_journal() -> bool {
+    false
+}
