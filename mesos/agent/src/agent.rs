@@ -52,6 +52,21 @@ impl Agent {
         self.pid.ask(|agent, _cx| agent.workload.clone())
     }
 
+    /// Returns a function whose future completes once the agent's actor has handled its queued messages.
+    pub fn pinger(&self) -> impl Fn() -> Future<()> + Send + use<> {
+        let pid = self.pid.clone();
+        move || pid.ask(|_agent, _cx| ())
+    }
+
+    /// Prepares for a shutdown of the machine: kills all tasks with their grace periods and reports that to
+    /// the master. The agent then [exits](Agent::finished), and keeps its ID.
+    pub fn evacuate(&self) {
+        self.pid.tell(|agent, cx| {
+            tracing::info!("killing all tasks before exiting");
+            agent.step(cx, mesos_workload::Input::Evacuate);
+        });
+    }
+
     /// Waits until the agent exits: after cleanup, at the master's request, or because it was stopped.
     ///
     /// # Errors

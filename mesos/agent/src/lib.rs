@@ -27,6 +27,7 @@
 mod access;
 mod agent;
 mod claims;
+mod connectivity;
 mod disk;
 mod effects;
 mod error;

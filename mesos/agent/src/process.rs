@@ -22,6 +22,7 @@ use tracing::{error, info};
 
 use crate::access::Identity;
 use crate::claims::Claims;
+use crate::connectivity::Connectivity;
 use crate::executor_environment::HostFiles;
 use crate::flags::AgentFlags;
 use crate::gc::GarbageCollector;
@@ -80,6 +81,7 @@ pub(crate) struct AgentProcess {
     pub(crate) metrics: Option<Metrics>,
     pub(crate) leader: Option<Leader>,
     pub(crate) registration: Registration,
+    pub(crate) connectivity: Connectivity,
     /// Event streams of executors.
     pub(crate) connections: HashMap<u64, EventStream>,
     pub(crate) next_connection: u64,
@@ -119,6 +121,10 @@ pub(crate) struct Registration {
     /// Whether the link to the master has broken since the latest request. The master may have confirmed that
     /// request before it exited.
     pub(crate) link_broken: bool,
+    /// Whether the next attempt must replace the connection to the master, which a partition may have stalled.
+    pub(crate) needs_new_connection: bool,
+    /// Whether a ping has already ended the backoff since the agent was last registered.
+    pub(crate) was_prompted: bool,
     /// The timer for the next registration or authentication attempt.
     pub(crate) timer: Option<Timer>,
     /// The upper limits of the random delays between attempts.
@@ -240,6 +246,13 @@ impl AgentProcess {
         crate::recovery::checkpoint_boot_id(self, cx);
         if self.workload.phase() == Phase::Terminating {
             return;
+        }
+        if self.setup.flags.recover == "drain" {
+            self.step(cx, Input::Evacuate);
+            // An agent that never registered, or has nothing to report, must not join the cluster.
+            if self.workload.frameworks().is_empty() {
+                return;
+            }
         }
         let pid = cx.pid();
         self.setup.detector.watch(Box::new(move |detected| {

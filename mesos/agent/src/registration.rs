@@ -40,6 +40,7 @@ impl AgentProcess {
         self.registration.waiting.clear();
         self.registration.status = RegistrationStatus::NotRequested;
         self.registration.authenticated = self.setup.identity.credential.is_none();
+        self.registration.needs_new_connection = self.registration.generation > 0;
         self.registration.generation += 1;
         self.claims.is_supported = false;
         self.leader = leader;
@@ -66,9 +67,11 @@ impl AgentProcess {
         // Add jitter so that agents do not all register at once.
         let wait = factor.mul_f64(self.rng.random());
         self.registration.timer = Some(cx.delay(wait, |agent, cx| agent.register(cx)));
+        self.watch_connectivity(cx);
     }
 
     fn cancel_timers(&mut self) {
+        self.connectivity.stop();
         for timer in [self.registration.timer.take(), self.registration.ping.take()].into_iter().flatten() {
             timer.cancel();
         }
@@ -79,6 +82,9 @@ impl AgentProcess {
         let Some(leader) = self.leader.clone() else { return };
         if self.workload.phase() != Phase::Disconnected {
             return;
+        }
+        if std::mem::take(&mut self.registration.needs_new_connection) {
+            cx.relink(&leader.pid);
         }
         if !self.registration.authenticated {
             self.authenticate(cx, &leader.pid, AuthenticationBackoff::new(&self.setup.flags));
@@ -223,6 +229,7 @@ impl AgentProcess {
         if self.workload.phase() == Phase::Running {
             if before != Phase::Running {
                 info!(id = %confirmed.id, "registered with the master");
+                self.registration.was_prompted = false;
                 self.updates.resume();
                 if is_new {
                     self.open_registry(cx, &confirmed.id, false);
@@ -255,19 +262,32 @@ impl AgentProcess {
             warn!("no ping from the master within the timeout; reregistering");
             agent.detected(cx, agent.leader.clone());
         }));
+        self.watch_connectivity(cx);
     }
 
     pub(crate) fn pinged(&mut self, cx: &mut Context<Self>, from: &Upid, connected: bool) {
         // Respond even while recovering or shutting down, so that the master sees that the agent is alive.
         cx.send(from, &PongSlaveMessage {});
         let is_leader = self.leader.as_ref().is_some_and(|leader| leader.pid.address() == from.address());
-        if is_leader && self.workload.phase() == Phase::Running {
-            if connected {
-                self.expect_ping(cx);
-            } else {
+        match self.workload.phase() {
+            _ if !is_leader => {}
+            Phase::Running if connected => self.expect_ping(cx),
+            Phase::Running => {
                 info!("the master considers this agent disconnected; reregistering");
                 self.detected(cx, self.leader.clone());
             }
+            Phase::Disconnected if !connected => self.end_backoff(cx),
+            Phase::Disconnected | Phase::Recovering | Phase::Terminating => {}
+        }
+    }
+
+    /// Registers at once, because the master has shown that it can reach the agent. This happens only once,
+    /// so that a slow master still benefits from the backoff.
+    fn end_backoff(&mut self, cx: &mut Context<Self>) {
+        if self.registration.confirmed.is_none()
+            && !std::mem::replace(&mut self.registration.was_prompted, true)
+        {
+            self.detected(cx, self.leader.clone());
         }
     }
 

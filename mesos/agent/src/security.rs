@@ -2,6 +2,7 @@
 
 use libprocess::NodeBuilder;
 use mesos_auth::{Bundle, Role};
+use mesos_coordination::MasterAddress;
 use mesos_daemon::security::{DaemonNode, Profile};
 use stout::flags::Presets;
 
@@ -80,6 +81,12 @@ impl AgentFlags {
             http_credentials: self.http_credentials.as_deref(),
             realms: access::realm_configs(self).collect(),
         };
-        node.builder().map(access::prepare)
+        let mut builder = node.builder()?;
+        if let MasterAddress::Standalone(master) = &self.master
+            && let Some(ip) = self.network.address_toward(master)
+        {
+            builder = builder.advertise_ip(ip);
+        }
+        Ok(access::prepare(builder))
     }
 }

@@ -171,6 +171,7 @@ pub(crate) async fn spawn(
         metrics: None,
         leader: None,
         registration: Registration { written, ..Registration::default() },
+        connectivity: Default::default(),
         connections: HashMap::new(),
         next_connection: 0,
         runs: Default::default(),

@@ -154,7 +154,12 @@ impl AgentProcess {
     pub(crate) fn is_leader(&self, from: &Upid) -> bool {
         let is_leader = self.leader.as_ref().is_some_and(|leader| leader.pid == *from);
         if !is_leader {
-            warn!(%from, "ignoring a message that is not from the leading master");
+            let leader = self.leader.as_ref().map(|leader| leader.pid.to_string());
+            warn!(
+                %from, leader,
+                "ignoring a message that is not from the leading master; if the sender is the leader, put its \
+                 address in --master"
+            );
         }
         is_leader
     }

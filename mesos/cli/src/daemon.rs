@@ -10,6 +10,7 @@ use mesos_agent::{Agent, AgentFlags, Parts};
 use mesos_auth::Role;
 use mesos_daemon::logging;
 use mesos_daemon::security::findings;
+use mesos_daemon::service::ServiceManager;
 use mesos_master::{Components, Master};
 use stout::flags::Presets;
 use stout::flags::{Flags, IgnoredFlag, Parsed, Parser};
@@ -93,7 +94,7 @@ Examples:
   mesos agent --standalone --work_dir=/var/lib/mesos-agent  without a master, for 'mesos containers'
   mesos tasks --master 10.0.0.1:5050                        list running tasks
 
-Exit status: 0 after Ctrl-C, SIGTERM or SIGUSR1, 1 on a fatal error, 2 on an invalid flag.",
+Exit status: 0 after Ctrl-C, SIGTERM, SIGUSR1 or SIGUSR2, 1 on a fatal error, 2 on an invalid flag.",
 );
 const JOB_SERVER: (&str, &str) = (
     "Run the job server, the framework behind 'mesos job'. Ctrl-C stops it, and its tasks keep running.",
@@ -218,10 +219,13 @@ async fn master(flags: mesos_master::Flags) -> anyhow::Result<ExitCode> {
     findings::log(&node, &flags, Role::Master);
     let mut master = Master::start_with(&node, flags, components)?;
     announce("mesos master", node.address(), is_json);
+    let service = ServiceManager::from_environment();
+    service.supervise(&node, master.pinger());
     let result = tokio::select! {
         () = interrupts.next() => Ok(()),
         result = master.wait() => result,
     };
+    service.stopping();
     // Always stop cleanly, so that the next leader does not have to wait for the ZooKeeper session to expire.
     master.stop().await;
     node.shutdown().await;
@@ -236,6 +240,7 @@ async fn agent(mut flags: AgentFlags) -> anyhow::Result<ExitCode> {
     }
     let mut interrupts = Interrupts::listen()?;
     let mut leave = os::leave_events()?;
+    let mut evacuate = os::evacuate_events()?;
     let verbosity = logging::init(&flags.logging, "mesos-agent")?;
     let is_json = flags.logging.is_json();
     let node = flags.node()?.start().await;
@@ -248,10 +253,18 @@ async fn agent(mut flags: AgentFlags) -> anyhow::Result<ExitCode> {
     let agent = Agent::start(&node, flags.clone(), parts).await?;
     findings::log(&node, &flags, Role::Agent);
     announce("mesos agent", node.address(), is_json);
-    tokio::select! {
-        () = interrupts.next() => agent.stop().await,
-        _ = leave.recv() => agent.leave().await,
-        result = agent.finished() => result.context("the agent stopped with a fatal error")?,
+    let service = ServiceManager::from_environment();
+    service.supervise(&node, agent.pinger());
+    loop {
+        tokio::select! {
+            () = interrupts.next() => {
+                service.stopping();
+                break agent.stop().await;
+            }
+            _ = leave.recv() => break agent.leave().await,
+            _ = evacuate.recv() => agent.evacuate(),
+            result = agent.finished() => break result.context("the agent stopped with a fatal error")?,
+        }
     }
     node.shutdown().await;
     Ok(ExitCode::SUCCESS)
@@ -269,10 +282,13 @@ async fn job_server(flags: mesos_job_server::Flags) -> anyhow::Result<ExitCode> 
         anyhow::anyhow!(causes.join(": "))
     })?;
     announce("mesos job server", node.address(), flags.logging.is_json());
+    let service = ServiceManager::from_environment();
+    service.supervise(&node, server.pinger());
     let outcome = tokio::select! {
         () = interrupts.next() => Ok(ExitCode::SUCCESS),
         reason = server.failed() => Err(anyhow::anyhow!("the job server stopped: {reason}")),
     };
+    service.stopping();
     server.stop().await;
     node.shutdown().await;
     outcome

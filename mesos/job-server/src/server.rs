@@ -104,6 +104,12 @@ impl Server {
         reply.await.unwrap_or(Err(Rejection::Standby(None)))
     }
 
+    /// Returns a function whose future completes once the server's actor has handled its queued messages.
+    pub fn pinger(&self) -> impl Fn() -> Future<()> + Send + use<> {
+        let pid = self.pid.clone();
+        move || pid.ask(|_server, _cx| ())
+    }
+
     /// Completes with the reason when the server stops, for example after it lost the election.
     pub async fn failed(&self) -> String {
         self.failure.clone().await.unwrap_or_else(|_| "the server has stopped".to_owned())

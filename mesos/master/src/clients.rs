@@ -67,6 +67,8 @@ impl MasterProcess {
             }
             Err(error) => return warn!(%from, %error, "dropping malformed authentication request"),
         };
+        self.renew_connection(cx, &client);
+        self.check_connection(cx, client.clone());
         if certified(cx.node(), &client).is_some() {
             return cx.send(from, &AuthenticationCompletedMessage {});
         }

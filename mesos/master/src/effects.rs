@@ -170,7 +170,7 @@ impl MasterProcess {
         cx.link(&pid);
         if let Some(watched) = self.observers.get(&agent) {
             if watched.connection == connection {
-                watched.observer.tell(|observer, _cx| observer.set_connected(true));
+                watched.observer.tell(|observer, _cx| observer.reregistered());
                 return;
             }
             // The agent reregistered from a different address.

@@ -1,6 +1,7 @@
 //! The HTTP endpoints that predate the v1 API.
 
 pub(crate) mod changes;
+pub(crate) mod connectivity;
 pub(crate) mod roles;
 
 use std::sync::Arc;

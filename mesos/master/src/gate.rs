@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use libprocess::http::header::HeaderValue;
 use libprocess::http::{Method, Request, Response, accepts_encoding};
 use libprocess::{Context, Future, FutureError, Pid};
 use mesos_access::{Action, Subject};
@@ -184,11 +185,13 @@ pub(crate) fn redirect(leader: &MasterInfo, request: &Request) -> Response {
         // The node delegated this path to the master, so add the master's prefix.
         format!("/{MASTER_ID}{}", request.path)
     };
-    Response::temporary_redirect(&format!(
-        "{}{}",
-        base(leader),
-        mesos_daemon::requests::target(&path, request)
-    ))
+    let target = mesos_daemon::requests::target(&path, request);
+    let mut response = Response::temporary_redirect(&format!("{}{target}", base(leader)));
+    // For clients that cannot resolve the leader's hostname.
+    if let Ok(pid) = HeaderValue::from_str(leader.pid()) {
+        response.headers.insert(mesos_coordination::LEADER_HEADER, pid);
+    }
+    response
 }
 
 /// Returns the `//host:port` prefix of a master's URLs.

@@ -21,7 +21,8 @@
 //! # Modules
 //!
 //! - `process` is the actor, and `effects` performs the model's effects. `peers` maps the model's connection
-//!   IDs to their remote ends, and `observer` is the actor that pings one agent.
+//!   IDs to their remote ends, and `observer` is the actor that pings one agent. `reachability` admits
+//!   only the agents that the master can connect to.
 //! - `election` handles leader election. A master that is not the leader only redirects clients to the
 //!   leader.
 //! - `access` configures authentication, `clients` authenticates drivers and agents, and `throttle`
@@ -59,6 +60,7 @@ mod operator_api;
 mod peers;
 mod process;
 mod quotas;
+mod reachability;
 mod registry;
 mod renderer;
 mod reregistration;

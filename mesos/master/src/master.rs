@@ -25,6 +25,7 @@ use crate::metrics::Metrics;
 use crate::observer::PingSettings;
 use crate::peers::Peers;
 use crate::process::{AllocatorSlot, MASTER_ID, MasterProcess};
+use crate::reachability::Reachability;
 use crate::renderer::StateRenderer;
 use crate::reregistration::Decoders;
 use crate::subscribers::Subscribers;
@@ -114,6 +115,7 @@ impl Master {
         let process = MasterProcess {
             cluster: Cluster::new(flags.options(info.clone(), seed)),
             peers: Peers::new(),
+            reachability: Reachability::default(),
             clients: Clients::new(authenticator),
             throttle: Throttle::new(node.clock(), flags.rate_limits()),
             subscribers: Subscribers::default(),
@@ -184,6 +186,12 @@ impl Master {
     #[must_use]
     pub fn snapshot(&self) -> Future<Arc<Snapshot>> {
         self.pid.ask(|master, _cx| master.cluster.snapshot())
+    }
+
+    /// Returns a function whose future completes once the master's actor has handled its queued messages.
+    pub fn pinger(&self) -> impl Fn() -> Future<()> + Send + use<> {
+        let pid = self.pid.clone();
+        move || pid.ask(|_master, _cx| ())
     }
 
     /// Waits for the master to terminate.

@@ -98,6 +98,13 @@ impl Observer {
         self.connected = connected;
     }
 
+    /// Starts a new count of missed pings. The earlier ones were lost with the agent's previous run or
+    /// connection, and the agent has just shown that it is alive.
+    pub(crate) fn reregistered(&mut self) {
+        self.connected = true;
+        self.pong();
+    }
+
     fn ping(&mut self, cx: &mut Context<Self>) {
         cx.send(&self.pid, &PingSlaveMessage { connected: self.connected });
         self.waiting = true;

@@ -26,6 +26,7 @@ use crate::maintenance::Statuses;
 use crate::metrics::{HISTORY_METRICS, Metrics};
 use crate::observer::{Observer, PingSettings};
 use crate::peers::Peers;
+use crate::reachability::Reachability;
 use crate::reregistration::Decoders;
 use crate::subscribers::Subscribers;
 use crate::throttle::Throttle;
@@ -43,6 +44,7 @@ pub(crate) struct MasterProcess {
     pub(crate) identity: Arc<Identity>,
     pub(crate) cluster: Cluster,
     pub(crate) peers: Peers,
+    pub(crate) reachability: Reachability,
     pub(crate) clients: Clients,
     pub(crate) throttle: Throttle,
     pub(crate) subscribers: Subscribers,
@@ -109,6 +111,7 @@ impl Process for MasterProcess {
         self.contend(cx);
         crate::v0::install(cx);
         crate::routes::install(cx);
+        self.watch_unreachable_senders(cx);
         self.start_allocator(cx);
         self.decoders = Decoders::start(cx.node());
         self.metrics.start(cx, self.identity.flags.publish_per_framework_metrics);
@@ -120,6 +123,7 @@ impl Process for MasterProcess {
     fn exited(&mut self, cx: &mut Context<Self>, pid: &Upid) {
         self.clients.forget(pid);
         self.throttle.forget(pid);
+        self.reachability.forget(pid);
         let Some(connection) = self.peers.find(pid) else { return };
         // The model determines whether the peer was a scheduler, an agent or neither.
         self.step(cx, Input::SchedulerDisconnected(connection));

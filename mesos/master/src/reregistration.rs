@@ -78,7 +78,8 @@ impl Decoder {
         master.tell(move |master, cx| {
             master.decoders.in_flight -= 1;
             master.decoders.dispatch(cx);
-            master.handle_agent_registration(cx, &from, |peer, principal| Input::ReregisterAgent {
+            let hostname = report.as_ref().ok().map(|report| report.hostname().to_owned());
+            master.handle_agent_registration(cx, &from, hostname, |peer, principal| Input::ReregisterAgent {
                 peer,
                 principal,
                 report,

@@ -8,7 +8,7 @@ use mesos_daemon::logging::levels;
 use mesos_daemon::requests;
 
 use crate::access::{READONLY, READWRITE, SCHEDULER};
-use crate::endpoints::changes;
+use crate::endpoints::{changes, connectivity};
 use crate::extension::explanation;
 use crate::gate::Rejection;
 use crate::process::MasterProcess;
@@ -92,6 +92,20 @@ pub(crate) fn install(cx: &mut Context<MasterProcess>) {
     add(cx, READONLY, &["flags"], "Returns this master's flags as JSON.", endpoints::flags);
     add(cx, OPEN, &["health"], "Returns 200 OK if the master is healthy.", endpoints::health);
     add(cx, OPEN, &["redirect"], "Redirects to the leading master.", endpoints::redirect);
+    add(
+        cx,
+        OPEN,
+        &[mesos_coordination::LEADER_ROUTE],
+        "Returns the ID and PID of this master, and the PID of the leader, as JSON.",
+        connectivity::leader,
+    );
+    add(
+        cx,
+        READONLY,
+        &["connection-failures"],
+        "Returns the agents and drivers that cannot register because the master cannot connect to them, as JSON.",
+        connectivity::failures,
+    );
     install_changes(cx);
 }
 

@@ -71,7 +71,8 @@ pub(crate) fn install(cx: &mut Context<MasterProcess>) {
     on(cx, |master, cx, from, message: AuthenticateMessage| master.authenticate(cx, from, &message));
 
     on(cx, |master, cx, from, message: RegisterSlaveMessage| {
-        master.handle_agent_registration(cx, from, |peer, principal| Input::RegisterAgent {
+        let hostname = Some(message.slave.hostname.clone());
+        master.handle_agent_registration(cx, from, hostname, |peer, principal| Input::RegisterAgent {
             peer,
             principal,
             message: Box::new(message),
@@ -102,7 +103,10 @@ pub(crate) fn install(cx: &mut Context<MasterProcess>) {
     });
     cx.install(|master: &mut MasterProcess, cx, from, message: ClaimVolumesMessage| match message.owner {
         // Confirm support even before recovery, because the registration that follows may be accepted.
-        None => cx.send(from, &VolumesClaimedMessage { request: message.request, ..Default::default() }),
+        None => {
+            master.renew_connection(cx, from);
+            cx.send(from, &VolumesClaimedMessage { request: message.request, ..Default::default() });
+        }
         Some(_) if master.accepts_messages() => {
             master.agent_message(cx, from, FromAgent::ClaimVolumes(message))
         }
@@ -271,31 +275,38 @@ impl MasterProcess {
         &mut self,
         cx: &mut Context<Self>,
         from: &Upid,
+        hostname: Option<String>,
         input: impl FnOnce(AgentPeer, Option<String>) -> Input + Send + 'static,
     ) {
+        // A sender without an address cannot register.
+        if from.is_nobody() {
+            return;
+        }
         let agent = from.clone();
         self.after_authentication(cx, from, move |master, cx| {
-            let Some(peer) = master.agent_peer(cx, &agent) else { return };
-            let principal = master.clients.principal(cx.node(), &agent);
-            if principal.is_none() && master.identity.flags.authenticate_agents {
-                warn!(%agent, "rejecting unauthenticated agent");
-                cx.send(&agent, &ShutdownMessage { message: Some("Agent is not authenticated".to_owned()) });
-                return;
-            }
-            master.step(cx, input(peer, principal));
+            master.after_connecting(cx, &agent.clone(), hostname, move |master, cx| {
+                master.register_agent(cx, &agent, input);
+            });
         });
     }
 
-    /// Returns the connection details of a registering agent, or `None` if it has no address and so cannot
-    /// register.
-    fn agent_peer(&mut self, cx: &mut Context<Self>, from: &Upid) -> Option<AgentPeer> {
-        if from.is_nobody() {
-            return None;
+    fn register_agent(
+        &mut self,
+        cx: &mut Context<Self>,
+        agent: &Upid,
+        input: impl FnOnce(AgentPeer, Option<String>) -> Input,
+    ) {
+        // The earlier link may have broken already, and the agent's exit must be detected in any case.
+        cx.link(agent);
+        let connection = self.peers.of_process(agent);
+        let principal = self.clients.principal(cx.node(), agent);
+        if principal.is_none() && self.identity.flags.authenticate_agents {
+            warn!(%agent, "rejecting unauthenticated agent");
+            cx.send(agent, &ShutdownMessage { message: Some("Agent is not authenticated".to_owned()) });
+            return;
         }
-        // Link now, so that the agent's exit is detected even if it is not admitted.
-        cx.link(from);
-        let connection = self.peers.of_process(from);
-        Some(AgentPeer { connection, pid: from.to_string(), ip: from.address().ip().to_string() })
+        let peer = AgentPeer { connection, pid: agent.to_string(), ip: agent.address().ip().to_string() };
+        self.step(cx, input(peer, principal));
     }
 }
 

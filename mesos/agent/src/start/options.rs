@@ -6,6 +6,7 @@ use std::net::IpAddr;
 
 use libprocess::{Node, Upid};
 use mesos_api::v1::{AgentInfo, ContainerInfo, DomainInfo};
+use mesos_daemon::service;
 use mesos_workload::{Options, Program, attributes};
 
 use crate::error::{StartError, invalid};
@@ -79,7 +80,9 @@ fn inherited(
     variables: impl Iterator<Item = (OsString, OsString)>,
     secure: bool,
 ) -> BTreeMap<String, String> {
-    let own = |name: &str| name.starts_with("MESOS_") || name.starts_with("LIBPROCESS_");
+    let own = |name: &str| {
+        name.starts_with("MESOS_") || name.starts_with("LIBPROCESS_") || service::VARIABLES.contains(&name)
+    };
     // Executors need the same network and TLS settings to reach the agent.
     let shared = |name: &str| name == LIBPROCESS_IP || secure && name.starts_with("LIBPROCESS_SSL_");
     // Variables that are not valid UTF-8 cannot be passed to executors.
@@ -114,8 +117,14 @@ mod tests {
 
     #[test]
     fn executors_inherit_utf8_variables_except_agent_settings() {
-        let variables =
-            ["PATH", "MESOS_MASTER", "LIBPROCESS_IP", "LIBPROCESS_PORT", "LIBPROCESS_SSL_ENABLED"];
+        let variables = [
+            "PATH",
+            "MESOS_MASTER",
+            "LIBPROCESS_IP",
+            "LIBPROCESS_PORT",
+            "LIBPROCESS_SSL_ENABLED",
+            "NOTIFY_SOCKET",
+        ];
         let variables = variables.map(|name| (name.into(), "x".into()));
         let odd = [("ODD".into(), OsString::from_vec(vec![0xff]))];
         let names = |secure| {

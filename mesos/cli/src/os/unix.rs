@@ -24,8 +24,8 @@ pub(crate) const HOME_VARIABLE: &str = "HOME";
 
 /// The description in the agent's help.
 pub(crate) const AGENT_ABOUT: &str = "Run an agent, which runs the tasks that frameworks launch on it. Ctrl-C stops the agent and leaves \
-     its tasks running, to be recovered when it restarts with the same work directory. SIGUSR1 also stops \
-     the tasks.";
+     its tasks running, to be recovered when it restarts with the same work directory. SIGUSR2 first kills \
+     the tasks with their grace periods. SIGUSR1 stops the tasks and removes the agent from the cluster.";
 
 /// Prepares the process and calls `run`.
 pub(crate) fn start(arguments: Vec<String>, run: fn(Vec<String>) -> ExitCode) -> ExitCode {
@@ -35,6 +35,11 @@ pub(crate) fn start(arguments: Vec<String>, run: fn(Vec<String>) -> ExitCode) ->
 /// Listens for the request that makes an agent leave the cluster.
 pub(crate) fn leave_events() -> anyhow::Result<Signal> {
     signal(SignalKind::user_defined1()).context("cannot listen for SIGUSR1")
+}
+
+/// Listens for the request that makes an agent kill its tasks and exit.
+pub(crate) fn evacuate_events() -> anyhow::Result<Signal> {
+    signal(SignalKind::user_defined2()).context("cannot listen for SIGUSR2")
 }
 
 /// Listens for the terminal's quit key.

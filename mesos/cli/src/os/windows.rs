@@ -55,6 +55,19 @@ impl Interrupts {
 
 pub(crate) use quit_events as leave_events;
 
+/// Windows has no such request.
+pub(crate) struct EvacuateEvents;
+
+impl EvacuateEvents {
+    pub(crate) async fn recv(&mut self) {
+        std::future::pending().await
+    }
+}
+
+pub(crate) fn evacuate_events() -> anyhow::Result<EvacuateEvents> {
+    Ok(EvacuateEvents)
+}
+
 pub(crate) fn quit_events() -> anyhow::Result<CtrlBreak> {
     ctrl_break().context("cannot listen for Ctrl-Break")
 }

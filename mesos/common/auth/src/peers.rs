@@ -13,7 +13,9 @@ pub use dialback::DIALBACK_PATH;
 use dialback::Dialback;
 use futures::{FutureExt, TryFutureExt};
 use libprocess::Upid;
-use libprocess::http::{AccessPolicy, MessageOrigin, Request, Response, Verdict};
+use libprocess::http::{
+    AccessPolicy, Certificate, MessageOrigin, Request, Response, UnreachableCallback, Verdict,
+};
 use libprocess::tls::Tls;
 use parking_lot::Mutex;
 use tracing::warn;
@@ -61,14 +63,14 @@ impl PeerPolicy {
     fn check(&self, own: SocketAddr, origin: &MessageOrigin<'_>) -> Result<Verdict, &'static str> {
         let node = origin.from.address();
         let Some(certificates) = &self.certificates else {
-            return Ok(self.dialback.check(own, node, origin.token));
+            return Ok(self.dialback.check(own, origin.from, origin.token));
         };
         let (role, principal) = certificates.check(origin)?;
         let token =
             origin.token.ok_or("the secure profile rejects peers that do not authenticate messages")?;
         // Frameworks of different principals can share a host, so the certificate's address is not enough.
         let verdict = if role == Role::Framework {
-            self.dialback.check(own, node, Some(token))
+            self.dialback.check(own, origin.from, Some(token))
         } else {
             Verdict::Accept
         };
@@ -113,6 +115,20 @@ impl AccessPolicy for PeerPolicy {
 
     fn intercept(&self, request: &Request) -> Option<Response> {
         (request.path == DIALBACK_PATH).then(|| self.dialback.respond(request))
+    }
+
+    fn set_route(&self, node: SocketAddr, via: Option<SocketAddr>) {
+        self.dialback.set_route(node, via);
+    }
+
+    fn watch_unreachable(&self, notify: UnreachableCallback) {
+        self.dialback.watch_unreachable(notify);
+    }
+
+    /// The cluster's own authority has issued every valid certificate, so its role identifies a master.
+    fn trusted_servers(&self) -> Option<fn(&Certificate) -> bool> {
+        self.certificates.as_ref()?;
+        Some(|certificate| matches!(Role::of(certificate), Some((Role::Master, _))))
     }
 }
 

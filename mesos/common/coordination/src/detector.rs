@@ -1,5 +1,7 @@
 //! Detection of the leading master.
 
+mod address;
+mod lookup;
 mod standalone;
 
 use std::sync::Arc;
@@ -12,6 +14,8 @@ use crate::address::MasterAddress;
 use crate::group::{Group, GroupState};
 use crate::url::ZooKeeperUrl;
 use crate::zookeeper::{ZooKeeperDetector, leader};
+pub use address::AddressDetector;
+pub use lookup::{LEADER_HEADER, LEADER_ROUTE, LeaderReport};
 pub use standalone::StandaloneDetector;
 
 /// Upper limit on how long a one-time leader lookup waits for a single ZooKeeper server.
@@ -73,7 +77,7 @@ pub async fn detector(
     session_timeout: Duration,
 ) -> Result<Arc<dyn MasterDetector>, DetectorError> {
     Ok(match master {
-        MasterAddress::Standalone(address) => Arc::new(StandaloneDetector::lookup(address).await?),
+        MasterAddress::Standalone(address) => Arc::new(AddressDetector::start(node, address).await?),
         MasterAddress::ZooKeeper(url) => {
             let group = Group::start(node, url.clone(), session_timeout);
             Arc::new(ZooKeeperDetector::new(group, url))

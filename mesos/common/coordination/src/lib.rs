@@ -37,7 +37,8 @@ mod zookeeper;
 pub use address::{AddressError, MasterAddress};
 pub use contender::{Candidacy, CandidacyCallback, MasterContender, StandaloneContender};
 pub use detector::{
-    Detected, DetectorError, Leader, LeaderCallback, MasterDetector, StandaloneDetector, detector, find,
+    AddressDetector, Detected, DetectorError, LEADER_HEADER, LEADER_ROUTE, Leader, LeaderCallback,
+    LeaderReport, MasterDetector, StandaloneDetector, detector, find,
 };
 pub use group::{Group, GroupError, GroupState, Member, MembershipState};
 pub use url::{UrlError, ZooKeeperUrl};

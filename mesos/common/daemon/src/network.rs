@@ -1,6 +1,6 @@
 //! Builds a libprocess node from a daemon's network flags.
 
-use std::net::{IpAddr, Ipv4Addr, SocketAddr, ToSocketAddrs};
+use std::net::{IpAddr, Ipv4Addr, SocketAddr, ToSocketAddrs, UdpSocket};
 
 use libprocess::http::Limits;
 use libprocess::tls::{Settings, Tls, TlsError};
@@ -12,6 +12,9 @@ use crate::flags::{NetworkFlags, disabled_endpoints};
 /// Environment variable that makes the node reject messages whose source IP differs from their claimed
 /// sender's.
 const IP_MATCH: &str = "LIBPROCESS_REQUIRE_PEER_ADDRESS_IP_MATCH";
+
+/// An address that only a default route leads to. It is reserved for documentation.
+const ELSEWHERE: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::new(192, 0, 2, 1)), 9);
 
 /// An invalid network configuration.
 #[derive(Debug, thiserror::Error)]
@@ -92,6 +95,22 @@ impl NetworkFlags {
         Ok(node)
     }
 
+    /// Returns the address to advertise to a `peer` on another machine, if the flags select none and this
+    /// machine has no default route. The default would be a loopback address then, which the peer cannot use.
+    ///
+    /// This may block on a DNS lookup.
+    #[must_use]
+    pub fn address_toward(&self, peer: &str) -> Option<IpAddr> {
+        let has_address = self.advertise_ip.is_some()
+            || self.ip_discovery_command.is_some()
+            || self.ip.is_some_and(|ip| ip != Ipv4Addr::UNSPECIFIED);
+        if has_address || default_route_address().is_some() {
+            return None;
+        }
+        let peer = peer.to_socket_addrs().ok()?.find(SocketAddr::is_ipv4)?;
+        source_toward(peer).filter(|source| *source != peer.ip() && !source.is_loopback())
+    }
+
     fn listen_ip(&self) -> Result<IpAddr, NetworkError> {
         match (self.ip, &self.ip_discovery_command) {
             (Some(_), Some(_)) => Err(NetworkError::TwoAddresses),
@@ -110,6 +129,19 @@ impl NetworkFlags {
         let local = ip.is_loopback().then(|| "localhost".to_owned());
         local.or_else(mesos_os::hostname).filter(|name| ip.is_unspecified() || resolves_to(name, ip))
     }
+}
+
+/// Returns the address of the interface that has the default route, which daemons advertise by default.
+#[must_use]
+pub fn default_route_address() -> Option<IpAddr> {
+    source_toward(ELSEWHERE)
+}
+
+/// Returns the local address of the route to `peer`. Connecting a datagram socket sends nothing.
+fn source_toward(peer: SocketAddr) -> Option<IpAddr> {
+    let socket = UdpSocket::bind((Ipv4Addr::UNSPECIFIED, 0)).ok()?;
+    socket.connect(peer).ok()?;
+    Some(socket.local_addr().ok()?.ip())
 }
 
 fn ip_match(variable: Option<String>) -> Result<bool, NetworkError> {

@@ -14,7 +14,7 @@ use libprocess::{Node, NodeBuilder};
 use mesos_api::{json, redact};
 use mesos_auth::authority::read_json;
 use mesos_auth::{Bundle, MemberAuthenticator, PeerPolicy, Role};
-use policy::DaemonPolicy;
+use policy::{DaemonPolicy, DefaultAuthenticators};
 pub use profile::Profile;
 use serde_json::{Map, Value};
 use stout::flags::Flags;
@@ -60,7 +60,7 @@ impl DaemonNode<'_> {
         let (tls, peers) = transport(is_secure.then_some(&self.access.security_dir), self.role)?;
         let peers = (is_secure || self.has_credentials && self.access.authenticate_peers).then_some(peers);
         let policy =
-            DaemonPolicy::new(self.access, peers, self.default_authenticator().map_err(io::Error::other)?);
+            DaemonPolicy::new(self.access, peers, self.default_authenticators().map_err(io::Error::other)?);
         let builder = self.network.node_with(self.port, tls).map_err(io::Error::other)?;
         let closed = |builder: NodeBuilder, config: &RealmConfig<'_>| {
             builder.authenticator(config.realm, Arc::new(CombinedAuthenticator::new([])))
@@ -68,18 +68,23 @@ impl DaemonNode<'_> {
         Ok(self.realms.iter().fold(builder, closed).access_policy(Arc::new(policy)))
     }
 
-    /// Returns the authenticator for the routes that the default profile leaves public.
-    fn default_authenticator(&self) -> Result<Option<Arc<dyn Authenticator>>, AccessError> {
+    fn default_authenticators(&self) -> Result<Option<DefaultAuthenticators>, AccessError> {
         let path = self
             .http_credentials
             .filter(|_| self.access.is_secure() && self.access.authenticate_http_readonly);
         let Some(credentials) = access::credentials("security_dir", path)? else { return Ok(None) };
-        // Schedulers use these routes to find the leader.
-        let roles: &[Role] =
-            if self.role == Role::Master { &[Role::Operator, Role::Framework] } else { &[Role::Operator] };
-        let members =
-            MemberAuthenticator { realm: REALM.to_owned(), credentials, accepts_certificates: true, roles };
-        Ok(Some(Arc::new(Logged(members))))
+        let of_roles = |roles: &'static [Role]| -> Arc<dyn Authenticator> {
+            let credentials = Arc::clone(&credentials);
+            let realm = REALM.to_owned();
+            Arc::new(Logged(MemberAuthenticator { realm, credentials, accepts_certificates: true, roles }))
+        };
+        let leader = of_roles(&[Role::Operator, Role::Framework, Role::Agent]);
+        // Schedulers use a master's public routes to find the leader.
+        let others = match self.role {
+            Role::Master => of_roles(&[Role::Operator, Role::Framework]),
+            _ => of_roles(&[Role::Operator]),
+        };
+        Ok(Some(DefaultAuthenticators { leader, others }))
     }
 }
 

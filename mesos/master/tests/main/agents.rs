@@ -3,7 +3,8 @@
 use std::time::Duration;
 
 use mesos_api::internal::{
-    ReregisterSlaveMessage, SlaveRegisteredMessage, SlaveReregisteredMessage, UpdateFrameworkMessage,
+    RegisterSlaveMessage, ReregisterSlaveMessage, SlaveRegisteredMessage, SlaveReregisteredMessage,
+    UpdateFrameworkMessage,
 };
 use mesos_api::v1::AgentId;
 use mesos_master::Flags;
@@ -60,6 +61,28 @@ async fn silent_agent_becomes_unreachable_after_five_pings() {
     assert_eq!(agents(&fixture).await, json!([]));
     let state = fixture.get("/state").await.json();
     assert_eq!(state["unreachable_slaves"], 1.0);
+    fixture.node.shutdown().await;
+}
+
+#[tokio::test]
+async fn reregistration_restarts_the_count_of_missed_pings() {
+    let fixture = Fixture::paused(Flags::default()).await;
+    let (mut agent, id) = Peer::agent(&fixture, "cpus:2;mem:512").await;
+    agent.ignore_pings();
+    assert!(ping(&mut agent).await);
+    let RegisterSlaveMessage { mut slave, version, agent_capabilities, .. } = register("cpus:2;mem:512");
+    slave.id = Some(AgentId::from(id.as_str()));
+    let message = ReregisterSlaveMessage { slave, version, agent_capabilities, ..Default::default() };
+    for _ in 0..3 {
+        for _ in 0..4 {
+            fixture.node.clock().advance(PING_TIMEOUT).await;
+            ping(&mut agent).await;
+        }
+        agent.send(message.clone());
+        let _: SlaveReregisteredMessage = agent.expect().await;
+        fixture.node.clock().settle().await;
+    }
+    assert_eq!(fixture.get("/metrics/snapshot").await.json()["master/slave_unreachable_scheduled"], 0.0);
     fixture.node.shutdown().await;
 }
 

@@ -26,13 +26,16 @@ pub fn start<S: Scheduler>(node: &Node, mut config: Config, scheduler: S) -> Run
     }
     let ended = Promise::new();
     let future = ended.future();
+    let trusted_servers = node.access_policy().and_then(|policy| policy.trusted_servers());
     let pid = node.spawn(SchedulerProcess {
         backoff: Backoff::new(config.retry_wait_min, config.retry_wait_max),
         fallback_master: None,
         master: None,
         config,
         scheduler,
-        client: Client::builder().tls_from_environment().build(),
+        client: Client::builder().tls_from_environment().trust_servers(trusted_servers).build(),
+        trusts_any_address: trusted_servers.is_some(),
+        redirects: 0,
         link: Link::Down,
         subscriptions: 0,
         watchdog: None,
@@ -56,6 +59,11 @@ pub(crate) struct SchedulerProcess<S> {
     pub(crate) master: Option<String>,
     pub(crate) scheduler: S,
     client: Client,
+    /// Whether the node's policy recognizes a master by its certificate alone. Such a master also rejects
+    /// host names that its certificate lacks, so requests use IP addresses.
+    trusts_any_address: bool,
+    /// The number of redirects since the last subscription.
+    redirects: u32,
     pub(crate) link: Link,
     /// A generation counter, used to ignore late events from an earlier subscription.
     pub(crate) subscriptions: u64,
@@ -115,7 +123,11 @@ impl<S: Scheduler> SchedulerProcess<S> {
             offer_constraints: self.config.offer_constraints.clone(),
             ..call::Subscribe::default()
         });
-        let subscribe = async move { (client.subscribe(&master, &call).await, master) };
+        let uses_address = self.trusts_any_address;
+        let subscribe = async move {
+            let master = if uses_address { subscription::resolved(master).await } else { master };
+            (client.subscribe(&master, &call).await, master)
+        };
         cx.spawn(subscribe, move |process, cx, (outcome, master)| {
             if subscription == process.subscriptions {
                 process.connected(cx, master, outcome);
@@ -126,7 +138,11 @@ impl<S: Scheduler> SchedulerProcess<S> {
     fn connected(&mut self, cx: &mut Context<Self>, master: String, outcome: Result<Events, SubscribeError>) {
         match outcome {
             Ok(events) => self.listen(cx, master, events),
-            Err(SubscribeError::Redirected(leader)) => {
+            Err(SubscribeError::Redirected(redirect)) => {
+                // Either form may not work from here, so alternate between them.
+                let by_address = redirect.by_address.filter(|_| self.redirects % 2 == 1);
+                let leader = by_address.unwrap_or(redirect.by_name);
+                self.redirects = self.redirects.wrapping_add(1);
                 info!(leader, "redirected to the leading master");
                 let reason = format!("{master} redirected to the leading master {leader}");
                 self.scheduler.unavailable(&driver(&cx.pid()), reason);
@@ -146,6 +162,7 @@ impl<S: Scheduler> SchedulerProcess<S> {
 
     fn listen(&mut self, cx: &mut Context<Self>, master: String, mut events: Events) {
         self.backoff.reset();
+        self.redirects = 0;
         let (subscription, pid) = (self.subscriptions, cx.pid());
         let (calls, waiting) = mpsc::unbounded_channel();
         let refused = cx.pid().defer(|process: &mut Self, cx, (kind, text)| process.refused(cx, kind, text));

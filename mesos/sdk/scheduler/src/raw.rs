@@ -12,7 +12,7 @@ use tokio::sync::{mpsc, oneshot, watch};
 use tracing::warn;
 
 use crate::Credential;
-use crate::subscription::{Client, Events, SubscribeError, origin};
+use crate::subscription::{Client, Events, Redirect, SubscribeError, origin};
 
 const RECONNECT_DELAY: Duration = Duration::from_millis(500);
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(30);
@@ -173,7 +173,7 @@ impl Task {
                 continue;
             }
             let (subscribed, leader) = match self.client.subscribe(master, &call).await {
-                Err(SubscribeError::Redirected(leader)) => {
+                Err(SubscribeError::Redirected(Redirect { by_name: leader, .. })) => {
                     (self.client.subscribe(&leader, &call).await, leader)
                 }
                 other => (other, master.to_owned()),
@@ -185,7 +185,9 @@ impl Task {
                 }
                 Err(SubscribeError::Refused(reason)) => self.notify(Notification::error(reason)).await,
                 Err(SubscribeError::Unavailable(reason)) => return reason,
-                Err(SubscribeError::Redirected(leader)) => return format!("redirected again, to {leader}"),
+                Err(SubscribeError::Redirected(leader)) => {
+                    return format!("redirected again, to {}", leader.by_name);
+                }
             }
         }
         "the connection was closed".to_owned()

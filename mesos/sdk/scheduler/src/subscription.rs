@@ -2,11 +2,13 @@
 
 use std::time::Duration;
 
+use libprocess::Upid;
 use libprocess::http::{self, ClientResponse, HeaderMap, Method, StatusCode, header};
 use mesos_api::media::ContentType;
 use mesos_api::recordio::Decoder;
 use mesos_api::v1::scheduler::{Call, Event, call};
 use mesos_auth::Credential;
+use mesos_coordination::LEADER_HEADER;
 use tokio::sync::mpsc;
 use tokio::time::timeout;
 
@@ -22,11 +24,18 @@ const ERROR_BYTES_MAX: usize = 64 << 10;
 /// The reason that a subscription attempt failed.
 pub(crate) enum SubscribeError {
     /// The master redirected to this leader.
-    Redirected(String),
+    Redirected(Redirect),
     /// A transient failure; a retry may succeed.
     Unavailable(String),
     /// The master rejected the framework permanently.
     Refused(String),
+}
+
+/// The origins of the leader that a master redirects to.
+pub(crate) struct Redirect {
+    pub(crate) by_name: String,
+    /// Apache Mesos does not send the IP address.
+    pub(crate) by_address: Option<String>,
 }
 
 /// The events of a subscription that the master has accepted.
@@ -55,6 +64,15 @@ pub(crate) fn origin(master: &str) -> String {
     } else {
         format!("{}://{master}", libprocess::tls::scheme())
     }
+}
+
+/// Returns a master's origin with an IP address in place of its host name, or unchanged if that does not
+/// resolve.
+pub(crate) async fn resolved(master: String) -> String {
+    let origin = origin(&master);
+    let Some((scheme, authority)) = origin.split_once("://") else { return master };
+    let found = tokio::net::lookup_host(authority).await.into_iter().flatten();
+    found.min_by_key(std::net::SocketAddr::is_ipv6).map_or(master, |address| format!("{scheme}://{address}"))
 }
 
 /// Returns the URL of a master's scheduler API.
@@ -95,10 +113,12 @@ impl Client {
             return Ok(Events { response, decoder, ready: Default::default(), content_type, stream_id });
         }
         if status == StatusCode::TEMPORARY_REDIRECT
-            && let Some(leader) =
+            && let Some(by_name) =
                 response.header("location").and_then(|location| leader(&origin(master), location))
         {
-            return Err(SubscribeError::Redirected(leader));
+            let pid = response.header(LEADER_HEADER).and_then(|pid| pid.parse::<Upid>().ok());
+            let by_address = pid.and_then(|pid| leader(&by_name, &format!("//{}", pid.address())));
+            return Err(SubscribeError::Redirected(Redirect { by_name, by_address }));
         }
         let text = format!("{} responded with {}", origin(master), self.error_message(response).await);
         match status {

@@ -16,9 +16,10 @@ const UPDATED: &str = "updated the subdirectories; copy them to any other machin
 /// Returns the hosts under which this machine reaches itself.
 fn this_machine() -> String {
     let own = mesos_os::hostname().and_then(|name| Member::node(Role::Master, &name).ok());
-    own.into_iter()
-        .flat_map(|it| it.hosts)
-        .fold("localhost,127.0.0.1".to_owned(), |all, host| format!("{all},{host}"))
+    let mut hosts = vec!["localhost".to_owned(), "127.0.0.1".to_owned()];
+    hosts.extend(own.into_iter().flat_map(|it| it.hosts));
+    hosts.extend(mesos_daemon::network::default_route_address().map(|ip| ip.to_string()));
+    hosts.join(",")
 }
 
 pub(super) fn init(mut args: Init) -> Result<()> {

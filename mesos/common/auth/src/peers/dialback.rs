@@ -13,8 +13,11 @@ use std::sync::Arc;
 use std::time::Duration;
 use std::{fmt, io};
 
+use libprocess::Upid;
 use libprocess::http::header::{CONNECTION, HeaderValue};
-use libprocess::http::{Client, ClientError, HeaderMap, Method, Request, Response, StatusCode, Verdict};
+use libprocess::http::{
+    Client, ClientError, HeaderMap, Method, Request, Response, StatusCode, UnreachableCallback, Verdict,
+};
 use libprocess::tls::Tls;
 use openssl::hash::MessageDigest;
 use parking_lot::RwLock;
@@ -39,13 +42,17 @@ pub(super) struct Dialback {
     schemes: &'static [&'static str],
     /// The confirmed tokens. `None` marks a peer without dialback.
     peers: RwLock<HashMap<SocketAddr, Option<String>>>,
+    /// The address to connect to in place of an advertised one.
+    routes: RwLock<HashMap<SocketAddr, SocketAddr>>,
+    watchers: RwLock<Vec<UnreachableCallback>>,
 }
 
 enum Outcome {
     Status(StatusCode),
     /// The peer accepted the connection. Some drivers respond to nothing but messages.
     NoResponse,
-    Unreachable,
+    /// Holds the cause.
+    Unreachable(String),
 }
 
 impl Dialback {
@@ -56,7 +63,25 @@ impl Dialback {
             Some(tls) if tls.settings().support_downgrade => (client.tls(tls), &["https", "http"]),
             Some(tls) => (client.tls(tls), &["https"]),
         };
-        Ok(Self { key: crypto::random_secret()?, client: client.build(), schemes, peers: RwLock::default() })
+        Ok(Self {
+            key: crypto::random_secret()?,
+            client: client.build(),
+            schemes,
+            peers: RwLock::default(),
+            routes: RwLock::default(),
+            watchers: RwLock::default(),
+        })
+    }
+
+    pub(super) fn set_route(&self, node: SocketAddr, via: Option<SocketAddr>) {
+        match via {
+            Some(via) => self.routes.write().insert(node, via),
+            None => self.routes.write().remove(&node),
+        };
+    }
+
+    pub(super) fn watch_unreachable(&self, notify: UnreachableCallback) {
+        self.watchers.write().push(notify);
     }
 
     pub(super) fn token(&self, receiver: &str) -> Option<String> {
@@ -73,26 +98,34 @@ impl Dialback {
         }
     }
 
-    pub(super) fn check(self: &Arc<Self>, own: SocketAddr, peer: SocketAddr, token: Option<&str>) -> Verdict {
-        match (self.peers.read().get(&peer), token) {
+    pub(super) fn check(self: &Arc<Self>, own: SocketAddr, from: &Upid, token: Option<&str>) -> Verdict {
+        match (self.peers.read().get(&from.address()), token) {
             (Some(Some(known)), Some(token)) if crypto::equal(known, token) => Verdict::Accept,
             (Some(None), None) => Verdict::Accept,
             (_, Some(token)) if token.len() != TOKEN_LENGTH => Verdict::Reject(FORGED),
-            _ => Verdict::Pending(Box::pin(Arc::clone(self).confirm(own, peer, token.map(str::to_owned)))),
+            _ => Verdict::Pending(Box::pin(Arc::clone(self).confirm(
+                own,
+                from.clone(),
+                token.map(str::to_owned),
+            ))),
         }
     }
 
     async fn confirm(
         self: Arc<Self>,
         own: SocketAddr,
-        peer: SocketAddr,
+        from: Upid,
         token: Option<String>,
     ) -> Result<(), &'static str> {
+        let peer = from.address();
         let outcome = self.ask(own, peer, token.as_deref().unwrap_or("none")).await;
+        if let Outcome::Unreachable(cause) = &outcome {
+            self.watchers.read().iter().for_each(|notify| notify(&from, cause));
+            return Err("the named sender is unreachable");
+        }
         let mut peers = self.peers.write();
         let has_had_dialback = matches!(peers.get(&peer), Some(Some(_)));
         match (outcome, &token) {
-            (Outcome::Unreachable, _) => return Err("the named sender is unreachable"),
             (Outcome::Status(StatusCode::NO_CONTENT), Some(_))
             | (Outcome::Status(StatusCode::NOT_FOUND), None) => {}
             (Outcome::Status(StatusCode::FORBIDDEN | StatusCode::SERVICE_UNAVAILABLE), _) => {
@@ -113,11 +146,13 @@ impl Dialback {
 
     async fn ask(&self, own: SocketAddr, peer: SocketAddr, token: &str) -> Outcome {
         let (Ok(own), Ok(token)) = (own.to_string().parse(), token.parse()) else {
-            return Outcome::Unreachable;
+            return Outcome::Unreachable("its token is malformed".to_owned());
         };
         let mut headers = HeaderMap::from_iter([(CONNECTION, HeaderValue::from_static("close"))]);
         headers.insert(RECEIVER, own);
         headers.insert(TOKEN, token);
+        let peer = self.routes.read().get(&peer).copied().unwrap_or(peer);
+        let mut cause = String::new();
         for scheme in self.schemes {
             let url = format!("{scheme}://{peer}{DIALBACK_PATH}");
             match tokio::time::timeout(TIMEOUT, self.client.request(Method::GET, &url, headers.clone(), ""))
@@ -125,10 +160,10 @@ impl Dialback {
             {
                 Ok(Ok(response)) => return Outcome::Status(response.status),
                 Ok(Err(ClientError::Request { .. })) | Err(_) => return Outcome::NoResponse,
-                Ok(Err(_)) => {}
+                Ok(Err(error)) => cause = stout::error::root_cause(&error).to_string(),
             }
         }
-        Outcome::Unreachable
+        Outcome::Unreachable(cause)
     }
 }
 

@@ -4,7 +4,9 @@ use std::fmt;
 use std::net::{Ipv4Addr, SocketAddr};
 use std::sync::Arc;
 
-use libprocess::http::{AccessPolicy, Authenticator, MessageOrigin, Request, Response, Verdict};
+use libprocess::http::{
+    AccessPolicy, Authenticator, Certificate, MessageOrigin, Request, Response, UnreachableCallback, Verdict,
+};
 use mesos_auth::PeerPolicy;
 
 use crate::flags::AccessFlags;
@@ -12,9 +14,16 @@ use crate::flags::AccessFlags;
 /// The only paths that accept an executor's or provider's token under the secure profile.
 const TOKEN_PATHS: [&str; 3] = ["/api/v1", "/api/v1/executor", "/api/v1/resource_provider"];
 
+/// The authenticators for the routes that the default profile leaves public.
+pub(super) struct DefaultAuthenticators {
+    /// For the route that names the leading master.
+    pub(super) leader: Arc<dyn Authenticator>,
+    pub(super) others: Arc<dyn Authenticator>,
+}
+
 pub(super) struct DaemonPolicy {
     peers: Option<PeerPolicy>,
-    default_authenticator: Option<Arc<dyn Authenticator>>,
+    authenticators: Option<DefaultAuthenticators>,
     /// `None` allows all names.
     hosts: Option<Vec<String>>,
     allows_jsonp: bool,
@@ -25,13 +34,13 @@ impl DaemonPolicy {
     pub(super) fn new(
         flags: &AccessFlags,
         peers: Option<PeerPolicy>,
-        default_authenticator: Option<Arc<dyn Authenticator>>,
+        authenticators: Option<DefaultAuthenticators>,
     ) -> Self {
         let hosts: Vec<_> =
             flags.allowed_hosts.split(',').map(|host| name_of(host.trim()).to_owned()).collect();
         Self {
             peers,
-            default_authenticator,
+            authenticators,
             hosts: hosts.iter().all(|host| host != "*").then_some(hosts),
             allows_jsonp: flags.allow_jsonp,
             // A module may have tokens of its own.
@@ -87,7 +96,28 @@ impl AccessPolicy for DaemonPolicy {
     }
 
     fn default_authenticator(&self, path: &str) -> Option<Arc<dyn Authenticator>> {
-        self.default_authenticator.clone().filter(|_| path.trim_start_matches('/') != "health")
+        let authenticators = self.authenticators.as_ref()?;
+        match path.trim_start_matches('/') {
+            "health" => None,
+            mesos_coordination::LEADER_ROUTE => Some(Arc::clone(&authenticators.leader)),
+            _ => Some(Arc::clone(&authenticators.others)),
+        }
+    }
+
+    fn set_route(&self, node: SocketAddr, via: Option<SocketAddr>) {
+        if let Some(peers) = &self.peers {
+            peers.set_route(node, via);
+        }
+    }
+
+    fn watch_unreachable(&self, notify: UnreachableCallback) {
+        if let Some(peers) = &self.peers {
+            peers.watch_unreachable(notify);
+        }
+    }
+
+    fn trusted_servers(&self) -> Option<fn(&Certificate) -> bool> {
+        self.peers.as_ref()?.trusted_servers()
     }
 }
 

@@ -44,6 +44,14 @@ pub struct AgentReport {
     pub(crate) resource_version: Option<Vec<u8>>,
 }
 
+impl AgentReport {
+    /// Returns the agent's hostname.
+    #[must_use]
+    pub fn hostname(&self) -> &str {
+        &self.info.hostname
+    }
+}
+
 /// A completed framework as archived by an agent. It stays encoded, because the master only needs it if it
 /// knows the framework.
 #[derive(Clone, Debug)]

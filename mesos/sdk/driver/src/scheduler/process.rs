@@ -9,7 +9,7 @@ use mesos_api::v1::scheduler::{Call, call};
 use mesos_api::v1::{FrameworkId, MasterInfo};
 use mesos_auth::cram_md5;
 use mesos_coordination::{
-    Detected, Group, MasterAddress, MasterDetector, StandaloneDetector, ZooKeeperDetector,
+    AddressDetector, Detected, Group, MasterAddress, MasterDetector, ZooKeeperDetector,
 };
 use stout::Backoff;
 use tracing::{info, warn};
@@ -30,6 +30,7 @@ pub(super) struct SchedulerProcess {
     /// Whether the settings changed while a registration may have been in flight.
     pub(super) has_unsent_settings: bool,
     group: Option<Group>,
+    detector: Option<AddressDetector>,
     reported: Reported,
     aborted: bool,
     /// The authentication or retry in progress.
@@ -83,6 +84,7 @@ impl SchedulerProcess {
             link: Link::Down,
             has_unsent_settings: false,
             group: None,
+            detector: None,
             reported: Reported::Nothing,
             aborted: false,
             attempt: None,
@@ -99,12 +101,14 @@ impl SchedulerProcess {
                 ZooKeeperDetector::new(group.clone(), &url).watch(notify);
             }
             MasterAddress::Standalone(address) => {
-                cx.spawn(async move { StandaloneDetector::lookup(&address).await }, |process, cx, found| {
-                    match found {
-                        Ok(detector) => detector.watch(notify),
+                let node = cx.node().clone();
+                cx.spawn(
+                    async move { AddressDetector::start(&node, &address).await },
+                    |process, cx, found| match found {
+                        Ok(detector) => process.detector.insert(detector).watch(notify),
                         Err(error) => process.detected(cx, Err(error)),
-                    }
-                });
+                    },
+                );
             }
         }
     }

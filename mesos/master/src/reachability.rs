@@ -1,0 +1,163 @@
+//! The master's connections to agents: an agent is admitted only once the master can connect to it.
+
+mod failures;
+
+use std::collections::HashMap;
+use std::net::SocketAddr;
+use std::time::Duration;
+
+use failures::Failures;
+use futures::FutureExt;
+use libprocess::{Context, Upid};
+use mesos_api::internal::PingSlaveMessage;
+use stout::Time;
+use tracing::{info, warn};
+
+use crate::process::MasterProcess;
+
+/// An agent that starts to register this long after its last new connection gets another one.
+const CONNECTION_AGE_MIN: Duration = Duration::from_secs(5);
+
+/// The timeout of a probe of an address that failed, and the delay before the next one.
+const PROBE_TIMEOUT: Duration = Duration::from_secs(2);
+
+/// The process ID of an agent that has a node to itself.
+const AGENT_ID: &str = "slave(1)";
+
+type Registration = Box<dyn FnOnce(&mut MasterProcess, &mut Context<MasterProcess>) + Send>;
+
+#[derive(Default)]
+pub(crate) struct Reachability {
+    /// When the master last asked for a new connection to each agent, until that connection breaks.
+    connected_at: HashMap<Upid, Time>,
+    /// The latest registration of each agent whose connection is not yet established.
+    waiting: HashMap<Upid, Registration>,
+    pub(crate) failures: Failures,
+}
+
+impl Reachability {
+    pub(crate) fn forget(&mut self, agent: &Upid) {
+        self.connected_at.remove(agent);
+    }
+}
+
+impl MasterProcess {
+    /// Records the senders that peer authentication rejects because it cannot connect to them.
+    pub(crate) fn watch_unreachable_senders(&self, cx: &Context<Self>) {
+        let Some(policy) = cx.node().access_policy() else { return };
+        let master = cx.pid().downgrade();
+        policy.watch_unreachable(Box::new(move |sender, cause| {
+            let Some(master) = master.upgrade() else { return };
+            let (sender, cause) = (sender.clone(), cause.to_owned());
+            master.tell(move |master, cx| master.connection_failed(cx, sender, None, cause));
+        }));
+    }
+
+    /// Replaces the connection to a known agent that registers again. After a network partition, TCP would
+    /// delay the response on the old connection by up to two minutes.
+    pub(crate) fn renew_connection(&mut self, cx: &mut Context<Self>, agent: &Upid) {
+        let Some(connected_at) = self.reachability.connected_at.get_mut(agent) else { return };
+        if cx.now() < *connected_at + CONNECTION_AGE_MIN {
+            return;
+        }
+        *connected_at = cx.now();
+        cx.relink(agent);
+        // Messages on the old connection may be lost. Until the agent has reregistered, which reconciles its
+        // state, pings ask it to do so.
+        let Some(connection) = self.peers.find(agent) else { return };
+        for watched in self.peers.watched(connection).filter_map(|id| self.observers.get(id)) {
+            watched.observer.tell(|observer, _cx| observer.set_connected(false));
+        }
+    }
+
+    /// Continues a registration once the connection to the agent is established, or records the failure.
+    pub(crate) fn after_connecting(
+        &mut self,
+        cx: &mut Context<Self>,
+        agent: &Upid,
+        hostname: Option<String>,
+        registration: impl FnOnce(&mut Self, &mut Context<Self>) + Send + 'static,
+    ) {
+        self.renew_connection(cx, agent);
+        self.reachability.connected_at.entry(agent.clone()).or_insert(cx.now());
+        cx.link(agent);
+        if let Some(earlier) = self.reachability.waiting.get_mut(agent) {
+            *earlier = Box::new(registration);
+            return;
+        }
+        self.reachability.waiting.insert(agent.clone(), Box::new(registration));
+        let agent = agent.clone();
+        let mut connected = cx.node().connected(agent.address());
+        let outcome = (&mut connected).now_or_never();
+        let resume = move |master: &mut Self, cx: &mut Context<Self>, outcome: Result<(), _>| {
+            let registration = master.reachability.waiting.remove(&agent);
+            match (outcome, registration) {
+                (Err(cause), _) => master.connection_failed(cx, agent, hostname, format!("{cause}")),
+                (Ok(()), Some(registration)) => {
+                    master.reachability.failures.resolve(agent.address(), hostname.as_deref());
+                    registration(master, cx);
+                }
+                (Ok(()), None) => {}
+            }
+        };
+        match outcome {
+            Some(outcome) => resume(self, cx, outcome),
+            None => drop(cx.spawn(connected, resume)),
+        }
+    }
+
+    /// Records a failure if no connection to a client can be established.
+    pub(crate) fn check_connection(&mut self, cx: &mut Context<Self>, client: Upid) {
+        let connected = cx.node().connected(client.address());
+        cx.spawn(connected, move |master, cx, outcome| {
+            if let Err(cause) = outcome {
+                master.connection_failed(cx, client, None, cause.to_string());
+            }
+        });
+    }
+
+    fn connection_failed(
+        &mut self,
+        cx: &mut Context<Self>,
+        peer: Upid,
+        hostname: Option<String>,
+        cause: String,
+    ) {
+        let address = peer.address();
+        let Some(new) = self.reachability.failures.record(peer, hostname, cause, cx.now()) else { return };
+        warn!(
+            peer = %new.peer, hostname = new.hostname, %address, cause = new.cause, fix = new.fix(),
+            "cannot connect to a peer at the address that it advertises, so it cannot register"
+        );
+        self.probe_failed_address(cx, address);
+    }
+
+    /// Probes an address until it works or its failure is forgotten.
+    fn probe_failed_address(&mut self, cx: &mut Context<Self>, address: SocketAddr) {
+        cx.spawn_timer(PROBE_TIMEOUT, move |master, cx| {
+            if !master.reachability.failures.keep(address, cx.now()) {
+                return;
+            }
+            let probed = cx.node().probe(address, PROBE_TIMEOUT);
+            cx.spawn(probed, move |master, cx, outcome| match outcome {
+                Ok(()) => master.confirm_repair(cx, address),
+                Err(_) => master.probe_failed_address(cx, address),
+            });
+        });
+    }
+
+    /// Completes a successful probe with a real connection, whose TLS handshake may still fail.
+    fn confirm_repair(&mut self, cx: &mut Context<Self>, address: SocketAddr) {
+        let connected = cx.node().connected(address);
+        cx.spawn(connected, move |master, cx, outcome| {
+            if outcome.is_err() {
+                return master.probe_failed_address(cx, address);
+            }
+            if master.reachability.failures.remove(address) {
+                info!(%address, "the peer is reachable again");
+                // This ends the agent's backoff, which can be a minute by now.
+                cx.send(&Upid::new(AGENT_ID, address), &PingSlaveMessage { connected: false });
+            }
+        });
+    }
+}
