@@ -4,6 +4,7 @@
 #![forbid(unsafe_code)]
 
 mod access;
+mod addresses;
 mod agent_recovery;
 mod checks;
 mod clients;
@@ -24,6 +25,7 @@ mod observed;
 mod partitions;
 mod rotation;
 mod secure;
+mod service;
 mod storage;
 mod stored;
 mod webui;

@@ -1,5 +1,6 @@
 //! The secure profile, `mesos security`, and the authentication of peers.
 
+mod addresses;
 mod commands;
 mod fixture;
 mod jobs;

@@ -76,6 +76,11 @@ impl Lan {
         work()
     }
 
+    /// Runs an `ip` command on a machine, such as `address add 10.78.0.1/24 dev eth0`.
+    pub fn configure(&self, machine: usize, command: &str) {
+        self.on(machine, || ip(command));
+    }
+
     /// Silently drops all packets between two machines.
     pub fn cut(&self, one: usize, other: usize) {
         self.on_both(one, other, |peer| {

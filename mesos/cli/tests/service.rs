@@ -1,0 +1,106 @@
+//! What a service manager needs from the daemons. `.ci/server` tests them under systemd itself.
+
+use std::os::unix::net::UnixDatagram;
+
+use mesos_testing::free_port;
+use nix::sys::signal::Signal;
+use serde_json::json;
+
+use crate::harness::{
+    Cluster, Daemon, Framework, Scratch, Shell, TIMEOUT, command_task, framework_info, get, get_json, mesos,
+    until,
+};
+
+#[test]
+fn daemons_report_readiness_keep_alives_and_their_stop() {
+    let scratch = Scratch::new();
+    let master = format!("--master=127.0.0.1:{}", free_port());
+    let runtime = format!("--runtime_dir={}", scratch.join("runtime"));
+    for (name, arguments, path) in [
+        ("master", &["master"][..], "/master/health"),
+        ("agent", &["agent", &master, &runtime, "--launcher=posix"], "/slave(1)/health"),
+        ("jobs", &["job", "serve", &master], "/jobs/health"),
+    ] {
+        let socket_path = scratch.join(&format!("{name}.sock"));
+        let socket = UnixDatagram::bind(&socket_path).unwrap();
+        socket.set_read_timeout(Some(TIMEOUT)).unwrap();
+        let receive = || {
+            let mut buffer = [0; 256];
+            let length = socket.recv(&mut buffer).unwrap();
+            String::from_utf8_lossy(&buffer[..length]).into_owned()
+        };
+        let port = free_port();
+        let mut command = mesos(&scratch);
+        command.args(arguments).args(["--ip=127.0.0.1", &format!("--port={port}"), "--work_dir", name]);
+        command.env("NOTIFY_SOCKET", &socket_path).env("WATCHDOG_USEC", "2000000");
+        let mut daemon = Daemon::spawn(&scratch, name, command);
+
+        assert_eq!(receive(), format!("READY=1\nSTATUS=listening at 127.0.0.1:{port}"));
+        assert_eq!(get(&format!("127.0.0.1:{port}"), path).status, 200, "{name}");
+        assert_eq!(receive(), "WATCHDOG=1");
+        daemon.signal(Signal::SIGTERM);
+        until("the stop", || (receive() == "STOPPING=1").then_some(()));
+        assert!(daemon.wait().success());
+    }
+}
+
+/// Starts a task that takes a moment to exit after SIGTERM, and then creates the file `NAME.done`.
+fn start_graceful_task(cluster: &Cluster, name: &str, checkpoint: bool) -> Framework {
+    let mut info = framework_info(name);
+    info["checkpoint"] = checkpoint.into();
+    let mut framework = Framework::subscribe(cluster.master(), info);
+    let file = cluster.scratch.join(name);
+    let script =
+        format!("trap 'sleep 0.5; touch {file}.done; exit' TERM; touch {file}.ready; sleep 1000 & wait");
+    framework.run(|offer| {
+        let mut task = command_task("task", offer, &script);
+        task["kill_policy"] = json!({ "grace_period": { "nanoseconds": 50_000_000_000_u64 } });
+        task
+    });
+    until("the trap", || std::fs::metadata(format!("{file}.ready")).ok());
+    framework
+}
+
+#[track_caller]
+fn assert_killed_gracefully(cluster: &Cluster, name: &str, framework: &mut Framework) {
+    let killed = framework.updates_to("task", "TASK_KILLED").pop().expect("an update");
+    assert_eq!(killed["reason"], "REASON_AGENT_DRAINING");
+    assert!(std::fs::metadata(cluster.scratch.join(&format!("{name}.done"))).is_ok());
+}
+
+#[test]
+fn agent_kills_its_tasks_gracefully_on_sigusr2_and_returns_with_its_id() {
+    let mut cluster = Cluster::separate(1, &[], &[]);
+    let id = get_json(cluster.agent(0), "/state")["id"].clone();
+    let mut framework = start_graceful_task(&cluster, "volatile", false);
+    cluster.agent_daemon(0).signal(Signal::SIGUSR2);
+    assert_killed_gracefully(&cluster, "volatile", &mut framework);
+    assert!(cluster.agent_daemon(0).wait().success());
+
+    cluster.until_agents(0);
+    cluster.restart_agent(0);
+    cluster.until_agents(1);
+    assert_eq!(get_json(cluster.agent(0), "/state")["id"], id);
+}
+
+#[test]
+fn recovery_in_drain_mode_kills_the_tasks_of_a_stopped_agent() {
+    let mut cluster = Cluster::separate(1, &[], &["--executor_reregistration_timeout=15secs"]);
+    let mut framework = start_graceful_task(&cluster, "durable", true);
+    cluster.agent_daemon(0).kill();
+    cluster.configure_agent(0, &["--recover=drain"]);
+    cluster.restart_agent(0);
+    assert!(cluster.agent_daemon(0).wait().success());
+
+    // A busy master may receive the update only when the agent returns.
+    cluster.configure_agent(0, &["--recover=reconnect"]);
+    cluster.restart_agent(0);
+    assert_killed_gracefully(&cluster, "durable", &mut framework);
+}
+
+#[test]
+fn tasks_get_the_default_limit_of_open_files() {
+    let cluster = Cluster::separate(1, &[], &["--default_container_open_files=321"]);
+    let line = format!("run --master {} 'ulimit -Sn'", cluster.master());
+    assert_eq!(Shell::of(&cluster).output(&line), "321\n");
+}
