@@ -410,7 +410,7 @@ impl Api {
     }
 
     async fn error_text(&self, response: ClientResponse) -> anyhow::Result<String> {
-        Ok(crate::output::plain(String::from_utf8_lossy(&self.read(response).await?).trim()))
+        Ok(crate::output::multiline(String::from_utf8_lossy(&self.read(response).await?).trim()))
     }
 
     /// Reads a complete response body.

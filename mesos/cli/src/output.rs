@@ -224,9 +224,26 @@ pub(crate) fn ago(secs: f64) -> String {
 /// Placeholder for an empty value.
 pub(crate) const NONE: &str = "none";
 
-/// Sanitizes untrusted text so that it is safe to print on one line of a terminal.
+/// Sanitizes untrusted text so that it is safe to print on one line of a terminal. Its lines are joined with
+/// spaces.
 pub(crate) fn plain(text: &str) -> String {
-    text.chars().map(|c| if c.is_control() || affects_layout(c) { '\u{fffd}' } else { c }).collect()
+    sanitized_lines(text).collect::<Vec<_>>().join(" ")
+}
+
+/// Sanitizes an untrusted message and keeps its line breaks. Lines after the first are indented, so that they
+/// cannot be mistaken for other output.
+pub(crate) fn multiline(text: &str) -> String {
+    sanitized_lines(text).collect::<Vec<_>>().join("\n  ")
+}
+
+/// Returns the lines that are not empty, with spaces for tabs and U+FFFD for other control characters.
+fn sanitized_lines(text: &str) -> impl Iterator<Item = String> {
+    let sanitize = |c: char| match c {
+        '\t' => ' ',
+        _ if c.is_control() || affects_layout(c) => '\u{fffd}',
+        _ => c,
+    };
+    text.lines().filter(|line| !line.is_empty()).map(move |line| line.chars().map(sanitize).collect())
 }
 
 /// Returns whether a character affects the layout of others, by changing the text direction or breaking the
@@ -272,8 +289,21 @@ mod tests {
     }
 
     #[test]
+    fn line_breaks_become_spaces_or_indented_lines() {
+        let text = "first\r\n\nerror:\tsecond\n";
+        assert_eq!(plain(text), "first error: second");
+        assert_eq!(multiline(text), "first\n  error: second");
+    }
+
+    #[test]
+    fn multiline_text_cannot_move_the_cursor() {
+        let text = "a\rb\x1b[2J\n\x08\x0b\x0c\u{85}\u{2028}";
+        assert_eq!(multiline(text), "a\u{fffd}b\u{fffd}[2J\n  \u{fffd}\u{fffd}\u{fffd}\u{fffd}\u{fffd}");
+    }
+
+    #[test]
     fn untrusted_escape_codes_do_not_reach_the_terminal() {
-        assert_eq!(plain("a\x1b[31mb\n"), "a\u{fffd}[31mb\u{fffd}");
+        assert_eq!(plain("a\x1b[31mb\n"), "a\u{fffd}[31mb");
         assert_eq!(plain("\u{202e}nimda é"), "\u{fffd}nimda é");
         assert_eq!(escape_controls("\"\u{9b}31m\u{202e}é\"\n"), "\"\\u009b31m\\u202eé\"\n");
     }

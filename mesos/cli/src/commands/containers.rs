@@ -19,7 +19,7 @@ use crate::args::containers::{
 };
 use crate::attach::tty_info;
 use crate::commands::command_info::{command_info, image_container, uris};
-use crate::output::{line, plain};
+use crate::output::{line, multiline};
 
 pub(super) async fn containers(command: Containers) -> anyhow::Result<ExitCode> {
     match command {
@@ -109,7 +109,7 @@ fn describe(termination: &response::WaitContainer) -> String {
         None => "terminated with an unknown exit status".to_owned(),
     };
     match termination.message.as_deref().filter(|message| !message.is_empty()) {
-        Some(message) => format!("{how}: {}", plain(message)),
+        Some(message) => format!("{how}: {}", multiline(message)),
         None => how,
     }
 }

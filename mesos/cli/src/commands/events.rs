@@ -110,7 +110,7 @@ mod tests {
             task_updated: Some(TaskUpdated { status, state, ..Default::default() }),
             ..Default::default()
         };
-        let line = "TASK_UPDATED      web-1 TASK_FAILED exited\u{fffd}\u{fffd}[2J";
+        let line = "TASK_UPDATED      web-1 TASK_FAILED exited \u{fffd}[2J";
         assert_eq!(format_event(&event).as_deref(), Some(line));
         assert_eq!(format_event(&Event { r#type: Some(Type::Heartbeat as i32), ..Default::default() }), None);
     }

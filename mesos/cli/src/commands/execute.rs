@@ -148,7 +148,8 @@ async fn follow(
                     }
                 }
                 Some(LaunchEvent::Update(status)) => {
-                    line(&format!("Received status update {} for task '{}'", describe(&status), status.task_id))?;
+                    let update = describe(&status, &format!(" for task '{}'", status.task_id));
+                    line(&format!("Received status update {update}"))?;
                     let state = status.state();
                     if state == TaskState::TaskRunning && kill_at.is_none() {
                         kill_at = flags.kill_after.map(|after| Instant::now() + after);

@@ -13,7 +13,7 @@ use mesos_resources::Resources;
 use mesos_scheduler::{Driver, Running, Scheduler};
 use tokio::sync::mpsc;
 
-use crate::output::plain;
+use crate::output::{multiline, plain};
 
 /// Interval at which a kill is retried until the task terminates. A newly started master knows only the tasks
 /// of agents that have reregistered.
@@ -134,7 +134,7 @@ impl Scheduler for Launcher {
     fn refused(&mut self, _driver: &Driver, kind: call::Type, text: String) {
         // If the launch is rejected, there is nothing to wait for. Other calls are retried, or their events
         // are redelivered.
-        let text = plain(&text);
+        let text = multiline(&text);
         self.emit(match kind {
             call::Type::Accept => LaunchEvent::Error(text),
             _ => LaunchEvent::Rejected(format!("{}: {text}", kind.as_str_name())),
@@ -142,7 +142,7 @@ impl Scheduler for Launcher {
     }
 
     fn error(&mut self, _driver: &Driver, text: String) {
-        self.emit(LaunchEvent::Error(plain(&text)));
+        self.emit(LaunchEvent::Error(multiline(&text)));
     }
 }
 

@@ -307,7 +307,7 @@ impl Follower {
         if status.task_id != self.task_id {
             return None;
         }
-        self.progress.info(&describe(status));
+        self.progress.info(&describe(status, ""));
         if self.output.is_none() && status.agent_id.is_some() {
             let (framework, agent) = (self.framework.clone()?, self.agent.clone()?);
             let filter = ExecutorFilter::new(&self.task_id, &self.uris, self.grace_period);
@@ -317,7 +317,7 @@ impl Follower {
             return None;
         }
         if self.progress.is_quiet() && self.end.is_none() && !is_command_exit(status) {
-            self.progress.warn(&describe(status));
+            self.progress.warn(&describe(status, ""));
         }
         self.over = Some(status.message().to_owned());
         let code = exit_status(status);

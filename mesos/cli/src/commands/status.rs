@@ -45,12 +45,15 @@ pub(super) fn is_command_exit(status: &TaskStatus) -> bool {
     status.state() == TaskState::TaskFinished || command_status(status.message()).is_some()
 }
 
-/// Formats a status update as one line.
-pub(super) fn describe(status: &TaskStatus) -> String {
+/// Formats a status update. The first line ends with the reason and `suffix`, and any further lines of the
+/// update's message follow it.
+pub(super) fn describe(status: &TaskStatus, suffix: &str) -> String {
+    let message = crate::output::multiline(status.message());
+    let (summary, details) = message.split_at(message.find('\n').unwrap_or(message.len()));
     let mut text = status.state().as_str_name().to_owned();
-    if let Some(message) = status.message.as_deref().filter(|message| !message.is_empty()) {
+    if !summary.is_empty() {
         text.push_str(": ");
-        text.push_str(&crate::output::plain(message));
+        text.push_str(summary);
     }
     if let Some(reason) = status.reason {
         let reason = mesos_api::v1::task_status::Reason::try_from(reason);
@@ -58,12 +61,23 @@ pub(super) fn describe(status: &TaskStatus) -> String {
             text.push_str(&format!(" ({})", reason.as_str_name()));
         }
     }
-    text
+    text + suffix + details
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn further_lines_of_a_message_follow_the_reason() {
+        let message = "Memory limit exceeded\n\nMEMORY STATISTICS: \nanon 1\x1b[2J\n";
+        let mut status = TaskStatus { message: Some(message.to_owned()), ..TaskStatus::default() };
+        status.set_state(TaskState::TaskFailed);
+        status.set_reason(mesos_api::v1::task_status::Reason::ContainerLimitationMemory);
+        let expected = "TASK_FAILED: Memory limit exceeded (REASON_CONTAINER_LIMITATION_MEMORY) for task 'a'\n  \
+                        MEMORY STATISTICS: \n  anon 1\u{fffd}[2J";
+        assert_eq!(describe(&status, " for task 'a'"), expected);
+    }
 
     #[test]
     fn exit_status_is_taken_from_the_command() {

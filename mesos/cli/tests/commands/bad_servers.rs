@@ -99,6 +99,16 @@ fn server_that_is_not_a_master_is_diagnosed() {
 }
 
 #[test]
+fn error_keeps_its_line_breaks_but_no_other_control_characters() {
+    let scratch = Scratch::new();
+    let address = responding("HTTP/1.1 403 Forbidden\r\nContent-Length: 14\r\n\r\none\r\ntwo\x1b[2J\r\n");
+    for command in [&["tasks"][..], &["run", "true"], &["execute", "--name=a", "--command=true"]] {
+        let done = call(&scratch, &[command, &["--master", &address]].concat());
+        check(&done, &["403 Forbidden: one\n  two\u{fffd}[2J\n"]);
+    }
+}
+
+#[test]
 fn run_times_out_when_it_cannot_subscribe() {
     let scratch = Scratch::new();
     for (address, found) in [

@@ -6,7 +6,7 @@ use anyhow::{Context as _, ensure};
 use tokio::process::Command;
 
 use super::ExecuteFlags;
-use crate::output::plain;
+use crate::output::multiline;
 
 /// Uploads the package to `/USER/` in HDFS, like Apache Mesos, and returns the URI to fetch it from.
 pub(super) async fn upload(flags: &ExecuteFlags, package: &str) -> anyhow::Result<String> {
@@ -22,7 +22,7 @@ pub(super) async fn upload(flags: &ExecuteFlags, package: &str) -> anyhow::Resul
 
 async fn succeed(flags: &ExecuteFlags, arguments: &[&str]) -> anyhow::Result<()> {
     let Output { status, stderr, .. } = hadoop(flags, arguments).await?;
-    let stderr_text = plain(String::from_utf8_lossy(&stderr).trim());
+    let stderr_text = multiline(String::from_utf8_lossy(&stderr).trim());
     ensure!(
         status.success(),
         "'{} fs {}' failed with {status}: {stderr_text}",

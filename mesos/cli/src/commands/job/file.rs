@@ -9,7 +9,7 @@ use mesos_jobs::spec::FILE_BYTES_MAX;
 use serde_json::{Value, json};
 
 use crate::args::job::{Init, Template};
-use crate::output::{line, plain};
+use crate::output::{line, multiline};
 
 pub(super) fn init(args: &Init) -> Result<()> {
     let template = match args.kind {
@@ -35,6 +35,7 @@ pub(super) fn read(path: &Path) -> Result<(String, Spec)> {
     } else {
         stout::fs::read_text(path, FILE_BYTES_MAX as u64)?
     };
-    let spec = Spec::parse(&text).map_err(|error| anyhow!(plain(&format!("{}: {error}", path.display()))))?;
+    let spec =
+        Spec::parse(&text).map_err(|error| anyhow!(multiline(&format!("{}: {error}", path.display()))))?;
     Ok((text, spec))
 }

@@ -43,7 +43,7 @@ fn failing_and_old_agents_are_skipped_and_a_stalled_operation_may_complete() {
         shell.rows("volumes"),
         [
             "share good - nfs (external) - - container c1 -",
-            "vol-1 good - san - 1.0 MB - disk\u{fffd}[31m\u{fffd}failed"
+            "vol-1 good - san - 1.0 MB - disk\u{fffd}[31m failed"
         ]
     );
     assert_eq!(shell.exits("volumes --agent good", 0).stderr, "");
