@@ -3,6 +3,7 @@
 //! Screenshots are saved in `target/tmp/webui`.
 
 mod load;
+mod overview;
 mod storage;
 
 use std::path::PathBuf;

@@ -1,6 +1,7 @@
 // The master's metrics, asked for once for the whole page, and how they were in the last hour.
 
 import { extra, metrics, poll } from './api.js';
+import { sinceStart } from './counter.js';
 
 const EVERY = 4000;
 const KEPT_SECONDS = 3600;
@@ -48,18 +49,9 @@ class Pulse extends EventTarget {
     return this.#history.map(({ at, values }) => [at, values.get(name)]).filter(([, value]) => Number.isFinite(value));
   }
 
-  /** How much a counter went up in each minute, as far as that is known. */
-  perMinute(name) {
-    const all = this.series(name);
-    const rates = [];
-    for (let index = 1, from = 0; index < all.length; index += 1) {
-      while (all[index][0] - all[from][0] > 60) from += 1;
-      const seconds = all[index][0] - all[from][0];
-      // Another master counts from 0.
-      const more = Math.max(0, all[index][1] - all[from][1]);
-      if (seconds > 0) rates.push([all[index][0], (60 * more) / Math.max(seconds, 15)]);
-    }
-    return rates;
+  /** [time, value] pairs of a counter since the master started. */
+  counter(name) {
+    return sinceStart(this.series(name), this.now.get('master/uptime_secs') ?? Infinity, KEPT_SECONDS);
   }
 
   /** Calls a function with each beat, and at once, until the signal. */

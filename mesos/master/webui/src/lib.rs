@@ -53,6 +53,7 @@ const SVG: &str = "image/svg+xml";
 assets! {
     "api.js": SCRIPT,
     "chart.js": SCRIPT,
+    "counter.js": SCRIPT,
     "dom.js": SCRIPT,
     "format.js": SCRIPT,
     "icon.svg": SVG,

@@ -2,6 +2,7 @@
 
 import { call, extra, get, poll } from '../api.js';
 import { line, meter, parts } from '../chart.js';
+import { increases, period } from '../counter.js';
 import { h, show } from '../dom.js';
 import { ago, amount, count, duration, percent, RESOURCES, state } from '../format.js';
 import { card, heading, link, problem } from '../parts.js';
@@ -28,6 +29,12 @@ export default function page(body, { signal }) {
     (error) => show(latest, problem(error, 'Failed to load recent tasks')), signal);
 }
 
+/** The number of tasks that reached a terminal state in the minute before each sample. */
+const terminated = (name) => increases(pulse.counter(`master/tasks_${name}`));
+
+/** The period of the newest such number. All counters are sampled together. */
+const observed = () => period(pulse.counter('master/tasks_finished'));
+
 /** What an operator would look at first, each with the way there. */
 function attention() {
   const found = [];
@@ -38,8 +45,8 @@ function attention() {
   add(pulse.get('master/tasks_unreachable'), 'warn', (n) => `${many(n, 'task is', 'tasks are')} on unreachable agents.`, '#/tasks?state=TASK_UNREACHABLE');
   add(pulse.get('master/frameworks_disconnected'), 'warn', (n) => `${many(n, 'framework is', 'frameworks are')} disconnected. Tasks keep running until the failover timeout expires.`, '#/frameworks');
   for (const [name, text] of [['failed', 'failed'], ['lost', 'reported lost'], ['error', 'failed validation']]) {
-    const rate = pulse.perMinute(`master/tasks_${name}`).at(-1)?.[1] ?? 0;
-    add(Math.round(rate), name === 'lost' ? 'bad' : 'warn', (n) => `${many(n, 'task', 'tasks')} ${text} in the last minute.`, `#/tasks?state=TASK_${name.toUpperCase()}`);
+    const tasks = terminated(name).at(-1)?.[1] ?? 0;
+    add(tasks, name === 'lost' ? 'bad' : 'warn', (n) => `${many(n, 'task', 'tasks')} ${text} in ${observed()}.`, `#/tasks?state=TASK_${name.toUpperCase()}`);
   }
   for (const name of ['cpus', 'mem', 'disk']) {
     const share = pulse.get(`master/${name}_percent`);
@@ -48,7 +55,7 @@ function attention() {
   if (pulse.get('master/slaves_connected') + pulse.get('master/slaves_disconnected') === 0) {
     found.push(['warn', 'No agents are registered, so tasks cannot run.', '#/agents']);
   }
-  if (found.length === 0) return h('p', { class: 'calm' }, h('span', { 'aria-hidden': 'true' }, '✓ '), 'All agents and frameworks are connected, and no tasks failed in the last minute.');
+  if (found.length === 0) return h('p', { class: 'calm' }, h('span', { 'aria-hidden': 'true' }, '✓ '), `All agents and frameworks are connected, and no tasks failed in ${observed()}.`);
   return h('ul', { class: 'attention', 'aria-label': 'Warnings' }, found.map(([tone, text, href]) => h('li', { class: tone }, h('a', { href }, text))));
 }
 
@@ -80,11 +87,11 @@ function work() {
       parts(live, 'Active tasks'),
       h('ul', { class: 'legend' }, live.filter(([, value]) => value > 0).map(([name, value, tone]) => h('li', {}, h('a', { href: `#/tasks?state=TASK_${name.toUpperCase()}` }, h('i', { class: tone }), `${count(value)} ${name}`)))),
       line(running, { label: 'Running tasks' })),
-    card('Terminated in the last minute',
+    card(`Terminated in ${observed()}`,
       h('ul', { class: 'rates' }, OVER.map(([name, tone]) => {
-        const rates = pulse.perMinute(`master/tasks_${name}`);
+        const rates = terminated(name);
         const now = rates.at(-1)?.[1] ?? 0;
-        return h('li', {}, h('a', { href: `#/tasks?state=TASK_${name.toUpperCase()}` }, name), line(rates, { label: `Tasks ${name} per minute`, tone, top: 3 }), h('b', { class: now >= 0.5 ? tone : 'dim' }, count(Math.round(now))));
+        return h('li', {}, h('a', { href: `#/tasks?state=TASK_${name.toUpperCase()}` }, name), line(rates, { label: `Tasks ${name} per minute`, tone, top: 3 }), h('b', { class: now > 0 ? tone : 'dim' }, count(now)));
       }))),
     card('Dominant share by role',
       shares.length === 0 ? h('p', { class: 'dim' }, 'No frameworks are subscribed to any role.') : h('ul', { class: 'usage' }, shares.map(([role, share]) => h('li', {},
