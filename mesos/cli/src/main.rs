@@ -18,6 +18,7 @@ mod leader;
 mod os;
 mod output;
 mod sandbox;
+mod short_id;
 mod temporary;
 mod work_dir;
 

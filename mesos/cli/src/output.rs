@@ -1,5 +1,7 @@
 //! Human-readable output: tables, errors, and color on terminals.
 
+pub(crate) mod quantities;
+
 use std::borrow::Cow;
 use std::io::{self, IsTerminal, Write};
 use std::process::ExitCode;
@@ -167,8 +169,41 @@ pub(crate) fn paint(terminal: bool, code: &str, text: &str) -> String {
     }
 }
 
+/// The form of a listing.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Style {
+    /// For people: names, short IDs and units.
+    Terminal,
+    /// For scripts: whole IDs and exact amounts, in a format that does not change.
+    Piped,
+}
+
+impl Style {
+    pub(crate) fn of_stdout() -> Self {
+        if io::stdout().is_terminal() { Self::Terminal } else { Self::Piped }
+    }
+
+    /// Formats quantities in this style, or `none`.
+    pub(crate) fn amounts(self, all: &[Amount]) -> String {
+        if self == Self::Piped || all.is_empty() {
+            return amounts(all);
+        }
+        quantities::list(all.iter().map(|one| (one.name.as_str(), one.value)))
+    }
+}
+
 /// Formats a table in which each column is as wide as its widest cell.
 pub(crate) fn table<const N: usize>(header: [&str; N], rows: &[[String; N]]) -> String {
+    table_of_columns(header, rows, [true; N])
+}
+
+/// Like [`table`], but omits the columns that are empty in every row.
+pub(crate) fn compact_table<const N: usize>(header: [&str; N], rows: &[[String; N]]) -> String {
+    let has_text = |column: usize| rows.is_empty() || rows.iter().any(|row| !row[column].is_empty());
+    table_of_columns(header, rows, std::array::from_fn(has_text))
+}
+
+fn table_of_columns<const N: usize>(header: [&str; N], rows: &[[String; N]], shown: [bool; N]) -> String {
     let mut widths = header.map(|cell| cell.chars().count());
     for row in rows {
         for (width, cell) in widths.iter_mut().zip(row) {
@@ -178,8 +213,10 @@ pub(crate) fn table<const N: usize>(header: [&str; N], rows: &[[String; N]]) -> 
     let mut text = String::new();
     let mut put = |cells: [&str; N]| {
         let mut line = String::new();
-        for (cell, width) in cells.iter().zip(widths) {
-            line.push_str(&format!("{cell:width$}  "));
+        for column in (0..N).filter(|column| shown[*column]) {
+            let cell = cells[column];
+            line.push_str(cell);
+            line.push_str(&" ".repeat(widths[column] - cell.chars().count() + 2));
         }
         text.push_str(line.trim_end());
         text.push('\n');
@@ -214,11 +251,25 @@ pub(crate) fn size(bytes: u64) -> String {
 
 /// Formats the time elapsed since a Unix timestamp in seconds.
 pub(crate) fn ago(secs: f64) -> String {
+    format!("{} ago", format_approximate(elapsed(secs)))
+}
+
+/// Formats the `AGE` column for a Unix timestamp in seconds, which may be unknown.
+pub(crate) fn age(secs: Option<f64>) -> String {
+    secs.filter(|secs| *secs > 0.0).map_or_else(|| "-".to_owned(), |secs| in_one_unit(elapsed(secs)))
+}
+
+fn elapsed(since_secs: f64) -> Duration {
     let now = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
-    format!(
-        "{} ago",
-        format_approximate(now.saturating_sub(Duration::try_from_secs_f64(secs).unwrap_or_default()))
-    )
+    now.saturating_sub(Duration::try_from_secs_f64(since_secs).unwrap_or_default())
+}
+
+/// Formats a duration in the largest unit of which it has at least two.
+fn in_one_unit(duration: Duration) -> String {
+    let secs = duration.as_secs();
+    let unit = [("d", 86_400), ("h", 3_600), ("m", 60)].into_iter().find(|(_, length)| secs >= 2 * length);
+    let (name, length) = unit.unwrap_or(("s", 1));
+    format!("{}{name}", secs / length)
 }
 
 /// Placeholder for an empty value.
@@ -260,6 +311,15 @@ mod tests {
     fn columns_are_as_wide_as_their_widest_cell() {
         let rows = [["a".into(), "TASK_RUNNING".into()], ["longer".into(), "x".into()]];
         assert_eq!(table(["ID", "STATE"], &rows), "ID      STATE\na       TASK_RUNNING\nlonger  x\n");
+    }
+
+    #[test]
+    fn age_has_one_unit() {
+        for (secs, text) in [(0, "0s"), (119, "119s"), (120, "2m"), (7_200, "2h"), (40 * 86_400, "40d")] {
+            assert_eq!(in_one_unit(Duration::from_secs(secs)), text);
+        }
+        assert_eq!(age(None), "-");
+        assert_eq!(age(Some(f64::NAN)), "-");
     }
 
     #[test]

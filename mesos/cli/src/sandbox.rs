@@ -10,6 +10,7 @@ use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 
 use crate::api::Api;
 use crate::args::SandboxArgs;
+use crate::short_id::is_id_or_short;
 
 /// Number of bytes requested per read, which is the most that an agent returns.
 const READ_BYTES: u64 = 64 << 10;
@@ -176,18 +177,20 @@ pub(crate) async fn find_task(
     includes_completed: bool,
 ) -> anyhow::Result<Task> {
     let tasks = master.call_master(master::call::Type::GetTasks).await?.get_tasks.unwrap_or_default();
-    // The full ID of a completed task must not select another task as a prefix.
-    let is_exact = |task: &Task| task.task_id.value == place.task;
+    // The full or short ID of a completed task must not select another task as a prefix.
+    let is_exact = |task: &Task| is_id_or_short(&place.task, &task.task_id.value);
     let is_active = tasks.tasks.iter().any(is_exact);
     let completed =
         tasks.completed_tasks.into_iter().filter(|task| includes_completed || !is_active && is_exact(task));
     let all = tasks.tasks.into_iter().chain(tasks.unreachable_tasks).chain(completed);
     let mut found: Vec<Task> = all
-        .filter(|task| task.task_id.value.starts_with(&place.task))
-        .filter(|task| place.framework.as_ref().is_none_or(|id| *id == task.framework_id.value))
+        .filter(|task| task.task_id.value.starts_with(&place.task) || is_exact(task))
+        .filter(|task| place.framework.as_ref().is_none_or(|id| is_id_or_short(id, &task.framework_id.value)))
         .collect();
     if found.iter().any(|task| task.task_id.value == place.task) {
         found.retain(|task| task.task_id.value == place.task);
+    } else if found.iter().any(is_exact) {
+        found.retain(is_exact);
     }
     match found.len() {
         0 => {

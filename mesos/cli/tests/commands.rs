@@ -16,6 +16,7 @@ mod quota;
 mod run;
 mod settings;
 mod shutdown;
+mod terminal;
 mod volumes;
 
 use std::path::Path;

@@ -54,6 +54,9 @@ pub(super) const AGENTS: &str = "Examples:
   mesos agents --watch=5secs                         refresh until Ctrl-C
   mesos agents --json | jq '.get_agents.agents[].agent_info.hostname'
 
+On a terminal, amounts are shown as allocated/total, and IDs in a short form that other commands
+accept. Piped output has full IDs and every resource, including ports and volumes.
+
 'mesos agent list' is an alias; any other 'mesos agent' command line starts the daemon.";
 
 pub(super) const AGENTS_GONE: &str = "Examples:
@@ -93,7 +96,9 @@ pub(super) const FRAMEWORKS: &str = "Examples:
 pub(super) const TASKS: &str = "Examples:
   mesos tasks --master 10.0.0.1:5050
   mesos tasks --all                                    include completed tasks
-  mesos tasks --json | jq -r '.get_tasks.tasks[].task_id.value'";
+  mesos tasks --json | jq -r '.get_tasks.tasks[].task_id.value'
+
+On a terminal, IDs are shown in a short form that other commands accept. Piped output has full IDs.";
 
 pub(super) const PS: &str = "Examples:
   mesos ps --master 10.0.0.1:5050
@@ -105,6 +110,7 @@ pub(super) const ROLES: &str = "Examples:
   mesos roles --master 10.0.0.1:5050
   mesos roles --json | jq '.get_roles.roles[] | select(.weight != 1)'
 
+On a terminal, each amount is the role's allocation, including offers, out of the cluster's total.
 Use 'mesos explain role ROLE' to find out why a role is not receiving offers.";
 
 pub(super) const WEIGHTS_LIST: &str = "Examples:

@@ -42,7 +42,7 @@ pub(crate) enum ChangeFrameworks {
 
 #[derive(Debug, Args)]
 pub(crate) struct Teardown {
-    /// Full ID of the framework
+    /// ID of the framework, full or as short as 'mesos frameworks' shows it
     #[arg(value_name = "FRAMEWORK", value_parser = Name::new())]
     pub(crate) framework: String,
     #[command(flatten)]

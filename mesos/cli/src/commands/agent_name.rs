@@ -7,20 +7,21 @@ use mesos_api::v1::master::call::Type;
 use mesos_api::v1::master::response::get_agents::Agent;
 
 use crate::api::Api;
+use crate::short_id::is_id_or_short;
 
 /// Returns the registered agents.
 pub(super) async fn agents(master: &Api) -> anyhow::Result<Vec<Agent>> {
     Ok(master.call_master(Type::GetAgents).await?.get_agents.unwrap_or_default().agents)
 }
 
-/// Returns whether `name` is the agent's hostname, IP address, ID or a prefix of its ID.
+/// Returns whether `name` is the agent's hostname, IP address, ID, short ID or a prefix of its ID.
 pub(super) fn matches_name(agent: &Agent, name: &str) -> bool {
     let id = agent.agent_info.id.as_ref().map_or("", |id| &id.value);
     // Agent IDs end in a sequence number: `...-S1` is a full ID, not a prefix of `...-S10`.
     let is_whole = name.rsplit_once("-S").is_some_and(|(_, number)| number.parse::<u64>().is_ok());
     agent.agent_info.hostname.eq_ignore_ascii_case(name)
         || ip(agent).as_deref() == Some(name)
-        || if is_whole { id == name } else { id.starts_with(name) }
+        || if is_whole { is_id_or_short(name, id) } else { id.starts_with(name) }
 }
 
 /// Returns the ID of the agent that matches `name`. If no registered agent matches, `name` is taken as a full

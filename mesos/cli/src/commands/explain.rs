@@ -11,7 +11,7 @@ use stout::duration::format_approximate;
 
 use crate::api::Api;
 use crate::args::ExplainArgs;
-use crate::output::{self, NONE, amounts, plain, table};
+use crate::output::{self, NONE, Style, plain, table};
 
 pub(super) async fn role(args: ExplainArgs) -> anyhow::Result<()> {
     let explain_role = Some(ExplainRole { role: args.name });
@@ -21,13 +21,13 @@ pub(super) async fn role(args: ExplainArgs) -> anyhow::Result<()> {
         return output::line(&api.raw_extension(&call, ContentType::Json).await?);
     }
     let response = api.call_extension(&call).await?;
-    output::print(text(&response.explain_role.unwrap_or_default()).as_bytes())
+    output::print(text(&response.explain_role.unwrap_or_default(), Style::of_stdout()).as_bytes())
 }
 
-fn text(role: &RoleExplanation) -> String {
-    let mut text = numbers(role);
+fn text(role: &RoleExplanation, style: Style) -> String {
+    let mut text = numbers(role, style);
     if !role.frameworks.is_empty() {
-        let rows: Vec<_> = role.frameworks.iter().map(row).collect();
+        let rows: Vec<_> = role.frameworks.iter().map(|framework| row(framework, style)).collect();
         let header = ["FRAMEWORK", "NAME", "STATE", "ALLOCATED", "SHARE", "FILTERS", "LAST OFFER", "AGENTS"];
         text.push('\n');
         text.push_str(&table(header, &rows));
@@ -47,24 +47,24 @@ fn text(role: &RoleExplanation) -> String {
 }
 
 /// Formats the role's figures, one per line, omitting the optional ones that are empty.
-fn numbers(role: &RoleExplanation) -> String {
+fn numbers(role: &RoleExplanation, style: Style) -> String {
     let quota = role.quota.clone().unwrap_or_default();
     let mut lines = vec![
         ("role", plain(&role.role)),
-        ("quota", amounts(&quota.guarantee)),
-        ("limits", amounts(&quota.limits)),
+        ("quota", style.amounts(&quota.guarantee)),
+        ("limits", style.amounts(&quota.limits)),
         ("weight", role.weight().to_string()),
         ("share", percent(role.dominant_share())),
         ("including subroles", shares(role.above.last())),
         ("ancestor roles", shares(role.above.iter().rev().skip(1).rev())),
         ("subroles", shares(&role.below)),
-        ("allocated", amounts(&role.allocated)),
-        ("reserved", amounts(&role.reserved)),
-        ("charged to quota", amounts(&role.charged)),
-        ("remaining under limits", amounts(&role.room)),
-        ("available headroom", amounts(&role.headroom_available)),
-        ("required headroom", amounts(&role.headroom_required)),
-        ("required for this role", amounts(&role.headroom_required_for_role)),
+        ("allocated", style.amounts(&role.allocated)),
+        ("reserved", style.amounts(&role.reserved)),
+        ("charged to quota", style.amounts(&role.charged)),
+        ("remaining under limits", style.amounts(&role.room)),
+        ("available headroom", style.amounts(&role.headroom_available)),
+        ("required headroom", style.amounts(&role.headroom_required)),
+        ("required for this role", style.amounts(&role.headroom_required_for_role)),
     ];
     if role.below.is_empty() {
         lines.retain(|(name, _)| *name != "including subroles");
@@ -111,7 +111,7 @@ fn percent(share: f64) -> String {
     format!("{:.1}%", share * 100.0)
 }
 
-fn row(framework: &Framework) -> [String; 8] {
+fn row(framework: &Framework, style: Style) -> [String; 8] {
     let filters = match (framework.filters(), framework.next_filter_ends_secs) {
         (0, _) => NONE.to_owned(),
         (count, None) => count.to_string(),
@@ -129,7 +129,7 @@ fn row(framework: &Framework) -> [String; 8] {
         plain(&framework.id.value),
         plain(framework.name()),
         state.to_owned(),
-        amounts(&framework.allocated),
+        style.amounts(&framework.allocated),
         percent(framework.dominant_share()),
         filters,
         if framework.never_offered() {
@@ -172,7 +172,7 @@ mod tests {
             reasons: vec!["nobody\nwants it".to_owned()],
             ..RoleExplanation::default()
         };
-        let text = text(&role);
+        let text = text(&role, Style::Piped);
         let parts =
             ["25.0%", "cpus:1.5", "suppressed", "2, next expires in 4.2secs", "- f: it is suppressed"];
         for part in parts.into_iter().chain(["spark\u{fffd} ", " 2hrs ago "]) {
@@ -206,7 +206,7 @@ mod tests {
             below_count: Some(3),
             ..RoleExplanation::default()
         };
-        let text = text(&role);
+        let text = text(&role, Style::Piped);
         for part in [
             "never (waiting 1mins)",
             "3 more frameworks",

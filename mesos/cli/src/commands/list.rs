@@ -1,13 +1,17 @@
 //! The listing commands: `mesos agents`, `frameworks`, `tasks`, `roles` and `state`.
 
+pub(super) mod names;
+mod terminal;
+
 use mesos_api::ContentType;
 use mesos_api::v1::master::response::get_agents::Agent;
+use mesos_api::v1::master::response::get_frameworks::Framework;
 use mesos_api::v1::{DrainState, Resource, Task, master};
 use mesos_resources::Resources;
 
 use crate::api::Api;
 use crate::args::{List, ListAll, Master};
-use crate::output::{plain, table};
+use crate::output::{Style, plain, table};
 
 /// Returns the master's JSON response verbatim, followed by a newline.
 async fn raw(args: &Master, kind: master::call::Type) -> anyhow::Result<Vec<u8>> {
@@ -33,6 +37,11 @@ pub(super) async fn list<const N: usize>(
     Ok(table(header, &rows(response)).into_bytes())
 }
 
+/// Returns whether to print a table for people rather than output for scripts.
+pub(super) fn is_for_terminal(args: &List) -> bool {
+    !args.json && Style::of_stdout() == Style::Terminal
+}
+
 fn text(resources: Vec<Resource>) -> String {
     match Resources::from_protos(resources) {
         Ok(resources) => plain(&resources.to_string()),
@@ -56,6 +65,9 @@ fn activity(agent: &Agent) -> &'static str {
 }
 
 pub(super) async fn agents(args: &List) -> anyhow::Result<Vec<u8>> {
+    if is_for_terminal(args) {
+        return Ok(terminal::agents(&Api::master(&args.master).await?).await?.into_bytes());
+    }
     let header = ["ID", "HOSTNAME", "ACTIVE", "RESOURCES"];
     list(args, master::call::Type::GetAgents, header, |response| {
         let agents = response.get_agents.unwrap_or_default().agents.into_iter();
@@ -74,17 +86,26 @@ pub(super) async fn agents(args: &List) -> anyhow::Result<Vec<u8>> {
     .await
 }
 
+/// Returns the `STATE` column of a framework that has not completed.
+fn framework_state(framework: &Framework) -> &'static str {
+    match framework {
+        framework if framework.active => "active",
+        framework if framework.connected => "inactive",
+        _ => "disconnected",
+    }
+}
+
 pub(super) async fn frameworks(args: &ListAll) -> anyhow::Result<Vec<u8>> {
+    if is_for_terminal(&args.list) {
+        return Ok(terminal::frameworks(&Api::master(&args.list.master).await?, args.all)
+            .await?
+            .into_bytes());
+    }
     let header = ["ID", "NAME", "USER", "STATE", "RESOURCES"];
     list(&args.list, master::call::Type::GetFrameworks, header, |response| {
         let response = response.get_frameworks.unwrap_or_default();
         let over = if args.all { response.completed_frameworks } else { Vec::new() };
-        let state = |framework: &master::response::get_frameworks::Framework| match framework {
-            framework if framework.active => "active",
-            framework if framework.connected => "inactive",
-            _ => "disconnected",
-        };
-        let live = response.frameworks.into_iter().map(|framework| (state(&framework), framework));
+        let live = response.frameworks.into_iter().map(|framework| (framework_state(&framework), framework));
         let over = over.into_iter().map(|framework| ("completed", framework));
         live.chain(over)
             .map(|(state, framework)| {
@@ -103,6 +124,9 @@ pub(super) async fn frameworks(args: &ListAll) -> anyhow::Result<Vec<u8>> {
 }
 
 pub(super) async fn tasks(args: &ListAll) -> anyhow::Result<Vec<u8>> {
+    if is_for_terminal(&args.list) {
+        return Ok(terminal::tasks(&Api::master(&args.list.master).await?, args.all).await?.into_bytes());
+    }
     let header = ["ID", "NAME", "STATE", "FRAMEWORK", "AGENT"];
     list(&args.list, master::call::Type::GetTasks, header, |response| {
         let response = response.get_tasks.unwrap_or_default();
@@ -126,6 +150,9 @@ pub(super) async fn tasks(args: &ListAll) -> anyhow::Result<Vec<u8>> {
 }
 
 pub(super) async fn roles(args: &List) -> anyhow::Result<Vec<u8>> {
+    if is_for_terminal(args) {
+        return Ok(terminal::roles(&Api::master(&args.master).await?).await?.into_bytes());
+    }
     let header = ["ROLE", "WEIGHT", "FRAMEWORKS", "RESOURCES"];
     list(args, master::call::Type::GetRoles, header, |response| {
         let roles = response.get_roles.unwrap_or_default().roles.into_iter();

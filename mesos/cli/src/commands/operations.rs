@@ -9,35 +9,42 @@ use mesos_api::v1::master::call::{
 };
 use mesos_api::v1::resource::disk_info::Persistence;
 use mesos_api::v1::resource::{ReservationInfo, reservation_info};
-use mesos_api::v1::{AgentId, Operation, Resource, Volume, volume};
+use mesos_api::v1::{AgentId, FrameworkId, Operation, Resource, Volume, volume};
 use mesos_api::v1::{DurationInfo, KillPolicy};
 use mesos_resources::Resources;
 
 use super::agent_name::{agents, find};
-use super::list::list as listed;
+use super::list::names::Names;
+use super::list::{is_for_terminal, list as listed};
 use crate::api::Api;
 use crate::args::List;
 use crate::args::maintenance::Agents;
 use crate::args::operations::{self, CreateVolume, Owner, Reservation, ResourceOperation};
 use crate::output::{line, plain};
+use crate::short_id::shorten;
 
 pub(super) async fn list(args: &List) -> anyhow::Result<Vec<u8>> {
+    let names = match is_for_terminal(args) {
+        true => Names::fetch(&Api::master(&args.master).await?).await?,
+        false => Names::default(),
+    };
     let header = ["UUID", "ID", "TYPE", "STATE", "FRAMEWORK", "AGENT", "MESSAGE"];
     listed(args, Type::GetOperations, header, |response| {
-        response.get_operations.unwrap_or_default().operations.iter().map(row).collect()
+        let operations = response.get_operations.unwrap_or_default().operations;
+        operations.iter().map(|operation| row(operation, &names)).collect()
     })
     .await
 }
 
-fn row(operation: &Operation) -> [String; 7] {
-    let known = |text: Option<&String>| text.map_or_else(|| "-".to_owned(), |text| plain(text));
+fn row(operation: &Operation, names: &Names) -> [String; 7] {
+    let known = |text: Option<String>| text.unwrap_or_else(|| "-".to_owned());
     [
         operation.uuid.to_string(),
-        known(operation.info.id.as_ref().map(|id| &id.value)),
+        known(operation.info.id.as_ref().map(|id| plain(&id.value))),
         operation.info.r#type().as_str_name().to_owned(),
         operation.latest_status.state().as_str_name().to_owned(),
-        known(operation.framework_id.as_ref().map(|id| &id.value)),
-        known(operation.agent_id.as_ref().map(|id| &id.value)),
+        known(operation.framework_id.as_ref().map(|id| names.framework(id))),
+        known(operation.agent_id.as_ref().map(|id| names.agent(id))),
         plain(operation.latest_status.message()),
     ]
 }
@@ -45,8 +52,26 @@ fn row(operation: &Operation) -> [String; 7] {
 pub(super) async fn teardown(args: operations::Teardown) -> anyhow::Result<()> {
     let master = Api::master(&args.master).await?;
     master.require_master().await?;
-    let teardown = Some(Teardown { framework_id: args.framework.into() });
+    let teardown = Some(Teardown { framework_id: find_framework(&master, &args.framework).await? });
     master.raw(&Call { teardown, ..of(Type::Teardown) }, ContentType::Protobuf).await.map(drop)
+}
+
+/// Returns the ID of the framework whose short ID is `name`. Any other name is taken as a full ID.
+async fn find_framework(master: &Api, name: &str) -> anyhow::Result<FrameworkId> {
+    // A principal may be allowed to tear down frameworks but not to list them.
+    let response = master.call_master(Type::GetFrameworks).await.unwrap_or_default();
+    let response = response.get_frameworks.unwrap_or_default();
+    let all = response.frameworks.into_iter().chain(response.completed_frameworks);
+    let ids = all.filter_map(|framework| framework.framework_info.id);
+    let found: Vec<FrameworkId> = ids.filter(|id| shorten(&id.value) == name).collect();
+    match found.as_slice() {
+        [id] => Ok(id.clone()),
+        [_, _, ..] if found.iter().all(|id| id.value != name) => {
+            let several: Vec<_> = found.iter().map(|id| plain(&id.value)).collect();
+            bail!("'{name}' matches several frameworks: {}", several.join(", "))
+        }
+        _ => Ok(name.into()),
+    }
 }
 
 pub(super) async fn kill(args: operations::KillTask) -> anyhow::Result<()> {
@@ -195,7 +220,7 @@ mod tests {
             "latest_status": { "state": "OPERATION_FAILED", "message": "no room" },
             "uuid": { "value": "AAAAAAAAAAAAAAAAAAAAAA==" },
         });
-        let row = row(&mesos_api::json::from_value(&operation).unwrap());
+        let row = row(&mesos_api::json::from_value(&operation).unwrap(), &Names::default());
         assert_eq!(row[1..], ["o\u{fffd}", "CREATE_DISK", "OPERATION_FAILED", "-", "a", "no room"]);
     }
 }

@@ -10,9 +10,11 @@ use mesos_api::v1::master::response::get_agents::Agent;
 use mesos_api::v1::{ResourceStatistics, Task};
 use serde_json::{Value, json};
 
+use super::list::is_for_terminal;
 use crate::api::Api;
 use crate::args::List;
 use crate::output::{plain, size, table};
+use crate::short_id::ShortIds;
 
 /// Maximum number of agents queried concurrently.
 const AGENTS_MAX: usize = 32;
@@ -22,7 +24,12 @@ type Used = HashMap<(String, String), ResourceStatistics>;
 
 pub(super) async fn ps(args: &List) -> anyhow::Result<Vec<u8>> {
     let master = Api::master(&args.master).await?;
-    let tasks = master.call_master(Type::GetTasks).await?.get_tasks.unwrap_or_default().tasks;
+    let response = master.call_master(Type::GetTasks).await?.get_tasks.unwrap_or_default();
+    let ids = match is_for_terminal(args) {
+        true => ShortIds::of_tasks(&response),
+        false => ShortIds::default(),
+    };
+    let tasks = response.tasks;
     let frameworks = master.call_master(Type::GetFrameworks).await?.get_frameworks.unwrap_or_default();
     let frameworks = frameworks.frameworks.into_iter().map(|one| one.framework_info);
     let frameworks: HashMap<String, _> =
@@ -65,7 +72,7 @@ pub(super) async fn ps(args: &List) -> anyhow::Result<Vec<u8>> {
         [
             framework.map_or_else(unknown, |info| plain(&info.user)),
             framework.map_or_else(unknown, |info| plain(&info.name)),
-            plain(&task.task_id.value),
+            plain(&ids.get(&task.task_id.value)),
             agent.map_or_else(unknown, |agent| plain(&agent.agent_info.hostname)),
             memory.map_or_else(unknown, size),
             time.map_or_else(unknown, clock),

@@ -9,7 +9,7 @@ use mesos_api::ext::v1::{Amount, Call, QuotaConfig};
 use crate::api::Api;
 use crate::args::{Amounts, List, RemoveQuota, SetQuota};
 use crate::commands::agent_name::agents;
-use crate::output::{self, amounts, note, plain, table};
+use crate::output::{self, Style, amounts, note, plain, table};
 
 pub(super) async fn list(args: &List) -> anyhow::Result<Vec<u8>> {
     text(&Api::master(&args.master).await?, args.json, |_| true).await
@@ -94,9 +94,10 @@ async fn text(api: &Api, json: bool, wanted: impl Fn(&str) -> bool) -> anyhow::R
 }
 
 fn row(config: &QuotaConfig) -> [String; 4] {
+    let style = Style::of_stdout();
     let limits = match config.guarantee_is_limit() {
         true => "its guarantee".to_owned(),
-        false => amounts(&config.limits),
+        false => style.amounts(&config.limits),
     };
-    [plain(&config.role), amounts(&config.guarantees), limits, plain(config.principal())]
+    [plain(&config.role), style.amounts(&config.guarantees), limits, plain(config.principal())]
 }

@@ -68,6 +68,24 @@ impl Terminal {
         });
     }
 
+    /// Waits until `text` appears after the previous match, and returns everything up to its end.
+    #[track_caller]
+    pub(crate) fn read_through(&mut self, text: &str) -> String {
+        let from = self.seen;
+        self.until_shown(text);
+        self.shown.lock().expect("the lock is poisoned")[from..self.seen].replace("\r\n", "\n")
+    }
+
+    /// Waits for the program to succeed, and returns what it printed after the previous match.
+    #[track_caller]
+    pub(crate) fn output(mut self) -> String {
+        const END: &str = "<end of output>";
+        assert!(self.wait().success(), "the program failed");
+        // The marker arrives after everything that the program wrote.
+        rustix::io::write(&self.slave, END.as_bytes()).expect("failed to write to the terminal");
+        self.read_through(END).replace(END, "")
+    }
+
     /// Returns whether echo and canonical mode are on, as a shell expects.
     pub(crate) fn is_cooked(&self) -> bool {
         let modes = tcgetattr(&self.slave).expect("failed to read the terminal modes").local_modes;
