@@ -15,7 +15,7 @@ use mesos_master::{Components, Master};
 use stout::flags::Presets;
 use stout::flags::{Flags, IgnoredFlag, Parsed, Parser};
 
-use crate::commands::{execute, local};
+use crate::commands::{LocalFlags, execute, local};
 use crate::os::{self, Interrupts};
 use crate::output::{self, note};
 
@@ -57,7 +57,9 @@ pub(crate) fn dispatch(arguments: &[String]) -> Option<ExitCode> {
         "local" => {
             // Dropped last, after the runtime, so that nothing writes to the directory during its removal.
             let mut directory = None;
-            Some(with_flags("mesos local", LOCAL, rest, identity, |flags| local(flags, &mut directory)))
+            Some(with_flags("mesos local", LOCAL, rest, LocalFlags::configure, |flags| {
+                local(flags, &mut directory)
+            }))
         }
         "execute" => Some(with_flags("mesos execute", EXECUTE, rest, identity, execute)),
         _ => None,
@@ -111,7 +113,7 @@ const LOCAL: (&str, &str) = (
     "Run a cluster of a master, agents and a job server in this process. Ctrl-C shuts down the cluster \
      and its tasks; a second Ctrl-C kills them immediately. The number of agents is limited by ulimit -n \
      and memory. Master and agent flags that are not listed here are read from the environment, as \
-     MESOS_NAME.",
+     MESOS_NAME. On a terminal, the log goes to a file in the work directory; --no-quiet prints it.",
     "Examples:
   mesos local                          one agent; the master listens on 127.0.0.1:5050
   mesos local --agents 3 --port 0      three agents; the master's free port is printed

@@ -1,19 +1,24 @@
 //! `mesos local`, and the embedded cluster of `mesos run`.
 
+mod announcement;
+
+use std::io::{self, IsTerminal as _};
 use std::net::IpAddr;
 use std::path::PathBuf;
 use std::process::ExitCode;
 use std::time::Duration;
 
+use announcement::announce;
 use anyhow::{Context as _, bail};
 use mesos_agent::AgentFlags;
 use mesos_local::{Cluster, Options, StartError};
-use serde_json::json;
-use stout::flags::{Flags, IgnoredFlag, Parsed, Parser, at_least};
+use stout::flags::{Flags, IgnoredFlag, Parsed, Parser, Presets, at_least};
 
 use crate::os::Interrupts;
-use crate::output::line;
 use crate::temporary::Temporary;
+
+/// The name of the log file in `--log_dir`, without its extension.
+const LOG_NAME: &str = "mesos-local";
 
 stout::flags! {
     /// The flags of `mesos local`.
@@ -49,11 +54,29 @@ stout::flags! {
     }
 }
 
+impl LocalFlags {
+    /// Makes the parser default to `--quiet` on a terminal, where the log would bury the cluster's address.
+    /// Any logging flag disables this, as do `RUST_LOG` and `--json`.
+    pub(crate) fn configure(parser: Parser) -> Parser {
+        parser.presets(|presets: &mut Presets<'_>| {
+            let flags = ["logging_level", "log_format", "log_requests", "log_dir", "quiet", "json"];
+            let is_explicit = flags.iter().any(|flag| presets.get(flag).is_some())
+                || std::env::var_os("RUST_LOG").is_some();
+            if !is_explicit && io::stdout().is_terminal() && io::stderr().is_terminal() {
+                presets.replace("quiet", "true");
+            }
+            Ok(())
+        })
+    }
+}
+
 /// Runs a cluster until interrupted. A temporary work directory is stored in `directory`, and may be written
 /// to until the runtime has shut down.
-pub(crate) async fn local(flags: LocalFlags, directory: &mut Option<Temporary>) -> anyhow::Result<ExitCode> {
+pub(crate) async fn local(
+    mut flags: LocalFlags,
+    directory: &mut Option<Temporary>,
+) -> anyhow::Result<ExitCode> {
     let mut interrupts = Interrupts::listen()?;
-    mesos_daemon::logging::init(&flags.logging, "mesos-local")?;
     let work_dir = match &flags.work_dir {
         Some(work_dir) => {
             std::path::absolute(work_dir).context("failed to resolve --work_dir to an absolute path")?
@@ -61,6 +84,10 @@ pub(crate) async fn local(flags: LocalFlags, directory: &mut Option<Temporary>) 
         None => directory.insert(Temporary::make()?).path().to_owned(),
     };
     let _lock = crate::work_dir::lock(&work_dir)?;
+    if flags.logging.quiet && !flags.json && io::stdout().is_terminal() {
+        flags.logging.log_dir.get_or_insert_with(|| work_dir.clone());
+    }
+    mesos_daemon::logging::init(&flags.logging, LOG_NAME)?;
     let mut options = Options::new(work_dir);
     options.agents = flags.agents;
     options.ip = flags.ip;
@@ -108,20 +135,6 @@ pub(super) async fn end(cluster: &Cluster, interrupts: &mut Interrupts) {
         () = cluster.shutdown() => {}
         () = interrupts.next() => cluster.kill().await,
     }
-}
-
-fn announce(flags: &LocalFlags, cluster: &Cluster) -> anyhow::Result<()> {
-    if flags.json {
-        let agents: Vec<_> = cluster.agents().iter().map(ToString::to_string).collect();
-        line(&json!({ "master": cluster.master().to_string(), "agents": agents }).to_string())?;
-    } else {
-        line(&format!("master {}", cluster.master()))?;
-        for agent in cluster.agents() {
-            line(&format!("agent {agent}"))?;
-        }
-        line("ready")?;
-    }
-    Ok(())
 }
 
 /// Parses a daemon's flags from the environment and the `given` arguments.

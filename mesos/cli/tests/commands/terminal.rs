@@ -1,9 +1,11 @@
 //! Tests of the output for people, which commands print on a terminal.
 
+use nix::sys::signal::Signal;
 use serde_json::Value;
 
 use crate::harness::{
-    Cluster, Framework, Shell, Terminal, command_task, framework_info, mesos_in_a_session, until,
+    Cluster, Framework, Scratch, Shell, Terminal, command_task, framework_info, get, mesos_in_a_session,
+    until,
 };
 
 const TASK: &str = "web.4e1c2a90-7d1f-4c55-9d0e-6a3b8f1c2d47.1";
@@ -98,4 +100,44 @@ fn commands_accept_short_ids() {
     let frameworks = table(&cluster, "frameworks --all");
     let row = frameworks.iter().find(|row| row.starts_with(&short_framework));
     assert!(row.is_some_and(|row| row.contains("|completed|")), "{frameworks:?}");
+}
+
+/// Starts `mesos local` on a terminal, and returns it with its output up to the suggested command.
+fn local(scratch: &Scratch, flags: &[&str]) -> (Terminal, String) {
+    let mut command = mesos_in_a_session(scratch);
+    command.env_remove("RUST_LOG").args(["local", "--port=0"]).args(flags);
+    let mut terminal = Terminal::start(command, 30, 100);
+    let text = terminal.read_through("'echo hello'");
+    (terminal, text)
+}
+
+#[test]
+fn local_cluster_prints_its_address_and_a_next_command_instead_of_its_log() {
+    let scratch = Scratch::new();
+    let (terminal, text) = local(&scratch, &[]);
+    assert!(text.starts_with("The cluster is ready"), "{text}");
+    let master = text.lines().find_map(|line| line.strip_prefix("  Web UI  http://")).expect("an address");
+    assert_eq!(get(master, "/").status, 200);
+    let next = text.lines().last().and_then(|line| line.strip_prefix("  mesos ")).expect("a command");
+    assert_eq!(Shell { scratch: &scratch, master }.output(next), "hello\n");
+    let log = text.lines().find_map(|line| line.strip_prefix("  Log     ")).expect("a path");
+    assert!(std::fs::read_to_string(log).expect("the log").contains("mesos_master"));
+    terminal.signal(Signal::SIGINT);
+    assert_eq!(terminal.output(), "\n");
+}
+
+#[test]
+fn logging_flag_restores_the_log_of_a_local_cluster() {
+    let scratch = Scratch::new();
+    for (flag, log) in [
+        ("--no-quiet", "standard error"),
+        ("--logging_level=INFO", "standard error"),
+        ("--log_dir=logs", "logs/mesos-local.INFO"),
+    ] {
+        let (terminal, text) = local(&scratch, &[flag]);
+        assert!(text.contains(&format!("  Log     {log}\n")), "{text}");
+        terminal.signal(Signal::SIGINT);
+        let all = text + &terminal.output();
+        assert!(all.contains("mesos_master"), "{all}");
+    }
 }
