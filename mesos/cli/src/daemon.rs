@@ -134,7 +134,8 @@ const EXECUTE: (&str, &str) = (
   mesos execute --master=10.0.0.1:5050 --name=s --command='sleep 1000' --kill_after=10secs
 
 Exit status: 0 if every task finished, 1 if any did not or could not be launched, 2 on an invalid
-flag, 130 after Ctrl-C before the launch or after a second Ctrl-C.",
+flag, 130 after Ctrl-C before the launch, after a second Ctrl-C, or if --kill_timeout expires, in
+which case the tasks may still be running. The command exits at most 10 seconds after that timeout.",
 );
 
 /// Makes a parser accept the remaining flags of Apache Mesos, and the address variables of libprocess.

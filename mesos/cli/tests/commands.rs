@@ -18,6 +18,7 @@ mod settings;
 mod shutdown;
 mod terminal;
 mod volumes;
+mod waits;
 
 use std::path::Path;
 use std::process::Command;

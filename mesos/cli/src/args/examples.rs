@@ -39,6 +39,11 @@ A temporary cluster has no volumes, so with --volume the master defaults to MESO
 configuration file or 127.0.0.1:5050. The task runs on the agent that has the volumes, in their
 role, once no other task uses them. ':ro' requires the agent's filesystem/linux isolator.
 
+A wait of more than 5 seconds for the master, an offer, the agent or a kill is explained on standard
+error, unless --quiet is given. After Ctrl-C or SIGTERM, 'mesos run' waits for the kill for at most
+--grace-period plus --kill-timeout, then warns that the task may still be running and exits with
+status 130. Cleanup takes at most 10 more seconds, so it exits within 28 seconds by default.
+
 While the master is unavailable, the task keeps running and cannot be killed; trying to kill it
 prints a warning. A master that loses its connection to 'mesos run' kills the task after 10 seconds.
 A master that restarts while 'mesos run' is not connected never kills the task.

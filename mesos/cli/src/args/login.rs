@@ -23,6 +23,10 @@ pub(crate) struct Login {
 }
 
 impl Login {
+    pub(crate) fn new(principal: Option<String>, secret: Option<String>) -> Self {
+        Self { principal, secret }
+    }
+
     /// Returns the credential, or `None` if no principal was given.
     pub(crate) fn credential(&self) -> Option<Credential> {
         let secret = self.secret.clone().unwrap_or_default();

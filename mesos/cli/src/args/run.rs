@@ -47,6 +47,9 @@ pub(crate) struct Run {
     /// Time the command is given to exit before it is forcibly killed, such as 10secs
     #[arg(long, value_name = "DURATION", default_value = "3secs", value_parser = duration::parse)]
     pub(crate) grace_period: Duration,
+    /// Maximum time to wait, beyond the grace period, for the task to be killed after Ctrl-C or SIGTERM
+    #[arg(long, value_name = "DURATION", default_value = "15secs", value_parser = duration::parse)]
+    pub(crate) kill_timeout: Duration,
     /// Print only the command's output, warnings and errors
     #[arg(long, short)]
     pub(crate) quiet: bool,

@@ -18,15 +18,21 @@ use tokio::sync::mpsc;
 use tokio::time::Instant;
 
 use super::command_info::uris;
-use super::launcher::{KILL_INTERVAL, LaunchEvent, Launcher, describe_no_fit, teardown};
+use super::launcher::deadline::{INTERRUPTED, KillDeadline};
+use super::launcher::waits::Waits;
+use super::launcher::{KILL_INTERVAL, LaunchEvent, Launcher, Plan, describe_no_fit, teardown, until};
 use super::run::framework;
 use super::status::{describe, is_terminal};
+use crate::args::{Login, Master};
 use crate::daemon::USAGE;
 use crate::os::Interrupts;
 use crate::output::{line, note};
 
 /// Maximum time to wait for the master to accept the framework's teardown.
 const TEARDOWN_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// The grace period that executors give a task without a kill policy.
+const DEFAULT_GRACE_PERIOD: Duration = Duration::from_secs(3);
 
 /// Launches the tasks given by the flags and prints each status update. Succeeds only if every task finishes.
 pub(crate) async fn execute(flags: ExecuteFlags) -> anyhow::Result<ExitCode> {
@@ -38,9 +44,10 @@ pub(crate) async fn execute(flags: ExecuteFlags) -> anyhow::Result<ExitCode> {
             return Ok(ExitCode::from(USAGE));
         }
     };
+    let deadline = KillDeadline::install(grace_period(&plan), flags.kill_timeout)?;
     if let Some(package) = &flags.package {
         let uri = tokio::select! {
-            () = interrupts.next() => return Ok(ExitCode::from(130)),
+            () = interrupts.next() => return Ok(ExitCode::from(INTERRUPTED)),
             uploaded = package::upload(&flags, package) => uploaded?,
         };
         for command in plan.tasks.iter_mut().filter_map(|task| task.command.as_mut()) {
@@ -48,6 +55,8 @@ pub(crate) async fn execute(flags: ExecuteFlags) -> anyhow::Result<ExitCode> {
         }
     }
     let mut open: Vec<TaskId> = plan.tasks.iter().map(|task| task.task_id.clone()).collect();
+    let mut waits = Waits::new(master(&flags)?);
+    waits.set_role(&flags.role);
     let node = Node::builder().start().await.context("cannot listen on the loopback address")?;
     let (launcher, events) = Launcher::new(plan);
     let mut config = Config::new(&flags.master, info(&flags)?);
@@ -60,10 +69,9 @@ pub(crate) async fn execute(flags: ExecuteFlags) -> anyhow::Result<ExitCode> {
         _ => ContentType::Protobuf,
     };
     let running = mesos_scheduler::start(&node, config, launcher);
-    let mut launched = false;
-    let outcome = follow(&flags, &mut open, &mut launched, &running, events, &mut interrupts).await;
+    let outcome = follow(&flags, &mut open, &mut waits, deadline, &running, events, &mut interrupts).await;
     if let Err(reason) = teardown(running, TEARDOWN_TIMEOUT).await
-        && launched
+        && waits.agent().is_some()
         && !open.is_empty()
     {
         note(&format!(
@@ -72,6 +80,24 @@ pub(crate) async fn execute(flags: ExecuteFlags) -> anyhow::Result<ExitCode> {
     }
     node.shutdown().await;
     outcome
+}
+
+/// Returns the longest grace period of the tasks.
+fn grace_period(plan: &Plan) -> Duration {
+    let periods =
+        plan.tasks.iter().map(|task| match task.kill_policy.and_then(|policy| policy.grace_period) {
+            Some(period) => Duration::from_nanos(u64::try_from(period.nanoseconds).unwrap_or_default()),
+            None => DEFAULT_GRACE_PERIOD,
+        });
+    periods.max().unwrap_or_default()
+}
+
+fn master(flags: &ExecuteFlags) -> anyhow::Result<Master> {
+    Ok(Master {
+        master: flags.master.parse().map_err(anyhow::Error::msg)?,
+        timeout: flags.timeout,
+        login: Login::new(flags.principal.clone(), flags.secret.clone()),
+    })
 }
 
 fn info(flags: &ExecuteFlags) -> anyhow::Result<FrameworkInfo> {
@@ -95,7 +121,8 @@ fn info(flags: &ExecuteFlags) -> anyhow::Result<FrameworkInfo> {
 async fn follow(
     flags: &ExecuteFlags,
     open: &mut Vec<TaskId>,
-    launched: &mut bool,
+    waits: &mut Waits,
+    mut deadline: KillDeadline,
     running: &Running,
     mut events: mpsc::UnboundedReceiver<LaunchEvent>,
     interrupts: &mut Interrupts,
@@ -110,21 +137,31 @@ async fn follow(
     while !open.is_empty() {
         tokio::select! {
             () = interrupts.next() => {
-                if !*launched || interrupted {
-                    return Ok(ExitCode::from(130));
+                if waits.agent().is_none() || interrupted {
+                    return Ok(ExitCode::from(INTERRUPTED));
                 }
                 if unavailable.is_some() {
-                    note("the master is unavailable: the tasks will be killed once it is back; press \
-                         Ctrl-C again to exit and leave them running");
+                    note("the master is unavailable: the tasks will be killed once it is back, unless \
+                         --kill_timeout expires first; press Ctrl-C again to exit and leave them running");
                 }
                 interrupted = true;
+                deadline.start();
                 kill_at = Some(Instant::now());
             }
             () = until(kill_at) => {
                 kill_all(open);
+                waits.killing();
                 kill_at = Some(Instant::now() + KILL_INTERVAL);
             }
-            item = events.recv() => match item {
+            () = deadline.passed() => {
+                let agent = waits.agent().cloned().unwrap_or_default();
+                for task in open.iter() {
+                    note(&deadline.warning(&format!("task '{task}'"), &agent, "--kill_timeout"));
+                }
+                return Ok(ExitCode::from(INTERRUPTED));
+            }
+            text = waits.next() => note(&text),
+            item = events.recv() => match item.inspect(|event| waits.observe(event)) {
                 Some(LaunchEvent::Unavailable(reason)) => {
                     // Every retry reports a reason; print it only when it changes.
                     if unavailable.as_ref() != Some(&reason) {
@@ -142,7 +179,6 @@ async fn follow(
                     line(&describe_no_fit(&needed, &offers))?;
                 }
                 Some(LaunchEvent::Launched(agent)) => {
-                    *launched = true;
                     for task in open.iter() {
                         line(&format!("Submitted task '{task}' to agent '{agent}'"))?;
                     }
@@ -164,11 +200,4 @@ async fn follow(
         }
     }
     Ok(if all_finished { ExitCode::SUCCESS } else { ExitCode::FAILURE })
-}
-
-async fn until(at: Option<Instant>) {
-    match at {
-        Some(at) => tokio::time::sleep_until(at).await,
-        None => std::future::pending().await,
-    }
 }

@@ -1,6 +1,9 @@
 //! The scheduler behind `mesos run` and `mesos execute`. It launches its tasks once, on the first offer that
 //! fits, and reports their progress.
 
+pub(super) mod deadline;
+pub(super) mod waits;
+
 use std::time::Duration;
 
 use mesos_api::v1::offer::{Operation, operation};
@@ -12,6 +15,7 @@ use mesos_api::v1::{
 use mesos_resources::Resources;
 use mesos_scheduler::{Driver, Running, Scheduler};
 use tokio::sync::mpsc;
+use tokio::time::Instant;
 
 use crate::output::{multiline, plain};
 
@@ -169,6 +173,14 @@ pub(super) async fn teardown(running: Running, timeout: Duration) -> Result<(), 
     match tokio::time::timeout(timeout, running.wait()).await {
         Ok(result) => result.map(drop).map_err(|error| plain(&error.to_string())),
         Err(_) => Err("the master did not respond".to_owned()),
+    }
+}
+
+/// Resolves at the given time, or never.
+pub(super) async fn until(at: Option<Instant>) {
+    match at {
+        Some(at) => tokio::time::sleep_until(at).await,
+        None => std::future::pending().await,
     }
 }
 

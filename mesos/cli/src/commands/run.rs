@@ -22,18 +22,17 @@ use progress::Progress;
 use tokio::sync::mpsc;
 use volumes::Volumes;
 
+use super::launcher::deadline::{INTERRUPTED, KillDeadline};
+use super::launcher::waits::Waits;
 use super::launcher::{KILL_INTERVAL, LaunchEvent, Launcher, Plan, describe_no_fit, teardown};
 use super::status::{describe, exit_status, is_command_exit, is_terminal};
 use crate::address::Address;
 use crate::api::Api;
-use crate::args::Run;
+use crate::args::{Master, Run};
 use crate::leader::Leader;
 use crate::os::Interrupts;
 use crate::output::{BROKEN_PIPE, Closed, note};
 use crate::temporary::Temporary;
-
-/// Time without progress after which a "waiting for" message is printed.
-const WAIT_NOTICE_DELAY: Duration = Duration::from_secs(10);
 
 /// Maximum time to wait for the master to accept the teardown: normally, and when the user forces an exit.
 const TEARDOWN_TIMEOUT: Duration = Duration::from_secs(5);
@@ -42,16 +41,14 @@ const FORCED_TEARDOWN_TIMEOUT: Duration = Duration::from_secs(1);
 /// Time that the master waits for this framework to reconnect before it kills the task.
 const FAILOVER_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// Exit status after Ctrl-C.
-const INTERRUPTED: u8 = 128 + 2;
-
 /// Runs one command as a task, on an existing cluster or a temporary one. The temporary cluster's directory
 /// is stored in `directory`, and may be written to until the runtime has shut down.
 pub(super) async fn run(args: Run, directory: &mut Option<Temporary>) -> anyhow::Result<ExitCode> {
     let mut interrupts = Interrupts::listen()?;
+    let deadline = KillDeadline::install(args.grace_period, args.kill_timeout)?;
     let task = task::task(&args)?;
     if let Some(master) = &args.master {
-        return follow(&args, master, task, &mut interrupts).await.status;
+        return follow(&args, master, task, deadline, &mut interrupts).await.status;
     }
     let options = super::local::embedded(directory)?;
     let cluster = match Cluster::start_unless(options, interrupts.next()).await {
@@ -59,7 +56,7 @@ pub(super) async fn run(args: Run, directory: &mut Option<Temporary>) -> anyhow:
         started => started.context("cannot start a cluster")?,
     };
     let outcome = match format!("http://{}", cluster.master()).parse().map(Leader::At) {
-        Ok(master) => follow(&args, &master, task, &mut interrupts).await,
+        Ok(master) => follow(&args, &master, task, deadline, &mut interrupts).await,
         Err(problem) => Outcome { status: Err(anyhow::Error::msg(problem)), forced: true },
     };
     match outcome.forced {
@@ -72,7 +69,7 @@ pub(super) async fn run(args: Run, directory: &mut Option<Temporary>) -> anyhow:
 /// The result of running the task.
 struct Outcome {
     status: anyhow::Result<ExitCode>,
-    /// Whether the user asked to exit without waiting.
+    /// Whether to exit without waiting, because the user asked to or the kill has timed out.
     forced: bool,
 }
 
@@ -102,10 +99,25 @@ async fn connect(args: &Run, leader: &Leader) -> anyhow::Result<(Address, Api, O
     Ok((master, api, volumes))
 }
 
-async fn follow(args: &Run, leader: &Leader, task: TaskInfo, interrupts: &mut Interrupts) -> Outcome {
-    let found = tokio::select! {
-        found = connect(args, leader) => found,
-        () = interrupts.next() => return Outcome { status: Ok(ExitCode::from(INTERRUPTED)), forced: true },
+async fn follow(
+    args: &Run,
+    leader: &Leader,
+    task: TaskInfo,
+    deadline: KillDeadline,
+    interrupts: &mut Interrupts,
+) -> Outcome {
+    let progress = Progress::new(task.task_id.clone(), args.quiet);
+    let mut waits =
+        Waits::new(Master { master: leader.clone(), timeout: args.timeout, login: args.login.clone() });
+    let mut connecting = std::pin::pin!(connect(args, leader));
+    let found = loop {
+        tokio::select! {
+            found = &mut connecting => break found,
+            text = waits.next(), if !args.quiet => progress.info(&text),
+            () = interrupts.next() => {
+                return Outcome { status: Ok(ExitCode::from(INTERRUPTED)), forced: true };
+            }
+        }
     };
     let (master, api, volumes) = match found {
         Ok(found) => found,
@@ -119,19 +131,19 @@ async fn follow(args: &Run, leader: &Leader, task: TaskInfo, interrupts: &mut In
     let uris = task.command.iter().flat_map(|command| &command.uris).map(|uri| uri.value.clone()).collect();
     let (launcher, events) = Launcher::new(Plan { tasks: vec![task], group: None });
     let launcher = launcher.with_attachments(volumes.as_ref().map(|it| it.attachments.clone()));
-    let role = volumes.as_ref().map(|it| it.role.as_str()).or(args.role.as_deref());
-    let mut info = framework(
-        "mesos run",
-        role.unwrap_or("*"),
-        &args.default_user.clone().unwrap_or_else(mesos_os::user_name),
-    );
+    let role = volumes.as_ref().map(|it| it.role.as_str()).or(args.role.as_deref()).unwrap_or("*");
+    waits.set_role(role);
+    let mut info =
+        framework("mesos run", role, &args.default_user.clone().unwrap_or_else(mesos_os::user_name));
     info.failover_timeout = Some(FAILOVER_TIMEOUT.as_secs_f64());
     let mut config = Config::new(leader.for_scheduler(), info);
     config.answer_wait_max = args.timeout;
     config.credential = args.login.credential();
     let running = mesos_scheduler::start(&node, config, launcher);
     let mut follower = Follower {
-        progress: Progress::new(task_id.clone(), args.quiet),
+        progress,
+        waits,
+        deadline,
         own_cluster: args.master.is_none(),
         timeout: args.timeout,
         grace_period: args.grace_period,
@@ -162,6 +174,8 @@ async fn follow(args: &Run, leader: &Leader, task: TaskInfo, interrupts: &mut In
 
 struct Follower {
     progress: Progress,
+    waits: Waits,
+    deadline: KillDeadline,
     /// Whether the cluster was started for this command.
     own_cluster: bool,
     timeout: Duration,
@@ -180,7 +194,7 @@ struct Follower {
     unavailable: Option<String>,
     /// The task's terminal message, or the framework error that ended monitoring.
     over: Option<String>,
-    /// Whether the user asked to exit without waiting.
+    /// Whether to exit without waiting, because the user asked to or the kill has timed out.
     forced: bool,
 }
 
@@ -220,11 +234,10 @@ impl Follower {
                         self.master
                     );
                 }
-                () = tokio::time::sleep(WAIT_NOTICE_DELAY), if self.agent.is_none() => match &self.framework {
-                    Some(_) => self.progress.waiting("waiting for an offer that fits the task".to_owned()),
-                    None => self.progress.info(&format!("waiting for the master at {}", self.master)),
-                },
+                () = self.deadline.passed() => return Ok(self.give_up()),
+                text = self.waits.next(), if !self.progress.is_quiet() => self.progress.info(&text),
                 Some(text) = volume_waits.next(), if self.agent.is_none() && self.framework.is_some() => {
+                    self.waits.volume_in_use();
                     self.progress.waiting(text);
                 }
                 item = events.recv() => match item {
@@ -239,6 +252,7 @@ impl Follower {
 
     /// Handles a scheduler event. Returns the exit status once the task has terminated.
     fn handle_event(&mut self, events: LaunchEvent) -> anyhow::Result<Option<ExitCode>> {
+        self.waits.observe(&events);
         match events {
             LaunchEvent::Unavailable(reason) => {
                 self.progress.info_once(format!("waiting for a master: {reason}"));
@@ -260,7 +274,10 @@ impl Follower {
                 "the task needs {needed} (--resources), but a local cluster on this machine has {}",
                 offers.join(", or ")
             ),
-            LaunchEvent::NoFit { needed, offers } => self.progress.waiting(describe_no_fit(&needed, &offers)),
+            LaunchEvent::NoFit { needed, offers } => {
+                let cause = describe_no_fit(&needed, &offers);
+                self.progress.waiting(format!("waiting for an offer that fits: {cause}"));
+            }
             LaunchEvent::Launched(agent) => self.agent = Some(agent),
             LaunchEvent::Update(status) => return Ok(self.update(&status)),
         }
@@ -270,16 +287,28 @@ impl Follower {
     /// Kills the task and records `status` as the exit status of this command.
     fn kill(&mut self, running: &Running, status: u8, why: &str) {
         self.end = Some(status);
+        self.deadline.start();
+        self.waits.killing();
         self.progress.info(why);
         running.driver().kill(self.task_id.clone(), self.agent.clone(), None);
+    }
+
+    /// Stops waiting for a kill that has timed out, and returns the exit status.
+    fn give_up(&mut self) -> ExitCode {
+        if let Some(agent) = &self.agent {
+            self.progress.warn(&self.deadline.warning("the task", agent, "--kill-timeout"));
+        }
+        self.output = None;
+        self.forced = true;
+        ExitCode::from(self.end.unwrap_or(INTERRUPTED))
     }
 
     /// Warns that a requested kill is delayed, if the master is unavailable.
     fn warn_if_unavailable(&self) {
         if let Some(reason) = &self.unavailable {
             self.progress.warn(&format!(
-                "the master at {} is unavailable ({reason}): the task will be killed once it is back; \
-                 press Ctrl-C again to exit and leave the task running",
+                "the master at {} is unavailable ({reason}): the task will be killed once it is back, \
+                 unless --kill-timeout expires first; press Ctrl-C again to exit and leave the task running",
                 self.master
             ));
         }
@@ -338,6 +367,11 @@ impl Follower {
                     note(&format!("failed to copy all of the task's output: {error:#}"));
                 }
                 Some(ExitCode::from(unwritable(&error).unwrap_or(1)))
+            }
+            () = self.deadline.passed() => {
+                self.progress.warn("the rest of the task's output was not copied in time (--kill-timeout)");
+                self.forced = true;
+                self.end.map(ExitCode::from)
             }
             () = interrupts.next() => {
                 self.forced = true;

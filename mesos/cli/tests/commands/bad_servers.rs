@@ -31,7 +31,7 @@ fn responding(response: &'static str) -> String {
 }
 
 /// Starts a server that sends `response` and then stalls with the connection open.
-fn stalling(response: &'static str) -> String {
+pub(super) fn stalling(response: &'static str) -> String {
     server(move |mut stream, _| {
         let _ = stream.read(&mut [0; 65536]);
         let _ = stream.write_all(response.as_bytes());

@@ -79,6 +79,10 @@ stout::flags! {
 
             /// Kill the tasks this long after they start running, such as 10secs.
             kill_after: Option<Duration>,
+
+            /// Maximum time to wait, beyond their grace period, for the tasks to be killed after Ctrl-C or
+            /// SIGTERM.
+            kill_timeout: Duration = Duration::from_secs(15),
         }
         "Container (with --command)" {
             /// Appc image for the task, instead of --docker_image. Only Apache Mesos agents support Appc
