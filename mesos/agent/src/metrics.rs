@@ -1,10 +1,11 @@
 //! The metrics under `slave/`.
 
 use std::collections::BTreeMap;
+use std::path::Path;
 use std::sync::Arc;
 
 use libprocess::metrics::{Counter, Gauge, Metrics as Registry, PullGauge};
-use libprocess::{Pid, Time};
+use libprocess::{Node, Pid, Time};
 use mesos_api::v1::TaskState;
 use mesos_resources::Resources;
 use mesos_workload::{Count, ExecutorState, Phase, Workload};
@@ -62,6 +63,11 @@ impl Metrics {
         registry.describe(mesos_daemon::monitoring::METRICS);
         let counters = COUNTERS.iter().filter_map(|path| Some((*path, counter(registry, path)?)));
         Metrics { counters: counters.collect(), gauges: gauges(registry, agent, started) }
+    }
+
+    /// Registers the gauges under `process/`.
+    pub(crate) fn add_process_gauges(&mut self, node: &Node, work_dir: &Path) {
+        self.gauges.extend(mesos_daemon::process_metrics::register(node, Some(work_dir)));
     }
 
     /// Registers the counters that Mesos has even without an image provider.

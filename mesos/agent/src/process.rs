@@ -164,6 +164,7 @@ impl Process for AgentProcess {
         self.start_oversubscription(cx);
         self.updates.report_to(cx.pid());
         let metrics = self.metrics.insert(Metrics::start(cx.node().metrics(), &cx.pid(), self.setup.started));
+        metrics.add_process_gauges(cx.node(), &self.setup.flags.work_dir);
         if self.setup.provisioner.is_none() {
             metrics.add_provisioner_counters(cx.node().metrics());
         }

@@ -21,7 +21,7 @@ use crate::{Flags, Parts, access, api, connection};
 /// The master's web UI links to the frameworks with this label.
 const LABEL: &str = "mesos.jobs";
 
-const METRICS: [Described; 2] = [
+const METRICS: [Described; 4] = [
     Described::gauge(
         "jobs/log/recovered",
         "mesos_jobs_log_recovered",
@@ -31,6 +31,16 @@ const METRICS: [Described; 2] = [
         "jobs/log/ensemble_size",
         "mesos_jobs_log_replicas",
         "Number of known replicas of the job log.",
+    ),
+    Described::gauge(
+        "jobs/log/last_position",
+        "mesos_jobs_log_last_position",
+        "Last position that this job server's replica has received.",
+    ),
+    Described::gauge(
+        "jobs/log/learned_position",
+        "mesos_jobs_log_learned_position",
+        "Position up to which this job server's replica has learned every entry.",
     ),
 ];
 

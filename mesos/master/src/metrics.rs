@@ -14,12 +14,14 @@ use libprocess::metrics::{Counter, Metrics as Registry, PullGauge};
 use libprocess::{Context, Pid, Upid};
 use mesos_api::v1::TaskState;
 use mesos_cluster::{Counters, TaskEnd};
+use mesos_daemon::process_metrics;
 use principals::Principals;
 pub(crate) use principals::Received;
 pub(crate) use totals::Totals;
 use totals::{Amounts, SUMMED};
 use tracing::warn;
 
+use crate::flags::Flags;
 use crate::process::MasterProcess;
 use crate::view::View;
 
@@ -67,7 +69,7 @@ impl MirroredCounter {
 
 impl Metrics {
     /// Registers all metrics. They are unregistered when `self` is dropped.
-    pub(crate) fn start(&mut self, cx: &Context<MasterProcess>, per_framework: bool) {
+    pub(crate) fn start(&mut self, cx: &Context<MasterProcess>, flags: &Flags) {
         let registry = cx.node().metrics().clone();
         registry.describe(mesos_daemon::monitoring::METRICS);
         self.fixed =
@@ -76,7 +78,8 @@ impl Metrics {
         self.gauges = gauges(&registry, &cx.pid());
         self.gauges.extend(queues(&registry, &cx.pid()));
         self.gauges.extend(operations::gauges(&registry, &cx.pid()));
-        if per_framework {
+        self.gauges.extend(process_metrics::register(cx.node(), flags.work_dir.as_deref()));
+        if flags.publish_per_framework_metrics {
             self.frameworks.enable(registry.clone());
         }
         self.registry = Some(registry);

@@ -114,7 +114,7 @@ impl Process for MasterProcess {
         self.watch_unreachable_senders(cx);
         self.start_allocator(cx);
         self.decoders = Decoders::start(cx.node());
-        self.metrics.start(cx, self.identity.flags.publish_per_framework_metrics);
+        self.metrics.start(cx, &self.identity.flags);
         self.subscribers.start(cx, self.stream_bytes_max);
         self.history = Some(History::start(cx.node(), HISTORY_METRICS));
         info!(id = %self.identity.info.id, pid = %cx.upid(), "master started");

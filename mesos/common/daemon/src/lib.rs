@@ -8,7 +8,7 @@
 //! - [`logging`] initializes logging and lets operators raise the level temporarily; [`requests`] writes the
 //!   request and audit logs;
 //! - [`monitoring`] describes the metrics and maps them to Prometheus names; [`history`] records recent
-//!   values;
+//!   values; [`process_metrics`] measures what the operating system gives the daemon;
 //! - [`flags`] declares the flags common to both daemons, and [`network`] builds a node from them;
 //! - [`background`] runs long work at low priority, and [`service`] reports readiness to systemd;
 //! - [`access`] configures authentication and authorization, and [`endpoint`] authorizes access to HTTP
@@ -30,6 +30,7 @@ pub mod model;
 pub mod monitoring;
 pub mod network;
 mod os;
+pub mod process_metrics;
 pub mod requests;
 pub mod security;
 pub mod service;

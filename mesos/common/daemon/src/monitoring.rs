@@ -251,6 +251,16 @@ pub const METRICS: &[Described] = &[
         "mesos_registrar_log_replicas",
         "Number of known replicas of the replicated log.",
     ),
+    gauge(
+        "registrar/log/last_position",
+        "mesos_registrar_log_last_position",
+        "Last position of the replicated log that this master's replica has received.",
+    ),
+    gauge(
+        "registrar/log/learned_position",
+        "mesos_registrar_log_learned_position",
+        "Position up to which this master's replica has learned every entry of the replicated log.",
+    ),
     Described::timer(
         "registrar/state_fetch_ms",
         "mesos_registrar_fetch_seconds",
@@ -437,6 +447,21 @@ pub const METRICS: &[Described] = &[
         "libprocess/dead_letters",
         "mesos_dead_letters_total",
         "Messages to actors that were dropped without being handled.",
+    ),
+    gauge(
+        "process/clock_offset_secs",
+        "mesos_process_clock_offset_seconds",
+        "Time by which the daemon's timestamps are ahead of the system clock, in seconds.",
+    ),
+    gauge(
+        "process/open_files_max",
+        "mesos_process_open_files_max",
+        "Open file limit of the daemon, or 0 if it has none.",
+    ),
+    gauge(
+        "process/work_dir_{amount}_bytes",
+        "mesos_process_work_dir_bytes",
+        "Size (amount=total) and free space (amount=free) of the work directory's file system, in bytes.",
     ),
     gauge("system/cpus_total", "mesos_system_cpus", "Number of CPUs on the host."),
     gauge("system/load_{time}", "mesos_system_load", "Load average of the host."),

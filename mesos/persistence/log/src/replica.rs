@@ -89,6 +89,8 @@ pub(crate) struct ReplicaProcess {
 
 struct Metrics {
     recovered: Option<libprocess::metrics::Gauge>,
+    last_position: Option<libprocess::metrics::Gauge>,
+    learned_position: Option<libprocess::metrics::Gauge>,
     _ensemble_size: Option<libprocess::metrics::PullGauge>,
 }
 
@@ -175,6 +177,8 @@ impl ReplicaProcess {
         // If several logs share a prefix, only the first one's metrics are reported.
         self.metrics = Some(Metrics {
             recovered: metrics.gauge(name("recovered")).ok(),
+            last_position: metrics.gauge(name("last_position")).ok(),
+            learned_position: metrics.gauge(name("learned_position")).ok(),
             _ensemble_size: metrics.pull(name("ensemble_size"), size).ok(),
         });
     }
@@ -302,7 +306,19 @@ impl ReplicaProcess {
         }
     }
 
+    fn show_positions(&self, engine: &Engine) {
+        let end = engine.replica.end();
+        if let Some(Metrics { last_position: Some(gauge), .. }) = &self.metrics {
+            gauge.set(end as f64);
+        }
+        if let Some(Metrics { learned_position: Some(gauge), .. }) = &self.metrics {
+            let first_missing = engine.replica.missing(0..=end).first();
+            gauge.set(first_missing.map_or(end, |position| position.saturating_sub(1)) as f64);
+        }
+    }
+
     fn idle(&mut self, cx: &mut Context<Self>, engine: Box<Engine>) {
+        self.show_positions(&engine);
         if engine.replica.status() == Status::Voting
             && let Some(waiting) = self.waiting.take()
         {
