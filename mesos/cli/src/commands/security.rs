@@ -1,7 +1,7 @@
 //! `mesos security`.
 
 mod can;
-mod check;
+pub(super) mod check;
 mod members;
 
 use std::process::ExitCode;

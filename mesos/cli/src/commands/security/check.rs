@@ -36,16 +36,28 @@ pub(super) async fn examine(api: &Api) -> Result<Daemon> {
     })
 }
 
+/// Like [`examine`], but fails if a daemon that should be a job server is something else.
+pub(crate) async fn examine_as(role: Role, api: &Api) -> Result<Daemon> {
+    let daemon = examine(api).await?;
+    let is_job_server = daemon.flags.contains_key("framework_name");
+    ensure!(role != Role::Framework || is_job_server, "{} is not a job server", api.url(""));
+    Ok(daemon)
+}
+
+/// Returns the name of the daemons that have this role.
+pub(crate) fn daemon_kind(role: Role) -> &'static str {
+    match role {
+        Role::Master => "master",
+        Role::Agent => "agent",
+        Role::Framework | Role::Operator => JOB_SERVER,
+    }
+}
+
 /// Returns a daemon's name and findings.
 async fn findings((role, api): (Role, Api)) -> (String, Vec<Finding>) {
-    let examined = examine(&api).await.and_then(|daemon| {
-        let is_job_server = daemon.flags.contains_key("framework_name");
-        ensure!(role != Role::Framework || is_job_server, "{} is not a job server", api.url(""));
-        Ok(daemon)
-    });
-    let examined = examined.inspect_err(|error| note(&format!("warning: {error:#}")));
-    let kind = if role == Role::Framework { JOB_SERVER.to_owned() } else { role.to_string() };
-    (format!("{kind} {}", api.url("")), examined.map_or(vec![UNCHECKED], |daemon| daemon.findings(role)))
+    let examined = examine_as(role, &api).await.inspect_err(|error| note(&format!("warning: {error:#}")));
+    let name = format!("{} {}", daemon_kind(role), api.url(""));
+    (name, examined.map_or(vec![UNCHECKED], |daemon| daemon.findings(role)))
 }
 
 /// Prints the findings, and returns whether there are none.
@@ -79,7 +91,12 @@ pub(super) async fn check(Check { list: args, job_server }: &Check) -> Result<bo
 }
 
 fn describe(Finding { id, problem, fix }: &Finding, names: &[&str]) -> String {
+    format!("{id}: {problem}\n  on:  {}\n  fix: {fix}\n", plain(&abbreviate(names)))
+}
+
+/// Lists the first few names, and counts the others.
+pub(crate) fn abbreviate(names: &[&str]) -> String {
     let (named, others) = names.split_at(names.len().min(NAMES_MAX));
     let more = if others.is_empty() { String::new() } else { format!(" and {} more", others.len()) };
-    format!("{id}: {problem}\n  on:  {}{more}\n  fix: {fix}\n", plain(&named.join(", ")))
+    format!("{}{more}", named.join(", "))
 }
