@@ -154,6 +154,11 @@ impl Api {
         Self { response_timeout: Duration::from_secs(365 * 24 * 3600), ..self.clone() }
     }
 
+    /// Returns a copy for a daemon that is known to be the right one, so that a 404 is [`NotFound`].
+    pub(crate) fn identified(&self) -> Self {
+        Self { flag: "", ..self.clone() }
+    }
+
     /// Returns the request and read timeout.
     pub(crate) fn response_timeout(&self) -> Duration {
         self.response_timeout

@@ -2,6 +2,7 @@
 
 pub(crate) mod containers;
 pub(crate) mod csi;
+mod doctor;
 #[cfg(all(test, unix))]
 mod example_tests;
 mod examples;
@@ -26,6 +27,7 @@ use clap::{Args as ClapArgs, CommandFactory, FromArgMatches, Parser, Subcommand}
 use mesos_resources::Resources;
 use stout::duration;
 
+pub(crate) use crate::args::doctor::Doctor;
 pub(crate) use crate::args::images::{Images, ListImages, PruneImages};
 pub(crate) use crate::args::login::Login;
 pub(crate) use crate::args::program::{Api, ApiCall, Completion, LogLevels, Man, Resolve, Version};
@@ -98,6 +100,9 @@ pub(crate) enum Command {
     /// Create certificates and credentials, and check a cluster's security
     #[command(subcommand, after_help = examples::security::ALL)]
     Security(security::Security),
+    /// Check this machine and the cluster for problems, and print how to fix them
+    #[command(after_help = examples::DOCTOR)]
+    Doctor(Doctor),
     /// List pending resource operations, or manage reservations and persistent volumes
     #[command(after_help = examples::OPERATIONS)]
     Operations(operations::Operations),

@@ -4,6 +4,7 @@ mod agent_name;
 mod api;
 mod command_info;
 mod containers;
+mod doctor;
 mod events;
 mod execute;
 mod explain;
@@ -76,6 +77,7 @@ pub(crate) async fn perform(command: Command, directory: &mut Option<Temporary>)
         Command::Weights(Weights::Set(args)) => weights::set(args).await?,
         Command::Maintenance(command) => maintenance::maintenance(command).await?,
         Command::Security(command) => return security::security(command).await,
+        Command::Doctor(args) => return doctor::doctor(args).await,
         Command::Containers(command) => return containers::containers(command).await,
         Command::Images(Images::List(args)) => images::list(args).await?,
         Command::Images(Images::Prune(args)) => images::prune(args).await?,

@@ -12,6 +12,7 @@ mod args;
 mod attach;
 mod commands;
 mod config;
+mod connection_failures;
 mod daemon;
 mod follow;
 mod leader;

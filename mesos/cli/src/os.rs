@@ -1,5 +1,7 @@
 //! The differences between operating systems.
 
+pub(crate) mod facts;
+
 #[cfg(unix)]
 mod unix;
 #[cfg(unix)]

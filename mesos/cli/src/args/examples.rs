@@ -53,6 +53,18 @@ another reason, could not be launched, or its output could not be written; 2 on 
 if Ctrl-C stopped the command, unless it exited with its own status; 141 if the output pipe is
 closed, which also kills the command.";
 
+pub(super) const DOCTOR: &str = "Examples:
+  mesos doctor                                       check this machine
+  mesos doctor --master 10.0.0.1:5050                check the cluster too
+  mesos doctor --master zk://zk1:2181/mesos --agent 10.0.0.7:5051
+  mesos doctor --work-dir /srv/mesos --strict --json
+
+Each line is a finding: an error, a check that could not run (unchecked), or a warning. The manual
+page doctor.md describes all findings.
+
+Exit status: 0 if there are no findings or only warnings; 1 if there is an error, a check could not
+run, or there is a warning and --strict is set; 2 on a usage error.";
+
 pub(super) const AGENTS: &str = "Examples:
   mesos agents                                       use $MESOS_MASTER, or 127.0.0.1:5050 by default
   mesos agents --master 10.0.0.1:5050

@@ -1,5 +1,7 @@
 //! Windows. The items are documented in `unix.rs` and its modules.
 
+pub(crate) mod inspection;
+
 use std::fs::{File, TryLockError};
 use std::path::Path;
 use std::process::ExitCode;
