@@ -12,6 +12,7 @@ mod cluster;
 mod commands;
 mod containers;
 mod docker;
+mod doctor;
 mod failover;
 mod fetcher;
 mod harness;

@@ -2,6 +2,7 @@
 
 mod addresses;
 mod commands;
+mod doctor;
 mod fixture;
 mod jobs;
 mod matrix;

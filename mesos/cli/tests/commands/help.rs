@@ -3,7 +3,7 @@
 use super::call;
 use crate::harness::Scratch;
 
-const COMMANDS: [&str; 31] = [
+const COMMANDS: [&str; 32] = [
     "run",
     "local",
     "master",
@@ -17,6 +17,7 @@ const COMMANDS: [&str; 31] = [
     "weights",
     "quota",
     "maintenance",
+    "doctor",
     "operations",
     "volumes",
     "log-levels",
