@@ -99,6 +99,25 @@ fn recovery_in_drain_mode_kills_the_tasks_of_a_stopped_agent() {
 }
 
 #[test]
+fn run_with_checkpoint_survives_a_restart_of_its_agent() {
+    let mut cluster = Cluster::separate(1, &[], &["--executor_reregistration_timeout=15secs"]);
+    let go = cluster.scratch.join("go");
+    let script = format!("echo before; while [ ! -e {go} ]; do sleep 0.05; done; echo after");
+    let command =
+        Shell::of(&cluster).command(&format!("run --checkpoint --master {} '{script}'", cluster.master()));
+    let mut run = Daemon::spawn(&cluster.scratch, "run", command);
+    run.until_printed("the task's start", |output| output.find("before"));
+    cluster.agent_daemon(0).signal(Signal::SIGTERM);
+    cluster.agent_daemon(0).wait();
+    cluster.until_agents(0);
+    cluster.restart_agent(0);
+    cluster.until_agents(1);
+    cluster.scratch.file("go", "");
+    assert!(run.wait().success(), "{}", run.log());
+    assert_eq!(run.output(), "before\nafter\n");
+}
+
+#[test]
 fn tasks_get_the_default_limit_of_open_files() {
     let cluster = Cluster::separate(1, &[], &["--default_container_open_files=321"]);
     let line = format!("run --master {} 'ulimit -Sn'", cluster.master());

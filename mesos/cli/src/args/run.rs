@@ -50,6 +50,9 @@ pub(crate) struct Run {
     /// Maximum time to wait, beyond the grace period, for the task to be killed after Ctrl-C or SIGTERM
     #[arg(long, value_name = "DURATION", default_value = "15secs", value_parser = duration::parse)]
     pub(crate) kill_timeout: Duration,
+    /// Keep the task running while its agent restarts or is upgraded
+    #[arg(long)]
+    pub(crate) checkpoint: bool,
     /// Print only the command's output, warnings and errors
     #[arg(long, short)]
     pub(crate) quiet: bool,

@@ -11,7 +11,8 @@ use mesos_resources::Resources;
 
 use crate::api::Api;
 use crate::args::{List, ListAll, Master};
-use crate::output::{Style, plain, table};
+use crate::connection_failures::{self, ConnectionFailure};
+use crate::output::{Style, note, plain, table};
 
 /// Returns the master's JSON response verbatim, followed by a newline.
 async fn raw(args: &Master, kind: master::call::Type) -> anyhow::Result<Vec<u8>> {
@@ -64,10 +65,38 @@ fn activity(agent: &Agent) -> &'static str {
     }
 }
 
+/// Lists the registered agents, and warns of those that the master cannot connect to.
 pub(super) async fn agents(args: &List) -> anyhow::Result<Vec<u8>> {
+    let api = Api::master(&args.master).await?;
     if is_for_terminal(args) {
-        return Ok(terminal::agents(&Api::master(&args.master).await?).await?.into_bytes());
+        // The warnings are part of the screen that --watch redraws.
+        let mut screen = terminal::agents(&api).await?;
+        for warning in connection_warnings(&api).await {
+            screen.push_str(&warning);
+            screen.push('\n');
+        }
+        return Ok(screen.into_bytes());
     }
+    let listing = agents_for_scripts(args).await?;
+    for warning in connection_warnings(&api).await {
+        note(&warning);
+    }
+    Ok(listing)
+}
+
+async fn connection_warnings(api: &Api) -> Vec<String> {
+    // The listing does not depend on this endpoint, which a firewall rule or a proxy may block.
+    let failures = connection_failures::fetch(api).await.unwrap_or_default();
+    let warning = |failure: ConnectionFailure| {
+        let ConnectionFailure { address, reason, fix, .. } = &failure;
+        let peer =
+            failure.hostname.as_ref().map_or("an agent or driver".to_owned(), |name| format!("agent {name}"));
+        plain(&format!("warning: the master cannot connect to {peer} at {address}: {reason}; {fix}"))
+    };
+    failures.into_iter().map(warning).collect()
+}
+
+async fn agents_for_scripts(args: &List) -> anyhow::Result<Vec<u8>> {
     let header = ["ID", "HOSTNAME", "ACTIVE", "RESOURCES"];
     list(args, master::call::Type::GetAgents, header, |response| {
         let agents = response.get_agents.unwrap_or_default().agents.into_iter();

@@ -135,6 +135,7 @@ async fn follow(
     waits.set_role(role);
     let mut info =
         framework("mesos run", role, &args.default_user.clone().unwrap_or_else(mesos_os::user_name));
+    info.checkpoint = args.checkpoint.then_some(true);
     info.failover_timeout = Some(FAILOVER_TIMEOUT.as_secs_f64());
     let mut config = Config::new(leader.for_scheduler(), info);
     config.answer_wait_max = args.timeout;

@@ -2,7 +2,7 @@
 
 use super::sandbox::{Diagnosis, Sandbox};
 
-const UNIT: &str = "/sys/fs/cgroup/system.slice/mesos-containers.service";
+const UNIT: &str = "/sys/fs/cgroup/mesos.slice/mesos-containers.service";
 const AS_NOBODY: &str = "setpriv --reuid=65534 --regid=65534 --clear-groups";
 
 /// Returns shell commands that start a daemon, and wait until it has started.

@@ -104,7 +104,7 @@ fn cgroups(machine: &Machine) -> Option<Finding> {
             "cgroup-delegation",
             THIS_MACHINE,
             format!("mesos-containers.service lacks these cgroup controllers: {}", list(&missing.in_unit)),
-            "set Delegate=yes in that unit, remove DisableControllers= from system.slice, and run \
+            "set Delegate=yes in that unit, remove DisableControllers= from mesos.slice, and run \
              'systemctl daemon-reload'",
         )
     })

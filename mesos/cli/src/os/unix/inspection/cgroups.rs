@@ -8,7 +8,7 @@ use crate::os::facts::MissingControllers;
 
 /// Exists only if the machine uses cgroups v2 alone.
 const V2_ROOT: &str = "/sys/fs/cgroup/cgroup.controllers";
-const V2_UNIT: &str = "/sys/fs/cgroup/system.slice/mesos-containers.service/cgroup.controllers";
+const V2_UNIT: &str = "/sys/fs/cgroup/mesos.slice/mesos-containers.service/cgroup.controllers";
 const V1_TABLE: &str = "/proc/cgroups";
 
 /// The controllers of the isolators `cgroups/cpu`, `cgroups/mem` and `cgroups/pids`.
