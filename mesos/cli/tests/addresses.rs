@@ -1,5 +1,6 @@
 //! Daemons that listen on all interfaces of a machine with network addresses, as the package runs them.
 
+mod drivers;
 mod network;
 mod unreachable;
 
@@ -19,7 +20,6 @@ fn every_address_of_the_master_works_as_root() {
         let mut agents = Vec::new();
         for (port, address) in (5061..).zip(addresses) {
             agents.push(network.agent(0, port, address, agent_flags));
-            network.register_driver(0, address, !agent_flags.is_empty());
         }
         network.until_agents(MASTER, addresses.len());
         network.run_job(0, "127.0.0.1:5050");
@@ -60,7 +60,6 @@ fn standby_leads_to_the_leader_also_after_a_failover_as_root() {
     let standby = "10.77.0.3:5050";
     let _agent = network.agent(3, 5051, standby, CREDENTIAL);
     network.until_agents(MASTER, 1);
-    network.register_driver(3, standby, true);
     network.run_job(3, standby);
 
     drop(masters.remove(0));

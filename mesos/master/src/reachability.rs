@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use failures::Failures;
 use futures::FutureExt;
-use libprocess::{Context, Upid};
+use libprocess::{Context, FutureError, Upid};
 use mesos_api::internal::PingSlaveMessage;
 use stout::Time;
 use tracing::{info, warn};
@@ -21,6 +21,9 @@ const CONNECTION_AGE_MIN: Duration = Duration::from_secs(5);
 /// The timeout of a probe of an address that failed, and the delay before the next one.
 const PROBE_TIMEOUT: Duration = Duration::from_secs(2);
 
+/// The maximum number of registrations that wait for one connection. The agent repeats any that is dropped.
+const WAITING_MAX: usize = 10;
+
 /// The process ID of an agent that has a node to itself.
 const AGENT_ID: &str = "slave(1)";
 
@@ -30,8 +33,8 @@ type Registration = Box<dyn FnOnce(&mut MasterProcess, &mut Context<MasterProces
 pub(crate) struct Reachability {
     /// When the master last asked for a new connection to each agent, until that connection breaks.
     connected_at: HashMap<Upid, Time>,
-    /// The latest registration of each agent whose connection is not yet established.
-    waiting: HashMap<Upid, Registration>,
+    /// The registrations of each agent whose connection is not yet established.
+    waiting: HashMap<Upid, Vec<Registration>>,
     pub(crate) failures: Failures,
 }
 
@@ -81,28 +84,39 @@ impl MasterProcess {
         self.renew_connection(cx, agent);
         self.reachability.connected_at.entry(agent.clone()).or_insert(cx.now());
         cx.link(agent);
-        if let Some(earlier) = self.reachability.waiting.get_mut(agent) {
-            *earlier = Box::new(registration);
+        let waiting = self.reachability.waiting.entry(agent.clone()).or_default();
+        if waiting.len() < WAITING_MAX {
+            waiting.push(Box::new(registration));
+        }
+        if waiting.len() > 1 {
             return;
         }
-        self.reachability.waiting.insert(agent.clone(), Box::new(registration));
         let agent = agent.clone();
         let mut connected = cx.node().connected(agent.address());
-        let outcome = (&mut connected).now_or_never();
-        let resume = move |master: &mut Self, cx: &mut Context<Self>, outcome: Result<(), _>| {
-            let registration = master.reachability.waiting.remove(&agent);
-            match (outcome, registration) {
-                (Err(cause), _) => master.connection_failed(cx, agent, hostname, format!("{cause}")),
-                (Ok(()), Some(registration)) => {
-                    master.reachability.failures.resolve(agent.address(), hostname.as_deref());
-                    registration(master, cx);
-                }
-                (Ok(()), None) => {}
+        match (&mut connected).now_or_never() {
+            Some(outcome) => self.connection_settled(cx, agent, hostname, outcome),
+            None => {
+                cx.spawn(connected, |master, cx, outcome| {
+                    master.connection_settled(cx, agent, hostname, outcome)
+                });
             }
-        };
-        match outcome {
-            Some(outcome) => resume(self, cx, outcome),
-            None => drop(cx.spawn(connected, resume)),
+        }
+    }
+
+    fn connection_settled(
+        &mut self,
+        cx: &mut Context<Self>,
+        agent: Upid,
+        hostname: Option<String>,
+        outcome: Result<(), FutureError>,
+    ) {
+        let registrations = self.reachability.waiting.remove(&agent).unwrap_or_default();
+        if let Err(cause) = outcome {
+            return self.connection_failed(cx, agent, hostname, cause.to_string());
+        }
+        self.reachability.failures.resolve(agent.address(), hostname.as_deref());
+        for registration in registrations {
+            registration(self, cx);
         }
     }
 

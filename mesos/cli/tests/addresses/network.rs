@@ -1,16 +1,10 @@
 //! Machines on which daemons start without address flags.
 
 use std::net::TcpStream;
-use std::sync::Arc;
 
-use libprocess::Node;
-use mesos_api::v1::FrameworkInfo;
-use mesos_auth::{Credential, PeerPolicy};
-use mesos_driver::{SchedulerConfig, SchedulerDriver, SchedulerEvent};
 use mesos_testing::Lan;
-use tokio::runtime::Runtime;
 
-use crate::harness::{Daemon, Scratch, Shell, TIMEOUT, get, until};
+use crate::harness::{Daemon, Scratch, Shell, get, until};
 
 /// The master on the first machine.
 pub(super) const MASTER: &str = "10.77.0.1:5050";
@@ -41,7 +35,11 @@ impl Network {
     pub(super) fn master(&self, machine: usize, flags: &[&str]) -> Daemon {
         let arguments = [&["master", "--allocation_interval=50ms"], flags].concat();
         let master = self.start(machine, &format!("master-{machine}"), &arguments);
-        until("the master to start", || master.log().find("master started"));
+        until("the master to start", || {
+            let address = format!("{}:5050", Lan::ip(machine));
+            TcpStream::connect(&address).ok()?;
+            (get(&address, "/master/health").status == 200).then_some(())
+        });
         master
     }
 
@@ -80,29 +78,5 @@ impl Network {
         until("its API", || (get(&server, "/jobs/v1/jobs").status == 200).then_some(()));
         self.scratch.file("job.toml", "name = 'job'\nkind = 'batch'\ncommand = 'true'\n");
         self.shell().output(&format!("job apply job.toml --server {server}"));
-    }
-
-    /// Registers a v0 driver through this address of a master, and removes its framework.
-    #[track_caller]
-    pub(super) fn register_driver(&self, machine: usize, master: &str, authenticates: bool) {
-        let framework = FrameworkInfo { name: "driver".to_owned(), ..FrameworkInfo::default() };
-        let mut config = SchedulerConfig::new(master, framework);
-        let mut node = Node::builder().bind((Lan::ip(machine), 0).into());
-        if authenticates {
-            config.credential = Some(Credential { principal: "member".into(), secret: "secret".into() });
-            node = node.access_policy(Arc::new(PeerPolicy::new(None).unwrap()));
-        }
-        self.lan.on(machine, || {
-            // The threads of this runtime open the sockets, and they start on the machine.
-            let runtime = Runtime::new().unwrap();
-            let node = runtime.block_on(node.start()).unwrap();
-            let (driver, mut events) = SchedulerDriver::new(&node, config);
-            driver.start().unwrap();
-            let first = runtime.spawn_blocking(move || events.next());
-            let first = runtime.block_on(async { tokio::time::timeout(TIMEOUT, first).await });
-            driver.stop(false);
-            runtime.block_on(node.shutdown_gracefully(TIMEOUT));
-            assert!(matches!(first, Ok(Ok(Some(SchedulerEvent::Registered(..))))), "{master}: {first:?}");
-        });
     }
 }

@@ -1,10 +1,15 @@
 //! Addresses of a master that its certificate does not contain.
 
+use std::sync::Arc;
+
+use libprocess::Node;
+use mesos_auth::Role;
+
 use super::fixture::{ADMIN, Secure};
-use crate::harness::until;
+use crate::harness::{register_driver, until};
 
 #[test]
-fn agent_and_job_server_use_any_address_of_a_master_but_of_no_other_member() {
+fn agent_driver_and_job_server_use_any_address_of_a_master_but_of_no_other_member() {
     let Some(mut secure) = Secure::init("--master 127.0.0.2 --agent 127.0.0.3 --agent 127.0.0.4") else {
         return;
     };
@@ -14,6 +19,11 @@ fn agent_and_job_server_use_any_address_of_a_master_but_of_no_other_member() {
     secure.masters[0].address = alias.replace("localhost", "127.0.0.2");
     secure.add_agent("127.0.0.3", &alias, &[]);
     secure.until_agents(1);
+
+    let bundle = secure.scratch.path().join("security/frameworks/jobs");
+    let (tls, peers) = mesos_daemon::security::transport(Some(&bundle), Role::Framework).unwrap();
+    let node = Node::builder().bind("127.0.0.5:0".parse().unwrap()).tls(tls.unwrap());
+    register_driver(node.access_policy(Arc::new(peers)), &alias, "jobs", None);
 
     let mut server = secure.node("job serve", "0.0.0.0", &["--master", &alias]);
     let server_alias = server.address.replace("0.0.0.0", "127.0.0.1");

@@ -79,7 +79,7 @@ async fn reregistration_restarts_the_count_of_missed_pings() {
             ping(&mut agent).await;
         }
         agent.send(message.clone());
-        let _: SlaveReregisteredMessage = agent.expect().await;
+        agent.receive_decoded("SlaveReregistered").await;
         fixture.node.clock().settle().await;
     }
     assert_eq!(fixture.get("/metrics/snapshot").await.json()["master/slave_unreachable_scheduled"], 0.0);

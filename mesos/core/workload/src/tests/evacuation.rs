@@ -14,7 +14,7 @@ fn is_finished(world: &World) -> bool {
 fn evacuated() -> World {
     let mut world = World::running(framework(true), task("t", "e"));
     world.apply(Input::Evacuate);
-    assert_eq!(world.summary(), ["after 5", "send KILL"]);
+    assert_eq!(world.summary(), ["after 5", "send KILL t"]);
     world.send_update("e", "t", TaskState::TaskKilled);
     assert_eq!(world.updates()[0].2, Some(Reason::AgentDraining));
     assert!(world.summary().contains(&"send SHUTDOWN".to_owned()), "{:?}", world.summary());
@@ -44,7 +44,7 @@ fn executor_that_ignores_the_kill_is_shut_down_after_the_grace_period() {
     slow.kill_policy = Some(KillPolicy { grace_period: Some(DurationInfo { nanoseconds: 60_000_000_000 }) });
     let mut world = World::running(framework(true), slow);
     world.apply(Input::Evacuate);
-    assert_eq!(world.summary(), ["after 65", "send KILL"]);
+    assert_eq!(world.summary(), ["after 65", "send KILL t"]);
     world.apply(Input::EvacuationKillTimeout(world.run_key("e")));
     assert_eq!(world.summary(), ["send SHUTDOWN", "after 5"]);
 }
