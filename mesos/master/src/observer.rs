@@ -132,6 +132,10 @@ impl Observer {
     fn timed_out(&mut self, cx: &mut Context<Self>) {
         if self.waiting {
             self.timeouts += 1;
+            if self.connected {
+                let agent = self.agent.clone();
+                self.master.tell(move |master, cx| master.probe_silent_agent(cx, &agent));
+            }
             if self.timeouts >= self.ping_settings.timeouts_max && !self.reported {
                 self.reported = true;
                 self.notify_master(Input::PingsTimedOut);

@@ -10,6 +10,7 @@ use failures::Failures;
 use futures::FutureExt;
 use libprocess::{Context, FutureError, Upid};
 use mesos_api::internal::PingSlaveMessage;
+use mesos_api::v1::AgentId;
 use stout::Time;
 use tracing::{info, warn};
 
@@ -120,6 +121,18 @@ impl MasterProcess {
         }
     }
 
+    /// Records a failure if an agent that has missed a ping does not accept a new connection either.
+    pub(crate) fn probe_silent_agent(&mut self, cx: &mut Context<Self>, id: &AgentId) {
+        let Some(agent) = self.cluster.state().agent(id) else { return };
+        let Ok(pid) = agent.peer.pid.parse::<Upid>() else { return };
+        let hostname = agent.info.hostname.clone();
+        cx.spawn(cx.node().probe(pid.address(), PROBE_TIMEOUT), move |master, cx, outcome| {
+            if let Err(cause) = outcome {
+                master.connection_failed(cx, pid, Some(hostname), cause.to_string());
+            }
+        });
+    }
+
     /// Records a failure if no connection to a client can be established.
     pub(crate) fn check_connection(&mut self, cx: &mut Context<Self>, client: Upid) {
         let connected = cx.node().connected(client.address());
@@ -141,7 +154,7 @@ impl MasterProcess {
         let Some(new) = self.reachability.failures.record(peer, hostname, cause, cx.now()) else { return };
         warn!(
             peer = %new.peer, hostname = new.hostname, %address, cause = new.cause, fix = new.fix(),
-            "cannot connect to a peer at the address that it advertises, so it cannot register"
+            "cannot connect to a peer at the address that it advertises"
         );
         self.probe_failed_address(cx, address);
     }

@@ -103,7 +103,7 @@ pub(crate) fn install(cx: &mut Context<MasterProcess>) {
         cx,
         READONLY,
         &["connection-failures"],
-        "Returns the agents and drivers that cannot register because the master cannot connect to them, as JSON.",
+        "Returns the agents and drivers that the master cannot connect to, as JSON.",
         connectivity::failures,
     );
     install_changes(cx);

@@ -9,6 +9,7 @@ use mesos_api::v1::master::response::get_frameworks::Framework;
 use mesos_api::v1::{DrainState, Resource, Task, master};
 use mesos_resources::Resources;
 
+use super::agent_name;
 use crate::api::Api;
 use crate::args::{List, ListAll, Master};
 use crate::connection_failures::{self, ConnectionFailure};
@@ -54,9 +55,10 @@ pub(super) async fn state(args: &Master) -> anyhow::Result<Vec<u8>> {
     raw(args, master::call::Type::GetState).await
 }
 
-/// Returns the `ACTIVE` column: whether the agent's resources are offered and, if not, why.
-fn activity(agent: &Agent) -> &'static str {
+/// Returns the `ACTIVE` column: whether the agent can run new tasks and, if not, why.
+fn activity(agent: &Agent, failures: &[ConnectionFailure]) -> &'static str {
     match agent.drain_info.map(|drain| drain.state()) {
+        _ if agent.active && failures.iter().any(|failure| failure.pid == agent.pid()) => "no",
         _ if agent.active => "yes",
         Some(DrainState::Draining) => "draining",
         Some(DrainState::Drained) => "drained",
@@ -68,51 +70,49 @@ fn activity(agent: &Agent) -> &'static str {
 /// Lists the registered agents, and warns of those that the master cannot connect to.
 pub(super) async fn agents(args: &List) -> anyhow::Result<Vec<u8>> {
     let api = Api::master(&args.master).await?;
-    if is_for_terminal(args) {
-        // The warnings are part of the screen that --watch redraws.
-        let mut screen = terminal::agents(&api).await?;
-        for warning in connection_warnings(&api).await {
-            screen.push_str(&warning);
-            screen.push('\n');
-        }
-        return Ok(screen.into_bytes());
+    if args.json {
+        let listing = raw(&args.master, master::call::Type::GetAgents).await?;
+        connection_failures_of(&api).await.iter().for_each(|failure| note(&warning(failure)));
+        return Ok(listing);
     }
-    let listing = agents_for_scripts(args).await?;
-    for warning in connection_warnings(&api).await {
-        note(&warning);
+    let agents = agent_name::agents(&api).await?;
+    let failures = connection_failures_of(&api).await;
+    if !is_for_terminal(args) {
+        failures.iter().for_each(|failure| note(&warning(failure)));
+        return Ok(agents_for_scripts(agents, &failures).into_bytes());
     }
-    Ok(listing)
+    // The warnings are part of the screen that --watch redraws.
+    let mut screen = terminal::agents(agents, &failures);
+    for failure in &failures {
+        screen.push_str(&warning(failure));
+        screen.push('\n');
+    }
+    Ok(screen.into_bytes())
 }
 
-async fn connection_warnings(api: &Api) -> Vec<String> {
-    // The listing does not depend on this endpoint, which a firewall rule or a proxy may block.
-    let failures = connection_failures::fetch(api).await.unwrap_or_default();
-    let warning = |failure: ConnectionFailure| {
-        let ConnectionFailure { address, reason, fix, .. } = &failure;
-        let peer =
-            failure.hostname.as_ref().map_or("an agent or driver".to_owned(), |name| format!("agent {name}"));
-        plain(&format!("warning: the master cannot connect to {peer} at {address}: {reason}; {fix}"))
+/// The listing does not depend on this endpoint, which a firewall rule or a proxy may block.
+async fn connection_failures_of(master: &Api) -> Vec<ConnectionFailure> {
+    connection_failures::fetch(master).await.unwrap_or_default()
+}
+
+fn warning(failure: &ConnectionFailure) -> String {
+    let ConnectionFailure { address, reason, fix, .. } = failure;
+    let peer =
+        failure.hostname.as_ref().map_or("an agent or driver".to_owned(), |name| format!("agent {name}"));
+    plain(&format!("warning: the master cannot connect to {peer} at {address}: {reason}; {fix}"))
+}
+
+fn agents_for_scripts(agents: Vec<Agent>, failures: &[ConnectionFailure]) -> String {
+    let row = |agent: Agent| {
+        let activity = activity(&agent, failures);
+        [
+            plain(&agent.agent_info.id.unwrap_or_default().value),
+            plain(&agent.agent_info.hostname),
+            activity.to_owned(),
+            text(agent.total_resources),
+        ]
     };
-    failures.into_iter().map(warning).collect()
-}
-
-async fn agents_for_scripts(args: &List) -> anyhow::Result<Vec<u8>> {
-    let header = ["ID", "HOSTNAME", "ACTIVE", "RESOURCES"];
-    list(args, master::call::Type::GetAgents, header, |response| {
-        let agents = response.get_agents.unwrap_or_default().agents.into_iter();
-        agents
-            .map(|agent| {
-                let activity = activity(&agent);
-                [
-                    plain(&agent.agent_info.id.unwrap_or_default().value),
-                    plain(&agent.agent_info.hostname),
-                    activity.to_owned(),
-                    text(agent.total_resources),
-                ]
-            })
-            .collect()
-    })
-    .await
+    table(["ID", "HOSTNAME", "ACTIVE", "RESOURCES"], &agents.into_iter().map(row).collect::<Vec<_>>())
 }
 
 /// Returns the `STATE` column of a framework that has not completed.

@@ -50,6 +50,22 @@ fn agent_that_peer_authentication_cannot_reach_is_reported_as_root() {
 }
 
 #[test]
+fn registered_agent_is_not_shown_as_usable_after_it_misses_a_ping_as_root() {
+    let Some(network) = Network::new(2) else { return };
+    let pings = ["--ip=10.77.0.1", "--agent_ping_timeout=1secs", "--max_agent_ping_timeouts=1000"];
+    let _master = network.master(0, &pings);
+    let _agent = network.agent(1, 5051, MASTER, &["--hostname=far"]);
+    network.until_agents(MASTER, 1);
+    network.lan.cut(0, 1);
+    let listed =
+        until("the warning", || Some(network.shell().exits("agents", 0)).filter(|it| !it.stderr.is_empty()));
+    assert!(listed.stderr.contains("agent far at 10.77.0.2:5051"), "{listed:?}");
+    assert!(listed.stdout.contains(" no "), "{listed:?}");
+    network.lan.heal(1);
+    until("the agent to be usable", || network.shell().output("agents").find(" yes "));
+}
+
+#[test]
 fn agent_returns_from_a_partition_without_waiting_for_tcp_as_root() {
     let Some(network) = Network::new(2) else { return };
     // A connection that loses a packet stalls for longer than this test waits, as after a long partition.

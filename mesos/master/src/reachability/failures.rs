@@ -1,4 +1,4 @@
-//! The peers whose messages arrive, but to which the master cannot connect.
+//! The agents and drivers to which the master cannot connect.
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;

@@ -11,12 +11,12 @@ use super::names::{Names, agent_id};
 use super::{activity, framework_state};
 use crate::api::Api;
 use crate::commands::agent_name;
+use crate::connection_failures::ConnectionFailure;
 use crate::output::quantities::{self, Quantities};
 use crate::output::{age, compact_table, plain};
 use crate::short_id::ShortIds;
 
-pub(super) async fn agents(master: &Api) -> anyhow::Result<String> {
-    let mut agents = agent_name::agents(master).await?;
+pub(super) fn agents(mut agents: Vec<Agent>, failures: &[ConnectionFailure]) -> String {
     agents.sort_by(|a, b| a.agent_info.hostname.cmp(&b.agent_info.hostname));
     let ids = ShortIds::new(agents.iter().map(agent_id));
     let row = |agent: &Agent| {
@@ -25,7 +25,7 @@ pub(super) async fn agents(master: &Api) -> anyhow::Result<String> {
         [
             plain(&ids.get(agent_id(agent))),
             plain(&agent.agent_info.hostname),
-            activity(agent).to_owned(),
+            activity(agent, failures).to_owned(),
             allocated.out_of(&total, "cpus"),
             allocated.out_of(&total, "mem"),
             allocated.out_of(&total, "disk"),
@@ -35,7 +35,7 @@ pub(super) async fn agents(master: &Api) -> anyhow::Result<String> {
         ]
     };
     let header = ["ID", "HOSTNAME", "ACTIVE", "CPUS", "MEMORY", "DISK", "OTHER", "AGE", "RESERVED"];
-    Ok(compact_table(header, &agents.iter().map(row).collect::<Vec<_>>()))
+    compact_table(header, &agents.iter().map(row).collect::<Vec<_>>())
 }
 
 /// Formats the reserved scalar resources by role, such as `db: cpus 2, disk 4 GB`.
