@@ -62,6 +62,11 @@ impl Network {
     }
 
     #[track_caller]
+    pub(super) fn until_recovered(&self) {
+        until("the master to lead", || (get(MASTER, "/weights").status == 200).then_some(()));
+    }
+
+    #[track_caller]
     pub(super) fn until_agents(&self, master: &str, count: usize) {
         until("the agents to register", || {
             let state = get(master, "/state");

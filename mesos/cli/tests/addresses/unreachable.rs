@@ -11,7 +11,7 @@ fn agent_that_the_master_cannot_reach_is_reported_and_not_registered_as_root() {
     // Packets to this address vanish, so a connection attempt stays pending as it does behind a firewall.
     network.lan.configure(0, "neigh add 10.77.0.99 lladdr 02:00:00:00:00:99 dev eth0 nud permanent");
     let master = network.master(0, &["--credentials=credential", "--no-authenticate_peers"]);
-    network.until_agents(MASTER, 0);
+    network.until_recovered();
     let advertise = ["--advertise_ip=10.77.0.99", "--hostname=far"];
     let plain = network.agent(1, 5051, MASTER, &advertise);
     let _authenticating = network.agent(1, 5052, MASTER, &[&advertise, CREDENTIAL].concat());
@@ -39,7 +39,7 @@ fn agent_that_the_master_cannot_reach_is_reported_and_not_registered_as_root() {
 fn agent_that_peer_authentication_cannot_reach_is_reported_as_root() {
     let Some(network) = Network::new(2) else { return };
     let _master = network.master(0, PEER_AUTHENTICATION);
-    network.until_agents(MASTER, 0);
+    network.until_recovered();
     let _agent = network.agent(1, 5051, MASTER, &[&["--advertise_ip=127.0.0.1"], CREDENTIAL].concat());
     let failure =
         until("the failure", || get_json(MASTER, "/connection-failures")["failures"].get(0).cloned());

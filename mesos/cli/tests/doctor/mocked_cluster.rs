@@ -48,7 +48,7 @@ fn text_from_a_server_stays_on_one_line() {
     hostile["since"] = json!(-1e300);
     let master = Mock::healthy().with(FAILURES, "failures", json!([hostile])).serve();
     let finished = sandbox.shell(&format!("mesos doctor --master {master}"));
-    assert!(finished.stdout.contains("one\u{fffd}error [forged]\u{fffd}[2J; fix: "), "{finished:?}");
+    assert!(finished.stdout.contains("one error [forged]\u{fffd}[2J; fix: "), "{finished:?}");
     assert_eq!(finished.stdout.lines().filter(|line| line.starts_with("error")).count(), 1);
     assert_eq!(finished.code, Some(1));
 }
