@@ -40,10 +40,14 @@ impl MasterProcess {
                 }
             }
             Effect::Registry { token, operation } => {
+                let number = self.registry_results.start();
                 cx.run(self.registrar.apply(operation), move |master, cx, stored| match stored {
                     Ok(result) => {
                         let result = result.map(|_changed| ()).map_err(|error| error.to_string());
-                        master.step(cx, Input::RegistryDone { token, result });
+                        master.registry_results.finish(number, Input::RegistryDone { token, result });
+                        while let Some(done) = master.registry_results.pop() {
+                            master.step(cx, done);
+                        }
                     }
                     Err(error) => master.exit(cx, error.to_string()),
                 });

@@ -50,6 +50,7 @@ mod extension;
 mod flags;
 mod form;
 mod gate;
+mod in_order;
 mod maintenance;
 mod master;
 mod metrics;

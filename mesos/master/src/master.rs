@@ -21,6 +21,7 @@ use mesos_registry::MASTER_CAPABILITIES;
 use crate::clients::Clients;
 use crate::components::Components;
 use crate::flags::Flags;
+use crate::in_order::InOrder;
 use crate::metrics::Metrics;
 use crate::observer::PingSettings;
 use crate::peers::Peers;
@@ -130,6 +131,7 @@ impl Master {
             election,
             leader: None,
             registrar,
+            registry_results: InOrder::default(),
             authorizer,
             files,
             logging,

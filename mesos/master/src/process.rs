@@ -22,6 +22,7 @@ use tracing::info;
 use crate::clients::Clients;
 use crate::components::StartAllocator;
 use crate::election::Election;
+use crate::in_order::InOrder;
 use crate::maintenance::Statuses;
 use crate::metrics::{HISTORY_METRICS, Metrics};
 use crate::observer::{Observer, PingSettings};
@@ -60,6 +61,8 @@ pub(crate) struct MasterProcess {
     /// The current leader, if known.
     pub(crate) leader: Option<Arc<MasterInfo>>,
     pub(crate) registrar: Registrar,
+    /// The results of registry writes. The model must apply them in the order in which they were stored.
+    pub(crate) registry_results: InOrder<Input>,
     pub(crate) authorizer: Arc<dyn Authorizer>,
     pub(crate) files: Files,
     pub(crate) logging: Logging,

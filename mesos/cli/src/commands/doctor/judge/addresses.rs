@@ -80,7 +80,6 @@ fn connection_failure(leader: &LeaderView, failure: &ConnectionFailure) -> Findi
     let subject = hostname.as_ref().map_or_else(|| pid.clone(), |hostname| format!("{pid} ({hostname})"));
     let now = leader.queried_at.duration_since(UNIX_EPOCH).unwrap_or_default().as_secs_f64();
     let duration = time_span((now - since).max(0.0));
-    let problem =
-        format!("the leader has failed to connect to {address} for {duration}: {reason}");
+    let problem = format!("the leader has failed to connect to {address} for {duration}: {reason}");
     Finding::error("address-one-way", &subject, problem, fix)
 }
