@@ -89,7 +89,7 @@ impl GroupProcess {
             session: Session::Opening,
             generation: 0,
             confirmed_heartbeat: 0,
-            backoff: Backoff::new(Duration::from_secs(2), Duration::from_secs(60)),
+            backoff: Backoff::new(Duration::from_secs(1), Duration::from_secs(60)),
             memberships: Vec::new(),
             watchers: Vec::new(),
             name_requests: Vec::new(),
@@ -159,11 +159,19 @@ impl GroupProcess {
         let generation = self.generation;
         let connected =
             session::connect(self.url.clone(), self.session_timeout, !self.memberships.is_empty());
+        let started = cx.now();
         cx.spawn(connected, move |group, cx, connected| match connected {
             // Dropping the client closes the stale session.
             _ if group.generation != generation => {}
             Ok(client) => group.connected(cx, client),
-            Err(problem) => group.end(cx, generation, problem),
+            Err(problem) => {
+                // An attempt that took long has limited the rate by itself. A growing delay would only
+                // postpone the return from a network partition.
+                if cx.now() - started >= group.session_timeout / 2 {
+                    group.backoff.reset();
+                }
+                group.end(cx, generation, problem);
+            }
         });
     }
 
