@@ -102,7 +102,7 @@ impl AgentProcess {
             master = %leader.pid,
             "the master accepts connections but has not responded to the registration; it must be able to \
              connect to this agent at {address}: open that port, or set --ip or --advertise_ip to an address \
-             that it can reach. 'mesos agents' and the master's log show the cause"
+             that it can reach. Both must also have the same TLS settings. See 'mesos agents' and the master's log"
         );
     }
 }

@@ -62,6 +62,8 @@ pub(crate) struct Observer {
     offset: Duration,
     /// Whether the master considers the agent connected. An agent that receives `false` reregisters.
     connected: bool,
+    /// Whether the agent has ever responded.
+    has_responded: bool,
     /// Whether the last ping is still unanswered.
     waiting: bool,
     /// The time of the next ping.
@@ -86,6 +88,7 @@ impl Observer {
             ping_settings,
             offset,
             connected: true,
+            has_responded: false,
             waiting: false,
             due: None,
             timeouts: 0,
@@ -93,9 +96,18 @@ impl Observer {
         }
     }
 
-    /// Sets the `connected` field of subsequent pings.
-    pub(crate) fn set_connected(&mut self, connected: bool) {
+    /// Makes subsequent pings ask the agent to reregister.
+    pub(crate) fn request_reregistration(&mut self) {
+        self.connected = false;
+    }
+
+    /// Handles a broken link, after which the master may or may not consider the agent connected.
+    pub(crate) fn link_broke(&mut self, connected: bool) {
         self.connected = connected;
+        if !self.has_responded {
+            let (agent, pid) = (self.agent.clone(), self.pid.clone());
+            self.master.tell(move |master, cx| master.never_responded(cx, &agent, pid));
+        }
     }
 
     /// Starts a new count of missed pings. The earlier ones were lost with the agent's previous run or
@@ -164,6 +176,7 @@ impl Process for Observer {
     fn initialize(&mut self, cx: &mut Context<Self>) {
         cx.install(|observer, _cx, from, _: PongSlaveMessage| {
             if from.address() == observer.pid.address() {
+                observer.has_responded = true;
                 observer.pong();
             }
         });

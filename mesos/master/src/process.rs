@@ -276,7 +276,7 @@ impl MasterProcess {
         for agent in self.peers.watched(connection) {
             let Some(watched) = self.observers.get(agent) else { continue };
             let connected = self.cluster.state().agent(agent).is_some_and(|agent| agent.is_connected());
-            watched.observer.tell(move |observer, _cx| observer.set_connected(connected));
+            watched.observer.tell(move |observer, _cx| observer.link_broke(connected));
         }
     }
 }

@@ -1,12 +1,13 @@
 //! The master's connections to agents: an agent is admitted only once the master can connect to it.
 
 mod failures;
+mod identity;
 
-use std::collections::HashMap;
+use std::collections::{BTreeMap, HashMap};
 use std::net::SocketAddr;
 use std::time::Duration;
 
-use failures::Failures;
+use failures::{Cause, Failures};
 use futures::FutureExt;
 use libprocess::{Context, FutureError, Upid};
 use mesos_api::internal::PingSlaveMessage;
@@ -36,6 +37,8 @@ pub(crate) struct Reachability {
     connected_at: HashMap<Upid, Time>,
     /// The registrations of each agent whose connection is not yet established.
     waiting: HashMap<Upid, Vec<Registration>>,
+    /// The agents with a loopback address whose registrations wait for a pong.
+    identifying: BTreeMap<Upid, identity::Check>,
     pub(crate) failures: Failures,
 }
 
@@ -53,7 +56,8 @@ impl MasterProcess {
         policy.watch_unreachable(Box::new(move |sender, cause| {
             let Some(master) = master.upgrade() else { return };
             let (sender, cause) = (sender.clone(), cause.to_owned());
-            master.tell(move |master, cx| master.connection_failed(cx, sender, None, cause));
+            master
+                .tell(move |master, cx| master.connection_failed(cx, sender, None, Cause::Connection(cause)));
         }));
     }
 
@@ -70,7 +74,7 @@ impl MasterProcess {
         // state, pings ask it to do so.
         let Some(connection) = self.peers.find(agent) else { return };
         for watched in self.peers.watched(connection).filter_map(|id| self.observers.get(id)) {
-            watched.observer.tell(|observer, _cx| observer.set_connected(false));
+            watched.observer.tell(|observer, _cx| observer.request_reregistration());
         }
     }
 
@@ -82,7 +86,6 @@ impl MasterProcess {
         hostname: Option<String>,
         registration: impl FnOnce(&mut Self, &mut Context<Self>) + Send + 'static,
     ) {
-        self.renew_connection(cx, agent);
         self.reachability.connected_at.entry(agent.clone()).or_insert(cx.now());
         cx.link(agent);
         let waiting = self.reachability.waiting.entry(agent.clone()).or_default();
@@ -113,9 +116,27 @@ impl MasterProcess {
     ) {
         let registrations = self.reachability.waiting.remove(&agent).unwrap_or_default();
         if let Err(cause) = outcome {
-            return self.connection_failed(cx, agent, hostname, cause.to_string());
+            return self.connection_failed(cx, agent, hostname, Cause::Connection(cause.to_string()));
         }
-        self.reachability.failures.resolve(agent.address(), hostname.as_deref());
+        if identity::is_ambiguous(&agent, cx.node().address()) {
+            return self.identify(cx, agent, hostname, registrations);
+        }
+        self.reached(cx, &agent, hostname, registrations);
+    }
+
+    /// Continues the registrations of an agent that the master's messages reach.
+    fn reached(
+        &mut self,
+        cx: &mut Context<Self>,
+        agent: &Upid,
+        hostname: Option<String>,
+        registrations: Vec<Registration>,
+    ) {
+        match self.other_agent_at(agent, hostname.as_deref()) {
+            // The model still decides, because that agent's machine may just have been replaced.
+            Some(other) => self.connection_failed(cx, agent.clone(), hostname, Cause::OtherAgent(other)),
+            None => self.reachability.failures.resolve(agent.address(), hostname.as_deref()),
+        }
         for registration in registrations {
             registration(self, cx);
         }
@@ -128,7 +149,7 @@ impl MasterProcess {
         let hostname = agent.info.hostname.clone();
         cx.spawn(cx.node().probe(pid.address(), PROBE_TIMEOUT), move |master, cx, outcome| {
             if let Err(cause) = outcome {
-                master.connection_failed(cx, pid, Some(hostname), cause.to_string());
+                master.connection_failed(cx, pid, Some(hostname), Cause::Connection(cause.to_string()));
             }
         });
     }
@@ -138,7 +159,7 @@ impl MasterProcess {
         let connected = cx.node().connected(client.address());
         cx.spawn(connected, move |master, cx, outcome| {
             if let Err(cause) = outcome {
-                master.connection_failed(cx, client, None, cause.to_string());
+                master.connection_failed(cx, client, None, Cause::Connection(cause.to_string()));
             }
         });
     }
@@ -148,12 +169,12 @@ impl MasterProcess {
         cx: &mut Context<Self>,
         peer: Upid,
         hostname: Option<String>,
-        cause: String,
+        cause: Cause,
     ) {
         let address = peer.address();
         let Some(new) = self.reachability.failures.record(peer, hostname, cause, cx.now()) else { return };
         warn!(
-            peer = %new.peer, hostname = new.hostname, %address, cause = new.cause, fix = new.fix(),
+            peer = %new.peer, hostname = new.hostname, %address, cause = %new.cause, fix = new.fix(),
             "cannot connect to a peer at the address that it advertises"
         );
         self.probe_failed_address(cx, address);
@@ -162,8 +183,13 @@ impl MasterProcess {
     /// Probes an address until it works or its failure is forgotten.
     fn probe_failed_address(&mut self, cx: &mut Context<Self>, address: SocketAddr) {
         cx.spawn_timer(PROBE_TIMEOUT, move |master, cx| {
-            if !master.reachability.failures.keep(address, cx.now()) {
-                return;
+            match master.reachability.failures.current(address, cx.now()) {
+                Some(Cause::Connection(_)) => {}
+                // A probe would succeed, so this only waits for the failure to expire.
+                Some(Cause::OtherAgent(_) | Cause::NotAnAgent) => {
+                    return master.probe_failed_address(cx, address);
+                }
+                None => return,
             }
             let probed = cx.node().probe(address, PROBE_TIMEOUT);
             cx.spawn(probed, move |master, cx, outcome| match outcome {

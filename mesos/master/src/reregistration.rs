@@ -78,6 +78,7 @@ impl Decoder {
         master.tell(move |master, cx| {
             master.decoders.in_flight -= 1;
             master.decoders.dispatch(cx);
+            master.renew_connection(cx, &from);
             let hostname = report.as_ref().ok().map(|report| report.hostname().to_owned());
             master.handle_agent_registration(cx, &from, hostname, |peer, principal| Input::ReregisterAgent {
                 peer,

@@ -6,7 +6,7 @@ use libprocess::{Context, Upid, WireMessage};
 use mesos_api::ext::v1::{ClaimVolumesMessage, VolumesClaimedMessage};
 use mesos_api::internal::{
     AuthenticateMessage, DeactivateFrameworkMessage, ExecutorToFrameworkMessage, ExitedExecutorMessage,
-    FrameworkErrorMessage, FrameworkToExecutorMessage, KillTaskMessage, LaunchTasksMessage,
+    FrameworkErrorMessage, FrameworkToExecutorMessage, KillTaskMessage, LaunchTasksMessage, PongSlaveMessage,
     ReconcileTasksMessage, RegisterFrameworkMessage, RegisterSlaveMessage, ReregisterFrameworkMessage,
     ReregisterSlaveMessage, ResourceRequestMessage, ReviveOffersMessage, ShutdownMessage,
     StatusUpdateAcknowledgementMessage, StatusUpdateMessage, SubmitSchedulerRequest, SubmitSchedulerResponse,
@@ -71,6 +71,11 @@ pub(crate) fn install(cx: &mut Context<MasterProcess>) {
     on(cx, |master, cx, from, message: AuthenticateMessage| master.authenticate(cx, from, &message));
 
     on(cx, |master, cx, from, message: RegisterSlaveMessage| {
+        // The model would give a connected agent's ID to a new agent on a rebooted machine. The old connection
+        // reveals that case, by breaking.
+        if master.connected_hostname(from).is_none() {
+            master.renew_connection(cx, from);
+        }
         let hostname = Some(message.slave.hostname.clone());
         master.handle_agent_registration(cx, from, hostname, |peer, principal| Input::RegisterAgent {
             peer,
@@ -78,6 +83,7 @@ pub(crate) fn install(cx: &mut Context<MasterProcess>) {
             message: Box::new(message),
         });
     });
+    cx.install(|master: &mut MasterProcess, cx, from, _: PongSlaveMessage| master.pong(cx, from));
     cx.install_raw(ReregisterSlaveMessage::wire_name(), |master, cx, from, message| {
         if master.accepts_messages() {
             master.queue_reregistration(cx, from, message);

@@ -57,8 +57,11 @@ pub(super) async fn state(args: &Master) -> anyhow::Result<Vec<u8>> {
 
 /// Returns the `ACTIVE` column: whether the agent can run new tasks and, if not, why.
 fn activity(agent: &Agent, failures: &[ConnectionFailure]) -> &'static str {
+    let is_own = |failure: &ConnectionFailure| {
+        failure.pid == agent.pid() && failure.hostname.as_ref() == Some(&agent.agent_info.hostname)
+    };
     match agent.drain_info.map(|drain| drain.state()) {
-        _ if agent.active && failures.iter().any(|failure| failure.pid == agent.pid()) => "no",
+        _ if agent.active && failures.iter().any(is_own) => "no",
         _ if agent.active => "yes",
         Some(DrainState::Draining) => "draining",
         Some(DrainState::Drained) => "drained",

@@ -52,7 +52,6 @@ impl Network {
             &format!("--runtime_dir={}", self.scratch.join(&format!("{name}-runtime"))),
             &format!("--cgroups_root={}", self.scratch.cgroups_root()),
             "--resources=cpus:2;mem:2048;disk:2048;ports:[]",
-            "--registration_backoff_factor=10ms",
         ];
         self.start(machine, &name, &[&own, flags].concat())
     }

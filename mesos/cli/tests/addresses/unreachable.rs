@@ -1,5 +1,8 @@
 //! Agents that the master cannot reach, and their return.
 
+use std::io::Read;
+use std::net::TcpListener;
+
 use serde_json::json;
 
 use super::network::{CREDENTIAL, MASTER, Network, PEER_AUTHENTICATION};
@@ -47,6 +50,45 @@ fn agent_that_peer_authentication_cannot_reach_is_reported_as_root() {
     assert!(failure["reason"].as_str().unwrap().contains("refused"), "{failure}");
     let report = network.shell().exits(&format!("doctor --master {MASTER}"), 1).stdout;
     assert!(report.contains("127.0.0.1:5051"), "{report}");
+}
+
+#[test]
+fn agent_that_advertises_the_address_of_another_is_reported_and_does_no_harm_as_root() {
+    let Some(network) = Network::new(2) else { return };
+    network.lan.configure(0, "route add default via 10.77.0.254");
+    let _master = network.master(0, &[]);
+    let mut good = network.agent(0, 5051, MASTER, &["--hostname=good"]);
+    let _local = network.agent(0, 5052, MASTER, &["--hostname=local", "--ip=127.0.0.1"]);
+    network.until_agents(MASTER, 2);
+    let _looped = network.agent(1, 5051, MASTER, &["--hostname=looped", "--ip=127.0.0.1"]);
+    let copy = ["--hostname=copy", "--advertise_ip=10.77.0.1", "--advertise_port=5051"];
+    let _copy = network.agent(1, 5053, MASTER, &copy);
+
+    let listed = until("both warnings", || {
+        Some(network.shell().exits("agents", 0)).filter(|it| it.stderr.lines().count() == 2)
+    });
+    for warning in [
+        "agent looped at 127.0.0.1:5051: that address leads to another agent, 10.77.0.1:5051",
+        "agent copy at 10.77.0.1:5051: that address leads to another agent, good",
+    ] {
+        assert!(listed.stderr.contains(warning), "{listed:?}");
+    }
+    assert_eq!(listed.stdout.matches(" yes ").count(), 2, "{listed:?}");
+    assert_eq!(get_json(MASTER, "/metrics/snapshot")["master/slave_registrations"], 2.0);
+    assert!(good.is_running());
+}
+
+#[test]
+fn agent_that_advertises_the_port_of_another_program_is_reported_as_root() {
+    let Some(network) = Network::new(2) else { return };
+    let _master = network.master(0, &[]);
+    network.until_recovered();
+    let other = network.lan.on(1, || TcpListener::bind("0.0.0.0:2181").unwrap());
+    let _agent = network.agent(1, 5051, MASTER, &["--advertise_port=2181"]);
+    let (mut connection, _) = other.accept().unwrap();
+    connection.read_exact(&mut [0]).unwrap();
+    drop(connection);
+    until("the warning", || network.shell().exits("agents", 0).stderr.find("without responding as an agent"));
 }
 
 #[test]

@@ -30,7 +30,7 @@ pub(crate) async fn failures(master: Pid<MasterProcess>, request: Request) -> Re
             "pid": failure.peer.to_string(),
             "address": failure.peer.address().to_string(),
             "since": failure.since.as_secs_f64(),
-            "reason": failure.cause,
+            "reason": failure.cause.to_string(),
             "fix": failure.fix(),
         });
         if let Some(hostname) = failure.hostname {

@@ -16,12 +16,25 @@ const FAILURES_MAX: usize = 1000;
 /// The maximum length of a hostname in DNS.
 const HOSTNAME_CHARS_MAX: usize = 253;
 
+/// Why the master's messages do not reach a peer.
+#[derive(Clone, Debug, PartialEq, thiserror::Error)]
+pub(crate) enum Cause {
+    /// No connection can be established. Holds the error.
+    #[error("{0}")]
+    Connection(String),
+    /// The address leads to the agent with this description.
+    #[error("that address leads to another agent, {0}")]
+    OtherAgent(String),
+    #[error("the program there closed the connection without responding as an agent")]
+    NotAnAgent,
+}
+
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Failure {
     pub(crate) peer: Upid,
     /// Known only for an agent whose registration has arrived.
     pub(crate) hostname: Option<String>,
-    pub(crate) cause: String,
+    pub(crate) cause: Cause,
     pub(crate) since: Time,
     latest: Time,
 }
@@ -30,10 +43,14 @@ impl Failure {
     pub(crate) fn fix(&self) -> String {
         let address = self.peer.address();
         let advertise = "set the agent's --ip or --advertise_ip (a driver's LIBPROCESS_IP) to an address that the master can reach";
-        if address.ip().is_loopback() {
-            return advertise.to_owned();
+        match self.cause {
+            Cause::Connection(_) if address.ip().is_loopback() => advertise.to_owned(),
+            Cause::Connection(_) => format!("allow connections from the master to {address}, or {advertise}"),
+            Cause::OtherAgent(_) | Cause::NotAnAgent => {
+                "set the agent's --ip, --advertise_ip and --advertise_port to an address of its own"
+                    .to_owned()
+            }
         }
-        format!("allow connections from the master to {address}, or {advertise}")
     }
 
     fn is_current(&self, now: Time) -> bool {
@@ -50,7 +67,7 @@ impl Failures {
         &mut self,
         peer: Upid,
         hostname: Option<String>,
-        cause: String,
+        cause: Cause,
         now: Time,
     ) -> Option<&Failure> {
         let address = peer.address();
@@ -67,13 +84,12 @@ impl Failures {
         Some(self.0.entry(address).or_insert(Failure { peer, hostname, cause, since: now, latest: now }))
     }
 
-    /// Returns whether an address still has a failure, and forgets one that has expired.
-    pub(super) fn keep(&mut self, address: SocketAddr, now: Time) -> bool {
-        let is_current = self.0.get(&address).is_some_and(|failure| failure.is_current(now));
-        if !is_current {
+    /// Returns the cause of an address's failure, and forgets a failure that has expired.
+    pub(super) fn current(&mut self, address: SocketAddr, now: Time) -> Option<&Cause> {
+        if !self.0.get(&address)?.is_current(now) {
             self.0.remove(&address);
         }
-        is_current
+        self.0.get(&address).map(|failure| &failure.cause)
     }
 
     /// Returns whether the address had a failure.
@@ -87,7 +103,10 @@ impl Failures {
             let has_moved = hostname.is_some()
                 && failure.hostname.as_deref() == hostname
                 && failed.port() == address.port();
-            *failed != address && !has_moved
+            // Another agent's registration at this address does not help the one that also claims it.
+            let is_other =
+                matches!(failure.cause, Cause::OtherAgent(_)) && failure.hostname.as_deref() != hostname;
+            !has_moved && (*failed != address || is_other)
         });
     }
 
@@ -103,7 +122,9 @@ mod tests {
     fn record(failures: &mut Failures, address: &str, hostname: Option<&str>, seconds: u64) -> bool {
         let peer = Upid::new("slave(1)", address.parse().unwrap());
         let now = Time::EPOCH + Duration::from_secs(seconds);
-        failures.record(peer, hostname.map(str::to_owned), "refused".to_owned(), now).is_some()
+        failures
+            .record(peer, hostname.map(str::to_owned), Cause::Connection("refused".to_owned()), now)
+            .is_some()
     }
 
     #[test]
@@ -112,10 +133,10 @@ mod tests {
         let address = "10.0.0.2:5051".parse().unwrap();
         assert!(record(&mut failures, "10.0.0.2:5051", Some("a"), 0));
         assert!(!record(&mut failures, "10.0.0.2:5051", None, 100));
-        assert!(failures.keep(address, Time::EPOCH + Duration::from_secs(249)));
+        assert!(failures.current(address, Time::EPOCH + Duration::from_secs(249)).is_some());
         assert_eq!(failures.all()[0].hostname.as_deref(), Some("a"));
         assert_eq!(failures.all()[0].since, Time::EPOCH);
-        assert!(!failures.keep(address, Time::EPOCH + Duration::from_secs(250)));
+        assert!(failures.current(address, Time::EPOCH + Duration::from_secs(250)).is_none());
         assert_eq!(failures.all(), []);
     }
 
