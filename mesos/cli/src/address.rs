@@ -17,6 +17,11 @@ impl Address {
         format!("{}://{}{path}", self.scheme, self.authority)
     }
 
+    /// Returns `HOST:PORT`.
+    pub(crate) fn authority(&self) -> &str {
+        &self.authority
+    }
+
     /// Returns the target of a redirect. A location without a scheme inherits the scheme of this address.
     pub(crate) fn redirected(&self, location: &str) -> Option<Self> {
         let to =

@@ -18,6 +18,7 @@ use tokio::time::{Instant, sleep, timeout};
 use crate::address::Address;
 use crate::args::{Login, Master};
 use crate::leader::Leader;
+use crate::leader::usable_redirect;
 
 /// Maximum size of a response body.
 const RESPONSE_BYTES_MAX: usize = 1 << 30;
@@ -297,7 +298,7 @@ impl Api {
                 let Some(leader) = leader else {
                     bail!("{} is not the leader and did not redirect to one", daemon.name())
                 };
-                daemon.address = leader;
+                daemon.address = usable_redirect(leader, &response).await;
                 continue;
             }
             let response = daemon.check_status(response).await?;

@@ -5,10 +5,14 @@ use std::str::FromStr;
 use std::time::Duration;
 
 use anyhow::Context as _;
-use libprocess::Node;
-use mesos_coordination::{MasterAddress, ZooKeeperUrl};
+use libprocess::http::ClientResponse;
+use libprocess::{Node, Upid};
+use mesos_coordination::{LEADER_HEADER, MasterAddress, ZooKeeperUrl};
 
 use crate::address::Address;
+
+/// How long to wait for the resolution of a leader's hostname.
+const RESOLVE_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// A master at a fixed address, or the leader elected through ZooKeeper.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -36,6 +40,24 @@ impl Leader {
             Self::At(address) => address.url(""),
             Self::Elected(url) => url.with_password(),
         }
+    }
+}
+
+/// Returns the target of a master's redirect, which has the leader's hostname. If that name does not lead to
+/// the leader from here, returns the IP address that the redirect also has.
+pub(crate) async fn usable_redirect(by_name: Address, redirect: &ClientResponse) -> Address {
+    let pid = redirect.header(LEADER_HEADER).and_then(|pid| pid.parse::<Upid>().ok());
+    let Some(advertised) = pid.map(|pid| pid.address()).filter(|it| !it.ip().is_loopback()) else {
+        return by_name;
+    };
+    let resolved =
+        tokio::time::timeout(RESOLVE_TIMEOUT, tokio::net::lookup_host(by_name.authority().to_owned())).await;
+    // Debian maps a machine's own name to a loopback address.
+    let is_usable =
+        resolved.is_ok_and(|found| found.is_ok_and(|mut all| all.any(|it| !it.ip().is_loopback())));
+    match is_usable {
+        true => by_name,
+        false => by_name.redirected(&format!("//{advertised}")).unwrap_or(by_name),
     }
 }
 

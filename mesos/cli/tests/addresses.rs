@@ -61,6 +61,7 @@ fn standby_leads_to_the_leader_also_after_a_failover_as_root() {
     let _agent = network.agent(3, 5051, standby, CREDENTIAL);
     network.until_agents(MASTER, 1);
     network.run_job(3, standby);
+    assert_eq!(network.shell().output(&format!("run --master {standby} 'echo hello'")), "hello\n");
 
     drop(masters.remove(0));
     let successor = "10.77.0.2:5050";
