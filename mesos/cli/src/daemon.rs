@@ -191,7 +191,10 @@ where
             }
         }
         Err(error) => {
-            error.problems().iter().for_each(|problem| note(&format!("{program}: {problem}")));
+            error
+                .problems()
+                .iter()
+                .for_each(|problem| note(&format!("{}{program}: {problem}", logging::error_prefix())));
             note(&format!("'{program} --help' lists the flags"));
             ExitCode::from(USAGE)
         }

@@ -22,7 +22,11 @@ use report::Report;
 type Fact<T> = Result<T, String>;
 
 pub(super) async fn doctor(args: Doctor) -> anyhow::Result<ExitCode> {
-    anyhow::ensure!(args.master.is_some() || args.agent.is_empty(), "--agent requires --master");
+    // The master can come from a default, which clap's own check does not count.
+    if args.master.is_none() && !args.agent.is_empty() {
+        crate::output::note("error: --agent requires --master");
+        return Ok(ExitCode::from(crate::daemon::USAGE));
+    }
     let machine = Machine::gather(&args.work_dir, args.timeout).await;
     let cluster = match &args.master {
         Some(master) => Some(Cluster::gather(master, &args).await),

@@ -67,6 +67,18 @@ fn default_and_named_work_directories_are_checked() {
 }
 
 #[test]
+fn unit_that_keeps_restarting_is_an_error() {
+    let Some(sandbox) = Sandbox::new() else { return };
+    let systemctl = sandbox
+        .scratch
+        .file("bin/systemctl", "#!/bin/sh\necho mesos-agent.service loaded activating auto-restart\n");
+    mesos_os::set_mode(systemctl.as_ref(), 0o755).unwrap();
+    let diagnosis = sandbox.doctor("", "");
+    diagnosis.assert_codes(&["error unit-failing"]);
+    diagnosis.assert_reports("unit-failing", "journalctl -u mesos-agent.service");
+}
+
+#[test]
 fn check_that_cannot_run_fails() {
     let Some(sandbox) = Sandbox::new() else { return };
     let misspelled = sandbox.doctor("", "--work-dir /var/lib/mseos");

@@ -37,7 +37,7 @@ fn peer_that_the_master_cannot_connect_to_is_reported() {
     let master = Mock::healthy().with(FAILURES, "failures", json!([failure("refused"), nameless]));
     let diagnosis = sandbox.check_cluster(&master.serve());
     diagnosis.assert_codes(&["error address-one-way", "error address-one-way"]);
-    diagnosis.assert_reports("address-one-way", "slave(1)@10.77.0.2:5051 (agent1): ");
+    diagnosis.assert_reports("address-one-way", "agent 10.77.0.2:5051 (agent1): ");
     diagnosis.assert_reports("address-one-way", "refused; correct --advertise_ip");
 }
 

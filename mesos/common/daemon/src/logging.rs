@@ -145,6 +145,12 @@ fn may_be_cross_site(request: &Request) -> bool {
         && site.map_or(is_browser, |site| site != "same-origin" && site != "none")
 }
 
+/// Returns the prefix that gives a line on standard error the priority of an error, if that is the journal.
+#[must_use]
+pub fn error_prefix() -> &'static str {
+    if crate::os::logs_to_journal() { "<3>" } else { "" }
+}
+
 /// Logs a daemon's address, for when standard error must contain only log lines.
 pub fn listening(program: &str, address: std::net::SocketAddr) {
     tracing::info!(program, %address, "listening");

@@ -20,6 +20,7 @@ pub(super) struct Machine {
     /// The limit that a daemon would inherit from the calling shell.
     pub(super) open_files_max: Option<u64>,
     pub(super) missing_controllers: Fact<MissingControllers>,
+    pub(super) failing_units: Fact<Vec<String>>,
     pub(super) work_dirs: Vec<WorkDir>,
 }
 
@@ -52,6 +53,7 @@ impl Machine {
             daemons,
             open_files_max: mesos_os::open_files_max(),
             missing_controllers: blocking(timeout, inspection::missing_controllers).await,
+            failing_units: blocking(timeout, inspection::failing_units).await,
             work_dirs,
         }
     }

@@ -16,3 +16,7 @@ pub(crate) fn daemons() -> anyhow::Result<Vec<DaemonProcess>> {
 pub(crate) fn missing_controllers() -> anyhow::Result<MissingControllers> {
     Ok(MissingControllers::default())
 }
+
+pub(crate) fn failing_units() -> anyhow::Result<Vec<String>> {
+    Ok(Vec::new())
+}

@@ -25,6 +25,9 @@ use crate::launcher::linux::cgroup_of;
 /// The timeout for removing a cgroup whose processes have exited.
 const REMOVE_TIMEOUT: Duration = Duration::from_secs(10);
 
+/// The features that need no controller in cgroups v2.
+const BUILT_IN: [&str; 2] = ["devices", "perf_event"];
+
 /// The cgroups of all containers in one hierarchy.
 #[derive(Debug, Clone)]
 pub(super) struct Controller {
@@ -43,7 +46,7 @@ pub(crate) fn built_in(
     hierarchies: &Hierarchies,
     name: &str,
 ) -> Option<Hierarchy> {
-    let unified = hierarchies.unified().filter(|_| ["devices", "perf_event"].contains(&name))?;
+    let unified = hierarchies.unified().filter(|_| BUILT_IN.contains(&name))?;
     let is_usual = hierarchies.find(name).is_none() && hierarchies.find("memory").as_ref() == Some(&unified);
     (is_usual || unified.path == options.cgroups_hierarchy).then_some(unified)
 }
@@ -121,15 +124,29 @@ impl Controller {
         let subject = launch.subject;
         let (cgroup, is_own) = (self.cgroup(subject), self.is_own(subject));
         if is_own {
-            if !subject.id.is_root()
-                && let Some(above) = cgroup_of(subject.id.names()).parent()
-            {
+            if subject.id.is_root() {
+                self.restore_root()?;
+            } else if let Some(above) = cgroup_of(subject.id.names()).parent() {
                 self.hierarchy.prepare(&self.root.join(above), &self.name)?;
             }
             cgroup.create()?;
         }
         info.join(&cgroup)?;
         Ok(is_own.then_some(cgroup))
+    }
+
+    /// Enables the controller again if the root cgroup was removed while it was empty, as systemd does with the
+    /// cgroup of a unit that has no process.
+    fn restore_root(&self) -> Result<(), BoxError> {
+        if self.version() == Version::V1 || BUILT_IN.contains(&self.name.as_str()) {
+            return Ok(());
+        }
+        let enabled =
+            Cgroup::new(&self.hierarchy, &self.root).read("cgroup.subtree_control").unwrap_or_default();
+        if !enabled.split_ascii_whitespace().any(|enabled| enabled == self.name) {
+            self.hierarchy.prepare(&self.root, &self.name)?;
+        }
+        Ok(())
     }
 
     fn cleanup(&self, subject: &Subject) -> Result<(), BoxError> {

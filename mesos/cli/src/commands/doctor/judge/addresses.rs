@@ -76,8 +76,11 @@ fn unreachable_agents(leader: &Daemon) -> Option<Finding> {
 }
 
 fn connection_failure(leader: &LeaderView, failure: &ConnectionFailure) -> Finding {
-    let ConnectionFailure { pid, address, hostname, since, reason, fix } = failure;
-    let subject = hostname.as_ref().map_or_else(|| pid.clone(), |hostname| format!("{pid} ({hostname})"));
+    let ConnectionFailure { address, hostname, since, reason, fix, .. } = failure;
+    let subject = hostname.as_ref().map_or_else(
+        || format!("agent or driver {address}"),
+        |hostname| format!("agent {address} ({hostname})"),
+    );
     let now = leader.queried_at.duration_since(UNIX_EPOCH).unwrap_or_default().as_secs_f64();
     let duration = time_span((now - since).max(0.0));
     let problem = format!("the leader has failed to connect to {address} for {duration}: {reason}");

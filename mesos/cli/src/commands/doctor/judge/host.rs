@@ -29,7 +29,16 @@ pub(crate) fn machine(machine: &Machine) -> Vec<Finding> {
         }
     }
     findings.extend(cgroups(machine));
+    match &machine.failing_units {
+        Ok(units) => findings.extend(units.iter().map(|unit| failing_unit(unit))),
+        Err(reason) => findings.push(Finding::unchecked(THIS_MACHINE, "the systemd units", reason, AS_ROOT)),
+    }
     findings
+}
+
+fn failing_unit(unit: &str) -> Finding {
+    let fix = format!("correct the error in 'journalctl -u {unit} -p err', and restart the unit");
+    Finding::error("unit-failing", THIS_MACHINE, format!("{unit} has failed or keeps restarting"), &fix)
 }
 
 fn work_dir(WorkDir { path, space }: &WorkDir) -> Option<Finding> {
