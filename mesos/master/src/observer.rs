@@ -104,6 +104,10 @@ impl Observer {
     /// Handles a broken link, after which the master may or may not consider the agent connected.
     pub(crate) fn link_broke(&mut self, connected: bool) {
         self.connected = connected;
+        self.report_if_never_responded();
+    }
+
+    fn report_if_never_responded(&self) {
         if !self.has_responded {
             let (agent, pid) = (self.agent.clone(), self.pid.clone());
             self.master.tell(move |master, cx| master.never_responded(cx, &agent, pid));
@@ -144,7 +148,8 @@ impl Observer {
     fn timed_out(&mut self, cx: &mut Context<Self>) {
         if self.waiting {
             self.timeouts += 1;
-            if self.connected {
+            self.report_if_never_responded();
+            if self.connected && self.has_responded {
                 let agent = self.agent.clone();
                 self.master.tell(move |master, cx| master.probe_silent_agent(cx, &agent));
             }
@@ -176,7 +181,10 @@ impl Process for Observer {
     fn initialize(&mut self, cx: &mut Context<Self>) {
         cx.install(|observer, _cx, from, _: PongSlaveMessage| {
             if from.address() == observer.pid.address() {
-                observer.has_responded = true;
+                if !std::mem::replace(&mut observer.has_responded, true) {
+                    let address = from.address();
+                    observer.master.tell(move |master, _cx| master.reachability.failures.responded(address));
+                }
                 observer.pong();
             }
         });

@@ -88,7 +88,7 @@ fn agent_that_advertises_the_port_of_another_program_is_reported_as_root() {
     let (mut connection, _) = other.accept().unwrap();
     connection.read_exact(&mut [0]).unwrap();
     drop(connection);
-    until("the warning", || network.shell().exits("agents", 0).stderr.find("without responding as an agent"));
+    until("the warning", || network.shell().exits("agents", 0).stderr.find("does not respond as an agent"));
 }
 
 #[test]
@@ -98,6 +98,8 @@ fn registered_agent_is_not_shown_as_usable_after_it_misses_a_ping_as_root() {
     let _master = network.master(0, &pings);
     let _agent = network.agent(1, 5051, MASTER, &["--hostname=far"]);
     network.until_agents(MASTER, 1);
+    // The task's updates follow the first pong on the same connection.
+    network.shell().output(&format!("run --master {MASTER} true"));
     network.lan.cut(0, 1);
     let listed =
         until("the warning", || Some(network.shell().exits("agents", 0)).filter(|it| !it.stderr.is_empty()));

@@ -25,7 +25,7 @@ pub(crate) enum Cause {
     /// The address leads to the agent with this description.
     #[error("that address leads to another agent, {0}")]
     OtherAgent(String),
-    #[error("the program there closed the connection without responding as an agent")]
+    #[error("the program there does not respond as an agent")]
     NotAnAgent,
 }
 
@@ -103,11 +103,20 @@ impl Failures {
             let has_moved = hostname.is_some()
                 && failure.hostname.as_deref() == hostname
                 && failed.port() == address.port();
-            // Another agent's registration at this address does not help the one that also claims it.
-            let is_other =
-                matches!(failure.cause, Cause::OtherAgent(_)) && failure.hostname.as_deref() != hostname;
-            !has_moved && (*failed != address || is_other)
+            let is_resolved = match failure.cause {
+                Cause::Connection(_) => true,
+                Cause::OtherAgent(_) => failure.hostname.as_deref() == hostname,
+                Cause::NotAnAgent => false,
+            };
+            if *failed == address { !is_resolved } else { !has_moved }
         });
+    }
+
+    /// Records that an agent at this address has responded to a ping.
+    pub(crate) fn responded(&mut self, address: SocketAddr) {
+        if self.0.get(&address).is_some_and(|failure| failure.cause == Cause::NotAnAgent) {
+            self.0.remove(&address);
+        }
     }
 
     pub(crate) fn all(&self) -> Vec<Failure> {

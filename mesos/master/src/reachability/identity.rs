@@ -88,7 +88,7 @@ impl MasterProcess {
         agents.find(|agent| agent.is_connected()).map(|agent| agent.info.hostname.as_str())
     }
 
-    /// Records that the connection to a new agent closed before its first pong.
+    /// Records that a new agent's connection closed, or a ping timed out, before its first pong.
     pub(crate) fn never_responded(&mut self, cx: &mut Context<Self>, id: &AgentId, pid: Upid) {
         let hostname = self.cluster.state().agent(id).map(|agent| agent.info.hostname.clone());
         self.connection_failed(cx, pid, hostname, Cause::NotAnAgent);
