@@ -100,6 +100,10 @@ fn run(
                 status.unwrap_or_else(|_| panic!("only {finished} tasks finished: {}", unfinished(&all)));
             let status = status.expect("the framework stopped early");
             let seen = all.entry(status.task_id.value.clone()).or_default();
+            // An agent resends an update whose acknowledgement is late.
+            if status.uuid.is_some() && seen.iter().any(|earlier| earlier.uuid == status.uuid) {
+                continue;
+            }
             let over = status.state() == TaskState::TaskFinished;
             seen.push(status);
             if over {
