@@ -98,7 +98,9 @@ fn revocable_tasks_are_preempted_when_the_machine_is_busy() {
     );
     let metrics = get_json(cluster.agent(0), "/metrics/snapshot");
     assert_eq!(metrics["slave/executors_preempted"], 1.0);
-    assert_eq!(metrics["slave/cpus_revocable_total"], 3.0);
+    until("an estimate that includes the resources of the preempted task", || {
+        (get_json(cluster.agent(0), "/metrics/snapshot")["slave/cpus_revocable_total"] == 3.0).then_some(())
+    });
 }
 
 #[test]
