@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use mesos_api::v1::{Volume, container_info, volume};
-use mesos_container::ContainerConfig;
+use mesos_containerizer_api::ContainerConfig;
 
 use crate::AgentFlags;
 

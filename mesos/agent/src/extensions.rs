@@ -2,7 +2,7 @@
 
 use mesos_api::v1::environment::{Variable, variable};
 use mesos_api::v1::{ContainerId, ExecutorInfo, FrameworkInfo};
-use mesos_container::ContainerConfig;
+use mesos_containerizer_api::ContainerConfig;
 
 use crate::process::Setup;
 

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use libprocess::{Context, Future, Node, Promise};
 use mesos_api::v1::volume::source::CsiVolume;
-use mesos_container::{CsiVolumes, CsiVolumesHandle};
+use mesos_containerizer_api::{CsiVolumes, CsiVolumesHandle};
 use mesos_resource_provider::{ExternalOptions, ExternalVolumes, StorageHost};
 
 use crate::claims::Host;

@@ -7,7 +7,7 @@ use std::time::{Duration, SystemTime};
 
 use libprocess::metrics::{Counter, Gauge};
 use libprocess::{Context, Future, Node, Pid, Process, Promise, Time};
-use mesos_container::StandaloneSandboxes;
+use mesos_containerizer_api::StandaloneSandboxes;
 use mesos_daemon::files::Files;
 use mesos_workload::Garbage;
 use mesos_workload::gc::{Schedule, max_age};

@@ -62,6 +62,6 @@ mod volumes;
 pub use agent::{Agent, AgentFailed};
 pub use error::StartError;
 pub use flags::{AgentFlags, IGNORED_FLAGS};
-pub use mesos_container::Helper;
+pub use mesos_containerizer_api::Helper;
 pub use mesos_workload::Program;
 pub use start::Parts;

@@ -1,6 +1,6 @@
 //! Container log configuration from `--container_logger` and `--modules`.
 
-use mesos_container::Logs;
+use mesos_containerizer_api::Logs;
 use mesos_modules::Catalogue;
 
 /// Returns the size limits and rotation settings for container logs: the logrotate logger's if it is

@@ -8,7 +8,7 @@ use libprocess::Logging;
 use libprocess::{Context, Process, Time, Timer, Upid};
 use mesos_api::v1::AgentId;
 use mesos_auth::Authorizer;
-use mesos_container::Containerizer;
+use mesos_containerizer_api::Containerizer;
 use mesos_coordination::{Leader, MasterDetector};
 use mesos_daemon::files::Files;
 use mesos_daemon::stream::EventStream;

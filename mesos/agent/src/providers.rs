@@ -8,7 +8,7 @@ use mesos_api::v1::{
     AgentId, ContainerId, CsiPluginContainerInfo, Resource, ResourceProviderId, ResourceProviderInfo,
     agent_info,
 };
-use mesos_container::{ContainerConfig, Containerizer};
+use mesos_containerizer_api::{ContainerConfig, Containerizer};
 use mesos_modules::{Catalogue, Extensions};
 use mesos_resource_provider::{
     Containers, DiskProfiles, LocalOptions, LocalProviders, Manager, ProfileSource, Report, storage,

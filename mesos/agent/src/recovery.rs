@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use libprocess::{Context, Node};
-use mesos_container::Containerizer;
+use mesos_containerizer_api::Containerizer;
 use mesos_updates::{Stream, TaskKey};
 use mesos_workload::compatible::Policy;
 use mesos_workload::paths::{RunId, id_of};
@@ -49,7 +49,7 @@ pub(crate) async fn recover(
     if !in_order {
         normalize_checkpoints(node, workload).await?;
     }
-    let containers = recovered.containers.into_iter().map(|container| mesos_container::Recovered {
+    let containers = recovered.containers.into_iter().map(|container| mesos_containerizer_api::Recovered {
         container_id: container.container,
         pid: container.pid,
         directory: container.directory,

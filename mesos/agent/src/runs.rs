@@ -7,8 +7,8 @@ use std::time::Duration;
 
 use libprocess::{Context, Future, FutureError};
 use mesos_api::v1::{ContainerId, Resource, TaskId};
-use mesos_container::Limits;
-use mesos_container::{ContainerConfig, ContainerError, Launched, Volume};
+use mesos_containerizer_api::Limits;
+use mesos_containerizer_api::{ContainerConfig, ContainerError, Launched, Volume};
 use mesos_workload::{File, Input, Launch, LaunchError, PrepareError, RunKey, Termination};
 use tracing::error;
 
@@ -243,7 +243,7 @@ impl AgentProcess {
 }
 
 /// Converts the containerizer's termination into the model's.
-fn to_model_termination(termination: mesos_container::Termination) -> Termination {
+fn to_model_termination(termination: mesos_containerizer_api::Termination) -> Termination {
     Termination {
         status: termination.status,
         state: termination.state,

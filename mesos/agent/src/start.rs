@@ -9,7 +9,7 @@ use std::sync::Arc;
 use libprocess::{Logging, Node, Pid, Upid};
 use mesos_access::{Action, Object};
 use mesos_auth::Authorizer;
-use mesos_container::{Containerizer, Helper, Logs};
+use mesos_containerizer_api::{Containerizer, Helper, Logs};
 use mesos_coordination::{LeaderCallback, MasterDetector};
 use mesos_daemon::files::{Access, Files};
 use mesos_daemon::logging::{self, Verbosity};

@@ -5,7 +5,7 @@ use mesos_api::internal::{StatusUpdate, StatusUpdateMessage};
 use mesos_api::v1::{
     ContainerId, ContainerStatus, ExecutorId, NetworkInfo, TaskResourceLimitation, TaskState, network_info,
 };
-use mesos_container::Termination;
+use mesos_containerizer_api::Termination;
 use mesos_workload::{Input, Phase};
 use tracing::debug;
 

@@ -2,7 +2,7 @@
 
 use mesos_api::v1::ResourceUsage;
 use mesos_api::v1::resource_usage::{Executor, executor::Task};
-use mesos_container::Containerizer;
+use mesos_containerizer_api::Containerizer;
 use mesos_workload::Workload;
 
 /// Returns the agent's total resources and each executor's allocation, with usage statistics for running

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use mesos_api::ext::v1::storage_volume::User;
 use mesos_api::v1::resource::disk_info::source::Type;
 use mesos_api::v1::{Resource, TaskId};
-use mesos_container::Volume;
+use mesos_containerizer_api::Volume;
 use mesos_workload::{Framework, Layout, Workload};
 
 /// The paths of the storage providers' volumes, by provider ID.

@@ -4,7 +4,7 @@ use libprocess::Pid;
 use libprocess::http::{Method, Request, Response};
 use mesos_access::{Action, Object};
 use mesos_api::json::v0;
-use mesos_container::{ContainerState, ContainerSummary};
+use mesos_containerizer_api::{ContainerState, ContainerSummary};
 use mesos_workload::paths::container_text;
 use serde_json::{Map, Value, json};
 

@@ -6,7 +6,7 @@ use libprocess::{Context, Upid};
 use mesos_access::{Action, Object};
 use mesos_api::v1::{ContainerId, Operation, Task, TaskInfo};
 use mesos_auth::Approvers;
-use mesos_container::Containerizer;
+use mesos_containerizer_api::Containerizer;
 use mesos_coordination::Leader;
 use mesos_resources::format::HasResources;
 use mesos_workload::{Executor, Framework, Workload};

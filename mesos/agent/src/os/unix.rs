@@ -16,8 +16,8 @@ pub(crate) use executor_socket::serve as serve_executor_socket;
 use libprocess::Node;
 pub(crate) use local_volumes::LocalVolumes;
 use mesos_api::v1::Resource;
-use mesos_container::{Containerizer, CsiVolumesHandle, Helper, Logs};
-pub(crate) use mesos_containerizer::remove_sandbox;
+use mesos_containerizer_api::{Containerizer, CsiVolumesHandle, Helper, Logs};
+pub(crate) use mesos_linux_containerizer::remove_sandbox;
 use mesos_modules::Extensions;
 pub(crate) use mesos_provisioner::{Backend, Provisioner};
 use tracing::warn;
@@ -42,7 +42,7 @@ pub(crate) fn default_runtime_dir() -> PathBuf {
 }
 
 pub(crate) fn default_volume_plugins_dir() -> String {
-    mesos_containerizer::IsolationOptions::default().docker_volume_plugins_dir
+    mesos_linux_containerizer::IsolationOptions::default().docker_volume_plugins_dir
 }
 
 /// Returns the host's boot ID.
@@ -61,7 +61,7 @@ pub(crate) async fn start_containerizer(
     extensions: &Extensions,
     csi_volumes: Option<CsiVolumesHandle>,
 ) -> Result<(Arc<dyn Containerizer>, Option<Provisioner>), StartError> {
-    let mut options = mesos_containerizer::Options::new(&flags.runtime_dir);
+    let mut options = mesos_linux_containerizer::Options::new(&flags.runtime_dir);
     options.isolation =
         isolation::isolation(node, flags, resources, &extensions.isolators, csi_volumes).await?;
     let provisioner = images::start(node, flags, &helper, &options.isolation).await?;
@@ -74,5 +74,5 @@ pub(crate) async fn start_containerizer(
     options.fetcher_cache = Some(cache);
     options.standalone_sandboxes = Some(gc::standalone_sandboxes(flags));
     options.cleanup_interval = flags.disk_watch_interval;
-    Ok((mesos_containerizer::start(node, options), provisioner))
+    Ok((mesos_linux_containerizer::start(node, options), provisioner))
 }

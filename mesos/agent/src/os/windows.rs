@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use libprocess::{Future, Node};
 use mesos_api::v1::Resource;
-use mesos_container::{Containerizer, CsiVolumesHandle, Helper, Logs};
+use mesos_containerizer_api::{Containerizer, CsiVolumesHandle, Helper, Logs};
 use mesos_images::{ImageSummary, Prune, PruneReport};
 use mesos_modules::Extensions;
 use mesos_resource_provider::LocalProviders;
@@ -104,7 +104,7 @@ pub(crate) async fn start_containerizer(
     let isolation = flags.isolation.parse().map_err(invalid("isolation"))?;
     let (fetcher, cache) = fetcher::prepare(node, flags).await?;
     let standalone_sandboxes = Some((gc::standalone_sandboxes(flags), flags.disk_watch_interval));
-    let options = mesos_job_containerizer::Options {
+    let options = mesos_windows_containerizer::Options {
         isolation,
         fetcher,
         fetcher_cache: Some(cache),
@@ -112,7 +112,7 @@ pub(crate) async fn start_containerizer(
         helper,
         standalone_sandboxes,
     };
-    Ok((mesos_job_containerizer::start(node, options), None))
+    Ok((mesos_windows_containerizer::start(node, options), None))
 }
 
 pub(crate) async fn compose_with_docker(

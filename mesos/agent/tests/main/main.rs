@@ -19,7 +19,7 @@ mod v0_executors;
 use std::process::ExitCode;
 
 fn main() -> ExitCode {
-    mesos_testing::main(mesos_containerizer::launch_main, || {
+    mesos_testing::main(mesos_linux_containerizer::launch_main, || {
         [
             registration::tests(),
             leader_changes::tests(),

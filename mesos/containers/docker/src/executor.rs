@@ -16,8 +16,8 @@ use futures::{FutureExt, TryFutureExt};
 use mesos_api::v1::TaskInfo;
 use mesos_api::v1::task_status::Reason;
 use mesos_checks::Checks;
-use mesos_containerizer::ProxyProcess;
 use mesos_executor::command::{Runtime, Started};
+use mesos_linux_containerizer::ProxyProcess;
 
 use crate::translate::{Plan, command, responses};
 use checks::ContainerCheckRunner;

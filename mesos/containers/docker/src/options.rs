@@ -5,8 +5,8 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use mesos_api::internal::container_dns_info::DockerInfo;
-use mesos_containerizer::Helper;
 use mesos_images::Credentials;
+use mesos_linux_containerizer::Helper;
 
 use crate::engine::Engine;
 

@@ -17,8 +17,8 @@ pub(crate) use limits::Limits;
 use mesos_api::v1::ContainerInfo;
 use mesos_api::v1::resource::disk_info;
 use mesos_api::v1::volume::source;
-use mesos_containerizer::ContainerConfig;
 use mesos_images::{ImageName, Login, Source};
+use mesos_linux_containerizer::ContainerConfig;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 

@@ -34,10 +34,10 @@ pub const LAYERS: [&[&str]; 13] = [
         "mesos-modules",
         "mesos-csi",
     ],
-    &["mesos-container"],
+    &["mesos-containerizer-api"],
     &[
-        "mesos-containerizer",
-        "mesos-job-containerizer",
+        "mesos-linux-containerizer",
+        "mesos-windows-containerizer",
         "mesos-csi-plugin",
         "mesos-executor",
         "mesos-resource-provider",

@@ -2,6 +2,6 @@
 
 use std::process::ExitCode;
 
-pub(crate) use mesos_job_containerizer::launch_main;
+pub(crate) use mesos_windows_containerizer::launch_main;
 
 pub(crate) const DOCKER_EXECUTOR_MAIN: Option<fn() -> ExitCode> = None;

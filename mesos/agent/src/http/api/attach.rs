@@ -11,7 +11,7 @@ use mesos_api::v1::agent::call::{Type, attach_container_input};
 use mesos_api::v1::agent::process_io::{self, Control, Data, control, data};
 use mesos_api::v1::agent::{Call, ProcessIo};
 use mesos_api::v1::{ContainerId, DurationInfo};
-use mesos_container::{
+use mesos_containerizer_api::{
     AttachError, Attachment, ContainerClass, ContainerConfig, ContainerError, ContainerInput,
     ContainerOutput, Containerizer, Output, WindowSize,
 };

@@ -7,7 +7,7 @@ use mesos_api::v1::agent::call::{GetContainers, Type};
 use mesos_api::v1::agent::response::{self, WaitContainer, WaitNestedContainer};
 use mesos_api::v1::agent::{Call, Response as Message};
 use mesos_api::v1::{CommandInfo, ContainerId, ContainerInfo, Resource, TaskInfo, TaskResourceLimitation};
-use mesos_container::{ContainerConfig, ContainerError, Launched, Signal, Termination};
+use mesos_containerizer_api::{ContainerConfig, ContainerError, Launched, Signal, Termination};
 use mesos_resources::ResourceLimits;
 use mesos_resources::Resources;
 use mesos_workload::paths::container_text;

@@ -11,7 +11,7 @@ use crate::{AgentFlags, StartError};
 /// Fails if such executors exist: they cannot be recovered, and recovery would kill them.
 pub(crate) async fn require_drained(node: &Node, flags: &AgentFlags) -> Result<(), StartError> {
     let (runtime_dir, layout) = (flags.runtime_dir.clone(), Layout::new(&flags.work_dir));
-    let find = move || mesos_containerizer::apache_mesos_processes(&runtime_dir, pid_files(&layout));
+    let find = move || mesos_linux_containerizer::apache_mesos_processes(&runtime_dir, pid_files(&layout));
     let found = node.run_blocking(find).await.map_err(|error| error.to_string());
     let pids =
         found.and_then(|found| found.map_err(|error| error.to_string())).map_err(invalid("runtime_dir"))?;

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use libprocess::Node;
-use mesos_containerizer::{Containerizer, Helper};
+use mesos_linux_containerizer::{Containerizer, Helper};
 
 use crate::error::{StartError, invalid};
 use crate::flags::AgentFlags;

@@ -1,9 +1,9 @@
 //! Setup of the image provisioner.
 
 use libprocess::Node;
-use mesos_containerizer::{Helper, Isolation};
 use mesos_images::Registries;
 use mesos_images::gc::GcConfig;
+use mesos_linux_containerizer::{Helper, Isolation};
 use mesos_provisioner::{Options, Provisioner, Puller};
 
 use crate::error::{StartError, invalid};
@@ -48,7 +48,7 @@ pub(crate) async fn start(
 /// Returns the command that pulls images. The container helper binary also serves as the puller.
 fn puller(helper: &Helper) -> Puller {
     let mut arguments = helper.arguments.clone();
-    arguments.push(mesos_containerizer::PULL.to_owned());
+    arguments.push(mesos_linux_containerizer::PULL.to_owned());
     Puller { program: helper.program.clone(), arguments }
 }
 

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use libprocess::Node;
 use mesos_api::v1::Resource;
-use mesos_containerizer::{CsiVolumesHandle, Isolation, IsolationOptions, PortRange};
+use mesos_linux_containerizer::{CsiVolumesHandle, Isolation, IsolationOptions, PortRange};
 use mesos_modules::{Extension, Isolator};
 use mesos_resources::Resources;
 

@@ -7,7 +7,7 @@ use std::time::Duration;
 use futures::{StreamExt, stream};
 use libprocess::{Context, Future, FutureError, Process, Promise};
 use mesos_api::v1::{CommandInfo, ContainerId, Resource, ResourceStatistics, container_info};
-use mesos_containerizer::{
+use mesos_linux_containerizer::{
     ContainerConfig, ContainerError, ContainerSummary, Containerizer, Launched, Recovered, Termination,
     Volume,
 };
@@ -49,7 +49,7 @@ impl DockerProcess {
         self.live.get(&id.value).filter(|_| id.parent.is_none())
     }
 
-    fn insert(&mut self, id: &ContainerId, resources: &[Resource], limits: mesos_container::Limits) {
+    fn insert(&mut self, id: &ContainerId, resources: &[Resource], limits: mesos_containerizer_api::Limits) {
         let limits = Limits::new(resources, limits, self.options.enable_cfs);
         self.live.entry(id.value.clone()).or_insert_with(|| Resizer::new(limits));
     }
@@ -159,7 +159,7 @@ impl DockerProcess {
         cx: &Context<Self>,
         id: &ContainerId,
         resources: Vec<Resource>,
-        limits: mesos_container::Limits,
+        limits: mesos_containerizer_api::Limits,
         volumes: BTreeSet<Volume>,
     ) -> Future<()> {
         let Some(resizer) = self.get(id) else { return self.mesos.update(id, resources, limits, volumes) };

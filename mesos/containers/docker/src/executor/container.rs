@@ -4,7 +4,7 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use mesos_containerizer::ProxyProcess;
+use mesos_linux_containerizer::ProxyProcess;
 use nix::sys::signal::Signal;
 use nix::unistd::geteuid;
 use serde_json::Value;

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use mesos_api::v1::CommandInfo;
 use mesos_api::v1::container_info::docker_info::Network;
 use mesos_api::v1::environment::{Variable, variable};
-use mesos_containerizer::ContainerConfig;
+use mesos_linux_containerizer::ContainerConfig;
 use serde_json::{Value, json};
 
 use crate::Options;

@@ -32,7 +32,11 @@ pub(super) fn sum(resources: &[Resource], name: &str) -> Option<f64> {
 }
 
 impl Limits {
-    pub(crate) fn new(resources: &[Resource], limits: mesos_container::Limits, enable_cfs: bool) -> Self {
+    pub(crate) fn new(
+        resources: &[Resource],
+        limits: mesos_containerizer_api::Limits,
+        enable_cfs: bool,
+    ) -> Self {
         let cpus = sum(resources, "cpus");
         let unlimited_cpus = limits.cpus != limits.finite().cpus;
         let reservation = sum(resources, "mem").map(|mem| ((mem * MEGABYTE) as i64).max(MEMORY_MIN));

@@ -3,7 +3,7 @@
 use mesos_api::v1::network_info::{IpAddress, Protocol};
 use mesos_api::v1::task_status::Reason;
 use mesos_api::v1::{ContainerStatus, NetworkInfo, Resource, ResourceStatistics, TaskState, value};
-use mesos_containerizer::Termination;
+use mesos_linux_containerizer::Termination;
 use serde_json::Value;
 
 use super::NAME_PREFIX;

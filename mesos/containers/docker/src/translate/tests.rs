@@ -1,6 +1,6 @@
 use mesos_api::json::from_value;
 use mesos_api::v1::Resource;
-use mesos_containerizer::Volume;
+use mesos_linux_containerizer::Volume;
 
 use super::*;
 

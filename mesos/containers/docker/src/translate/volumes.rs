@@ -6,7 +6,7 @@ use std::path::{Component, Path, PathBuf};
 use mesos_api::v1::volume::source::{Type, sandbox_path};
 use mesos_api::v1::volume::{Mode, Source};
 use mesos_api::v1::{ContainerInfo, Parameter, Volume, mount_propagation};
-use mesos_containerizer::ContainerConfig;
+use mesos_linux_containerizer::ContainerConfig;
 use serde_json::{Value, json};
 
 use super::push;

@@ -11,7 +11,7 @@ use mesos_api::internal::{
     StatusUpdate, StatusUpdateAcknowledgementMessage, StatusUpdateMessage,
 };
 use mesos_api::v1::{AgentId, ExecutorId, FrameworkId, TaskId, TaskInfo, TaskState, TaskStatus};
-use mesos_containerizer::Termination;
+use mesos_linux_containerizer::Termination;
 
 use crate::containers::Machine;
 use crate::ledger::SharedLedger;

@@ -1,0 +1,259 @@
+//! `network/cni`: gives a container that names a network its own network namespace, configured by Container
+//! Network Interface (CNI) plugins.
+
+mod config;
+mod plugin;
+mod resolver;
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use config::Network;
+use mesos_api::internal::container_dns_info::MesosInfo;
+use mesos_api::v1::network_info::{IpAddress, PortMapping, Protocol};
+use mesos_api::v1::{ContainerStatus, NetworkInfo};
+use mesos_containerizer_api::Id;
+use mesos_linux::mounts::unmount;
+use mesos_linux::namespaces::{Namespace, create_persistent_network, is_namespace};
+use plugin::{Call, Plugins};
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+
+use crate::isolation::IsolationOptions;
+use crate::isolator::pending_cleanups::{PendingCleanups, Releaser};
+use crate::isolator::{BoxError, Isolator, Launch, Subject};
+use crate::launch_info::{LaunchInfo, Mount, RootedPath};
+use crate::runtime::{ContainerDir, RuntimeDir};
+
+/// Files in a container's runtime directory: the mount that pins its network namespace, and the list of
+/// joined networks.
+const NAMESPACE: &str = "netns";
+const JOINED: &str = "networks";
+
+/// Files in the runtime directory that are mounted into `/etc`.
+const HOSTS: &str = "hosts";
+const HOSTNAME: &str = "hostname";
+const RESOLVER: &str = "resolv.conf";
+
+struct Cni {
+    pending_cleanups: PendingCleanups<Plugins>,
+    config_dir: PathBuf,
+    default_dns: Vec<MesosInfo>,
+}
+
+/// A network that a container has joined.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+struct Joined {
+    /// The configuration at the time of joining, which is also used to leave the network.
+    network: Network,
+    interface: String,
+    mappings: Value,
+    /// The container's `NetworkInfo`. It is null in the checkpoints of earlier versions.
+    #[serde(default)]
+    info: Value,
+    result: Value,
+}
+
+pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, BoxError> {
+    if !options.uses("filesystem/linux") {
+        return Err("filesystem/linux is required: add it to --isolation".into());
+    }
+    let (Some(config_dir), Some(plugins_dir)) =
+        (&options.network_cni_config_dir, &options.network_cni_plugins_dir)
+    else {
+        return Err("--network_cni_config_dir and --network_cni_plugins_dir are required".into());
+    };
+    let plugins = Plugins::new(plugins_dir)?;
+    let (networks, skipped) = config::read(config_dir)?;
+    skipped.iter().for_each(|problem| tracing::warn!("skipping {problem}"));
+    for network in networks {
+        plugins.check(&network)?;
+    }
+    Ok(Box::new(Cni {
+        pending_cleanups: PendingCleanups::new(options, "cni", plugins),
+        config_dir: config_dir.clone(),
+        default_dns: options.default_dns.clone(),
+    }))
+}
+
+/// Returns whether a container has its own network namespace.
+pub(super) fn has_network(subject: &Subject) -> bool {
+    subject.root.file(NAMESPACE).exists()
+}
+
+impl Cni {
+    fn join(&self, launch: &Launch<'_>, named: &[&NetworkInfo]) -> Result<Vec<Joined>, BoxError> {
+        let directory = &launch.subject.directory;
+        let namespace = directory.file(NAMESPACE);
+        self.pending_cleanups.open(launch.subject)?;
+        create_persistent_network(&namespace)?;
+        let (networks, skipped) = config::read(&self.config_dir)?;
+        let mut joined = Vec::new();
+        for (index, info) in named.iter().enumerate() {
+            let name = info.name();
+            let network = networks.iter().find(|network| network.name == name).ok_or_else(|| {
+                let known: Vec<&str> = networks.iter().map(|network| network.name.as_str()).collect();
+                let skipped: String = skipped.iter().flat_map(|problem| ["; skipped ", problem]).collect();
+                format!(
+                    "unknown network '{name}' in {}: expected one of {}{skipped}",
+                    self.config_dir.display(),
+                    known.join(", ")
+                )
+            })?;
+            let mappings = info.port_mappings.iter().map(mapping).collect();
+            let entry = Joined {
+                network: network.clone(),
+                interface: format!("eth{index}"),
+                mappings,
+                info: mesos_api::json::to_value(*info),
+                result: Value::Null,
+            };
+            // Checkpoint first, so that the container is detached even after a failure or crash.
+            joined.push(entry);
+            self.pending_cleanups.checkpoint(&launch.subject.id, &joined)?;
+            let Some(entry) = joined.last_mut() else { continue };
+            entry.result = self
+                .pending_cleanups
+                .releaser
+                .add(&call(&launch.subject.id.to_string(), &namespace, entry), network)?;
+            self.pending_cleanups.checkpoint(&launch.subject.id, &joined)?;
+        }
+        directory.write_json(JOINED, &joined)?;
+        Ok(joined)
+    }
+
+    /// Writes the container's `hosts`, `hostname` and `resolv.conf` files.
+    fn name(&self, launch: &Launch<'_>, joined: &[Joined]) -> Result<(), BoxError> {
+        let directory = &launch.subject.directory;
+        let hostname = launch.config.container.as_ref().and_then(|container| container.hostname.clone());
+        let own = launch.subject.id.names().last().map(String::as_str).unwrap_or_default();
+        // Truncate to a hostname length that the kernel accepts.
+        let hostname = hostname.unwrap_or_else(|| own.chars().take(63).collect());
+        let addresses = joined.iter().flat_map(|joined| addresses(&joined.result));
+        let lines = addresses.map(|(_, address)| format!("{address} {hostname}\n")).collect::<String>();
+        let hosts = format!("127.0.0.1 localhost\n::1 localhost ip6-localhost ip6-loopback\n{lines}");
+        let dns: Vec<_> = joined.iter().map(|it| (it.network.name.as_str(), &it.result["dns"])).collect();
+        let resolver = resolver::contents(&dns, &self.default_dns).map(|text| (RESOLVER, text));
+        for (name, text) in [(HOSTS, hosts), (HOSTNAME, hostname)].into_iter().chain(resolver) {
+            directory.write(name, &text)?;
+            let mode = std::os::unix::fs::PermissionsExt::from_mode(0o644);
+            fs::set_permissions(directory.file(name), mode)?;
+        }
+        Ok(())
+    }
+}
+
+impl Releaser for Plugins {
+    type Resource = Joined;
+
+    fn release(&self, id: &Id, directory: &ContainerDir, joined: &Joined) -> Result<(), BoxError> {
+        // After a crash this may be a regular file. Plugins reject that, but accept an empty path.
+        let namespace = Some(directory.file(NAMESPACE)).filter(|path| is_namespace(path)).unwrap_or_default();
+        self.remove(&call(&id.to_string(), &namespace, joined), &joined.network, &joined.result)
+    }
+}
+
+/// Gives a container the hostname and name resolution files of the container that joined the networks, which
+/// may be the same one.
+fn mount_network_files(joined: &ContainerDir, info: &mut LaunchInfo) -> Result<(), BoxError> {
+    for name in [HOSTS, HOSTNAME, RESOLVER] {
+        let (from, to) = (joined.file(name), Path::new("/etc").join(name));
+        if from.exists() && (info.rootfs.is_some() || to.exists()) {
+            let to = RootedPath::new(info.root(), to);
+            info.mounts.push(Mount::Bind { from: RootedPath::at(from), to, read_only: true, make: true });
+        }
+    }
+    info.create.push(Namespace::Uts);
+    info.hostname = joined.read(HOSTNAME)?;
+    Ok(())
+}
+
+fn call(container: &str, namespace: &Path, joined: &Joined) -> Call {
+    Call {
+        // Plugins key their per-container state by this ID.
+        container: container.to_owned(),
+        namespace: namespace.to_owned(),
+        interface: joined.interface.clone(),
+        mappings: joined.mappings.clone(),
+        info: joined.info.clone(),
+    }
+}
+
+fn mapping(mapping: &PortMapping) -> Value {
+    let protocol = mapping.protocol.as_deref().unwrap_or("tcp").to_ascii_lowercase();
+    json!({ "hostPort": mapping.host_port, "containerPort": mapping.container_port, "protocol": protocol })
+}
+
+/// Extracts the addresses from a result of any CNI version.
+fn addresses(result: &Value) -> Vec<(Protocol, String)> {
+    let new = result["ips"].as_array().into_iter().flatten().map(|ip| &ip["address"]);
+    let old = ["ip4", "ip6"].into_iter().map(|version| &result[version]["ip"]);
+    let address = |value: &Value| {
+        let address = value.as_str()?.split('/').next()?.to_owned();
+        Some((if address.contains(':') { Protocol::IPv6 } else { Protocol::IPv4 }, address))
+    };
+    new.chain(old).filter_map(address).collect()
+}
+
+impl Isolator for Cni {
+    fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), BoxError> {
+        let infos = launch.config.container.iter().flat_map(|container| &container.network_infos);
+        let named: Vec<&NetworkInfo> = infos.filter(|info| info.name.is_some()).collect();
+        if !named.is_empty() {
+            if !launch.subject.id.is_root() {
+                return Err("a nested container shares its parent's network and cannot join another".into());
+            }
+            let joined = self.join(launch, &named)?;
+            self.name(launch, &joined)?;
+        }
+        if has_network(launch.subject) {
+            info.enter.push((Namespace::Network, launch.subject.root.file(NAMESPACE)));
+            // The agent's address does not exist in this namespace.
+            info.environment.insert("LIBPROCESS_IP".to_owned(), "0.0.0.0".to_owned());
+            mount_network_files(&launch.subject.root, info)?;
+        }
+        Ok(())
+    }
+
+    fn status(&self, subject: &Subject, status: &mut ContainerStatus) -> Result<(), BoxError> {
+        let joined: Vec<Joined> = subject.root.read_json(JOINED)?.unwrap_or_default();
+        status.network_infos.extend(joined.iter().map(|joined| {
+            let addresses = addresses(&joined.result).into_iter();
+            let ip_addresses = addresses.map(|(protocol, address)| IpAddress {
+                protocol: Some(protocol as i32),
+                ip_address: Some(address),
+            });
+            let requested = mesos_api::json::from_value(&joined.info).unwrap_or_default();
+            let name = Some(joined.network.name.clone());
+            NetworkInfo { name, ip_addresses: ip_addresses.collect(), ..requested }
+        }));
+        Ok(())
+    }
+
+    fn cleanup(&self, subject: &Subject) -> Result<(), BoxError> {
+        if !subject.id.is_root() {
+            return Ok(());
+        }
+        let left = self.pending_cleanups.close(subject);
+        unmount(&subject.directory.file(NAMESPACE))?;
+        left
+    }
+
+    fn retry_cleanup(&self, runtime: &RuntimeDir) -> Result<(), BoxError> {
+        self.pending_cleanups.release_due(runtime)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn addresses_are_found_in_results_of_all_versions() {
+        let new = json!({"ips": [{"address": "10.1.0.2/16"}, {"address": "fd00::2/64"}], "dns": {}});
+        let old = json!({"ip4": {"ip": "10.2.0.2/16"}});
+        let expected = [(Protocol::IPv4, "10.1.0.2".to_owned()), (Protocol::IPv6, "fd00::2".to_owned())];
+        assert_eq!(addresses(&new), expected);
+        assert_eq!(addresses(&old), [(Protocol::IPv4, "10.2.0.2".to_owned())]);
+    }
+}

@@ -1,0 +1,136 @@
+//! Resource and volume updates of running containers.
+
+use std::collections::BTreeSet;
+use std::path::PathBuf;
+
+use libprocess::{Context, Future, Promise};
+use mesos_api::v1;
+use mesos_containerizer_api::Id;
+use mesos_containerizer_api::Limits;
+use tracing::warn;
+
+use super::{Container, ContainerizerProcess, HelperState, State};
+use crate::isolator::Subject;
+use crate::runtime::{ContainerDir, Record};
+use crate::volumes::VolumeChange;
+use crate::{ContainerError, Volume};
+
+/// The progress of applying the resources and volumes in a container's record.
+#[derive(Debug, Default)]
+pub(super) struct Update {
+    /// The volumes that are known to be present in the sandbox.
+    linked: BTreeSet<Volume>,
+    /// Whether an update is in progress.
+    busy: bool,
+    /// The requests that have arrived since the last update started.
+    waiting: Vec<Promise<()>>,
+}
+
+impl Update {
+    /// Creates the state of a container that already matches its record.
+    pub(super) fn done(record: &Record) -> Self {
+        Self { linked: record.volumes.clone(), ..Self::default() }
+    }
+
+    /// Fails the pending updates because the container no longer exists.
+    pub(super) fn fail_pending(self, id: &Id) {
+        for promise in self.waiting {
+            promise.fail(ContainerError::Unknown { id: id.to_string() });
+        }
+    }
+}
+
+impl ContainerizerProcess {
+    pub(crate) fn update(
+        &mut self,
+        cx: &mut Context<Self>,
+        id: &v1::ContainerId,
+        resources: &[v1::Resource],
+        limits: Limits,
+        volumes: BTreeSet<Volume>,
+    ) -> Future<()> {
+        let found = Id::new(id).ok().filter(Id::is_root);
+        let Some((id, container)) = found.and_then(|id| Some((id.clone(), self.containers.get_mut(&id)?)))
+        else {
+            return Future::failed(ContainerError::Unknown { id: id.to_string() });
+        };
+        container.record.resources = resources.to_vec().into();
+        container.record.limits = limits;
+        container.record.volumes = volumes;
+        let promise = Promise::new();
+        let updated = promise.future();
+        container.update.waiting.push(promise);
+        self.advance_update(cx, &id);
+        updated
+    }
+
+    /// Applies the latest requested state on behalf of all waiting callers, unless an update is in progress.
+    pub(super) fn advance_update(&mut self, cx: &mut Context<Self>, id: &Id) {
+        let used = self.volumes_used_by_others(id);
+        let Some(container) = self.containers.get_mut(id) else { return };
+        let Container { record, update, helper, state, .. } = container;
+        // The sandbox is not ready until the helper has started, nor are the mounts until the command runs.
+        let needs_mounts = record.rootfs.is_some() || record.read_only_volumes().next().is_some();
+        let is_early =
+            *helper == HelperState::Starting || (needs_mounts && matches!(state, State::Launching(_)));
+        if is_early || update.busy || update.waiting.is_empty() {
+            return;
+        }
+        update.busy = true;
+        let promises = std::mem::take(&mut update.waiting);
+        let change = VolumeChange::new(&update.linked, &record.volumes, &used);
+        let (id, record, directory) = (id.clone(), record.clone(), self.runtime.container(id));
+        let subject = Subject::new(&self.runtime, &id, record.clone());
+        let isolation = self.options.isolation.clone();
+        let work = move || {
+            let applied = match record.rootfs {
+                // An external runtime's mounts are fixed until the container terminates.
+                _ if record.stand_in && change.adds() => Err(ContainerError::Update {
+                    id: subject.id.to_string(),
+                    problem: "volumes cannot be added to a running Docker container".to_owned(),
+                }),
+                _ if record.stand_in => Ok(()),
+                None => change.apply(&record.directory, record.user.as_deref()),
+                Some(_) => change.mount(&subject),
+            };
+            let applied = applied.and_then(|()| isolation.update(&subject));
+            // Checkpoint only after success, so that a missing symlink is not considered present after a
+            // crash.
+            if applied.is_ok()
+                && let Err(error) = directory.write_json(ContainerDir::CONFIG, &record)
+            {
+                warn!(
+                    directory = %directory.path().display(), %error,
+                    "failed to checkpoint the container's resources"
+                );
+            }
+            applied.map(|()| record.volumes)
+        };
+        cx.run_blocking(work, move |p, cx, applied| {
+            let problem = applied.as_ref().err().map(ToString::to_string);
+            if let Some(container) = p.containers.get_mut(&id) {
+                container.update.busy = false;
+                if let Ok(linked) = applied {
+                    container.update.linked = linked;
+                }
+            }
+            for promise in promises {
+                match &problem {
+                    None => promise.set(()),
+                    Some(problem) => {
+                        let (id, problem) = (id.to_string(), problem.clone());
+                        promise.fail(ContainerError::Update { id, problem });
+                    }
+                }
+            }
+            p.advance_update(cx, &id);
+        });
+    }
+
+    /// Returns the volume directories used by all other containers.
+    pub(super) fn volumes_used_by_others(&self, id: &Id) -> BTreeSet<PathBuf> {
+        let others = self.containers.iter().filter(|(other, _)| *other != id);
+        let volumes = others.flat_map(|(_, container)| &container.record.volumes);
+        volumes.map(|volume| volume.directory.clone()).collect()
+    }
+}

@@ -1,0 +1,58 @@
+//! Removes the sandboxes of terminated containers, on request and periodically.
+
+use libprocess::{Context, Future, Promise};
+use mesos_containerizer_api::{ContainerError, Id};
+use tracing::warn;
+
+use super::{ContainerizerProcess, sandbox_in};
+use crate::launch::file_error;
+
+impl ContainerizerProcess {
+    pub(crate) fn remove(&mut self, cx: &mut Context<Self>, id: Id) -> Result<Future<()>, ContainerError> {
+        if self.containers.contains_key(&id) {
+            return Err(ContainerError::Running { id: id.to_string() });
+        }
+        // A sandbox also remains after a failed launch or an agent restart.
+        let directory = match id.parent() {
+            Some(parent) => {
+                self.containers.get(&parent).map(|parent| parent.launch.log_directory.join("containers"))
+            }
+            None => {
+                self.options.standalone_sandboxes.as_ref().map(|(sandboxes, _)| sandboxes.directory.clone())
+            }
+        };
+        let known = self.terminated.remove(&id).and_then(|terminated| terminated.sandbox);
+        self.terminated.retain(|other, _| !other.is_within(&id));
+        let sandbox = known.or(directory.map(|directory| sandbox_in(&directory, &id)));
+        let Some(sandbox) = sandbox.filter(|_| self.removing.insert(id.clone())) else {
+            return Ok(Future::ready(()));
+        };
+        let (promise, removed) = Promise::pair();
+        let remove = move || stout::fs::remove_dir(&sandbox).map_err(file_error("remove", &sandbox));
+        cx.run_blocking(remove, move |p, _, result| {
+            p.removing.remove(&id);
+            match result {
+                Ok(()) => promise.set(()),
+                Err(error) => {
+                    warn!(container = %id, %error, "failed to remove sandbox");
+                    promise.fail(error);
+                }
+            }
+        });
+        Ok(removed)
+    }
+
+    /// Garbage collects expired standalone containers, now and periodically.
+    pub(super) fn collect_sandboxes(&mut self, cx: &mut Context<Self>) {
+        let Some((sandboxes, interval)) = self.options.standalone_sandboxes.clone() else { return };
+        let live: Vec<Id> = self.containers.keys().cloned().collect();
+        cx.run_blocking(
+            move || sandboxes.expired(&live),
+            move |p, cx, expired| {
+                // This fails for a container that has been relaunched since the scan.
+                expired.into_iter().for_each(|id| drop(p.remove(cx, id)));
+                cx.delay(interval, Self::collect_sandboxes);
+            },
+        );
+    }
+}
