@@ -123,6 +123,34 @@ fn small_cluster_survives_a_crash_of_its_master() {
     });
 }
 
+/// The agent restarts once per ping interval and is down for half of it, so at one of the offsets it misses
+/// every ping. Mesos resets the count of missed pings only on a pong, and marks such an agent unreachable.
+#[test]
+fn agent_that_reregisters_between_missed_pings_stays_reachable() {
+    let ping_interval = mesos_master::Flags::default().agent_ping_timeout;
+    for offset in [0, 1, 2] {
+        check(0..2, |sim| {
+            let cluster = Cluster::new(sim, small());
+            cluster.all().into_iter().for_each(|id| sim.start(id));
+            cluster.run_until(sim, checks::fully_recovered);
+            cluster.run_for(sim, ping_interval * offset / 3);
+            let agent = cluster.agents[0];
+            for _ in 0..6 {
+                sim.crash(agent);
+                for _ in 0..2 {
+                    sim.run_for(ping_interval / 2);
+                    let state = checks::leader_state(sim, &cluster).expect("the master is up");
+                    assert!(state.unreachable_agents.is_empty(), "the agent was marked unreachable");
+                    if !sim.is_up(agent) {
+                        sim.start(agent);
+                    }
+                }
+            }
+            settle(sim, &cluster);
+        });
+    }
+}
+
 #[test]
 fn cluster_survives_the_faults_of_200_seeds() {
     sweep(0..200, |sim| survive(sim, large(), 12));
