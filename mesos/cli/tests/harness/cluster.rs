@@ -60,7 +60,7 @@ impl Cluster {
             agents,
             scratch,
         };
-        cluster.until_agents(cluster.agents.len());
+        cluster.until_registered();
         cluster
     }
 
@@ -85,7 +85,7 @@ impl Cluster {
         for _ in 0..agents {
             cluster.add_agent(agent_flags);
         }
-        cluster.until_agents(agents);
+        cluster.until_registered();
         cluster
     }
 
@@ -165,6 +165,17 @@ impl Cluster {
         until("the containers to be removed", || {
             (std::fs::read_dir(&containers).ok()?.count() == 0).then_some(())
         });
+    }
+
+    /// Waits until all agents are registered. An agent learns its ID after the master has admitted it.
+    fn until_registered(&self) {
+        self.until_agents(self.agents.len());
+        for agent in &self.agents {
+            until("an agent to learn its ID", || {
+                let response = get(agent, "/metrics/snapshot");
+                (response.status == 200 && response.json()["slave/registered"] == 1.0).then_some(())
+            });
+        }
     }
 
     fn until_master(&mut self) {
