@@ -11,7 +11,7 @@ use mesos_api::recordio;
 use mesos_api::v1::{self, FrameworkInfo, TaskInfo, executor};
 use mesos_coordination::StandaloneDetector;
 use mesos_resources::Resources;
-use mesos_testing::Leftovers;
+use mesos_testing::{CgroupRoot, Leftovers};
 pub(crate) use mesos_testing::{LAUNCH, processes_with, tests};
 use tempfile::TempDir;
 
@@ -24,6 +24,7 @@ const TEST_TIMEOUT: Duration = Duration::from_secs(60);
 
 pub(crate) struct Fixture {
     pub(crate) directory: TempDir,
+    pub(crate) cgroups_root: String,
     pub(crate) clock: Clock,
     pub(crate) node: Node,
     pub(crate) master_node: Node,
@@ -46,21 +47,22 @@ fn run_with<T: Future<Output = ()>>(clock: Clock, test: impl FnOnce(Fixture) -> 
         .with_writer(std::io::stderr)
         .try_init();
     let directory = TempDir::new().unwrap();
+    let cgroups = CgroupRoot::of(directory.path());
     let _guard = Leftovers(directory.path().display().to_string());
     let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(2).enable_all().build().unwrap();
     runtime.block_on(async {
-        let fixture = Fixture::start(clock, directory).await;
+        let fixture = Fixture::start(clock, directory, cgroups.name()).await;
         tokio::time::timeout(TEST_TIMEOUT, test(fixture)).await.expect("the test timed out");
     });
 }
 
 impl Fixture {
-    async fn start(clock: Clock, directory: TempDir) -> Self {
+    async fn start(clock: Clock, directory: TempDir, cgroups_root: String) -> Self {
         let builder = || Node::builder().clock(clock.clone());
         let node = Agent::prepare(builder()).start().await.unwrap();
         let master_node = builder().delegate("master").start().await.unwrap();
         let master = Master::start(&master_node);
-        Fixture { directory, clock, node, master_node, master }
+        Fixture { directory, cgroups_root, clock, node, master_node, master }
     }
 
     /// Simulates a crash: shuts down the agent's node and starts a new one at the same address.
@@ -82,6 +84,7 @@ impl Fixture {
             work_dir: self.directory.path().join("work"),
             runtime_dir: self.directory.path().join("run"),
             resources: Some("cpus:2;mem:1024;disk:1024;ports:[31000-32000]".into()),
+            cgroups_root: self.cgroups_root.clone(),
             switch_user: false,
             ..AgentFlags::default()
         }

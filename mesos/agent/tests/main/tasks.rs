@@ -312,10 +312,8 @@ fn out_of_memory_task_reports_the_limitation() {
         return mesos_testing::skip("limiting memory requires root");
     }
     run(|mut fixture| async move {
-        let cgroups = format!("mesos_test_agent_{}", std::process::id());
         let flags = AgentFlags {
             isolation: "cgroups/mem".into(),
-            cgroups_root: cgroups.clone(),
             registration_backoff_factor: Duration::ZERO,
             ..fixture.flags()
         };
@@ -333,7 +331,7 @@ fn out_of_memory_task_reports_the_limitation() {
         fixture.master.acknowledge(&agent_pid(&agent), &update);
         agent.stop().await;
         for hierarchy in std::fs::read_dir("/sys/fs/cgroup").unwrap() {
-            let path = hierarchy.unwrap().path().join(&cgroups);
+            let path = hierarchy.unwrap().path().join(&fixture.cgroups_root);
             assert!(!path.exists() || std::fs::remove_dir(&path).is_ok(), "{} is not empty", path.display());
         }
     });

@@ -35,6 +35,7 @@ fn command(scratch: &Scratch, program: &str) -> Command {
             command.env_remove(name);
         }
     }
+    command.env("MESOS_CGROUPS_ROOT", scratch.cgroups_root());
     command.env("XDG_CONFIG_HOME", scratch.path());
     command.env("TMPDIR", scratch.temporary()).current_dir(scratch.path());
     command

@@ -38,6 +38,8 @@ impl Daemon {
         let stdout = File::create(&output).expect("a file for the output");
         // A restarted daemon appends to its previous log.
         let stderr = OpenOptions::new().create(true).append(true).open(&log).expect("a file for the log");
+        // The agents of one test do not share a root either. A `--cgroups_root` flag takes precedence.
+        command.env("MESOS_CGROUPS_ROOT", format!("{}-{name}", scratch.cgroups_root()));
         command.process_group(0).stdin(Stdio::null()).stdout(stdout).stderr(stderr);
         let child = command.spawn();
         let child = child.unwrap_or_else(|error| panic!("failed to start {command:?}: {error}"));

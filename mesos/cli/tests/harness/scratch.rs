@@ -4,6 +4,7 @@ use std::fs;
 use std::os::unix::ffi::OsStrExt;
 use std::path::{Path, PathBuf};
 
+use mesos_testing::CgroupRoot;
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use tempfile::TempDir;
@@ -11,6 +12,7 @@ use tempfile::TempDir;
 /// A directory for one test.
 pub(crate) struct Scratch {
     dir: TempDir,
+    cgroups: CgroupRoot,
 }
 
 impl Scratch {
@@ -18,7 +20,7 @@ impl Scratch {
         let dir = tempfile::Builder::new().prefix("mesos-test-").tempdir().expect("a temporary directory");
         super::watchdog::watch(dir.path());
         fs::create_dir(dir.path().join("tmp")).expect("a directory for temporary files");
-        Self { dir }
+        Self { cgroups: CgroupRoot::of(dir.path()), dir }
     }
 
     pub(crate) fn path(&self) -> &Path {
@@ -37,7 +39,7 @@ impl Scratch {
 
     /// Returns the name of a cgroup for processes started here. It is removed on drop.
     pub(crate) fn cgroups_root(&self) -> String {
-        self.dir.path().file_name().expect("the directory has a name").to_string_lossy().replace('.', "_")
+        self.cgroups.name()
     }
 
     /// Writes a file and returns its path.
@@ -62,20 +64,7 @@ impl Drop for Scratch {
             }
             std::thread::yield_now();
         }
-        for hierarchy in fs::read_dir("/sys/fs/cgroup").into_iter().flatten().flatten() {
-            remove_cgroup(&hierarchy.path().join(self.cgroups_root()));
-        }
     }
-}
-
-/// Removes a cgroup and its descendants, if it exists and contains no processes.
-fn remove_cgroup(path: &Path) {
-    for child in fs::read_dir(path).into_iter().flatten().flatten() {
-        if child.file_type().is_ok_and(|kind| kind.is_dir()) {
-            remove_cgroup(&child.path());
-        }
-    }
-    let _ = fs::remove_dir(path);
 }
 
 /// Returns the live processes whose command line, environment or working directory contains `directory`.

@@ -230,7 +230,7 @@ mod tests {
     #[test]
     fn sandbox_belongs_to_its_user_as_root() {
         if !geteuid().is_root() {
-            eprintln!("skipped: requires root");
+            stout::testing::skip("requires root");
             return;
         }
         let directory = tempfile::tempdir().unwrap();

@@ -194,7 +194,7 @@ mod tests {
     #[test]
     fn volume_owner_changes_to_sandbox_owner_non_recursively_as_root() {
         if !geteuid().is_root() {
-            eprintln!("skipped: requires root");
+            stout::testing::skip("requires root");
             return;
         }
         let directory = tempfile::tempdir().unwrap();

@@ -21,7 +21,7 @@ impl SmallDisk {
         if mounted.is_ok_and(|mounted| mounted.status.success()) {
             return Some(Self { path: path.to_owned() });
         }
-        println!("skipped: mounting a tmpfs requires root");
+        stout::testing::skip("mounting a tmpfs requires root");
         None
     }
 

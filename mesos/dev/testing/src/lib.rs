@@ -24,6 +24,7 @@
 #![forbid(unsafe_code)]
 
 mod certificate;
+mod cgroup_root;
 mod disk;
 mod held_launch;
 mod lan;
@@ -41,10 +42,12 @@ use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 
 pub use certificate::make_certificate;
+pub use cgroup_root::CgroupRoot;
 pub use disk::SmallDisk;
 pub use held_launch::HeldLaunch;
 pub use lan::Lan;
 pub use registry::{Access, Registry, TestImage};
+pub use stout::testing::skip;
 pub use zookeeper::ZooKeeper;
 
 /// The first argument that runs a test binary as a launch helper.
@@ -76,18 +79,6 @@ pub fn main(helper: impl FnOnce(Vec<OsString>) -> ExitCode, tests: impl FnOnce()
         })
     });
     libtest_mimic::run(&Arguments::from_args(), trials.collect()).exit_code()
-}
-
-/// Reports that a test is skipped, and why.
-///
-/// # Panics
-///
-/// Panics if `MESOS_TEST_SKIP_FORBIDDEN` is 1.
-#[track_caller]
-pub fn skip(why: &str) {
-    let forbidden = std::env::var_os("MESOS_TEST_SKIP_FORBIDDEN").is_some_and(|value| value == "1");
-    assert!(!forbidden, "skipped: {why}");
-    println!("skipped: {why}");
 }
 
 /// Returns an unused loopback port, never the same one twice. It is below the ephemeral port range.

@@ -357,7 +357,7 @@ fn helper_is_not_in_the_commands_process_group() {
 /// Requires root, and reports that it is skipped otherwise.
 fn user_is_switched_as_root() {
     if !nix::unistd::geteuid().is_root() {
-        eprintln!("skipped: requires root");
+        stout::testing::skip("requires root");
         return;
     }
     run(|f| async {

@@ -180,7 +180,7 @@ mod tests {
         let hierarchies = Hierarchies::mounted().unwrap();
         let found: Vec<_> = hierarchies.find("freezer").into_iter().chain(hierarchies.unified()).collect();
         if !nix::unistd::geteuid().is_root() || found.is_empty() {
-            println!("skipped: requires root and cgroups");
+            stout::testing::skip("requires root and cgroups");
             return;
         }
         for hierarchy in found {

@@ -123,7 +123,7 @@ mod tests {
     #[test]
     fn read_only_mount_is_read_only_in_peers_after_its_target_is_renamed_as_root() {
         if !nix::unistd::geteuid().is_root() {
-            return println!("skipped: requires root");
+            return stout::testing::skip("requires root");
         }
         let directory = tempfile::tempdir().unwrap();
         let [source, shared, peer] = ["source", "shared", "peer"].map(|name| directory.path().join(name));

@@ -49,7 +49,7 @@ fn files(directory: &Path) -> Vec<String> {
 #[test]
 fn overlay_and_copy_produce_the_same_files_as_root() {
     if !nix::unistd::geteuid().is_root() {
-        eprintln!("skipped: needs root");
+        stout::testing::skip("requires root");
         return;
     }
     let held = Mounts(tempfile::tempdir().unwrap());
@@ -75,7 +75,7 @@ fn overlay_and_copy_produce_the_same_files_as_root() {
 #[test]
 fn bind_mounts_a_single_layer_read_only_as_root() {
     if !nix::unistd::geteuid().is_root() {
-        eprintln!("skipped: needs root");
+        stout::testing::skip("requires root");
         return;
     }
     let held = Mounts(tempfile::tempdir().unwrap());

@@ -106,7 +106,7 @@ impl Layers {
 fn is_root() -> bool {
     let root = nix::unistd::geteuid().is_root();
     if !root {
-        eprintln!("skipped: needs root");
+        stout::testing::skip("requires root");
     }
     root
 }

@@ -7,5 +7,5 @@ use windows::main;
 
 #[cfg(not(windows))]
 fn main() {
-    println!("skipped: job objects require Windows; .ci/windows runs these tests under Wine");
+    println!("no tests on this platform: .ci/windows runs the tests of job objects under Wine");
 }
