@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use bars::{Limit, median};
 use mesos_api::csi::v1::CreateVolumeRequest;
 use mesos_api::v1::offer::Operation;
-use mesos_api::v1::offer::operation::{CreateVolume, Type};
+use mesos_api::v1::offer::operation::CreateVolume;
 use mesos_api::v1::resource::disk_info::source::Type as SourceType;
 use mesos_api::v1::value::Scalar;
 use mesos_api::v1::{OperationState, Resource};
@@ -62,10 +62,11 @@ async fn create(framework: &mut Framework, count: usize) -> Result<f64> {
     let (offer, pool) = framework.disk(|source| source.id.is_none()).await?;
     let source = Resource { scalar: Some(Scalar { value: 1.0 }), ..pool };
     let operation = |number| Operation {
-        r#type: Some(Type::CreateVolume.into()),
         id: Some(format!("{}-{number}", offer.id).into()),
-        create_volume: Some(CreateVolume { source: source.clone(), target_type: SourceType::Mount.into() }),
-        ..Operation::default()
+        ..Operation::create_volume(CreateVolume {
+            source: source.clone(),
+            target_type: SourceType::Mount.into(),
+        })
     };
     let (operations, start) = ((0..count).map(operation).collect(), Instant::now());
     framework.driver.accept([offer.id], operations, None);

@@ -6,8 +6,10 @@
 //!    [`v0`] derives them from the v1 descriptors.
 //! 2. [`patch`] adds a v0-only field to each of two v1 messages, so that the Rust types include it.
 //! 3. `prost-build` generates the Rust types. Every v0 type is mapped to its v1 counterpart.
-//! 4. [`model`] converts the descriptors to the input of the [`hash`], [`json`] and [`tables`] generators.
+//! 4. [`model`] converts the descriptors to the input of the [`constructors`], [`hash`], [`json`] and
+//!    [`tables`] generators.
 
+mod constructors;
 mod hash;
 mod json;
 mod model;
@@ -57,6 +59,7 @@ fn main() -> Result<(), Box<dyn Error>> {
     patch::clear_deprecations(&mut files);
     config.compile_fds(files)?;
 
+    fs::write(out.join("constructors.rs"), constructors::generate(&model))?;
     fs::write(out.join("hash.rs"), hash::generate(&model))?;
     fs::write(out.join("json.rs"), json::generate(&model))?;
     fs::write(out.join("tables.rs"), tables::generate(&model))?;

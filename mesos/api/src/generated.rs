@@ -138,4 +138,5 @@ pub mod docker {
     }
 }
 
+include!(concat!(env!("OUT_DIR"), "/constructors.rs"));
 include!(concat!(env!("OUT_DIR"), "/hash.rs"));

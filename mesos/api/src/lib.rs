@@ -18,19 +18,21 @@
 //! # Reading and writing
 //!
 //! ```
-//! use mesos_api::v1::scheduler::{Call, call};
+//! use mesos_api::v1::scheduler::Call;
 //! use mesos_api::{json, protobuf};
 //!
-//! let mut call = Call { framework_id: Some("web".into()), ..Call::default() };
-//! call.set_type(call::Type::Revive);
+//! let call = Call { framework_id: Some("web".into()), ..Call::teardown() };
 //! let text = json::to_string(&call);
-//! assert_eq!(text, r#"{"framework_id":{"value":"web"},"type":"REVIVE"}"#);
+//! assert_eq!(text, r#"{"framework_id":{"value":"web"},"type":"TEARDOWN"}"#);
 //! assert_eq!(json::from_str(&text), Ok(call.clone()));
 //! assert_eq!(protobuf::decode(&protobuf::encode(&call)), Ok(call));
 //! ```
 //!
-//! Messages gain fields, and enums gain values, as features of later Mesos versions are added. Build messages with
-//! `..Default::default()`, as above, and give a `match` on an enum a wildcard arm.
+//! Calls, events, responses and offer operations have a constructor for each type, such as `Call::kill(payload)`,
+//! which sets both the type and its payload.
+//!
+//! Messages gain fields, and enums gain values, as features of later Mesos versions are added. Build other messages
+//! with `..Default::default()`, and give a `match` on an enum a wildcard arm.
 //!
 //! Messages that processes exchange by name implement [`stout::WireMessage`]. Message streams are framed with
 //! [`recordio`].

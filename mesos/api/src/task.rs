@@ -22,6 +22,31 @@ impl DrainConfig {
     }
 }
 
+impl TaskState {
+    /// Returns whether a task never leaves this state.
+    ///
+    /// `TASK_UNREACHABLE` and `TASK_UNKNOWN` are not terminal, because the agent may come back.
+    #[must_use]
+    pub fn is_terminal(self) -> bool {
+        match self {
+            Self::TaskFinished
+            | Self::TaskFailed
+            | Self::TaskKilled
+            | Self::TaskError
+            | Self::TaskLost
+            | Self::TaskDropped
+            | Self::TaskGone
+            | Self::TaskGoneByOperator => true,
+            Self::TaskStaging
+            | Self::TaskStarting
+            | Self::TaskRunning
+            | Self::TaskKilling
+            | Self::TaskUnreachable
+            | Self::TaskUnknown => false,
+        }
+    }
+}
+
 impl TaskStatus {
     /// Sets `REASON_AGENT_DRAINING` if this status reports a kill.
     pub fn attribute_kill_to_drain(&mut self) {

@@ -1,5 +1,6 @@
 //! Tests the crate's public API against the tables and samples in `tests/wire`.
 
+mod constructors;
 mod descriptors;
 mod dialect;
 mod golden;

@@ -165,10 +165,9 @@ impl Api {
         self.response_timeout
     }
 
-    /// Sends a master call that has no arguments.
-    pub(crate) async fn call_master(&self, kind: master::call::Type) -> anyhow::Result<master::Response> {
+    /// Sends a call after checking that the daemon is a master.
+    pub(crate) async fn call_master(&self, call: master::Call) -> anyhow::Result<master::Response> {
         self.require_master().await?;
-        let call = master::Call { r#type: Some(kind as i32), ..Default::default() };
         self.call(&call).await
     }
 
@@ -257,7 +256,7 @@ impl Api {
     /// the `accept` format, which must be read through that client.
     pub(crate) async fn subscribe(&self, accept: ContentType) -> anyhow::Result<(Self, ClientResponse)> {
         self.require_master().await?;
-        let call = master::Call { r#type: Some(master::call::Type::Subscribe as i32), ..Default::default() };
+        let call = master::Call::subscribe();
         let (master, events) = self.post("/api/v1", &call, accept).await?;
         Ok((Self { response_timeout: master.response_timeout.max(EVENT_TIMEOUT), ..master }, events))
     }
@@ -442,7 +441,7 @@ impl Api {
     /// Returns a client for the master that this one redirects to.
     pub(crate) async fn leader(&self) -> anyhow::Result<Self> {
         self.require_master().await?;
-        let call = master::Call { r#type: Some(master::call::Type::GetHealth as i32), ..Default::default() };
+        let call = master::Call::get_health();
         Ok(self.post("/api/v1", &call, ContentType::Protobuf).await?.0)
     }
 

@@ -5,9 +5,9 @@ use std::time::Duration;
 
 use anyhow::{Context as _, bail};
 use libprocess::http::{ClientResponse, Writer, pipe};
-use mesos_api::v1::agent::call::{AttachContainerInput, attach_container_input};
-use mesos_api::v1::agent::process_io::{self, Control, Data, control, data};
-use mesos_api::v1::agent::{Call, ProcessIo, call};
+use mesos_api::v1::agent::call::AttachContainerInput;
+use mesos_api::v1::agent::process_io::{Control, Data, control, data};
+use mesos_api::v1::agent::{Call, ProcessIo};
 use mesos_api::v1::{ContainerId, DurationInfo, TtyInfo, tty_info};
 use mesos_api::{ContentType, recordio};
 use tokio::sync::mpsc;
@@ -75,55 +75,39 @@ impl Input {
     ) -> (Self, impl Future<Output = anyhow::Result<()>> + use<>) {
         let (writer, reader) = pipe(PENDING_BYTES_MAX);
         let input = Self { writer, terminal, detachable };
-        input.send(AttachContainerInput {
-            r#type: Some(attach_container_input::Type::ContainerId as i32),
-            container_id: Some(id.clone()),
-            ..Default::default()
-        });
+        input.send(AttachContainerInput::container_id(id.clone()));
         let agent = agent.clone();
         (input, async move { agent.send_stream(reader).await })
     }
 
     fn send(&self, attach: AttachContainerInput) -> bool {
-        let call = Call {
-            r#type: Some(call::Type::AttachContainerInput as i32),
-            attach_container_input: Some(attach),
-            ..Default::default()
-        };
+        let call = Call::attach_container_input(attach);
         self.writer.write(recordio::encode(&ContentType::Protobuf.encode(&call)))
     }
 
     fn process_io(&self, process_io: ProcessIo) -> bool {
-        self.send(AttachContainerInput {
-            r#type: Some(attach_container_input::Type::ProcessIo as i32),
-            process_io: Some(process_io),
-            ..Default::default()
-        })
+        self.send(AttachContainerInput::process_io(process_io))
     }
 
     fn data(&self, bytes: &[u8]) -> bool {
         let data = Data { r#type: Some(data::Type::Stdin as i32), data: Some(bytes.to_vec()) };
-        let kind = process_io::Type::Data as i32;
-        self.process_io(ProcessIo { r#type: Some(kind), data: Some(data), ..Default::default() })
+        self.process_io(ProcessIo::data(data))
     }
 
     fn control(&self, control: Control) -> bool {
-        let kind = process_io::Type::Control as i32;
-        self.process_io(ProcessIo { r#type: Some(kind), control: Some(control), ..Default::default() })
+        self.process_io(ProcessIo::control(control))
     }
 
     /// Sends the size of the local terminal.
     fn resize(&self) -> bool {
         let Some(tty_info) = tty_info() else { return true };
-        let kind = control::Type::TtyInfo as i32;
-        self.control(Control { r#type: Some(kind), tty_info: Some(tty_info), ..Default::default() })
+        self.control(Control::tty_info(tty_info))
     }
 
     fn heartbeat(&self) -> bool {
         let nanoseconds = HEARTBEAT_INTERVAL.as_nanos() as i64;
         let heartbeat = control::Heartbeat { interval: Some(DurationInfo { nanoseconds }) };
-        let kind = control::Type::Heartbeat as i32;
-        self.control(Control { r#type: Some(kind), heartbeat: Some(heartbeat), ..Default::default() })
+        self.control(Control::heartbeat(heartbeat))
     }
 
     /// Forwards standard input until it ends or the agent stops accepting it.

@@ -39,7 +39,7 @@ impl Sandbox {
         framework: &FrameworkId,
         executor: &ExecutorId,
     ) -> anyhow::Result<Self> {
-        let response = master.call_master(master::call::Type::GetAgents).await?;
+        let response = master.call_master(master::Call::get_agents()).await?;
         let mut agents = response.get_agents.unwrap_or_default().agents.into_iter();
         let row = agents.find(|row| row.agent_info.id.as_ref() == Some(agent));
         let row =
@@ -75,7 +75,7 @@ impl Sandbox {
     /// Builds the call that lists a directory in the sandbox.
     pub(crate) fn list_call(&self, path: &str) -> agent::Call {
         let list_files = agent::call::ListFiles { path: self.join(path) };
-        agent::Call { list_files: Some(list_files), ..call(agent::call::Type::ListFiles) }
+        agent::Call::list_files(list_files)
     }
 
     pub(crate) fn agent(&self) -> &Api {
@@ -100,7 +100,7 @@ impl Sandbox {
     /// file.
     pub(crate) async fn read(&self, path: &str, offset: u64) -> anyhow::Result<(Vec<u8>, u64)> {
         let read_file = agent::call::ReadFile { path: self.join(path), offset, length: Some(READ_BYTES) };
-        let call = agent::Call { read_file: Some(read_file), ..call(agent::call::Type::ReadFile) };
+        let call = agent::Call::read_file(read_file);
         let response = self.agent.call_agent(&call).await?.read_file.unwrap_or_default();
         Ok((response.data, response.size))
     }
@@ -144,7 +144,7 @@ impl Sandbox {
     pub(crate) async fn exited(&self) -> anyhow::Result<()> {
         let Some((framework, executor)) = &self.executor else { return Ok(()) };
         loop {
-            let response = self.agent.call_agent(&call(agent::call::Type::GetExecutors)).await?;
+            let response = self.agent.call_agent(&agent::Call::get_executors()).await?;
             let live = response.get_executors.unwrap_or_default().executors;
             if !live.iter().any(|live| {
                 live.executor_info.executor_id == *executor
@@ -167,16 +167,12 @@ pub(crate) fn is_directory(file: &FileInfo) -> bool {
     file.mode() & 0o170_000 == 0o040_000
 }
 
-fn call(kind: agent::call::Type) -> agent::Call {
-    agent::Call { r#type: Some(kind as i32), ..Default::default() }
-}
-
 pub(crate) async fn find_task(
     master: &Api,
     place: &SandboxArgs,
     includes_completed: bool,
 ) -> anyhow::Result<Task> {
-    let tasks = master.call_master(master::call::Type::GetTasks).await?.get_tasks.unwrap_or_default();
+    let tasks = master.call_master(master::Call::get_tasks()).await?.get_tasks.unwrap_or_default();
     // The full or short ID of a completed task must not select another task as a prefix.
     let is_exact = |task: &Task| is_id_or_short(&place.task, &task.task_id.value);
     let is_active = tasks.tasks.iter().any(is_exact);

@@ -6,7 +6,7 @@ use futures::FutureExt;
 use libprocess::{Context, Upid};
 use mesos_access::{Action, Object, Subject};
 use mesos_api::ContentType;
-use mesos_api::v1::scheduler::{Event, event};
+use mesos_api::v1::scheduler::Event;
 use mesos_api::v1::{AgentId, FrameworkId, FrameworkInfo};
 use mesos_cluster::{
     ConnectionId, Effect, HEARTBEAT_INTERVAL_SECONDS, Input, Level, Observation, SchedulerEvent, ToAgent,
@@ -123,7 +123,7 @@ impl MasterProcess {
     /// Sends a heartbeat now and then at every interval, until the stream closes.
     fn send_heartbeat(&mut self, cx: &mut Context<Self>, to: ConnectionId) {
         let Some(subscription) = self.peers.subscription(to) else { return };
-        let heartbeat = Event { r#type: Some(event::Type::Heartbeat as i32), ..Event::default() };
+        let heartbeat = Event::heartbeat();
         if subscription.stream.send(&heartbeat) {
             self.metrics.frameworks.record_heartbeat(&self.cluster, to);
             cx.delay(HEARTBEAT_INTERVAL, move |master, cx| master.send_heartbeat(cx, to));

@@ -32,33 +32,17 @@ pub(crate) async fn call(master: Pid<MasterProcess>, request: Request) -> Result
             let params = call.explain_role;
             let params = params.ok_or_else(|| invalid("Expecting 'explain_role' to be present"))?;
             let explained = explanation::explain(&master, &request, &view, params.role).await?;
-            ext::Response {
-                r#type: Some(ResponseType::ExplainRole as i32),
-                explain_role: Some(explained),
-                ..Default::default()
-            }
+            ext::Response::explain_role(explained)
         }
         Type::GetQuota => {
             let quota_configs = quotas::configs(&master, &request, &view).await?;
-            ext::Response {
-                r#type: Some(ResponseType::GetQuota as i32),
-                get_quota: Some(GetQuota { quota_configs }),
-                ..Default::default()
-            }
+            ext::Response::get_quota(GetQuota { quota_configs })
         }
         Type::GetHistory => {
             gate::authorize_metrics(&master, &request).await?;
-            ext::Response {
-                r#type: Some(ResponseType::GetHistory as i32),
-                get_history: Some(history::samples(&master).await?),
-                ..Default::default()
-            }
+            ext::Response::get_history(history::samples(&master).await?)
         }
-        Type::ListAbsentAgents => ext::Response {
-            r#type: Some(ResponseType::ListAbsentAgents as i32),
-            list_absent_agents: Some(agents::absent(&view.snapshot)),
-            ..Default::default()
-        },
+        Type::ListAbsentAgents => ext::Response::list_absent_agents(agents::absent(&view.snapshot)),
         Type::UpdateQuota => {
             let update = call.update_quota;
             let update = update.ok_or_else(|| invalid("Expecting 'update_quota' to be present"))?;

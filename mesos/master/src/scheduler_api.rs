@@ -52,10 +52,7 @@ fn read(request: &Request) -> Result<Call, Rejection> {
 }
 
 fn operation_statuses(operation_statuses: Vec<OperationStatus>) -> SchedulerResponse {
-    SchedulerResponse {
-        r#type: Some(scheduler_response::Type::ReconcileOperations as i32),
-        reconcile_operations: Some(scheduler_response::ReconcileOperations { operation_statuses }),
-    }
+    SchedulerResponse::reconcile_operations(scheduler_response::ReconcileOperations { operation_statuses })
 }
 
 fn principal(request: &Request) -> Option<&str> {

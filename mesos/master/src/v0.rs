@@ -31,7 +31,7 @@ pub(crate) fn install(cx: &mut Context<MasterProcess>) {
         master.reregister_framework(cx, from, message);
     });
     on(cx, |master, cx, from, message: UnregisterFrameworkMessage| {
-        master.call(cx, from, message.framework_id, call::Type::Teardown, |_| {});
+        master.call(cx, from, message.framework_id, Call::teardown());
     });
     on(cx, |master, cx, from, message: DeactivateFrameworkMessage| {
         let from = master.peers.find(from).unwrap_or(UNKNOWN_CONNECTION);
@@ -39,30 +39,26 @@ pub(crate) fn install(cx: &mut Context<MasterProcess>) {
     });
     on(cx, |master, cx, from, message: ResourceRequestMessage| {
         let request = call::Request { requests: message.requests };
-        master.call(cx, from, message.framework_id, call::Type::Request, |call| call.request = Some(request));
+        master.call(cx, from, message.framework_id, Call::request(request));
     });
     on(cx, |master, cx, from, message: LaunchTasksMessage| master.launch_tasks(cx, from, message));
     on(cx, |master, cx, from, message: ReviveOffersMessage| {
         let revive = call::Revive { roles: message.roles };
-        master.call(cx, from, message.framework_id, call::Type::Revive, |call| call.revive = Some(revive));
+        master.call(cx, from, message.framework_id, Call::revive(revive));
     });
     on(cx, |master, cx, from, message: KillTaskMessage| {
         let kill = call::Kill { task_id: message.task_id, agent_id: None, kill_policy: message.kill_policy };
-        master.call(cx, from, message.framework_id, call::Type::Kill, |call| call.kill = Some(kill));
+        master.call(cx, from, message.framework_id, Call::kill(kill));
     });
     on(cx, |master, cx, from, message: StatusUpdateAcknowledgementMessage| {
         let acknowledge =
             call::Acknowledge { agent_id: message.slave_id, task_id: message.task_id, uuid: message.uuid };
-        master.call(cx, from, message.framework_id, call::Type::Acknowledge, |call| {
-            call.acknowledge = Some(acknowledge);
-        });
+        master.call(cx, from, message.framework_id, Call::acknowledge(acknowledge));
     });
     on(cx, |master, cx, from, message: FrameworkToExecutorMessage| {
         let (agent_id, executor_id) = (message.slave_id, message.executor_id);
         let to_executor = call::Message { agent_id, executor_id, data: message.data };
-        master.call(cx, from, message.framework_id, call::Type::Message, |call| {
-            call.message = Some(to_executor)
-        });
+        master.call(cx, from, message.framework_id, Call::message(to_executor));
     });
     on(cx, |master, cx, from, message: ReconcileTasksMessage| master.reconcile_tasks(cx, from, message));
     on(cx, |_master, cx, from, _: SubmitSchedulerRequest| {
@@ -183,17 +179,8 @@ impl MasterProcess {
     }
 
     /// Handles a legacy message by converting it to the equivalent call.
-    fn call(
-        &mut self,
-        cx: &mut Context<Self>,
-        from: &Upid,
-        framework: FrameworkId,
-        r#type: call::Type,
-        fill: impl FnOnce(&mut Call),
-    ) {
-        let mut call = Call { r#type: Some(r#type as i32), framework_id: Some(framework), ..Call::default() };
-        fill(&mut call);
-        self.receive(cx, from, call);
+    fn call(&mut self, cx: &mut Context<Self>, from: &Upid, framework: FrameworkId, call: Call) {
+        self.receive(cx, from, Call { framework_id: Some(framework), ..call });
     }
 
     fn register_framework(&mut self, cx: &mut Context<Self>, from: &Upid, framework_info: FrameworkInfo) {
@@ -249,16 +236,12 @@ impl MasterProcess {
         let filters = Some(filters);
         if tasks.is_empty() {
             let decline = call::Decline { offer_ids, filters };
-            self.call(cx, from, framework_id, call::Type::Decline, |call| call.decline = Some(decline));
+            self.call(cx, from, framework_id, Call::decline(decline));
             return;
         }
-        let launch = offer::Operation {
-            r#type: Some(offer::operation::Type::Launch as i32),
-            launch: Some(offer::operation::Launch { task_infos: tasks }),
-            ..offer::Operation::default()
-        };
+        let launch = offer::Operation::launch(offer::operation::Launch { task_infos: tasks });
         let accept = call::Accept { offer_ids, operations: vec![launch], filters };
-        self.call(cx, from, framework_id, call::Type::Accept, |call| call.accept = Some(accept));
+        self.call(cx, from, framework_id, Call::accept(accept));
     }
 
     fn reconcile_tasks(&mut self, cx: &mut Context<Self>, from: &Upid, message: ReconcileTasksMessage) {
@@ -266,9 +249,7 @@ impl MasterProcess {
         let tasks =
             tasks.map(|status| call::reconcile::Task { task_id: status.task_id, agent_id: status.agent_id });
         let reconcile = call::Reconcile { tasks: tasks.collect() };
-        self.call(cx, from, message.framework_id, call::Type::Reconcile, |call| {
-            call.reconcile = Some(reconcile)
-        });
+        self.call(cx, from, message.framework_id, Call::reconcile(reconcile));
     }
 
     fn agent_message(&mut self, cx: &mut Context<Self>, from: &Upid, message: FromAgent) {

@@ -5,7 +5,7 @@ use std::time::Duration;
 use libprocess::Pid;
 use libprocess::http::{Principal, Request, Response};
 use mesos_api::media::ContentType;
-use mesos_api::v1::executor::{Event, event};
+use mesos_api::v1::executor::Event;
 use mesos_api::v1::{TaskState, check_info, executor::Call, executor::call::Type, task_status::Source};
 use mesos_daemon::media::{acceptable, decode_call};
 use mesos_daemon::stream::EventStream;
@@ -93,7 +93,7 @@ async fn subscribe(
 /// Sends heartbeats until the stream closes.
 fn schedule_heartbeat(cx: &mut libprocess::Context<AgentProcess>, connection: u64) {
     cx.delay(HEARTBEAT_INTERVAL, move |agent, cx| {
-        let heartbeat = Event { r#type: Some(event::Type::Heartbeat as i32), ..Event::default() };
+        let heartbeat = Event::heartbeat();
         if agent.connections.get(&connection).is_some_and(|stream| stream.send(&heartbeat)) {
             schedule_heartbeat(cx, connection);
         }
@@ -214,8 +214,8 @@ mod tests {
     #[test]
     fn error_names_the_invalid_field() {
         let status = TaskStatus { uuid: Some(vec![1, 2, 3]), ..TaskStatus::default() };
-        let update = Some(call::Update { status });
-        let call = Call { r#type: Some(Type::Update as i32), update, ..Call::default() };
+        let update = call::Update { status };
+        let call = Call::update(update);
         let expected = "invalid 'update.status.uuid': expected a 16-byte UUID, got 3 bytes";
         assert_eq!(validate(&call), Err(expected.to_owned()));
     }

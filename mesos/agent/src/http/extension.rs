@@ -6,7 +6,7 @@ use libprocess::Pid;
 use libprocess::http::{Request, Response};
 use mesos_access::Action;
 use mesos_api::ext::v1::agent_call::{PruneImages, Type};
-use mesos_api::ext::v1::agent_response::{self, ListImages, Type as ResponseType};
+use mesos_api::ext::v1::agent_response::{self, ListImages};
 use mesos_api::ext::v1::{AgentCall, AgentResponse, HeldLayer, StoredImage};
 use mesos_daemon::media;
 use mesos_daemon::requests::Audit;
@@ -40,11 +40,7 @@ pub(super) async fn call(agent: Pid<AgentProcess>, request: Request) -> Result<R
                 true => pruned.await?,
                 false => Audit::new(&request, "PRUNE_IMAGES", "images".to_owned()).of(pruned).await?,
             };
-            AgentResponse {
-                r#type: Some(ResponseType::PruneImages as i32),
-                prune_images: Some(prune_response(report)),
-                ..Default::default()
-            }
+            AgentResponse::prune_images(prune_response(report))
         }
     };
     Ok(media::respond(content_type, &response))
@@ -61,8 +57,8 @@ async fn list(view: &View, request: &Request) -> Result<AgentResponse, ErrorResp
         Some(provisioner) => provisioner.images().await.map_err(|error| common::failed(&error))?,
         None => Vec::new(),
     };
-    let list_images = Some(ListImages { images: images.into_iter().map(stored).collect() });
-    Ok(AgentResponse { r#type: Some(ResponseType::ListImages as i32), list_images, ..Default::default() })
+    let list_images = ListImages { images: images.into_iter().map(stored).collect() };
+    Ok(AgentResponse::list_images(list_images))
 }
 
 /// Prunes images. Also implements `PRUNE_IMAGES` of the operator API.

@@ -3,7 +3,7 @@
 use anyhow::bail;
 use libprocess::Upid;
 use mesos_api::v1::AgentId;
-use mesos_api::v1::master::call::Type;
+use mesos_api::v1::master::Call;
 use mesos_api::v1::master::response::get_agents::Agent;
 
 use crate::api::Api;
@@ -11,7 +11,7 @@ use crate::short_id::is_id_or_short;
 
 /// Returns the registered agents.
 pub(super) async fn agents(master: &Api) -> anyhow::Result<Vec<Agent>> {
-    Ok(master.call_master(Type::GetAgents).await?.get_agents.unwrap_or_default().agents)
+    Ok(master.call_master(Call::get_agents()).await?.get_agents.unwrap_or_default().agents)
 }
 
 /// Returns whether `name` is the agent's hostname, IP address, ID, short ID or a prefix of its ID.

@@ -40,10 +40,6 @@ fn agent(on: &AgentArgs) -> Api {
     Api::new("agent", " (--agent)", on.agent.clone(), on.timeout).with_credentials(&on.login)
 }
 
-fn of(kind: call::Type) -> Call {
-    Call { r#type: Some(kind as i32), ..Call::default() }
-}
-
 /// Builds a container with a terminal of the same size as the local one.
 fn with_terminal() -> ContainerInfo {
     ContainerInfo {
@@ -72,7 +68,7 @@ async fn launch(args: LaunchContainer) -> anyhow::Result<()> {
         container,
         ..Default::default()
     };
-    let call = Call { launch_container: Some(launch), ..of(call::Type::LaunchContainer) };
+    let call = Call::launch_container(launch);
     // The agent responds, with an empty body, only after fetching has finished or if the container already
     // exists.
     agent(&args.on).without_timeout().raw(&call, ContentType::Json).await?;
@@ -87,7 +83,7 @@ async fn termination(agent: &Api, id: &ContainerId) -> anyhow::Result<response::
 
 fn wait_call(id: &ContainerId) -> Call {
     let wait = call::WaitContainer { container_id: id.clone() };
-    Call { wait_container: Some(wait), ..of(call::Type::WaitContainer) }
+    Call::wait_container(wait)
 }
 
 async fn wait(args: WaitContainer) -> anyhow::Result<ExitCode> {
@@ -124,7 +120,7 @@ async fn kill(args: KillContainer) -> anyhow::Result<()> {
     let agent = agent(&args.one.on);
     let container_id = find::find(&agent, &args.one.container).await?;
     let kill = call::KillContainer { container_id, signal: Some(args.signal.number()) };
-    let call = Call { kill_container: Some(kill), ..of(call::Type::KillContainer) };
+    let call = Call::kill_container(kill);
     agent.raw(&call, ContentType::Json).await.map(drop)
 }
 
@@ -136,7 +132,7 @@ async fn remove(args: OneContainer) -> anyhow::Result<()> {
 
 async fn remove_terminated(agent: &Api, container_id: ContainerId) -> anyhow::Result<()> {
     let remove = call::RemoveContainer { container_id };
-    let call = Call { remove_container: Some(remove), ..of(call::Type::RemoveContainer) };
+    let call = Call::remove_container(remove);
     agent.raw(&call, ContentType::Json).await.map(drop)
 }
 

@@ -105,14 +105,10 @@ mod tests {
             ..Default::default()
         };
         let state = TaskState::TaskFailed as i32;
-        let event = Event {
-            r#type: Some(Type::TaskUpdated as i32),
-            task_updated: Some(TaskUpdated { status, state, ..Default::default() }),
-            ..Default::default()
-        };
+        let event = Event::task_updated(TaskUpdated { status, state, ..Default::default() });
         let line = "TASK_UPDATED      web-1 TASK_FAILED exited \u{fffd}[2J";
         assert_eq!(format_event(&event).as_deref(), Some(line));
-        assert_eq!(format_event(&Event { r#type: Some(Type::Heartbeat as i32), ..Default::default() }), None);
+        assert_eq!(format_event(&Event::heartbeat()), None);
     }
 
     #[test]

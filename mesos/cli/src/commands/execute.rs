@@ -22,7 +22,7 @@ use super::launcher::deadline::{INTERRUPTED, KillDeadline};
 use super::launcher::waits::Waits;
 use super::launcher::{KILL_INTERVAL, LaunchEvent, Launcher, Plan, describe_no_fit, teardown, until};
 use super::run::framework;
-use super::status::{describe, is_terminal};
+use super::status::{describe, is_last};
 use crate::args::{Login, Master};
 use crate::daemon::USAGE;
 use crate::os::Interrupts;
@@ -190,7 +190,7 @@ async fn follow(
                     if state == TaskState::TaskRunning && kill_at.is_none() {
                         kill_at = flags.kill_after.map(|after| Instant::now() + after);
                     }
-                    if is_terminal(state) {
+                    if is_last(state) {
                         all_finished &= state == TaskState::TaskFinished;
                         open.retain(|task| *task != status.task_id);
                     }

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use mesos_api::ContentType;
-use mesos_api::ext::v1::call::{ExplainRole, Type};
+use mesos_api::ext::v1::call::ExplainRole;
 use mesos_api::ext::v1::role_explanation::framework::State;
 use mesos_api::ext::v1::role_explanation::{Framework, TreeShare};
 use mesos_api::ext::v1::{Call, RoleExplanation};
@@ -14,8 +14,8 @@ use crate::args::ExplainArgs;
 use crate::output::{self, NONE, Style, plain, table};
 
 pub(super) async fn role(args: ExplainArgs) -> anyhow::Result<()> {
-    let explain_role = Some(ExplainRole { role: args.name });
-    let call = Call { r#type: Some(Type::ExplainRole as i32), explain_role, ..Default::default() };
+    let explain_role = ExplainRole { role: args.name };
+    let call = Call::explain_role(explain_role);
     let api = Api::master(&args.master).await?;
     if args.json {
         return output::line(&api.raw_extension(&call, ContentType::Json).await?);

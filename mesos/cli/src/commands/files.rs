@@ -43,11 +43,7 @@ pub(super) async fn ls(args: Ls) -> anyhow::Result<()> {
 /// Builds a `LIST_FILES` response for a single file.
 fn list_response(file: FileInfo) -> agent::Response {
     let list_files = agent::response::ListFiles { file_infos: vec![file] };
-    agent::Response {
-        r#type: Some(agent::response::Type::ListFiles as i32),
-        list_files: Some(list_files),
-        ..Default::default()
-    }
+    agent::Response::list_files(list_files)
 }
 
 pub(super) async fn cat(args: Cat) -> anyhow::Result<()> {

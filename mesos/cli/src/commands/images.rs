@@ -2,7 +2,7 @@
 
 use anyhow::{Context as _, anyhow, bail};
 use mesos_api::ContentType;
-use mesos_api::ext::v1::agent_call::{PruneImages, Type};
+use mesos_api::ext::v1::agent_call::PruneImages;
 use mesos_api::ext::v1::{AgentCall, AgentResponse, StoredImage};
 use mesos_api::v1::image::{self, Docker};
 use mesos_api::v1::{Image, master};
@@ -19,7 +19,7 @@ struct Responses {
 }
 
 pub(super) async fn list(args: ListImages) -> anyhow::Result<()> {
-    let call = AgentCall { r#type: Some(Type::ListImages as i32), ..Default::default() };
+    let call = AgentCall::list_images();
     let mut rows = Vec::new();
     let Responses { responses, all } = query_agents(&args, &call).await?;
     for (agent, response) in responses {
@@ -49,7 +49,7 @@ pub(super) async fn prune(args: args::PruneImages) -> anyhow::Result<()> {
         dry_run: Some(args.dry_run),
         wanted_bytes: args.free.map(|free| free.0),
     };
-    let call = AgentCall { r#type: Some(Type::PruneImages as i32), prune_images: Some(prune_images) };
+    let call = AgentCall::prune_images(prune_images);
     let (mut rows, mut freed) = (Vec::new(), 0u64);
     let Responses { responses, all } = query_agents(&args.images, &call).await?;
     for (agent, response) in responses {
@@ -108,7 +108,7 @@ async fn agents(args: &ListImages) -> anyhow::Result<Vec<(String, Api)>> {
         return Ok(vec![(address.to_string(), agent.with_credentials(&args.list.master.login))]);
     }
     let master = Api::master(&args.list.master).await?;
-    let response = master.call_master(master::call::Type::GetAgents).await?;
+    let response = master.call_master(master::Call::get_agents()).await?;
     let known = response.get_agents.unwrap_or_default().agents;
     if let Some(name) = args.agents.iter().find(|name| !known.iter().any(|agent| matches_name(agent, name))) {
         bail!("unknown agent '{name}': run 'mesos agents' to list agents");

@@ -245,19 +245,11 @@ impl Plan {
             task.resources.extend(attachments.resources.to_protos());
         }
         let Some(mut executor) = self.group else {
-            return Operation {
-                r#type: Some(operation::Type::Launch as i32),
-                launch: Some(operation::Launch { task_infos: self.tasks }),
-                ..Operation::default()
-            };
+            return Operation::launch(operation::Launch { task_infos: self.tasks });
         };
         executor.resources = places.next().unwrap_or_default().to_protos();
         executor.framework_id = Some(offer.framework_id.clone());
         let task_group = TaskGroupInfo { tasks: self.tasks };
-        Operation {
-            r#type: Some(operation::Type::LaunchGroup as i32),
-            launch_group: Some(operation::LaunchGroup { executor, task_group }),
-            ..Operation::default()
-        }
+        Operation::launch_group(operation::LaunchGroup { executor, task_group })
     }
 }

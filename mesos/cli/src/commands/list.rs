@@ -16,8 +16,7 @@ use crate::connection_failures::{self, ConnectionFailure};
 use crate::output::{Style, note, plain, table};
 
 /// Returns the master's JSON response verbatim, followed by a newline.
-async fn raw(args: &Master, kind: master::call::Type) -> anyhow::Result<Vec<u8>> {
-    let call = master::Call { r#type: Some(kind as i32), ..Default::default() };
+async fn raw(args: &Master, call: master::Call) -> anyhow::Result<Vec<u8>> {
     let api = Api::master(args).await?;
     api.require_master().await?;
     let mut response = api.raw(&call, ContentType::Json).await?;
@@ -28,14 +27,14 @@ async fn raw(args: &Master, kind: master::call::Type) -> anyhow::Result<Vec<u8>>
 /// Renders a listing: the master's response verbatim with `--json`, otherwise a table built by `rows`.
 pub(super) async fn list<const N: usize>(
     args: &List,
-    kind: master::call::Type,
+    call: master::Call,
     header: [&str; N],
     rows: impl FnOnce(master::Response) -> Vec<[String; N]>,
 ) -> anyhow::Result<Vec<u8>> {
     if args.json {
-        return raw(&args.master, kind).await;
+        return raw(&args.master, call).await;
     }
-    let response = Api::master(&args.master).await?.call_master(kind).await?;
+    let response = Api::master(&args.master).await?.call_master(call).await?;
     Ok(table(header, &rows(response)).into_bytes())
 }
 
@@ -52,7 +51,7 @@ fn text(resources: Vec<Resource>) -> String {
 }
 
 pub(super) async fn state(args: &Master) -> anyhow::Result<Vec<u8>> {
-    raw(args, master::call::Type::GetState).await
+    raw(args, master::Call::get_state()).await
 }
 
 /// Returns the `ACTIVE` column: whether the agent can run new tasks and, if not, why.
@@ -74,7 +73,7 @@ fn activity(agent: &Agent, failures: &[ConnectionFailure]) -> &'static str {
 pub(super) async fn agents(args: &List) -> anyhow::Result<Vec<u8>> {
     let api = Api::master(&args.master).await?;
     if args.json {
-        let listing = raw(&args.master, master::call::Type::GetAgents).await?;
+        let listing = raw(&args.master, master::Call::get_agents()).await?;
         connection_failures_of(&api).await.iter().for_each(|failure| note(&warning(failure)));
         return Ok(listing);
     }
@@ -134,7 +133,7 @@ pub(super) async fn frameworks(args: &ListAll) -> anyhow::Result<Vec<u8>> {
             .into_bytes());
     }
     let header = ["ID", "NAME", "USER", "STATE", "RESOURCES"];
-    list(&args.list, master::call::Type::GetFrameworks, header, |response| {
+    list(&args.list, master::Call::get_frameworks(), header, |response| {
         let response = response.get_frameworks.unwrap_or_default();
         let over = if args.all { response.completed_frameworks } else { Vec::new() };
         let live = response.frameworks.into_iter().map(|framework| (framework_state(&framework), framework));
@@ -160,7 +159,7 @@ pub(super) async fn tasks(args: &ListAll) -> anyhow::Result<Vec<u8>> {
         return Ok(terminal::tasks(&Api::master(&args.list.master).await?, args.all).await?.into_bytes());
     }
     let header = ["ID", "NAME", "STATE", "FRAMEWORK", "AGENT"];
-    list(&args.list, master::call::Type::GetTasks, header, |response| {
+    list(&args.list, master::Call::get_tasks(), header, |response| {
         let response = response.get_tasks.unwrap_or_default();
         let mut tasks: Vec<Task> =
             [response.pending_tasks, response.tasks, response.unreachable_tasks].concat();
@@ -186,7 +185,7 @@ pub(super) async fn roles(args: &List) -> anyhow::Result<Vec<u8>> {
         return Ok(terminal::roles(&Api::master(&args.master).await?).await?.into_bytes());
     }
     let header = ["ROLE", "WEIGHT", "FRAMEWORKS", "RESOURCES"];
-    list(args, master::call::Type::GetRoles, header, |response| {
+    list(args, master::Call::get_roles(), header, |response| {
         let roles = response.get_roles.unwrap_or_default().roles.into_iter();
         roles
             .map(|role| {

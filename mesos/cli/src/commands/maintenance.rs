@@ -9,7 +9,7 @@ use mesos_api::ContentType;
 use mesos_api::ext::v1 as ext;
 use mesos_api::v1::allocator::inverse_offer_status::Status;
 use mesos_api::v1::maintenance::Schedule;
-use mesos_api::v1::master::call::{StartMaintenance, StopMaintenance, Type};
+use mesos_api::v1::master::call::{StartMaintenance, StopMaintenance};
 use mesos_api::v1::master::{Call, Response};
 use mesos_api::v1::{DurationInfo, MachineId, TimeInfo, Unavailability};
 use stout::duration::format_approximate;
@@ -29,16 +29,10 @@ pub(super) async fn maintenance(command: Maintenance) -> anyhow::Result<()> {
         Maintenance::Plan(args) => plan(args).await,
         Maintenance::Cancel(args) => replan(args, None).await,
         Maintenance::Start(args) => {
-            change(args, Type::StartMaintenance, |machines, call| {
-                call.start_maintenance = Some(StartMaintenance { machines });
-            })
-            .await
+            change(args, |machines| Call::start_maintenance(StartMaintenance { machines })).await
         }
         Maintenance::Stop(args) => {
-            change(args, Type::StopMaintenance, |machines, call| {
-                call.stop_maintenance = Some(StopMaintenance { machines });
-            })
-            .await
+            change(args, |machines| Call::stop_maintenance(StopMaintenance { machines })).await
         }
         Maintenance::Drain(args) => drain::drain(args).await,
         Maintenance::Deactivate(args) => drain::deactivate(args).await,
@@ -48,7 +42,7 @@ pub(super) async fn maintenance(command: Maintenance) -> anyhow::Result<()> {
 
 async fn status(args: &List) -> anyhow::Result<Vec<u8>> {
     let header = ["HOSTNAME", "IP", "STATE", "FRAMEWORKS"];
-    let text = list(args, Type::GetMaintenanceStatus, header, |response: Response| {
+    let text = list(args, Call::get_maintenance_status(), header, |response: Response| {
         let status = response.get_maintenance_status.unwrap_or_default().status;
         let row = |machine: &MachineId, state: &str, frameworks| {
             [plain(machine.hostname()), plain(machine.ip()), state.to_owned(), frameworks]
@@ -74,7 +68,7 @@ async fn status(args: &List) -> anyhow::Result<Vec<u8>> {
 
 async fn schedule(args: &List) -> anyhow::Result<Vec<u8>> {
     let header = ["HOSTNAME", "IP", "BEGINS", "FOR"];
-    let text = list(args, Type::GetMaintenanceSchedule, header, |response: Response| {
+    let text = list(args, Call::get_maintenance_schedule(), header, |response: Response| {
         let windows = response.get_maintenance_schedule.unwrap_or_default().schedule.windows;
         let rows = windows.iter().flat_map(|window| {
             let begins = when(window.unavailability.start.nanoseconds, now());
@@ -112,7 +106,7 @@ async fn replan(args: Machines, unavailability: Option<Unavailability>) -> anyho
 /// Returns a client for the master and its maintenance schedule.
 async fn planned(args: &Master) -> anyhow::Result<(Api, Schedule)> {
     let master = Api::master(args).await?;
-    let response = master.call_master(Type::GetMaintenanceSchedule).await?;
+    let response = master.call_master(Call::get_maintenance_schedule()).await?;
     Ok((master, response.get_maintenance_schedule.unwrap_or_default().schedule))
 }
 
@@ -121,21 +115,15 @@ async fn resolve_machines(
     names: &[String],
     planned: &Schedule,
 ) -> anyhow::Result<Vec<MachineId>> {
-    let agents = master.call_master(Type::GetAgents).await?.get_agents.unwrap_or_default().agents;
+    let agents = master.call_master(Call::get_agents()).await?.get_agents.unwrap_or_default().agents;
     names.iter().map(|name| find(name, &agents, planned)).collect()
 }
 
 /// Sends a call for the given machines, then prints the maintenance status of all machines.
-async fn change(
-    args: Machines,
-    kind: Type,
-    fill_call: impl FnOnce(Vec<MachineId>, &mut Call),
-) -> anyhow::Result<()> {
+async fn change(args: Machines, call: impl FnOnce(Vec<MachineId>) -> Call) -> anyhow::Result<()> {
     let (master, planned) = planned(&args.master).await?;
     let machines = resolve_machines(&master, &args.machines, &planned).await?;
-    let mut call = Call { r#type: Some(kind as i32), ..Default::default() };
-    fill_call(machines, &mut call);
-    master.raw(&call, ContentType::Protobuf).await?;
+    master.raw(&call(machines), ContentType::Protobuf).await?;
     print(&status(&List { master: args.master, json: false }).await?)
 }
 

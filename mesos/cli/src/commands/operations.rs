@@ -5,7 +5,7 @@ use mesos_api::ContentType;
 use mesos_api::ext::v1 as ext;
 use mesos_api::v1::master::Call;
 use mesos_api::v1::master::call::{
-    CreateVolumes, DestroyVolumes, MarkAgentGone, ReserveResources, Teardown, Type, UnreserveResources,
+    CreateVolumes, DestroyVolumes, MarkAgentGone, ReserveResources, Teardown, UnreserveResources,
 };
 use mesos_api::v1::resource::disk_info::Persistence;
 use mesos_api::v1::resource::{ReservationInfo, reservation_info};
@@ -29,7 +29,7 @@ pub(super) async fn list(args: &List) -> anyhow::Result<Vec<u8>> {
         false => Names::default(),
     };
     let header = ["UUID", "ID", "TYPE", "STATE", "FRAMEWORK", "AGENT", "MESSAGE"];
-    listed(args, Type::GetOperations, header, |response| {
+    listed(args, Call::get_operations(), header, |response| {
         let operations = response.get_operations.unwrap_or_default().operations;
         operations.iter().map(|operation| row(operation, &names)).collect()
     })
@@ -52,14 +52,14 @@ fn row(operation: &Operation, names: &Names) -> [String; 7] {
 pub(super) async fn teardown(args: operations::Teardown) -> anyhow::Result<()> {
     let master = Api::master(&args.master).await?;
     master.require_master().await?;
-    let teardown = Some(Teardown { framework_id: find_framework(&master, &args.framework).await? });
-    master.raw(&Call { teardown, ..of(Type::Teardown) }, ContentType::Protobuf).await.map(drop)
+    let teardown = Teardown { framework_id: find_framework(&master, &args.framework).await? };
+    master.raw(&Call::teardown(teardown), ContentType::Protobuf).await.map(drop)
 }
 
 /// Returns the ID of the framework whose short ID is `name`. Any other name is taken as a full ID.
 async fn find_framework(master: &Api, name: &str) -> anyhow::Result<FrameworkId> {
     // A principal may be allowed to tear down frameworks but not to list them.
-    let response = master.call_master(Type::GetFrameworks).await.unwrap_or_default();
+    let response = master.call_master(Call::get_frameworks()).await.unwrap_or_default();
     let response = response.get_frameworks.unwrap_or_default();
     let all = response.frameworks.into_iter().chain(response.completed_frameworks);
     let ids = all.filter_map(|framework| framework.framework_info.id);
@@ -82,8 +82,8 @@ pub(super) async fn kill(args: operations::KillTask) -> anyhow::Result<()> {
         nanoseconds.map(|nanoseconds| KillPolicy { grace_period: Some(DurationInfo { nanoseconds }) });
     let done = format!("killing task {}", crate::output::plain(&task.task_id.value));
     let kill_task =
-        Some(ext::call::KillTask { framework_id: task.framework_id, task_id: task.task_id, kill_policy });
-    let call = ext::Call { r#type: Some(ext::call::Type::KillTask.into()), kill_task, ..Default::default() };
+        ext::call::KillTask { framework_id: task.framework_id, task_id: task.task_id, kill_policy };
+    let call = ext::Call::kill_task(kill_task);
     master.raw_extension(&call, ContentType::Protobuf).await?;
     crate::output::line(&done)
 }
@@ -94,7 +94,7 @@ pub(super) async fn gone(args: Agents) -> anyhow::Result<()> {
     let selected: Vec<AgentId> =
         args.agents.iter().map(|name| find(name, &known)).collect::<Result<_, _>>()?;
     for agent_id in selected {
-        let call = Call { mark_agent_gone: Some(MarkAgentGone { agent_id }), ..of(Type::MarkAgentGone) };
+        let call = Call::mark_agent_gone(MarkAgentGone { agent_id });
         master.raw(&call, ContentType::Protobuf).await?;
     }
     Ok(())
@@ -117,28 +117,25 @@ pub(super) async fn operate(command: ResourceOperation) -> anyhow::Result<()> {
     let call = match &command {
         ResourceOperation::Reserve(args) => {
             let reserve_resources =
-                Some(ReserveResources { agent_id, resources: to_reserve(args), ..Default::default() });
-            Call { reserve_resources, ..of(Type::ReserveResources) }
+                ReserveResources { agent_id, resources: to_reserve(args), ..Default::default() };
+            Call::reserve_resources(reserve_resources)
         }
         ResourceOperation::Unreserve(args) => {
             let wanted = args.resources.to_protos().into_iter();
             let resources = wanted.map(|one| part_of(&reserved, one, owner)).collect::<Result<_, _>>()?;
-            let unreserve_resources = Some(UnreserveResources { agent_id, resources });
-            Call { unreserve_resources, ..of(Type::UnreserveResources) }
+            let unreserve_resources = UnreserveResources { agent_id, resources };
+            Call::unreserve_resources(unreserve_resources)
         }
         ResourceOperation::CreateVolume(args) => {
-            let create_volumes = Some(CreateVolumes { agent_id, volumes: vec![to_create(args, &reserved)?] });
-            Call { create_volumes, ..of(Type::CreateVolumes) }
+            let create_volumes = CreateVolumes { agent_id, volumes: vec![to_create(args, &reserved)?] };
+            Call::create_volumes(create_volumes)
         }
         ResourceOperation::DestroyVolume(args) => {
             let found = reserved.iter().find(|one| volume_id(one) == Some(args.id.as_str())).cloned();
             let found = found.with_context(|| {
                 format!("role '{}' has no volume '{}' on this agent", owner.role, args.id)
             })?;
-            Call {
-                destroy_volumes: Some(DestroyVolumes { agent_id, volumes: vec![found] }),
-                ..of(Type::DestroyVolumes)
-            }
+            Call::destroy_volumes(DestroyVolumes { agent_id, volumes: vec![found] })
         }
     };
     master.raw(&call, ContentType::Protobuf).await?;
@@ -202,10 +199,6 @@ async fn resources_of(master: &Api, name: &str) -> anyhow::Result<(AgentId, Reso
     let agent = agent
         .with_context(|| format!("agent '{name}' is not registered: run 'mesos agents' to list agents"))?;
     Ok((id, Resources::from_protos(agent.total_resources)?))
-}
-
-fn of(kind: Type) -> Call {
-    Call { r#type: Some(kind as i32), ..Call::default() }
 }
 
 #[cfg(test)]

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use futures::stream::{self, StreamExt};
 use mesos_api::v1::agent::{self, call::GetContainers};
-use mesos_api::v1::master::call::Type;
+use mesos_api::v1::master::Call;
 use mesos_api::v1::master::response::get_agents::Agent;
 use mesos_api::v1::{ResourceStatistics, Task};
 use serde_json::{Value, json};
@@ -24,17 +24,17 @@ type Used = HashMap<(String, String), ResourceStatistics>;
 
 pub(super) async fn ps(args: &List) -> anyhow::Result<Vec<u8>> {
     let master = Api::master(&args.master).await?;
-    let response = master.call_master(Type::GetTasks).await?.get_tasks.unwrap_or_default();
+    let response = master.call_master(Call::get_tasks()).await?.get_tasks.unwrap_or_default();
     let ids = match is_for_terminal(args) {
         true => ShortIds::of_tasks(&response),
         false => ShortIds::default(),
     };
     let tasks = response.tasks;
-    let frameworks = master.call_master(Type::GetFrameworks).await?.get_frameworks.unwrap_or_default();
+    let frameworks = master.call_master(Call::get_frameworks()).await?.get_frameworks.unwrap_or_default();
     let frameworks = frameworks.frameworks.into_iter().map(|one| one.framework_info);
     let frameworks: HashMap<String, _> =
         frameworks.map(|info| (info.id.clone().unwrap_or_default().value, info)).collect();
-    let agents = master.call_master(Type::GetAgents).await?.get_agents.unwrap_or_default().agents;
+    let agents = master.call_master(Call::get_agents()).await?.get_agents.unwrap_or_default().agents;
     let mut agents: HashMap<String, Agent> =
         agents.into_iter().map(|one| (one.agent_info.id.clone().unwrap_or_default().value, one)).collect();
     let busy: HashSet<&String> = tasks.iter().map(|task| &task.agent_id.value).collect();
@@ -85,11 +85,7 @@ pub(super) async fn ps(args: &List) -> anyhow::Result<Vec<u8>> {
 /// Collects resource usage from the agents, skipping those that do not respond.
 async fn used<'a>(master: &Api, agents: impl Iterator<Item = &'a Agent>) -> Used {
     let responses = stream::iter(agents).map(|agent| async move {
-        let call = agent::Call {
-            r#type: Some(agent::call::Type::GetContainers as i32),
-            get_containers: Some(GetContainers::default()),
-            ..Default::default()
-        };
+        let call = agent::Call::get_containers(GetContainers::default());
         let response = master.agent(agent).ok()?.call_agent(&call).await.ok()?;
         Some(response.get_containers.unwrap_or_default().containers)
     });

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use mesos_api::ContentType;
-use mesos_api::ext::v1::call::{Type, UpdateQuota};
+use mesos_api::ext::v1::call::UpdateQuota;
 use mesos_api::ext::v1::{Amount, Call, QuotaConfig};
 
 use crate::api::Api;
@@ -66,7 +66,7 @@ fn removed_amounts(old: &[QuotaConfig], new: &[QuotaConfig]) -> Vec<String> {
 }
 
 async fn configs(api: &Api) -> anyhow::Result<Vec<QuotaConfig>> {
-    let call = Call { r#type: Some(Type::GetQuota as i32), ..Call::default() };
+    let call = Call::get_quota();
     Ok(api.call_extension(&call).await?.get_quota.unwrap_or_default().quota_configs)
 }
 
@@ -76,15 +76,15 @@ pub(super) async fn remove(args: RemoveQuota) -> anyhow::Result<()> {
 }
 
 async fn update(api: &Api, quota_configs: Vec<QuotaConfig>, force: bool) -> anyhow::Result<()> {
-    let update_quota = Some(UpdateQuota { force: Some(force), quota_configs });
-    let call = Call { r#type: Some(Type::UpdateQuota as i32), update_quota, ..Call::default() };
+    let update_quota = UpdateQuota { force: Some(force), quota_configs };
+    let call = Call::update_quota(update_quota);
     api.raw_extension(&call, ContentType::Protobuf).await?;
     Ok(())
 }
 
 /// Renders the quotas of the roles selected by `wanted`. JSON output always includes all roles.
 async fn text(api: &Api, json: bool, wanted: impl Fn(&str) -> bool) -> anyhow::Result<Vec<u8>> {
-    let call = Call { r#type: Some(Type::GetQuota as i32), ..Call::default() };
+    let call = Call::get_quota();
     if json {
         return Ok([api.raw_extension(&call, ContentType::Json).await?, b"\n".to_vec()].concat());
     }

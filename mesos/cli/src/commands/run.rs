@@ -25,7 +25,7 @@ use volumes::Volumes;
 use super::launcher::deadline::{INTERRUPTED, KillDeadline};
 use super::launcher::waits::Waits;
 use super::launcher::{KILL_INTERVAL, LaunchEvent, Launcher, Plan, describe_no_fit, teardown};
-use super::status::{describe, exit_status, is_command_exit, is_terminal};
+use super::status::{describe, exit_status, is_command_exit, is_last};
 use crate::address::Address;
 use crate::api::Api;
 use crate::args::{Master, Run};
@@ -343,7 +343,7 @@ impl Follower {
             let filter = ExecutorFilter::new(&self.task_id, &self.uris, self.grace_period);
             self.output = Some(Output::start(self.api.clone(), agent, framework, &self.task_id, filter));
         }
-        if !is_terminal(status.state()) {
+        if !is_last(status.state()) {
             return None;
         }
         if self.progress.is_quiet() && self.end.is_none() && !is_command_exit(status) {

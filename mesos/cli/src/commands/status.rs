@@ -3,16 +3,9 @@
 use mesos_api::v1::{TaskState, TaskStatus};
 use mesos_os::Signal;
 
-/// Returns whether the state is terminal.
-pub(super) fn is_terminal(state: TaskState) -> bool {
-    !matches!(
-        state,
-        TaskState::TaskStaging
-            | TaskState::TaskStarting
-            | TaskState::TaskRunning
-            | TaskState::TaskKilling
-            | TaskState::TaskUnreachable
-    )
+/// Returns whether no update will follow: the task has terminated, or the master does not know it.
+pub(super) fn is_last(state: TaskState) -> bool {
+    state.is_terminal() || state == TaskState::TaskUnknown
 }
 
 /// Returns the exit status for a terminated task: the command's own if the update reports it, with 128 + N

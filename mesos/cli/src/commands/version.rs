@@ -20,7 +20,7 @@ pub(super) async fn version(args: Version) -> anyhow::Result<()> {
         Some(daemon) => {
             let daemon = daemon.with_credentials(&args.login);
             // Master and agent use the same protobuf numbers for this call and its response.
-            let response = daemon.call_master(master::call::Type::GetVersion).await?;
+            let response = daemon.call_master(master::Call::get_version()).await?;
             response.get_version.map(|response| response.version_info.version).unwrap_or_default()
         }
         None => env!("CARGO_PKG_VERSION").to_owned(),

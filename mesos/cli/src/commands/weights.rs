@@ -1,7 +1,7 @@
 //! `mesos weights`.
 
 use mesos_api::ContentType;
-use mesos_api::v1::master::call::{Type, UpdateWeights};
+use mesos_api::v1::master::call::UpdateWeights;
 use mesos_api::v1::{WeightInfo, master};
 
 use super::list::list as listed;
@@ -10,7 +10,7 @@ use crate::args::{List, SetWeights};
 use crate::output::{plain, print};
 
 pub(super) async fn list(args: &List) -> anyhow::Result<Vec<u8>> {
-    let text = listed(args, Type::GetWeights, ["ROLE", "WEIGHT"], |response| {
+    let text = listed(args, master::Call::get_weights(), ["ROLE", "WEIGHT"], |response| {
         let weights = response.get_weights.unwrap_or_default().weight_infos;
         weights.iter().map(|one| [plain(one.role()), one.weight.to_string()]).collect()
     });
@@ -19,9 +19,8 @@ pub(super) async fn list(args: &List) -> anyhow::Result<Vec<u8>> {
 
 pub(super) async fn set(args: SetWeights) -> anyhow::Result<()> {
     let weight = |(role, weight): &(String, f64)| WeightInfo { role: Some(role.clone()), weight: *weight };
-    let update_weights = Some(UpdateWeights { weight_infos: args.weights.iter().map(weight).collect() });
-    let call =
-        master::Call { r#type: Some(Type::UpdateWeights as i32), update_weights, ..Default::default() };
+    let update_weights = UpdateWeights { weight_infos: args.weights.iter().map(weight).collect() };
+    let call = master::Call::update_weights(update_weights);
     let master = Api::master(&args.list.master).await?;
     master.require_master().await?;
     master.raw(&call, ContentType::Protobuf).await?;

@@ -11,12 +11,12 @@ use mesos_api::{Message, recordio};
 ///
 /// ```
 /// use mesos_api::ContentType;
-/// use mesos_api::v1::scheduler::{Event, event};
+/// use mesos_api::v1::scheduler::Event;
 /// use mesos_daemon::stream::EventStream;
 ///
 /// let (stream, response) = EventStream::open(ContentType::Json, 1 << 20);
 /// assert_eq!(response.status, 200);
-/// let heartbeat = Event { r#type: Some(event::Type::Heartbeat as i32), ..Event::default() };
+/// let heartbeat = Event::heartbeat();
 /// assert!(stream.send(&heartbeat));
 /// ```
 #[derive(Debug)]
@@ -92,10 +92,10 @@ pub fn record<M: Message>(content_type: ContentType, event: &M) -> Bytes {
 mod tests {
     use super::*;
     use libprocess::http::Body;
-    use mesos_api::v1::scheduler::{Event, event};
+    use mesos_api::v1::scheduler::Event;
 
     fn heartbeat() -> Event {
-        Event { r#type: Some(event::Type::Heartbeat as i32), ..Event::default() }
+        Event::heartbeat()
     }
 
     #[tokio::test]

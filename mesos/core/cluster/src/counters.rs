@@ -6,8 +6,6 @@ use mesos_api::v1::FrameworkId;
 use mesos_api::v1::TaskState;
 use mesos_api::v1::task_status::{Reason, Source};
 
-use crate::tasks::task::is_terminal;
-
 macro_rules! counters {
     ($($(#[$doc:meta])* $name:ident = $path:literal,)*) => {
         /// The model's counters, each of which has a metric path.
@@ -168,7 +166,7 @@ impl Counters {
 
     /// Records that a task has entered (1) or left (-1) a state. Terminal states are counted separately.
     pub(crate) fn count_active_state(&mut self, framework: &FrameworkId, state: TaskState, delta: i64) {
-        if !is_terminal(state) {
+        if !state.is_terminal() {
             self.add_task_delta(framework, state, delta);
         }
     }

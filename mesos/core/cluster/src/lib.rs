@@ -71,4 +71,4 @@ pub use options::{Options, RemovalRate};
 pub use snapshot::{MachineState, Snapshot, TaskStates};
 pub use support::history::History;
 pub use support::id_map::{IdMap, IdSet};
-pub use tasks::task::{STATUS_HISTORY_MAX, Task, is_removable, is_terminal};
+pub use tasks::task::{STATUS_HISTORY_MAX, Task, is_removable};

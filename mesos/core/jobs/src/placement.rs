@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use mesos_api::v1::offer::{Operation, operation};
 use mesos_api::v1::scheduler::Call;
-use mesos_api::v1::scheduler::call::{Accept, Decline, Type};
+use mesos_api::v1::scheduler::call::{Accept, Decline};
 use mesos_api::v1::{Filters, Offer, OfferId, TaskInfo};
 use mesos_resources::Resources;
 use stout::Time;
@@ -88,32 +88,25 @@ impl Offers {
                 offer_ids: unused.into_iter().flat_map(|it| it.ids).collect(),
                 filters: Some(FILTER),
             };
-            step.call(Type::Decline, Call { decline: Some(decline), ..Call::default() });
+            step.call(Call::decline(decline));
         }
         for Offered { ids, mut operations, tasks, .. } in used {
-            operations.push(Operation {
-                launch: Some(operation::Launch { task_infos: tasks }),
-                ..of(operation::Type::Launch)
-            });
+            operations.push(Operation::launch(operation::Launch { task_infos: tasks }));
             let accept = Accept { offer_ids: ids, operations, filters: Some(FILTER) };
-            step.call(Type::Accept, Call { accept: Some(accept), ..Call::default() });
+            step.call(Call::accept(accept));
         }
     }
-}
-
-fn of(kind: operation::Type) -> Operation {
-    Operation { r#type: Some(kind.into()), ..Operation::default() }
 }
 
 impl Offered {
     fn create_volumes(&mut self, claim: &Claim) {
         if !claim.reserve.is_empty() {
-            let reserve = Some(operation::Reserve { resources: claim.reserve.clone(), source: Vec::new() });
-            self.operations.push(Operation { reserve, ..of(operation::Type::Reserve) });
+            let reserve = operation::Reserve { resources: claim.reserve.clone(), source: Vec::new() };
+            self.operations.push(Operation::reserve(reserve));
         }
         if !claim.create.is_empty() {
-            let create = Some(operation::Create { volumes: claim.create.clone() });
-            self.operations.push(Operation { create, ..of(operation::Type::Create) });
+            let create = operation::Create { volumes: claim.create.clone() };
+            self.operations.push(Operation::create(create));
         }
     }
 }

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use mesos_api::v1::framework_info::{Capability, capability};
 use mesos_api::v1::scheduler::Call;
-use mesos_api::v1::scheduler::call::{self, Type};
+use mesos_api::v1::scheduler::call::{self};
 use mesos_api::v1::{
     AgentId, Filters, FrameworkId, FrameworkInfo, InverseOffer, Offer, OfferId, TaskId, TaskState, TaskStatus,
 };
@@ -87,15 +87,12 @@ impl Step {
         time <= self.now
     }
 
-    pub(crate) fn call(&mut self, kind: Type, call: Call) {
-        self.effects.push(Effect::Call(Box::new(Call { r#type: Some(kind.into()), ..call })));
+    pub(crate) fn call(&mut self, call: Call) {
+        self.effects.push(Effect::Call(Box::new(call)));
     }
 
     pub(crate) fn kill(&mut self, task_id: TaskId, agent_id: Option<AgentId>) {
-        self.call(
-            Type::Kill,
-            Call { kill: Some(call::Kill { task_id, agent_id, kill_policy: None }), ..Call::default() },
-        );
+        self.call(Call::kill(call::Kill { task_id, agent_id, kill_policy: None }));
     }
 
     pub(crate) fn log(&mut self, message: String) {
@@ -174,8 +171,8 @@ impl Scheduler {
             self.step.kill(status.task_id.clone(), status.agent_id.clone());
         }
         if let TaskStatus { task_id, agent_id: Some(agent_id), uuid: Some(uuid), .. } = status {
-            let acknowledge = Some(call::Acknowledge { agent_id, task_id, uuid });
-            self.step.call(Type::Acknowledge, Call { acknowledge, ..Call::default() });
+            let acknowledge = call::Acknowledge { agent_id, task_id, uuid };
+            self.step.call(Call::acknowledge(acknowledge));
         }
     }
 
@@ -197,8 +194,8 @@ impl Scheduler {
     fn evict(&mut self, offer: InverseOffer, now: Time) {
         let inverse_offer_ids = vec![offer.id];
         let accept_inverse_offers =
-            Some(call::AcceptInverseOffers { inverse_offer_ids, filters: Some(INVERSE_OFFER_FILTER) });
-        self.step.call(Type::AcceptInverseOffers, Call { accept_inverse_offers, ..Call::default() });
+            call::AcceptInverseOffers { inverse_offer_ids, filters: Some(INVERSE_OFFER_FILTER) };
+        self.step.call(Call::accept_inverse_offers(accept_inverse_offers));
         let Some(agent) = offer.agent_id.filter(|_| is_imminent(&offer.unavailability, now)) else { return };
         for job in self.state.jobs.values_mut().filter(|job| job.spec().kind == Kind::Service) {
             for instance in job.instances.values_mut() {
@@ -276,10 +273,7 @@ impl Scheduler {
             agent_id: Some(task.agent.as_str().into()),
         };
         for tasks in [self.state.jobs.values().flat_map(Job::tasks).map(named).collect(), Vec::new()] {
-            step.call(
-                Type::Reconcile,
-                Call { reconcile: Some(call::Reconcile { tasks }), ..Call::default() },
-            );
+            step.call(Call::reconcile(call::Reconcile { tasks }));
         }
     }
 }

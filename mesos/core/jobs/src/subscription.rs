@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use mesos_api::v1::scheduler::Call;
-use mesos_api::v1::scheduler::call::{Revive, Suppress, Type};
+use mesos_api::v1::scheduler::call::{Revive, Suppress};
 use stout::Time;
 
 use crate::scheduler::Step;
@@ -105,12 +105,8 @@ impl Subscription {
             let (latest, roles) = (demand.get(role).copied(), vec![role.clone()]);
             match (self.announced.insert(role.clone(), latest), latest) {
                 (Some(None), None) => {}
-                (_, None) => {
-                    step.call(Type::Suppress, Call { suppress: Some(Suppress { roles }), ..Call::default() })
-                }
-                (before, _) if before.flatten() < latest => {
-                    step.call(Type::Revive, Call { revive: Some(Revive { roles }), ..Call::default() })
-                }
+                (_, None) => step.call(Call::suppress(Suppress { roles })),
+                (before, _) if before.flatten() < latest => step.call(Call::revive(Revive { roles })),
                 _ => {}
             }
         }

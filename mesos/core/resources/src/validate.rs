@@ -427,13 +427,9 @@ mod tests {
             role: Some("a".to_owned()),
             ..valued(0)
         };
-        let mut launch = Operation {
-            r#type: Some(OperationType::Launch as i32),
-            launch: Some(v1::offer::operation::Launch {
-                task_infos: vec![v1::TaskInfo { resources: vec![resource], ..Default::default() }],
-            }),
-            ..Default::default()
-        };
+        let mut launch = Operation::launch(v1::offer::operation::Launch {
+            task_infos: vec![v1::TaskInfo { resources: vec![resource], ..Default::default() }],
+        });
         operation(&mut launch).unwrap();
         let upgraded = &launch.launch.unwrap().task_infos[0].resources[0];
         assert_eq!((upgraded.role.as_ref(), upgraded.reservations.len()), (None, 1));

@@ -34,7 +34,6 @@ mod manager;
 mod recent_uuids;
 pub mod record;
 mod retry;
-pub mod state;
 mod stream;
 mod uuid;
 

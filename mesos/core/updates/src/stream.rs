@@ -3,7 +3,7 @@ use std::collections::VecDeque;
 use mesos_api::internal::{StatusUpdate, StatusUpdateRecord, status_update_record};
 
 use crate::recent_uuids::RecentUuids;
-use crate::{RETRY_WAIT_MIN, Rejected, Retry, Uuid, state};
+use crate::{RETRY_WAIT_MIN, Rejected, Retry, Uuid};
 
 /// The maximum number of unacknowledged updates per task. A terminal update is always accepted.
 ///
@@ -95,7 +95,7 @@ impl Stream {
         if self.terminal {
             return Err(Rejected::AfterTerminal { uuid });
         }
-        let terminal = state::is_terminal(update.status.state());
+        let terminal = update.status.state().is_terminal();
         if self.pending.len() >= PENDING_MAX && !terminal {
             return Err(Rejected::TooMany { uuid });
         }

@@ -7,7 +7,6 @@ use std::sync::Arc;
 
 use mesos_api::internal::StatusUpdate;
 use mesos_api::v1::{DrainConfig, FrameworkId, TaskId};
-use mesos_updates::state::is_terminal;
 use stout::Time;
 
 use crate::{Effect, Workload};
@@ -58,7 +57,7 @@ impl Workload {
         let key = (update.framework_id.clone(), update.status.task_id.clone());
         if drain.tasks.contains(&key) {
             update.status.attribute_kill_to_drain();
-            if is_terminal(update.status.state()) {
+            if update.status.state().is_terminal() {
                 Arc::make_mut(drain).tasks.remove(&key);
             }
         }

@@ -5,7 +5,6 @@ use mesos_api::v1::{
     ExecutorId, FrameworkId, TaskGroupInfo, TaskId, TaskInfo, TaskState, TaskStatus, executor,
     task_status::Reason,
 };
-use mesos_updates::state::is_terminal;
 use stout::{Time, duration};
 
 use crate::environment::shutdown_grace_period;
@@ -193,16 +192,12 @@ impl Workload {
         let (Some(found), Some(run)) = (self.framework(framework), self.executor(framework, executor)) else {
             return;
         };
-        let event = executor::Event {
-            r#type: Some(executor::event::Type::Subscribed as i32),
-            subscribed: Some(executor::event::Subscribed {
-                executor_info: run.info.clone(),
-                framework_info: found.info.clone(),
-                agent_info: self.info.clone(),
-                container_id: Some(run.container_id.clone()),
-            }),
-            ..Default::default()
-        };
+        let event = executor::Event::subscribed(executor::event::Subscribed {
+            executor_info: run.info.clone(),
+            framework_info: found.info.clone(),
+            agent_info: self.info.clone(),
+            container_id: Some(run.container_id.clone()),
+        });
         out.push(send(framework, executor, link, event));
     }
 
@@ -342,7 +337,7 @@ impl Workload {
             return;
         }
         executor.state = ExecutorState::Terminated;
-        let live = executor.launched.values().filter(|task| !is_terminal(task.state()));
+        let live = executor.launched.values().filter(|task| !task.state().is_terminal());
         let mut tasks: Vec<TaskId> = live.map(|task| task.task_id.clone()).collect();
         tasks.extend(executor.queued.iter().map(|task| task.task_id.clone()));
         let for_command_task = executor.for_command_task;
@@ -501,25 +496,17 @@ pub(crate) fn send(
 }
 
 fn shutdown_event() -> executor::Event {
-    executor::Event { r#type: Some(executor::event::Type::Shutdown as i32), ..Default::default() }
+    executor::Event::shutdown()
 }
 
 fn launch_event(executor: &mut Executor, task: TaskInfo) -> executor::Event {
     record_launched(executor, &task);
-    executor::Event {
-        r#type: Some(executor::event::Type::Launch as i32),
-        launch: Some(executor::event::Launch { task }),
-        ..Default::default()
-    }
+    executor::Event::launch(executor::event::Launch { task })
 }
 
 fn launch_group_event(executor: &mut Executor, tasks: Vec<TaskInfo>) -> executor::Event {
     tasks.iter().for_each(|task| record_launched(executor, task));
-    executor::Event {
-        r#type: Some(executor::event::Type::LaunchGroup as i32),
-        launch_group: Some(executor::event::LaunchGroup { task_group: TaskGroupInfo { tasks } }),
-        ..Default::default()
-    }
+    executor::Event::launch_group(executor::event::LaunchGroup { task_group: TaskGroupInfo { tasks } })
 }
 
 fn record_launched(executor: &mut Executor, task: &TaskInfo) {

@@ -53,11 +53,8 @@ impl Workload {
             // The executor has not yet reregistered after an agent restart.
             ExecutorState::Registering => {}
             ExecutorState::Running => {
-                let event = executor::Event {
-                    r#type: Some(executor::event::Type::Kill as i32),
-                    kill: Some(executor::event::Kill { task_id: task.clone(), kill_policy }),
-                    ..Default::default()
-                };
+                let event =
+                    executor::Event::kill(executor::event::Kill { task_id: task.clone(), kill_policy });
                 out.push(send(framework, &id, &link, event));
             }
         }

@@ -9,7 +9,7 @@ use mesos_api::redact;
 use mesos_api::v1::{self, ExecutorInfo, FrameworkId, FrameworkInfo, Task, TaskInfo, framework_info};
 use mesos_resources::ResourceLimits;
 use mesos_resources::Resources;
-use mesos_updates::{Uuid, state::is_terminal};
+use mesos_updates::Uuid;
 
 use crate::{Termination, resources::collect};
 
@@ -321,7 +321,7 @@ impl Executor {
     /// Fails if the task is unknown or has terminated, or if it is queued and the status is not terminal.
     pub(crate) fn set_task_status(&mut self, status: &v1::TaskStatus) -> Result<(), StatusRejected> {
         let id = &status.task_id.value;
-        let terminal = is_terminal(status.state());
+        let terminal = status.state().is_terminal();
         let mut task = if self.is_queued(id) {
             if !terminal {
                 return Err(StatusRejected::Queued);

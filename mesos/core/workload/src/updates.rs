@@ -6,7 +6,7 @@ use mesos_api::v1::{
     framework_info::capability::Type,
     task_status::{Reason, Source},
 };
-use mesos_updates::{Uuid, state::is_terminal};
+use mesos_updates::Uuid;
 use stout::Time;
 
 use crate::events::{Count, Effect};
@@ -149,7 +149,7 @@ impl Workload {
         let (framework, task) = (update.framework_id.clone(), update.status.task_id.clone());
         let agent = self.agent_id().value;
         let layout = self.layout.clone();
-        let terminal = is_terminal(update.status.state());
+        let terminal = update.status.state().is_terminal();
         let Some(executor) = self.task_executor_mut(&framework, &task) else {
             // The agent does not know the task, so forward the update and let the master decide.
             out.push(Effect::Count(Count::ValidUpdate));
@@ -204,11 +204,10 @@ impl Workload {
         if !found.unaccepted.remove(&(task.value.clone(), uuid)) {
             return;
         }
-        let event = executor::Event {
-            r#type: Some(executor::event::Type::Acknowledged as i32),
-            acknowledged: Some(executor::event::Acknowledged { task_id: task.clone(), uuid: uuid.to_vec() }),
-            ..Default::default()
-        };
+        let event = executor::Event::acknowledged(executor::event::Acknowledged {
+            task_id: task.clone(),
+            uuid: uuid.to_vec(),
+        });
         out.push(send(framework, executor, &found.link, event));
     }
 
@@ -229,7 +228,7 @@ impl Workload {
     pub(crate) fn acknowledging(&mut self, framework: &FrameworkId, task: &TaskId, uuid: Uuid) {
         let Some(executor) = self.task_executor_mut(framework, task) else { return };
         let Some(ended) = executor.terminated.get(&task.value) else { return };
-        if ended.status_update_uuid == Some(uuid.to_vec()) && is_terminal(ended.status_update_state()) {
+        if ended.status_update_uuid == Some(uuid.to_vec()) && ended.status_update_state().is_terminal() {
             executor.completing.insert(task.value.clone());
         }
     }
@@ -300,11 +299,7 @@ impl Workload {
             out.push(Effect::Count(Count::InvalidMessage));
             return;
         };
-        let event = executor::Event {
-            r#type: Some(executor::event::Type::Message as i32),
-            message: Some(executor::event::Message { data }),
-            ..Default::default()
-        };
+        let event = executor::Event::message(executor::event::Message { data });
         out.push(send(framework, executor, &found.link, event));
         out.push(Effect::Count(Count::ValidMessage));
     }

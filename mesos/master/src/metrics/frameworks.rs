@@ -7,7 +7,7 @@ use mesos_allocation::Input as Allocate;
 use mesos_api::v1::offer::operation;
 use mesos_api::v1::scheduler::{Call, call, event};
 use mesos_api::v1::{FrameworkId, FrameworkInfo, TaskState};
-use mesos_cluster::{Cluster, ConnectionId, Effect, Input, SchedulerEvent, is_terminal};
+use mesos_cluster::{Cluster, ConnectionId, Effect, Input, SchedulerEvent};
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use tracing::warn;
 
@@ -85,7 +85,7 @@ impl Framework {
         let path = |name: &str| format!("{prefix}/{name}");
         let mut tasks = BTreeMap::new();
         for (_, state) in values::<TaskState>() {
-            let phase = if is_terminal(state) { "terminal" } else { "active" };
+            let phase = if state.is_terminal() { "terminal" } else { "active" };
             let name = format!("tasks/{phase}/{}", state.as_str_name().to_lowercase());
             tasks.insert(state, registry.gauge(path(&name))?);
         }

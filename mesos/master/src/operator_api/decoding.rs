@@ -25,14 +25,10 @@ fn drain_in_seconds(request: &Request) -> Option<Call> {
         ContentType::Protobuf => period.seconds() < NANOSECONDS_MIN,
     };
     let nanoseconds = period.seconds().saturating_mul(1_000_000_000).saturating_add(period.nanos().into());
-    let drain_agent = Some(call::DrainAgent {
+    let drain_agent = call::DrainAgent {
         agent_id: drain.agent_id,
         max_grace_period: Some(DurationInfo { nanoseconds }),
         mark_gone: drain.mark_gone,
-    });
-    is_in_seconds.then(|| Call {
-        r#type: Some(call::Type::DrainAgent as i32),
-        drain_agent,
-        ..Call::default()
-    })
+    };
+    is_in_seconds.then(|| Call::drain_agent(drain_agent))
 }

@@ -7,7 +7,7 @@ use mesos_access::{Action, Object};
 use mesos_api::v1::master::call::{GetMetrics, ListFiles, ReadFile};
 use mesos_api::v1::master::response::{
     self, GetFlags, GetHealth, GetLoggingLevel, GetMaintenanceSchedule, GetMaintenanceStatus, GetMaster,
-    GetMetrics as Metrics, GetQuota, GetVersion, GetWeights, Type,
+    GetMetrics as Metrics, GetQuota, GetVersion, GetWeights,
 };
 use mesos_api::v1::{Flag, Metric, master};
 use mesos_daemon::media;
@@ -18,17 +18,13 @@ use crate::gate::{self, Rejection};
 use crate::maintenance;
 use crate::quotas;
 
-fn of(r#type: Type) -> master::Response {
-    master::Response { r#type: Some(r#type as i32), ..master::Response::default() }
-}
-
 fn respond(incoming: &Incoming, response: &master::Response) -> Response {
     media::respond(incoming.content_type, response)
 }
 
 /// Handles `GET_HEALTH`: a master that responds is healthy.
 pub(super) fn health(incoming: &Incoming) -> Response {
-    let response = master::Response { get_health: Some(GetHealth { healthy: true }), ..of(Type::GetHealth) };
+    let response = master::Response::get_health(GetHealth { healthy: true });
     respond(incoming, &response)
 }
 
@@ -40,8 +36,7 @@ pub(super) async fn flags(incoming: Incoming) -> Result<Response, Rejection> {
     let values = mesos_daemon::security::effective_flags(&incoming.view.identity.flags);
     let flags =
         values.into_iter().map(|(name, value)| Flag { name, value: value.as_str().map(str::to_owned) });
-    let response =
-        master::Response { get_flags: Some(GetFlags { flags: flags.collect() }), ..of(Type::GetFlags) };
+    let response = master::Response::get_flags(GetFlags { flags: flags.collect() });
     Ok(respond(&incoming, &response))
 }
 
@@ -55,10 +50,7 @@ pub(super) async fn metrics(incoming: Incoming, call: GetMetrics) -> Result<Resp
     };
     let snapshot = incoming.master.node().metrics().snapshot(timeout).await;
     let metrics = snapshot.into_iter().map(|(name, value)| Metric { name, value: Some(value) });
-    let response = master::Response {
-        get_metrics: Some(Metrics { metrics: metrics.collect() }),
-        ..of(Type::GetMetrics)
-    };
+    let response = master::Response::get_metrics(Metrics { metrics: metrics.collect() });
     Ok(respond(&incoming, &response))
 }
 
@@ -69,50 +61,42 @@ pub(super) fn master(incoming: &Incoming) -> Response {
         start_time: Some(view.identity.start_time.as_secs_f64()),
         elected_time: view.elected_time.map(|time| time.as_secs_f64()),
     };
-    respond(incoming, &master::Response { get_master: Some(get_master), ..of(Type::GetMaster) })
+    respond(incoming, &master::Response::get_master(get_master))
 }
 
 pub(super) async fn maintenance_schedule(incoming: Incoming) -> Result<Response, Rejection> {
     let schedule = maintenance::schedule(&incoming.master, &incoming.request, &incoming.view).await?;
-    let response = master::Response {
-        get_maintenance_schedule: Some(GetMaintenanceSchedule { schedule }),
-        ..of(Type::GetMaintenanceSchedule)
-    };
+    let response = master::Response::get_maintenance_schedule(GetMaintenanceSchedule { schedule });
     Ok(respond(&incoming, &response))
 }
 
 pub(super) async fn maintenance_status(incoming: Incoming) -> Result<Response, Rejection> {
     let status = maintenance::status(&incoming.master, &incoming.request, &incoming.view).await?;
-    let response = master::Response {
-        get_maintenance_status: Some(GetMaintenanceStatus { status }),
-        ..of(Type::GetMaintenanceStatus)
-    };
+    let response = master::Response::get_maintenance_status(GetMaintenanceStatus { status });
     Ok(respond(&incoming, &response))
 }
 
 pub(super) async fn quota(incoming: Incoming) -> Result<Response, Rejection> {
     let status = quotas::status(&incoming.master, &incoming.request, &incoming.view).await?;
-    let response = master::Response { get_quota: Some(GetQuota { status }), ..of(Type::GetQuota) };
+    let response = master::Response::get_quota(GetQuota { status });
     Ok(respond(&incoming, &response))
 }
 
 pub(super) async fn weights(incoming: Incoming) -> Result<Response, Rejection> {
     let weight_infos = quotas::weights(&incoming.master, &incoming.request, &incoming.view).await?;
-    let response =
-        master::Response { get_weights: Some(GetWeights { weight_infos }), ..of(Type::GetWeights) };
+    let response = master::Response::get_weights(GetWeights { weight_infos });
     Ok(respond(&incoming, &response))
 }
 
 pub(super) fn version(incoming: &Incoming) -> Response {
     let get_version = GetVersion { version_info: version_info() };
-    respond(incoming, &master::Response { get_version: Some(get_version), ..of(Type::GetVersion) })
+    respond(incoming, &master::Response::get_version(get_version))
 }
 
 pub(super) async fn logging_level(incoming: Incoming) -> Result<Response, Rejection> {
     let logging = gate::ask(&incoming.master, |master, _cx| master.logging.clone()).await?;
     let level = logging.level().await.map_err(|error| Response::internal_server_error(error.to_string()))?;
-    let response =
-        master::Response { get_logging_level: Some(GetLoggingLevel { level }), ..of(Type::GetLoggingLevel) };
+    let response = master::Response::get_logging_level(GetLoggingLevel { level });
     Ok(respond(&incoming, &response))
 }
 
@@ -121,7 +105,7 @@ pub(super) async fn list_files(incoming: Incoming, call: ListFiles) -> Result<Re
     let listed = files.browse(call.path, gate::subject(&incoming.request)).await;
     let file_infos = listed.map_err(|error| Response::internal_server_error(error.to_string()))?;
     let list_files = response::ListFiles { file_infos: file_infos.map_err(Response::from)? };
-    Ok(respond(&incoming, &master::Response { list_files: Some(list_files), ..of(Type::ListFiles) }))
+    Ok(respond(&incoming, &master::Response::list_files(list_files)))
 }
 
 pub(super) async fn read_file(incoming: Incoming, call: ReadFile) -> Result<Response, Rejection> {
@@ -130,5 +114,5 @@ pub(super) async fn read_file(incoming: Incoming, call: ReadFile) -> Result<Resp
     let chunk = read.map_err(|error| Response::internal_server_error(error.to_string()))?;
     let chunk = chunk.map_err(Response::from)?;
     let read_file = response::ReadFile { size: chunk.size, data: chunk.data };
-    Ok(respond(&incoming, &master::Response { read_file: Some(read_file), ..of(Type::ReadFile) }))
+    Ok(respond(&incoming, &master::Response::read_file(read_file)))
 }

@@ -46,7 +46,7 @@ pub(super) async fn roles(incoming: Incoming) -> Result<Response, Rejection> {
             frameworks: role.frameworks.into_iter().cloned().collect(),
             resources: role.resources.to_protos(),
         });
-        master::Response { get_roles: Some(GetRoles { roles: roles.collect() }), ..of(Type::GetRoles) }
+        master::Response::get_roles(GetRoles { roles: roles.collect() })
     };
     uncached_response(incoming, get_roles).await
 }
@@ -56,8 +56,8 @@ pub(super) async fn operations(incoming: Incoming) -> Result<Response, Rejection
     let get_operations = |view: &View, visibility: &Visibility| {
         let all = view.snapshot.agents.values().flat_map(|agent| agent.operations.values());
         let operations = all.filter(|operation| visibility.operation(operation)).map(|it| (**it).clone());
-        let get_operations = Some(GetOperations { operations: operations.collect() });
-        master::Response { get_operations, ..of(Type::GetOperations) }
+        let get_operations = GetOperations { operations: operations.collect() };
+        master::Response::get_operations(get_operations)
     };
     uncached_response(incoming, get_operations).await
 }
@@ -237,17 +237,14 @@ mod tests {
             let response = document.response(content_type.name());
             content_type.decode::<master::Response>(bytes(&response)).unwrap()
         };
-        let expected = master::Response {
-            get_state: Some(master::response::GetState {
-                get_tasks: Some(GetTasks::default()),
-                get_agents: Some(GetAgents {
-                    agents: Vec::new(),
-                    recovered_agents: vec![(*info).clone(), (*info).clone()],
-                }),
-                ..Default::default()
+        let expected = master::Response::get_state(master::response::GetState {
+            get_tasks: Some(GetTasks::default()),
+            get_agents: Some(GetAgents {
+                agents: Vec::new(),
+                recovered_agents: vec![(*info).clone(), (*info).clone()],
             }),
-            ..of(Type::GetState)
-        };
+            ..Default::default()
+        });
         assert_eq!(check(ContentType::Json), expected);
         assert_eq!(check(ContentType::Protobuf), expected);
     }

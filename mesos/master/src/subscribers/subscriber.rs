@@ -6,7 +6,7 @@ use bytes::Bytes;
 use mesos_api::media::ContentType;
 use mesos_api::protobuf::put_head;
 use mesos_api::recordio;
-use mesos_api::v1::master::{Event, event};
+use mesos_api::v1::master::Event;
 use mesos_daemon::stream::{EventStream, record};
 use serde_json::json;
 
@@ -122,7 +122,7 @@ impl Subscriber {
 }
 
 fn heartbeat(content_type: ContentType) -> Bytes {
-    record(content_type, &Event { r#type: Some(event::Type::Heartbeat as i32), ..Event::default() })
+    record(content_type, &Event::heartbeat())
 }
 
 /// Returns the final record for a slow subscriber. Mesos clients treat it as an event from a later version
@@ -144,6 +144,7 @@ fn disconnect_event(content_type: ContentType) -> Bytes {
 mod tests {
     use futures::FutureExt;
     use libprocess::http::{Body, Reader};
+    use mesos_api::v1::master::event;
 
     use super::*;
 

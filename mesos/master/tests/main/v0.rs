@@ -21,10 +21,8 @@ fn info() -> FrameworkInfo {
 
 fn subscribe(framework_info: FrameworkInfo) -> Call {
     Call {
-        r#type: Some(call::Type::Subscribe as i32),
         framework_id: framework_info.id.clone(),
-        subscribe: Some(call::Subscribe { framework_info, ..call::Subscribe::default() }),
-        ..Call::default()
+        ..Call::subscribe(call::Subscribe { framework_info, ..call::Subscribe::default() })
     }
 }
 

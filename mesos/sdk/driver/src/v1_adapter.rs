@@ -79,10 +79,6 @@ impl V1Adapter {
     }
 }
 
-fn of(kind: event::Type) -> Event {
-    Event { r#type: Some(kind as i32), ..Event::default() }
-}
-
 impl V1Notifications {
     fn set_connected(&mut self, connected: bool) {
         if std::mem::replace(&mut self.connected, connected) != connected {
@@ -106,15 +102,14 @@ impl V1Notifications {
             heartbeat_interval_seconds: Some(HEARTBEAT_INTERVAL.as_secs_f64()),
             master_info: Some(master),
         };
-        self.held.push_front(of(event::Type::Heartbeat));
-        self.held.push_front(Event { subscribed: Some(subscribed), ..of(event::Type::Subscribed) });
+        self.held.push_front(Event::heartbeat());
+        self.held.push_front(Event::subscribed(subscribed));
         self.next_heartbeat = Some(Instant::now() + HEARTBEAT_INTERVAL);
     }
 
     fn translate(&mut self, event: SchedulerEvent) {
-        let failure = |agent_id, executor_id, status| Event {
-            failure: Some(event::Failure { agent_id: Some(agent_id), executor_id, status }),
-            ..of(event::Type::Failure)
+        let failure = |agent_id, executor_id, status| {
+            Event::failure(event::Failure { agent_id: Some(agent_id), executor_id, status })
         };
         let event = match event {
             SchedulerEvent::Registered(id, master) => {
@@ -123,23 +118,17 @@ impl V1Notifications {
             }
             SchedulerEvent::Reregistered(master) => return self.registered(master),
             SchedulerEvent::Disconnected => return self.set_connected(false),
-            SchedulerEvent::Offers(offers) => {
-                Event { offers: Some(event::Offers { offers }), ..of(event::Type::Offers) }
-            }
-            SchedulerEvent::Rescinded(offer_id) => {
-                Event { rescind: Some(event::Rescind { offer_id }), ..of(event::Type::Rescind) }
-            }
-            SchedulerEvent::Update(status) => {
-                Event { update: Some(event::Update { status: *status }), ..of(event::Type::Update) }
-            }
-            SchedulerEvent::Message(message) => Event { message: Some(message), ..of(event::Type::Message) },
+            SchedulerEvent::Offers(offers) => Event::offers(event::Offers { offers }),
+            SchedulerEvent::Rescinded(offer_id) => Event::rescind(event::Rescind { offer_id }),
+            SchedulerEvent::Update(status) => Event::update(event::Update { status: *status }),
+            SchedulerEvent::Message(message) => Event::message(message),
             SchedulerEvent::AgentLost(agent) => failure(agent, None, None),
             SchedulerEvent::ExecutorLost(it) => failure(it.slave_id, Some(it.executor_id), Some(it.status)),
             SchedulerEvent::Error(message) => {
                 // Otherwise the scheduler would never subscribe, and never see the error.
                 self.set_connected(true);
                 self.next_heartbeat = None;
-                Event { error: Some(event::Error { message }), ..of(event::Type::Error) }
+                Event::error(event::Error { message })
             }
         };
         self.held.push_back(event);
@@ -153,7 +142,7 @@ impl Iterator for V1Notifications {
         loop {
             let is_open = self.connected && self.subscribed.load(Ordering::SeqCst);
             if is_open && self.next_heartbeat.is_some_and(|due| due <= Instant::now()) {
-                self.held.push_back(of(event::Type::Heartbeat));
+                self.held.push_back(Event::heartbeat());
                 self.next_heartbeat = Some(Instant::now() + HEARTBEAT_INTERVAL);
             }
             if is_open {

@@ -6,7 +6,8 @@ use std::time::Duration;
 use libprocess::http::header::{ACCEPT, AUTHORIZATION, CONTENT_TYPE, HeaderValue};
 use libprocess::http::{Client, ClientResponse, HeaderMap, Method};
 use mesos_api::recordio::Decoder;
-use mesos_api::v1::executor::{Call, Event, call};
+use mesos_api::v1::executor::{Call, Event};
+use mesos_api::v1::{ExecutorId, FrameworkId};
 use mesos_api::{ContentType, Message};
 
 use crate::Options;
@@ -55,7 +56,8 @@ pub(crate) struct Agent {
     url: String,
     headers: HeaderMap,
     content_type: ContentType,
-    call: Call,
+    framework_id: FrameworkId,
+    executor_id: ExecutorId,
 }
 
 impl Agent {
@@ -65,17 +67,14 @@ impl Agent {
             url: format!("{}/api/v1/executor", options.agent_url),
             headers: headers(options),
             content_type: options.content_type,
-            call: Call {
-                framework_id: options.framework_id.clone(),
-                executor_id: options.executor_id.clone(),
-                ..Call::default()
-            },
+            framework_id: options.framework_id.clone(),
+            executor_id: options.executor_id.clone(),
         }
     }
 
-    /// Returns a call of the given type with this executor's IDs.
-    pub(crate) fn call(&self, kind: call::Type) -> Call {
-        Call { r#type: Some(kind as i32), ..self.call.clone() }
+    /// Adds this executor's IDs to `call`.
+    pub(crate) fn with_ids(&self, call: Call) -> Call {
+        Call { framework_id: self.framework_id.clone(), executor_id: self.executor_id.clone(), ..call }
     }
 
     /// Sends a call and expects a 202 response.

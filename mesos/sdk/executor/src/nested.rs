@@ -47,9 +47,9 @@ impl Containers {
         let call = if launch.resources.is_empty() {
             let call::LaunchContainer { container_id, command, container, .. } = launch;
             let launch = call::LaunchNestedContainer { container_id, command, container };
-            Call { launch_nested_container: Some(launch), ..Call::of(call::Type::LaunchNestedContainer) }
+            Call::launch_nested_container(launch)
         } else {
-            Call { launch_container: Some(launch), ..Call::of(call::Type::LaunchContainer) }
+            Call::launch_container(launch)
         };
         match self.call_with_retry(&call).await {
             Ok(_) => Ok(()),
@@ -70,10 +70,7 @@ impl Containers {
     ) -> Result<(), CallError> {
         let launch =
             call::LaunchNestedContainerSession { container_id, command: Some(command), container: None };
-        let call = Call {
-            launch_nested_container_session: Some(launch),
-            ..Call::of(call::Type::LaunchNestedContainerSession)
-        };
+        let call = Call::launch_nested_container_session(launch);
         let mut headers = self.headers.clone();
         headers.insert(ACCEPT, HeaderValue::from_static(RECORDIO));
         headers.insert("message-accept", HeaderValue::from_static(self.content_type.name()));
@@ -92,7 +89,7 @@ impl Containers {
     /// while the agent is unavailable.
     pub(crate) async fn wait(&self, container_id: ContainerId) -> Result<Option<Termination>, String> {
         let wait = call::WaitNestedContainer { container_id };
-        let call = Call { wait_nested_container: Some(wait), ..Call::of(call::Type::WaitNestedContainer) };
+        let call = Call::wait_nested_container(wait);
         match self.call_with_retry(&call).await {
             Ok(body) => {
                 let response: Response = self
@@ -109,15 +106,14 @@ impl Containers {
     /// Sends a signal to a container, without retrying. A container that no longer exists is not an error.
     pub(crate) async fn kill(&self, container_id: ContainerId, signal: i32) -> Result<(), CallError> {
         let kill = call::KillNestedContainer { container_id, signal: Some(signal) };
-        let call = Call { kill_nested_container: Some(kill), ..Call::of(call::Type::KillNestedContainer) };
+        let call = Call::kill_nested_container(kill);
         ignore_not_found(self.call(&call).await)
     }
 
     /// Removes a terminated container, without retrying.
     pub(crate) async fn remove(&self, container_id: ContainerId) -> Result<(), CallError> {
         let remove = call::RemoveNestedContainer { container_id };
-        let call =
-            Call { remove_nested_container: Some(remove), ..Call::of(call::Type::RemoveNestedContainer) };
+        let call = Call::remove_nested_container(remove);
         ignore_not_found(self.call(&call).await)
     }
 
@@ -170,16 +166,5 @@ fn ignore_not_found(result: Result<Vec<u8>, CallError>) -> Result<(), CallError>
     match result {
         Ok(_) | Err(CallError::Refused { code: 404, .. }) => Ok(()),
         Err(error) => Err(error),
-    }
-}
-
-/// A constructor for a call with only its type set.
-trait OfType {
-    fn of(kind: call::Type) -> Self;
-}
-
-impl OfType for Call {
-    fn of(kind: call::Type) -> Self {
-        Self { r#type: Some(kind as i32), ..Self::default() }
     }
 }

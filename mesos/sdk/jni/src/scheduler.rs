@@ -7,7 +7,7 @@ use jni::objects::JObject;
 use jni::sys::jboolean;
 use mesos_api::v1::offer::{Operation, operation};
 use mesos_api::v1::scheduler::Call;
-use mesos_api::v1::scheduler::call::{self, Type};
+use mesos_api::v1::scheduler::call::{self};
 use mesos_api::v1::{OfferId, TaskStatus};
 use mesos_driver::{SchedulerDriver, SchedulerEvent, Status};
 
@@ -71,10 +71,6 @@ fn send<'j>(env: &mut JNIEnv<'j>, this: &JObject<'_>, call: Call) -> Result<JObj
     with(env, this, |driver| driver.send(call))
 }
 
-fn of(kind: Type) -> Call {
-    Call { r#type: Some(kind as i32), ..Call::default() }
-}
-
 fn launch<'j>(
     env: &mut JNIEnv<'j>,
     this: &JObject<'_>,
@@ -84,20 +80,11 @@ fn launch<'j>(
     let (task_infos, filters) = (collection(env, &tasks, message)?, nullable(env, &filters, message)?);
     // Unlike an ACCEPT call, this works for the offers of several agents.
     if task_infos.is_empty() {
-        return send(
-            env,
-            this,
-            Call { decline: Some(call::Decline { offer_ids, filters }), ..of(Type::Decline) },
-        );
+        return send(env, this, Call::decline(call::Decline { offer_ids, filters }));
     }
-    let launch = Some(operation::Launch { task_infos });
-    let operations =
-        vec![Operation { r#type: Some(operation::Type::Launch as i32), launch, ..Operation::default() }];
-    send(
-        env,
-        this,
-        Call { accept: Some(call::Accept { offer_ids, operations, filters }), ..of(Type::Accept) },
-    )
+    let launch = operation::Launch { task_infos };
+    let operations = vec![Operation::launch(launch)];
+    send(env, this, Call::accept(call::Accept { offer_ids, operations, filters }))
 }
 
 /// Sends a call for the listed roles. An empty list means no role here, but all roles in a call.
@@ -121,7 +108,7 @@ fn update<'j>(
         suppressed_roles: collection(env, &roles, string)?,
         offer_constraints: nullable(env, &constraints, message)?,
     };
-    send(env, this, Call { update_framework: Some(Box::new(update)), ..of(Type::UpdateFramework) })
+    send(env, this, Call::update_framework(update))
 }
 
 natives! { "MesosSchedulerDriver", |env, this|
@@ -148,8 +135,8 @@ natives! { "MesosSchedulerDriver", |env, this|
     fn "join" => () -> JObject<'j> { with(env, this, SchedulerDriver::join) }
 
     fn "requestResources" => (requests: JObject<'j>) -> JObject<'j> {
-        let request = Some(call::Request { requests: collection(env, &requests, message)? });
-        send(env, this, Call { request, ..of(Type::Request) })
+        let request = call::Request { requests: collection(env, &requests, message)? };
+        send(env, this, Call::request(request))
     }
 
     fn "launchTasks__Lorg_apache_mesos_Protos_00024OfferID_2Ljava_util_Collection_2\
@@ -166,34 +153,34 @@ natives! { "MesosSchedulerDriver", |env, this|
     }
 
     fn "acceptOffers" => (offers: JObject<'j>, operations: JObject<'j>, filters: JObject<'j>) -> JObject<'j> {
-        let accept = Some(call::Accept {
+        let accept = call::Accept {
             offer_ids: collection(env, &offers, message)?,
             operations: collection(env, &operations, message)?,
             filters: nullable(env, &filters, message)?,
-        });
-        send(env, this, Call { accept, ..of(Type::Accept) })
+        };
+        send(env, this, Call::accept(accept))
     }
 
     fn "declineOffer" => (offer: JObject<'j>, filters: JObject<'j>) -> JObject<'j> {
         let (offer_ids, filters) = (vec![message(env, &offer)?], nullable(env, &filters, message)?);
-        send(env, this, Call { decline: Some(call::Decline { offer_ids, filters }), ..of(Type::Decline) })
+        send(env, this, Call::decline(call::Decline { offer_ids, filters }))
     }
 
     fn "killTask" => (task: JObject<'j>) -> JObject<'j> {
-        let kill = Some(call::Kill { task_id: message(env, &task)?, ..call::Kill::default() });
-        send(env, this, Call { kill, ..of(Type::Kill) })
+        let kill = call::Kill { task_id: message(env, &task)?, ..call::Kill::default() };
+        send(env, this, Call::kill(kill))
     }
 
-    fn "reviveOffers__" => () -> JObject<'j> { send(env, this, of(Type::Revive)) }
+    fn "reviveOffers__" => () -> JObject<'j> { send(env, this, Call::revive(call::Revive::default())) }
 
     fn "reviveOffers__Ljava_util_Collection_2" => (roles: JObject<'j>) -> JObject<'j> {
-        for_roles(env, this, &roles, |roles| Call { revive: Some(call::Revive { roles }), ..of(Type::Revive) })
+        for_roles(env, this, &roles, |roles| Call::revive(call::Revive { roles }))
     }
 
-    fn "suppressOffers__" => () -> JObject<'j> { send(env, this, of(Type::Suppress)) }
+    fn "suppressOffers__" => () -> JObject<'j> { send(env, this, Call::suppress(call::Suppress::default())) }
 
     fn "suppressOffers__Ljava_util_Collection_2" => (roles: JObject<'j>) -> JObject<'j> {
-        let call = |roles| Call { suppress: Some(call::Suppress { roles }), ..of(Type::Suppress) };
+        let call = |roles| Call::suppress(call::Suppress { roles });
         for_roles(env, this, &roles, call)
     }
 
@@ -204,14 +191,14 @@ natives! { "MesosSchedulerDriver", |env, this|
 
     fn "sendFrameworkMessage" => (executor: JObject<'j>, agent: JObject<'j>, data: JObject<'j>) -> JObject<'j> {
         let (executor_id, agent_id) = (message(env, &executor)?, message(env, &agent)?);
-        let message = Some(call::Message { agent_id, executor_id, data: bytes(env, &data)? });
-        send(env, this, Call { message, ..of(Type::Message) })
+        let message = call::Message { agent_id, executor_id, data: bytes(env, &data)? };
+        send(env, this, Call::message(message))
     }
 
     fn "reconcileTasks" => (statuses: JObject<'j>) -> JObject<'j> {
         let task = |TaskStatus { task_id, agent_id, .. }| call::reconcile::Task { task_id, agent_id };
         let tasks = collection(env, &statuses, message)?.into_iter().map(task).collect();
-        send(env, this, Call { reconcile: Some(call::Reconcile { tasks }), ..of(Type::Reconcile) })
+        send(env, this, Call::reconcile(call::Reconcile { tasks }))
     }
 
     fn "updateFramework" => (info: JObject<'j>, roles: JObject<'j>) -> JObject<'j> {

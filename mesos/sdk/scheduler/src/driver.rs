@@ -3,14 +3,12 @@
 use std::sync::Arc;
 
 use libprocess::Future;
-use mesos_api::v1::offer::Operation;
+use mesos_api::v1::offer::{Operation, operation};
 use mesos_api::v1::scheduler::{Call, call};
 use mesos_api::v1::{
     AgentId, ExecutorId, Filters, FrameworkId, KillPolicy, OfferId, OperationId, OperationStatus, TaskId,
     TaskInfo, TaskStatus,
 };
-
-use crate::calls;
 
 /// A handle for sending calls to the master from any thread. Calls from one thread arrive in order. As in
 /// Mesos, a call made while the framework is not subscribed is dropped, and the master accepting a call does
@@ -41,34 +39,34 @@ impl Driver {
         filters: Option<Filters>,
     ) {
         let offer_ids = offers.into_iter().collect();
-        self.call(calls::accept(call::Accept { offer_ids, operations, filters }));
+        self.call(Call::accept(call::Accept { offer_ids, operations, filters }));
     }
 
     /// Accepts offers from one agent and launches tasks on them.
     pub fn launch(&self, offers: impl IntoIterator<Item = OfferId>, tasks: Vec<TaskInfo>) {
-        self.accept(offers, vec![calls::launch(tasks)], None);
+        self.accept(offers, vec![Operation::launch(operation::Launch { task_infos: tasks })], None);
     }
 
     /// Declines offers. Without filters, their resources are not offered to this framework again for five
     /// seconds.
     pub fn decline(&self, offers: impl IntoIterator<Item = OfferId>, filters: Option<Filters>) {
         let offer_ids = offers.into_iter().collect();
-        self.call(calls::decline(call::Decline { offer_ids, filters }));
+        self.call(Call::decline(call::Decline { offer_ids, filters }));
     }
 
     /// Clears the filters and resumes offers for these roles, or for all roles if `roles` is empty.
     pub fn revive(&self, roles: Vec<String>) {
-        self.call(calls::revive(roles));
+        self.call(Call::revive(call::Revive { roles }));
     }
 
     /// Suppresses offers for these roles, or for all roles if `roles` is empty, until they are revived.
     pub fn suppress(&self, roles: Vec<String>) {
-        self.call(calls::suppress(roles));
+        self.call(Call::suppress(call::Suppress { roles }));
     }
 
     /// Kills a task. `kill_policy` overrides the task's own kill policy.
     pub fn kill(&self, task_id: TaskId, agent_id: Option<AgentId>, kill_policy: Option<KillPolicy>) {
-        self.call(calls::kill(call::Kill { task_id, agent_id, kill_policy }));
+        self.call(Call::kill(call::Kill { task_id, agent_id, kill_policy }));
     }
 
     /// Acknowledges a status update. Does nothing if the update has no UUID or agent ID, because it then
@@ -76,7 +74,7 @@ impl Driver {
     pub fn acknowledge(&self, status: &TaskStatus) {
         if let (Some(agent_id), Some(uuid)) = (&status.agent_id, &status.uuid) {
             let (agent_id, task_id) = (agent_id.clone(), status.task_id.clone());
-            self.call(calls::acknowledge(call::Acknowledge { agent_id, task_id, uuid: uuid.clone() }));
+            self.call(Call::acknowledge(call::Acknowledge { agent_id, task_id, uuid: uuid.clone() }));
         }
     }
 
@@ -86,14 +84,14 @@ impl Driver {
             .into_iter()
             .map(|(task_id, agent_id)| call::reconcile::Task { task_id, agent_id })
             .collect();
-        self.call(calls::reconcile(call::Reconcile { tasks }));
+        self.call(Call::reconcile(call::Reconcile { tasks }));
     }
 
     /// Acknowledges an operation status update. Does nothing if the status has no UUID or operation ID,
     /// because it then needs no acknowledgment.
     pub fn acknowledge_operation(&self, status: &OperationStatus) {
         if let (Some(operation_id), Some(uuid)) = (&status.operation_id, &status.uuid) {
-            self.call(calls::acknowledge_operation(call::AcknowledgeOperationStatus {
+            self.call(Call::acknowledge_operation_status(call::AcknowledgeOperationStatus {
                 agent_id: status.agent_id.clone(),
                 resource_provider_id: status.resource_provider_id.clone(),
                 uuid: uuid.value.clone(),
@@ -108,17 +106,17 @@ impl Driver {
         let operations = operations.into_iter().map(|(operation_id, agent_id)| {
             call::reconcile_operations::Operation { operation_id, agent_id, resource_provider_id: None }
         });
-        self.call(calls::reconcile_operations(operations.collect()));
+        self.call(Call::reconcile_operations(call::ReconcileOperations { operations: operations.collect() }));
     }
 
     /// Sends a message to an executor. Delivery is best effort.
     pub fn message(&self, agent_id: AgentId, executor_id: ExecutorId, data: Vec<u8>) {
-        self.call(calls::message(call::Message { agent_id, executor_id, data }));
+        self.call(Call::message(call::Message { agent_id, executor_id, data }));
     }
 
     /// Shuts down an executor and its tasks.
     pub fn shutdown_executor(&self, executor_id: ExecutorId, agent_id: AgentId) {
-        self.call(calls::shutdown(call::Shutdown { executor_id, agent_id }));
+        self.call(Call::shutdown(call::Shutdown { executor_id, agent_id }));
     }
 
     /// Tears down the framework: the master kills its tasks, and its ID cannot be reused. The library stops
@@ -135,7 +133,7 @@ impl Driver {
     /// Replaces the framework's description, suppressed roles and offer constraints, also for later
     /// subscriptions. Requires a master that supports the API of Mesos 1.9.
     pub fn update_framework(&self, update: call::UpdateFramework) {
-        self.call(calls::update_framework(update));
+        self.call(Call::update_framework(update));
     }
 }
 

@@ -31,7 +31,6 @@
 
 #![forbid(unsafe_code)]
 
-mod calls;
 mod config;
 mod driver;
 mod leader;

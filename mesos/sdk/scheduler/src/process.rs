@@ -14,7 +14,7 @@ use tracing::{debug, info};
 
 use crate::driver::Request;
 use crate::subscription::{self, Events, SubscribeError};
-use crate::{Config, Driver, Running, Scheduler, calls};
+use crate::{Config, Driver, Running, Scheduler};
 
 /// The number of missed heartbeats after which the connection is considered broken.
 const HEARTBEATS_MISSED_MAX: u32 = 5;
@@ -117,12 +117,13 @@ impl<S: Scheduler> SchedulerProcess<S> {
         let Some(master) = self.master.clone() else { return };
         let subscription = self.subscriptions;
         let client = self.client();
-        let call = calls::subscribe(call::Subscribe {
+        let subscribe = call::Subscribe {
             framework_info: self.config.framework.clone(),
             suppressed_roles: self.config.suppressed_roles.clone(),
             offer_constraints: self.config.offer_constraints.clone(),
             ..call::Subscribe::default()
-        });
+        };
+        let call = Call { framework_id: self.config.framework.id.clone(), ..Call::subscribe(subscribe) };
         let uses_address = self.trusts_any_address;
         let subscribe = async move {
             let master = if uses_address { subscription::resolved(master).await } else { master };
@@ -319,7 +320,7 @@ impl<S: Scheduler> SchedulerProcess<S> {
 
     /// Sends `TEARDOWN` and stops once the master has responded.
     fn tear_down(&mut self, cx: &mut Context<Self>) {
-        self.call(calls::teardown());
+        self.call(Call::teardown());
         self.stop_watchdog();
         match std::mem::replace(&mut self.link, Link::Down) {
             Link::Up { reading, .. } => self.link = Link::Closing { _reading: reading },

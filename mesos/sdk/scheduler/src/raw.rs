@@ -37,8 +37,8 @@ impl Notification {
     /// Returns an ERROR event.
     #[must_use]
     pub fn error(message: String) -> Self {
-        let error = Some(event::Error { message });
-        Self::Received(Box::new(Event { r#type: Some(event::Type::Error as i32), error, ..Event::default() }))
+        let error = event::Error { message };
+        Self::Received(Box::new(Event::error(error)))
     }
 }
 

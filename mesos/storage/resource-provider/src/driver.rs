@@ -9,7 +9,7 @@ use libprocess::http::Client;
 use libprocess::{Context, Node, Pid, Process};
 use mesos_api::v1::resource_provider::call::update_publish_resources_status::Status;
 use mesos_api::v1::resource_provider::call::{
-    Subscribe, Type, UpdateOperationStatus, UpdatePublishResourcesStatus, UpdateState,
+    Subscribe, UpdateOperationStatus, UpdatePublishResourcesStatus, UpdateState,
 };
 use mesos_api::v1::resource_provider::{Call, Event, event};
 use mesos_api::v1::{ResourceProviderId, ResourceProviderInfo, Uuid};
@@ -70,12 +70,12 @@ impl<P: Provider> Driver<P> {
     /// the resource version. The version must change whenever the resources change other than through an
     /// operation.
     pub fn update_state(&self, state: UpdateState) {
-        self.call(Call { update_state: Some(state), ..of(Type::UpdateState) });
+        self.call(Call::update_state(state));
     }
 
     /// Sends an operation status update.
     pub fn update_status(&self, update: UpdateOperationStatus) {
-        self.call(Call { update_operation_status: Some(update), ..of(Type::UpdateOperationStatus) });
+        self.call(Call::update_operation_status(update));
     }
 
     /// Responds to [`Provider::publish`], reporting whether the resources are ready for containers.
@@ -91,8 +91,7 @@ impl<P: Provider> Driver<P> {
 
     fn send_publish_status(&self, uuid: Uuid, status: Status, reason: Option<String>) {
         let update = UpdatePublishResourcesStatus { uuid, status: status.into() };
-        let call =
-            Call { update_publish_resources_status: Some(update), ..of(Type::UpdatePublishResourcesStatus) };
+        let call = Call::update_publish_resources_status(update);
         self.pid.tell(move |process, _cx| process.send(call, reason));
     }
 
@@ -142,10 +141,6 @@ impl<P: Provider> Driver<P> {
     }
 }
 
-fn of(kind: Type) -> Call {
-    Call { r#type: Some(kind.into()), ..Call::default() }
-}
-
 /// The actor that hosts a provider.
 pub(crate) struct ProviderProcess<P> {
     config: Config,
@@ -186,7 +181,7 @@ impl<P: Provider> ProviderProcess<P> {
         let subscription = self.subscriptions;
         let connection = Connection::new(self.client.clone(), &self.config);
         let subscribe = Subscribe { resource_provider_info: self.config.info.clone() };
-        let call = Call { subscribe: Some(subscribe), ..of(Type::Subscribe) };
+        let call = Call::subscribe(subscribe);
         let subscribe = async move { (connection.subscribe(&call).await, connection) };
         cx.spawn(subscribe, move |process, cx, (outcome, connection)| match outcome {
             _ if subscription != process.subscriptions => {}

@@ -174,25 +174,19 @@ impl Manager {
     /// Forwards an operation to its provider. If the provider is disconnected, the operation is dropped, and
     /// the master reconciles it after the provider resubscribes.
     pub fn apply(&self, provider: ResourceProviderId, operation: ApplyOperation) {
-        let event = Event { apply_operation: Some(operation), ..of(event::Type::ApplyOperation) };
+        let event = Event::apply_operation(operation);
         self.pid.tell(move |manager, _cx| manager.send(&provider, &event));
     }
 
     /// Forwards the master's acknowledgement of an operation status.
     pub fn acknowledge(&self, provider: ResourceProviderId, acknowledged: AcknowledgeOperationStatus) {
-        let event = Event {
-            acknowledge_operation_status: Some(acknowledged),
-            ..of(event::Type::AcknowledgeOperationStatus)
-        };
+        let event = Event::acknowledge_operation_status(acknowledged);
         self.pid.tell(move |manager, _cx| manager.send(&provider, &event));
     }
 
     /// Asks a provider to reconcile operations that are known to the master but not to the agent.
     pub fn reconcile(&self, provider: ResourceProviderId, operation_uuids: Vec<Uuid>) {
-        let event = Event {
-            reconcile_operations: Some(event::ReconcileOperations { operation_uuids }),
-            ..of(event::Type::ReconcileOperations)
-        };
+        let event = Event::reconcile_operations(event::ReconcileOperations { operation_uuids });
         self.pid.tell(move |manager, _cx| manager.send(&provider, &event));
     }
 
@@ -208,10 +202,6 @@ impl Manager {
     pub fn providers(&self) -> Future<Vec<ResourceProviderInfo>> {
         self.pid.ask(|manager, _cx| manager.providers())
     }
-}
-
-fn of(kind: event::Type) -> Event {
-    Event { r#type: Some(kind.into()), ..Event::default() }
 }
 
 /// Validates the type and name of a provider or a plugin.

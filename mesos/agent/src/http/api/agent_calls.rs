@@ -12,7 +12,7 @@ use mesos_api::v1::agent::call::{
     GetMetrics, ListFiles, MarkResourceProviderGone, ReadFile, SetLoggingLevel,
 };
 use mesos_api::v1::agent::response::{
-    self, GetAgent, GetFlags, GetHealth, GetLoggingLevel, GetResourceProviders, GetVersion, Type,
+    self, GetAgent, GetFlags, GetHealth, GetLoggingLevel, GetResourceProviders, GetVersion,
     get_resource_providers,
 };
 use mesos_api::v1::agent::{Call, Response as Message};
@@ -25,18 +25,14 @@ use mesos_workload::ProviderState;
 use super::Incoming;
 use crate::http::{ErrorResponse, common};
 
-fn of(r#type: Type) -> Message {
-    Message { r#type: Some(r#type as i32), ..Message::default() }
-}
-
 /// Always reports healthy, since the agent was able to respond.
 pub(super) fn health(incoming: &Incoming) -> Response {
-    incoming.respond(&Message { get_health: Some(GetHealth { healthy: true }), ..of(Type::GetHealth) })
+    incoming.respond(&Message::get_health(GetHealth { healthy: true }))
 }
 
 pub(super) fn version(incoming: &Incoming) -> Response {
     let get_version = GetVersion { version_info: version_info() };
-    incoming.respond(&Message { get_version: Some(get_version), ..of(Type::GetVersion) })
+    incoming.respond(&Message::get_version(get_version))
 }
 
 pub(super) fn agent(incoming: &Incoming) -> Response {
@@ -46,7 +42,7 @@ pub(super) fn agent(incoming: &Incoming) -> Response {
         drain_config: drain.map(|it| it.config),
         estimated_drain_start_time: drain.map(|it| TimeInfo { nanoseconds: it.since.as_nanos() }),
     };
-    incoming.respond(&Message { get_agent: Some(get_agent), ..of(Type::GetAgent) })
+    incoming.respond(&Message::get_agent(get_agent))
 }
 
 pub(super) async fn resource_providers(incoming: Incoming) -> Result<Response, ErrorResponse> {
@@ -64,8 +60,8 @@ pub(super) async fn resource_providers(incoming: Incoming) -> Result<Response, E
         total_resources: provider.total.filter(is_visible).to_protos(),
     };
     let get_resource_providers =
-        Some(GetResourceProviders { resource_providers: providers.map(provider).collect() });
-    Ok(incoming.respond(&Message { get_resource_providers, ..of(Type::GetResourceProviders) }))
+        GetResourceProviders { resource_providers: providers.map(provider).collect() };
+    Ok(incoming.respond(&Message::get_resource_providers(get_resource_providers)))
 }
 
 pub(super) async fn flags(incoming: Incoming) -> Result<Response, ErrorResponse> {
@@ -74,7 +70,7 @@ pub(super) async fn flags(incoming: Incoming) -> Result<Response, ErrorResponse>
     let flags =
         values.into_iter().map(|(name, value)| Flag { name, value: value.as_str().map(str::to_owned) });
     let get_flags = GetFlags { flags: flags.collect() };
-    Ok(incoming.respond(&Message { get_flags: Some(get_flags), ..of(Type::GetFlags) }))
+    Ok(incoming.respond(&Message::get_flags(get_flags)))
 }
 
 /// Returns all metrics of the process. Metrics that are not ready within the timeout are omitted.
@@ -88,13 +84,13 @@ pub(super) async fn metrics(incoming: Incoming, call: GetMetrics) -> Result<Resp
     let snapshot = incoming.agent.node().metrics().snapshot(timeout).await;
     let metrics = snapshot.into_iter().map(|(name, value)| Metric { name, value: Some(value) });
     let get_metrics = response::GetMetrics { metrics: metrics.collect() };
-    Ok(incoming.respond(&Message { get_metrics: Some(get_metrics), ..of(Type::GetMetrics) }))
+    Ok(incoming.respond(&Message::get_metrics(get_metrics)))
 }
 
 pub(super) async fn logging_level(incoming: Incoming) -> Result<Response, ErrorResponse> {
     let level = incoming.view.setup.logging.level().await.map_err(|error| common::failed(&error))?;
-    let get_logging_level = Some(GetLoggingLevel { level });
-    Ok(incoming.respond(&Message { get_logging_level, ..of(Type::GetLoggingLevel) }))
+    let get_logging_level = GetLoggingLevel { level };
+    Ok(incoming.respond(&Message::get_logging_level(get_logging_level)))
 }
 
 pub(super) async fn set_logging_level(
@@ -113,16 +109,16 @@ pub(super) async fn set_logging_level(
 pub(super) async fn list_files(incoming: Incoming, call: ListFiles) -> Result<Response, ErrorResponse> {
     let listed = incoming.view.setup.files.browse(call.path, common::subject(&incoming.request)).await;
     let file_infos = listed.map_err(|error| common::failed(&error))?.map_err(Response::from)?;
-    let list_files = Some(response::ListFiles { file_infos });
-    Ok(incoming.respond(&Message { list_files, ..of(Type::ListFiles) }))
+    let list_files = response::ListFiles { file_infos };
+    Ok(incoming.respond(&Message::list_files(list_files)))
 }
 
 pub(super) async fn read_file(incoming: Incoming, call: ReadFile) -> Result<Response, ErrorResponse> {
     let subject = common::subject(&incoming.request);
     let read = incoming.view.setup.files.read(call.path, call.offset, call.length, subject).await;
     let chunk = read.map_err(|error| common::failed(&error))?.map_err(Response::from)?;
-    let read_file = Some(response::ReadFile { size: chunk.size, data: chunk.data });
-    Ok(incoming.respond(&Message { read_file, ..of(Type::ReadFile) }))
+    let read_file = response::ReadFile { size: chunk.size, data: chunk.data };
+    Ok(incoming.respond(&Message::read_file(read_file)))
 }
 
 /// Adds, updates or removes the configuration of a local resource provider.

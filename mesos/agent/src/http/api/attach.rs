@@ -172,16 +172,8 @@ impl Relay {
 
     fn heartbeat(&self) -> ProcessIo {
         let nanoseconds = i64::try_from(self.heartbeat_interval.as_nanos()).unwrap_or(i64::MAX);
-        let control = Control {
-            r#type: Some(control::Type::Heartbeat as i32),
-            heartbeat: Some(control::Heartbeat { interval: Some(DurationInfo { nanoseconds }) }),
-            ..Control::default()
-        };
-        ProcessIo {
-            r#type: Some(process_io::Type::Control as i32),
-            control: Some(control),
-            ..ProcessIo::default()
-        }
+        let control = Control::heartbeat(control::Heartbeat { interval: Some(DurationInfo { nanoseconds }) });
+        ProcessIo::control(control)
     }
 }
 
@@ -191,7 +183,7 @@ fn record(output: Output) -> ProcessIo {
         Output::Stderr(bytes) => (data::Type::Stderr, bytes),
     };
     let data = Data { r#type: Some(kind as i32), data: Some(bytes) };
-    ProcessIo { r#type: Some(process_io::Type::Data as i32), data: Some(data), ..ProcessIo::default() }
+    ProcessIo::data(data)
 }
 
 /// Handles `ATTACH_CONTAINER_INPUT`. The first record identifies the container, and the others carry its

@@ -2,9 +2,7 @@
 
 use libprocess::http::Response;
 use mesos_api::v1::agent::Response as Message;
-use mesos_api::v1::agent::response::{
-    self, GetExecutors, GetFrameworks, GetOperations, GetState, GetTasks, Type,
-};
+use mesos_api::v1::agent::response::{self, GetExecutors, GetFrameworks, GetOperations, GetState, GetTasks};
 use mesos_api::v1::{Task, TaskState};
 use mesos_daemon::media;
 use mesos_workload::model::new_task;
@@ -24,35 +22,31 @@ pub(super) async fn respond(
     common::work(&incoming.agent, move || media::respond(form, &of(&view, &visibility))).await
 }
 
-fn message(r#type: Type) -> Message {
-    Message { r#type: Some(r#type as i32), ..Message::default() }
-}
-
 pub(super) fn of_state(view: &View, visibility: &Visibility) -> Message {
     let get_state = GetState {
         get_tasks: Some(tasks(view, visibility)),
         get_executors: Some(executors(view, visibility)),
         get_frameworks: Some(frameworks(view, visibility)),
     };
-    Message { get_state: Some(get_state), ..message(Type::GetState) }
+    Message::get_state(get_state)
 }
 
 pub(super) fn of_frameworks(view: &View, visibility: &Visibility) -> Message {
-    Message { get_frameworks: Some(frameworks(view, visibility)), ..message(Type::GetFrameworks) }
+    Message::get_frameworks(frameworks(view, visibility))
 }
 
 pub(super) fn of_executors(view: &View, visibility: &Visibility) -> Message {
-    Message { get_executors: Some(executors(view, visibility)), ..message(Type::GetExecutors) }
+    Message::get_executors(executors(view, visibility))
 }
 
 pub(super) fn of_tasks(view: &View, visibility: &Visibility) -> Message {
-    Message { get_tasks: Some(tasks(view, visibility)), ..message(Type::GetTasks) }
+    Message::get_tasks(tasks(view, visibility))
 }
 
 pub(super) fn of_operations(view: &View, visibility: &Visibility) -> Message {
     let operations = view.workload.operations().filter(|operation| visibility.operation(operation));
-    let get_operations = Some(GetOperations { operations: operations.collect() });
-    Message { get_operations, ..message(Type::GetOperations) }
+    let get_operations = GetOperations { operations: operations.collect() };
+    Message::get_operations(get_operations)
 }
 
 fn frameworks(view: &View, visibility: &Visibility) -> GetFrameworks {

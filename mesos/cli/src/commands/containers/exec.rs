@@ -9,7 +9,7 @@ use mesos_api::v1::agent::{Call, call};
 use tokio::task::JoinHandle;
 use uuid::Uuid;
 
-use super::{agent, exit_code, find, of, remove_terminated, termination};
+use super::{agent, exit_code, find, remove_terminated, termination};
 use crate::api::Api;
 use crate::args::containers::{AttachContainer, Exec};
 use crate::attach::{self, Input, InputEnd};
@@ -44,10 +44,7 @@ pub(super) async fn exec(args: Exec) -> anyhow::Result<ExitCode> {
         command: Some(command_info(None, args.program, variables, args.user)),
         container: args.tty.then(super::with_terminal),
     };
-    let call = Call {
-        launch_nested_container_session: Some(launch),
-        ..of(call::Type::LaunchNestedContainerSession)
-    };
+    let call = Call::launch_nested_container_session(launch);
     let mut interrupts = Interrupts::listen()?;
     let output = tokio::select! {
         output = agent.stream(&call) => attach::streamed(output?)?,
@@ -75,7 +72,7 @@ pub(super) async fn attach(args: AttachContainer) -> anyhow::Result<ExitCode> {
     let agent = agent(&args.one.on);
     let id = find::find(&agent, &args.one.container).await?;
     let attach = call::AttachContainerOutput { container_id: id.clone() };
-    let call = Call { attach_container_output: Some(attach), ..of(call::Type::AttachContainerOutput) };
+    let call = Call::attach_container_output(attach);
     let mut interrupts = Interrupts::listen()?;
     let output = agent.stream(&call).await?;
     let end = follow(&agent, &id);

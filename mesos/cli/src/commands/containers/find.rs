@@ -5,7 +5,6 @@ use mesos_api::v1::ContainerId;
 use mesos_api::v1::agent::{Call, call, response};
 use serde_json::Value;
 
-use super::of;
 use crate::api::Api;
 use crate::args::containers::ContainerName;
 use crate::sandbox::Sandbox;
@@ -21,7 +20,7 @@ pub(super) fn name(id: &ContainerId) -> String {
 /// Builds the call that lists all live containers, including nested and standalone ones.
 pub(super) fn all() -> Call {
     let get_containers = call::GetContainers { show_nested: Some(true), show_standalone: Some(true) };
-    Call { get_containers: Some(get_containers), ..of(call::Type::GetContainers) }
+    Call::get_containers(get_containers)
 }
 
 pub(super) async fn live_containers(agent: &Api) -> anyhow::Result<Vec<response::get_containers::Container>> {
@@ -89,7 +88,7 @@ pub(super) async fn sandbox(agent: &Api, id: &ContainerId) -> anyhow::Result<San
         next = outer.parent.as_deref();
     }
     // Fall back to the location of a terminated standalone container.
-    let flags = agent.call_agent(&of(call::Type::GetFlags)).await?.get_flags.unwrap_or_default().flags;
+    let flags = agent.call_agent(&Call::get_flags()).await?.get_flags.unwrap_or_default().flags;
     let work_dir = flags.into_iter().find(|flag| flag.name == "work_dir").and_then(|flag| flag.value);
     let work_dir = work_dir.context("the agent does not report its --work_dir")?;
     Ok(Sandbox::at(agent.clone(), format!("{work_dir}{rest}")))

@@ -2,7 +2,7 @@
 
 use anyhow::{Result, bail};
 use mesos_api::ext::v1 as ext;
-use mesos_api::v1::master::call::Type;
+use mesos_api::v1::master::Call;
 use mesos_jobs::spec::{Difference, Kind};
 use mesos_jobs::view::{Plan, format_time};
 use mesos_jobs::{Capacity, Spec};
@@ -19,7 +19,7 @@ pub(super) async fn plan(args: &File) -> Result<()> {
     let (text, spec) = super::file::read(&args.file)?;
     let plan: Plan = Client::new(&args.server).await?.post("plan", &text).await?;
     let master = Api::master(&args.server.master).await?;
-    let agents = master.call_master(Type::GetAgents).await?.get_agents.unwrap_or_default().agents;
+    let agents = master.call_master(Call::get_agents()).await?.get_agents.unwrap_or_default().agents;
     let (mut total, free) = (Capacity::total(&spec, &agents), Capacity::free(&spec, &agents));
     limit_by_quota(&master, &spec, &mut total).await;
     // The instances of a run can take turns.
@@ -55,7 +55,7 @@ pub(super) async fn plan(args: &File) -> Result<()> {
 }
 
 async fn limit_by_quota(master: &Api, spec: &Spec, capacity: &mut Capacity) {
-    let call = ext::Call { r#type: Some(ext::call::Type::GetQuota.into()), ..Default::default() };
+    let call = ext::Call::get_quota();
     // Apache Mesos does not have this call.
     let quotas =
         master.call_extension(&call).await.ok().and_then(|it| it.get_quota).unwrap_or_default().quota_configs;

@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 
-use mesos_api::v1::master::call::Type;
+use mesos_api::v1::master::Call;
 use mesos_api::v1::master::response::GetFrameworks;
 use mesos_api::v1::master::response::get_agents::Agent;
 use mesos_api::v1::{AgentId, FrameworkId};
@@ -21,7 +21,8 @@ pub(in crate::commands) struct Names {
 
 impl Names {
     pub(in crate::commands) async fn fetch(master: &Api) -> anyhow::Result<Self> {
-        let (agents, frameworks) = tokio::try_join!(agents(master), master.call_master(Type::GetFrameworks))?;
+        let (agents, frameworks) =
+            tokio::try_join!(agents(master), master.call_master(Call::get_frameworks()))?;
         let frameworks = framework_names(frameworks.get_frameworks.unwrap_or_default());
         Ok(Self { agents: agent_names(&agents), frameworks })
     }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use mesos_api::v1::master::call::Type;
+use mesos_api::v1::master::Call;
 use mesos_api::v1::master::response::get_agents::Agent;
 use mesos_api::v1::master::response::get_frameworks::Framework;
 use mesos_api::v1::{Resource, Role, Task, TimeInfo};
@@ -56,7 +56,7 @@ pub(super) async fn frameworks(master: &Api, includes_completed: bool) -> anyhow
     fn id(framework: &Framework) -> &str {
         framework.framework_info.id.as_ref().map_or("", |id| &id.value)
     }
-    let response = master.call_master(Type::GetFrameworks).await?.get_frameworks.unwrap_or_default();
+    let response = master.call_master(Call::get_frameworks()).await?.get_frameworks.unwrap_or_default();
     let ids = ShortIds::new(response.frameworks.iter().chain(&response.completed_frameworks).map(id));
     let row = |framework: &Framework, state: &str| {
         let allocated = Quantities::of(&framework.allocated_resources);
@@ -80,7 +80,7 @@ pub(super) async fn frameworks(master: &Api, includes_completed: bool) -> anyhow
 }
 
 pub(super) async fn tasks(master: &Api, includes_completed: bool) -> anyhow::Result<String> {
-    let (response, names) = tokio::try_join!(master.call_master(Type::GetTasks), Names::fetch(master))?;
+    let (response, names) = tokio::try_join!(master.call_master(Call::get_tasks()), Names::fetch(master))?;
     let response = response.get_tasks.unwrap_or_default();
     let live = response.pending_tasks.iter().chain(&response.tasks).chain(&response.unreachable_tasks);
     let completed = response.completed_tasks.iter().filter(|_| includes_completed);
@@ -104,7 +104,7 @@ pub(super) async fn tasks(master: &Api, includes_completed: bool) -> anyhow::Res
 
 pub(super) async fn roles(master: &Api) -> anyhow::Result<String> {
     let (response, agents) =
-        tokio::try_join!(master.call_master(Type::GetRoles), agent_name::agents(master))?;
+        tokio::try_join!(master.call_master(Call::get_roles()), agent_name::agents(master))?;
     let mut total = Quantities::default();
     for agent in &agents {
         total.add(Quantities::of(&agent.total_resources));

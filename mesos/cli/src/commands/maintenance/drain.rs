@@ -6,7 +6,7 @@ use std::time::Duration;
 use anyhow::bail;
 use mesos_api::ContentType;
 use mesos_api::v1::master::Call;
-use mesos_api::v1::master::call::{DeactivateAgent, DrainAgent, ReactivateAgent, Type};
+use mesos_api::v1::master::call::{DeactivateAgent, DrainAgent, ReactivateAgent};
 use mesos_api::v1::master::response::get_agents::Agent;
 use mesos_api::v1::{AgentId, DrainState, DurationInfo};
 
@@ -24,12 +24,9 @@ const POLL_INTERVAL: Duration = Duration::from_millis(500);
 pub(super) async fn drain(args: Drain) -> anyhow::Result<()> {
     let max_grace_period = args.grace_period.map(|it| DurationInfo { nanoseconds: nanoseconds(it) });
     let mark_gone = args.gone.then_some(true);
-    let (master, drained) = each(&args.what, |agent_id| Call {
-        r#type: Some(Type::DrainAgent as i32),
-        drain_agent: Some(DrainAgent { agent_id, max_grace_period, mark_gone }),
-        ..Default::default()
-    })
-    .await?;
+    let (master, drained) =
+        each(&args.what, |agent_id| Call::drain_agent(DrainAgent { agent_id, max_grace_period, mark_gone }))
+            .await?;
     while args.wait && !are_drained(&agents(&master).await?, &drained, args.gone)? {
         tokio::time::sleep(POLL_INTERVAL).await;
     }
@@ -37,22 +34,12 @@ pub(super) async fn drain(args: Drain) -> anyhow::Result<()> {
 }
 
 pub(super) async fn deactivate(args: Agents) -> anyhow::Result<()> {
-    each(&args, |agent_id| Call {
-        r#type: Some(Type::DeactivateAgent as i32),
-        deactivate_agent: Some(DeactivateAgent { agent_id }),
-        ..Default::default()
-    })
-    .await?;
+    each(&args, |agent_id| Call::deactivate_agent(DeactivateAgent { agent_id })).await?;
     show(args).await
 }
 
 pub(super) async fn reactivate(args: Agents) -> anyhow::Result<()> {
-    each(&args, |agent_id| Call {
-        r#type: Some(Type::ReactivateAgent as i32),
-        reactivate_agent: Some(ReactivateAgent { agent_id }),
-        ..Default::default()
-    })
-    .await?;
+    each(&args, |agent_id| Call::reactivate_agent(ReactivateAgent { agent_id })).await?;
     show(args).await
 }
 

@@ -5,7 +5,7 @@ use std::time::Duration;
 use anyhow::{Context as _, bail};
 use futures::stream::{self, Stream, StreamExt as _};
 use mesos_api::ext::v1::StorageVolume;
-use mesos_api::v1::agent::{Call, call};
+use mesos_api::v1::agent::Call;
 use mesos_api::v1::master::response::get_agents::Agent;
 use mesos_api::v1::volume::Mode;
 use mesos_api::v1::{Resource, Volume};
@@ -70,7 +70,7 @@ impl Volumes {
 
 /// Fails unless the agent mounts volumes. Otherwise it links them, and a link cannot be read-only.
 async fn require_read_only_mounts(agent: &Api) -> anyhow::Result<()> {
-    let call = Call { r#type: Some(call::Type::GetFlags.into()), ..Call::default() };
+    let call = Call::get_flags();
     let response = agent.call_agent(&call).await.context("failed to check that the agent supports ':ro'")?;
     let flags = response.get_flags.unwrap_or_default().flags;
     if !flags.iter().any(|flag| flag.name == "isolation" && flag.value().contains("filesystem/linux")) {

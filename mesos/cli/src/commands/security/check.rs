@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use anyhow::{Context, Result, ensure};
 use futures::StreamExt;
 use libprocess::http::{Method, StatusCode};
-use mesos_api::v1::master::call::Type;
+use mesos_api::v1::master::Call;
 use mesos_auth::{DIALBACK_PATH, Role};
 use mesos_daemon::security::findings::{Daemon, Finding};
 use serde_json::{Value, json};
@@ -66,7 +66,7 @@ pub(super) async fn check(Check { list: args, job_server }: &Check) -> Result<bo
     let leader = master.leader().await?;
     let mut daemons = vec![(Role::Master, leader.clone())];
     daemons.extend((master.url("") != leader.url("")).then_some((Role::Master, master)));
-    for agent in leader.call_master(Type::GetAgents).await?.get_agents.unwrap_or_default().agents {
+    for agent in leader.call_master(Call::get_agents()).await?.get_agents.unwrap_or_default().agents {
         daemons.push((Role::Agent, leader.agent(&agent)?));
     }
     for address in job_server {

@@ -3,7 +3,7 @@
 use std::time::SystemTime;
 
 use anyhow::{Context as _, bail};
-use mesos_api::ext::v1::storage_call::{CreateSnapshot, DestroySnapshot, DestroyVolume, GrowVolume, Type};
+use mesos_api::ext::v1::storage_call::{CreateSnapshot, DestroySnapshot, DestroyVolume, GrowVolume};
 use mesos_api::ext::v1::{StorageCall, StorageVolume};
 use mesos_api::v1::Resource;
 use stout::{Bytes, Time};
@@ -29,9 +29,8 @@ pub(super) async fn grow(args: &Resize) -> anyhow::Result<()> {
             return persistent::grow(master, volume, args.size).await;
         }
         let id = csi_id(volume)?;
-        let grow_volume = Some(GrowVolume { volume_id: id.clone(), bytes: args.size.0 });
-        let response =
-            call_provider(master, volume, StorageCall { grow_volume, ..of(Type::GrowVolume) }).await?;
+        let grow_volume = GrowVolume { volume_id: id.clone(), bytes: args.size.0 };
+        let response = call_provider(master, volume, StorageCall::grow_volume(grow_volume)).await?;
         let is_grown = |it: &Resource| {
             let wanted = resource::megabytes(args.size.0);
             resource::id(it) == Some(&id) && it.scalar.is_some_and(|size| size.value >= wanted)
@@ -84,8 +83,8 @@ pub(super) async fn snapshot(args: &Snapshot) -> anyhow::Result<()> {
     let snapshot = perform(&args.change, &format!("take a snapshot of volume '{name}'"), async {
         let name =
             args.snapshot.clone().unwrap_or_else(|| snapshot_name(&volume.name(), SystemTime::now().into()));
-        let create_snapshot = Some(CreateSnapshot { volume_id: csi_id(volume)?, name });
-        let call = StorageCall { create_snapshot, ..of(Type::CreateSnapshot) };
+        let create_snapshot = CreateSnapshot { volume_id: csi_id(volume)?, name };
+        let call = StorageCall::create_snapshot(create_snapshot);
         call_provider(&master, volume, call).await?.snapshot.context("the agent returned no snapshot")
     })
     .await?;
@@ -118,8 +117,8 @@ async fn destroy_volume(master: &Api, name: &str, args: &Destroy) -> anyhow::Res
             return persistent::destroy(master, volume).await;
         }
         let id = csi_id(volume)?;
-        let destroy_volume = Some(DestroyVolume { volume_id: id.clone() });
-        call_provider(master, volume, StorageCall { destroy_volume, ..of(Type::DestroyVolume) }).await?;
+        let destroy_volume = DestroyVolume { volume_id: id.clone() };
+        call_provider(master, volume, StorageCall::destroy_volume(destroy_volume)).await?;
         let provider = volume.provider.and_then(|it| it.id.as_ref());
         let is_left = |it: &Resource| it.provider_id.as_ref() == provider && resource::id(it) == Some(&id);
         until_master_shows(master, volume.agent, |all| !all.iter().any(is_left)).await;
@@ -133,8 +132,8 @@ async fn destroy_volume(master: &Api, name: &str, args: &Destroy) -> anyhow::Res
 async fn destroy_snapshot(master: &Api, name: &str, args: &Destroy) -> anyhow::Result<()> {
     let inventory = lookup::collect_with_warnings(master, select(agents(master).await?, &args.scope)?).await;
     let snapshot = lookup::snapshot(&inventory, name, &args.scope)?;
-    let destroy_snapshot = Some(DestroySnapshot { name: snapshot.item.name.clone() });
-    let call = StorageCall { destroy_snapshot, ..of(Type::DestroySnapshot) };
+    let destroy_snapshot = DestroySnapshot { name: snapshot.item.name.clone() };
+    let call = StorageCall::destroy_snapshot(destroy_snapshot);
     perform(&args.change, &format!("destroy snapshot '{name}'"), call_provider(master, snapshot, call))
         .await?;
     let text =
@@ -149,10 +148,6 @@ fn csi_id(volume: Located<'_, StorageVolume>) -> anyhow::Result<String> {
     }
     let id = volume.item.id.clone().filter(|_| volume.provider.is_some());
     id.context("it is not a CSI volume, but a persistent volume on the agent's own disk")
-}
-
-fn of(kind: Type) -> StorageCall {
-    StorageCall { r#type: Some(kind as i32), ..StorageCall::default() }
 }
 
 #[cfg(test)]

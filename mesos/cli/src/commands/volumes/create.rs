@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use anyhow::{Context as _, bail};
-use mesos_api::ext::v1::storage_call::{CreateVolume, Type};
+use mesos_api::ext::v1::storage_call::CreateVolume;
 use mesos_api::ext::v1::{StorageCall, StoragePool, StorageProvider, VolumeSnapshot};
 use mesos_api::v1::Resource;
 use mesos_api::v1::master::response::get_agents::Agent;
@@ -34,15 +34,14 @@ pub(super) async fn create(args: &Create) -> anyhow::Result<()> {
     let profile = args.profile.as_deref().or_else(|| source?.profile.as_deref());
     let pool = choose_pool(&inventory, &scope, profile, snapshot)?;
     let bytes = args.size.map(|size| size.0).or_else(|| source?.bytes);
-    let create_volume = Some(CreateVolume {
+    let create_volume = CreateVolume {
         name: args.name.clone(),
         profile: pool.item.profile.clone(),
         bytes: bytes.context("the size of the snapshot is unknown: specify --size")?,
         role: args.role.clone(),
         snapshot: snapshot.map(|it| it.item.name.clone()),
-    });
-    let call =
-        StorageCall { r#type: Some(Type::CreateVolume as i32), create_volume, ..StorageCall::default() };
+    };
+    let call = StorageCall::create_volume(create_volume);
     let volume = perform(&args.change, &format!("create volume '{}'", args.name), async {
         let volume =
             call_provider(&master, pool, call).await?.volume.context("the agent returned no volume")?;

@@ -1,7 +1,7 @@
 //! The master's record of volume owners: `mesos volumes list --owners` and `mesos volumes release`.
 
 use anyhow::Context as _;
-use mesos_api::ext::v1::storage_call::{ReleaseOwner, Type};
+use mesos_api::ext::v1::storage_call::ReleaseOwner;
 use mesos_api::ext::v1::volume_claim::Access;
 use mesos_api::ext::v1::{StorageCall, VolumeOwner};
 use mesos_api::json;
@@ -14,7 +14,7 @@ use crate::commands::agent_name::{agents, matches_name};
 use crate::output::{note, plain, table};
 
 async fn owners(master: &Api) -> anyhow::Result<Vec<VolumeOwner>> {
-    let call = StorageCall { r#type: Some(Type::ListOwners as i32), ..StorageCall::default() };
+    let call = StorageCall::list_owners();
     Ok(master.call_storage(&call).await.context("cannot list the volume owners")?.owners)
 }
 
@@ -58,11 +58,7 @@ pub(super) async fn release(args: &Release) -> anyhow::Result<()> {
     let owner = owner.with_context(|| {
         format!("unknown volume owner '{}': run 'mesos volumes --owners' to list owners", args.owner)
     })?;
-    let call = StorageCall {
-        r#type: Some(Type::ReleaseOwner as i32),
-        release_owner: Some(ReleaseOwner { owner_id: owner.id.clone() }),
-        ..StorageCall::default()
-    };
+    let call = StorageCall::release_owner(ReleaseOwner { owner_id: owner.id.clone() });
     master.call_storage(&call).await.with_context(|| format!("cannot release owner '{}'", args.owner))?;
     let known = agents(&master).await.unwrap_or_default();
     if known.iter().any(|agent| agent.agent_info.id == owner.agent_id && agent.active) {

@@ -5,7 +5,7 @@ use mesos_api::ContentType;
 use mesos_api::ext::v1::StorageVolume;
 use mesos_api::v1::Resource;
 use mesos_api::v1::master::Call;
-use mesos_api::v1::master::call::{DestroyVolumes, GrowVolume, ShrinkVolume, Type};
+use mesos_api::v1::master::call::{DestroyVolumes, GrowVolume, ShrinkVolume};
 use mesos_api::v1::resource::DiskInfo;
 use mesos_api::v1::value::Scalar;
 use mesos_resources::Resources;
@@ -39,8 +39,8 @@ pub(super) async fn grow(
             plain(at.item.role())
         );
     }
-    let grow_volume = Some(GrowVolume { agent_id: at.agent.agent_info.id.clone(), volume, addition });
-    resize(master, at, &Call { grow_volume, ..of(Type::GrowVolume) }).await
+    let grow_volume = GrowVolume { agent_id: at.agent.agent_info.id.clone(), volume, addition };
+    resize(master, at, &Call::grow_volume(grow_volume)).await
 }
 
 /// Shrinks a volume to a smaller size.
@@ -49,12 +49,12 @@ pub(super) async fn shrink(
     at: Located<'_, StorageVolume>,
     size: Bytes,
 ) -> anyhow::Result<StorageVolume> {
-    let shrink_volume = Some(ShrinkVolume {
+    let shrink_volume = ShrinkVolume {
         agent_id: at.agent.agent_info.id.clone(),
         volume: unused_resource(at)?,
         subtract: scalar(Bytes(at.item.bytes()) - size),
-    });
-    resize(master, at, &Call { shrink_volume, ..of(Type::ShrinkVolume) }).await
+    };
+    resize(master, at, &Call::shrink_volume(shrink_volume)).await
 }
 
 async fn resize(master: &Api, at: Located<'_, StorageVolume>, call: &Call) -> anyhow::Result<StorageVolume> {
@@ -66,8 +66,8 @@ async fn resize(master: &Api, at: Located<'_, StorageVolume>, call: &Call) -> an
 pub(super) async fn destroy(master: &Api, at: Located<'_, StorageVolume>) -> anyhow::Result<()> {
     let agent = master.agent(at.agent)?;
     let agent_id = at.agent.agent_info.id.clone().unwrap_or_default();
-    let destroy_volumes = Some(DestroyVolumes { agent_id, volumes: vec![unused_resource(at)?] });
-    let call = Call { destroy_volumes, ..of(Type::DestroyVolumes) };
+    let destroy_volumes = DestroyVolumes { agent_id, volumes: vec![unused_resource(at)?] };
+    let call = Call::destroy_volumes(destroy_volumes);
     master.without_timeout().raw(&call, ContentType::Protobuf).await?;
     poll(async || matches!(reported(&agent, at).await, Ok(None)).then_some(())).await;
     Ok(())
@@ -93,8 +93,4 @@ fn unused_resource(at: Located<'_, StorageVolume>) -> anyhow::Result<Resource> {
 
 fn scalar(size: Bytes) -> Scalar {
     Scalar { value: resource::megabytes(size.0) }
-}
-
-fn of(kind: Type) -> Call {
-    Call { r#type: Some(kind as i32), ..Call::default() }
 }

@@ -9,11 +9,7 @@ use crate::support::{Cluster, agent_id, allocated, framework_id, resources};
 const RESERVED: &str = "cpus(reservations: [(DYNAMIC,r)]):1";
 
 pub(crate) fn reserve(what: &Resources) -> Operation {
-    Operation {
-        r#type: Some(operation::Type::Reserve as i32),
-        reserve: Some(operation::Reserve { resources: what.to_protos(), ..Default::default() }),
-        ..Default::default()
-    }
+    Operation::reserve(operation::Reserve { resources: what.to_protos(), ..Default::default() })
 }
 
 #[test]

@@ -18,7 +18,6 @@ use crate::agents::unreachable::UnreachableCause;
 use crate::cluster::Cluster;
 use crate::effect::{Effect, ToAgent};
 use crate::step::Step;
-use crate::tasks::task::is_terminal;
 
 impl Cluster {
     /// Reconnects a registered agent, whose configuration may have changed.
@@ -147,7 +146,7 @@ impl Cluster {
         self.remove_missing_executors(&agent, &report.executors, cx);
         for task in &report.tasks {
             let killed = agent.killed_tasks.get(task.framework_id());
-            if !is_terminal(task.state()) && killed.is_some_and(|killed| killed.contains_key(task.id())) {
+            if !task.state().is_terminal() && killed.is_some_and(|killed| killed.contains_key(task.id())) {
                 let message = KillTaskMessage {
                     framework_id: task.framework_id().clone(),
                     task_id: task.id().clone(),

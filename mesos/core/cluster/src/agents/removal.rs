@@ -20,7 +20,7 @@ use crate::pending::Write;
 use crate::step::Step;
 use crate::support::id_map::{IdMap, IdSet};
 use crate::tasks::status;
-use crate::tasks::task::{Task, is_terminal};
+use crate::tasks::task::Task;
 
 /// The way in which an agent leaves the cluster.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -247,7 +247,7 @@ impl Cluster {
         let update = status::for_task(task, state, reason, message, cx);
         let entry = Arc::make_mut(task);
         entry.record(update.status.clone());
-        if !is_terminal(entry.state()) {
+        if !entry.state().is_terminal() {
             entry.info_mut().set_state(state);
             cx.observe(Observation::TaskUpdated {
                 task: Arc::clone(task),

@@ -89,28 +89,23 @@ impl SchedulerEvent {
     /// Converts to a v1 event.
     #[must_use]
     pub fn into_event(self) -> Event {
-        let typed = Event { r#type: Some(self.event_type() as i32), ..Event::default() };
         match self {
-            Self::Subscribed { framework, master, .. } => Event {
-                subscribed: Some(event::Subscribed {
-                    framework_id: framework,
-                    heartbeat_interval_seconds: Some(HEARTBEAT_INTERVAL_SECONDS),
-                    master_info: Some(*master),
-                }),
-                ..typed
-            },
+            Self::Subscribed { framework, master, .. } => Event::subscribed(event::Subscribed {
+                framework_id: framework,
+                heartbeat_interval_seconds: Some(HEARTBEAT_INTERVAL_SECONDS),
+                master_info: Some(*master),
+            }),
             Self::Offers { offers, capabilities } => {
                 let offers = offers.iter().map(|offer| offer.to_proto_for(capabilities)).collect();
-                Event { offers: Some(event::Offers { offers }), ..typed }
+                Event::offers(event::Offers { offers })
             }
-            Self::Rescind(offer_id) => Event { rescind: Some(event::Rescind { offer_id }), ..typed },
+            Self::Rescind(offer_id) => Event::rescind(event::Rescind { offer_id }),
             Self::InverseOffers { offers: inverse_offers, .. } => {
-                Event { inverse_offers: Some(event::InverseOffers { inverse_offers }), ..typed }
+                Event::inverse_offers(event::InverseOffers { inverse_offers })
             }
-            Self::RescindInverse(inverse_offer_id) => Event {
-                rescind_inverse_offer: Some(event::RescindInverseOffer { inverse_offer_id }),
-                ..typed
-            },
+            Self::RescindInverse(inverse_offer_id) => {
+                Event::rescind_inverse_offer(event::RescindInverseOffer { inverse_offer_id })
+            }
             Self::Update { update, agent_pid } => {
                 let internal::StatusUpdate { mut status, slave_id, executor_id, timestamp, uuid, .. } =
                     *update;
@@ -118,30 +113,25 @@ impl SchedulerEvent {
                 status.executor_id = executor_id.or(status.executor_id);
                 status.timestamp = Some(timestamp);
                 status.uuid = uuid.filter(|uuid| agent_pid.is_some() && !uuid.is_empty());
-                Event { update: Some(event::Update { status }), ..typed }
+                Event::update(event::Update { status })
             }
-            Self::OperationUpdate(update) => Event {
-                update_operation_status: Some(event::UpdateOperationStatus { status: update.status }),
-                ..typed
-            },
+            Self::OperationUpdate(update) => {
+                Event::update_operation_status(event::UpdateOperationStatus { status: update.status })
+            }
             Self::Message(message) => {
                 let internal::ExecutorToFrameworkMessage { slave_id: agent_id, executor_id, data, .. } =
                     *message;
-                Event { message: Some(event::Message { agent_id, executor_id, data }), ..typed }
+                Event::message(event::Message { agent_id, executor_id, data })
             }
-            Self::ExecutorExited(exited) => Event {
-                failure: Some(event::Failure {
-                    agent_id: Some(exited.slave_id),
-                    executor_id: Some(exited.executor_id),
-                    status: Some(exited.status),
-                }),
-                ..typed
-            },
-            Self::AgentLost(agent) => Event {
-                failure: Some(event::Failure { agent_id: Some(agent), executor_id: None, status: None }),
-                ..typed
-            },
-            Self::Error(message) => Event { error: Some(event::Error { message }), ..typed },
+            Self::ExecutorExited(exited) => Event::failure(event::Failure {
+                agent_id: Some(exited.slave_id),
+                executor_id: Some(exited.executor_id),
+                status: Some(exited.status),
+            }),
+            Self::AgentLost(agent) => {
+                Event::failure(event::Failure { agent_id: Some(agent), executor_id: None, status: None })
+            }
+            Self::Error(message) => Event::error(event::Error { message }),
         }
     }
 

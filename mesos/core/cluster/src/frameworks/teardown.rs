@@ -80,7 +80,7 @@ impl Cluster {
                 status::for_task(&task, TaskState::TaskKilled, Reason::FrameworkRemoved, &message, cx);
             let key = task.id().clone();
             let entry = Arc::make_mut(&mut task);
-            if !crate::tasks::task::is_terminal(entry.state()) {
+            if !entry.state().is_terminal() {
                 entry.info_mut().state = TaskState::TaskKilled as i32;
             }
             entry.record(update.status);

@@ -120,24 +120,16 @@ mod tests {
 
     #[test]
     fn each_reservation_role_is_authorized_once() {
-        let operation = Operation {
-            r#type: Some(Type::Reserve as i32),
-            reserve: Some(Reserve {
-                resources: vec![reserved("a", None), reserved("b", None), reserved("a", None)],
-                ..Default::default()
-            }),
-            ..Operation::default()
-        };
+        let operation = Operation::reserve(Reserve {
+            resources: vec![reserved("a", None), reserved("b", None), reserved("a", None)],
+            ..Default::default()
+        });
         assert_eq!(names(&operation), [Some("a".into()), Some("b".into())]);
     }
 
     #[test]
     fn operation_without_principals_is_still_authorized() {
-        let operation = Operation {
-            r#type: Some(Type::Unreserve as i32),
-            unreserve: Some(Unreserve { resources: vec![reserved("a", None)] }),
-            ..Operation::default()
-        };
+        let operation = Operation::unreserve(Unreserve { resources: vec![reserved("a", None)] });
         assert_eq!(names(&operation), [None]);
     }
 }

@@ -21,7 +21,6 @@ use crate::pending::Write;
 use crate::step::Step;
 use crate::step::time_info;
 use crate::support::id_map::IdSet;
-use crate::tasks::task::is_terminal;
 
 /// The state of an agent that an operator has deactivated, so that no new tasks may run on it.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
@@ -193,7 +192,7 @@ impl Cluster {
         }
         for (framework, tasks) in agent.tasks.iter() {
             for task in tasks.keys() {
-                if self.task(framework, task).is_none_or(|task| is_terminal(task.state())) {
+                if self.task(framework, task).is_none_or(|task| task.state().is_terminal()) {
                     continue;
                 }
                 // Record the kill so that it is resent when a disconnected agent reregisters.

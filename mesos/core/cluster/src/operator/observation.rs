@@ -46,41 +46,26 @@ impl Observation {
     /// Converts to a v1 event.
     #[must_use]
     pub fn to_event(&self) -> Event {
-        use event::Type;
-        let of = |r#type: Type| Event { r#type: Some(r#type as i32), ..Event::default() };
         match self {
-            Self::TaskAdded { task, .. } => Event {
-                task_added: Some(event::TaskAdded { task: task.info().into_owned() }),
-                ..of(Type::TaskAdded)
-            },
-            Self::TaskUpdated { task, status, state, .. } => Event {
-                task_updated: Some(event::TaskUpdated {
-                    framework_id: task.framework_id().clone(),
-                    status: (**status).clone(),
-                    state: *state as i32,
-                }),
-                ..of(Type::TaskUpdated)
-            },
-            Self::AgentAdded(agent) => Event {
-                agent_added: Some(event::AgentAdded { agent: agent.to_response() }),
-                ..of(Type::AgentAdded)
-            },
-            Self::AgentRemoved(id) => Event {
-                agent_removed: Some(event::AgentRemoved { agent_id: id.clone() }),
-                ..of(Type::AgentRemoved)
-            },
-            Self::FrameworkAdded(framework) => Event {
-                framework_added: Some(event::FrameworkAdded { framework: framework.to_response() }),
-                ..of(Type::FrameworkAdded)
-            },
-            Self::FrameworkUpdated(framework) => Event {
-                framework_updated: Some(event::FrameworkUpdated { framework: framework.to_response() }),
-                ..of(Type::FrameworkUpdated)
-            },
-            Self::FrameworkRemoved(info) => Event {
-                framework_removed: Some(event::FrameworkRemoved { framework_info: (**info).clone() }),
-                ..of(Type::FrameworkRemoved)
-            },
+            Self::TaskAdded { task, .. } => {
+                Event::task_added(event::TaskAdded { task: task.info().into_owned() })
+            }
+            Self::TaskUpdated { task, status, state, .. } => Event::task_updated(event::TaskUpdated {
+                framework_id: task.framework_id().clone(),
+                status: (**status).clone(),
+                state: *state as i32,
+            }),
+            Self::AgentAdded(agent) => Event::agent_added(event::AgentAdded { agent: agent.to_response() }),
+            Self::AgentRemoved(id) => Event::agent_removed(event::AgentRemoved { agent_id: id.clone() }),
+            Self::FrameworkAdded(framework) => {
+                Event::framework_added(event::FrameworkAdded { framework: framework.to_response() })
+            }
+            Self::FrameworkUpdated(framework) => {
+                Event::framework_updated(event::FrameworkUpdated { framework: framework.to_response() })
+            }
+            Self::FrameworkRemoved(info) => {
+                Event::framework_removed(event::FrameworkRemoved { framework_info: (**info).clone() })
+            }
         }
     }
 }

@@ -3,7 +3,7 @@
 use mesos_access::{Action, Object, Subject};
 use mesos_allocation::Input as Allocate;
 use mesos_api::v1::offer::Operation;
-use mesos_api::v1::offer::operation::{Create, Destroy, Reserve, Type, Unreserve};
+use mesos_api::v1::offer::operation::{Create, Destroy, Reserve, Unreserve};
 use mesos_api::v1::{AgentId, Filters};
 use mesos_resources::{Resources, conversions, validate};
 
@@ -30,26 +30,17 @@ pub(crate) struct OperatorOperation {
 type AuthRequests = Vec<(Action, Object)>;
 
 fn operation_of(action: OperatorAction) -> Result<(AgentId, Operation), OperatorAction> {
-    let of = |r#type: Type| Operation { r#type: Some(r#type as i32), ..Operation::default() };
     Ok(match action {
         OperatorAction::Reserve { agent, resources, source } => {
-            (agent, Operation { reserve: Some(Reserve { resources, source }), ..of(Type::Reserve) })
+            (agent, Operation::reserve(Reserve { resources, source }))
         }
         OperatorAction::Unreserve { agent, resources } => {
-            (agent, Operation { unreserve: Some(Unreserve { resources }), ..of(Type::Unreserve) })
+            (agent, Operation::unreserve(Unreserve { resources }))
         }
-        OperatorAction::CreateVolumes { agent, volumes } => {
-            (agent, Operation { create: Some(Create { volumes }), ..of(Type::Create) })
-        }
-        OperatorAction::DestroyVolumes { agent, volumes } => {
-            (agent, Operation { destroy: Some(Destroy { volumes }), ..of(Type::Destroy) })
-        }
-        OperatorAction::GrowVolume { agent, grow } => {
-            (agent, Operation { grow_volume: Some(grow), ..of(Type::GrowVolume) })
-        }
-        OperatorAction::ShrinkVolume { agent, shrink } => {
-            (agent, Operation { shrink_volume: Some(shrink), ..of(Type::ShrinkVolume) })
-        }
+        OperatorAction::CreateVolumes { agent, volumes } => (agent, Operation::create(Create { volumes })),
+        OperatorAction::DestroyVolumes { agent, volumes } => (agent, Operation::destroy(Destroy { volumes })),
+        OperatorAction::GrowVolume { agent, grow } => (agent, Operation::grow_volume(*grow)),
+        OperatorAction::ShrinkVolume { agent, shrink } => (agent, Operation::shrink_volume(*shrink)),
         other => return Err(other),
     })
 }

@@ -9,7 +9,7 @@ use crate::connection::ConnectionId;
 use crate::effect::ToAgent;
 use crate::step::Step;
 use crate::support::wire::is_uuid;
-use crate::tasks::task::{Delivery, Task, is_terminal};
+use crate::tasks::task::{Delivery, Task};
 
 impl Cluster {
     pub(crate) fn acknowledge(&mut self, id: &FrameworkId, acknowledge: Acknowledge, cx: &mut Step<'_>) {
@@ -76,12 +76,12 @@ impl Cluster {
         // An agent that became unreachable before receiving the acknowledgement reports the completed task
         // again.
         let is_back = |task: &Task| {
-            task.agent_id() == agent && is_terminal(task.state()) && task.state() == update.status.state()
+            task.agent_id() == agent && task.state().is_terminal() && task.state() == update.status.state()
         };
         if known || self.task(framework, id).is_some_and(|task| is_back(task)) {
             // The latest state may be newer than the update's state.
             self.update_task(framework, id, update, cx);
-            if is_terminal(update.status.state()) {
+            if update.status.state().is_terminal() {
                 self.complete_task(framework, id, cx);
             }
         }

@@ -14,7 +14,6 @@ use crate::effect::ToAgent;
 use crate::step::Step;
 use crate::support::id_map::IdSet;
 use crate::tasks::status::MasterUpdate;
-use crate::tasks::task::is_terminal;
 
 impl Cluster {
     pub(crate) fn kill(&mut self, id: &FrameworkId, kill: &Kill, cx: &mut Step<'_>) {
@@ -86,7 +85,7 @@ impl Cluster {
         if kill_policy.and_then(|policy| policy.grace_period).is_some_and(|period| period.nanoseconds < 0) {
             return Err(OperatorError::Invalid("The grace period must not be negative".to_owned()));
         }
-        let task = self.task(framework_id, task_id).filter(|task| !is_terminal(task.state()));
+        let task = self.task(framework_id, task_id).filter(|task| !task.state().is_terminal());
         let (framework, task) = self.framework(framework_id).zip(task).ok_or_else(|| {
             OperatorError::NotFound(format!(
                 "Framework {framework_id} has no task '{task_id}' on a registered agent"

@@ -48,31 +48,10 @@ pub(crate) enum Delivery {
     Acknowledged,
 }
 
-/// Returns whether a state is terminal, meaning that the task never leaves it.
-#[must_use]
-pub fn is_terminal(state: TaskState) -> bool {
-    match state {
-        TaskState::TaskFinished
-        | TaskState::TaskFailed
-        | TaskState::TaskKilled
-        | TaskState::TaskLost
-        | TaskState::TaskError
-        | TaskState::TaskDropped
-        | TaskState::TaskGone
-        | TaskState::TaskGoneByOperator => true,
-        TaskState::TaskStaging
-        | TaskState::TaskStarting
-        | TaskState::TaskRunning
-        | TaskState::TaskKilling
-        | TaskState::TaskUnreachable
-        | TaskState::TaskUnknown => false,
-    }
-}
-
 /// Returns whether a task in this state holds no resources.
 #[must_use]
 pub fn is_removable(state: TaskState) -> bool {
-    is_terminal(state) || state == TaskState::TaskUnreachable
+    state.is_terminal() || state == TaskState::TaskUnreachable
 }
 
 impl Task {
@@ -192,7 +171,7 @@ impl Task {
     /// is sent when the agent is removed.
     #[must_use]
     pub fn terminal_update_sent(&self) -> bool {
-        self.status_update_state().is_some_and(is_terminal)
+        self.status_update_state().is_some_and(TaskState::is_terminal)
     }
 
     /// Returns whether the task's resources are in use.
@@ -267,7 +246,7 @@ mod tests {
     #[test]
     fn unreachable_state_is_removable_but_not_terminal() {
         assert!(is_removable(TaskState::TaskUnreachable));
-        assert!(!is_terminal(TaskState::TaskUnreachable));
+        assert!(!TaskState::TaskUnreachable.is_terminal());
     }
 
     #[test]

@@ -14,7 +14,7 @@ use crate::frameworks::event::SchedulerEvent;
 use crate::operator::observation::Observation;
 use crate::step::Step;
 use crate::support::wire::is_uuid;
-use crate::tasks::task::{Delivery, is_removable, is_terminal};
+use crate::tasks::task::{Delivery, is_removable};
 
 /// A duplicate update within this window is not a retry, because agents wait ten seconds before retrying.
 const RESEND_WINDOW: Duration = Duration::from_secs(8);
@@ -150,7 +150,7 @@ impl Cluster {
         let status = &update.status;
         let before = task.state();
         let latest = if update.latest_state.is_some() { update.latest_state() } else { status.state() };
-        let after = if is_terminal(before) { before } else { latest };
+        let after = if before.is_terminal() { before } else { latest };
         self.set_task_state(framework, id, after, cx);
         if let Some(task) = self.task_mut(framework, id) {
             task.record(status.clone());

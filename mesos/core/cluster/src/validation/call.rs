@@ -83,15 +83,14 @@ mod tests {
     fn subscribe_as(outer: Option<&str>, inner: Option<&str>, principal: Option<&str>) -> Call {
         Call {
             framework_id: outer.map(Into::into),
-            subscribe: Some(call::Subscribe {
+            ..Call::subscribe(call::Subscribe {
                 framework_info: FrameworkInfo {
                     id: inner.map(Into::into),
                     principal: principal.map(Into::into),
                     ..FrameworkInfo::default()
                 },
                 ..call::Subscribe::default()
-            }),
-            ..of(Type::Subscribe)
+            })
         }
     }
 
@@ -118,16 +117,14 @@ mod tests {
             assert_eq!(super::call(&of(r#type), None), Err(format!("Expecting '{name}' to be present")));
         }
         assert_eq!(super::call(&Call::default(), None), Err("Expecting 'type' to be present".into()));
-        let nameless = Call { framework_id: None, ..of(Type::Teardown) };
+        let nameless = Call { framework_id: None, ..Call::teardown() };
         assert_eq!(super::call(&nameless, None), Err("Expecting 'framework_id' to be present".into()));
     }
 
     #[test]
     fn uuid_of_an_acknowledgement_has_16_bytes() {
-        let with = |uuid: Vec<u8>| Call {
-            acknowledge: Some(call::Acknowledge { uuid, ..call::Acknowledge::default() }),
-            ..of(Type::Acknowledge)
-        };
+        let with =
+            |uuid: Vec<u8>| Call::acknowledge(call::Acknowledge { uuid, ..call::Acknowledge::default() });
         assert_eq!(super::call(&with(vec![0; 16]), None), Ok(()));
         assert!(super::call(&with(vec![0; 15]), None).is_err());
     }

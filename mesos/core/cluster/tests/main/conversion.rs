@@ -26,19 +26,19 @@ pub(crate) fn reserved(text: &str) -> Resources {
 }
 
 pub(crate) fn reserve(resources: Vec<Resource>) -> Operation {
-    Operation { reserve: Some(Reserve { resources, ..Default::default() }), ..of(Type::Reserve) }
+    Operation::reserve(Reserve { resources, ..Default::default() })
 }
 
 fn unreserve(resources: Vec<Resource>) -> Operation {
-    Operation { unreserve: Some(Unreserve { resources }), ..of(Type::Unreserve) }
+    Operation::unreserve(Unreserve { resources })
 }
 
 pub(crate) fn create(volumes: Vec<Resource>) -> Operation {
-    Operation { create: Some(Create { volumes }), ..of(Type::Create) }
+    Operation::create(Create { volumes })
 }
 
 pub(crate) fn destroy(volumes: Vec<Resource>) -> Operation {
-    Operation { destroy: Some(Destroy { volumes }), ..of(Type::Destroy) }
+    Operation::destroy(Destroy { volumes })
 }
 
 pub(crate) fn volume(id: &str) -> Resource {
@@ -113,10 +113,7 @@ fn reserved_resources_are_not_counted_as_declined() {
         operations: vec![reserve(reserved("cpus:1").to_protos())],
         filters: Some(mesos_api::v1::Filters { refuse_seconds: Some(99.0) }),
     };
-    let call = mesos_api::v1::scheduler::Call {
-        accept: Some(call),
-        ..typed(mesos_api::v1::scheduler::call::Type::Accept)
-    };
+    let call = mesos_api::v1::scheduler::Call::accept(call);
     world.call(connection, &id, call);
     let recovered: Vec<_> =
         world.allocator.recovered.iter().map(|(_, resources, filter)| (resources.cpus(), *filter)).collect();

@@ -10,7 +10,7 @@ use mesos_api::v1::volume::Mode;
 use mesos_api::v1::{OperationState, Resource, TaskState, Volume};
 use mesos_cluster::{OperatorAction, ToAgent};
 
-use crate::conversion::{of, volume};
+use crate::conversion::volume;
 use crate::feedback::{named, sent};
 use crate::harness::*;
 use crate::storage::{Storage, pool};
@@ -37,11 +37,11 @@ fn with_disk(disk: Resource) -> Storage {
 fn import(source: Resource, profile: &str) -> Operation {
     let create =
         CreateDisk { source, target_type: SourceType::Mount.into(), target_profile: Some(profile.into()) };
-    Operation { create_disk: Some(create), ..of(Type::CreateDisk) }
+    Operation::create_disk(create)
 }
 
 fn destroy(source: Resource) -> Operation {
-    Operation { destroy_disk: Some(DestroyDisk { source }), ..of(Type::DestroyDisk) }
+    Operation::destroy_disk(DestroyDisk { source })
 }
 
 #[track_caller]

@@ -55,10 +55,7 @@ impl Storage {
             uuid: uuid.into().value,
             ..Default::default()
         };
-        let call = Call {
-            acknowledge_operation_status: Some(acknowledge),
-            ..typed(call::Type::AcknowledgeOperationStatus)
-        };
+        let call = Call::acknowledge_operation_status(acknowledge);
         self.world.call(self.scheduler, &self.framework, call);
     }
 
@@ -83,7 +80,7 @@ impl Storage {
             ..Default::default()
         };
         let reconcile = call::ReconcileOperations { operations: operations.iter().map(requested).collect() };
-        let call = Call { reconcile_operations: Some(reconcile), ..typed(call::Type::ReconcileOperations) };
+        let call = Call::reconcile_operations(reconcile);
         let before = self.sent().len();
         self.world.call(self.scheduler, &self.framework, call);
         self.sent().split_off(before)
@@ -167,11 +164,7 @@ fn reserve(storage: &mut Storage) -> (FrameworkId, ConnectionId) {
     let (id, connection) = storage.world.framework(FrameworkInfo { role: Some("web".into()), ..plain() });
     let offer = storage.world.offer(&id, "web").pop().unwrap();
     let resources = resources("cpus:1").push_reservation(&dynamic("web")).to_protos();
-    let reserve = Operation {
-        r#type: Some(Type::Reserve.into()),
-        reserve: Some(Reserve { resources, ..Default::default() }),
-        ..Operation::default()
-    };
+    let reserve = Operation::reserve(Reserve { resources, ..Default::default() });
     storage.world.accept(connection, &id, &[offer.id], vec![named("r", reserve)]);
     (id, connection)
 }
@@ -327,11 +320,10 @@ fn master_acknowledges_operations_if_the_framework_never_resubscribes() {
 
 #[test]
 fn disk_operations_are_converted_to_their_mesos_1_5_equivalents() {
-    let of = |r#type: Type| Operation { r#type: Some(r#type.into()), ..Operation::default() };
     let disk = |target: SourceType| {
         let mut create = CreateDisk { source: pool(40.0), ..CreateDisk::default() };
         create.set_target_type(target);
-        Operation { create_disk: Some(create), ..of(Type::CreateDisk) }
+        Operation::create_disk(create)
     };
     let mut storage = Storage::new();
     let apply = storage.accept(disk(SourceType::Mount)).unwrap();
@@ -340,7 +332,7 @@ fn disk_operations_are_converted_to_their_mesos_1_5_equivalents() {
     assert_eq!(apply.operation_info.create_disk, None);
     storage.finish(&apply);
     let destroy = DestroyDisk { source: volume(&pool(40.0)) };
-    let operation = Operation { destroy_disk: Some(destroy), ..of(Type::DestroyDisk) };
+    let operation = Operation::destroy_disk(destroy);
     let apply = storage.accept(operation).unwrap();
     assert!(apply.operation_info.destroy_volume.is_some() && apply.operation_info.destroy_disk.is_none());
 

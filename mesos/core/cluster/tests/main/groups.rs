@@ -98,7 +98,7 @@ fn one_task_killed_while_pending_kills_the_group() {
     let group = launch_group(&id, "x", vec![task("a", &agent), task("b", &agent)]);
     world.accept(connection, &id, &[offer.id], vec![group]);
     let kill = call::Kill { task_id: "a".into(), agent_id: None, kill_policy: None };
-    world.call(connection, &id, Call { kill: Some(kill), ..typed(call::Type::Kill) });
+    world.call(connection, &id, Call::kill(kill));
     world.flush_authorizer(true);
     for task in ["a", "b"] {
         assert_eq!(world.states(connection, task), [TaskState::TaskKilled], "{task}");

@@ -6,11 +6,11 @@ use std::time::Duration;
 
 use mesos_api::internal::{ExitedExecutorMessage, ReregisterSlaveMessage};
 use mesos_api::v1::offer::Operation;
-use mesos_api::v1::offer::operation::{self, Type};
+use mesos_api::v1::offer::operation::{self};
 use mesos_api::v1::scheduler::{Call, call};
 use mesos_api::v1::task_status::Reason;
 use mesos_api::v1::{AgentId, DrainConfig, FrameworkId, FrameworkInfo, OfferId, TaskInfo, TaskState};
-use mesos_cluster::{Cluster, ConnectionId, FromAgent, Input, OperatorAction, ToAgent, is_terminal};
+use mesos_cluster::{Cluster, ConnectionId, FromAgent, Input, OperatorAction, ToAgent};
 use proptest::prelude::*;
 
 use crate::harness::*;
@@ -225,19 +225,17 @@ impl History {
                 this.note(id, &tasks);
                 launch_group(id, "x", tasks)
             }),
-            Reserve(n) => self.accept(n, |_, _, _| Operation {
-                r#type: Some(Type::Reserve as i32),
-                reserve: Some(operation::Reserve {
+            Reserve(n) => self.accept(n, |_, _, _| {
+                Operation::reserve(operation::Reserve {
                     resources: resources("cpus:1").push_reservation(&dynamic("web")).to_protos(),
                     ..Default::default()
-                }),
-                ..Operation::default()
+                })
             }),
             Decline(n) => {
                 let Some((id, connection, _)) = self.framework(n) else { return };
                 let Some((offer, _)) = self.an_offer(&id) else { return };
                 let decline = call::Decline { offer_ids: vec![offer], filters: None };
-                let call = Call { decline: Some(decline), ..typed(call::Type::Decline) };
+                let call = Call::decline(decline);
                 self.world.call(connection, &id, call);
             }
             Kill { framework, task } => {
@@ -250,12 +248,12 @@ impl History {
                 }
                 let task_id = names[task % names.len()].clone();
                 let kill = call::Kill { task_id, agent_id: None, kill_policy: None };
-                self.world.call(connection, &id, Call { kill: Some(kill), ..typed(call::Type::Kill) });
+                self.world.call(connection, &id, Call::kill(kill));
             }
             Reconcile(n) => {
                 let Some((id, connection, _)) = self.framework(n) else { return };
-                let reconcile = Some(call::Reconcile::default());
-                self.world.call(connection, &id, Call { reconcile, ..typed(call::Type::Reconcile) });
+                let reconcile = call::Reconcile::default();
+                self.world.call(connection, &id, Call::reconcile(reconcile));
             }
             Update { task, state } => self.update(task, state),
             Acknowledge(n) => {
@@ -376,7 +374,7 @@ impl History {
             TaskState::TaskKilled,
         ][state];
         let entry = self.world.cluster.state().framework(&framework).unwrap().task(&task.as_str().into());
-        if is_terminal(entry.unwrap().state()) {
+        if entry.unwrap().state().is_terminal() {
             return; // Agents never change a terminal state.
         }
         let Some((_, link)) = self.agents.iter().find(|(id, _)| *id == agent) else { return };
@@ -429,7 +427,7 @@ impl History {
             let mut ends: Vec<_> = self
                 .sent
                 .iter()
-                .filter(|(to, name, state, _)| to == connection && name == task && is_terminal(*state))
+                .filter(|(to, name, state, _)| to == connection && name == task && state.is_terminal())
                 .map(|(_, _, state, reason)| (*state, *reason))
                 .collect();
             // As in Mesos, the current states of a reregistering agent's tasks are sent again, including a
@@ -439,8 +437,8 @@ impl History {
             });
             let key = task.as_str().into();
             let lives = framework.pending_tasks.contains_key::<mesos_api::v1::TaskId>(&key)
-                || framework.unreachable_tasks.get(&key).is_some_and(|task| !is_terminal(task.state()))
-                || framework.task(&key).is_some_and(|task| !is_terminal(task.state()));
+                || framework.unreachable_tasks.get(&key).is_some_and(|task| !task.state().is_terminal())
+                || framework.task(&key).is_some_and(|task| !task.state().is_terminal());
             assert!(ends.len() <= 1, "task {task} of {id} terminated more than once: {ends:?}");
             assert_eq!(lives, ends.is_empty(), "task {task} of {id}: {ends:?}");
         }

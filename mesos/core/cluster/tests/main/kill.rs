@@ -9,7 +9,7 @@ use crate::harness::*;
 
 fn kill(task: &str, agent: Option<&mesos_api::v1::AgentId>) -> Call {
     let kill = call::Kill { task_id: task.into(), agent_id: agent.cloned(), kill_policy: None };
-    Call { kill: Some(kill), ..typed(call::Type::Kill) }
+    Call::kill(kill)
 }
 
 #[test]
@@ -101,7 +101,7 @@ fn shutdown_is_forwarded_to_the_agent() {
     let (id, connection) = world.framework(plain());
     let shutdown = |agent| {
         let shutdown = call::Shutdown { executor_id: "e".into(), agent_id: agent };
-        Call { shutdown: Some(shutdown), ..typed(call::Type::Shutdown) }
+        Call::shutdown(shutdown)
     };
     world.call(connection, &id, shutdown(agent));
     assert!(matches!(world.messages(link).last(), Some(ToAgent::ShutdownExecutor(_))));
@@ -114,7 +114,7 @@ fn message_to_executor_is_forwarded_unless_the_agent_is_disconnected() {
     let (agent, link) = world.agent("cpus:4;mem:1024");
     let (id, connection) = world.framework(plain());
     let message = call::Message { agent_id: agent, executor_id: "e".into(), data: b"hi".to_vec() };
-    let call = Call { message: Some(message), ..typed(call::Type::Message) };
+    let call = Call::message(message);
     world.call(connection, &id, call.clone());
     let messages = world.messages(link);
     let Some(ToAgent::ExecutorMessage(message)) = messages.last() else { panic!("{messages:?}") };

@@ -299,14 +299,10 @@ fn storage_operation_is_dropped_if_the_agent_lacks_the_capability() {
     let (agent, _) = world.agent("cpus:4;mem:1024;disk:100");
     let (id, connection) = world.framework(plain());
     let offer = world.one_offer(&id);
-    let operation = Operation {
-        r#type: Some(operation::Type::CreateVolume as i32),
-        create_volume: Some(operation::CreateVolume {
-            source: resources("disk:10").to_protos().remove(0),
-            ..Default::default()
-        }),
-        ..Operation::default()
-    };
+    let operation = Operation::create_volume(operation::CreateVolume {
+        source: resources("disk:10").to_protos().remove(0),
+        ..Default::default()
+    });
     world.accept(connection, &id, &[offer.id], vec![operation]);
     assert_eq!(world.allocator.free(&agent), resources("cpus:4;mem:1024;disk:100"));
     let dropped = "dropping CREATE_VOLUME operation of framework m-0000: Not supported on agent m-S0";

@@ -13,7 +13,7 @@ use crate::harness::*;
 fn decline(offers: &[mesos_api::v1::OfferId], seconds: Option<f64>) -> Call {
     let filters = seconds.map(|seconds| Filters { refuse_seconds: Some(seconds) });
     let decline = call::Decline { offer_ids: offers.to_vec(), filters };
-    Call { decline: Some(decline), ..typed(call::Type::Decline) }
+    Call::decline(decline)
 }
 
 #[test]
@@ -164,11 +164,11 @@ fn inverse_offers_can_be_accepted_declined_and_rescinded() {
     world.allocator.calls.clear();
     let first = ask(&mut world);
     let accept = call::AcceptInverseOffers { inverse_offer_ids: vec![first], filters: None };
-    let accept = Call { accept_inverse_offers: Some(accept), ..typed(call::Type::AcceptInverseOffers) };
+    let accept = Call::accept_inverse_offers(accept);
     world.call(connection, &id, accept);
     let second = ask(&mut world);
     let decline = call::DeclineInverseOffers { inverse_offer_ids: vec![second], filters: None };
-    let decline = Call { decline_inverse_offers: Some(decline), ..typed(call::Type::DeclineInverseOffers) };
+    let decline = Call::decline_inverse_offers(decline);
     world.call(connection, &id, decline);
     let third = ask(&mut world);
     world.input(Input::AgentDisconnected(mesos_cluster::ConnectionId(1)));
@@ -194,7 +194,7 @@ fn mesos_7119() {
     assert_eq!(world.states(connection, "t"), [mesos_api::v1::TaskState::TaskLost]);
     world.call(connection, &id, decline(std::slice::from_ref(&inverse), None));
     let accept = call::AcceptInverseOffers { inverse_offer_ids: vec![offer.id.clone()], filters: None };
-    let accept = Call { accept_inverse_offers: Some(accept), ..typed(call::Type::AcceptInverseOffers) };
+    let accept = Call::accept_inverse_offers(accept);
     world.call(connection, &id, accept);
     assert!(world.cluster.state().inverse_offers.contains_key(&inverse));
     assert!(world.cluster.state().offer(&offer.id).is_some());

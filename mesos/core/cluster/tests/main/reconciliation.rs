@@ -14,7 +14,7 @@ fn reconcile(tasks: &[(&str, Option<&AgentId>)]) -> Call {
         .iter()
         .map(|(task, agent)| call::reconcile::Task { task_id: (*task).into(), agent_id: agent.cloned() })
         .collect();
-    Call { reconcile: Some(call::Reconcile { tasks }), ..typed(call::Type::Reconcile) }
+    Call::reconcile(call::Reconcile { tasks })
 }
 
 /// Reconciles one task and returns the state sent to the scheduler, if any.

@@ -8,7 +8,7 @@ use mesos_api::v1::{OperationState, Resource, TaskInfo, value};
 use mesos_cluster::{Input, OperatorAction, OperatorError, ToAgent};
 use mesos_resources::Resources;
 
-use crate::conversion::{create, destroy, of, reserve, reserved, volume, web};
+use crate::conversion::{create, destroy, reserve, reserved, volume, web};
 use crate::feedback::{named, sent};
 use crate::harness::*;
 use crate::storage::Storage;
@@ -30,11 +30,11 @@ fn reduction(size: f64, by: f64) -> ShrinkVolume {
 }
 
 fn grow(size: f64, by: f64) -> Operation {
-    Operation { grow_volume: Some(growth(size, by).into()), ..of(Type::GrowVolume) }
+    Operation::grow_volume(growth(size, by))
 }
 
 fn shrink(size: f64, by: f64) -> Operation {
-    Operation { shrink_volume: Some(reduction(size, by).into()), ..of(Type::ShrinkVolume) }
+    Operation::shrink_volume(reduction(size, by))
 }
 
 /// Returns a cluster whose agent has 100 MB reserved for "web", half of it as the volume "v".

@@ -4,7 +4,7 @@ use mesos_api::internal::update_slave_message::{Operations, ResourceProvider, Re
 use mesos_api::internal::{ApplyOperationMessage, UpdateOperationStatusMessage, UpdateSlaveMessage};
 use mesos_api::v1::agent_info::capability::Type as Capability;
 use mesos_api::v1::offer::Operation;
-use mesos_api::v1::offer::operation::{CreateVolume, Type};
+use mesos_api::v1::offer::operation::CreateVolume;
 use mesos_api::v1::resource::disk_info::source::Type as SourceType;
 use mesos_api::v1::{
     AgentId, FrameworkId, OperationState, OperationStatus, Resource, ResourceProviderInfo, Uuid, agent_info,
@@ -35,7 +35,7 @@ pub(crate) fn volume(source: &Resource) -> Resource {
 pub(crate) fn create(source: Resource) -> Operation {
     let mut create = CreateVolume { source, ..Default::default() };
     create.set_target_type(SourceType::Mount);
-    Operation { r#type: Some(Type::CreateVolume.into()), create_volume: Some(create), ..Default::default() }
+    Operation::create_volume(create)
 }
 
 pub(crate) struct Storage {

@@ -434,9 +434,10 @@ fn suppress_and_revive_accept_only_subscribed_roles() {
     let info = FrameworkInfo { roles: vec!["a".into(), "b".into()], ..capable(&[Capable::MultiRole]) };
     let (id, connection) = world.framework(info);
     world.allocator.calls.clear();
-    let suppress = |roles: &[&str]| mesos_api::v1::scheduler::Call {
-        suppress: Some(call::Suppress { roles: roles.iter().map(|it| (*it).to_owned()).collect() }),
-        ..typed(call::Type::Suppress)
+    let suppress = |roles: &[&str]| {
+        mesos_api::v1::scheduler::Call::suppress(call::Suppress {
+            roles: roles.iter().map(|it| (*it).to_owned()).collect(),
+        })
     };
     world.call(connection, &id, suppress(&["a"]));
     world.call(connection, &id, suppress(&["a", "c"]));

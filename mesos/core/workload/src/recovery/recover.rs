@@ -3,7 +3,7 @@ use std::sync::Arc;
 use mesos_api::internal::status_update_record;
 use mesos_api::v1::{AgentId, ContainerId, FrameworkId, TaskState};
 use mesos_resources::{Resources, apply_checkpointed};
-use mesos_updates::{Stream, TaskKey, state::is_terminal};
+use mesos_updates::{Stream, TaskKey};
 
 use super::{
     CheckpointedAgent, CheckpointedExecutor, CheckpointedFramework, CheckpointedRun, CheckpointedState,
@@ -290,7 +290,7 @@ fn recover_task(
         else {
             continue;
         };
-        if executor.set_task_status(&update.status).is_err() || !is_terminal(update.status.state()) {
+        if executor.set_task_status(&update.status).is_err() || !update.status.state().is_terminal() {
             continue;
         }
         let acknowledged = found

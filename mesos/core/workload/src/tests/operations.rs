@@ -31,9 +31,7 @@ pub(super) fn reserve(world: &World, cpus: u32) -> ApplyOperationMessage {
         framework_id: Some(framework_id()),
         operation_info: offer::Operation {
             id: Some("o".into()),
-            r#type: Some(Type::Reserve.into()),
-            reserve: Some(Reserve { resources: resources.to_protos(), ..Default::default() }),
-            ..offer::Operation::default()
+            ..offer::Operation::reserve(Reserve { resources: resources.to_protos(), ..Default::default() })
         },
         operation_uuid: [1; 16].into(),
         resource_version_uuid: ResourceVersionUuid { resource_provider_id: None, uuid: version },

@@ -6,7 +6,7 @@ use mesos_api::internal::{
     AcknowledgeOperationStatusMessage, ApplyOperationMessage, ReconcileOperationsMessage,
     ResourceVersionUuid, reconcile_operations_message as reconcile,
 };
-use mesos_api::v1::offer::operation::{CreateVolume, DestroyDisk, Type};
+use mesos_api::v1::offer::operation::{CreateVolume, DestroyDisk};
 use mesos_api::v1::resource_provider::call::UpdateOperationStatus;
 use mesos_api::v1::{
     OperationState, OperationStatus, Resource, ResourceProviderId, ResourceProviderInfo, Uuid, offer,
@@ -48,11 +48,7 @@ fn create(world: &mut World) {
 /// Applies a `CREATE_VOLUME` operation on `source`, at the given resource version of the provider.
 fn create_of(world: &mut World, source: Resource, version: [u8; 16]) {
     let create = CreateVolume { source, ..CreateVolume::default() };
-    let operation_info = offer::Operation {
-        r#type: Some(Type::CreateVolume.into()),
-        create_volume: Some(create),
-        ..offer::Operation::default()
-    };
+    let operation_info = offer::Operation::create_volume(create);
     let operation_uuid = Uuid::from([2; 16]);
     world.apply(Input::ApplyOperation(Box::new(ApplyOperationMessage {
         operation_info,
@@ -217,11 +213,7 @@ fn with_disk(kind: &str) -> (World, Resource) {
 fn destroyed_raw_disk_leaves_the_total() {
     let (mut world, source) = with_disk("RAW");
     world.apply(Input::ApplyOperation(Box::new(ApplyOperationMessage {
-        operation_info: offer::Operation {
-            r#type: Some(Type::DestroyDisk.into()),
-            destroy_disk: Some(DestroyDisk { source }),
-            ..offer::Operation::default()
-        },
+        operation_info: offer::Operation::destroy_disk(DestroyDisk { source }),
         operation_uuid: [2; 16].into(),
         resource_version_uuid: ResourceVersionUuid { resource_provider_id: Some(id()), uuid: [1; 16].into() },
         framework_id: None,

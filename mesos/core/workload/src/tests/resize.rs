@@ -1,6 +1,6 @@
 //! Tests that resizing a volume keeps its directory, and that recreating it with another size does not.
 
-use mesos_api::v1::offer::operation::{Create, GrowVolume, ShrinkVolume, Type};
+use mesos_api::v1::offer::operation::{Create, GrowVolume, ShrinkVolume};
 use mesos_api::v1::{Resource, agent_info, offer, value};
 use mesos_resources::Resources;
 
@@ -45,18 +45,12 @@ fn resize_operations_keep_the_directory() {
     let space = |megabytes| Resource { disk: None, ..sized(megabytes) };
     world.apply(Input::CheckpointResources(vec![space(200.0)]));
     synced(&mut world, Ok(()));
-    let of = |r#type: Type| offer::Operation { r#type: Some(r#type.into()), ..offer::Operation::default() };
     let grow = GrowVolume { volume: sized(100.0), addition: space(50.0) };
     let shrink = ShrinkVolume { volume: sized(150.0), subtract: value::Scalar { value: 120.0 } };
     for (number, operation, directories, size) in [
-        (
-            1,
-            offer::Operation { create: Some(Create { volumes: volume() }), ..of(Type::Create) },
-            (0, 1),
-            100.0,
-        ),
-        (2, offer::Operation { grow_volume: Some(grow.into()), ..of(Type::GrowVolume) }, (0, 0), 150.0),
-        (3, offer::Operation { shrink_volume: Some(shrink.into()), ..of(Type::ShrinkVolume) }, (0, 0), 30.0),
+        (1, offer::Operation::create(Create { volumes: volume() }), (0, 1), 100.0),
+        (2, offer::Operation::grow_volume(grow), (0, 0), 150.0),
+        (3, offer::Operation::shrink_volume(shrink), (0, 0), 30.0),
     ] {
         let mut message = reserve(&world, 1);
         (message.operation_info, message.operation_uuid) = (operation, [number; 16].into());

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use libprocess_test::Simulation;
 use mesos_api::v1::TaskState;
-use mesos_cluster::{Snapshot, is_terminal};
+use mesos_cluster::Snapshot;
 use mesos_resources::Resources;
 use mesos_workload::{Phase, Workload};
 
@@ -91,7 +91,7 @@ pub(crate) fn tasks(sim: &mut Simulation, cluster: &Cluster) -> Result<(), Strin
     {
         let ledger = cluster.ledger.lock();
         let live =
-            ledger.tasks.iter().filter(|(_, entry)| !is_terminal(entry.state) && !entry.is_stranded(&state));
+            ledger.tasks.iter().filter(|(_, entry)| !entry.state.is_terminal() && !entry.is_stranded(&state));
         check_view(
             "its scheduler",
             &live.map(|(task, entry)| (task.as_str(), entry.state)).collect(),

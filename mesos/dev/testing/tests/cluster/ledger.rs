@@ -6,7 +6,7 @@ use std::sync::Arc;
 use mesos_api::internal::StatusUpdate;
 use mesos_api::v1::task_status::{Reason, Source};
 use mesos_api::v1::{AgentId, FrameworkId, TaskState};
-use mesos_cluster::{Snapshot, is_terminal};
+use mesos_cluster::Snapshot;
 use parking_lot::Mutex;
 
 /// The ledger shared by all components.
@@ -105,7 +105,7 @@ impl Ledger {
         }
         entry.delivered.push(uuid);
         entry.state = state;
-        entry.ended = is_terminal(state);
+        entry.ended = state.is_terminal();
     }
 
     fn entry(&mut self, update: &StatusUpdate) -> &mut Entry {
@@ -116,7 +116,7 @@ impl Ledger {
     /// Returns the tasks that a scheduler considers live.
     pub(crate) fn live<'a>(&'a self, scheduler: &'a str) -> impl Iterator<Item = (&'a String, &'a Entry)> {
         self.tasks.iter().filter(move |(_, entry)| {
-            !is_terminal(entry.state) && !entry.is_missing() && entry.scheduler == scheduler
+            !entry.state.is_terminal() && !entry.is_missing() && entry.scheduler == scheduler
         })
     }
 

@@ -10,16 +10,9 @@ use tracing::warn;
 use super::SchedulerEvent;
 use super::process::SchedulerProcess;
 
-pub(super) fn of(kind: call::Type) -> Call {
-    Call { r#type: Some(kind as i32), ..Call::default() }
-}
-
 pub(super) fn acknowledgement(status: &TaskStatus) -> Option<Call> {
     let (agent_id, task_id, uuid) = (status.agent_id.clone()?, status.task_id.clone(), status.uuid.clone()?);
-    Some(Call {
-        acknowledge: Some(call::Acknowledge { agent_id, task_id, uuid }),
-        ..of(call::Type::Acknowledge)
-    })
+    Some(Call::acknowledge(call::Acknowledge { agent_id, task_id, uuid }))
 }
 
 pub(super) fn fill_defaults(framework: &mut FrameworkInfo) {
@@ -86,7 +79,7 @@ impl SchedulerProcess {
             suppressed_roles: self.config.suppressed_roles.clone(),
             offer_constraints: self.config.offer_constraints.clone(),
         };
-        Call { update_framework: Some(Box::new(update)), ..of(call::Type::UpdateFramework) }
+        Call::update_framework(update)
     }
 
     fn report_lost_tasks(&self, call: Call, timestamp: f64) {

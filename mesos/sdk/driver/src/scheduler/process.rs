@@ -14,7 +14,7 @@ use mesos_coordination::{
 use stout::Backoff;
 use tracing::{info, warn};
 
-use super::calls::{fill_defaults, of};
+use super::calls::fill_defaults;
 use super::{SchedulerConfig, SchedulerEvent, messages};
 use crate::lifecycle::Lifecycle;
 
@@ -151,7 +151,7 @@ impl SchedulerProcess {
             offer_constraints: self.config.offer_constraints.clone(),
             force: framework_id.is_some().then_some(self.reported == Reported::Nothing),
         };
-        cx.send(&master, &Call { framework_id, subscribe: Some(subscribe), ..of(call::Type::Subscribe) });
+        cx.send(&master, &Call { framework_id, ..Call::subscribe(subscribe) });
         self.retry(cx, self.config.registration_backoff_factor);
     }
 
@@ -228,7 +228,7 @@ impl SchedulerProcess {
 
     pub(super) fn stop(&mut self, cx: &mut Context<Self>, failover: bool) {
         if !failover {
-            self.call(cx, of(call::Type::Teardown));
+            self.call(cx, Call::teardown());
         }
         cx.terminate();
     }

@@ -168,11 +168,11 @@ impl<E: Executor> Session<E> {
             Command::Update(status) => {
                 self.unacknowledged.updated(&status);
                 let update = call::Update { status: *status };
-                self.enqueue(Call { update: Some(update), ..self.agent.call(call::Type::Update) });
+                self.enqueue(self.agent.with_ids(Call::update(update)));
             }
             Command::Message(data) => {
                 let message = call::Message { data };
-                self.enqueue(Call { message: Some(message), ..self.agent.call(call::Type::Message) });
+                self.enqueue(self.agent.with_ids(Call::message(message)));
             }
             Command::Tell(f) => f(&mut self.executor, &self.driver),
             Command::Stop => {
@@ -215,8 +215,7 @@ impl<E: Executor> Session<E> {
     }
 
     fn attempt(&mut self) {
-        let subscribe = Some(self.unacknowledged.subscribe());
-        let call = Call { subscribe, ..self.agent.call(call::Type::Subscribe) };
+        let call = self.agent.with_ids(Call::subscribe(self.unacknowledged.subscribe()));
         let agent = self.agent.clone();
         self.link = Link::Subscribing(Box::pin(async move { agent.subscribe(&call).await }));
     }
@@ -325,7 +324,7 @@ impl<E: Executor> Session<E> {
                 self.shut_down();
             }
             // Only an agent that sends heartbeats accepts them.
-            (event::Type::Heartbeat, _) => self.enqueue(self.agent.call(call::Type::Heartbeat)),
+            (event::Type::Heartbeat, _) => self.enqueue(self.agent.with_ids(Call::heartbeat())),
             (event::Type::Shutdown, _) => self.shut_down(),
             (kind, _) => warn!(?kind, "ignoring unknown or incomplete event"),
         }

@@ -7,13 +7,13 @@ use libprocess::{Context, Future, Process, Promise, collect};
 use mesos_api::ContentType;
 use mesos_api::v1::resource_provider::call::{self, Type, UpdatePublishResourcesStatus};
 use mesos_api::v1::resource_provider::event::{PublishResources, Subscribed};
-use mesos_api::v1::resource_provider::{Call, Event, event};
+use mesos_api::v1::resource_provider::{Call, Event};
 use mesos_api::v1::{Resource, ResourceProviderId, ResourceProviderInfo, Uuid};
 use mesos_daemon::stream::EventStream;
 use mesos_resources::Resources;
 use tracing::{info, warn};
 
-use super::{ProviderState, Report, Reporter, STREAM_ID, of};
+use super::{ProviderState, Report, Reporter, STREAM_ID};
 
 /// The limit on bytes buffered for a slow provider. A provider that exceeds it is disconnected.
 const STREAM_BYTES_MAX: usize = 64 << 20;
@@ -65,7 +65,7 @@ impl ManagerProcess {
         let stream_id = uuid::Uuid::new_v4().to_string();
         let response = response.with_header(STREAM_ID, stream_id.as_str());
         let subscribed = Subscribed { provider_id: id.clone() };
-        stream.send(&Event { subscribed: Some(subscribed), ..of(event::Type::Subscribed) });
+        stream.send(&Event::subscribed(subscribed));
         cx.spawn(stream.closed(), {
             let (id, stream_id) = (id.clone(), stream_id.clone());
             move |manager, _cx, ()| manager.disconnected(&id, &stream_id)
@@ -163,7 +163,7 @@ impl ManagerProcess {
             let (promise, future) = Promise::pair();
             provider.publishing.insert(uuid.clone(), promise);
             let publish = PublishResources { uuid: Uuid { value: uuid }, resources };
-            let event = Event { publish_resources: Some(publish), ..of(event::Type::PublishResources) };
+            let event = Event::publish_resources(publish);
             provider.stream.send(&event);
             waiting.push(future);
         }

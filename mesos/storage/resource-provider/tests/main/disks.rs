@@ -64,12 +64,12 @@ impl Storage {
 fn create(source: Resource) -> Operation {
     let mut create = CreateVolume { source, ..Default::default() };
     create.set_target_type(SourceType::Mount);
-    Operation { r#type: Some(Type::CreateVolume.into()), create_volume: Some(create), ..Default::default() }
+    Operation::create_volume(create)
 }
 
 fn destroy(volume: Resource) -> Operation {
-    let destroy_volume = Some(DestroyVolume { volume });
-    Operation { r#type: Some(Type::DestroyVolume.into()), destroy_volume, ..Default::default() }
+    let destroy_volume = DestroyVolume { volume };
+    Operation::destroy_volume(destroy_volume)
 }
 
 /// Returns part of a storage pool.
@@ -126,11 +126,11 @@ async fn destroying_a_persistent_volume_wipes_it() {
     info.persistence = Some(mesos_api::json::from_str(r#"{"id":"p"}"#).unwrap());
     info.volume = Some(mesos_api::json::from_str(r#"{"container_path":"p","mode":"RW"}"#).unwrap());
     let reserve = Some(Reserve { resources: vec![disk], ..Default::default() });
-    let create = Some(Create { volumes: vec![volume.clone()] });
-    let destroy = Some(Destroy { volumes: vec![volume.clone()] });
+    let create = Create { volumes: vec![volume.clone()] };
+    let destroy = Destroy { volumes: vec![volume.clone()] };
     let reserve = Operation { r#type: Some(Type::Reserve.into()), reserve, ..Default::default() };
-    let create = Operation { r#type: Some(Type::Create.into()), create, ..Default::default() };
-    let destroy = Operation { r#type: Some(Type::Destroy.into()), destroy, ..Default::default() };
+    let create = Operation::create(create);
+    let destroy = Operation::destroy(destroy);
     for operation in [reserve, create.clone()] {
         let status = world.apply(&state, operation).await;
         assert_eq!(status.state(), OperationState::OperationFinished, "{status:?}");

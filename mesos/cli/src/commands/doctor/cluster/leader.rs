@@ -5,7 +5,7 @@ use std::time::SystemTime;
 
 use anyhow::Context as _;
 use libprocess::Upid;
-use mesos_api::v1::master::call::Type;
+use mesos_api::v1::master::Call;
 use mesos_api::v1::master::response::get_agents::Agent;
 
 use crate::address::Address;
@@ -58,9 +58,9 @@ impl LeaderView {
 
     async fn query(master: &Master) -> anyhow::Result<Self> {
         let api = Api::master(master).await?.leader().await?;
-        let info = api.call_master(Type::GetMaster).await?.get_master.and_then(|it| it.master_info);
+        let info = api.call_master(Call::get_master()).await?.get_master.and_then(|it| it.master_info);
         let address = info.and_then(|info| address_of(info.pid()));
-        let agents = api.call_master(Type::GetAgents).await?.get_agents.unwrap_or_default();
+        let agents = api.call_master(Call::get_agents()).await?.get_agents.unwrap_or_default();
         Ok(Self {
             reached_at: api.url("").parse().map_err(anyhow::Error::msg)?,
             address: address.context("the leading master does not report a valid PID")?,

@@ -98,11 +98,7 @@ pub(crate) fn executor_task(id: &str, agent: &AgentId, executor: &str) -> TaskIn
 }
 
 pub(crate) fn launch(tasks: Vec<TaskInfo>) -> Operation {
-    Operation {
-        r#type: Some(operation::Type::Launch as i32),
-        launch: Some(operation::Launch { task_infos: tasks }),
-        ..Operation::default()
-    }
+    Operation::launch(operation::Launch { task_infos: tasks })
 }
 
 /// Returns a task group whose default executor uses `cpus:0.1;mem:32;disk:32`.
@@ -114,11 +110,7 @@ pub(crate) fn launch_group(framework: &FrameworkId, executor: &str, tasks: Vec<T
         resources: resources("cpus:0.1;mem:32;disk:32").to_protos(),
         ..ExecutorInfo::default()
     };
-    Operation {
-        r#type: Some(operation::Type::LaunchGroup as i32),
-        launch_group: Some(operation::LaunchGroup { executor, task_group: TaskGroupInfo { tasks } }),
-        ..Operation::default()
-    }
+    Operation::launch_group(operation::LaunchGroup { executor, task_group: TaskGroupInfo { tasks } })
 }
 
 pub(crate) fn status_update(

@@ -260,7 +260,7 @@ impl World {
         operations: Vec<mesos_api::v1::offer::Operation>,
     ) {
         let accept = call::Accept { offer_ids: offers.to_vec(), operations, filters: None };
-        let call = Call { accept: Some(accept), ..typed(call::Type::Accept) };
+        let call = Call::accept(accept);
         self.call(from, framework, call);
     }
 
@@ -427,7 +427,7 @@ impl World {
     ) {
         let acknowledge =
             call::Acknowledge { agent_id: agent.clone(), task_id: task.into(), uuid: uuid.to_vec() };
-        let call = Call { acknowledge: Some(acknowledge), ..typed(call::Type::Acknowledge) };
+        let call = Call::acknowledge(acknowledge);
         self.call(from, framework, call);
     }
 

@@ -47,21 +47,13 @@ impl Drop for Handle {
 impl Driver {
     fn subscribe(&mut self, cx: &mut Context<Self>) {
         let Some(master) = self.master.as_ref().filter(|_| !self.is_subscribed) else { return };
-        let subscribe = Some(call::Subscribe {
+        let subscribe = call::Subscribe {
             framework_info: self.framework.clone(),
             force: Some(true),
             ..Default::default()
-        });
+        };
         cx.link(master);
-        cx.send(
-            master,
-            &Call {
-                r#type: Some(call::Type::Subscribe.into()),
-                framework_id: self.framework.id.clone(),
-                subscribe,
-                ..Call::default()
-            },
-        );
+        cx.send(master, &Call { framework_id: self.framework.id.clone(), ..Call::subscribe(subscribe) });
     }
 
     fn subscribed(&mut self, from: &Upid, id: FrameworkId) {
