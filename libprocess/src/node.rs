@@ -48,7 +48,8 @@ use table::Table;
 /// they were separate machines. Cloning returns another handle to the same node.
 ///
 /// A node runs until it is [shut down](Node::shutdown) or the tokio runtime that it was started in shuts
-/// down. Dropping all handles does not stop its actors or its server.
+/// down. Dropping all handles does not stop its actors or its server. The runtime's shutdown waits up to five
+/// seconds for running handlers and background tasks, so that they can still use tokio's timers.
 #[derive(Clone)]
 #[doc(alias = "ActorSystem")]
 pub struct Node {
@@ -456,10 +457,15 @@ impl Node {
         self.inner.abandoned.load(Ordering::Relaxed)
     }
 
-    /// Terminates all actors and background tasks because the tokio runtime has shut down.
+    /// Terminates all actors and background tasks because the tokio runtime is shutting down.
     fn abandon(&self) {
         self.inner.abandoned.store(true, Ordering::Relaxed);
-        self.close().into_iter().for_each(AnyProcess::terminate);
+        for process in self.close() {
+            // The tasks are still open, because `shutdown` closes them only after every actor has exited.
+            let member = self.inner.tasks.member();
+            process.shared().watch(self.next_number(), Box::new(move |_exit| drop(member)));
+            process.terminate();
+        }
         self.inner.remote.fail_asks();
         self.inner.tasks.close();
     }

@@ -1,10 +1,14 @@
 //! Node configuration and startup.
 
+use std::convert::Infallible;
 use std::io;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU16, AtomicU64, Ordering};
+use std::sync::mpsc::{self, RecvTimeoutError};
 use std::time::Duration;
+
+use tracing::warn;
 
 use super::asks::Asks;
 use super::dead_letters::DeadLetters;
@@ -15,6 +19,9 @@ use crate::group::Groups;
 use crate::runtime::{Runtime, Scheduler, Tasks};
 use crate::tls::Tls;
 use crate::{Clock, remote};
+
+/// How long the shutdown of a tokio runtime waits for the handlers and background tasks of one node.
+const STOP_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// A builder for configuring and starting a [`Node`].
 ///
@@ -176,6 +183,7 @@ impl NodeBuilder {
         let metrics = crate::metrics::Metrics::new(clock.clone());
         #[cfg(feature = "metrics")]
         let dead_letters = dead_letters.with_metric(&metrics);
+        let (member, group) = mpsc::channel();
         let inner = Inner {
             address: SocketAddr::new(ip, self.advertise_port.unwrap_or(bound.port())),
             hostname: self.hostname.unwrap_or_else(|| ip.to_string()),
@@ -191,7 +199,7 @@ impl NodeBuilder {
                 self.scheduler.map(|own| own.0),
                 self.dedicated_workers,
             )?),
-            tasks: Tasks::default(),
+            tasks: Tasks::new(member),
             server,
             processes: Table::default(),
             groups: Groups::default(),
@@ -205,9 +213,10 @@ impl NodeBuilder {
         node.remote().start(&node)?;
         node.inner.runtime.watch(node.downgrade());
         opening.start(&node, self.tls);
-        let lost = RuntimeGuard(node.downgrade());
+        let group = (!node.inner.runtime.is_own()).then_some(group);
+        let guard = RuntimeGuard { node: node.downgrade(), group };
         runtime.spawn(async move {
-            let _lost = lost;
+            let _guard = guard;
             std::future::pending::<()>().await;
         });
         Ok(node)
@@ -220,13 +229,25 @@ fn placeholder_port() -> u16 {
     NODES.fetch_add(1, Ordering::Relaxed).saturating_add(1)
 }
 
-/// A guard that is dropped with the tokio runtime and then stops the node.
-struct RuntimeGuard(WeakNode);
+/// A guard that is dropped with the tokio runtime. It stops the node and waits for its actors and tasks.
+///
+/// tokio drops its tasks before it stops its timer driver, and a timer that is polled after that panics.
+struct RuntimeGuard {
+    node: WeakNode,
+    /// The wait group. `None` with a custom scheduler, which may need the waiting thread to run anything.
+    group: Option<mpsc::Receiver<Infallible>>,
+}
 
 impl Drop for RuntimeGuard {
     fn drop(&mut self) {
-        if let Some(node) = self.0.upgrade() {
+        if let Some(node) = self.node.upgrade() {
             node.abandon();
+        }
+        // A worker can still be polling a task of a node that has been dropped.
+        if let Some(group) = &self.group
+            && group.recv_timeout(STOP_TIMEOUT) == Err(RecvTimeoutError::Timeout)
+        {
+            warn!(timeout = ?STOP_TIMEOUT, "stopping tokio while a handler or background task is running");
         }
     }
 }

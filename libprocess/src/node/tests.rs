@@ -14,6 +14,7 @@ mod endpoints;
 mod panics;
 #[cfg(feature = "remote")]
 mod remote;
+mod runtime_shutdown;
 mod termination;
 #[cfg(not(feature = "remote"))]
 mod without_remote;

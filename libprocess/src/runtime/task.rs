@@ -1,9 +1,10 @@
 //! Background tasks, which run on the workers or on tokio's threads.
 
 use std::collections::HashMap;
+use std::convert::Infallible;
 use std::future::{Future, poll_fn};
 use std::pin::{Pin, pin};
-use std::sync::{Arc, Weak};
+use std::sync::{Arc, Weak, mpsc};
 use std::task::{Context, Poll};
 
 use parking_lot::Mutex;
@@ -16,32 +17,45 @@ use crate::panic;
 /// Background futures are boxed first, so that the task machinery is compiled only once.
 pub(crate) type Task = Pin<Box<dyn Future<Output = ()> + Send>>;
 
+/// A member of a wait group. The group is the channel's receiver, which disconnects when no member is left.
+type Member = mpsc::Sender<Infallible>;
+
 /// The background tasks of a node, which are canceled when it shuts down.
-#[derive(Default)]
 pub(crate) struct Tasks {
     running: Arc<Mutex<Running>>,
     /// Cancels the tasks that run on tokio.
     closing: Arc<Notify>,
 }
 
-#[derive(Default)]
 struct Running {
     tasks: HashMap<u64, async_task::Task<(), Arc<Runtime>>>,
     count: u64,
-    closed: bool,
+    /// Cloned for each task. `None` after [`Tasks::close`].
+    member: Option<Member>,
 }
 
 impl Tasks {
+    /// Each task that runs on the workers belongs to the wait group of `member` until it is dropped.
+    pub(crate) fn new(member: Member) -> Self {
+        let running = Running { tasks: HashMap::new(), count: 0, member: Some(member) };
+        Self { running: Arc::new(Mutex::new(running)), closing: Arc::default() }
+    }
+
+    /// Joins the wait group of the tasks. Returns `None` after [`Tasks::close`].
+    pub(crate) fn member(&self) -> Option<Member> {
+        self.running.lock().member.clone()
+    }
+
     /// Spawns a background task. After [`Tasks::close`], the future is dropped instead.
     pub(crate) fn spawn(&self, runtime: &Arc<Runtime>, future: Task) {
         let mut running = self.running.lock();
-        if running.closed {
+        let Some(member) = running.member.clone() else {
             drop(running); // Unlock before the future's destructor runs user code.
             return;
-        }
+        };
         running.count += 1;
         let number = running.count;
-        let entry = Entry { running: Arc::downgrade(&self.running), number };
+        let entry = Entry { running: Arc::downgrade(&self.running), number, _member: member };
         let future = PanicGuard(Some(future));
         let future = async move {
             let _entry = entry;
@@ -61,7 +75,7 @@ impl Tasks {
         }
         // This receives every later notification, even before it is first polled.
         let closing = Arc::clone(&self.closing).notified_owned();
-        if self.running.lock().closed {
+        if self.running.lock().member.is_none() {
             return;
         }
         runtime.tokio.spawn(async move {
@@ -78,7 +92,7 @@ impl Tasks {
     pub(crate) fn close(&self) {
         let tasks = {
             let mut running = self.running.lock();
-            running.closed = true;
+            running.member = None;
             std::mem::take(&mut running.tasks)
         };
         self.closing.notify_waiters();
@@ -117,6 +131,7 @@ impl Drop for PanicGuard {
 struct Entry {
     running: Weak<Mutex<Running>>,
     number: u64,
+    _member: Member,
 }
 
 impl Drop for Entry {
