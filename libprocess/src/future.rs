@@ -19,7 +19,7 @@ pub use error::{Failure, FutureError};
 pub use many::{await_all, collect, select};
 pub(crate) use nesting::run as run_callback;
 pub use promise::Promise;
-pub use repeat::{repeat, repeat_on};
+pub use repeat::repeat;
 pub use state::FutureState;
 
 use std::pin::Pin;

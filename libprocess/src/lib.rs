@@ -86,6 +86,10 @@
 )]
 #![deny(unsafe_code)] // Allowed only in `mailbox`, which documents its invariants.
 
+// The inner layer is `clock`, `future`, `mailbox`, `panic`, `runtime`, `tracked` and `upid`. These modules
+// import only each other, which `tests/layers.rs` checks. They reach actors and nodes through
+// `mailbox::Drive`, `runtime::WatchedNode` and `runtime::defer_cleanup`.
+
 #[doc(alias("backpressure", "mailbox"))]
 pub mod bounded;
 #[cfg(feature = "http")]
@@ -150,13 +154,13 @@ pub use clock::{Clock, Timer};
 pub use context::{AsyncHandler, AsyncMessageHandler, Context, Monitor, TaskHandle};
 pub use exit::Exit;
 pub use future::{CancelOnDrop, Failure, Future, FutureError, FutureState, Promise};
-pub use future::{await_all, collect, repeat, repeat_on, select};
+pub use future::{await_all, collect, repeat, select};
 pub use group::Group;
 #[cfg(feature = "http")]
 #[cfg_attr(docsrs, doc(cfg(feature = "http")))]
 pub use logging::Logging;
 pub use node::{DeadLetter, DeadLetterReason, Node, NodeBuilder, SpawnError};
-pub use pid::{Pid, WeakPid};
+pub use pid::{Pid, WeakPid, repeat_on};
 pub use process::Process;
 pub use recipient::{ActorService, Address, Published, Recipient, Subscription, Topic};
 pub use runtime::run;

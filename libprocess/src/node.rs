@@ -2,6 +2,7 @@
 
 mod asks;
 mod builder;
+pub(crate) mod cleanup;
 mod dead_letters;
 mod graceful;
 mod id_prefixes;
@@ -32,7 +33,7 @@ use crate::mailbox::{Cell, Turn};
 use crate::pid::{AnyProcess, Id, Link, ProcessCell, Shared};
 use crate::remote::Remote;
 use crate::runner::Body;
-use crate::runtime::{Runtime, Task, Tasks, Work};
+use crate::runtime::{Runtime, Task, Tasks, WatchedNode, Work};
 use crate::tracked::Tracked;
 use crate::{Clock, Context, Exit, Future, Pid, Process, Promise, Upid, trace};
 use asks::Asks;
@@ -83,6 +84,17 @@ struct Inner {
     numbers: AtomicU64,
     /// Set when the tokio runtime has shut down. Actors then terminate silently.
     abandoned: AtomicBool,
+}
+
+impl WatchedNode for Inner {
+    fn runtime(&self) -> &Runtime {
+        &self.runtime
+    }
+
+    fn upid_of(&self, identity: usize) -> Option<Upid> {
+        let process = self.processes.all().into_iter().find(|process| process.identity() == identity)?;
+        Some(process.shared().upid().clone())
+    }
 }
 
 /// A weak reference to a [`Node`], held by servers and peers.
@@ -364,11 +376,6 @@ impl Node {
         self.inner.processes.find(id)
     }
 
-    /// Returns the live process with this identity, if any.
-    pub(crate) fn process_with(&self, identity: usize) -> Option<Arc<dyn AnyProcess>> {
-        self.inner.processes.all().into_iter().find(|process| process.identity() == identity)
-    }
-
     /// Returns `true` if the node is shutting down or has shut down.
     #[cfg(feature = "remote")]
     pub(crate) fn is_closing(&self) -> bool {
@@ -414,17 +421,6 @@ impl Node {
     /// Releases the id of a terminating process.
     pub(crate) fn forget(&self, process: &Shared) {
         self.inner.processes.remove(process);
-    }
-
-    /// Removes terminated processes, which must all belong to one node, from that node's table.
-    pub(crate) fn clear(ended: &[Arc<dyn AnyProcess>]) {
-        if let Some(process) = ended.first() {
-            process.shared().node.inner.processes.clear(ended);
-        }
-    }
-
-    pub(crate) fn is(&self, other: &Self) -> bool {
-        Arc::ptr_eq(&self.inner, &other.inner)
     }
 
     #[inline]

@@ -3,6 +3,7 @@
 mod enqueue;
 mod hooks;
 mod lifecycle;
+mod repeat;
 #[cfg(feature = "http")]
 mod requests;
 mod shared;
@@ -15,13 +16,15 @@ use std::sync::Arc;
 use crate::bounded::Refused;
 use crate::mailbox::Cell;
 use crate::runner::Body;
+use crate::runtime::Wakeup;
 use crate::{AsyncHandler, Context, Exit, Future, Node, Process, Promise, Upid, trace};
 
-pub(crate) use enqueue::{Wakeup, notify, push, push_message, push_token, tell};
+pub(crate) use enqueue::{notify, push, push_message, push_token, tell};
 pub(crate) use hooks::Hook;
 #[cfg(feature = "remote")]
 pub(crate) use hooks::Hooks;
 pub(crate) use lifecycle::Stage;
+pub use repeat::repeat_on;
 #[cfg(feature = "http")]
 pub(crate) use requests::request;
 pub(crate) use shared::{AnyProcess, Id, Link, Queued, Shared};

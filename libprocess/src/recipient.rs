@@ -7,8 +7,8 @@ use std::fmt;
 use std::sync::Arc;
 
 use crate::bounded::{Ask, BoundedPid, Capacity, Permit, Refused, Sink};
-use crate::pid::Wakeup;
 use crate::runner::Job;
+use crate::runtime::Wakeup;
 use crate::supervision::{Child, Handle};
 use crate::{AsyncMessageHandler, Context, Pid, Process, Promise};
 

@@ -6,10 +6,10 @@ use std::task::{Poll, Waker};
 use tracing::error;
 
 use crate::mailbox::{BodyRef, Cell, Drive, Inbox, Turn};
-use crate::node::Running;
+use crate::node::{Running, cleanup};
 use crate::panic::{self, Panic};
 use crate::pid::{Shared, Stage};
-use crate::runtime::{Runtime, Slice, cleanup, ticks};
+use crate::runtime::{Runtime, Slice, ticks};
 use crate::{Context, DeadLetterReason, Exit, Process};
 
 /// The part of an actor that only the running thread accesses. `process` is dropped before `cx`, whose

@@ -44,7 +44,6 @@
 //! needs [`NodeBuilder::dedicated_workers`](crate::NodeBuilder::dedicated_workers).
 
 mod background;
-pub(crate) mod cleanup;
 mod handoff;
 mod idle;
 mod monitor;
@@ -58,7 +57,7 @@ mod worker;
 
 use std::collections::HashMap;
 use std::io;
-use std::sync::Arc;
+use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 pub use background::lower_priority;
@@ -66,14 +65,14 @@ pub use background::lower_priority;
 pub use background::{give_way, step_aside};
 pub use scheduler::{Runnable, Scheduler};
 
-pub(crate) use monitor::{TICK, ticks};
+pub(crate) use monitor::{TICK, WatchedNode, ticks};
 pub(crate) use slice::Slice;
 pub(crate) use task::{Task, Tasks};
 pub(crate) use tokio_worker::wake_consumer;
+pub(crate) use worker::defer_cleanup;
 
 use crate::Upid;
 use crate::mailbox::{Host, Ready};
-use crate::pid::Wakeup;
 use pool::Pool;
 use tokio_worker::TokioWorkers;
 
@@ -115,6 +114,15 @@ pub(crate) struct Runtime {
 enum Queue {
     Pool(&'static Pool),
     Custom(Arc<dyn Scheduler>),
+}
+
+/// Where an actor runs when it is woken from one of tokio's threads.
+#[derive(Clone, Copy)]
+pub(crate) enum Wakeup {
+    /// On the worker pool, in parallel with the sender.
+    Pool,
+    /// On the same thread if possible, because the sender is about to wait.
+    Nearby,
 }
 
 /// The identity of background tasks. No actor has this address.
@@ -174,7 +182,7 @@ impl Runtime {
     }
 
     /// Registers a node with the monitor, so that its slow handlers are logged with their actor's address.
-    pub(crate) fn watch(&self, node: crate::node::WeakNode) {
+    pub(crate) fn watch(&self, node: Weak<dyn WatchedNode>) {
         if let Queue::Pool(pool) = &self.queue {
             pool.monitor.watch(node);
         }

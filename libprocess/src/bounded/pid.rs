@@ -8,8 +8,9 @@ use std::sync::{Arc, Weak};
 
 use super::gate::{Gate, Permit};
 use super::{Ask, Bound, Bounded, Capacity, Refused, Sink};
-use crate::pid::{Wakeup, tell};
+use crate::pid::tell;
 use crate::runner::{Body, Job};
+use crate::runtime::Wakeup;
 use crate::{AsyncHandler, Context, Exit, Future, Node, Pid, Process, Promise, Upid};
 
 /// A handle to an actor with a bounded mailbox.

@@ -12,8 +12,9 @@ use tracing::warn;
 use super::gate::{Gate, Pushed};
 use super::{Bound, Capacity, Permit, Permits, Sink};
 use crate::future::Probe;
-use crate::pid::{AnyProcess, ProcessCell, Queued, Shared, Wakeup, push_message, push_token};
+use crate::pid::{AnyProcess, ProcessCell, Queued, Shared, push_message, push_token};
 use crate::runner::{Body, Job};
+use crate::runtime::Wakeup;
 use crate::{DeadLetterReason, Future, Process, Upid, trace};
 
 /// The minimum interval between warnings about lost messages.

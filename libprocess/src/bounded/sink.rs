@@ -6,8 +6,9 @@ use std::sync::Arc;
 use super::{Ask, MailboxFull, Permit, Permits, Refused};
 use crate::future::Probe;
 use crate::mailbox::Cell;
-use crate::pid::{Shared, Wakeup, tell};
+use crate::pid::{Shared, tell};
 use crate::runner::{Body, Job};
+use crate::runtime::Wakeup;
 use crate::{AsyncHandler, Context, FutureError, Process, Promise};
 
 /// The part of a mailbox's interface that does not depend on the actor's type.

@@ -211,7 +211,7 @@ impl NodeBuilder {
         };
         let node = Node { inner: Arc::new(inner) };
         node.remote().start(&node)?;
-        node.inner.runtime.watch(node.downgrade());
+        node.inner.runtime.watch(node.downgrade().0);
         opening.start(&node, self.tls);
         let group = (!node.inner.runtime.is_own()).then_some(group);
         let guard = RuntimeGuard { node: node.downgrade(), group };

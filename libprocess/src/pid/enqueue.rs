@@ -15,17 +15,8 @@ use bytes::Bytes;
 use super::{ProcessCell, Shared};
 use crate::mailbox::{Cell, Turn};
 use crate::runner::{Body, Job};
-use crate::runtime::Work;
+use crate::runtime::{Wakeup, Work};
 use crate::{DeadLetterReason, Process, Upid, trace};
-
-/// Where an actor runs when it is woken from one of tokio's threads.
-#[derive(Clone, Copy)]
-pub(crate) enum Wakeup {
-    /// On the worker pool, in parallel with the sender.
-    Pool,
-    /// On the same thread if possible, because the sender is about to wait.
-    Nearby,
-}
 
 #[inline]
 fn enqueue<const REPORTED: bool, P: Process, F>(

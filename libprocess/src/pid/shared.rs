@@ -18,10 +18,11 @@ use crate::node::Number;
 use crate::panic::Panic;
 use crate::routes::Routes;
 use crate::runner::Body;
+use crate::runtime::Wakeup;
 use crate::sync::waiters::Waiters;
 use crate::{Exit, Future, Node, Process, Promise, Upid, panic};
 
-use super::enqueue::{Wakeup, push, push_message, resume};
+use super::enqueue::{push, push_message, resume};
 use super::hooks::{Hook, Hooks};
 use super::lifecycle::Lifecycle;
 

@@ -12,12 +12,11 @@ use parking_lot::Mutex;
 use tracing::warn;
 
 use self::external::ExternalThread;
-use super::FUTURE;
 use super::pool::Pool;
 use super::tokio_worker::Registry;
 use super::worker::Worker;
-use crate::node::WeakNode;
-use crate::{Node, Upid};
+use super::{FUTURE, Runtime};
+use crate::Upid;
 
 /// The length of a tick. Handler time is sampled: a run is charged for each tick that falls within it.
 pub(crate) const TICK: Duration = Duration::from_millis(10);
@@ -37,21 +36,28 @@ pub(crate) fn ticks() -> u64 {
     TICKS.load(Ordering::Relaxed)
 }
 
+/// The monitor's view of a node.
+pub(crate) trait WatchedNode: Send + Sync {
+    fn runtime(&self) -> &Runtime;
+    /// Returns the address of the live actor with this identity.
+    fn upid_of(&self, identity: usize) -> Option<Upid>;
+}
+
 #[derive(Default)]
 pub(super) struct Monitor {
     thread: OnceLock<Thread>,
     sleeps: AtomicBool,
     /// Used to find the actor that a slow handler belongs to.
-    nodes: Mutex<Vec<WeakNode>>,
+    nodes: Mutex<Vec<Weak<dyn WatchedNode>>>,
     external_threads: Mutex<Vec<(Weak<ExternalThread>, Samples)>>,
     pub(super) tokio_workers: Registry,
 }
 
 impl Monitor {
     /// Registers a node, so that its actors can be identified in slow handler warnings.
-    pub(super) fn watch(&self, node: WeakNode) {
+    pub(super) fn watch(&self, node: Weak<dyn WatchedNode>) {
         let mut nodes = self.nodes.lock();
-        nodes.retain(|node| node.upgrade().is_some());
+        nodes.retain(|node| node.strong_count() > 0);
         nodes.push(node);
     }
 
@@ -86,8 +92,8 @@ impl Monitor {
         runs_something
     }
 
-    fn nodes(&self) -> Vec<Node> {
-        self.nodes.lock().iter().filter_map(WeakNode::upgrade).collect()
+    fn nodes(&self) -> Vec<Arc<dyn WatchedNode>> {
+        self.nodes.lock().iter().filter_map(Weak::upgrade).collect()
     }
 
     fn has_busy_external_thread(&self) -> bool {
@@ -96,12 +102,6 @@ impl Monitor {
             .iter()
             .filter_map(|(thread, _)| thread.upgrade())
             .any(|thread| thread.running.load(Ordering::SeqCst) != 0)
-    }
-
-    /// Returns the address of the actor with this identity.
-    fn process(&self, identity: usize) -> Option<Upid> {
-        let process = self.nodes().iter().find_map(|node| node.process_with(identity))?;
-        Some(process.shared().upid().clone())
     }
 
     /// Records the monitor's thread so that it can be woken.
@@ -169,7 +169,8 @@ fn until_tick(since_first: Duration) -> Duration {
 
 fn report(pool: &Pool, running: usize) {
     let took = TICK * SLOW_TICKS;
-    match pool.monitor.process(running) {
+    let process = pool.monitor.nodes().iter().find_map(|node| node.upid_of(running));
+    match process {
         Some(process) => warn!(%process, ?took, "slow handler is blocking a thread"),
         None if running == FUTURE => warn!(?took, "background future is blocking a thread"),
         None => warn!(?took, "slow handler of a terminated process is blocking a thread"),

@@ -16,9 +16,8 @@ use tokio::runtime::{Handle, Id};
 use super::handoff::Handoff;
 use super::monitor::external::Watch;
 use super::pool::Pool;
-use super::{Runtime, TICK, Work, ticks};
+use super::{Runtime, TICK, Wakeup, Work, ticks};
 use crate::panic;
-use crate::pid::Wakeup;
 
 /// How long a worker keeps running the actors that wake each other.
 const BUDGET: Duration = Duration::from_micros(100);

@@ -8,7 +8,7 @@ use tracing::error;
 
 use super::monitor::ticks;
 use super::pool::{Pool, Remote};
-use super::{FUTURE, Work, cleanup};
+use super::{FUTURE, Work};
 use crate::mailbox::slot;
 use crate::panic;
 
@@ -34,6 +34,8 @@ pub(super) struct Worker {
     wakes_at: Cell<u32>,
     /// The tick at which the worker last checked the global queue.
     checked_at: Cell<u64>,
+    /// The function passed to [`defer_cleanup`], until the worker calls it.
+    cleanup: Cell<Option<fn()>>,
 }
 
 thread_local! {
@@ -45,6 +47,14 @@ thread_local! {
 #[inline]
 pub(super) fn is_worker_thread() -> bool {
     WORKER.get().is_some()
+}
+
+/// Makes this worker call `cleanup` on the next tick or before it sleeps, in place of any earlier function.
+/// Returns `false` if this thread is not a worker.
+pub(crate) fn defer_cleanup(cleanup: fn()) -> bool {
+    let Some(worker) = WORKER.get() else { return false };
+    worker.cleanup.set(Some(cleanup));
+    true
 }
 
 /// Schedules `work` on this thread if it is a worker, and on the global queue otherwise.
@@ -68,7 +78,7 @@ pub(super) fn schedule_last(pool: &'static Pool, work: Work) {
 impl Worker {
     pub(super) fn new(index: usize, queue: crossbeam_deque::Worker<Work>, next: slot::Owner<Work>) -> Self {
         let (added, wakes_at, checked_at) = (Cell::new(0), Cell::new(0), Cell::new(0));
-        Self { index, queue, next, added, wakes_at, checked_at }
+        Self { index, queue, next, added, wakes_at, checked_at, cleanup: Cell::new(None) }
     }
 
     /// Runs the worker loop forever.
@@ -172,9 +182,10 @@ impl Worker {
     /// tracks it.
     #[cold]
     fn free_terminated(&self, remote: &Remote) {
+        let Some(cleanup) = self.cleanup.take() else { return };
         remote.running.store(FUTURE, Ordering::Relaxed);
         remote.runs.store(remote.runs.load(Ordering::Relaxed) + 1, Ordering::Relaxed);
-        cleanup::free_all();
+        cleanup();
         remote.running.store(0, Ordering::Relaxed);
     }
 
@@ -192,7 +203,7 @@ impl Worker {
                     (0..SPINS_PER_SEARCH).for_each(|_| std::hint::spin_loop());
                 }
             }
-            if cleanup::has_pending() {
+            if self.cleanup.get().is_some() {
                 if searches {
                     pool.end_search();
                 }

@@ -9,8 +9,9 @@ use std::sync::Arc;
 use parking_lot::Mutex;
 
 use crate::bounded::{Bound, Permit, Permits};
-use crate::pid::{Wakeup, push_token};
+use crate::pid::push_token;
 use crate::runner::Job;
+use crate::runtime::Wakeup;
 use crate::{DeadLetterReason, Pid, Process, trace};
 
 pub(super) struct KeptMailbox<P> {

@@ -5,8 +5,8 @@ use std::sync::Arc;
 use super::{Child, Handle, Slot};
 use crate::bounded::{Ask, BoundedPid, Capacity, Permit, Permits, Refused, Sink};
 use crate::future::Probe;
-use crate::pid::Wakeup;
 use crate::runner::Job;
+use crate::runtime::Wakeup;
 use crate::{AsyncHandler, Context, DeadLetterReason, Future, Pid, Process, Promise};
 
 impl<P: Process, H: Handle<P>> Capacity for Slot<P, H> {

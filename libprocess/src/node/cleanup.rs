@@ -11,9 +11,8 @@ use std::sync::Arc;
 use parking_lot::Mutex;
 use tracing::error;
 
-use super::worker;
 use crate::pid::AnyProcess;
-use crate::{Node, panic};
+use crate::{panic, runtime};
 
 /// A worker tries to free its batch each time the batch grows by this many actors.
 const BATCH_STEP: usize = 128;
@@ -28,8 +27,8 @@ static FREEING: Mutex<()> = Mutex::new(());
 
 /// Frees a terminated actor's allocation, now or in a later batch. Its body has already been dropped.
 pub(crate) fn free(process: Arc<dyn AnyProcess>) {
-    if !worker::is_worker_thread() {
-        Node::clear(&[process]);
+    if !runtime::defer_cleanup(free_all) {
+        clear_slots(&[process]);
         return;
     }
     let kept = KEPT.with_borrow_mut(|kept| {
@@ -41,20 +40,23 @@ pub(crate) fn free(process: Arc<dyn AnyProcess>) {
     }
 }
 
-/// Returns `true` if this thread has actors waiting to be freed.
-pub(super) fn has_pending() -> bool {
-    KEPT.with_borrow(|kept| !kept.is_empty())
+/// Removes terminated actors from the process tables of their nodes.
+fn clear_slots(terminated: &[Arc<dyn AnyProcess>]) {
+    let node_of = |process: &Arc<dyn AnyProcess>| Arc::as_ptr(&process.shared().node.inner);
+    for batch in terminated.chunk_by(|one, next| node_of(one) == node_of(next)) {
+        batch[0].shared().node.inner.processes.clear(batch);
+    }
 }
 
-/// Frees this thread's batch. A worker also calls this before it sleeps and on every tick.
-pub(super) fn free_all() {
+/// Frees this thread's batch.
+fn free_all() {
     let mut kept = KEPT.take();
     if kept.is_empty() {
         return;
     }
     // The lock only reduces contention, so failing to get it is harmless.
     let _turn = FREEING.try_lock();
-    kept.chunk_by(|one, next| one.shared().node.is(&next.shared().node)).for_each(Node::clear);
+    clear_slots(&kept);
     for process in kept.drain(..) {
         // This may be the last reference to a node, whose destructor runs user code.
         if let Err(panic) = panic::catch(|| process.release()) {
