@@ -85,7 +85,8 @@ async fn canceled_sleep_removes_its_timer() {
 async fn panic_in_a_timer_does_not_stop_other_timers() {
     let clock = Clock::system();
     clock.after(Duration::ZERO, || panic!("on purpose"));
-    clock.sleep(Duration::from_millis(5)).await.unwrap();
+    let slept = tokio::time::timeout(secs(30), clock.sleep(Duration::from_millis(5))).await;
+    assert_eq!(slept, Ok(Ok(())), "the driver should survive the panic");
 }
 
 #[tokio::test]
@@ -131,6 +132,7 @@ async fn earlier_timer_wakes_a_driver_sleeping_for_a_canceled_one() {
     while clock.shared.state.lock().wakes_at.is_none() {
         tokio::task::yield_now().await;
     }
-    far.cancel();
-    clock.sleep(Duration::from_millis(1)).await.unwrap();
+    assert!(far.cancel());
+    let slept = tokio::time::timeout(secs(30), clock.sleep(Duration::from_millis(1))).await;
+    assert_eq!(slept, Ok(Ok(())), "the driver should not wait for the canceled deadline");
 }

@@ -239,8 +239,8 @@ fn garbage_does_not_stop_the_server_or_hang_its_connection() {
 #[tokio::test]
 async fn slow_large_body_is_rejected_when_others_are_waiting() {
     const LONG: usize = 100_000;
-    let server = Server::with(limits(|limits| limits.bodies_bytes_max = LONG)).await;
     let check = async |sender: &str| {
+        let server = Server::with(limits(|limits| limits.bodies_bytes_max = LONG)).await;
         let mut slow = server.raw().await;
         slow.send(format!(
             "POST /master/m HTTP/1.1\r\nHost: h\r\n{sender}Content-Length: {LONG}\r\n\r\nslow"
@@ -261,8 +261,8 @@ async fn slow_large_body_is_rejected_when_others_are_waiting() {
         assert_eq!(head.status, "408 Request Timeout");
         assert_eq!(text, b"the request body is arriving too slowly while other requests are waiting");
     };
-    check("Libprocess-From: a@127.0.0.1:1\r\n").await;
-    check("").await;
+    // Each case waits out the server's grace period, so they run concurrently.
+    tokio::join!(check("Libprocess-From: a@127.0.0.1:1\r\n"), check(""));
 }
 
 /// Bodies that are each within the size limit can exceed the budget together. Requests and messages share the
