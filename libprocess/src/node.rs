@@ -34,7 +34,7 @@ use crate::pid::{AnyProcess, Id, Link, ProcessCell, Shared};
 use crate::remote::Remote;
 use crate::runner::Body;
 use crate::runtime::{Runtime, Task, Tasks, WatchedNode, Work};
-use crate::tracked::Tracked;
+use crate::tracked::{FinishGuard, Tracked};
 use crate::{Clock, Context, Exit, Future, Pid, Process, Promise, Upid, trace};
 use asks::Asks;
 pub(crate) use asks::Running;
@@ -299,7 +299,7 @@ impl Node {
     pub(crate) fn spawn_blocking(&self, work: Box<dyn FnOnce() + Send>) {
         let clock = self.inner.clock.clone();
         clock.begin();
-        let end = EndOfWork(clock.clone());
+        let end = FinishGuard { clock: clock.clone(), units: 1 };
         let origin = trace::origin();
         let work = move || {
             let _end = end;
@@ -502,15 +502,6 @@ impl Node {
 
 fn sort(processes: &mut [Arc<dyn AnyProcess>]) {
     processes.sort_by(|a, b| a.shared().upid().cmp(b.shared().upid()));
-}
-
-/// A guard that marks a unit of work as finished on the clock, even if the work panics or never runs.
-struct EndOfWork(Clock);
-
-impl Drop for EndOfWork {
-    fn drop(&mut self) {
-        self.0.end(1);
-    }
 }
 
 impl fmt::Debug for Node {

@@ -33,7 +33,8 @@ impl Panic {
 
     /// Returns the panic message, or a placeholder if the payload is not a string.
     pub(crate) fn text(&self) -> &str {
-        text(&*self.0)
+        let literal = self.0.downcast_ref::<&str>().copied();
+        literal.or_else(|| self.0.downcast_ref::<String>().map(String::as_str)).unwrap_or("no text")
     }
 }
 
@@ -45,13 +46,4 @@ impl Drop for Panic {
             std::mem::forget(again);
         }
     }
-}
-
-/// Returns the message of a panic payload, or a placeholder if it is not a string.
-fn text(panic: &(dyn Any + Send)) -> &str {
-    panic
-        .downcast_ref::<&str>()
-        .copied()
-        .or_else(|| panic.downcast_ref::<String>().map(String::as_str))
-        .unwrap_or("no text")
 }

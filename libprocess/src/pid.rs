@@ -22,7 +22,7 @@ use crate::{AsyncHandler, Context, Exit, Future, Node, Process, Promise, Upid, t
 pub(crate) use enqueue::{notify, push, push_message, push_token, tell};
 pub(crate) use hooks::Hook;
 #[cfg(feature = "remote")]
-pub(crate) use hooks::Hooks;
+pub(crate) use hooks::{Hooks, call_hooks};
 pub(crate) use lifecycle::Stage;
 pub use repeat::repeat_on;
 #[cfg(feature = "http")]

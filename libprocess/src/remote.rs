@@ -136,20 +136,12 @@ struct Peers {
 }
 
 impl Transport {
-    fn sockets(
-        runtime: tokio::runtime::Handle,
-        tls: Option<Tls>,
-        policy: Option<Arc<dyn AccessPolicy>>,
-        closed: bool,
-    ) -> Self {
+    fn sockets(tls: Option<Tls>, policy: Option<Arc<dyn AccessPolicy>>, closed: bool) -> Self {
+        let runtime = tokio::runtime::Handle::current();
         let peers = Mutex::new(Peers { closed, ..Peers::default() });
         let (pending_bytes, tasks) = (Arc::default(), watch::Sender::new(()));
         let routes = Mutex::default();
         Self::Sockets(Arc::new(Sockets { runtime, tls, policy, peers, routes, pending_bytes, tasks }))
-    }
-
-    fn custom(network: Arc<dyn Network>) -> Self {
-        Self::Custom(Arc::new(CustomNetwork::new(network)))
     }
 
     #[inline]

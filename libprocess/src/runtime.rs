@@ -193,7 +193,7 @@ impl Runtime {
     pub(crate) fn schedule(&self, work: Work) {
         match &self.queue {
             Queue::Pool(pool) => worker::schedule(pool, work),
-            Queue::Custom(scheduler) => scheduler.schedule(Runnable::new(work)),
+            Queue::Custom(scheduler) => scheduler.schedule(Runnable(work)),
         }
     }
 
@@ -221,7 +221,7 @@ impl Runtime {
     pub(crate) fn schedule_last(&self, work: Work) {
         match &self.queue {
             Queue::Pool(pool) => worker::schedule_last(pool, work),
-            Queue::Custom(scheduler) => scheduler.schedule(Runnable::new(work)),
+            Queue::Custom(scheduler) => scheduler.schedule(Runnable(work)),
         }
     }
 }

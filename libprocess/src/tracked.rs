@@ -54,22 +54,21 @@ impl Future for Tracked {
     fn poll(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<()> {
         *self.signal.task.lock() = Some(cx.waker().clone());
         let woken = self.signal.woken.swap(false, Ordering::AcqRel);
-        // A guard, so that the work is also finished if the future panics.
-        let _end = FinishGuard { clock: self.signal.clock.clone(), wake_ups: usize::from(woken) };
+        let _end = FinishGuard { clock: self.signal.clock.clone(), units: usize::from(woken) };
         let waker = Waker::from(Arc::clone(&self.signal));
         self.future.as_mut().poll(&mut Context::from_waker(&waker))
     }
 }
 
-/// A guard that marks the wakeups handled by a poll as finished.
-struct FinishGuard {
-    clock: Clock,
-    wake_ups: usize,
+/// A guard that marks units of work as finished on the clock, even if the work panics or never runs.
+pub(crate) struct FinishGuard {
+    pub(crate) clock: Clock,
+    pub(crate) units: usize,
 }
 
 impl Drop for FinishGuard {
     fn drop(&mut self) {
-        self.clock.end(self.wake_ups);
+        self.clock.end(self.units);
     }
 }
 

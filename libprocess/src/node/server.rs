@@ -28,6 +28,7 @@ const BACKLOG: i32 = 4096;
 /// The server settings collected by the builder.
 #[derive(Debug, Default)]
 pub(super) struct Settings {
+    /// The process that handles requests whose path names no process.
     delegate: Option<String>,
     realms: Realms,
     firewall: Firewall,
@@ -43,17 +44,12 @@ pub(super) struct Listener {
 
 /// A node's handle to its server.
 pub(super) struct Server {
-    /// The process that handles requests whose path names no process.
-    delegate: Option<String>,
-    realms: Realms,
+    settings: Settings,
     /// The mounted tower services.
     mounts: Routes,
     stopping: watch::Sender<bool>,
     /// Closed once the server has stopped.
     served: watch::Receiver<()>,
-    firewall: Firewall,
-    limits: Limits,
-    policy: Option<Arc<dyn AccessPolicy>>,
 }
 
 /// A server that is waiting for its node to be constructed.
@@ -77,12 +73,8 @@ impl Server {
     pub(super) fn new(settings: Settings, listener: Listener) -> (Self, PendingServer) {
         let (stopping, stop) = watch::channel(false);
         let (serving, served) = watch::channel(());
-        let Settings { delegate, realms, firewall, limits, policy } = settings;
         let opening = PendingServer { socket: listener.socket, stop, serving };
-        (
-            Self { delegate, realms, firewall, limits, policy, mounts: Routes::default(), stopping, served },
-            opening,
-        )
+        (Self { settings, mounts: Routes::default(), stopping, served }, opening)
     }
 
     /// Signals the server to stop accepting requests.
@@ -105,7 +97,7 @@ impl PendingServer {
         let Self { socket, mut stop, serving } = self;
         builtin::spawn(node);
         let Some(socket) = socket else { return };
-        let (service, limits) = (node.service(), node.inner.server.limits.clone());
+        let (service, limits) = (NodeService::new(node), node.inner.server.settings.limits.clone());
         let stopped = async move {
             // This only fails if the node has been dropped.
             let _ = stop.wait_for(|stopping| *stopping).await;
@@ -118,10 +110,6 @@ impl PendingServer {
 }
 
 impl Node {
-    fn service(&self) -> Arc<NodeService> {
-        Arc::new(NodeService::new(self, self.inner.server.firewall.clone()))
-    }
-
     /// Serves the routes at exactly these `paths` on a Unix socket too, until the node stops or the future is
     /// dropped. Authentication and the firewall apply. The socket has no TLS and accepts no messages.
     #[cfg(unix)]
@@ -130,14 +118,9 @@ impl Node {
         listener: tokio::net::UnixListener,
         paths: Vec<String>,
     ) -> futures::future::BoxFuture<'static, ()> {
-        let Server { limits, stopping, .. } = &self.inner.server;
-        Box::pin(crate::http::unix::serve(
-            listener,
-            paths,
-            self.service(),
-            limits.clone(),
-            stopping.subscribe(),
-        ))
+        let Server { settings, stopping, .. } = &self.inner.server;
+        let (service, limits) = (NodeService::new(self), settings.limits.clone());
+        Box::pin(crate::http::unix::serve(listener, paths, service, limits, stopping.subscribe()))
     }
 
     /// Returns the node's TLS configuration, if TLS is enabled.
@@ -148,12 +131,12 @@ impl Node {
     }
 
     fn delegate(&self) -> Option<&str> {
-        self.inner.server.delegate.as_deref()
+        self.inner.server.settings.delegate.as_deref()
     }
 
     /// Returns the policy that was set with [`NodeBuilder::access_policy`].
     pub fn access_policy(&self) -> Option<&Arc<dyn AccessPolicy>> {
-        self.inner.server.policy.as_ref()
+        self.inner.server.settings.policy.as_ref()
     }
 }
 

@@ -23,7 +23,7 @@ use crate::sync::waiters::Waiters;
 use crate::{Exit, Future, Node, Process, Promise, Upid, panic};
 
 use super::enqueue::{push, push_message, resume};
-use super::hooks::{Hook, Hooks};
+use super::hooks::{Hook, Hooks, call_hooks};
 use super::lifecycle::Lifecycle;
 
 /// The state shared by an actor, its node and all handles to it.
@@ -253,7 +253,7 @@ impl Shared {
 
     pub(crate) fn unwatch(&self, number: u64) {
         let removed =
-            self.existing_attachments().and_then(|mut attachments| attachments.hooks.remove(number));
+            self.existing_attachments().and_then(|mut attachments| attachments.hooks.remove(&number));
         drop(removed); // Outside the lock: this may be the last reference to an actor.
     }
 
@@ -293,7 +293,7 @@ impl Shared {
             error!(pid = %self.upid(), panic = panic.text(), "an HTTP handler panicked in its destructor");
         }
         self.node.runtime().each(linkers, |_, linker| linker.exited(self.upid().clone()));
-        hooks.call(&exit);
+        call_hooks(hooks, &exit);
         waiters.take_all().for_each(|waiter| waiter.set(()));
         exits.take_all().for_each(|waiter| waiter.set(exit.clone()));
     }

@@ -51,7 +51,7 @@ impl Sockets {
         let mut peers = self.peers.lock();
         let closed = peers.closed;
         let peer = peers.by_address.get_mut(&address)?;
-        let removed = peer.hooks.remove(number).or_else(|| peer.remote_hooks.remove(number));
+        let removed = peer.hooks.remove(&number).or_else(|| peer.remote_hooks.remove(&number));
         // Otherwise the task notices at its next idle timeout. Waking it would cost each ask a thread switch.
         if closed {
             peer.signals.work.notify_one();

@@ -10,7 +10,7 @@ use bytes::Bytes;
 use parking_lot::Mutex;
 
 use crate::node::WeakNode;
-use crate::pid::{AnyProcess, Hook, Hooks, Link};
+use crate::pid::{AnyProcess, Hook, Hooks, Link, call_hooks};
 use crate::{Exit, Upid};
 
 /// A custom transport that replaces sockets for a node's messages and links. It lets a simulator control
@@ -223,7 +223,7 @@ impl CustomNetwork {
 
     /// Removes a hook and returns it, unless it has already been called.
     pub(super) fn unwatch(&self, address: SocketAddr, number: u64) -> Option<Hook> {
-        self.take(address, |there| there.hooks.remove(number))
+        self.take(address, |there| there.hooks.remove(&number))
     }
 
     /// Removes a link or hook, and releases the connection if it was the last. The caller must drop the
@@ -264,7 +264,7 @@ impl CustomNetwork {
             return;
         };
         linkers.into_iter().for_each(|((pid, _), linker)| linker.exited(pid));
-        hooks.call(&Exit::ConnectionLost);
+        call_hooks(hooks, &Exit::ConnectionLost);
     }
 }
 

@@ -10,7 +10,7 @@ use tokio::sync::{Notify, oneshot};
 use super::queue::Queue;
 use crate::http::OptionalHeaders;
 use crate::http::{append_message, message_bytes};
-use crate::pid::{AnyProcess, Hooks, Link};
+use crate::pid::{AnyProcess, Hooks, Link, call_hooks};
 use crate::trace::TraceContext;
 use crate::{Exit, Failure, FutureError, Promise, Upid};
 
@@ -199,8 +199,8 @@ impl Peer {
         }
         self.has_capacity.notify_waiters();
         self.links.into_iter().for_each(|((pid, _), linker)| linker.exited(pid));
-        self.hooks.call(&Exit::ConnectionLost);
-        self.remote_hooks.call(&Exit::ConnectionLost);
+        call_hooks(self.hooks, &Exit::ConnectionLost);
+        call_hooks(self.remote_hooks, &Exit::ConnectionLost);
     }
 
     pub(super) fn link(&mut self, pid: &Upid, linker: Arc<dyn AnyProcess>) -> Link {

@@ -3,7 +3,7 @@
 use std::fmt;
 use std::sync::Arc;
 
-use super::{Faults, Network, Remote, Transport};
+use super::{CustomNetwork, Faults, Network, Remote, Transport};
 use crate::http::AccessPolicy;
 use crate::tls::Tls;
 use crate::{Clock, NodeBuilder};
@@ -25,8 +25,8 @@ impl Settings {
     /// Creates the node's transport on the current tokio runtime.
     pub(crate) fn open(self, tls: Option<Tls>, clock: &Clock, local_only: bool) -> Remote {
         let transport = match self.network {
-            Some(network) => Transport::custom(network),
-            None => Transport::sockets(tokio::runtime::Handle::current(), tls, self.policy, local_only),
+            Some(network) => Transport::Custom(Arc::new(CustomNetwork::new(network))),
+            None => Transport::sockets(tls, self.policy, local_only),
         };
         Remote::new(transport, self.faults.map(|faults| (faults, clock.clone())))
     }

@@ -69,13 +69,9 @@ pub trait Scheduler: Send + Sync + 'static {
 ///
 /// Dropping it without running it terminates the actor or cancels the future.
 #[must_use = "dropping a `Runnable` terminates its process or cancels its future"]
-pub struct Runnable(Work);
+pub struct Runnable(pub(super) Work);
 
 impl Runnable {
-    pub(super) fn new(work: Work) -> Self {
-        Self(work)
-    }
-
     /// Lets the actor handle a limited number of events, or polls the future. If work remains, it is passed
     /// to the scheduler again.
     pub fn run(self) {

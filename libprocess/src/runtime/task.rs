@@ -149,7 +149,7 @@ fn schedule(runnable: async_task::Runnable<Arc<Runtime>>) {
         Queue::Pool(pool) => worker::schedule(pool, Work::from(runnable)),
         Queue::Custom(scheduler) => {
             let scheduler = Arc::clone(scheduler);
-            scheduler.schedule(super::Runnable::new(Work::from(runnable)));
+            scheduler.schedule(super::Runnable(Work::from(runnable)));
         }
     }
 }

@@ -356,14 +356,17 @@ impl State {
         }
     }
 
-    /// Translates the result of a write for hyper: hides errors and applies the write timeout.
-    fn written(
+    /// Writes `length` bytes for hyper with `write`, hides errors and applies the write timeout.
+    fn poll_write(
         &mut self,
         context: &mut Context<'_>,
-        written: Poll<io::Result<usize>>,
         length: usize,
+        write: impl FnOnce(Pin<&mut Box<dyn Transport>>, &mut Context<'_>) -> Poll<io::Result<usize>>,
     ) -> Poll<io::Result<usize>> {
-        match written {
+        if self.sending == Sending::Broken {
+            return Poll::Ready(Ok(length));
+        }
+        match write(Pin::new(&mut self.transport), context) {
             Poll::Ready(Ok(bytes)) => {
                 self.write_timer.stop();
                 Poll::Ready(Ok(bytes))
@@ -495,12 +498,8 @@ impl AsyncRead for Peer {
 
 impl AsyncWrite for Peer {
     fn poll_write(self: Pin<&mut Self>, context: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
-        let state = &mut *self.0.lock();
-        if state.sending == Sending::Broken {
-            return Poll::Ready(Ok(bytes.len()));
-        }
-        let written = Pin::new(&mut state.transport).poll_write(context, bytes);
-        state.written(context, written, bytes.len())
+        let mut state = self.0.lock();
+        state.poll_write(context, bytes.len(), |transport, context| transport.poll_write(context, bytes))
     }
 
     fn is_write_vectored(&self) -> bool {
@@ -520,12 +519,8 @@ impl AsyncWrite for Peer {
                 self.poll_write(context, joined)
             });
         }
-        let state = &mut *self.0.lock();
-        if state.sending == Sending::Broken {
-            return Poll::Ready(Ok(length));
-        }
-        let written = Pin::new(&mut state.transport).poll_write_vectored(context, slices);
-        state.written(context, written, length)
+        let mut state = self.0.lock();
+        state.poll_write(context, length, |transport, context| transport.poll_write_vectored(context, slices))
     }
 
     fn poll_flush(self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {

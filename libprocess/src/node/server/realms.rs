@@ -76,12 +76,12 @@ impl Node {
     /// # std::io::Result::Ok(())
     /// ```
     pub fn set_authenticator(&self, realm: impl Into<String>, authenticator: Arc<dyn Authenticator>) {
-        self.inner.server.realms.set(realm.into(), authenticator);
+        self.inner.server.settings.realms.set(realm.into(), authenticator);
     }
 
     /// Removes the authenticator of a realm, which opens its routes to all clients.
     pub fn unset_authenticator(&self, realm: &str) {
-        let removed = self.inner.server.realms.authenticators.write().remove(realm);
+        let removed = self.inner.server.settings.realms.authenticators.write().remove(realm);
         drop(removed); // Drop it outside the lock.
     }
 
@@ -110,23 +110,24 @@ impl Node {
         F: Future<Output = Result<(), Response>> + Send + 'static,
     {
         let check: Authorization = Arc::new(move |request| check(request).boxed());
-        let replaced = self.inner.server.realms.authorizations.write().insert(canonical(path), check);
+        let replaced =
+            self.inner.server.settings.realms.authorizations.write().insert(canonical(path), check);
         drop(replaced); // Drop it outside the lock.
     }
 
     /// Places `route` in the [realm of the read-only built-in endpoints](crate::NodeBuilder::pages_realm), if
     /// one is set.
     pub fn in_pages_realm(&self, route: Route) -> Route {
-        in_realm(self.inner.server.realms.pages.as_ref(), route)
+        in_realm(self.inner.server.settings.realms.pages.as_ref(), route)
     }
 
     /// Places `route` in the realm of the built-in endpoints that change state.
     pub(crate) fn in_settings_realm(&self, route: Route) -> Route {
-        let realms = &self.inner.server.realms;
+        let realms = &self.inner.server.settings.realms;
         in_realm(realms.settings.as_ref().or(realms.pages.as_ref()), route)
     }
 
     pub(super) fn guard(&self, process: &str, endpoint: &Endpoint) -> Guard {
-        self.inner.server.realms.guard(process, endpoint)
+        self.inner.server.settings.realms.guard(process, endpoint)
     }
 }

@@ -21,14 +21,14 @@ pub(super) struct NodeService {
 }
 
 impl NodeService {
-    pub(super) fn new(node: &Node, firewall: Firewall) -> Self {
-        Self {
+    pub(super) fn new(node: &Node) -> Arc<Self> {
+        Arc::new(Self {
             node: node.downgrade(),
             clock: node.clock().clone(),
-            firewall,
+            firewall: node.inner.server.settings.firewall.clone(),
             address: node.address(),
             policy: node.access_policy().cloned(),
-        }
+        })
     }
 
     /// Resolves a request to its endpoint and access checks.
