@@ -98,8 +98,10 @@ fn partial_message_reports_its_minimum_length() {
 }
 
 fn message() -> impl Strategy<Value = Vec<u8>> {
-    let body = prop_oneof![Just(0..1usize), Just(1..40usize), Just(200..70_000usize)]
-        .prop_flat_map(|lengths| prop::collection::vec(any::<u8>(), lengths));
+    let length = prop_oneof![Just(0), 1..40usize, 200..70_000usize];
+    // A long body repeats a random pattern, because generating each byte takes seconds in a debug build.
+    let body = (length, prop::collection::vec(any::<u8>(), 400))
+        .prop_map(|(length, pattern)| pattern.into_iter().cycle().take(length).collect::<Vec<_>>());
     (prop::sample::select(vec![FROM, "other@[::1]:1", ""]), "[a-z()%/0-9]{1,12}", "[a-zA-Z.]{0,20}", body)
         .prop_map(|(from, id, name, body)| encode_message(from, &id, &name, &body))
 }
