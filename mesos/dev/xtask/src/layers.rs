@@ -7,7 +7,7 @@ use crate::workspace::Package;
 pub const LAYERS: [&[&str]; 13] = [
     &["stout", "mesos-heap", "mesos-webui", "mesos-windows", "bars"],
     &["libprocess", "mesos-api", "mesos-os"],
-    &["mesos-resources", "libprocess-grpc", "libprocess-test"],
+    &["mesos-resources", "mesos-api-client", "libprocess-grpc", "libprocess-test"],
     &[
         "mesos-access",
         "mesos-allocation",

@@ -2,16 +2,16 @@
 
 use std::time::Duration;
 
-use libprocess::http::header::{ACCEPT, HeaderValue};
-use libprocess::http::{Client, ClientError, ClientResponse, HeaderMap, Method};
-use mesos_api::ContentType;
+use libprocess::http::ClientResponse;
+use libprocess::http::header::ACCEPT;
 use mesos_api::media::RECORDIO;
 use mesos_api::v1::agent::{Call, Response, call, response};
 use mesos_api::v1::{CommandInfo, ContainerId};
+use mesos_api_client::{Endpoint, chain};
 use tokio::time::sleep;
 use tracing::warn;
 
-use crate::agent::{chain, headers};
+use crate::agent::{endpoint, unreachable};
 use crate::{CallError, Options};
 
 /// Delay before retrying a call when the agent is unreachable or not ready.
@@ -26,20 +26,12 @@ pub(crate) type Termination = response::WaitNestedContainer;
 /// A client for the agent's container calls, used by an executor inside a container.
 #[derive(Clone)]
 pub(crate) struct Containers {
-    client: Client,
-    url: String,
-    headers: HeaderMap,
-    content_type: ContentType,
+    endpoint: Endpoint,
 }
 
 impl Containers {
     pub(crate) fn new(options: &Options) -> Self {
-        Self {
-            client: crate::agent::client("MESOS_AGENT_API_SOCKET"),
-            url: format!("{}/api/v1", options.agent_url),
-            headers: headers(options),
-            content_type: options.content_type,
-        }
+        Self { endpoint: endpoint(options, "MESOS_AGENT_API_SOCKET", "api/v1") }
     }
 
     /// Launches a container, and succeeds if it is already launched. Retries while the agent is unavailable.
@@ -71,16 +63,15 @@ impl Containers {
         let launch =
             call::LaunchNestedContainerSession { container_id, command: Some(command), container: None };
         let call = Call::launch_nested_container_session(launch);
-        let mut headers = self.headers.clone();
-        headers.insert(ACCEPT, HeaderValue::from_static(RECORDIO));
-        headers.insert("message-accept", HeaderValue::from_static(self.content_type.name()));
-        let mut response = self.request(headers, &call).await?;
+        let endpoint = self.endpoint.clone().with_header(ACCEPT, RECORDIO);
+        let endpoint = endpoint.with_header("message-accept", self.endpoint.content_type().name());
+        let mut response = endpoint.post(&call).await.map_err(unreachable)?;
         if response.status != 200 {
             return Err(refused(response).await);
         }
         // Discard the output, which is also written to the container's sandbox.
         while let Some(chunk) = response.chunk().await {
-            chunk.map_err(|error| unreachable(&error))?;
+            chunk.map_err(unreachable)?;
         }
         Ok(())
     }
@@ -92,10 +83,9 @@ impl Containers {
         let call = Call::wait_nested_container(wait);
         match self.call_with_retry(&call).await {
             Ok(body) => {
-                let response: Response = self
-                    .content_type
-                    .decode(&body)
-                    .map_err(|error| format!("failed to decode the agent's response: {error}"))?;
+                let response = self.endpoint.content_type().decode::<Response>(&body);
+                let response = response
+                    .map_err(|error| format!("failed to decode the agent's response: {}", chain(&error)))?;
                 Ok(Some(response.wait_nested_container.unwrap_or_default()))
             }
             Err((404, _)) => Ok(None),
@@ -133,32 +123,19 @@ impl Containers {
     }
 
     async fn call(&self, call: &Call) -> Result<Vec<u8>, CallError> {
-        let response = self.request(self.headers.clone(), call).await?;
+        let response = self.endpoint.post(call).await.map_err(unreachable)?;
         match response.status.as_u16() {
-            200 | 202 => {
-                let body = response.bytes(RESPONSE_SIZE_MAX).await.map_err(|error| unreachable(&error))?;
-                Ok(body.into())
-            }
+            200 | 202 => Ok(response.bytes(RESPONSE_SIZE_MAX).await.map_err(unreachable)?.into()),
             _ => Err(refused(response).await),
         }
     }
-
-    async fn request(&self, headers: HeaderMap, call: &Call) -> Result<ClientResponse, CallError> {
-        let body = self.content_type.encode(call);
-        let result = self.client.request(Method::POST, &self.url, headers, body).await;
-        result.map_err(|error| unreachable(&error))
-    }
-}
-
-fn unreachable(error: &ClientError) -> CallError {
-    CallError::Unreachable { cause: chain(error) }
 }
 
 async fn refused(response: ClientResponse) -> CallError {
     let code = response.status.as_u16();
     match response.bytes(RESPONSE_SIZE_MAX).await {
         Ok(body) => CallError::Refused { code, text: String::from_utf8_lossy(&body).trim().to_owned() },
-        Err(error) => unreachable(&error),
+        Err(error) => unreachable(error),
     }
 }
 

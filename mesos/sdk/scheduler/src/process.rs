@@ -7,13 +7,14 @@ use libprocess::http::Client;
 use libprocess::{Context, Node, Pid, Process, Promise, Timer};
 use mesos_api::v1::FrameworkId;
 use mesos_api::v1::scheduler::{Call, Event, call, event};
+use mesos_api_client::Events;
 use mesos_coordination::Group;
 use stout::Backoff;
 use tokio::sync::{mpsc, oneshot};
 use tracing::{debug, info};
 
 use crate::driver::Request;
-use crate::subscription::{self, Events, SubscribeError};
+use crate::subscription::{self, SubscribeError, describe};
 use crate::{Config, Driver, Running, Scheduler};
 
 /// The number of missed heartbeats after which the connection is considered broken.
@@ -167,7 +168,7 @@ impl<S: Scheduler> SchedulerProcess<S> {
         let (subscription, pid) = (self.subscriptions, cx.pid());
         let (calls, waiting) = mpsc::unbounded_channel();
         let refused = cx.pid().defer(|process: &mut Self, cx, (kind, text)| process.refused(cx, kind, text));
-        let stream_id = events.stream_id.clone();
+        let stream_id = events.stream_id().to_owned();
         // Run on the node, so that calls sent just before this actor stops are still delivered.
         let made = cx.node().run(self.client().call_in_order(master, stream_id, waiting, refused));
         cx.run(made, |process, cx, _| {
@@ -190,7 +191,7 @@ impl<S: Scheduler> SchedulerProcess<S> {
                             process.event(cx, event);
                         }
                     }),
-                    Err(reason) => return reason,
+                    Err(error) => return describe(&error),
                 }
             }
         };

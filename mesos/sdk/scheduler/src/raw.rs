@@ -7,12 +7,13 @@ use std::time::Duration;
 use libprocess::{Future, Node, Promise, http};
 use mesos_api::ContentType;
 use mesos_api::v1::scheduler::{Call, Event, call, event};
+use mesos_api_client::Events;
 use mesos_coordination::{Group, MasterAddress, MasterDetector, ZooKeeperDetector};
 use tokio::sync::{mpsc, oneshot, watch};
 use tracing::warn;
 
 use crate::Credential;
-use crate::subscription::{Client, Events, Redirect, SubscribeError, origin};
+use crate::subscription::{Client, Redirect, SubscribeError, describe, origin};
 
 const RECONNECT_DELAY: Duration = Duration::from_millis(500);
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(30);
@@ -163,7 +164,7 @@ impl Task {
     async fn serve(&mut self, master: &str) -> String {
         match self.client.http.connect(&origin(master)).await {
             Ok(probe) => probe.disconnect(),
-            Err(error) => return error.to_string(),
+            Err(error) => return describe(&error),
         }
         self.notify(Notification::Connected).await;
         self.connected = true;
@@ -194,12 +195,12 @@ impl Task {
     }
 
     async fn exchange(&mut self, master: &str, mut events: Events) -> String {
-        let stream_id = events.stream_id.clone();
+        let stream_id = events.stream_id().to_owned();
         let receive = async {
             loop {
                 match events.next().await {
                     Ok(event) => drop(self.notify.send(Notification::Received(Box::new(event))).await),
-                    Err(reason) => return reason,
+                    Err(error) => return describe(&error),
                 }
             }
         };

@@ -3,23 +3,14 @@
 use std::time::Duration;
 
 use libprocess::Upid;
-use libprocess::http::{self, ClientResponse, HeaderMap, Method, StatusCode, header};
+use libprocess::http::{self, StatusCode, header};
 use mesos_api::media::ContentType;
-use mesos_api::recordio::Decoder;
-use mesos_api::v1::scheduler::{Call, Event, call};
+use mesos_api::v1::scheduler::{Call, call};
+use mesos_api_client::{Endpoint, Events, STREAM_ID};
 use mesos_auth::Credential;
 use mesos_coordination::LEADER_HEADER;
+use stout::error::root_cause;
 use tokio::sync::mpsc;
-use tokio::time::timeout;
-
-/// The header that associates a call with its subscription.
-const STREAM_ID: &str = "mesos-stream-id";
-
-/// The size limit of an event. A larger one closes the subscription.
-const EVENT_BYTES_MAX: usize = 64 << 20;
-
-/// The size limit for reading an error response body.
-const ERROR_BYTES_MAX: usize = 64 << 10;
 
 /// The reason that a subscription attempt failed.
 pub(crate) enum SubscribeError {
@@ -36,15 +27,6 @@ pub(crate) struct Redirect {
     pub(crate) by_name: String,
     /// Apache Mesos does not send the IP address.
     pub(crate) by_address: Option<String>,
-}
-
-/// The events of a subscription that the master has accepted.
-pub(crate) struct Events {
-    response: ClientResponse,
-    decoder: Decoder,
-    ready: std::collections::VecDeque<Vec<u8>>,
-    content_type: ContentType,
-    pub(crate) stream_id: String,
 }
 
 /// An HTTP client for scheduler calls.
@@ -80,37 +62,21 @@ fn url(master: &str) -> String {
     format!("{}/master/api/v1/scheduler", origin(master))
 }
 
-fn headers(content_type: ContentType, stream_id: Option<&str>) -> HeaderMap {
-    let mut headers = HeaderMap::new();
-    let name = header::HeaderValue::from_static(content_type.name());
-    headers.insert(header::ACCEPT, name.clone());
-    headers.insert(header::CONTENT_TYPE, name);
-    if let Some(Ok(id)) = stream_id.map(header::HeaderValue::from_str) {
-        headers.insert(STREAM_ID, id);
-    }
-    headers
-}
-
 impl Client {
-    async fn post(&self, url: &str, stream_id: Option<&str>, call: &Call) -> Result<ClientResponse, String> {
-        let mut headers = headers(self.content_type, stream_id);
-        if let Some(Credential { principal, secret }) = &self.credential {
-            headers.insert(header::AUTHORIZATION, http::basic_authorization(principal, secret));
-        }
-        let sent = self.http.request(Method::POST, url, headers, self.content_type.encode(call));
-        match timeout(self.response_timeout, sent).await {
-            Ok(response) => response.map_err(|error| describe(&error)),
-            Err(_) => Err(format!("no response from {url} within {:?}", self.response_timeout)),
-        }
+    fn endpoint(&self, master: &str) -> Endpoint {
+        let endpoint = Endpoint::new(self.http.clone(), url(master), self.content_type)
+            .with_timeout(self.response_timeout);
+        let Some(Credential { principal, secret }) = &self.credential else { return endpoint };
+        endpoint.with_header(header::AUTHORIZATION, http::basic_authorization(principal, secret))
     }
 
     pub(crate) async fn subscribe(&self, master: &str, call: &Call) -> Result<Events, SubscribeError> {
-        let response = self.post(&url(master), None, call).await.map_err(SubscribeError::Unavailable)?;
-        let (status, content_type) = (response.status, self.content_type);
+        let endpoint = self.endpoint(master);
+        let response =
+            endpoint.post(call).await.map_err(|error| SubscribeError::Unavailable(describe(&error)))?;
+        let status = response.status;
         if status == StatusCode::OK {
-            let stream_id = response.header(STREAM_ID).unwrap_or_default().to_owned();
-            let decoder = Decoder::new(EVENT_BYTES_MAX);
-            return Ok(Events { response, decoder, ready: Default::default(), content_type, stream_id });
+            return Ok(Events::new(response, self.content_type, "master"));
         }
         if status == StatusCode::TEMPORARY_REDIRECT
             && let Some(by_name) =
@@ -120,7 +86,7 @@ impl Client {
             let by_address = pid.and_then(|pid| leader(&by_name, &format!("//{}", pid.address())));
             return Err(SubscribeError::Redirected(Redirect { by_name, by_address }));
         }
-        let text = format!("{} responded with {}", origin(master), self.error_message(response).await);
+        let text = format!("{} responded with {}", origin(master), endpoint.rejection(response).await);
         match status {
             StatusCode::TEMPORARY_REDIRECT | StatusCode::NOT_FOUND | StatusCode::SERVICE_UNAVAILABLE => {
                 Err(SubscribeError::Unavailable(text))
@@ -146,22 +112,11 @@ impl Client {
     }
 
     pub(crate) async fn call(&self, master: &str, stream_id: &str, call: &Call) -> Result<(), String> {
-        let response = self.post(&url(master), Some(stream_id), call).await?;
+        let endpoint = self.endpoint(master).with_header(STREAM_ID, stream_id);
+        let response = endpoint.post(call).await.map_err(|error| describe(&error))?;
         // The response to RECONCILE_OPERATIONS is also delivered as events.
-        if !matches!(response.status, StatusCode::ACCEPTED | StatusCode::OK) {
-            return Err(self.error_message(response).await);
-        }
-        // Drain the body so that the connection can be reused.
-        let _ = timeout(self.response_timeout, response.bytes(ERROR_BYTES_MAX)).await;
-        Ok(())
-    }
-
-    async fn error_message(&self, response: ClientResponse) -> String {
-        let status = response.status;
-        match timeout(self.response_timeout, response.bytes(ERROR_BYTES_MAX)).await {
-            Ok(Ok(text)) if !text.is_empty() => format!("{status}: {}", String::from_utf8_lossy(&text)),
-            _ => status.to_string(),
-        }
+        let finished = endpoint.finish(response, &[StatusCode::ACCEPTED, StatusCode::OK]).await;
+        finished.map_err(|rejection| rejection.to_string())
     }
 }
 
@@ -173,36 +128,8 @@ fn leader(master: &str, location: &str) -> Option<String> {
 }
 
 /// Formats an error with its root cause.
-fn describe(error: &dyn std::error::Error) -> String {
-    let mut cause = error.source();
-    while let Some(source) = cause.and_then(std::error::Error::source) {
-        cause = Some(source);
-    }
-    cause.map_or_else(|| error.to_string(), |cause| format!("{error}: {cause}"))
-}
-
-impl Events {
-    /// Returns the next event.
-    ///
-    /// # Errors
-    ///
-    /// Returns the reason that the stream closed.
-    pub(crate) async fn next(&mut self) -> Result<Event, String> {
-        loop {
-            if let Some(record) = self.ready.pop_front() {
-                let event = self.content_type.decode(&record);
-                return event
-                    .map_err(|error| format!("failed to decode a scheduler event from the master: {error}"));
-            }
-            match self.response.chunk().await {
-                Some(Ok(chunk)) => {
-                    self.ready.extend(self.decoder.push(&chunk).map_err(|error| error.to_string())?);
-                }
-                Some(Err(error)) => return Err(describe(&error)),
-                None => return Err("the master closed the event stream".into()),
-            }
-        }
-    }
+pub(crate) fn describe(error: &(dyn std::error::Error + 'static)) -> String {
+    error.source().map_or_else(|| error.to_string(), |cause| format!("{error}: {}", root_cause(cause)))
 }
 
 #[cfg(test)]

@@ -4,8 +4,8 @@ mod connection;
 
 use std::time::Duration;
 
-use connection::{Connection, Events, SubscribeError};
-use libprocess::http::Client;
+use connection::{Connection, SubscribeError};
+use libprocess::http::{Client, StatusCode};
 use libprocess::{Context, Node, Pid, Process};
 use mesos_api::v1::resource_provider::call::update_publish_resources_status::Status;
 use mesos_api::v1::resource_provider::call::{
@@ -13,6 +13,7 @@ use mesos_api::v1::resource_provider::call::{
 };
 use mesos_api::v1::resource_provider::{Call, Event, event};
 use mesos_api::v1::{ResourceProviderId, ResourceProviderInfo, Uuid};
+use mesos_api_client::{Events, chain};
 use tokio::sync::{mpsc, oneshot};
 use tracing::{info, warn};
 
@@ -186,12 +187,12 @@ impl<P: Provider> ProviderProcess<P> {
         cx.spawn(subscribe, move |process, cx, (outcome, connection)| match outcome {
             _ if subscription != process.subscriptions => {}
             Ok(events) => process.listen(cx, connection, events),
-            Err(SubscribeError::Transient(reason)) => process.retry(cx, &reason),
-            Err(SubscribeError::Permanent(reason)) => {
-                warn!(name = %process.config.info.name, reason, "agent rejected the resource provider's ID; stopping");
+            Err(SubscribeError::Rejected(reason)) if reason.status == StatusCode::GONE => {
+                warn!(name = %process.config.info.name, %reason, "agent rejected the resource provider's ID; stopping");
                 process.provider.disowned();
                 cx.terminate();
             }
+            Err(error) => process.retry(cx, &chain(&error)),
         });
     }
 
@@ -200,12 +201,12 @@ impl<P: Provider> ProviderProcess<P> {
         let (calls, waiting) = mpsc::unbounded_channel();
         let (reading, mut stopped) = oneshot::channel();
         self.link = Some(Link { calls, _reading: reading });
-        let stream_id = events.stream_id.clone();
+        let stream_id = events.stream_id().to_owned();
         let (calls, process) = (connection.call_in_order(stream_id, waiting), pid.clone());
         // Run on the node, so that the last calls are delivered even after the provider has stopped.
         cx.node().run(async move {
-            if let Err(reason) = calls.await {
-                process.tell(move |process, cx| process.lost(cx, subscription, &reason));
+            if let Err(error) = calls.await {
+                process.tell(move |process, cx| process.lost(cx, subscription, &chain(&error)));
             }
         });
         let read = async move {
@@ -216,7 +217,7 @@ impl<P: Provider> ProviderProcess<P> {
                 };
                 match next {
                     Ok(event) => pid.tell(move |process, cx| process.event(cx, subscription, event)),
-                    Err(reason) => return reason,
+                    Err(error) => return chain(&error),
                 }
             }
         };

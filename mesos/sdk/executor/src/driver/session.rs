@@ -7,12 +7,13 @@ use std::time::Duration;
 
 use libprocess::supervision::Backoff;
 use mesos_api::v1::executor::{Call, Event, call, event};
+use mesos_api_client::{Events, StreamError, chain};
 use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep_until};
 use tracing::{info, warn};
 
 use super::{Command, Driver, RunError};
-use crate::agent::{Agent, Events};
+use crate::agent::Agent;
 use crate::stderr::log_line;
 use crate::unacknowledged::Unacknowledged;
 use crate::{CallError, Executor, Options};
@@ -43,7 +44,7 @@ enum LoopEvent<E> {
     Command(Command<E>),
     AttemptDue,
     Attempted(Result<Box<Events>, CallError>),
-    Event(Result<Box<Event>, String>),
+    Event(Result<Box<Event>, StreamError>),
     Sent(Result<(), CallError>),
     DeadlinePassed,
 }
@@ -118,7 +119,7 @@ impl<E: Executor> Session<E> {
                 }
                 LoopEvent::Attempted(Err(error)) => self.attempt_failed(error),
                 LoopEvent::Event(Ok(event)) => self.event(*event),
-                LoopEvent::Event(Err(problem)) => self.disconnected(problem),
+                LoopEvent::Event(Err(error)) => self.disconnected(chain(&error)),
                 LoopEvent::Sent(result) => self.sent(result),
                 LoopEvent::DeadlinePassed => {
                     if let Some(error) = self.deadline_passed() {
