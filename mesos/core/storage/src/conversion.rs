@@ -10,7 +10,7 @@ use mesos_api::v1::offer::Operation;
 use mesos_api::v1::offer::operation::Type as OperationType;
 use mesos_api::v1::resource::disk_info::Source;
 use mesos_api::v1::resource::disk_info::source::{Mount, Path, Type};
-use mesos_resources::{Resource, Resources};
+use mesos_resources::{Conversion, Resource, ResourceError, Resources};
 
 use crate::disks::{ReportedVolume, bytes, context, labels};
 use crate::profiles::Mapping;
@@ -261,15 +261,11 @@ pub fn replace(
     total: &Resources,
     from: &v1::Resource,
     to: Option<&v1::Resource>,
-) -> Result<Resources, String> {
-    let read = |resource: &v1::Resource| {
-        let resource = Resource::from_proto(resource.clone()).map_err(|error| error.to_string())?;
-        // The provider does not track allocations.
-        Ok::<Resources, String>(resource.unallocated().into())
-    };
-    let conversion =
-        mesos_resources::Conversion::new(read(from)?, to.map(read).transpose()?.unwrap_or_default());
-    total.convert(&conversion).map_err(|error| error.to_string())
+) -> Result<Resources, ResourceError> {
+    // The provider does not track allocations.
+    let read =
+        |disk: &v1::Resource| Resource::from_proto(disk.clone()).map(|it| Resources::from(it.unallocated()));
+    total.convert(&Conversion::new(read(from)?, to.map(read).transpose()?.unwrap_or_default()))
 }
 
 #[cfg(test)]

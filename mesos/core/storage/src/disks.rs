@@ -227,6 +227,23 @@ pub(crate) fn labels(context: &BTreeMap<String, String>) -> Option<Labels> {
     (!context.is_empty()).then(|| Labels { labels: context.iter().map(label).collect() })
 }
 
+/// Validates a name that becomes a directory name.
+///
+/// # Errors
+///
+/// Returns a message that names `field` and the rule.
+pub fn check_name(field: &str, name: &str, bytes_max: usize) -> Result<(), String> {
+    let is_valid = name.len() <= bytes_max
+        && name.starts_with(|first: char| first.is_ascii_alphanumeric())
+        && name.chars().all(|letter| letter.is_ascii_alphanumeric() || "._-".contains(letter));
+    is_valid.then_some(()).ok_or_else(|| {
+        format!(
+            "'{field}' must be 1 to {bytes_max} letters, digits, periods, hyphens or underscores, starting \
+             with a letter or digit"
+        )
+    })
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

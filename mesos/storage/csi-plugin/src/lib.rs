@@ -56,6 +56,7 @@ mod usage;
 
 pub use options::{Backing, Options, PublishBy};
 pub use plugin::{LocalPlugin, StartError};
+pub use store::LoadError;
 
 /// The plugin name, in the domain name notation that the specification requires.
 pub const NAME: &str = "local.csi.mesos.apache.org";

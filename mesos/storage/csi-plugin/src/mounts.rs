@@ -8,6 +8,7 @@ use std::path::Path;
 use libprocess_grpc::Status;
 
 use crate::commands::run;
+use crate::store::failed;
 
 /// Returns whether `path` is a mount point.
 pub(crate) fn is_mounted(path: &Path) -> Result<bool, Status> {
@@ -96,9 +97,7 @@ pub(crate) fn remove_target(path: &Path) -> Result<(), Status> {
         Err(error) => Err(error),
     };
     match removed {
-        Err(error) if error.kind() != ErrorKind::NotFound => {
-            Err(Status::internal(format!("failed to remove '{}': {error}", path.display())))
-        }
+        Err(error) if error.kind() != ErrorKind::NotFound => Err(failed("remove", path, &error)),
         _ => Ok(()),
     }
 }
@@ -129,12 +128,12 @@ pub(crate) fn detach(image: &Path) -> Result<(), Status> {
 }
 
 /// Expands a loop device, and the file system mounted from it, to the size of its image.
-pub(crate) fn grow(device: &str, fs_type: Option<&str>, mounted_at: Option<&Path>) -> Result<(), Status> {
+pub(crate) fn grow(device: &str, fs_type: Option<&str>, mounted_at: &Path) -> Result<(), Status> {
     run("losetup", ["--set-capacity", device])?;
-    match (fs_type, mounted_at) {
-        (Some("xfs"), Some(path)) => run("xfs_growfs", [path]).map(drop),
-        (Some(_), Some(_)) => run("resize2fs", [device]).map(drop),
-        _ => Ok(()),
+    match fs_type {
+        Some("xfs") => run("xfs_growfs", [mounted_at]).map(drop),
+        Some(_) => run("resize2fs", [device]).map(drop),
+        None => Ok(()),
     }
 }
 

@@ -25,7 +25,7 @@ use crate::options::{Backing, PublishBy};
 use crate::plugin::Local;
 use crate::record::{Access, Attached, FILE_SYSTEMS, Staged, Volume};
 use crate::request::{self, Range};
-use crate::store::Store;
+use crate::store::{Store, failed};
 use crate::usage;
 
 /// The default file system for images.
@@ -240,7 +240,7 @@ impl Node for Local {
             if let (Backing::Image, Some(device)) = (volume.backing, mounts::loop_of(&store.content(volume))?)
             {
                 let fs_type = volume.fs_type.as_deref().filter(|_| !access.is_block());
-                mounts::grow(&device, fs_type, Some(Path::new(&request.volume_path)))?;
+                mounts::grow(&device, fs_type, Path::new(&request.volume_path))?;
             }
             Ok(NodeExpandVolumeResponse { capacity_bytes: volume.capacity })
         })
@@ -286,8 +286,7 @@ fn unpublish(target: &Path) -> Result<(), Status> {
 }
 
 fn create_directory(path: &Path) -> Result<(), Status> {
-    fs::create_dir_all(path)
-        .map_err(|error| Status::internal(format!("failed to create '{}': {error}", path.display())))
+    fs::create_dir_all(path).map_err(|error| failed("create", path, &error))
 }
 
 impl Local {
@@ -332,7 +331,7 @@ impl Local {
         mounts::mount(&device, path, &fs_type, flags)?;
         // A clone may be larger than its source, and the volume may have been expanded while it was not
         // staged.
-        let grown = mounts::grow(&device, Some(&fs_type), Some(path));
+        let grown = mounts::grow(&device, Some(&fs_type), path);
         if grown.is_ok() || fs_type == "xfs" {
             return grown;
         }
@@ -386,9 +385,7 @@ impl Local {
                 let parent = target.parent().unwrap_or(target);
                 create_directory(parent)?;
                 let made = File::options().create(true).append(true).open(target);
-                made.map_err(|error| {
-                    Status::internal(format!("failed to create '{}': {error}", target.display()))
-                })?;
+                made.map_err(|error| failed("create", target, &error))?;
                 mounts::bind(Path::new(&device), target, &[], wanted.readonly)
             }
         }
@@ -406,9 +403,7 @@ fn link(content: &Path, target: &Path, readonly: bool) -> Result<(), Status> {
         return Ok(());
     }
     // Before CSI 1.0, the caller creates the target directory, which must be removed first.
-    let failed = |error: std::io::Error| {
-        Status::internal(format!("failed to create link '{}': {error}", target.display()))
-    };
+    let failed = |error| failed("create link", target, &error);
     match fs::remove_dir(target) {
         Err(error) if error.kind() != ErrorKind::NotFound => return Err(failed(error)),
         _ => {}

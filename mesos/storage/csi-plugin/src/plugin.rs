@@ -14,7 +14,7 @@ use tracing::info;
 
 use crate::catalog::Catalog;
 use crate::options::Options;
-use crate::store::Store;
+use crate::store::{LoadError, Store};
 
 /// A handle to a running plugin. Dropping it does not stop the plugin.
 #[derive(Debug)]
@@ -28,12 +28,12 @@ pub struct LocalPlugin {
 #[non_exhaustive]
 pub enum StartError {
     /// The root directory could not be locked or read.
-    #[error("failed to load volumes from '{}': {reason}", root.display())]
+    #[error("failed to load volumes from '{}'", root.display())]
     Root {
         /// The root directory.
         root: PathBuf,
         /// The cause of the failure.
-        reason: String,
+        source: LoadError,
     },
     /// The server could not listen on the socket.
     #[error(transparent)]
@@ -61,12 +61,13 @@ impl LocalPlugin {
     /// bound.
     pub async fn start(node: &Node, options: Options, socket: &Path) -> Result<Self, StartError> {
         let store = Store::new(options.root.clone());
-        let to_error = |reason: String| StartError::Root { root: options.root.clone(), reason };
+        let to_error = |source| StartError::Root { root: options.root.clone(), source };
         let read = node.run_blocking({
             let store = store.clone();
             move || Ok((Arc::new(store.lock()?), store.load()?))
         });
-        let (lock, catalog) = read.await.map_err(|error| to_error(error.to_string()))?.map_err(to_error)?;
+        let (lock, catalog) =
+            read.await.map_err(|error| to_error(LoadError::Interrupted(error)))?.map_err(to_error)?;
         info!(
             root = %options.root.display(), volumes = catalog.volumes.len(), snapshots = catalog.snapshots.len(),
             "serving volumes"

@@ -26,6 +26,20 @@ pub(crate) struct Store {
     root: PathBuf,
 }
 
+/// An error from locking or reading the root directory.
+#[derive(Debug, thiserror::Error)]
+pub enum LoadError {
+    /// Another plugin holds the lock.
+    #[error("the directory is in use by another plugin: stop that plugin or choose another directory")]
+    InUse,
+    /// This path could not be read or decoded.
+    #[error("{}", .0.display())]
+    Read(PathBuf, #[source] io::Error),
+    /// The node shut down.
+    #[error(transparent)]
+    Interrupted(libprocess::FutureError),
+}
+
 /// The subdirectory of the root that an item is stored in.
 #[derive(Debug, Clone, Copy)]
 enum Kind {
@@ -42,7 +56,7 @@ impl Kind {
     }
 }
 
-fn failed(what: &str, path: &Path, error: &io::Error) -> Status {
+pub(crate) fn failed(what: &str, path: &Path, error: &io::Error) -> Status {
     Status::internal(format!("failed to {what} '{}': {error}", path.display()))
 }
 
@@ -62,22 +76,18 @@ impl Store {
 
     /// Locks the root directory. A second plugin would be unaware of this one's volumes, and would remove
     /// those that are being created.
-    pub(crate) fn lock(&self) -> Result<File, String> {
+    pub(crate) fn lock(&self) -> Result<File, LoadError> {
         let root = fs::create_dir_all(&self.root).and_then(|()| File::open(&self.root));
-        let root = root.map_err(|error| error.to_string())?;
+        let root = root.map_err(|error| LoadError::Read(self.root.clone(), error))?;
         match root.try_lock() {
-            Err(TryLockError::WouldBlock) => {
-                Err("the directory is in use by another plugin: stop that plugin or choose another \
-                     directory"
-                    .to_owned())
-            }
+            Err(TryLockError::WouldBlock) => Err(LoadError::InUse),
             // Not every file system supports locks.
             Ok(()) | Err(TryLockError::Error(_)) => Ok(root),
         }
     }
 
     /// Loads all volume and snapshot records.
-    pub(crate) fn load(&self) -> Result<Catalog, String> {
+    pub(crate) fn load(&self) -> Result<Catalog, LoadError> {
         let mut catalog = Catalog::default();
         for volume in self.read::<Volume>(Kind::Volumes)? {
             catalog.serial = catalog.serial.max(volume.serial);
@@ -90,16 +100,16 @@ impl Store {
         Ok(catalog)
     }
 
-    fn read<T: DeserializeOwned>(&self, kind: Kind) -> Result<Vec<T>, String> {
+    fn read<T: DeserializeOwned>(&self, kind: Kind) -> Result<Vec<T>, LoadError> {
         let directory = self.root.join(kind.name());
-        let to_error = |path: &Path, error: &dyn std::fmt::Display| format!("{}: {error}", path.display());
-        fs::create_dir_all(&directory).map_err(|error| to_error(&directory, &error))?;
+        let to_error = |path: &Path, error| LoadError::Read(path.to_owned(), error);
+        fs::create_dir_all(&directory).map_err(|error| to_error(&directory, error))?;
         let mut records = Vec::new();
-        for entry in fs::read_dir(&directory).map_err(|error| to_error(&directory, &error))? {
-            let path = entry.map_err(|error| to_error(&directory, &error))?.path();
+        for entry in fs::read_dir(&directory).map_err(|error| to_error(&directory, error))? {
+            let path = entry.map_err(|error| to_error(&directory, error))?.path();
             let record = path.join("record.json");
             // An error from the existence check must not be mistaken for a missing record.
-            if !record.try_exists().map_err(|error| to_error(&record, &error))? {
+            if !record.try_exists().map_err(|error| to_error(&record, error))? {
                 // Other programs, such as the agent and Docker, also use a directory named `volumes`.
                 if path.file_name().and_then(OsStr::to_str).is_none_or(|name| Uuid::try_parse(name).is_err())
                 {
@@ -112,9 +122,8 @@ impl Store {
                 }
                 continue;
             }
-            let text =
-                stout::fs::read_text(&record, RECORD_MAX).map_err(|error| to_error(&record, &error))?;
-            records.push(serde_json::from_str(&text).map_err(|error| to_error(&record, &error))?);
+            let text = stout::fs::read_text(&record, RECORD_MAX).map_err(|error| to_error(&record, error))?;
+            records.push(serde_json::from_str(&text).map_err(|error| to_error(&record, error.into()))?);
         }
         Ok(records)
     }

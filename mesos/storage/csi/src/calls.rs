@@ -21,9 +21,6 @@ pub trait Call: prost::Message + Clone + Default + 'static {
     fn send(self, wire: &Wire) -> ResponseFuture<Self::Response>;
 }
 
-/// The names of all calls, for registering metrics.
-pub(crate) const NAMES: &[&str] = &names();
-
 /// Invokes `$then!` with the table of all calls, from which both the client and the server are generated.
 macro_rules! table {
     ($then:ident) => {
@@ -96,9 +93,8 @@ macro_rules! client {
             $($(#[$doc:meta])* $method:ident $name:ident($request:ident) -> $response:ident;)*
         }
     )*) => {
-        const fn names() -> [&'static str; 0 $($(+ { let _ = stringify!($name); 1 })*)*] {
-            [$($(stringify!($name),)*)*]
-        }
+        /// The names of all calls, for registering metrics.
+        pub(crate) const NAMES: &[&str] = &[$($(stringify!($name),)*)*];
 
         $($(
             impl Call for v1::$request {
@@ -107,7 +103,7 @@ macro_rules! client {
                 const NAME: &'static str = stringify!($name);
 
                 fn send(self, wire: &Wire) -> ResponseFuture<Self::Response> {
-                    match wire.version() {
+                    match wire.version {
                         Version::V1 => wire.unary(concat!("/", $path, "/", stringify!($name)), self),
                         Version::V0_2 => v0_2::$method(wire, self),
                         Version::V0_1 => v0_1::$method(wire, self),

@@ -43,15 +43,12 @@ impl Capabilities {
     pub async fn of_controller(controller: &Plugin) -> Result<Self, CallError> {
         let rpcs = controller_rpcs(controller).await?;
         let has = |wanted| rpcs.contains(&wanted);
-        let info = controller.info();
         Ok(Self {
-            name: info.name.clone(),
-            vendor_version: info.vendor_version.clone(),
             create_delete_volume: has(ControllerRpc::CreateDeleteVolume),
             publish_unpublish_volume: has(ControllerRpc::PublishUnpublishVolume),
             list_volumes: has(ControllerRpc::ListVolumes),
             get_capacity: has(ControllerRpc::GetCapacity),
-            ..Self::default()
+            ..Self::without_controller(controller)
         })
     }
 

@@ -17,6 +17,7 @@ use libprocess::sync::{Mutex, MutexGuard};
 use libprocess::{Future, Node, Pid};
 use libprocess_grpc::Code;
 use mesos_api::csi::v1;
+use mesos_api_client::chain;
 use mesos_storage::volume::Volume;
 use tracing::info;
 
@@ -26,6 +27,7 @@ use crate::features::Features;
 use crate::plugin::Plugin;
 
 use inventory::Unimplemented;
+use layout::DiskError;
 pub use layout::Layout;
 use process::VolumesProcess;
 pub use publishing::PublishOptions;
@@ -177,7 +179,7 @@ impl Volumes {
     async fn recover(node: &Node, options: VolumesOptions, extras: Extras) -> Result<Self, VolumesError> {
         let (layout, boot_id) = (options.layout.clone(), options.boot_id.clone());
         let read = node.run_blocking(move || layout.read(&boot_id)).await.map_err(|_| VolumesError::Ended)?;
-        let volumes = read.map_err(VolumesError::Disk)?;
+        let volumes = read.map_err(|error| VolumesError::Disk(chain(&error)))?;
         info!(volumes = volumes.len(), plugin = %options.capabilities.name, "recovered CSI volumes");
         let pid = node.spawn(VolumesProcess::new(volumes));
         Ok(Self { options, extras: Arc::new(extras), pid })
@@ -266,10 +268,10 @@ impl Volumes {
 
     async fn on_disk<T: Send + 'static>(
         &self,
-        work: impl FnOnce() -> Result<T, String> + Send + 'static,
+        work: impl FnOnce() -> Result<T, DiskError> + Send + 'static,
     ) -> Result<T, VolumesError> {
         let done = self.pid.node().run_blocking(work).await.map_err(|_| VolumesError::Ended)?;
-        done.map_err(VolumesError::Disk)
+        done.map_err(|error| VolumesError::Disk(chain(&error)))
     }
 }
 

@@ -50,14 +50,6 @@ pub struct Wire {
 }
 
 impl Wire {
-    pub(crate) fn version(&self) -> Version {
-        self.version
-    }
-
-    pub(crate) fn service(&self) -> Service {
-        self.service
-    }
-
     pub(crate) fn unary<Req, Res>(&self, path: &'static str, request: Req) -> ResponseFuture<Res>
     where
         Req: prost::Message + 'static,

@@ -12,6 +12,7 @@ use mesos_os::symlink;
 use tracing::{info, warn};
 
 use crate::os::{directory_owner, remove_stale};
+use crate::services::StartError;
 
 /// A launcher for standalone containers, which belong to no executor. The agent implements it.
 pub trait Containers: Send + Sync + 'static {
@@ -145,36 +146,34 @@ impl PluginContainer {
 
     /// Launches the container, or reuses a running one with the same configuration, and returns the plugin's
     /// endpoint.
-    pub(crate) async fn start(&self, node: &Node, containers: &dyn Containers) -> Result<String, String> {
+    pub(crate) async fn start(&self, node: &Node, containers: &dyn Containers) -> Result<String, StartError> {
         if let Some(endpoint) = external_endpoint(&self.info) {
             // An earlier configuration may have had a command.
-            containers.destroy(&self.id).await.map_err(|error| error.to_string())?;
+            containers.destroy(&self.id).await?;
             return Ok(endpoint.to_owned());
         }
-        let this = self.clone();
-        let on_disk = |error: io::Error| format!("failed to prepare container {}: {error}", this.id);
         let known = self.clone();
         // A running container is useless if its socket directory is lost.
         let same = node.run_blocking(move || known.is_as_recorded() && known.endpoint().is_some());
-        if !same.await.map_err(|error| error.to_string())? {
-            containers.destroy(&self.id).await.map_err(|error| error.to_string())?;
+        if !same.await? {
+            containers.destroy(&self.id).await?;
         }
         let known = self.clone();
         let socket = node.run_blocking(move || {
             known.checkpoint()?;
             known.socket()
         });
-        let socket = socket.await.map_err(|error| error.to_string())?.map_err(on_disk)?;
+        let socket = socket.await?.map_err(|error| StartError::Prepare(self.id.clone(), error))?;
         let endpoint = format!("unix://{}", socket.display());
         self.launch(containers, &endpoint).await?;
         Ok(endpoint)
     }
 
     /// Launches the container unless it is already running.
-    pub(crate) async fn launch(&self, containers: &dyn Containers, endpoint: &str) -> Result<(), String> {
+    pub(crate) async fn launch(&self, containers: &dyn Containers, endpoint: &str) -> Result<(), StartError> {
         remove_stale(Path::new(endpoint.trim_start_matches("unix://"))).await;
         let launched = containers.launch(&self.id, self.with_endpoint(endpoint), &self.shared);
-        launched.await.map_err(|error| error.to_string())?
+        launched.await?.map_err(StartError::Launch)
     }
 
     /// Destroys the container and removes its state and socket directories.

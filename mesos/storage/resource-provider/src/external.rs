@@ -11,12 +11,14 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, PoisonError, Weak};
 
-use libprocess::Node;
 use libprocess::sync::Mutex;
+use libprocess::{FutureError, Node};
 use mesos_api::ext::v1::StorageProvider;
 use mesos_api::v1::volume::source::CsiVolume;
+use mesos_api_client::chain;
 use tokio::sync::watch;
 
+use crate::files::ReadError;
 use crate::{Containers, StorageHost};
 use plugin::ExternalPlugin;
 use request::Request;
@@ -44,6 +46,19 @@ enum Lifecycle {
     Loaded,
     Started(ExternalOptions),
     Stopped,
+}
+
+/// An error from loading the configuration or the checkpoint of a plugin.
+#[derive(Debug, thiserror::Error)]
+enum LoadError {
+    #[error("invalid CSI plugin configuration '{}'", path.display())]
+    Invalid { path: PathBuf, source: Box<dyn std::error::Error + Send + Sync> },
+    #[error("'type' is invalid")]
+    InvalidType,
+    #[error(transparent)]
+    Read(#[from] ReadError),
+    #[error(transparent)]
+    Interrupted(#[from] FutureError),
 }
 
 /// The plugins in a configuration directory and their published volumes. Clones share the same state.
@@ -74,8 +89,8 @@ impl ExternalVolumes {
             publishing: Arc::default(),
             lifecycle: watch::Sender::new(Lifecycle::Loaded),
         };
-        match this.scan().await?.into_iter().next() {
-            Some(problem) => Err(problem),
+        match this.scan().await.map_err(|error| chain(&error))?.first() {
+            Some(problem) => Err(chain(problem)),
             None => Ok(this),
         }
     }
@@ -91,11 +106,10 @@ impl ExternalVolumes {
     }
 
     /// Adds the plugins that are not known yet. Returns the problems with individual files.
-    async fn scan(&self) -> Result<Vec<String>, String> {
-        let mut plugins = self.plugins.lock().await.map_err(|error| error.to_string())?;
+    async fn scan(&self) -> Result<Vec<LoadError>, LoadError> {
+        let mut plugins = self.plugins.lock().await?;
         let directory = self.directory.clone();
-        let read = self.node.run_blocking(move || config::read_all(&directory));
-        let (configs, mut problems) = read.await.map_err(|error| error.to_string())??;
+        let (configs, mut problems) = self.node.run_blocking(move || config::read_all(&directory)).await??;
         for config in configs {
             if !plugins.contains_key(&config.r#type) {
                 let (name, lifecycle) = (config.r#type.clone(), self.lifecycle.subscribe());
@@ -117,13 +131,13 @@ impl ExternalVolumes {
         if let Some(plugin) = self.all().await.remove(name) {
             return Ok(plugin);
         }
-        let problems = self.scan().await?;
+        let problems = self.scan().await.map_err(|error| chain(&error))?;
         let mut plugins = self.all().await;
         plugins.remove(name).ok_or_else(|| {
             let known: Vec<_> = plugins.into_keys().collect();
             let unknown =
                 format!("'plugin_name' is '{name}', but the agent's CSI plugins are: [{}]", known.join(", "));
-            [vec![unknown], problems].concat().join("; ")
+            problems.iter().fold(unknown, |text, problem| format!("{text}; {}", chain(problem)))
         })
     }
 
@@ -151,7 +165,7 @@ impl ExternalVolumes {
         let this = self.clone();
         async move {
             let request = request?;
-            this.find(&request.plugin).await?.publish(&request).await
+            this.find(&request.plugin).await?.publish(&request).await.map_err(|error| chain(&error))
         }
     }
 
@@ -174,7 +188,7 @@ impl ExternalVolumes {
     pub async fn release(&self, container: &str, plugin: &str, volume_id: &str) -> Result<(), String> {
         self.cancel(container, plugin, volume_id);
         let unknown = match self.find(plugin).await {
-            Ok(plugin) => return plugin.release(container, volume_id).await,
+            Ok(plugin) => return plugin.release(container, volume_id).await.map_err(|error| chain(&error)),
             Err(unknown) => unknown,
         };
         let Some(root) = config::root(&self.work_dir, plugin) else { return Ok(()) };

@@ -8,6 +8,8 @@ use libprocess::{Future, Node};
 use mesos_api::ext::v1::volumes_claimed_message::Denial;
 use mesos_api::ext::v1::{StorageError, VolumeClaim, VolumeOwner};
 
+use crate::services::StartError;
+
 /// The services that an agent gives its storage providers and external volumes.
 pub trait StorageHost: Send + Sync + 'static {
     /// Replaces all claims of an owner. Completes with the denied ones once the leading master has stored the
@@ -42,10 +44,9 @@ impl Claimant {
         name: &str,
         backend: &str,
         host: Option<Arc<dyn StorageHost>>,
-    ) -> Result<Self, String> {
+    ) -> Result<Self, StartError> {
         let directory = directory.to_owned();
-        let id = node.run_blocking(move || owner_id(&directory)).await.map_err(|error| error.to_string())?;
-        let id = id.map_err(|error| format!("failed to store the ID of a volume owner: {error}"))?;
+        let id = node.run_blocking(move || owner_id(&directory)).await?.map_err(StartError::OwnerId)?;
         let owner = VolumeOwner {
             id,
             backend: backend.to_owned(),

@@ -44,6 +44,7 @@
 mod containers;
 mod driver;
 mod external;
+mod files;
 mod host;
 mod local;
 mod manager;

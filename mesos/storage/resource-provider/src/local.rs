@@ -8,8 +8,10 @@ use std::{fs, io};
 use libprocess::Node;
 use libprocess::sync::Mutex;
 use mesos_api::v1::ResourceProviderInfo;
+use mesos_api_client::chain;
 use tracing::{error, info};
 
+use crate::files::{self, ReadError};
 use crate::host::storage_error;
 use crate::services::PROBE_TIMEOUT;
 use crate::storage::{self, StorageApi, StorageOptions, StorageProvider};
@@ -122,7 +124,7 @@ impl LocalProviders {
     pub async fn load(node: &Node, directory: &Path) -> Result<Self, String> {
         let from = directory.to_owned();
         let read = node.run_blocking(move || read(&from)).await.map_err(|error| error.to_string())?;
-        let known = read.map_err(|error| format!("failed to read '{}': {error}", directory.display()))?;
+        let known = read.map_err(|error| chain(&error))?;
         let table = Table { known, ..Table::default() };
         Ok(Self { node: node.clone(), directory: Some(directory.to_owned()), table: Mutex::new(table) })
     }
@@ -167,13 +169,10 @@ impl LocalProviders {
         let Ok(mut table) = self.table.lock().await else { return };
         if table.options.is_none() {
             (table.options, table.host) = (Some(options), host);
-            table
-                .known
-                .keys()
-                .cloned()
-                .collect::<Vec<_>>()
-                .iter()
-                .for_each(|key| table.launch(&self.node, key));
+            let keys: Vec<_> = table.known.keys().cloned().collect();
+            for key in &keys {
+                table.launch(&self.node, key);
+            }
         }
     }
 
@@ -364,34 +363,28 @@ impl Table {
     }
 }
 
-fn read(directory: &Path) -> io::Result<BTreeMap<(String, String), Entry>> {
-    let mut paths: Vec<PathBuf> =
-        fs::read_dir(directory)?.map(|entry| Ok(entry?.path())).collect::<io::Result<_>>()?;
-    paths.retain(|path| path.is_file());
-    paths.sort();
+fn read(directory: &Path) -> Result<BTreeMap<(String, String), Entry>, ReadError> {
     let mut known = BTreeMap::new();
-    for path in paths {
-        let text = stout::fs::read_text(&path, FILE_BYTES_MAX).map_err(|error| error.to_string());
-        let info = text.and_then(|text| {
-            let text = text.as_str();
-            let info: ResourceProviderInfo =
-                mesos_api::json::from_str(text).map_err(|error| error.to_string())?;
-            check_id(&info).map_err(|error| error.to_string())?;
-            match known.contains_key(&key(&info)) {
-                true => Err(format!("duplicate configuration for '{}' of type '{}'", info.name, info.r#type)),
-                false => Ok(info),
+    for path in files::list(directory)?.into_iter().filter(|path| path.is_file()) {
+        let reason = match read_info(&path) {
+            Err(error) => chain(&*error),
+            Ok(info) if known.contains_key(&key(&info)) => {
+                format!("duplicate configuration for '{}' of type '{}'", info.name, info.r#type)
             }
-        });
-        match info {
             Ok(info) => {
-                drop(known.insert(key(&info), Entry { info, origin: Origin::File(path), running: None }))
+                known.insert(key(&info), Entry { info, origin: Origin::File(path), running: None });
+                continue;
             }
-            Err(reason) => {
-                error!(path = %path.display(), reason, "ignoring invalid resource provider configuration file")
-            }
-        }
+        };
+        error!(path = %path.display(), reason, "ignoring invalid resource provider configuration file");
     }
     Ok(known)
+}
+
+fn read_info(path: &Path) -> Result<ResourceProviderInfo, Box<dyn std::error::Error>> {
+    let info = mesos_api::json::from_str(&stout::fs::read_text(path, FILE_BYTES_MAX)?)?;
+    check_id(&info)?;
+    Ok(info)
 }
 
 #[cfg(test)]

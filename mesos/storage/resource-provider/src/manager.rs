@@ -13,6 +13,7 @@ use mesos_api::v1::resource_provider::call::{Type, UpdateOperationStatus};
 use mesos_api::v1::resource_provider::event::{AcknowledgeOperationStatus, ApplyOperation};
 use mesos_api::v1::resource_provider::{Call, Event, event};
 use mesos_api::v1::{Operation, Resource, ResourceProviderId, ResourceProviderInfo, Uuid};
+use mesos_api_client::chain;
 use mesos_daemon::media::{acceptable, decode_call};
 use mesos_resources::Resources;
 use percent_encoding::percent_decode_str;
@@ -79,18 +80,19 @@ impl Manager {
     /// The future completes with an error if the registry cannot be read or written.
     pub fn open(&self, meta: PathBuf, has_run_before: bool) -> Future<Result<(), String>> {
         let this = self.clone();
-        self.pid.node().run(async move {
-            let mut slot = this.registry.lock().await.map_err(|error| error.to_string())?;
+        let open = async move {
+            let mut slot = this.registry.lock().await?;
             if slot.is_none() {
                 let opened = this.pid.node().run_blocking(move || Registry::open(&meta, has_run_before));
-                let registry = slot.insert(opened.await.map_err(|error| error.to_string())??);
+                let registry = slot.insert(opened.await??);
                 let removed: Vec<_> = registry.removed().cloned().collect();
                 if !removed.is_empty() {
                     this.pid.tell(move |manager, _cx| manager.removed(removed));
                 }
             }
             Ok(())
-        })
+        };
+        self.pid.node().run(async { open.await.map_err(|error: registry::RegistryError| chain(&error)) })
     }
 
     /// Permanently removes a disconnected provider. The future completes after the removal has been persisted

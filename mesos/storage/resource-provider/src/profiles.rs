@@ -5,8 +5,9 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
-use libprocess::Node;
-use libprocess::http::{Client, HeaderMap, Method};
+use libprocess::http::{Client, ClientError, HeaderMap, Method};
+use libprocess::{FutureError, Node};
+use mesos_api_client::chain;
 use mesos_modules::wire::GetProfilesRequest;
 use mesos_modules::{DiskProfileAdaptor, Request};
 use mesos_storage::profiles::{Mapping, parse, update};
@@ -131,7 +132,7 @@ impl DiskProfiles {
             while !sender.is_closed() {
                 match read(&on, &client, &source.location).await {
                     Ok(text) => apply_update(&sender, &text),
-                    Err(reason) => warn!(source = ?source.location, reason, "failed to read disk profiles"),
+                    Err(error) => warn!(source = ?source.location, reason = chain(&error), "failed to read disk profiles"),
                 }
                 let Some(interval) = source.poll_interval else { break };
                 // Add jitter so that agents do not all poll at the same time.
@@ -171,29 +172,41 @@ fn apply_update(sender: &watch::Sender<Arc<Mapping>>, text: &str) {
     }
 }
 
-async fn read(node: &Node, client: &Client, location: &Location) -> Result<String, String> {
+/// An error from reading profiles from their source.
+#[derive(Debug, thiserror::Error)]
+enum FetchError {
+    /// The module's own message.
+    #[error("{0}")]
+    Module(String),
+    #[error("timed out after {FETCH_TIMEOUT:?}")]
+    Timeout,
+    #[error(transparent)]
+    File(#[from] std::io::Error),
+    #[error(transparent)]
+    Http(#[from] ClientError),
+    #[error(transparent)]
+    Utf8(#[from] std::string::FromUtf8Error),
+    #[error(transparent)]
+    Interrupted(#[from] FutureError),
+}
+
+async fn read(node: &Node, client: &Client, location: &Location) -> Result<String, FetchError> {
     match location {
         Location::File(path) => {
             let path = path.clone();
-            let read = node.run_blocking(move || stout::fs::read_text(path, FILE_BYTES_MAX as u64));
-            read.await.map_err(|error| error.to_string())?.map_err(|error| error.to_string())
+            Ok(node.run_blocking(move || stout::fs::read_text(path, FILE_BYTES_MAX as u64)).await??)
         }
-        Location::Module(module) => {
-            let response = module.get_profiles(Request::new(GetProfilesRequest {})).await;
-            response
-                .map(|response| response.into_inner().profiles)
-                .map_err(|status| status.message().to_owned())
-        }
+        Location::Module(module) => match module.get_profiles(Request::new(GetProfilesRequest {})).await {
+            Ok(response) => Ok(response.into_inner().profiles),
+            Err(status) => Err(FetchError::Module(status.message().to_owned())),
+        },
         Location::Url(url) => {
             let fetched = async {
-                let sent = client.request(Method::GET, url, HeaderMap::new(), Vec::new()).await;
-                let response = sent.map_err(|error| error.to_string())?;
+                let response = client.request(Method::GET, url, HeaderMap::new(), Vec::new()).await?;
                 // As in Mesos, the HTTP status is ignored and only the body matters.
-                let body = response.bytes(FILE_BYTES_MAX).await.map_err(|error| error.to_string())?;
-                String::from_utf8(body.to_vec()).map_err(|error| error.to_string())
+                Ok(String::from_utf8(response.bytes(FILE_BYTES_MAX).await?.to_vec())?)
             };
-            let in_time = tokio::time::timeout(FETCH_TIMEOUT, fetched).await;
-            in_time.unwrap_or_else(|_| Err(format!("timed out after {FETCH_TIMEOUT:?}")))
+            tokio::time::timeout(FETCH_TIMEOUT, fetched).await.unwrap_or(Err(FetchError::Timeout))
         }
     }
 }

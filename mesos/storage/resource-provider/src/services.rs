@@ -1,16 +1,18 @@
 //! Startup and supervision of a plugin's controller and node services.
 
+use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
 use libprocess::metrics::Counter;
-use libprocess::{Future, Node};
+use libprocess::{Future, FutureError, Node};
 use mesos_api::v1::csi_plugin_container_info::Service as ContainerService;
 use mesos_api::v1::{ContainerId, CsiPluginContainerInfo, CsiPluginInfo};
+use mesos_api_client::chain;
 use mesos_csi::{
-    Capabilities, ConnectError, Features, Host, Layout, MOUNT_TIMEOUT, Metrics, Plugin, PluginOptions,
-    Secrets, Service, Volumes, VolumesOptions, boot_id,
+    CallError, Capabilities, ConnectError, Features, Host, Layout, MOUNT_TIMEOUT, Metrics, Plugin,
+    PluginOptions, Secrets, Service, Volumes, VolumesError, VolumesOptions, boot_id,
 };
 use stout::Backoff;
 use tracing::warn;
@@ -35,6 +37,33 @@ const SECRETS_BYTES_MAX: u64 = 64 << 10;
 
 /// The variable that names the storage system, within which volume IDs are unique.
 pub(crate) const BACKEND_VARIABLE: &str = "MESOS_CSI_BACKEND";
+
+/// An error from starting a plugin or its volume manager.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum StartError {
+    #[error("the plugin has no node service")]
+    NoNodeService,
+    #[error("failed to prepare container {0}")]
+    Prepare(ContainerId, #[source] io::Error),
+    /// The message from [`Containers::launch`].
+    #[error("{0}")]
+    Launch(String),
+    #[error("failed to store the ID of a volume owner")]
+    OwnerId(#[source] io::Error),
+    #[error("{SECRETS_VARIABLE}")]
+    ReadSecrets(#[source] io::Error),
+    /// The parser's error is discarded, because it may quote a secret.
+    #[error("invalid {SECRETS_VARIABLE} file '{}': expected a JSON object of strings", .0.display())]
+    InvalidSecrets(PathBuf),
+    #[error(transparent)]
+    Connect(#[from] ConnectError),
+    #[error(transparent)]
+    Call(#[from] CallError),
+    #[error(transparent)]
+    Volumes(#[from] VolumesError),
+    #[error(transparent)]
+    Interrupted(#[from] FutureError),
+}
 
 /// A plugin and the place to run it.
 pub(crate) struct PluginSpec {
@@ -115,10 +144,8 @@ struct PluginHost<F> {
 
 impl<F: Fn(&str) -> Future<bool> + Send + Sync + 'static> Host for PluginHost<F> {
     fn secrets(&self) -> Future<Result<Secrets, String>> {
-        match self.secrets.clone() {
-            Some(file) => self.node.run_blocking(move || read_secrets(&file)),
-            None => Future::ready(Ok(Secrets::new())),
-        }
+        let Some(file) = self.secrets.clone() else { return Future::ready(Ok(Secrets::new())) };
+        self.node.run_blocking(move || read_secrets(&file).map_err(|error| chain(&error)))
     }
 
     fn is_in_use(&self, id: &str) -> Future<bool> {
@@ -140,7 +167,7 @@ impl<'a> Services<'a> {
         node: &'a Node,
         spec: &'a PluginSpec,
         start_max: Duration,
-    ) -> Result<Self, String> {
+    ) -> Result<Self, StartError> {
         let PluginSpec { plugin, layout, metrics_prefix: prefix, .. } = spec;
         let [controller, on_node] =
             [ContainerService::ControllerService, ContainerService::NodeService].map(|service| {
@@ -151,7 +178,7 @@ impl<'a> Services<'a> {
                     (spec.work_dir.join("csi/.endpoints"), vec![layout.mounts(), layout.stages()]);
                 Some(PluginContainer { id, info, directory, sockets, shared })
             });
-        let on_node = on_node.ok_or("the plugin has no node service")?;
+        let on_node = on_node.ok_or(StartError::NoNodeService)?;
         remove_others(node, spec, [&controller.as_ref().unwrap_or(&on_node).id, &on_node.id]).await;
 
         let terminations = node.metrics().counter(format!("{prefix}/csi_plugin/container_terminations")).ok();
@@ -168,12 +195,7 @@ impl<'a> Services<'a> {
                 // Otherwise the next attempt would reuse the hung container.
                 let _ = spec.containers.destroy(&container.id).await;
             }
-            plugin.map(|plugin| ConnectedService { container, endpoint, plugin }).map_err(
-                |error| match &error {
-                    ConnectError::Probe { source, .. } => format!("{error}: {source}"),
-                    _ => error.to_string(),
-                },
-            )
+            plugin.map(|plugin| ConnectedService { container, endpoint, plugin })
         };
         let controller = match controller {
             Some(controller) => {
@@ -208,8 +230,12 @@ impl<'a> Services<'a> {
         &self,
         features: Features,
         is_in_use: impl Fn(&str) -> Future<bool> + Send + Sync + 'static,
-    ) -> Result<Volumes, String> {
+    ) -> Result<Volumes, StartError> {
         let secrets = variable(&self.spec.plugin, SECRETS_VARIABLE).map(PathBuf::from);
+        let initial_secrets = match secrets.clone() {
+            Some(file) => self.node.run_blocking(move || read_secrets(&file)).await??,
+            None => Secrets::new(),
+        };
         let host = PluginHost { node: self.node.clone(), secrets, is_in_use };
         let options = VolumesOptions {
             // Without a controller service, the capabilities rule out all controller calls.
@@ -218,11 +244,9 @@ impl<'a> Services<'a> {
             capabilities: self.capabilities.clone(),
             layout: self.spec.layout.clone(),
             boot_id: boot_id(),
-            secrets: host.secrets().await.map_err(|error| error.to_string())??,
+            secrets: initial_secrets,
         };
-        Volumes::start_with(self.node, options, features, Arc::new(host))
-            .await
-            .map_err(|error| error.to_string())
+        Ok(Volumes::start_with(self.node, options, features, Arc::new(host)).await?)
     }
 
     /// Restarts containers that exit or hang. Completes if the plugin restarts with different capabilities.
@@ -266,8 +290,8 @@ impl<'a> Services<'a> {
             warn!(container = %id, ?wait, "CSI plugin container exited; restarting it");
             let _ = self.node.clock().sleep(wait).await;
             is_restarted = true;
-            if let Err(reason) = container.launch(containers, endpoint).await {
-                warn!(container = %id, reason, "failed to launch CSI plugin container");
+            if let Err(error) = container.launch(containers, endpoint).await {
+                warn!(container = %id, reason = chain(&error), "failed to launch CSI plugin container");
             }
         }
     }
@@ -283,25 +307,18 @@ impl<'a> Services<'a> {
 async fn query(
     controller: Option<&ConnectedService>,
     on_node: &ConnectedService,
-) -> Result<(Capabilities, Features), String> {
+) -> Result<(Capabilities, Features), CallError> {
     let (controller, on_node) = (controller.map(|controller| &controller.plugin), &on_node.plugin);
-    let queried = async {
-        let capabilities = match controller {
-            Some(controller) => Capabilities::of_controller(controller).await?,
-            None => Capabilities::without_controller(on_node),
-        };
-        Ok((capabilities.and_node(on_node).await?, Features::query(controller, on_node).await?))
+    let capabilities = match controller {
+        Some(controller) => Capabilities::of_controller(controller).await?,
+        None => Capabilities::without_controller(on_node),
     };
-    queried.await.map_err(|error: mesos_csi::CallError| error.to_string())
+    Ok((capabilities.and_node(on_node).await?, Features::query(controller, on_node).await?))
 }
 
-fn read_secrets(file: &Path) -> Result<Secrets, String> {
-    let text = stout::fs::read_text(file, SECRETS_BYTES_MAX)
-        .map_err(|error| format!("{SECRETS_VARIABLE}: {error}"))?;
-    // Discard the parser's error, which may quote a secret.
-    serde_json::from_str(&text).map_err(|_| {
-        format!("invalid {SECRETS_VARIABLE} file '{}': expected a JSON object of strings", file.display())
-    })
+fn read_secrets(file: &Path) -> Result<Secrets, StartError> {
+    let text = stout::fs::read_text(file, SECRETS_BYTES_MAX).map_err(StartError::ReadSecrets)?;
+    serde_json::from_str(&text).map_err(|_| StartError::InvalidSecrets(file.to_owned()))
 }
 
 /// Removes the containers left by an earlier configuration of this provider. Containers of other providers

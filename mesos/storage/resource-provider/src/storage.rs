@@ -18,9 +18,10 @@ use std::time::Duration;
 
 pub use config::check;
 use jobs::Jobs;
-use libprocess::{Future, Node, Promise};
+use libprocess::{Future, FutureError, Node, Promise};
 use mesos_api::ext::v1::{self as ext, StorageCall, StorageError, StorageResponse};
 use mesos_api::v1::{ResourceProviderId, ResourceProviderInfo};
+use mesos_api_client::chain;
 use mesos_csi::{Layout, Volumes};
 use mesos_storage::conversion::profiles_of;
 use mesos_storage::disks::Owner;
@@ -33,8 +34,9 @@ use tokio::sync::watch;
 use tracing::{info, warn};
 
 use crate::driver::{self, Config};
+use crate::files::ReadError;
 use crate::host::{Claimant, storage_error};
-use crate::services::{PluginSpec, START_BACKOFF, Services};
+use crate::services::{PluginSpec, START_BACKOFF, Services, StartError};
 use crate::{Containers, DiskProfiles, Driver, StorageHost};
 
 /// The type of this provider.
@@ -199,6 +201,26 @@ struct Supervisor {
     current: watch::Sender<Current>,
 }
 
+/// The reason that a provider cannot continue.
+#[derive(Debug, thiserror::Error)]
+enum RunError {
+    /// The message from [`check`].
+    #[error("{0}")]
+    Invalid(String),
+    #[error("the provider has no plugin")]
+    NoPlugin,
+    #[error("the provider stopped unexpectedly")]
+    Stopped,
+    #[error(transparent)]
+    Start(#[from] StartError),
+    #[error(transparent)]
+    Recover(#[from] ReadError),
+    #[error(transparent)]
+    Forget(#[from] std::io::Error),
+    #[error(transparent)]
+    Interrupted(#[from] FutureError),
+}
+
 /// A guard that stops the driver and the volume manager when the provider stops.
 struct Running<'a> {
     volumes: Volumes,
@@ -223,7 +245,7 @@ impl Supervisor {
                     info!(%name, reason, "restarting storage provider");
                     continue;
                 }
-                Err(reason) => reason,
+                Err(error) => chain(&error),
             };
             let wait = backoff.advance();
             warn!(%name, reason, ?wait, "storage provider failed; retrying");
@@ -232,12 +254,12 @@ impl Supervisor {
         }
     }
 
-    fn plugin_spec(&self) -> Result<PluginSpec, String> {
+    fn plugin_spec(&self) -> Result<PluginSpec, RunError> {
         let StorageOptions { info, work_dir, containers, patience, .. } = &self.options;
-        check(info)?;
+        check(info).map_err(RunError::Invalid)?;
         Ok(PluginSpec {
             plugin: info.storage.as_ref().map(|storage| storage.plugin.clone()).unwrap_or_default(),
-            layout: layout(work_dir, info).ok_or("the provider has no plugin")?,
+            layout: layout(work_dir, info).ok_or(RunError::NoPlugin)?,
             work_dir: work_dir.clone(),
             containers: Arc::clone(containers),
             container_prefix: container_id_prefix(info),
@@ -248,7 +270,7 @@ impl Supervisor {
 
     /// Starts the plugin and runs the provider. Returns the reason for an immediate restart, or an error if the
     /// provider cannot continue.
-    async fn run(&self, start_max: Duration) -> Result<&'static str, String> {
+    async fn run(&self, start_max: Duration) -> Result<&'static str, RunError> {
         let Self { node, options: options @ StorageOptions { info, .. }, host, .. } = self;
         let spec = self.plugin_spec()?;
         let services = Box::pin(Services::start(node, &spec, start_max)).await?;
@@ -257,7 +279,7 @@ impl Supervisor {
         let directory = StateDirectory::new(state_root(&options.meta, info), &own);
         let (id, stored) = {
             let directory = directory.clone();
-            node.run_blocking(move || directory.read()).await.map_err(|error| error.to_string())??
+            node.run_blocking(move || directory.read()).await??
         };
         let mut profiles = options.profiles.clone();
         self.wait_for_profiles(&mut profiles, profiles_of(stored.total())).await;
@@ -270,8 +292,9 @@ impl Supervisor {
 
         let owner =
             Owner { id: id.clone().unwrap_or_default(), reservations: info.default_reservations.clone() };
-        let (settings, seed) =
-            (config::settings(&info.storage.clone().unwrap_or_default())?, uuid::Uuid::new_v4().as_u128());
+        let settings =
+            config::settings(&info.storage.clone().unwrap_or_default()).map_err(RunError::Invalid)?;
+        let seed = uuid::Uuid::new_v4().as_u128();
         let model = Model::new(owner, settings, stored, self.own_profiles(&profiles), seed);
         let jobs = Jobs::new(volumes.clone(), options.work_dir.clone(), host.clone());
         jobs.register(model.total(), &profiles.known());
@@ -289,13 +312,10 @@ impl Supervisor {
             () = running.driver.ended() => {}
         }
         if is_id_rejected.load(Ordering::SeqCst) {
-            let forgotten =
-                node.run_blocking(move || directory.forget()).await.map_err(|error| error.to_string())?;
-            return forgotten
-                .map(|()| "the provider was marked gone and needs a new ID")
-                .map_err(|error| error.to_string());
+            node.run_blocking(move || directory.forget()).await??;
+            return Ok("the provider was marked gone and needs a new ID");
         }
-        Err("the provider stopped unexpectedly".to_owned())
+        Err(RunError::Stopped)
     }
 
     /// Waits briefly for profiles. One that stays missing affects only the disks that use it.

@@ -7,7 +7,7 @@ use mesos_api::ext::v1::StorageProviderExtension;
 use mesos_api::resource_provider::ResourceProviderState;
 use mesos_api::v1::{Operation, OperationState, Resource, ResourceProviderId, Uuid, offer};
 use mesos_resources::format::{self, HasResources};
-use mesos_resources::{Resources, consumed};
+use mesos_resources::{ResourceError, Resources, consumed};
 
 use super::operations::Operations;
 use super::work::disks_of;
@@ -41,10 +41,10 @@ impl Stored {
     pub fn replay(
         records: impl IntoIterator<Item = ResourceProviderState>,
         extension: StorageProviderExtension,
-    ) -> Result<Self, String> {
+    ) -> Result<Self, ResourceError> {
         let mut records = records.into_iter();
         let first = records.next().unwrap_or_default();
-        let total = Resources::from_protos(first.resources).map_err(|error| error.to_string())?;
+        let total = Resources::from_protos(first.resources)?;
         let mut stored = Self { total, operations: Operations::default(), extension };
         first.operations.into_iter().for_each(|operation| stored.operations.put(operation, true));
         for operation in records.flat_map(|record| record.operations) {
@@ -120,13 +120,13 @@ pub(super) fn after(
     total: &Resources,
     operation: &offer::Operation,
     made: Option<&Resource>,
-) -> Result<Resources, String> {
+) -> Result<Resources, ResourceError> {
     if let Some(source) = consumed(operation) {
         return replace(total, source, made);
     }
     let mut operation = operation.clone();
     format::unallocate_all(&mut operation);
-    total.apply(&operation).map_err(|error| error.to_string())
+    total.apply(&operation)
 }
 
 /// Returns the tombstone for an operation whose terminal status was acknowledged. It contains only the UUID.

@@ -12,7 +12,7 @@ use mesos_api::v1::resource::disk_info::source::Type as SourceType;
 use mesos_api::v1::resource::{ReservationInfo, reservation_info};
 use mesos_api::v1::value::Scalar as ScalarProto;
 use mesos_api::v1::{self, Label, Labels, Uuid, Volume, volume};
-use mesos_resources::{Resource, Resources, Scalar};
+use mesos_resources::{Resource, ResourceError, Resources, Scalar};
 use stout::Bytes;
 
 use super::RequestError::{self, Conflict, Failed, Invalid, NotFound, Unavailable};
@@ -202,7 +202,7 @@ impl Model {
         mut disk: v1::Resource,
         create: &CreateVolume,
         principal: Option<String>,
-    ) -> Result<Resource, String> {
+    ) -> Result<Resource, ResourceError> {
         let info = disk.disk.get_or_insert_default();
         let is_block = info.source.as_ref().is_some_and(|source| source.r#type() == SourceType::Block);
         if !is_block {
@@ -219,7 +219,7 @@ impl Model {
                 labels: is_block.then(|| Labels { labels: vec![label] }),
             });
         }
-        Resource::from_proto(disk).map_err(|error| error.to_string())
+        Resource::from_proto(disk)
     }
 
     pub(super) fn job_for_request(&self, uuid: &Uuid) -> Result<Job, String> {
@@ -268,7 +268,9 @@ impl Model {
         let Some(request) = requests.extract_if(.., |request| request.uuid == *uuid).next() else { return };
         self.needs_state_update |= !request.held.is_empty();
         self.outbox.request_snapshot();
-        let response = outcome.and_then(|(output, made)| self.apply_request(request, output, made));
+        let response = outcome.and_then(|(output, made)| {
+            self.apply_request(request, output, made).map_err(|error| error.to_string())
+        });
         self.outbox.push(Effect::Respond(uuid.clone(), response.map(Box::new).map_err(Failed)));
     }
 
@@ -277,8 +279,8 @@ impl Model {
         Request { call, held, principal, .. }: Request,
         output: JobOutput,
         made: Option<v1::Resource>,
-    ) -> Result<StorageResponse, String> {
-        let parse = |disk: v1::Resource| Resource::from_proto(disk).map_err(|error| error.to_string());
+    ) -> Result<StorageResponse, ResourceError> {
+        let parse = Resource::from_proto;
         let mut response = StorageResponse::default();
         let mut result = None;
         if let Some((create, made)) = call.create_volume.zip(made) {
@@ -299,7 +301,7 @@ impl Model {
         } else if let Some(destroy) = call.destroy_snapshot {
             self.stored.extension.snapshots.retain(|snapshot| snapshot.name != destroy.name);
         }
-        self.stored.total -= Resources::from_protos(held).map_err(|error| error.to_string())?;
+        self.stored.total -= Resources::from_protos(held)?;
         self.stored.total.extend(result);
         Ok(response)
     }
@@ -313,13 +315,6 @@ fn megabytes_at_least(wanted: u64) -> Scalar {
 
 /// Validates a name, which becomes a persistence ID and a directory in sandboxes.
 fn check_name<'a>(field: &str, name: &'a str) -> Result<&'a str, RequestError> {
-    let is_valid = name.len() <= NAME_BYTES_MAX
-        && name.starts_with(|first: char| first.is_ascii_alphanumeric())
-        && name.chars().all(|letter| letter.is_ascii_alphanumeric() || "._-".contains(letter));
-    is_valid.then_some(name).ok_or_else(|| {
-        Invalid(format!(
-            "'{field}' must be 1 to {NAME_BYTES_MAX} letters, digits, periods, hyphens or underscores, starting \
-             with a letter or digit"
-        ))
-    })
+    crate::disks::check_name(field, name, NAME_BYTES_MAX).map_err(Invalid)?;
+    Ok(name)
 }

@@ -179,7 +179,10 @@ impl Model {
         let plan = plan(operation, &self.profiles)?;
         let taken = self.stored.held() + &self.converting;
         let is_there = match plan {
-            Plan::MetadataOnly => after(&self.stored.total, operation, None)?.contains(&taken),
+            Plan::MetadataOnly => {
+                let total = after(&self.stored.total, operation, None).map_err(|error| error.to_string())?;
+                total.contains(&taken)
+            }
             _ => {
                 let disk = converted_by(operation);
                 !disk.is_empty() && self.stored.total.contains(&(disk + &taken))
@@ -260,7 +263,11 @@ impl Model {
         operation: &Operation,
         converted: Result<Option<v1::Resource>, String>,
     ) {
-        match converted.and_then(|made| Ok((after(&self.stored.total, operation, made.as_ref())?, made))) {
+        let apply = |made: Option<v1::Resource>| {
+            let total = after(&self.stored.total, operation, made.as_ref());
+            Ok((total.map_err(|error| error.to_string())?, made))
+        };
+        match converted.and_then(apply) {
             Ok((total, made)) => {
                 self.stored.total = total;
                 self.end(uuid, Outcome::Finished(made.into_iter().collect()));

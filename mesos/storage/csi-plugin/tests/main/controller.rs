@@ -367,7 +367,7 @@ async fn root_is_served_by_one_plugin_at_a_time() {
     let world = World::new().await;
     let options = mesos_csi_plugin::Options::new(world.path("volumes"), "second");
     let second = mesos_csi_plugin::LocalPlugin::start(&world.node, options, &world.path("second.sock")).await;
-    let error = second.unwrap_err().to_string();
-    assert!(error.contains("in use by another plugin"), "{error}");
+    let error = second.unwrap_err();
+    assert!(stout::error::root_cause(&error).to_string().contains("in use by another plugin"), "{error:?}");
     world.end().await;
 }

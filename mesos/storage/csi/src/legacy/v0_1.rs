@@ -4,7 +4,12 @@
 use libprocess::Future;
 use mesos_api::csi::{v0_1, v1};
 
-use super::v0_2::{check_supported, confirmed};
+use super::v0_2::{check_supported, confirmed, unsupported};
+// CSI 0.2 lacks these calls too.
+pub(crate) use super::v0_2::{
+    controller_expand_volume, create_snapshot, delete_snapshot, list_snapshots, node_expand_volume,
+    node_get_volume_stats,
+};
 use super::{transcode, transcode_all};
 use crate::wire::{ResponseFuture, Service, Wire};
 
@@ -16,24 +21,9 @@ pub(crate) fn is_supported(response: &v0_1::GetSupportedVersionsResponse) -> boo
     response.supported_versions.iter().any(|version| (version.major, version.minor) == (0, 1))
 }
 
-/// Defines the calls that were added after this version.
-macro_rules! unsupported {
-    ($($method:ident($request:ident) -> $response:ident;)*) => {
-        $(pub(crate) fn $method(wire: &Wire, _: v1::$request) -> ResponseFuture<v1::$response> {
-            wire.unsupported(stringify!($method))
-        })*
-    };
-}
-
 unsupported! {
-    create_snapshot(CreateSnapshotRequest) -> CreateSnapshotResponse;
-    delete_snapshot(DeleteSnapshotRequest) -> DeleteSnapshotResponse;
-    list_snapshots(ListSnapshotsRequest) -> ListSnapshotsResponse;
-    controller_expand_volume(ControllerExpandVolumeRequest) -> ControllerExpandVolumeResponse;
     node_stage_volume(NodeStageVolumeRequest) -> NodeStageVolumeResponse;
     node_unstage_volume(NodeUnstageVolumeRequest) -> NodeUnstageVolumeResponse;
-    node_get_volume_stats(NodeGetVolumeStatsRequest) -> NodeGetVolumeStatsResponse;
-    node_expand_volume(NodeExpandVolumeRequest) -> NodeExpandVolumeResponse;
 }
 
 pub(crate) fn get_plugin_info(
@@ -55,7 +45,7 @@ pub(crate) fn get_plugin_capabilities(
 }
 
 pub(crate) fn probe(wire: &Wire, _: v1::ProbeRequest) -> ResponseFuture<v1::ProbeResponse> {
-    match wire.service() {
+    match wire.service {
         Service::Controller => {
             wire.unary("/csi.Controller/ControllerProbe", v0_1::ControllerProbeRequest { version: VERSION })
         }

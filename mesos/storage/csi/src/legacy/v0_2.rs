@@ -27,6 +27,7 @@ macro_rules! unsupported {
         })*
     };
 }
+pub(super) use unsupported;
 
 same! {
     get_plugin_info(GetPluginInfoRequest) -> GetPluginInfoResponse at "/csi.v0.Identity/GetPluginInfo";

@@ -17,6 +17,27 @@ const NAME_BYTES_MAX: usize = 255;
 /// The suffix of a directory whose name is only the beginning of an encoded ID. No encoded ID contains it.
 const CONTINUED: char = '+';
 
+/// An error from working with the records and mount points of volumes.
+#[derive(Debug, thiserror::Error)]
+pub(super) enum DiskError {
+    #[error("failed to {action} '{}'", path.display())]
+    Io { action: &'static str, path: PathBuf, source: io::Error },
+    #[error("failed to write the state of volume '{id}' to '{}'", path.display())]
+    WriteState { id: String, path: PathBuf, source: io::Error },
+    #[error("failed to remove the state of volume '{id}'")]
+    RemoveState { id: String, source: io::Error },
+    #[error("{}", path.display())]
+    InvalidState { path: PathBuf, source: Box<dyn std::error::Error + Send + Sync> },
+    #[error("failed to remove mount point '{}' left by the plugin", path.display())]
+    RemoveMountPoint { path: PathBuf, source: io::Error },
+    #[error("failed to move '{}' aside", path.display())]
+    MoveAside { path: PathBuf, source: io::Error },
+    #[error("the plugin reports that the volume is published, but {problem}")]
+    NotMounted { problem: String },
+    #[error(transparent)]
+    Wipe(io::Error),
+}
+
 /// The paths of a plugin's volume records and mount points, under `csi/TYPE/NAME` in the agent's work
 /// directory.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -96,40 +117,34 @@ impl Layout {
         self.root.join("lost+found").join(Self::directory_of(id))
     }
 
-    pub(super) fn write(&self, id: &str, record: &VolumeState) -> Result<(), String> {
+    pub(super) fn write(&self, id: &str, record: &VolumeState) -> Result<(), DiskError> {
         let path = self.record(id);
         let bytes = mesos_api::protobuf::encode(record);
-        let written = match path.parent() {
-            Some(directory) => stout::fs::create_dir_durable(directory),
-            None => Ok(()),
-        };
-        written.and_then(|()| stout::fs::write_atomic(&path, &bytes)).map_err(|error| {
-            format!("failed to write the state of volume '{id}' to '{}': {error}", path.display())
-        })
+        stout::fs::create_dir_durable(path.parent().unwrap_or(&path))
+            .and_then(|()| stout::fs::write_atomic(&path, &bytes))
+            .map_err(|source| DiskError::WriteState { id: id.to_owned(), path, source })
     }
 
-    pub(super) fn forget(&self, id: &str) -> Result<(), String> {
+    pub(super) fn forget(&self, id: &str) -> Result<(), DiskError> {
         let path = self.record(id);
         let directory = path.parent().unwrap_or(&path);
         stout::fs::remove_dir(directory)
-            .map_err(|error| format!("failed to remove the state of volume '{id}': {error}"))
+            .map_err(|source| DiskError::RemoveState { id: id.to_owned(), source })
     }
 
     /// Reads all volume records. A directory without a record was left by a crash before the first step, and
     /// is skipped.
-    pub(super) fn read(&self, boot_id: &str) -> Result<Vec<(String, Volume)>, String> {
+    pub(super) fn read(&self, boot_id: &str) -> Result<Vec<(String, Volume)>, DiskError> {
         let directory = self.root.join("volumes");
-        let to_error = |error: io::Error| format!("failed to read '{}': {error}", directory.display());
+        let to_error = |source| DiskError::Io { action: "read", path: directory.clone(), source };
         let mut volumes = Vec::new();
         for name in encoded_ids(&directory).map_err(to_error)? {
             let Ok(id) = percent_decode_str(&name).decode_utf8().map(|id| id.into_owned()) else { continue };
             let path = self.record(&id);
             let Some(bytes) = stout::fs::read_if_exists(&path).map_err(to_error)? else { continue };
-            let record: Result<VolumeState, _> = mesos_api::protobuf::decode(&bytes);
-            let volume = record
-                .map_err(|error| error.to_string())
-                .and_then(|record| Volume::recover(record, boot_id).map_err(|error| error.to_string()));
-            let volume = volume.map_err(|error| format!("{}: {error}", path.display()))?;
+            let invalid = |source| DiskError::InvalidState { path: path.clone(), source };
+            let record = mesos_api::protobuf::decode(&bytes).map_err(|error| invalid(error.into()))?;
+            let volume = Volume::recover(record, boot_id).map_err(|error| invalid(error.into()))?;
             volumes.push((id, volume));
         }
         Ok(volumes)
@@ -161,15 +176,19 @@ fn encode(id: &str) -> String {
     if encoded.bytes().all(|byte| byte == b'.') { encoded.replace('.', "%2E") } else { encoded }
 }
 
-pub(super) fn create_directory(path: &Path) -> Result<(), String> {
-    fs::create_dir_all(path).map_err(|error| format!("failed to create '{}': {error}", path.display()))
+pub(super) fn create_directory(path: &Path) -> Result<(), DiskError> {
+    fs::create_dir_all(path).map_err(|source| DiskError::Io {
+        action: "create",
+        path: path.to_owned(),
+        source,
+    })
 }
 
 /// Removes a leftover mount point. A directory that is not empty is left in place and reported as an error.
-pub(super) fn remove_empty(path: &Path) -> Result<(), String> {
+pub(super) fn remove_empty(path: &Path) -> Result<(), DiskError> {
     match fs::remove_dir(path) {
-        Err(error) if !matches!(error.kind(), ErrorKind::NotFound | ErrorKind::NotADirectory) => {
-            Err(format!("failed to remove mount point '{}' left by the plugin: {error}", path.display()))
+        Err(source) if !matches!(source.kind(), ErrorKind::NotFound | ErrorKind::NotADirectory) => {
+            Err(DiskError::RemoveMountPoint { path: path.to_owned(), source })
         }
         _ => Ok(()),
     }
@@ -200,7 +219,7 @@ mod tests {
         let (layout, id) = (Layout::new(directory.path()), "/".repeat(256));
         let volume = Volume::created(Default::default(), Default::default(), Default::default());
         layout.write(&id, volume.record()).unwrap();
-        assert_eq!(layout.read("boot"), Ok(vec![(id, volume)]));
+        assert_eq!(layout.read("boot").unwrap(), [(id, volume)]);
         assert_eq!(Layout::directory_of(&"a".repeat(255)).components().count(), 1);
     }
 
@@ -208,15 +227,15 @@ mod tests {
     fn records_can_be_read_back_and_removed() {
         let directory = tempfile::tempdir().unwrap();
         let layout = Layout::new(directory.path());
-        assert_eq!(layout.read("boot"), Ok(Vec::new()));
+        assert_eq!(layout.read("boot").unwrap(), []);
         let volume = Volume::created(Default::default(), Default::default(), Default::default());
         layout.write("a/b", volume.record()).unwrap();
-        assert_eq!(layout.read("boot"), Ok(vec![("a/b".to_owned(), volume)]));
+        assert_eq!(layout.read("boot").unwrap(), [("a/b".to_owned(), volume)]);
         layout.write("bad", &VolumeState::default()).unwrap();
-        let error = layout.read("boot").unwrap_err();
+        let error = mesos_api_client::chain(&layout.read("boot").unwrap_err());
         assert!(error.contains("bad/volume.state") && error.contains("unknown state"), "{error}");
         layout.forget("bad").unwrap();
         layout.forget("a/b").unwrap();
-        assert_eq!(layout.read("boot"), Ok(Vec::new()));
+        assert_eq!(layout.read("boot").unwrap(), []);
     }
 }

@@ -11,7 +11,7 @@ use std::path::{Path, PathBuf};
 
 use tracing::warn;
 
-use super::Layout;
+use super::{DiskError, Layout};
 use crate::os::{Found, detach_disconnected, inspect};
 
 /// The result of checking a volume whose record says that it is published.
@@ -73,10 +73,10 @@ impl Mounts {
     }
 
     /// Checks a volume that the plugin has just published, and records its mounts.
-    pub(super) fn verify(&self) -> Result<(), String> {
+    pub(super) fn verify(&self) -> Result<(), DiskError> {
         let recorded = self.recorded();
         if let Some(problem) = self.problem(recorded.as_deref().unwrap_or_default()) {
-            return Err(format!("the plugin reports that the volume is published, but {problem}"));
+            return Err(DiskError::NotMounted { problem });
         }
         let mounted = self.paths().into_iter().filter(|(_, path)| inspect(path) == Found::Mounted);
         let now: String = mounted.flat_map(|(name, _)| [name, "\n"]).collect();
@@ -90,12 +90,12 @@ impl Mounts {
             );
         }
         let written = stout::fs::write_atomic(&self.record, now.as_bytes());
-        written.map_err(|error| format!("failed to write '{}': {error}", self.record.display()))
+        written.map_err(|source| DiskError::Io { action: "write", path: self.record.clone(), source })
     }
 
     /// Prepares lost mounts for unpublishing, which many plugins cannot do otherwise. A mount whose FUSE daemon
     /// has exited is detached, and files that were written in place of a mount are moved aside.
-    pub(super) fn clear_remains(&self) -> Result<(), String> {
+    pub(super) fn clear_remains(&self) -> Result<(), DiskError> {
         let recorded = self.recorded().unwrap_or_default();
         for (name, path) in self.paths() {
             detach_disconnected(path);
@@ -105,8 +105,7 @@ impl Mounts {
                 && !is_empty_directory(path)
             {
                 let moved = self.move_aside(path);
-                let to =
-                    moved.map_err(|error| format!("failed to move '{}' aside: {error}", path.display()))?;
+                let to = moved.map_err(|source| DiskError::MoveAside { path: path.to_owned(), source })?;
                 warn!(from = %path.display(), to = %to.display(), "moved files that were written while a volume was not mounted");
             }
         }

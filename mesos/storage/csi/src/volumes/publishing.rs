@@ -15,7 +15,7 @@ use mesos_storage::volume::{Action, Goal, Steps, Volume};
 use tracing::{info, warn};
 
 use super::mounts::{Health, Mounts};
-use super::{Secrets, Volumes, VolumesError, ignore_not_found, layout, text};
+use super::{DiskError, Secrets, Volumes, VolumesError, ignore_not_found, layout, text};
 use crate::wire::Version;
 
 /// How long to wait for an attached volume to become idle if the node is at its limit, and how often to look.
@@ -85,7 +85,7 @@ impl Volumes {
         }
         let path = directory.map_or_else(|| self.target(id), |directory| self.target(id).join(directory));
         self.with_mounts(id, move |mounts| {
-            stout::fs::empty_dir(path).map_err(|error| error.to_string())?;
+            stout::fs::empty_dir(path).map_err(DiskError::Wipe)?;
             // If the mount vanished meanwhile, the wrong directory was emptied.
             mounts.verify()
         })
@@ -234,7 +234,7 @@ impl Volumes {
     async fn with_mounts<T: Send + 'static>(
         &self,
         id: &str,
-        work: impl FnOnce(Mounts) -> Result<T, String> + Send + 'static,
+        work: impl FnOnce(Mounts) -> Result<T, DiskError> + Send + 'static,
     ) -> Result<T, VolumesError> {
         let mounts = Mounts::new(&self.options.layout, id);
         self.on_disk(move || work(mounts)).await

@@ -1,13 +1,16 @@
 //! The files in `--csi_plugin_config_dir`.
 
-use std::fs;
+use std::error::Error;
 use std::path::{Path, PathBuf};
 
 use mesos_api::ext::v1::CsiPluginConfig;
 use mesos_api::ext::v1::csi_plugin_config::Endpoint;
 use mesos_api::v1::environment::Variable;
 use mesos_api::v1::{CommandInfo, CsiPluginContainerInfo, CsiPluginInfo, Environment};
+use mesos_storage::disks::check_name;
 
+use super::LoadError;
+use crate::files;
 use crate::services::check_containers;
 
 /// The size limit for a configuration file.
@@ -20,32 +23,27 @@ const FIELDS: [&str; 6] =
     ["type", "name", "containers", "endpoints", "target_path_root", "target_path_exists"];
 
 /// Reads all files that are not hidden. Returns the valid configurations and the problems with the others.
-pub(super) fn read_all(directory: &Path) -> Result<(Vec<CsiPluginConfig>, Vec<String>), String> {
-    let entries =
-        fs::read_dir(directory).and_then(|entries| entries.map(|entry| Ok(entry?.path())).collect());
-    let mut paths: Vec<PathBuf> =
-        entries.map_err(|error| format!("failed to read '{}': {error}", directory.display()))?;
+pub(super) fn read_all(directory: &Path) -> Result<(Vec<CsiPluginConfig>, Vec<LoadError>), LoadError> {
+    let mut paths = files::list(directory)?;
     paths.retain(|path| {
         path.is_file() && path.file_name().is_some_and(|it| !it.as_encoded_bytes().starts_with(b"."))
     });
-    paths.sort();
-    let (mut configs, mut problems) = (Vec::<CsiPluginConfig>::new(), Vec::new());
+    let (mut configs, mut problems) = (Vec::new(), Vec::new());
     for path in paths {
-        let text = stout::fs::read_text(&path, FILE_BYTES_MAX).map_err(|error| error.to_string());
-        let config = text.and_then(|text| parse(&text)).and_then(|config| {
-            match configs.iter().any(|other| other.r#type == config.r#type) {
-                true => Err(format!("another file also has the 'type' '{}'", config.r#type)),
-                false => Ok(config),
-            }
-        });
-        match config {
+        match read(&path, &configs) {
             Ok(config) => configs.push(config),
-            Err(problem) => {
-                problems.push(format!("invalid CSI plugin configuration '{}': {problem}", path.display()))
-            }
+            Err(source) => problems.push(LoadError::Invalid { path, source }),
         }
     }
     Ok((configs, problems))
+}
+
+fn read(path: &Path, others: &[CsiPluginConfig]) -> Result<CsiPluginConfig, Box<dyn Error + Send + Sync>> {
+    let config = parse(&stout::fs::read_text(path, FILE_BYTES_MAX)?)?;
+    if others.iter().any(|other| other.r#type == config.r#type) {
+        return Err(format!("another file also has the 'type' '{}'", config.r#type).into());
+    }
+    Ok(config)
 }
 
 fn parse(text: &str) -> Result<CsiPluginConfig, String> {
@@ -54,14 +52,8 @@ fn parse(text: &str) -> Result<CsiPluginConfig, String> {
     if let Some(unknown) = fields.keys().find(|field| !FIELDS.contains(&field.as_str())) {
         return Err(format!("unknown field '{unknown}': expected one of {}", FIELDS.join(", ")));
     }
-    for (field, value) in [("type", config.r#type.as_str()), ("name", config.name())] {
-        if !is_name(value) {
-            return Err(format!(
-                "'{field}' must be 1 to {NAME_BYTES_MAX} letters, digits, periods, hyphens or underscores, starting \
-                 with a letter or digit"
-            ));
-        }
-    }
+    check_name("type", &config.r#type, NAME_BYTES_MAX)?;
+    check_name("name", config.name(), NAME_BYTES_MAX)?;
     if config.containers.is_empty() == config.endpoints.is_empty() {
         return Err("exactly one of 'containers' and 'endpoints' is required".to_owned());
     }
@@ -78,15 +70,9 @@ fn parse(text: &str) -> Result<CsiPluginConfig, String> {
     Ok(config)
 }
 
-fn is_name(text: &str) -> bool {
-    text.len() <= NAME_BYTES_MAX
-        && text.starts_with(|first: char| first.is_ascii_alphanumeric())
-        && text.chars().all(|letter| letter.is_ascii_alphanumeric() || "._-".contains(letter))
-}
-
 /// Returns the state directory of the plugin with this type, unless no plugin can have that type.
 pub(super) fn root(work_dir: &Path, kind: &str) -> Option<PathBuf> {
-    is_name(kind).then(|| work_dir.join("csi/.external").join(kind))
+    check_name("type", kind, NAME_BYTES_MAX).is_ok().then(|| work_dir.join("csi/.external").join(kind))
 }
 
 fn socket_url(endpoint: &Endpoint) -> String {
@@ -118,6 +104,8 @@ pub(super) fn plugin_info(config: &CsiPluginConfig) -> CsiPluginInfo {
 
 #[cfg(test)]
 mod tests {
+    use std::fs;
+
     use super::*;
 
     const GOOD: &str = r#"{"type":"nfs.csi.k8s.io","endpoints":[{"csi_service":"NODE_SERVICE","endpoint":"/run/csi.sock"}]}"#;
@@ -150,6 +138,7 @@ mod tests {
         }
         let (configs, problems) = read_all(directory.path()).unwrap();
         assert_eq!((configs.len(), problems.len()), (1, 2));
+        let problems: Vec<_> = problems.iter().map(ToString::to_string).collect();
         assert!(problems[0].contains("b.json") && problems[1].contains("c.json"), "{problems:?}");
     }
 }

@@ -8,23 +8,25 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, PoisonError, Weak};
 use std::time::Duration;
 
-use libprocess::Node;
 use libprocess::sync::{Mutex, MutexGuard};
+use libprocess::{FutureError, Node};
 use mesos_api::ext::v1::external_volumes::Volume;
 use mesos_api::ext::v1::storage_volume::User;
 use mesos_api::ext::v1::volume_claim::Access;
 use mesos_api::ext::v1::{
     CsiPluginConfig, ExternalVolumes, StorageError, StorageProvider, StorageVolume, VolumeClaim,
 };
-use mesos_csi::{Layout, Volumes};
+use mesos_api_client::chain;
+use mesos_csi::{Layout, Volumes, VolumesError};
 use stout::Backoff;
 use tokio::sync::watch;
 use tracing::{info, warn};
 
 use super::request::Request;
-use super::{ExternalOptions, Lifecycle, config};
+use super::{ExternalOptions, Lifecycle, LoadError, config};
+use crate::files::read_json;
 use crate::host::{Claimant, NO_CLAIMS, storage_error};
-use crate::services::{PROBE_TIMEOUT, PluginSpec, START_BACKOFF, Services};
+use crate::services::{PROBE_TIMEOUT, PluginSpec, START_BACKOFF, Services, StartError};
 
 /// The checkpoint of a plugin's volumes. It is JSON so that an operator can read it.
 const CHECKPOINT: &str = "volumes.json";
@@ -36,6 +38,27 @@ const POLL: Backoff = Backoff::new(Duration::from_millis(100), Duration::from_se
 
 /// The delays between attempts to unpublish a volume.
 const CLEANUP_BACKOFF: Backoff = Backoff::new(Duration::from_secs(1), Duration::from_mins(1));
+
+/// An error from publishing or releasing a volume.
+#[derive(Debug, thiserror::Error)]
+pub(super) enum VolumeError {
+    /// Holds the message of the plugin's last error.
+    #[error("the plugin is not running: {0}")]
+    NotRunning(String),
+    /// Another user has the volume, as the master or [`Request::check_sharing`] reports. A retry may succeed.
+    #[error("it is {0}")]
+    Conflict(String),
+    #[error("the container has terminated")]
+    Canceled,
+    #[error("the master did not respond to the agent's claim")]
+    ClaimTimeout,
+    #[error("failed to checkpoint")]
+    Checkpoint(#[source] std::io::Error),
+    #[error(transparent)]
+    Volumes(#[from] VolumesError),
+    #[error(transparent)]
+    Interrupted(#[from] FutureError),
+}
 
 pub(super) struct ExternalPlugin {
     node: Node,
@@ -80,15 +103,17 @@ impl ExternalPlugin {
         work_dir: &Path,
         config: CsiPluginConfig,
         lifecycle: watch::Receiver<Lifecycle>,
-    ) -> Result<Arc<Self>, String> {
-        let mut layout = Layout::new(config::root(work_dir, &config.r#type).ok_or("'type' is invalid")?);
+    ) -> Result<Arc<Self>, LoadError> {
+        let mut layout = Layout::new(config::root(work_dir, &config.r#type).ok_or(LoadError::InvalidType)?);
         if let Some(root) = &config.target_path_root {
             layout =
                 layout.with_mounts(Path::new(root).join(&config.r#type).join(config.name()).join("mounts"));
         }
         let path = layout.root().join(CHECKPOINT);
         let stored =
-            node.run_blocking(move || read_checkpoint(&path)).await.map_err(|error| error.to_string())??;
+            node.run_blocking(move || read_json::<ExternalVolumes>(&path)).await??.unwrap_or_default();
+        let stored: BTreeMap<_, _> =
+            stored.volumes.into_iter().map(|it| (it.claim.volume_id.clone(), it)).collect();
         let unused: Vec<_> = stored
             .values()
             .filter(|it| it.containers.is_empty())
@@ -135,8 +160,8 @@ impl ExternalPlugin {
         };
         let mut backoff = START_BACKOFF;
         loop {
-            if let Err(reason) = Box::pin(self.run(&spec, &options, backoff.current())).await {
-                self.report(format!("failed to start the plugin: {reason}"));
+            if let Err(error) = Box::pin(self.run(&spec, &options, backoff.current())).await {
+                self.report(format!("failed to start the plugin: {}", chain(&error)));
                 let _ = self.node.clock().sleep(backoff.advance()).await;
             }
         }
@@ -148,7 +173,7 @@ impl ExternalPlugin {
         spec: &PluginSpec,
         options: &ExternalOptions,
         start_max: Duration,
-    ) -> Result<(), String> {
+    ) -> Result<(), StartError> {
         let services = Box::pin(Services::start(&self.node, spec, start_max)).await?;
         let (root, name) = (self.layout.root(), &self.config.r#type);
         let claimant =
@@ -179,17 +204,17 @@ impl ExternalPlugin {
         self.state.send_modify(|state| state.last_error = Some(storage_error(&self.node, message)));
     }
 
-    async fn connection(&self) -> Result<Connection, String> {
+    async fn connection(&self) -> Result<Connection, VolumeError> {
         let mut state = self.state.subscribe();
         let connected = async { state.wait_for(|it| it.connection.is_some()).await.ok()?.connection.clone() };
         self.node.clock().timeout(WAIT, connected).await.flatten().ok_or_else(|| {
             let state = self.state.borrow();
             let reason = state.last_error.as_ref().map_or("it has not responded yet", |error| &error.message);
-            format!("the plugin is not running: {reason}")
+            VolumeError::NotRunning(reason.to_owned())
         })
     }
 
-    async fn lock(&self, id: &str) -> Result<(Arc<Mutex<()>>, MutexGuard<()>), String> {
+    async fn lock(&self, id: &str) -> Result<(Arc<Mutex<()>>, MutexGuard<()>), VolumeError> {
         let lock = {
             let mut locks = self.locks.lock().unwrap_or_else(PoisonError::into_inner);
             locks.retain(|_, lock| lock.strong_count() > 0);
@@ -197,37 +222,34 @@ impl ExternalPlugin {
             locks.insert(id.to_owned(), Arc::downgrade(&lock));
             lock
         };
-        let guard = lock.lock().await.map_err(|error| error.to_string())?;
+        let guard = lock.lock().await?;
         Ok((lock, guard))
     }
 
-    async fn find(&self, id: &str) -> Result<Option<Volume>, String> {
-        Ok(self.volumes.lock().await.map_err(|error| error.to_string())?.get(id).cloned())
+    async fn find(&self, id: &str) -> Result<Option<Volume>, VolumeError> {
+        Ok(self.volumes.lock().await?.get(id).cloned())
     }
 
     /// Changes the table of volumes, which takes effect once it is checkpointed.
-    async fn change(&self, change: impl FnOnce(&mut BTreeMap<String, Volume>)) -> Result<(), String> {
-        let mut table = self.volumes.lock().await.map_err(|error| error.to_string())?;
+    async fn change(&self, change: impl FnOnce(&mut BTreeMap<String, Volume>)) -> Result<(), VolumeError> {
+        let mut table = self.volumes.lock().await?;
         let mut changed = table.clone();
         change(&mut changed);
         if changed != *table {
             let text =
                 mesos_api::json::to_string(&ExternalVolumes { volumes: changed.values().cloned().collect() });
             let path = self.layout.root().join(CHECKPOINT);
-            let written =
-                self.node.run_blocking(move || stout::fs::write_atomic(path, text.as_bytes())).await;
-            written
-                .map_err(|error| error.to_string())?
-                .map_err(|error| format!("failed to checkpoint: {error}"))?;
+            let written = self.node.run_blocking(move || stout::fs::write_atomic(path, text.as_bytes()));
+            written.await?.map_err(VolumeError::Checkpoint)?;
             *table = changed;
         }
         Ok(())
     }
 
     /// Sends the claims for all volumes in the table. Returns the reason for each denied one.
-    async fn claim(&self, connection: &Connection) -> Result<BTreeMap<String, String>, String> {
-        let mut granted = self.granted.lock().await.map_err(|error| error.to_string())?;
-        let table = self.volumes.lock().await.map_err(|error| error.to_string())?.clone();
+    async fn claim(&self, connection: &Connection) -> Result<BTreeMap<String, String>, VolumeError> {
+        let mut granted = self.granted.lock().await?;
+        let table = self.volumes.lock().await?.clone();
         granted.retain(|id| table.contains_key(id));
         let claims: Vec<VolumeClaim> = table.values().map(|volume| volume.claim.clone()).collect();
         let denied: BTreeMap<_, _> = match connection.claimant.claim(claims.clone(), false).await {
@@ -244,25 +266,21 @@ impl ExternalPlugin {
         Ok(denied)
     }
 
-    pub(super) async fn publish(&self, request: &Request) -> Result<PathBuf, String> {
-        let published = async {
-            let (deadline, mut poll) = (self.node.now() + WAIT, POLL);
-            loop {
-                match self.try_publish(request).await? {
-                    Ok(path) => return Ok(path),
-                    Err(conflict) if self.node.now() >= deadline => return Err(format!("it is {conflict}")),
-                    Err(_) => drop(self.node.clock().sleep(poll.advance()).await),
-                }
+    pub(super) async fn publish(&self, request: &Request) -> Result<PathBuf, VolumeError> {
+        let (deadline, mut poll) = (self.node.now() + WAIT, POLL);
+        let published = loop {
+            match self.try_publish(request).await {
+                Err(VolumeError::Conflict(_)) if self.node.now() < deadline => {}
+                published => break published,
             }
+            let _ = self.node.clock().sleep(poll.advance()).await;
         };
         let id = &request.volume.id;
         published
-            .await
-            .inspect_err(|reason| self.report(format!("failed to publish volume '{id}': {reason}")))
+            .inspect_err(|error| self.report(format!("failed to publish volume '{id}': {}", chain(error))))
     }
 
-    /// Publishes a volume. The inner error is a conflict with another user, which may pass.
-    async fn try_publish(&self, request: &Request) -> Result<Result<PathBuf, String>, String> {
+    async fn try_publish(&self, request: &Request) -> Result<PathBuf, VolumeError> {
         let Request { container, volume: info, capability, access, options, .. } = request;
         let (connection, id) = (self.connection().await?, &info.id);
         let _lock = self.lock(id).await?;
@@ -270,10 +288,10 @@ impl ExternalPlugin {
         match self.find(id).await? {
             // Its last user may have had other arguments.
             Some(unused) if unused.containers.is_empty() => self.unpublish(&connection, id).await?,
-            Some(published) => match request.check_sharing(&published) {
-                Ok(()) => options.read_only = published.read_only(),
-                Err(conflict) => return Ok(Err(conflict)),
-            },
+            Some(published) => {
+                request.check_sharing(&published).map_err(VolumeError::Conflict)?;
+                options.read_only = published.read_only();
+            }
             None => {}
         }
         let claim = VolumeClaim { volume_id: id.clone(), access: Some((*access).into()) };
@@ -289,33 +307,27 @@ impl ExternalPlugin {
         })
         .await?;
         if request.is_canceled() {
-            return Err("the container has terminated".to_owned());
+            return Err(VolumeError::Canceled);
         }
         if is_first || !self.granted.try_lock().is_some_and(|granted| granted.contains(id)) {
             let denied = self.node.clock().timeout(WAIT, self.claim(&connection)).await;
-            if let Some(reason) = denied.ok_or("the master did not respond to the agent's claim")??.remove(id)
-            {
+            if let Some(reason) = denied.ok_or(VolumeError::ClaimTimeout)??.remove(id) {
                 if is_first {
                     self.change(|table| drop(table.remove(id))).await?;
                 }
-                return Ok(Err(reason));
+                return Err(VolumeError::Conflict(reason));
             }
         }
         let volumes = &connection.volumes;
-        let parameters = BTreeMap::new();
-        volumes.register(
-            id,
-            mesos_storage::volume::Volume::created(capability.clone(), info.context.clone(), parameters),
-        );
-        let published = async {
-            // For a registered volume, this only compares the access types.
-            volumes.adopt(info, capability, &BTreeMap::new()).await?;
-            volumes.publish_with(id, &options).await
-        };
-        published.await.map(Ok).map_err(|error| error.to_string())
+        let created =
+            mesos_storage::volume::Volume::created(capability.clone(), info.context.clone(), BTreeMap::new());
+        volumes.register(id, created);
+        // For a registered volume, this only compares the access types.
+        volumes.adopt(info, capability, &BTreeMap::new()).await?;
+        Ok(volumes.publish_with(id, &options).await?)
     }
 
-    pub(super) async fn release(self: Arc<Self>, container: &str, id: &str) -> Result<(), String> {
+    pub(super) async fn release(self: Arc<Self>, container: &str, id: &str) -> Result<(), VolumeError> {
         let remove = |volume: &mut Volume| volume.containers.retain(|other| other != container);
         self.change(|table| table.get_mut(id).into_iter().for_each(remove)).await?;
         self.spawn(Arc::clone(&self).clean_up(id.to_owned()));
@@ -335,14 +347,14 @@ impl ExternalPlugin {
             self.claim(&connection).await.map(drop)
         };
         let mut backoff = CLEANUP_BACKOFF;
-        while let Err(reason) = attempt().await {
-            self.report(format!("failed to unpublish volume '{id}', will retry: {reason}"));
+        while let Err(error) = attempt().await {
+            self.report(format!("failed to unpublish volume '{id}', will retry: {}", chain(&error)));
             let _ = self.node.clock().sleep(backoff.advance()).await;
         }
     }
 
-    async fn unpublish(&self, connection: &Connection, id: &str) -> Result<(), String> {
-        connection.volumes.delete(id, false).await.map_err(|error| error.to_string())?;
+    async fn unpublish(&self, connection: &Connection, id: &str) -> Result<(), VolumeError> {
+        connection.volumes.delete(id, false).await?;
         info!(plugin = self.config.r#type, volume = id, "unpublished an external volume");
         self.change(|table| drop(table.remove(id))).await
     }
@@ -368,12 +380,4 @@ impl ExternalPlugin {
             ..StorageProvider::default()
         }
     }
-}
-
-fn read_checkpoint(path: &Path) -> Result<BTreeMap<String, Volume>, String> {
-    let failed = |error: String| format!("failed to read '{}': {error}", path.display());
-    let bytes = stout::fs::read_if_exists(path).map_err(|error| failed(error.to_string()))?;
-    let stored = bytes.map(|bytes| mesos_api::json::from_slice::<ExternalVolumes>(&bytes)).transpose();
-    let stored = stored.map_err(|error| failed(error.to_string()))?.unwrap_or_default();
-    Ok(stored.volumes.into_iter().map(|volume| (volume.claim.volume_id.clone(), volume)).collect())
 }

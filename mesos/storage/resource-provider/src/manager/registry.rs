@@ -3,10 +3,13 @@
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
-use libprocess::Node;
 use libprocess::http::{Response, StatusCode};
+use libprocess::{FutureError, Node};
 use mesos_api::resource_provider::registry::{Registry as Record, ResourceProvider as Entry};
 use mesos_api::v1::{ResourceProviderId, ResourceProviderInfo};
+use mesos_api_client::chain;
+
+use crate::files::{self, ReadError};
 
 /// The registry file. It is JSON so that an operator can look up the ID of a provider that has not connected
 /// since the agent started.
@@ -39,6 +42,20 @@ pub enum RemovalError {
     Disk(String),
 }
 
+/// An error from reading or writing the registry.
+#[derive(Debug, thiserror::Error)]
+pub(super) enum RegistryError {
+    /// The fix follows the cause, so the text includes the whole chain.
+    #[error("{}; remove the file to let the agent create a new one", chain(.0))]
+    Unreadable(ReadError),
+    #[error("failed to write the resource provider registry")]
+    Write(#[from] io::Error),
+    #[error(transparent)]
+    LocalProviders(#[from] ReadError),
+    #[error(transparent)]
+    Interrupted(#[from] FutureError),
+}
+
 /// The in-memory copy of the registry, which is updated only after a change is on disk.
 #[derive(Debug)]
 pub(super) struct Registry {
@@ -51,22 +68,11 @@ pub(super) struct Registry {
 
 impl Registry {
     /// Reads or creates the registry in the metadata directory for an agent ID. This function blocks.
-    pub(super) fn open(meta: &Path, has_run_before: bool) -> Result<Self, String> {
+    pub(super) fn open(meta: &Path, has_run_before: bool) -> Result<Self, RegistryError> {
         let path = meta.join(FILE);
-        let unreadable = |error: String| {
-            format!(
-                "failed to read '{}': {error}; remove the file to let the agent create a new one",
-                path.display()
-            )
-        };
-        let bytes = stout::fs::read_if_exists(&path).map_err(|error| unreadable(error.to_string()))?;
-        let found = bytes.map(|bytes| mesos_api::json::from_slice::<Record>(&bytes)).transpose();
-        let found = found.map_err(|error| unreadable(error.to_string()))?;
+        let found = files::read_json::<Record>(&path).map_err(RegistryError::Unreadable)?;
         let mut record = found.clone().unwrap_or_default();
-        let local = meta.join("resource_providers");
-        let local =
-            local_providers(&local).map_err(|error| format!("failed to read '{}': {error}", local.display()));
-        for entry in local? {
+        for entry in local_providers(&meta.join("resource_providers"))? {
             let mut all = record.resource_providers.iter().chain(&record.removed_resource_providers);
             if !all.any(|known| known.id == entry.id) {
                 record.resource_providers.push(entry);
@@ -129,7 +135,7 @@ impl Registry {
         let mut record = self.record.clone();
         let (r#type, name) = (Some(info.r#type.clone()), Some(info.name.clone()));
         record.resource_providers.push(Entry { id: id.clone(), r#type, name });
-        self.store(node, record).await.map_err(Response::internal_server_error)?;
+        self.store(node, record).await.map_err(|error| Response::internal_server_error(chain(&error)))?;
         Ok(id)
     }
 
@@ -149,31 +155,25 @@ impl Registry {
         let removed = &mut record.removed_resource_providers;
         removed.push(entry);
         removed.drain(..removed.len().saturating_sub(REMOVED_MAX));
-        self.store(node, record).await.map_err(RemovalError::Disk)
+        self.store(node, record).await.map_err(|error| RemovalError::Disk(chain(&error)))
     }
 
-    async fn store(&mut self, node: &Node, record: Record) -> Result<(), String> {
+    async fn store(&mut self, node: &Node, record: Record) -> Result<(), RegistryError> {
         let path = self.path.clone();
         let written = node.run_blocking(move || write(&path, &record).map(|()| record));
-        self.record = written.await.map_err(|error| error.to_string())??;
+        self.record = written.await??;
         Ok(())
     }
 }
 
-fn write(path: &Path, record: &Record) -> Result<(), String> {
-    let written = stout::fs::write_atomic(path, mesos_api::json::to_string(record).as_bytes());
-    written.map_err(|error| format!("failed to write the resource provider registry: {error}"))
+fn write(path: &Path, record: &Record) -> io::Result<()> {
+    stout::fs::write_atomic(path, mesos_api::json::to_string(record).as_bytes())
 }
 
 /// Finds the agent's local providers by their `TYPE/NAME/latest` links, because they may predate the
 /// registry.
-fn local_providers(root: &Path) -> io::Result<Vec<Entry>> {
-    let directories = |of: &Path| -> io::Result<Vec<PathBuf>> {
-        if !of.is_dir() {
-            return Ok(Vec::new());
-        }
-        fs::read_dir(of)?.map(|entry| Ok(entry?.path())).collect()
-    };
+fn local_providers(root: &Path) -> Result<Vec<Entry>, ReadError> {
+    let directories = |of: &Path| if of.is_dir() { files::list(of) } else { Ok(Vec::new()) };
     let last = |path: &Path| path.file_name().map(|name| name.to_string_lossy().into_owned());
     let mut entries = Vec::new();
     for kind in directories(root)? {

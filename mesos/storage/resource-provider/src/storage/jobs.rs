@@ -5,6 +5,7 @@ use std::path::PathBuf;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use futures::future::join_all;
+use libprocess::FutureError;
 use mesos_api::v1::resource::disk_info::source::Type as SourceType;
 use mesos_api::v1::{Resource, Uuid};
 use mesos_csi::{VolumeInfo, Volumes, VolumesError};
@@ -18,8 +19,20 @@ use tracing::warn;
 
 use crate::StorageHost;
 
-/// A failure to publish, with the ID of the volume if it concerns one.
-pub(super) type PublishError = (Option<String>, String);
+/// An error from running a job or publishing disks.
+#[derive(Debug, thiserror::Error)]
+pub(super) enum JobError {
+    #[error("volume '{id}' is in use by {}", users.join(", "))]
+    InUse { id: String, users: Vec<String> },
+    #[error("a RAW disk cannot be used by a container: create a volume from it first")]
+    RawDisk,
+    #[error("failed to publish volume '{id}'")]
+    Publish { id: String, source: VolumesError },
+    #[error(transparent)]
+    Volumes(#[from] VolumesError),
+    #[error(transparent)]
+    Interrupted(#[from] FutureError),
+}
 
 /// The executor of a provider's jobs. Clones share the same state.
 #[derive(Clone)]
@@ -37,28 +50,24 @@ impl Jobs {
     }
 
     /// Runs the job of the operation or call with this UUID.
-    pub(super) async fn perform(&self, uuid: &Uuid, job: &Job) -> Result<JobOutput, String> {
+    pub(super) async fn perform(&self, uuid: &Uuid, job: &Job) -> Result<JobOutput, JobError> {
         if let (Job::Delete(id) | Job::Expand(id, _), Some(host)) = (job, &self.host) {
-            let users = host.users(id).await.map_err(|error| error.to_string())?;
+            let users = host.users(id).await?;
             if !users.is_empty() {
-                return Err(format!("volume '{id}' is in use by {}", users.join(", ")));
+                return Err(JobError::InUse { id: id.clone(), users });
             }
         }
         let name = uuid::Uuid::from_slice(&uuid.value).map(|uuid| uuid.to_string()).unwrap_or_default();
-        self.call_plugin(&name, job).await.map_err(|error| error.to_string())
-    }
-
-    async fn call_plugin(&self, name: &str, job: &Job) -> Result<JobOutput, VolumesError> {
         let volumes = &self.volumes;
         match job {
             Job::Create(create) => {
-                let volume = self.create_or_adopt(name, create).await?;
+                let volume = self.create_or_adopt(&name, create).await?;
                 let target = volumes.target(&volume.id);
                 let root = format!("./{}", target.strip_prefix(&self.work_dir).unwrap_or(&target).display());
                 return Ok(JobOutput::Volume(CreatedVolume { volume, root }));
             }
             Job::CreateSnapshot(id) => {
-                let snapshot = volumes.create_snapshot(id, name).await?;
+                let snapshot = volumes.create_snapshot(id, &name).await?;
                 let time = snapshot.creation_time.unwrap_or_default();
                 let created_secs = time.seconds as f64 + f64::from(time.nanos) / 1e9;
                 return Ok(JobOutput::Snapshot { id: snapshot.snapshot_id, created_secs });
@@ -111,11 +120,14 @@ impl Jobs {
     }
 
     /// Publishes the volumes of these disks concurrently, and returns their IDs.
-    pub(super) async fn publish(&self, disks: &[Resource]) -> Result<BTreeSet<String>, PublishError> {
+    pub(super) async fn publish(&self, disks: &[Resource]) -> Result<BTreeSet<String>, JobError> {
         let ids: BTreeSet<_> = disks.iter().map(volume_of).collect::<Result<_, _>>()?;
         let publish = async |id: &String| {
-            let failed = |error| (Some(id.clone()), format!("failed to publish volume '{id}': {error}"));
-            self.volumes.publish(id).await.map(drop).map_err(failed)
+            self.volumes
+                .publish(id)
+                .await
+                .map(drop)
+                .map_err(|source| JobError::Publish { id: id.clone(), source })
         };
         join_all(ids.iter().map(publish)).await.into_iter().collect::<Result<(), _>>()?;
         Ok(ids)
@@ -163,14 +175,11 @@ impl Jobs {
 }
 
 /// Returns the ID of the volume that backs a usable disk.
-fn volume_of(resource: &Resource) -> Result<String, PublishError> {
+fn volume_of(resource: &Resource) -> Result<String, JobError> {
     let source = resource.disk.as_ref().and_then(|disk| disk.source.as_ref());
     let usable = source
         .filter(|source| matches!(source.r#type(), SourceType::Mount | SourceType::Path | SourceType::Block));
-    let id = usable.and_then(|source| source.id.clone());
-    id.ok_or_else(|| {
-        (None, "a RAW disk cannot be used by a container: create a volume from it first".to_owned())
-    })
+    usable.and_then(|source| source.id.clone()).ok_or(JobError::RawDisk)
 }
 
 fn of_plugin(info: VolumeInfo) -> ReportedVolume {

@@ -13,11 +13,12 @@ use mesos_api::v1::resource_provider::event::{
     AcknowledgeOperationStatus, ApplyOperation, PublishResources, ReconcileOperations,
 };
 use mesos_api::v1::{ResourceProviderId, Uuid};
+use mesos_api_client::chain;
 use mesos_storage::profiles::Mapping;
 use mesos_storage::provider::{Effect, Input, Job, Model, Query, RequestError, Write};
 use tracing::{error, info, warn};
 
-use super::jobs::Jobs;
+use super::jobs::{JobError, Jobs};
 use super::state::{StateDirectory, Tail};
 use crate::host::{Claimant, NO_CLAIMS, storage_error};
 use crate::{Driver, Provider};
@@ -204,6 +205,7 @@ impl StorageProcess {
         let jobs = self.jobs.clone();
         let done = async move { (jobs.perform(&uuid, &job).await, uuid, job) };
         driver.run(done, |provider, driver, (outcome, uuid, job)| {
+            let outcome = outcome.map_err(|error| chain(&error));
             let outcome =
                 outcome.inspect_err(|error| warn!(operation = %uuid, error, "disk operation failed"));
             let volumes = job.volume_ids().into_iter().map(|id| Subject::Volume(id.to_owned()));
@@ -219,7 +221,7 @@ impl StorageProcess {
                 Query::Capacity(name, _) => Some(name.clone()),
                 Query::Volumes => None,
             };
-            let output = output.map_err(|error| error.to_string());
+            let output = output.map_err(|error| chain(&error));
             let output =
                 output.inspect_err(|error| warn!(profile, error, "failed to query the plugin; will retry"));
             provider.record(driver, profile.map(Subject::Pool), output.as_ref().err());
@@ -229,20 +231,23 @@ impl StorageProcess {
 
     fn publish_disks(&self, driver: &Driver<Self>, PublishResources { uuid, resources }: PublishResources) {
         let jobs = self.jobs.clone();
-        driver.run(
-            async move { jobs.publish(&resources).await },
-            |provider, driver, outcome| match outcome {
-                Ok(ids) => {
-                    provider.record(driver, ids.into_iter().map(Subject::Volume), None);
-                    driver.published(uuid, true);
-                }
-                Err((id, reason)) => {
-                    warn!(reason, "failed to publish disks");
-                    provider.record(driver, id.map(Subject::Volume), Some(&reason));
-                    driver.publish_failed(uuid, &reason);
-                }
-            },
-        );
+        let published = async move { jobs.publish(&resources).await };
+        driver.run(published, |provider, driver, outcome| match outcome {
+            Ok(ids) => {
+                provider.record(driver, ids.into_iter().map(Subject::Volume), None);
+                driver.published(uuid, true);
+            }
+            Err(error) => {
+                let reason = chain(&error);
+                warn!(reason, "failed to publish disks");
+                let volume = match error {
+                    JobError::Publish { id, .. } => Some(Subject::Volume(id)),
+                    _ => None,
+                };
+                provider.record(driver, volume, Some(&reason));
+                driver.publish_failed(uuid, &reason);
+            }
+        });
     }
 }
 

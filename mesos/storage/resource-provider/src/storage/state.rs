@@ -7,11 +7,13 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use mesos_api::ext::v1::StorageProviderExtension;
-use mesos_api::protobuf::{decode, encode};
+use mesos_api::protobuf::{DecodeError, decode, encode};
 use mesos_api::resource_provider::ResourceProviderState;
 use mesos_api::v1::ResourceProviderId;
 use mesos_storage::provider::{Stored, Write};
 use tracing::warn;
+
+use crate::files::ReadError;
 
 const JOURNAL: &str = "resource_provider.journal";
 
@@ -35,6 +37,17 @@ pub(super) struct Tail {
     offset: u64,
 }
 
+/// An error from reading the records of a journal.
+#[derive(Debug, thiserror::Error)]
+enum JournalError {
+    #[error("{JOURNAL} is corrupt at byte {0}")]
+    Corrupt(usize),
+    #[error(transparent)]
+    Read(#[from] io::Error),
+    #[error(transparent)]
+    Decode(#[from] DecodeError),
+}
+
 impl StateDirectory {
     pub(super) fn new(root: PathBuf, shared: &Path) -> Self {
         Self { root, shared: shared.to_owned() }
@@ -42,11 +55,12 @@ impl StateDirectory {
 
     /// Reads the provider's ID and recovers its state. Without an ID, the state is that of the provider under
     /// the previous agent ID, if there was one.
-    pub(super) fn read(&self) -> Result<(Option<ResourceProviderId>, Stored), String> {
+    pub(super) fn read(&self) -> Result<(Option<ResourceProviderId>, Stored), ReadError> {
         let id = latest_id(&self.root)?;
         let directory = id.as_ref().map_or_else(|| self.shared.clone(), |id| self.root.join(&id.value));
-        let stored = records(&directory).and_then(|(records, extension)| Stored::replay(records, extension));
-        Ok((id, stored.map_err(|error| format!("{}: {error}", directory.display()))?))
+        let (records, extension) = records(&directory).map_err(|error| ReadError::new(&directory, error))?;
+        let stored = Stored::replay(records, extension).map_err(|error| ReadError::new(&directory, error))?;
+        Ok((id, stored))
     }
 
     /// Discards the provider's ID and state by removing the links to its journal, which is kept for inspection.
@@ -103,12 +117,12 @@ impl StateDirectory {
 }
 
 /// Returns the provider ID that the `latest` link in a state directory points to.
-pub(super) fn latest_id(root: &Path) -> Result<Option<ResourceProviderId>, String> {
+pub(super) fn latest_id(root: &Path) -> Result<Option<ResourceProviderId>, ReadError> {
     let latest = root.join("latest");
     match mesos_os::read_alias(&latest) {
         Ok(target) => Ok(target.file_name().map(|name| name.to_string_lossy().as_ref().into())),
         Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
-        Err(error) => Err(format!("failed to read '{}': {error}", latest.display())),
+        Err(error) => Err(ReadError::new(&latest, error)),
     }
 }
 
@@ -130,10 +144,8 @@ fn unframe(bytes: &[u8]) -> Option<(&[u8], &[u8])> {
     rest.split_at_checked(length).filter(|(record, _)| checksum(record) == *sum)
 }
 
-fn records(directory: &Path) -> Result<(Vec<ResourceProviderState>, StorageProviderExtension), String> {
-    let read = |name| stout::fs::read_if_exists(directory.join(name)).map_err(|error| error.to_string());
-    let extension = |first: &[u8]| decode(first).map_err(|error| error.to_string());
-    let decode = |bytes: &[u8]| decode::<ResourceProviderState>(bytes).map_err(|error| error.to_string());
+fn records(directory: &Path) -> Result<(Vec<ResourceProviderState>, StorageProviderExtension), JournalError> {
+    let read = |name| stout::fs::read_if_exists(directory.join(name));
     let Some(journal) = read(JOURNAL)? else {
         let records = read(SNAPSHOT)?.iter().map(|bytes| decode(bytes)).collect::<Result<_, _>>()?;
         return Ok((records, StorageProviderExtension::default()));
@@ -146,9 +158,9 @@ fn records(directory: &Path) -> Result<(Vec<ResourceProviderState>, StorageProvi
     // A crash can truncate only the last appended record, whose effects have not been released. Any other
     // invalid record is corruption.
     if records.is_empty() || (1..rest.len()).any(|at| unframe(&rest[at..]).is_some()) {
-        return Err(format!("{JOURNAL} is corrupt at byte {}", journal.len() - rest.len()));
+        return Err(JournalError::Corrupt(journal.len() - rest.len()));
     }
-    Ok((records, extension(unframe(&journal).unwrap_or_default().0)?))
+    Ok((records, decode(unframe(&journal).unwrap_or_default().0)?))
 }
 
 #[cfg(test)]
@@ -185,12 +197,12 @@ mod tests {
             fs::write(path.join(JOURNAL), bytes).unwrap();
             records(path).map(|(records, _)| records.len())
         };
-        assert_eq!(count(&[one.repeat(2), vec![0; 64]].concat()), Ok(2));
+        assert_eq!(count(&[one.repeat(2), vec![0; 64]].concat()).unwrap(), 2);
         for at in 0..one.len() {
             let mut three = one.repeat(3);
-            assert_eq!(count(&three[..2 * one.len() + at]), Ok(2));
+            assert_eq!(count(&three[..2 * one.len() + at]).unwrap(), 2);
             three[one.len() + at] ^= 1;
-            assert!(count(&three).unwrap_err().contains("corrupt"));
+            assert!(matches!(count(&three), Err(JournalError::Corrupt(_))));
         }
     }
 }
