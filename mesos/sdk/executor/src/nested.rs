@@ -43,10 +43,7 @@ impl Containers {
         } else {
             Call::launch_container(launch)
         };
-        match self.call_with_retry(&call).await {
-            Ok(_) => Ok(()),
-            Err((_, text)) => Err(text),
-        }
+        self.call_with_retry(&call).await.map(drop).map_err(|(_, text)| text)
     }
 
     /// Runs a command in a container that lives only as long as this call. Completes when the container

@@ -85,7 +85,6 @@ pub(crate) fn backing_for(
 impl Catalog {
     /// Returns the volume, or `NOT_FOUND`.
     pub(crate) fn volume(&mut self, id: &str) -> Result<&mut Volume, Status> {
-        request::required("volume_id", id)?;
         self.volumes.get_mut(id).ok_or_else(|| Status::not_found(format!("volume '{id}' not found")))
     }
 

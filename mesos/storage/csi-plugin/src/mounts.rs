@@ -2,7 +2,6 @@
 
 use std::fs;
 use std::io::ErrorKind;
-use std::os::unix::ffi::OsStrExt;
 use std::path::Path;
 
 use libprocess_grpc::Status;
@@ -17,36 +16,11 @@ pub(crate) fn is_mounted(path: &Path) -> Result<bool, Status> {
     };
     let (Some(parent), Some(name)) = (path.parent(), path.file_name()) else { return Ok(false) };
     // The mount table has canonical paths, but the parent directory may contain symbolic links.
-    let path = match parent.canonicalize() {
+    let parent = match parent.canonicalize() {
         Err(error) if error.kind() == ErrorKind::NotFound => return Ok(false),
-        parent => parent.map_err(failed)?.join(name),
+        parent => parent.map_err(failed)?,
     };
-    let table = fs::read("/proc/self/mountinfo").map_err(failed)?;
-    // The mount point is the fifth field of a line.
-    let points =
-        table.split(|byte| *byte == b'\n').filter_map(|line| line.split(|byte| *byte == b' ').nth(4));
-    Ok(points.map(unescape).any(|point| point == path.as_os_str().as_bytes()))
-}
-
-/// Decodes the octal escapes (a backslash and three digits) that `mountinfo` uses for whitespace and other
-/// special characters.
-fn unescape(field: &[u8]) -> Vec<u8> {
-    let mut out = Vec::with_capacity(field.len());
-    let mut rest = field;
-    while let [first, tail @ ..] = rest {
-        let octal = tail.get(..3).and_then(|digits| std::str::from_utf8(digits).ok());
-        match octal.and_then(|digits| u8::from_str_radix(digits, 8).ok()).filter(|_| *first == b'\\') {
-            Some(byte) => {
-                out.push(byte);
-                rest = &tail[3..];
-            }
-            None => {
-                out.push(*first);
-                rest = tail;
-            }
-        }
-    }
-    out
+    Ok(mesos_linux::mounts::below(&parent).map_err(failed)?.contains(&parent.join(name)))
 }
 
 /// Bind-mounts `from` at `to`.
@@ -150,8 +124,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn mount_points_are_detected_despite_escapes_and_symlinks() {
-        assert_eq!(unescape(br"/mnt/a\040b\134c\x"), br"/mnt/a b\c\x");
+    fn mount_points_are_detected_despite_symlinks() {
         assert!(is_mounted(Path::new("/proc")).unwrap());
         assert!(!is_mounted(Path::new("/proc/self")).unwrap());
         let directory = tempfile::tempdir().unwrap();

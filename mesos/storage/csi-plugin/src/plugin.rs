@@ -14,7 +14,7 @@ use tracing::info;
 
 use crate::catalog::Catalog;
 use crate::options::Options;
-use crate::store::{LoadError, Store};
+use crate::store::{LoadError, Store, failed};
 
 /// A handle to a running plugin. Dropping it does not stop the plugin.
 #[derive(Debug)]
@@ -130,11 +130,8 @@ impl Local {
             Some(capacity) => capacity,
             None => {
                 let root = &self.options.root;
-                let size = nix::sys::statvfs::statvfs(root).map_err(|error| {
-                    let text =
-                        format!("failed to get the size of the file system at '{}': {error}", root.display());
-                    Status::internal(text)
-                })?;
+                let size = nix::sys::statvfs::statvfs(root)
+                    .map_err(|error| failed("get the size of the file system at", root, &error))?;
                 size.blocks().saturating_mul(size.fragment_size())
             }
         };

@@ -56,7 +56,7 @@ impl Kind {
     }
 }
 
-pub(crate) fn failed(what: &str, path: &Path, error: &io::Error) -> Status {
+pub(crate) fn failed(what: &str, path: &Path, error: &dyn std::fmt::Display) -> Status {
     Status::internal(format!("failed to {what} '{}': {error}", path.display()))
 }
 

@@ -8,11 +8,11 @@ use libprocess_grpc::Status;
 use mesos_api::csi::v1::VolumeUsage;
 use mesos_api::csi::v1::volume_usage::Unit;
 
+use crate::store::failed;
+
 /// Returns the byte and inode usage of a file system.
 pub(crate) fn of_file_system(path: &Path) -> Result<Vec<VolumeUsage>, Status> {
-    let stat = nix::sys::statvfs::statvfs(path).map_err(|error| {
-        Status::internal(format!("failed to get the usage of '{}': {error}", path.display()))
-    })?;
+    let stat = nix::sys::statvfs::statvfs(path).map_err(|error| failed("get the usage of", path, &error))?;
     let number = |value: u64| i64::try_from(value).unwrap_or(i64::MAX);
     let unit = stat.fragment_size();
     let bytes = |blocks: u64| number(blocks.saturating_mul(unit));
@@ -36,9 +36,7 @@ pub(crate) fn of_file_system(path: &Path) -> Result<Vec<VolumeUsage>, Status> {
 
 /// Returns the byte and inode usage of a directory, relative to the volume's capacity.
 pub(crate) fn of_directory(path: &Path, capacity: i64) -> Result<Vec<VolumeUsage>, Status> {
-    let (used, files) = sum(path).map_err(|error| {
-        Status::internal(format!("failed to get the usage of '{}': {error}", path.display()))
-    })?;
+    let (used, files) = sum(path).map_err(|error| failed("get the usage of", path, &error))?;
     let available = capacity.saturating_sub(used).max(0);
     Ok(vec![
         VolumeUsage { available, total: capacity, used, unit: Unit::Bytes.into() },

@@ -38,22 +38,28 @@ any! {
     NodeGetCapabilitiesResponse
 }
 
-impl ValidateResponse for v1::GetPluginInfoResponse {
-    fn check(&self) -> Result<(), String> {
-        text("name", &self.name)
-    }
+/// Implements [`ValidateResponse`] for the responses that need one check.
+macro_rules! checked {
+    ($($response:ident: |$it:ident| $check:expr;)*) => {
+        $(impl ValidateResponse for v1::$response {
+            fn check(&self) -> Result<(), String> {
+                let $it = self;
+                $check
+            }
+        })*
+    };
 }
 
-impl ValidateResponse for v1::CreateVolumeResponse {
-    fn check(&self) -> Result<(), String> {
-        volume(self.volume.as_ref())
-    }
-}
-
-impl ValidateResponse for v1::ControllerPublishVolumeResponse {
-    fn check(&self) -> Result<(), String> {
-        map("publish_context", &self.publish_context)
-    }
+checked! {
+    GetPluginInfoResponse: |it| text("name", &it.name);
+    CreateVolumeResponse: |it| volume(it.volume.as_ref());
+    ControllerPublishVolumeResponse: |it| map("publish_context", &it.publish_context);
+    GetCapacityResponse: |it| size("available_capacity", it.available_capacity);
+    CreateSnapshotResponse: |it| snapshot(it.snapshot.as_ref());
+    ListSnapshotsResponse: |it| it.entries.iter().try_for_each(|entry| snapshot(entry.snapshot.as_ref()));
+    ControllerExpandVolumeResponse: |it| size("capacity_bytes", it.capacity_bytes);
+    NodeExpandVolumeResponse: |it| size("capacity_bytes", it.capacity_bytes);
+    NodeGetInfoResponse: |it| text("node_id", &it.node_id);
 }
 
 impl ValidateResponse for v1::ListVolumesResponse {
@@ -70,48 +76,12 @@ impl ValidateResponse for v1::ListVolumesResponse {
     }
 }
 
-impl ValidateResponse for v1::GetCapacityResponse {
-    fn check(&self) -> Result<(), String> {
-        size("available_capacity", self.available_capacity)
-    }
-}
-
-impl ValidateResponse for v1::CreateSnapshotResponse {
-    fn check(&self) -> Result<(), String> {
-        snapshot(self.snapshot.as_ref())
-    }
-}
-
-impl ValidateResponse for v1::ListSnapshotsResponse {
-    fn check(&self) -> Result<(), String> {
-        self.entries.iter().try_for_each(|entry| snapshot(entry.snapshot.as_ref()))
-    }
-}
-
-impl ValidateResponse for v1::ControllerExpandVolumeResponse {
-    fn check(&self) -> Result<(), String> {
-        size("capacity_bytes", self.capacity_bytes)
-    }
-}
-
 impl ValidateResponse for v1::NodeGetVolumeStatsResponse {
     fn check(&self) -> Result<(), String> {
         self.usage.iter().try_for_each(|usage| {
             size("usage.total", usage.total)?;
             size("usage.used", usage.used)
         })
-    }
-}
-
-impl ValidateResponse for v1::NodeExpandVolumeResponse {
-    fn check(&self) -> Result<(), String> {
-        size("capacity_bytes", self.capacity_bytes)
-    }
-}
-
-impl ValidateResponse for v1::NodeGetInfoResponse {
-    fn check(&self) -> Result<(), String> {
-        text("node_id", &self.node_id)
     }
 }
 

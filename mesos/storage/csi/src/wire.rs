@@ -4,7 +4,7 @@ use std::fmt;
 use std::time::Duration;
 
 use libprocess::Future;
-use libprocess_grpc::{CallOptions, CallResult, Channel, Runtime, Status};
+use libprocess_grpc::{CallOptions, CallResult, Channel, Runtime};
 
 /// The pending response to one attempt of a call.
 pub(crate) type ResponseFuture<T> = Future<CallResult<T>>;
@@ -57,10 +57,5 @@ impl Wire {
     {
         let options = CallOptions::default().deadline(self.deadline);
         self.runtime.call(&self.channel, path, request, options)
-    }
-
-    /// Returns `UNIMPLEMENTED`, without contacting the plugin, for a call that its CSI version lacks.
-    pub(crate) fn unsupported<T: Send + 'static>(&self, call: &str) -> ResponseFuture<T> {
-        Future::ready(Err(Status::unimplemented(format!("CSI {} does not support {call}", self.version))))
     }
 }

@@ -175,17 +175,15 @@ impl PluginContainer {
         let launched = containers.launch(&self.id, self.with_endpoint(endpoint), &self.shared);
         launched.await?.map_err(StartError::Launch)
     }
+}
 
-    /// Destroys the container and removes its state and socket directories.
-    pub(crate) async fn remove(&self, node: &Node, containers: &dyn Containers) {
-        let _ = containers.destroy(&self.id).await;
-        let directory = self.directory.clone();
-        let removed = node.run_blocking(move || forget(&directory));
-        if let Ok(Err(error)) = removed.await {
-            warn!(container = %self.id, %error, "failed to remove the directories of a CSI plugin container");
-        }
-        info!(container = %self.id, "removed CSI plugin container");
+/// Destroys a container and removes its state directory and its socket directory.
+pub(crate) async fn remove(node: &Node, containers: &dyn Containers, id: &ContainerId, directory: PathBuf) {
+    let _ = containers.destroy(id).await;
+    if let Ok(Err(error)) = node.run_blocking(move || forget(&directory)).await {
+        warn!(container = %id, %error, "failed to remove the directories of a CSI plugin container");
     }
+    info!(container = %id, "removed CSI plugin container");
 }
 
 fn forget(directory: &Path) -> io::Result<()> {

@@ -18,7 +18,7 @@ use stout::Backoff;
 use tracing::warn;
 
 use crate::Containers;
-use crate::containers::{PluginContainer, external_endpoint, recorded};
+use crate::containers::{PluginContainer, external_endpoint, recorded, remove};
 
 /// How long a plugin may leave probes unanswered before it is considered hung.
 pub(crate) const PROBE_TIMEOUT: Duration = Duration::from_secs(30);
@@ -331,9 +331,6 @@ async fn remove_others(node: &Node, spec: &PluginSpec, wanted: [&ContainerId; 2]
     };
     let prefix = &spec.container_prefix;
     for id in there.into_iter().filter(|id| id.value.starts_with(prefix) && !wanted.contains(&id)) {
-        let directory = directory.join(&id.value);
-        let info = CsiPluginContainerInfo::default();
-        let container = PluginContainer { id, info, directory, sockets: PathBuf::new(), shared: Vec::new() };
-        container.remove(node, &*spec.containers).await;
+        remove(node, &*spec.containers, &id, directory.join(&id.value)).await;
     }
 }

@@ -20,7 +20,7 @@ use super::work::Work;
 use super::{Effect, Job, JobOutput, Model, Phase};
 use crate::conversion::{Plan, VolumeSpec, plan_create};
 use crate::disks::{
-    NAME_LABEL, VOLUMES_MAX, bytes, describe, megabytes, profile, size, volume_id, volume_name,
+    NAME_LABEL, VOLUMES_MAX, bytes, check_name, describe, megabytes, profile, size, volume_id, volume_name,
 };
 
 /// The length limit for the name of a volume or snapshot.
@@ -89,7 +89,8 @@ impl Model {
     }
 
     fn check_create(&self, create: &CreateVolume) -> Result<v1::Resource, RequestError> {
-        let name = check_name("create_volume.name", &create.name)?;
+        let name = create.name.as_str();
+        check_name("create_volume.name", name, NAME_BYTES_MAX).map_err(Invalid)?;
         if create.bytes < SIZE_MIN {
             return Err(Invalid(format!("'create_volume.bytes' must be at least {SIZE_MIN} (1MB)")));
         }
@@ -139,7 +140,8 @@ impl Model {
     }
 
     fn check_snapshot(&self, create: &CreateSnapshot) -> Result<(), RequestError> {
-        let name = check_name("create_snapshot.name", &create.name)?;
+        let name = create.name.as_str();
+        check_name("create_snapshot.name", name, NAME_BYTES_MAX).map_err(Invalid)?;
         self.disk(&create.volume_id)?;
         let mut pending = self.calls().filter_map(|call| call.create_snapshot.as_ref());
         if self.snapshot(name).is_ok() || pending.any(|other| other.name == name) {
@@ -311,10 +313,4 @@ impl Model {
 fn megabytes_at_least(wanted: u64) -> Scalar {
     let size = megabytes(wanted);
     if bytes(size) < wanted { size + Scalar::from_thousandths(1) } else { size }
-}
-
-/// Validates a name, which becomes a persistence ID and a directory in sandboxes.
-fn check_name<'a>(field: &str, name: &'a str) -> Result<&'a str, RequestError> {
-    crate::disks::check_name(field, name, NAME_BYTES_MAX).map_err(Invalid)?;
-    Ok(name)
 }

@@ -52,16 +52,11 @@ struct Running {
     task: TaskInfo,
     signal: SendSignal,
     checks: Checks,
-    kill: Option<Kill>,
+    /// The time at which to escalate to SIGKILL, if a kill is in progress.
+    force_at: Option<Instant>,
     /// The latest health check result, if any.
     healthy: Option<bool>,
     check_status: Option<mesos_api::v1::CheckStatusInfo>,
-}
-
-/// A kill in progress.
-struct Kill {
-    /// The time at which to escalate to SIGKILL.
-    force_at: Instant,
 }
 
 impl CommandExecutor {
@@ -136,12 +131,12 @@ impl CommandExecutor {
         let reporter = driver.clone();
         let report = move |checked| reporter.tell(|executor, driver| executor.checked(driver, checked));
         driver.run(checks.watch(report), |_, _, ()| ());
-        let running = Running { task, signal, checks, kill: None, healthy: None, check_status };
+        let running = Running { task, signal, checks, force_at: None, healthy: None, check_status };
         self.phase = Phase::Running(Box::new(running));
     }
 
     fn time_out(&mut self, driver: &Driver<Self>) {
-        if matches!(&self.phase, Phase::Running(running) if running.kill.is_none()) {
+        if matches!(&self.phase, Phase::Running(running) if running.force_at.is_none()) {
             self.timed_out = true;
             self.kill_task(driver, Duration::ZERO);
         }
@@ -162,7 +157,7 @@ impl CommandExecutor {
 
     fn checked(&mut self, driver: &Driver<Self>, checked: Checked) {
         let Phase::Running(running) = &mut self.phase else { return };
-        if running.kill.is_some() {
+        if running.force_at.is_some() {
             return;
         }
         let (reason, message, kill) = match checked {
@@ -196,13 +191,12 @@ impl CommandExecutor {
         }
         let Phase::Running(running) = &mut self.phase else { return };
         let force_at = Instant::now() + grace;
-        if let Some(kill) = &mut running.kill {
-            if force_at >= kill.force_at {
-                return;
-            }
-            kill.force_at = force_at;
-        } else {
-            running.kill = Some(Kill { force_at });
+        let earlier = running.force_at;
+        if earlier.is_some_and(|earlier| earlier <= force_at) {
+            return;
+        }
+        running.force_at = Some(force_at);
+        if earlier.is_none() {
             running.checks.stop();
             let Phase::Running(running) = &self.phase else { return };
             if self.wants_killing && !self.timed_out {
@@ -212,7 +206,7 @@ impl CommandExecutor {
         }
         driver.after(grace, move |executor, driver| {
             if let Phase::Running(running) = &executor.phase
-                && running.kill.as_ref().is_some_and(|kill| kill.force_at == force_at)
+                && running.force_at == Some(force_at)
             {
                 log_line(&format!("The task did not exit within {grace:?}: killing it"));
                 signal(driver, running, Signal::SIGKILL);
@@ -223,7 +217,7 @@ impl CommandExecutor {
     fn ended(&mut self, driver: &Driver<Self>, wait_status: Result<i32, String>) {
         let Phase::Running(running) = &self.phase else { return };
         running.checks.stop();
-        let state = match (&running.kill, &wait_status) {
+        let state = match (&running.force_at, &wait_status) {
             (Some(_), _) => TaskState::TaskKilled,
             (None, Ok(0)) => TaskState::TaskFinished,
             (None, _) => TaskState::TaskFailed,

@@ -45,17 +45,13 @@ struct Task {
     group: u64,
     /// Whether the task's container has been launched.
     launched: bool,
-    kill: Option<Kill>,
+    /// The grace period of the kill in progress, if any.
+    kill: Option<Duration>,
     /// Whether the task was killed because of its `max_completion_time`.
     timed_out: bool,
     checks: Option<Checks>,
     healthy: Option<bool>,
     check_status: Option<CheckStatusInfo>,
-}
-
-#[derive(Clone, Copy, PartialEq, Eq)]
-struct Kill {
-    grace: Duration,
 }
 
 impl DefaultExecutor {
@@ -161,10 +157,10 @@ impl DefaultExecutor {
         driver.run(async move { containers.wait(waited).await }, move |executor, driver, ended| {
             executor.ended(driver, &id, ended);
         });
-        if let Some(kill) = task.kill {
+        if let Some(grace) = task.kill {
             // The kill arrived during the launch, possibly before the agent knew the container, so send it
             // again.
-            self.send_kill(driver, task_id, kill);
+            self.send_kill(driver, task_id, grace);
             return;
         }
         if let Some(time) = tasks::max_completion_time(&task.info) {
@@ -194,7 +190,7 @@ impl DefaultExecutor {
     /// The group identifies the task, because a later group may reuse its ID.
     fn time_out(&mut self, driver: &Driver<Self>, task_id: &TaskId, group: u64) {
         if let Some(task) = self.tasks.get_mut(task_id).filter(|it| it.group == group && it.kill.is_none()) {
-            (task.timed_out, task.kill) = (true, Some(Kill { grace: Duration::ZERO }));
+            (task.timed_out, task.kill) = (true, Some(Duration::ZERO));
             self.signal(driver, task_id, Signal::SIGKILL);
         }
     }
@@ -272,8 +268,8 @@ impl DefaultExecutor {
     /// Sends SIGTERM now and SIGKILL after the grace period. A repeated kill is ignored.
     fn kill_task(&mut self, driver: &Driver<Self>, task_id: &TaskId, policy: Option<&KillPolicy>) {
         let Some(task) = self.tasks.get_mut(task_id).filter(|task| task.kill.is_none()) else { return };
-        let kill = Kill { grace: tasks::grace_period(policy, task.info.kill_policy.as_ref()) };
-        task.kill = Some(kill);
+        let grace = tasks::grace_period(policy, task.info.kill_policy.as_ref());
+        task.kill = Some(grace);
         let (launched, group) = (task.launched, task.group);
         if let Some(checks) = &task.checks {
             checks.stop();
@@ -282,17 +278,17 @@ impl DefaultExecutor {
             self.update_state(driver, task_id, TaskState::TaskKilling);
         }
         // A signal also cancels a container launch, which may be waiting for an image.
-        self.send_kill(driver, task_id, kill);
+        self.send_kill(driver, task_id, grace);
         if !launched {
             // The task's termination cannot be reported until all launches in its group have finished.
             self.kill_group(driver, group, task_id);
         }
     }
 
-    fn send_kill(&mut self, driver: &Driver<Self>, task_id: &TaskId, kill: Kill) {
+    fn send_kill(&mut self, driver: &Driver<Self>, task_id: &TaskId, grace: Duration) {
         self.signal(driver, task_id, Signal::SIGTERM);
         let task_id = task_id.clone();
-        driver.after(kill.grace, move |executor, driver| executor.signal(driver, &task_id, Signal::SIGKILL));
+        driver.after(grace, move |executor, driver| executor.signal(driver, &task_id, Signal::SIGKILL));
     }
 
     fn signal(&mut self, driver: &Driver<Self>, task_id: &TaskId, signal: Signal) {

@@ -7,7 +7,7 @@ use libprocess_grpc::Status;
 use mesos_api::csi::v1::validate_volume_capabilities_response::Confirmed;
 use mesos_api::csi::{v0_2, v1};
 
-use super::{transcode, transcode_all};
+use super::transcode_all;
 use crate::wire::{ResponseFuture, Wire};
 
 /// Defines the calls whose field numbers are the same in both versions.
@@ -19,11 +19,12 @@ macro_rules! same {
     };
 }
 
-/// Defines the calls that were added after this version.
+/// Defines the calls that were added after this version. They fail without contacting the plugin.
 macro_rules! unsupported {
     ($($method:ident($request:ident) -> $response:ident;)*) => {
         $(pub(crate) fn $method(wire: &Wire, _: v1::$request) -> ResponseFuture<v1::$response> {
-            wire.unsupported(stringify!($method))
+            let text = format!("CSI {} does not support {}", wire.version, stringify!($method));
+            libprocess::Future::ready(Err(libprocess_grpc::Status::unimplemented(text)))
         })*
     };
 }
@@ -125,6 +126,7 @@ pub(super) fn confirmed(
     v1::ValidateVolumeCapabilitiesResponse { confirmed, message }
 }
 
+/// The response's `capabilities` field has a different number than in version 1.
 pub(crate) fn controller_get_capabilities(
     wire: &Wire,
     _: v1::ControllerGetCapabilitiesRequest,
@@ -133,7 +135,6 @@ pub(crate) fn controller_get_capabilities(
     let sent = wire.unary("/csi.v0.Controller/ControllerGetCapabilities", request);
     sent.then(|response| {
         let response: v0_2::ControllerGetCapabilitiesResponse = response?;
-        let capabilities = response.capabilities.iter().map(transcode).collect();
-        Ok(v1::ControllerGetCapabilitiesResponse { capabilities })
+        Ok(v1::ControllerGetCapabilitiesResponse { capabilities: transcode_all(&response.capabilities) })
     })
 }
