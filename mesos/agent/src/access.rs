@@ -102,7 +102,7 @@ impl Identity {
         &self,
         container: &ContainerId,
         executor: &ExecutorInfo,
-    ) -> Result<Option<String>, String> {
+    ) -> Result<Option<String>, TokenError> {
         let Some(tokens) = &self.tokens else { return Ok(None) };
         let framework = executor.framework_id.as_ref().map(|id| id.value.clone()).unwrap_or_default();
         let claims = BTreeMap::from([
@@ -110,10 +110,11 @@ impl Identity {
             ("eid".to_owned(), executor.executor_id.value.clone()),
             ("cid".to_owned(), container.value.clone()),
         ]);
-        tokens
-            .get()
-            .token(&claims)
-            .map(Some)
-            .map_err(|error| format!("failed to generate the executor's authentication token: {error}"))
+        tokens.get().token(&claims).map(Some).map_err(|error| TokenError(error.into()))
     }
 }
+
+/// An error signing an executor's token.
+#[derive(Debug, thiserror::Error)]
+#[error("failed to generate the executor's authentication token")]
+pub(crate) struct TokenError(#[source] Box<dyn std::error::Error + Send + Sync>);

@@ -7,18 +7,40 @@ use std::path::{Path, PathBuf};
 use mesos_workload::recovery::Disk;
 use mesos_workload::{File, VolumeRemoval, records};
 
+/// An error updating checkpoints or persistent volumes.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum DiskError {
+    /// An error of [`stout::fs`], which already names the operation and the path.
+    #[error(transparent)]
+    Fs(#[from] io::Error),
+    #[error("failed to append to '{}'", path.display())]
+    Append { path: PathBuf, source: io::Error },
+    #[error("failed to link '{}' to '{}'", link.display(), target.display())]
+    Link { link: PathBuf, target: PathBuf, source: io::Error },
+    #[error("failed to truncate '{}'", path.display())]
+    Truncate { path: PathBuf, source: io::Error },
+    #[error("failed to remove empty files in '{}'", directory.display())]
+    RemoveEmpty { directory: PathBuf, source: io::Error },
+    #[error("failed to move the persistent volume {}", path.display())]
+    MoveVolume { path: PathBuf, source: io::Error },
+    #[error("failed to remove the persistent volume")]
+    RemoveVolume(#[source] io::Error),
+    #[error("failed to create the persistent volume")]
+    CreateVolume(#[source] io::Error),
+}
+
 /// Atomically replaces each file, in order, creating parent directories. After a crash, each file has either
 /// its old or its new content.
 ///
 /// # Errors
 ///
-/// Returns a message for the first file that could not be written. Earlier files remain written.
-pub(crate) fn write_files(files: &[File]) -> Result<(), String> {
+/// Fails at the first file that cannot be written. Earlier files remain written.
+pub(crate) fn write_files(files: &[File]) -> io::Result<()> {
     for file in files {
         if let Some(directory) = file.path.parent() {
-            stout::fs::create_dir_durable(directory).map_err(|error| error.to_string())?;
+            stout::fs::create_dir_durable(directory)?;
         }
-        stout::fs::write_atomic(&file.path, &file.content).map_err(|error| error.to_string())?;
+        stout::fs::write_atomic(&file.path, &file.content)?;
     }
     Ok(())
 }
@@ -28,12 +50,12 @@ pub(crate) fn write_files(files: &[File]) -> Result<(), String> {
 /// # Errors
 ///
 /// Fails if the record could not be written. A partial write is rolled back.
-pub(crate) fn append_record(path: &Path, record: &[u8]) -> Result<(), String> {
-    let failed = |error: io::Error| format!("failed to append to '{}': {error}", path.display());
+pub(crate) fn append_record(path: &Path, record: &[u8]) -> Result<(), DiskError> {
+    let failed = |source| DiskError::Append { path: path.to_owned(), source };
     let mut file = match OpenOptions::new().append(true).open(path) {
         // Create the file together with its first record, so that an empty file can be treated as corrupt.
         Err(error) if error.kind() == io::ErrorKind::NotFound => {
-            return write_files(&[File { path: path.to_owned(), content: record.to_vec() }]);
+            return Ok(write_files(&[File { path: path.to_owned(), content: record.to_vec() }])?);
         }
         file => file.map_err(failed)?,
     };
@@ -49,19 +71,13 @@ pub(crate) fn append_record(path: &Path, record: &[u8]) -> Result<(), String> {
 }
 
 /// Points each symlink at its target directory, creating the directory and replacing any existing link.
-///
-/// # Errors
-///
-/// Returns a message for the first link that could not be created.
-pub(crate) fn make_links(links: &[(PathBuf, PathBuf)]) -> Result<(), String> {
+pub(crate) fn make_links(links: &[(PathBuf, PathBuf)]) -> Result<(), DiskError> {
     for (link, target) in links {
-        let failed = |error: io::Error| {
-            format!("failed to link '{}' to '{}': {error}", link.display(), target.display())
-        };
-        stout::fs::create_dir_durable(target).map_err(|error| error.to_string())?;
+        let failed = |source| DiskError::Link { link: link.clone(), target: target.clone(), source };
+        stout::fs::create_dir_durable(target)?;
         mesos_os::set_alias(target, link).map_err(failed)?;
         if let Some(directory) = link.parent() {
-            stout::fs::sync_dir(directory).map_err(|error| error.to_string())?;
+            stout::fs::sync_dir(directory)?;
         }
     }
     Ok(())
@@ -82,41 +98,31 @@ pub(crate) struct ResourceSync {
 
 /// Checkpoints the target resources, syncs the volume directories, and then commits the target. The sequence
 /// is idempotent, so it can be repeated after a crash at any point.
-///
-/// # Errors
-///
-/// Returns a message for the step that failed.
-pub(crate) fn sync_resources(sync: &ResourceSync) -> Result<(), String> {
+pub(crate) fn sync_resources(sync: &ResourceSync) -> Result<(), DiskError> {
     write_files(sync.operations.as_slice())?;
     let Some(content) = &sync.content else { return Ok(()) };
     // A target left by a failed attempt would not match the new backup copy.
-    stout::fs::remove_file(&sync.target).map_err(|error| error.to_string())?;
+    stout::fs::remove_file(&sync.target)?;
     let target = File { path: sync.target.clone(), content: content.clone() };
     write_files(&[records::copy(&target), target])?;
     sync_volumes(&sync.create, &sync.remove)?;
-    commit_resources(&sync.target, &sync.info)
+    Ok(commit_resources(&sync.target, &sync.info)?)
 }
 
 /// Removes volume directories before creating new ones, because a new volume may reuse the path of a removed
 /// one.
-///
-/// # Errors
-///
-/// Returns a message for the first directory that could not be removed or created.
-pub(crate) fn sync_volumes(create: &[PathBuf], remove: &[VolumeRemoval]) -> Result<(), String> {
+pub(crate) fn sync_volumes(create: &[PathBuf], remove: &[VolumeRemoval]) -> Result<(), DiskError> {
     for VolumeRemoval { path, keep_root, destination } in remove {
         if let Some(destination) = destination {
-            move_volume(path, destination).map_err(|error| {
-                format!("failed to move the persistent volume {}: {error}", path.display())
-            })?;
+            move_volume(path, destination)
+                .map_err(|source| DiskError::MoveVolume { path: path.clone(), source })?;
             continue;
         }
         let removed = if *keep_root { stout::fs::empty_dir(path) } else { stout::fs::remove_dir(path) };
-        removed.map_err(|error| format!("failed to remove the persistent volume: {error}"))?;
+        removed.map_err(DiskError::RemoveVolume)?;
     }
     for path in create {
-        stout::fs::create_dir_durable(path)
-            .map_err(|error| format!("failed to create the persistent volume: {error}"))?;
+        stout::fs::create_dir_durable(path).map_err(DiskError::CreateVolume)?;
     }
     Ok(())
 }
@@ -135,43 +141,33 @@ fn move_volume(from: &Path, to: &Path) -> std::io::Result<()> {
 /// # Errors
 ///
 /// Fails if the file cannot be renamed.
-pub(crate) fn commit_resources(target: &Path, info: &Path) -> Result<(), String> {
-    let rename = |from: &Path, to: &Path| stout::fs::replace(from, to).map_err(|error| error.to_string());
-    let settle = || info.parent().map_or(Ok(()), stout::fs::sync_dir).map_err(|error| error.to_string());
+pub(crate) fn commit_resources(target: &Path, info: &Path) -> io::Result<()> {
+    let settle = || info.parent().map_or(Ok(()), stout::fs::sync_dir);
     let (target_copy, info_copy) = (records::copy_path(target), records::copy_path(info));
     // A crash may leave the file without a backup copy, but never next to the copy of another version.
-    stout::fs::remove_file(&info_copy).map_err(|error| error.to_string())?;
+    stout::fs::remove_file(&info_copy)?;
     settle()?;
-    rename(target, info)?;
+    stout::fs::replace(target, info)?;
     settle()?;
     // A target written by an Apache Mesos agent has no backup copy.
-    if target_copy.exists() { rename(&target_copy, &info_copy) } else { Ok(()) }
+    if target_copy.exists() { stout::fs::replace(&target_copy, &info_copy) } else { Ok(()) }
 }
 
 /// Truncates files to the end of their last complete record.
-///
-/// # Errors
-///
-/// Returns a message for the first file that could not be truncated.
-pub(crate) fn truncate(files: &[(PathBuf, u64)]) -> Result<(), String> {
+pub(crate) fn truncate(files: &[(PathBuf, u64)]) -> Result<(), DiskError> {
     for (path, length) in files {
         let cut = OpenOptions::new().write(true).open(path).and_then(|file| {
             file.set_len(*length)?;
             file.sync_all()
         });
-        cut.map_err(|error| format!("failed to truncate '{}': {error}", path.display()))?;
+        cut.map_err(|source| DiskError::Truncate { path: path.clone(), source })?;
     }
     Ok(())
 }
 
 /// Removes empty checkpoint files under a directory, because a later start would treat them as corrupt.
-///
-/// # Errors
-///
-/// Returns a message for the first entry that could not be inspected or removed.
-pub(crate) fn remove_empty_checkpoints(directory: &Path) -> Result<(), String> {
-    let failed =
-        |error: io::Error| format!("failed to remove empty files in '{}': {error}", directory.display());
+pub(crate) fn remove_empty_checkpoints(directory: &Path) -> Result<(), DiskError> {
+    let failed = |source| DiskError::RemoveEmpty { directory: directory.to_owned(), source };
     let entries = match fs::read_dir(directory) {
         Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(()),
         entries => entries.map_err(failed)?,
@@ -192,21 +188,20 @@ pub(crate) fn remove_empty_checkpoints(directory: &Path) -> Result<(), String> {
 pub(crate) struct StdDisk;
 
 impl Disk for StdDisk {
-    fn read(&self, path: &Path) -> Result<Option<Vec<u8>>, String> {
-        stout::fs::read_if_exists(path).map_err(|error| error.to_string())
+    fn read(&self, path: &Path) -> io::Result<Option<Vec<u8>>> {
+        stout::fs::read_if_exists(path)
     }
 
-    fn directories(&self, path: &Path) -> Result<Vec<String>, String> {
-        let failed = |error: io::Error| error.to_string();
+    fn directories(&self, path: &Path) -> io::Result<Vec<String>> {
         let entries = match fs::read_dir(path) {
             Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(Vec::new()),
-            entries => entries.map_err(failed)?,
+            entries => entries?,
         };
         let mut names = Vec::new();
         for entry in entries {
-            let entry = entry.map_err(failed)?;
+            let entry = entry?;
             // `file_type` does not follow symlinks, so links to directories are skipped.
-            if entry.file_type().map_err(failed)?.is_dir() {
+            if entry.file_type()?.is_dir() {
                 names.push(entry.file_name().to_string_lossy().into_owned());
             }
         }
@@ -214,11 +209,11 @@ impl Disk for StdDisk {
         Ok(names)
     }
 
-    fn link(&self, path: &Path) -> Result<Option<String>, String> {
+    fn link(&self, path: &Path) -> io::Result<Option<String>> {
         match mesos_os::read_alias(path) {
             Ok(target) => Ok(target.file_name().map(|name| name.to_string_lossy().into_owned())),
             Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
-            Err(error) => Err(error.to_string()),
+            Err(error) => Err(error),
         }
     }
 }
@@ -235,7 +230,10 @@ mod tests {
         append_record(&path, b"two").unwrap();
         assert_eq!(fs::read(&path).unwrap(), b"onetwo");
         let error = append_record(Path::new("/dev/full"), b"three").unwrap_err();
-        assert!(error.contains("/dev/full"), "{error}");
+        assert!(error.to_string().contains("/dev/full"), "{error}");
+        let cause = stout::error::root_cause(&error);
+        assert!(cause.is::<io::Error>(), "{cause}");
+        assert_eq!(crate::error::chain(&error), format!("{error}: {cause}"));
     }
 
     #[test]
@@ -244,11 +242,11 @@ mod tests {
         let (link, runs) = (directory.path().join("runs/latest"), directory.path().join("runs"));
         for run in ["a", "b"] {
             make_links(&[(link.clone(), runs.join(run))]).unwrap();
-            assert_eq!(StdDisk.link(&link), Ok(Some(run.to_owned())));
+            assert_eq!(StdDisk.link(&link).unwrap(), Some(run.to_owned()));
         }
-        assert_eq!(StdDisk.directories(&runs), Ok(vec!["a".to_owned(), "b".to_owned()]));
-        assert_eq!(StdDisk.link(&runs.join("none")), Ok(None));
-        assert_eq!(StdDisk.directories(&runs.join("none")), Ok(Vec::new()));
+        assert_eq!(StdDisk.directories(&runs).unwrap(), vec!["a".to_owned(), "b".to_owned()]);
+        assert_eq!(StdDisk.link(&runs.join("none")).unwrap(), None);
+        assert_eq!(StdDisk.directories(&runs.join("none")).unwrap(), Vec::<String>::new());
     }
 
     #[test]

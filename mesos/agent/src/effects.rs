@@ -9,10 +9,11 @@ use mesos_api::internal::{
     StatusUpdate,
 };
 use mesos_api::v1::{ContainerId, ExecutorId, FrameworkId, FrameworkInfo, Resource, TaskInfo, executor};
-use mesos_workload::{Effect, File, Input, Link, PrepareError, Subscription};
+use mesos_workload::{Effect, File, Input, Link, PrepareError};
 use tracing::{error, info, warn};
 
 use crate::disk::{self, ResourceSync};
+use crate::error::chain;
 use crate::process::AgentProcess;
 use crate::runs::{RunJob, is_unknown};
 
@@ -86,7 +87,7 @@ impl AgentProcess {
                 let (target, info) = (layout.resources_target(), layout.resources_info());
                 let sync = ResourceSync { operations, target, info, content, create, remove };
                 cx.run_blocking(
-                    move || disk::sync_resources(&sync),
+                    move || disk::sync_resources(&sync).map_err(|error| chain(&error)),
                     move |agent, cx, outcome| agent.step(cx, Input::ResourcesSynced { resources, outcome }),
                 );
             }
@@ -140,7 +141,9 @@ impl AgentProcess {
                             "Framework {framework_id} is not authorized to launch task '{task}'"
                         ));
                     }
-                    Err(error) => return Err(format!("Failed to authorize task '{task}': {error}")),
+                    Err(error) => {
+                        return Err(format!("Failed to authorize task '{task}': {}", chain(&error)));
+                    }
                 }
             }
             setup.extensions.hooks.decorate_tasks(&tasks, &framework, &agent).await
@@ -153,8 +156,8 @@ impl AgentProcess {
     fn destroy(&mut self, cx: &mut Context<Self>, container: &ContainerId) {
         let id = container.value.clone();
         cx.run(self.containerizer.destroy(container), move |_agent, _cx, destroyed| {
-            if let Err(reason) = destroyed {
-                error!(container = %id, %reason, "failed to destroy a container");
+            if let Err(error) = destroyed {
+                error!(container = %id, reason = %chain(&error), "failed to destroy a container");
             }
         });
     }
@@ -180,7 +183,7 @@ impl AgentProcess {
                 });
                 if let Some((framework, executor)) = run {
                     let run = mesos_workload::RunKey { framework, executor, container };
-                    let outcome = Err(PrepareError::Update(error.to_string()));
+                    let outcome = Err(PrepareError::Update(chain(&error)));
                     agent.step(cx, Input::Prepared { run, tasks: Vec::new(), outcome });
                 }
             }
@@ -229,19 +232,6 @@ impl AgentProcess {
                 agent.reconnect_executor(cx, pid);
             }
         });
-    }
-
-    /// Passes an executor's subscription to the model. The caller must already have checkpointed the
-    /// subscription.
-    pub(crate) fn subscribe(
-        &mut self,
-        cx: &mut Context<Self>,
-        framework: FrameworkId,
-        executor: ExecutorId,
-        link: Link,
-        kind: Subscription,
-    ) {
-        self.step(cx, Input::Subscribe { framework, executor, link, kind });
     }
 
     /// Sends a message to the leading master, if there is one.

@@ -18,7 +18,7 @@ impl Setup {
         container: &ContainerId,
         executor: &ExecutorInfo,
         framework: &FrameworkInfo,
-    ) -> Result<(), String> {
+    ) -> Result<(), Box<dyn std::error::Error + Send + Sync>> {
         self.host_files.add_to(config);
         if !self.extensions.hooks.is_empty() {
             let added = self.extensions.hooks.decorate_executor(executor, framework).await?;
@@ -27,7 +27,7 @@ impl Setup {
         if let Some(token) = self.identity.token(container, executor)? {
             config.environment.insert(TOKEN.to_owned(), token);
         }
-        self.resolve_secrets(config).await
+        Ok(self.resolve_secrets(config).await?)
     }
 
     /// Replaces secret references with their values. Without a secret resolver the references remain, and

@@ -21,7 +21,7 @@ pub(crate) async fn prepare(node: &Node, flags: &AgentFlags) -> Result<(FetchOpt
         cache.clear().map_err(unusable("fetcher_cache_dir", &cache.directory))?;
         Ok((options, cache))
     });
-    prepared.await.map_err(|error| invalid("fetcher_cache_dir")(error.to_string()))?
+    prepared.await.map_err(invalid("fetcher_cache_dir"))?
 }
 
 fn options(flags: &AgentFlags) -> FetchOptions {

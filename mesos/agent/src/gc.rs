@@ -216,7 +216,7 @@ impl GcProcess {
                         let due = gc.schedule.prune(cx.now(), remaining);
                         gc.remove(cx, due);
                     }
-                    Err(reason) => warn!(%reason, "failed to determine disk usage"),
+                    Err(reason) => warn!(path = %gc.options.work_dir.display(), %reason, "failed to determine disk usage"),
                 }
                 let wait = gc.options.watch_interval;
                 cx.delay(wait, |gc, cx| gc.watch_disk(cx));
@@ -245,9 +245,8 @@ pub(crate) fn standalone_sandboxes(flags: &AgentFlags) -> StandaloneSandboxes {
 }
 
 /// Returns the used fraction, from 0 to 1, of the file system that contains `path`.
-pub(crate) fn disk_usage(path: &Path) -> Result<f64, String> {
-    let space = mesos_os::disk(path)
-        .map_err(|error| format!("failed to stat the file system of '{}': {error}", path.display()))?;
+pub(crate) fn disk_usage(path: &Path) -> std::io::Result<f64> {
+    let space = mesos_os::disk(path)?;
     let (all, free) = (space.total as f64, space.free as f64);
     Ok(if all > 0.0 { (all - free) / all } else { 0.0 })
 }

@@ -23,6 +23,7 @@ use tracing::{error, info};
 use crate::access::Identity;
 use crate::claims::Claims;
 use crate::connectivity::Connectivity;
+use crate::error::chain;
 use crate::executor_environment::HostFiles;
 use crate::flags::AgentFlags;
 use crate::gc::GarbageCollector;
@@ -259,7 +260,7 @@ impl AgentProcess {
         self.setup.detector.watch(Box::new(move |detected| {
             pid.tell(move |agent, cx| match detected {
                 Ok(leader) => agent.detected(cx, leader),
-                Err(error) => agent.exit(cx, error.to_string()),
+                Err(error) => agent.exit(cx, chain(&error)),
             });
         }));
     }

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use libprocess::{Context, Future, Node};
+use libprocess::{Context, Future, FutureError, Node};
 use mesos_api::v1::{
     AgentId, ContainerId, CsiPluginContainerInfo, Resource, ResourceProviderId, ResourceProviderInfo,
     agent_info,
@@ -17,7 +17,7 @@ use mesos_workload::{Input, Layout, ProviderState, ToProvider, Workload};
 use tracing::warn;
 
 use crate::claims::Host;
-use crate::error::{StartError, invalid};
+use crate::error::{StartError, chain, invalid};
 use crate::flags::{AgentFlags, message};
 use crate::os::LocalVolumes;
 use crate::process::AgentProcess;
@@ -25,6 +25,18 @@ use crate::volumes::StorageLayouts;
 
 /// The disk profile adaptor that reads profiles from a URI.
 pub(crate) const URI_ADAPTOR: &str = "org_apache_mesos_UriDiskProfileAdaptor";
+
+/// An error making the resources of providers available to a container.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum PublishError {
+    /// The resource provider manager or a provider reported a failure.
+    #[error(transparent)]
+    Provider(Box<dyn std::error::Error + Send + Sync>),
+    #[error("failed to create the volume directory")]
+    Directory(#[source] std::io::Error),
+    #[error(transparent)]
+    Interrupted(#[from] FutureError),
+}
 
 /// Returns whether the flags enable the `RESOURCE_PROVIDER` capability.
 pub(crate) fn is_enabled(flags: &AgentFlags) -> Result<bool, StartError> {
@@ -142,7 +154,7 @@ impl Containers for PluginContainers {
             ..ContainerConfig::new(command, self.layout.container(&id.value))
         };
         let launched = self.containerizer.launch(id, config).then(|_| Ok(()));
-        launched.recover(|error| Future::ready(Err(error.to_string())))
+        launched.recover(|error| Future::ready(Err(chain(&error))))
     }
 
     fn ended(&self, id: &ContainerId) -> Future<()> {
@@ -256,7 +268,7 @@ impl AgentProcess {
 
     /// Asks providers to publish the resources that a container is about to use, then creates the directories
     /// of the volumes on them.
-    pub(crate) fn publish(&self, node: &Node, resources: &[Resource]) -> Future<Result<(), String>> {
+    pub(crate) fn publish(&self, node: &Node, resources: &[Resource]) -> Future<Result<(), PublishError>> {
         let provided: Vec<Resource> =
             resources.iter().filter(|resource| resource.provider_id.is_some()).cloned().collect();
         let Some(manager) = self.providers.clone().filter(|_| !provided.is_empty()) else {
@@ -266,11 +278,9 @@ impl AgentProcess {
         let directories: Vec<PathBuf> = volumes.into_iter().map(|volume| volume.directory).collect();
         let on = node.clone();
         node.run(async move {
-            let published = manager.publish(provided).await;
-            published.map_err(|error| error.to_string())??;
+            manager.publish(provided).await?.map_err(|error| PublishError::Provider(error.into()))?;
             let made = on.run_blocking(move || directories.iter().try_for_each(std::fs::create_dir_all));
-            let made = made.await.map_err(|error| error.to_string())?;
-            made.map_err(|error| format!("failed to create the volume directory: {error}"))
+            made.await?.map_err(PublishError::Directory)
         })
     }
 }

@@ -1,17 +1,19 @@
 //! Recovery at startup: reads the checkpoints, cleans up, and records the boot ID.
 
+use std::io;
 use std::path::{Path, PathBuf};
 
-use libprocess::{Context, Node};
+use libprocess::{Context, FutureError, Node};
 use mesos_containerizer_api::Containerizer;
+use mesos_resources::Resources;
 use mesos_updates::{Stream, TaskKey};
 use mesos_workload::compatible::Policy;
 use mesos_workload::paths::{RunId, id_of};
-use mesos_workload::recovery::{CheckpointedState, Recovered, RecoveryError, read};
+use mesos_workload::recovery::{Recovered, RecoveryError, read};
 use mesos_workload::{Effect, File, Garbage, Workload, records};
 use tracing::{info, warn};
 
-use crate::disk::{self, StdDisk};
+use crate::disk::{self, DiskError, StdDisk};
 use crate::os::boot_id;
 use crate::process::AgentProcess;
 
@@ -22,29 +24,42 @@ pub(crate) struct Recovery {
     pub(crate) changed: bool,
 }
 
+/// An error restoring the agent's state at startup.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum RestoreError {
+    #[error(transparent)]
+    Checkpoints(#[from] RecoveryError),
+    #[error(transparent)]
+    Disk(#[from] DiskError),
+    #[error(transparent)]
+    ForgetAgent(io::Error),
+    #[error("Target checkpointed resources {target} failed to sync")]
+    Sync { target: Resources, source: DiskError },
+    #[error("failed to recover the containers")]
+    Containers(#[source] FutureError),
+    /// Blocking work panicked, or the node stopped.
+    #[error(transparent)]
+    Interrupted(#[from] FutureError),
+}
+
 /// Reads the checkpoints and restores the model and the containerizer from them.
-///
-/// # Errors
-///
-/// Returns an operator-facing message that explains why the agent cannot start.
 pub(crate) async fn recover(
     node: &Node,
     workload: &mut Workload,
     containerizer: &dyn Containerizer,
     policy: Policy,
     strict: bool,
-) -> Result<Recovery, String> {
+) -> Result<Recovery, RestoreError> {
     let layout = workload.layout().clone();
     let found = {
         let layout = layout.clone();
-        node.run_blocking(move || find(&layout, strict))
+        node.run_blocking(move || read(&StdDisk, &layout, boot_id().as_deref(), strict))
     };
-    let found = found.await.map_err(|error| error.to_string())?.map_err(|error| error.to_string())?;
+    let found = found.await??;
     let truncate = found.truncate.clone();
     let in_order = found.written_atomically && found.errors == 0;
     let mut initial_effects = Vec::new();
-    let recovered =
-        workload.recover(found, policy, &mut initial_effects).map_err(|error| error.to_string())?;
+    let recovered = workload.recover(found, policy, &mut initial_effects)?;
     sync_disk(node, workload, &recovered, truncate).await?;
     if !in_order {
         normalize_checkpoints(node, workload).await?;
@@ -61,23 +76,17 @@ pub(crate) async fn recover(
         info!(count = unknown.len(), "scheduling orphaned sandboxes for garbage collection");
         initial_effects.push(Effect::Collect(unknown));
     }
-    let others = node.run_blocking(move || other_agents(&layout, own.as_deref())).await;
-    let others = others.map_err(|error| error.to_string())?;
+    let others = node.run_blocking(move || other_agents(&layout, own.as_deref())).await?;
     if !others.is_empty() {
         info!(count = others.len(), "scheduling the directories of previous agents for garbage collection");
         initial_effects.push(Effect::Collect(others));
     }
-    let known = containerizer.recover(containers.collect()).await;
-    known.map_err(|error| format!("failed to recover the containers: {error}"))?;
+    containerizer.recover(containers.collect()).await.map_err(RestoreError::Containers)?;
     let streams = recovered.streams.into_iter().filter_map(|(key, stream)| {
         let file = updates_file(workload, &key)?;
         Some((key, stream, file))
     });
     Ok(Recovery { initial_effects, streams: streams.collect(), changed: recovered.changed })
-}
-
-fn find(layout: &mesos_workload::Layout, strict: bool) -> Result<CheckpointedState, RecoveryError> {
-    read(&StdDisk, layout, boot_id().as_deref(), strict)
 }
 
 /// Updates the files on disk to match the recovered model.
@@ -86,7 +95,7 @@ async fn sync_disk(
     workload: &mut Workload,
     recovered: &Recovered,
     truncate: Vec<(PathBuf, u64)>,
-) -> Result<(), String> {
+) -> Result<(), RestoreError> {
     let layout = workload.layout().clone();
     let forget = recovered.forget_agent.then(|| layout.latest_agent());
     let sync = recovered.sync.clone().map(|target| {
@@ -97,16 +106,17 @@ async fn sync_disk(
     let work = move || {
         disk::truncate(&truncate)?;
         if let Some(link) = forget {
-            mesos_os::remove_alias(&link).map_err(|error| error.to_string())?;
+            mesos_os::remove_alias(&link).map_err(RestoreError::ForgetAgent)?;
         }
         if let Some((target, (create, remove))) = sync {
-            let failed = |error| format!("Target checkpointed resources {target} failed to sync: {error}");
+            let failed = |source| RestoreError::Sync { target: target.clone(), source };
             disk::sync_volumes(&create, &remove).map_err(failed)?;
-            disk::commit_resources(&layout.resources_target(), &layout.resources_info()).map_err(failed)?;
+            disk::commit_resources(&layout.resources_target(), &layout.resources_info())
+                .map_err(|error| failed(error.into()))?;
         }
-        Ok(())
+        Ok::<(), RestoreError>(())
     };
-    node.run_blocking(work).await.map_err(|error| error.to_string()).flatten()?;
+    node.run_blocking(work).await??;
     if let Some(resources) = resources {
         workload.resources_recovered(resources);
     }
@@ -115,7 +125,7 @@ async fn sync_disk(
 
 /// Normalizes a checkpoint directory that Apache Mesos, a reboot or corruption left behind: records the
 /// agent's IP address and removes empty checkpoints.
-async fn normalize_checkpoints(node: &Node, workload: &Workload) -> Result<(), String> {
+async fn normalize_checkpoints(node: &Node, workload: &Workload) -> Result<(), RestoreError> {
     let Some(id) = &workload.info().id else { return Ok(()) };
     let frameworks = workload.layout().agent_meta(&id.value).join("frameworks");
     let ip = records::agent_ip(workload.layout(), &id.value, workload.options());
@@ -127,7 +137,7 @@ async fn normalize_checkpoints(node: &Node, workload: &Workload) -> Result<(), S
         }
         Ok(())
     };
-    node.run_blocking(work).await.map_err(|error| error.to_string()).flatten()
+    node.run_blocking(work).await?
 }
 
 fn updates_file(workload: &Workload, key: &TaskKey) -> Option<PathBuf> {
@@ -164,7 +174,7 @@ fn other_agents(layout: &mesos_workload::Layout, own: Option<&str>) -> Vec<Garba
 }
 
 /// Returns the sandboxes of frameworks and executors that were not recovered.
-async fn unknown_sandboxes(node: &Node, workload: &Workload) -> Result<Vec<Garbage>, String> {
+async fn unknown_sandboxes(node: &Node, workload: &Workload) -> Result<Vec<Garbage>, RestoreError> {
     let Some(agent) = workload.info().id.as_ref().map(|id| id.value.clone()) else { return Ok(Vec::new()) };
     let layout = workload.layout().clone();
     // Sandboxes of executors recovered as completed are already scheduled for garbage collection.
@@ -184,7 +194,7 @@ async fn unknown_sandboxes(node: &Node, workload: &Workload) -> Result<Vec<Garba
         }
         unknown
     });
-    let paths = listed.await.map_err(|error| error.to_string())?;
+    let paths = listed.await?;
     Ok(paths.into_iter().map(|path| Garbage { path, fresh: false }).collect())
 }
 

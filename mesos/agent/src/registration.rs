@@ -15,6 +15,7 @@ use rand::RngExt;
 use stout::Backoff;
 use tracing::{debug, error, info, warn};
 
+use crate::error::chain;
 use crate::process::{AgentProcess, RegistrationStatus};
 use crate::{AgentFlags, disk};
 
@@ -128,7 +129,7 @@ impl AgentProcess {
                     return agent.exit(cx, format!("authentication failed: {reason}"));
                 }
                 Ok(None) => format!("no response within {:?}", backoff.timeout.advance()),
-                Err(error) => error.to_string(),
+                Err(error) => chain(&error),
             };
             let wait = backoff.delay.advance().mul_f64(agent.rng.random());
             warn!(%master, %error, ?wait, "failed to authenticate; retrying");
@@ -207,14 +208,17 @@ impl AgentProcess {
         let ip = records::agent_ip(&layout, &id.value, self.workload.options());
         let files: Vec<File> = records::agent(&layout, &info).into_iter().chain([ip]).collect();
         let links = [(layout.latest_agent(), layout.agent_meta(&id.value))];
-        let work = move || disk::write_files(&files).and_then(|()| disk::make_links(&links));
+        let work = move || {
+            disk::write_files(&files)?;
+            disk::make_links(&links)
+        };
         cx.run_blocking(work, move |agent, cx, written| match written {
             Ok(()) => {
                 agent.registration.written = Some(id);
                 agent.settle_id(cx);
             }
-            Err(reason) => {
-                error!(%reason, "failed to checkpoint the agent info; retrying before accepting tasks");
+            Err(error) => {
+                error!(reason = %chain(&error), "failed to checkpoint the agent info; retrying before accepting tasks");
                 cx.delay(WRITE_RETRY_WAIT, Self::settle_id);
             }
         });

@@ -2,6 +2,7 @@
 //! run execute in order; jobs of different runs execute concurrently.
 
 use std::collections::BTreeSet;
+use std::error::Error;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -13,6 +14,7 @@ use mesos_workload::{File, Input, Launch, LaunchError, PrepareError, RunKey, Ter
 use tracing::error;
 
 use crate::disk;
+use crate::error::chain;
 use crate::process::AgentProcess;
 use crate::volumes::{devices, volumes};
 
@@ -57,8 +59,8 @@ impl AgentProcess {
             RunJob::Prepare { run, files, resources, tasks } => {
                 let work = move || disk::write_files(&files);
                 cx.run_blocking(work, move |agent, cx, written| match (written, resources) {
-                    (Err(reason), _) => {
-                        let outcome = Err(PrepareError::Checkpoint(reason));
+                    (Err(error), _) => {
+                        let outcome = Err(PrepareError::Checkpoint(chain(&error)));
                         agent.prepared(cx, run, tasks, outcome);
                     }
                     (Ok(()), Some(resources)) => agent.update_resources(cx, run, tasks, resources),
@@ -84,11 +86,12 @@ impl AgentProcess {
         let (limits, volumes) = (self.limits_of(&run.container), self.volumes_of(&now));
         let (containerizer, container) = (self.containerizer.clone(), run.container.clone());
         let update = async move {
-            published.await.map_err(|error| error.to_string())??;
-            containerizer.update(&container, now, limits, volumes).await.map_err(|error| error.to_string())
+            published.await??;
+            Ok(containerizer.update(&container, now, limits, volumes).await?)
         };
-        cx.run(update, move |agent, cx, updated: Result<(), String>| {
-            agent.prepared(cx, run, tasks, updated.map_err(PrepareError::Update));
+        cx.run(update, move |agent, cx, updated: Result<(), Box<dyn Error + Send + Sync>>| {
+            let outcome = updated.map_err(|error| PrepareError::Update(chain(&*error)));
+            agent.prepared(cx, run, tasks, outcome);
         });
     }
 
@@ -159,19 +162,19 @@ impl AgentProcess {
             match written.await {
                 Ok(Ok(())) => {}
                 Err(FutureError::Abandoned) => return None,
-                Ok(Err(reason)) => return Some(Err(LaunchError::Checkpoint(reason))),
-                Err(error) => return Some(Err(LaunchError::Checkpoint(error.to_string()))),
+                Ok(Err(error)) => return Some(Err(LaunchError::Checkpoint(chain(&error)))),
+                Err(error) => return Some(Err(LaunchError::Checkpoint(chain(&error)))),
             }
             match published.await {
                 Ok(Ok(())) => {}
                 Err(FutureError::Abandoned) => return None,
-                Ok(Err(reason)) => return Some(Err(LaunchError::Container(reason))),
-                Err(error) => return Some(Err(LaunchError::Container(error.to_string()))),
+                Ok(Err(error)) => return Some(Err(LaunchError::Container(chain(&error)))),
+                Err(error) => return Some(Err(LaunchError::Container(chain(&error)))),
             }
             if let Some((framework, executor)) = owner
-                && let Err(reason) = setup.extend_executor(&mut config, &id, &executor, &framework).await
+                && let Err(error) = setup.extend_executor(&mut config, &id, &executor, &framework).await
             {
-                return Some(Err(LaunchError::Container(reason)));
+                return Some(Err(LaunchError::Container(chain(&*error))));
             }
             Some(match containerizer.launch(&id, config).await {
                 Ok(Launched::New) => Ok(()),
@@ -181,7 +184,7 @@ impl AgentProcess {
                 Err(FutureError::Abandoned) => return None,
                 Err(error) => {
                     let cause = ContainerError::of(&error).map(ContainerError::cause_first);
-                    Err(LaunchError::Container(cause.unwrap_or_else(|| error.to_string())))
+                    Err(LaunchError::Container(cause.unwrap_or_else(|| chain(&error))))
                 }
             })
         };
@@ -221,7 +224,7 @@ impl AgentProcess {
             let termination = match outcome {
                 Ok(termination) => Ok(termination.map(to_model_termination)),
                 Err(FutureError::Abandoned) => return,
-                Err(error) => Err(error.to_string()),
+                Err(error) => Err(chain(&error)),
             };
             agent.notify_hooks(cx, &run);
             agent.step(cx, Input::Terminated { run, termination });

@@ -14,14 +14,14 @@ use mesos_coordination::{LeaderCallback, MasterDetector};
 use mesos_daemon::files::{Access, Files};
 use mesos_daemon::logging::{self, Verbosity};
 use mesos_daemon::{access, endpoint};
-use mesos_modules::{Catalogue, Extensions, ModuleError, OtherFlags};
+use mesos_modules::{Catalogue, Extensions, OtherFlags};
 use mesos_workload::compatible::Policy;
 use mesos_workload::{Program, Workload};
 use rand::rngs::Xoshiro256PlusPlus;
 use rand::{RngExt, SeedableRng};
 use tokio::sync::watch;
 
-use crate::error::{StartError, invalid};
+use crate::error::{StartError, chain, invalid};
 use crate::executor_environment::HostFiles;
 use crate::flags::AgentFlags;
 use crate::gc::{GarbageCollector, GcOptions};
@@ -84,7 +84,7 @@ pub(crate) async fn spawn(
     let programs = [parts.command_executor, parts.default_executor];
     let options =
         options::options(&flags, &upid, programs, node.tls().is_some() && !flags.access.is_secure())?;
-    let catalogue = Catalogue::read(&flags.modules.listed, &BUILT_IN).map_err(of_modules)?;
+    let catalogue = Catalogue::read(&flags.modules.listed, &BUILT_IN).map_err(invalid("modules"))?;
     let extensions = match parts.extensions {
         Some(extensions) => extensions,
         None => load_extensions(node, &flags, &catalogue).await?,
@@ -204,7 +204,7 @@ async fn load_extensions(
         http_authenticators: &flags.access.http_authenticators,
         authorizer: &flags.authorizer,
     };
-    Extensions::load(node, &flags.modules, others, catalogue).await.map_err(of_modules)
+    Extensions::load(node, &flags.modules, others, catalogue).await.map_err(invalid("modules"))
 }
 
 async fn recover(
@@ -215,7 +215,8 @@ async fn recover(
 ) -> Result<Recovery, StartError> {
     let policy: Policy = flags.reconfiguration_policy.parse().map_err(invalid("reconfiguration_policy"))?;
     let recovery = recovery::recover(node, workload, containerizer, policy, flags.strict).await;
-    recovery.map_err(|reason| StartError::Recovery { reason, latest: workload.layout().latest_agent() })
+    let latest = workload.layout().latest_agent();
+    recovery.map_err(|error| StartError::Recovery { reason: chain(&error), latest })
 }
 
 fn gc_options(flags: &AgentFlags, work_dir: &Path, files: &Files) -> GcOptions {
@@ -263,20 +264,12 @@ fn attach_standalone_sandboxes(files: &Files, directory: PathBuf) {
 /// The Apache Mesos modules that are built into the agent.
 const BUILT_IN: [&str; 2] = [providers::URI_ADAPTOR, Logs::LOGROTATE_MODULE];
 
-fn of_modules(error: ModuleError) -> StartError {
-    StartError::Flag { flag: "modules", reason: error.to_string() }
-}
-
 async fn create_directories(node: &Node, flags: &AgentFlags) -> Result<(), StartError> {
     let work_dir = flags.work_dir.clone();
     let created = node.run_blocking(move || {
         stout::fs::create_dir_durable(&work_dir)?;
         mesos_os::canonicalize(&work_dir)
     });
-    let created = created.await.map_err(|error| error.to_string());
-    match created {
-        Ok(Ok(_)) => Ok(()),
-        Ok(Err(error)) => Err(StartError::Flag { flag: "work_dir", reason: error.to_string() }),
-        Err(reason) => Err(StartError::Flag { flag: "work_dir", reason }),
-    }
+    created.await.map_err(invalid("work_dir"))?.map_err(invalid("work_dir"))?;
+    Ok(())
 }

@@ -11,6 +11,7 @@ use mesos_updates::{Effect, Input, Manager, Stream, TaskKey, Uuid, record};
 use tracing::{debug, error, warn};
 
 use crate::disk::append_record;
+use crate::error::chain;
 use crate::process::AgentProcess;
 
 /// The delay before retrying a failed record write.
@@ -187,9 +188,9 @@ impl UpdatesProcess {
                 updates.writing.remove(&key);
                 updates.drain(cx, &key);
             }
-            Err(reason) => {
+            Err(error) => {
                 // The stream is blocked until the record is written.
-                error!(%key, %reason, "failed to checkpoint a status update; retrying");
+                error!(%key, reason = %chain(&error), "failed to checkpoint a status update; retrying");
                 cx.delay(WRITE_RETRY_WAIT, move |updates, cx| {
                     updates.writing.remove(&key);
                     updates.write(cx, key.clone(), bytes);

@@ -200,7 +200,7 @@ impl AgentProcess {
         cx.link(from);
         let link = Link::Pid(from.to_string());
         let Some(file) = self.workload.subscription_file(&framework, &executor, &link) else {
-            self.subscribe(cx, framework, executor, link, kind);
+            self.step(cx, Input::Subscribe { framework, executor, link, kind });
             return;
         };
         cx.run_blocking(
@@ -210,7 +210,7 @@ impl AgentProcess {
                     // The executor keeps running, but will not survive an agent restart.
                     warn!(%framework, %executor, %reason, "failed to checkpoint the executor's PID");
                 }
-                agent.subscribe(cx, framework, executor, link, kind);
+                agent.step(cx, Input::Subscribe { framework, executor, link, kind });
             },
         );
     }

@@ -8,6 +8,7 @@ use mesos_workload::Phase;
 
 use super::ErrorResponse;
 use super::view::View;
+use crate::error::chain;
 use crate::process::AgentProcess;
 
 /// Runs `f` in the agent's actor. Fails with 503 if the actor has exited.
@@ -76,7 +77,7 @@ pub(super) async fn work(
 pub(super) fn failed(error: &FutureError) -> ErrorResponse {
     match error {
         FutureError::Abandoned => Response::service_unavailable("The agent is shutting down"),
-        error => Response::internal_server_error(error.to_string()),
+        error => Response::internal_server_error(chain(&error)),
     }
 }
 

@@ -61,7 +61,7 @@ async fn subscribe(
     if let Some(file) = file {
         // Checkpoint that the executor uses HTTP. Otherwise it would be considered lost after a restart.
         let written = pid.node().run_blocking(move || disk::write_files(&[file])).await;
-        if let Err(reason) = written.map_err(|error| error.to_string()).flatten() {
+        if let Err(reason) = written.map_err(std::io::Error::other).flatten() {
             return Err(Response::service_unavailable(format!(
                 "failed to checkpoint the executor: {reason}"
             )));
@@ -84,7 +84,7 @@ async fn subscribe(
         });
         let updates = subscribe.unacknowledged_updates.into_iter().map(|update| update.status).collect();
         let kind = Subscription::Subscribe { tasks: subscribe.unacknowledged_tasks, updates };
-        agent.subscribe(cx, framework, executor, link, kind);
+        agent.step(cx, Input::Subscribe { framework, executor, link, kind });
     });
     done.await?;
     Ok(response)

@@ -94,7 +94,7 @@ fn inherited(
 pub(super) fn agent_info(node: &Node, flags: &AgentFlags) -> Result<AgentInfo, StartError> {
     let resources =
         host_resources::resources(flags.resources.as_deref(), &flags.default_role, &flags.work_dir);
-    let resources = resources.map_err(|error| invalid("resources")(error.to_string()))?;
+    let resources = resources.map_err(invalid("resources"))?;
     let attributes = attributes::parse(flags.attributes.as_deref().unwrap_or_default());
     let domain: Option<DomainInfo> =
         flags.domain.as_ref().map(message).transpose().map_err(invalid("domain"))?;

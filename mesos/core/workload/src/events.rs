@@ -47,6 +47,13 @@ pub struct Termination {
     pub limited_resources: Vec<Resource>,
 }
 
+impl Termination {
+    /// Returns the agent's own reason for destroying a container.
+    pub(crate) fn by_agent(state: TaskState, reason: Reason, message: String) -> Self {
+        Self { state: Some(state), reason: Some(reason), message: Some(message), ..Self::default() }
+    }
+}
+
 /// An input to the model.
 #[derive(Debug, Clone, PartialEq)]
 pub enum Input {

@@ -225,12 +225,8 @@ impl Workload {
                 let Some(executor) = self.run_mut(key) else { return };
                 let mut message = error.to_string();
                 message.replace_range(..1, "F");
-                executor.pending_termination = Some(Termination {
-                    state: Some(state),
-                    reason: Some(Reason::ContainerUpdateFailed),
-                    message: Some(message),
-                    ..Termination::default()
-                });
+                executor.pending_termination =
+                    Some(Termination::by_agent(state, Reason::ContainerUpdateFailed, message));
                 out.push(Effect::Destroy(key.container.clone()));
             }
         }
@@ -316,12 +312,12 @@ impl Workload {
             // it.
             executor.checkpoint &= !matches!(error, LaunchError::Checkpoint(_));
             // A container that was destroyed before it started already has a termination reason.
-            executor.pending_termination.get_or_insert(Termination {
-                state: Some(TaskState::TaskFailed),
-                reason: Some(Reason::ContainerLaunchFailed),
-                message: Some(format!("Failed to launch container: {error}")),
-                ..Termination::default()
-            });
+            let message = format!("Failed to launch container: {error}");
+            executor.pending_termination.get_or_insert(Termination::by_agent(
+                TaskState::TaskFailed,
+                Reason::ContainerLaunchFailed,
+                message,
+            ));
         }
     }
 
@@ -434,12 +430,9 @@ impl Workload {
             return;
         };
         executor.state = ExecutorState::Terminating;
-        executor.pending_termination = Some(Termination {
-            state: Some(TaskState::TaskFailed),
-            reason: Some(Reason::ExecutorRegistrationTimeout),
-            message: Some(format!("Executor did not register within {wait}")),
-            ..Termination::default()
-        });
+        let message = format!("Executor did not register within {wait}");
+        executor.pending_termination =
+            Some(Termination::by_agent(TaskState::TaskFailed, Reason::ExecutorRegistrationTimeout, message));
         out.push(Effect::Destroy(key.container.clone()));
     }
 
@@ -469,12 +462,9 @@ impl Workload {
                 }
                 let executor = std::sync::Arc::make_mut(executor);
                 executor.state = ExecutorState::Terminating;
-                executor.pending_termination = Some(Termination {
-                    state: Some(state),
-                    reason: Some(Reason::ExecutorReregistrationTimeout),
-                    message: Some(format!("Executor did not re-register within {wait}")),
-                    ..Termination::default()
-                });
+                let message = format!("Executor did not re-register within {wait}");
+                executor.pending_termination =
+                    Some(Termination::by_agent(state, Reason::ExecutorReregistrationTimeout, message));
                 out.push(Effect::Destroy(executor.container_id.clone()));
             }
         }

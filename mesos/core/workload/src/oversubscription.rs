@@ -33,12 +33,9 @@ impl Workload {
         let lives = |state| matches!(state, ExecutorState::Registering | ExecutorState::Running);
         let Some(executor) = self.run_mut(&key).filter(|executor| lives(executor.state)) else { return };
         executor.state = ExecutorState::Terminating;
-        executor.pending_termination = Some(Termination {
-            state: Some(state),
-            reason: Some(Reason::ContainerPreempted),
-            message: Some("Container preempted by QoS correction".to_owned()),
-            ..Termination::default()
-        });
+        let message = "Container preempted by QoS correction".to_owned();
+        executor.pending_termination =
+            Some(Termination::by_agent(state, Reason::ContainerPreempted, message));
         out.push(Effect::Count(Count::ExecutorPreempted));
         out.push(Effect::Destroy(key.container));
     }

@@ -23,6 +23,7 @@ use mesos_resource_provider::{ConfigError, LocalProviders, RemovalError};
 use mesos_workload::ProviderState;
 
 use super::Incoming;
+use crate::error::chain;
 use crate::http::{ErrorResponse, common};
 
 /// Always reports healthy, since the agent was able to respond.
@@ -157,17 +158,17 @@ pub(super) async fn resource_provider_config(
     match changed {
         Ok(()) => Ok(Response::ok()),
         Err(error @ (ConfigError::HasId | ConfigError::Invalid(_))) => {
-            Err(Response::bad_request(error.to_string()))
+            Err(Response::bad_request(chain(&error)))
         }
-        Err(error @ ConfigError::Exists { .. }) => Err(Response::conflict(error.to_string())),
-        Err(error @ ConfigError::Missing { .. }) => Err(Response::not_found().with_text(error.to_string())),
-        Err(error) => Err(Response::internal_server_error(error.to_string())),
+        Err(error @ ConfigError::Exists { .. }) => Err(Response::conflict(chain(&error))),
+        Err(error @ ConfigError::Missing { .. }) => Err(Response::not_found().with_text(chain(&error))),
+        Err(error) => Err(Response::internal_server_error(chain(&error))),
     }
 }
 
 /// Validates the configuration in an `add` or `update` call.
 fn checked(info: ResourceProviderInfo) -> Result<ResourceProviderInfo, ErrorResponse> {
-    LocalProviders::check(&info).map(|()| info).map_err(|error| Response::bad_request(error.to_string()))
+    LocalProviders::check(&info).map(|()| info).map_err(|error| Response::bad_request(chain(&error)))
 }
 
 /// Permanently removes a disconnected resource provider.
@@ -201,9 +202,9 @@ pub(super) async fn mark_resource_provider_gone(
     }
     match manager.remove(id).await.map_err(|error| common::failed(&error))? {
         Ok(()) => Ok(Response::ok()),
-        Err(error @ RemovalError::Unknown(_)) => Err(Response::not_found().with_text(error.to_string())),
-        Err(error @ RemovalError::Connected(_)) => Err(Response::conflict(error.to_string())),
-        Err(error @ RemovalError::Closed) => Err(Response::service_unavailable(error.to_string())),
-        Err(error) => Err(Response::internal_server_error(error.to_string())),
+        Err(error @ RemovalError::Unknown(_)) => Err(Response::not_found().with_text(chain(&error))),
+        Err(error @ RemovalError::Connected(_)) => Err(Response::conflict(chain(&error))),
+        Err(error @ RemovalError::Closed) => Err(Response::service_unavailable(chain(&error))),
+        Err(error) => Err(Response::internal_server_error(chain(&error))),
     }
 }

@@ -22,6 +22,7 @@ use tracing::{info, warn};
 
 use super::nested::{authorize, config, container_of, launched, not_found};
 use super::{Incoming, common};
+use crate::error::chain;
 use crate::http::ErrorResponse;
 
 /// The maximum amount of output buffered for a client. Beyond it, a slow client applies backpressure.
@@ -41,7 +42,7 @@ async fn attachment(incoming: &Incoming, id: &ContainerId) -> Result<Attachment,
 
 /// Converts an attach error into an error response.
 fn attach_error_response(error: AttachError) -> ErrorResponse {
-    let text = error.to_string();
+    let text = chain(&error);
     match error {
         AttachError::Busy => Response::conflict(text),
         AttachError::Refused(_) => Response::bad_request(text),
@@ -122,7 +123,7 @@ impl Session {
         }
         info!(container = ?self.id.value, "nested container session finished");
         if let Err(error) = self.containerizer.destroy(&self.id).await {
-            warn!(container = ?self.id.value, %error, "failed to destroy the session's container");
+            warn!(container = ?self.id.value, error = %chain(&error), "failed to destroy the session's container");
         }
     }
 }
@@ -163,7 +164,7 @@ impl Relay {
                         stream.send(&record(output));
                     }
                     Ok(None) => return stream.close(),
-                    Err(error) => return stream.fail(&error.to_string()),
+                    Err(error) => return stream.fail(&chain(&error)),
                 },
             }
             stream.drained().await;

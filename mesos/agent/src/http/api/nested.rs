@@ -13,6 +13,7 @@ use mesos_resources::Resources;
 use mesos_workload::paths::container_text;
 
 use super::{Incoming, validation};
+use crate::error::chain;
 use crate::http::containers::{self, ContainerFilter};
 use crate::http::{ErrorResponse, common};
 use crate::security::DEFAULT_USER;
@@ -168,7 +169,7 @@ pub(super) fn launched(launched: Result<Launched, FutureError>) -> Result<bool, 
         Ok(Launched::New) => Ok(true),
         Ok(Launched::Already) => Ok(false),
         Err(error @ FutureError::Abandoned) => Err(common::failed(&error)),
-        Err(error) => Err(Response::bad_request(error.to_string())),
+        Err(error) => Err(Response::bad_request(chain(&error))),
     }
 }
 
@@ -210,12 +211,9 @@ fn wait_response(kind: Type, termination: Termination) -> Message {
         (termination.state.map(|state| state as i32), termination.reason.map(|reason| reason as i32));
     if kind == Type::WaitNestedContainer {
         let wait = WaitNestedContainer { exit_status, state, reason, limitation, message };
-        let r#type = Some(response::Type::WaitNestedContainer as i32);
-        return Message { r#type, wait_nested_container: Some(wait), ..Message::default() };
+        return Message::wait_nested_container(wait);
     }
-    let wait = WaitContainer { exit_status, state, reason, limitation, message };
-    let r#type = Some(response::Type::WaitContainer as i32);
-    Message { r#type, wait_container: Some(wait), ..Message::default() }
+    Message::wait_container(WaitContainer { exit_status, state, reason, limitation, message })
 }
 
 pub(super) async fn kill(incoming: Incoming, call: Call) -> Result<Response, ErrorResponse> {
@@ -228,7 +226,7 @@ pub(super) async fn kill(incoming: Incoming, call: Call) -> Result<Response, Err
     let found =
         incoming.view.containerizer.kill(&id, signal).await.map_err(|error| {
             match ContainerError::of(&error) {
-                Some(ContainerError::UnsupportedSignal { .. }) => Response::bad_request(error.to_string()),
+                Some(ContainerError::UnsupportedSignal { .. }) => Response::bad_request(chain(&error)),
                 _ => common::failed(&error),
             }
         })?;

@@ -12,9 +12,8 @@ use crate::{AgentFlags, StartError};
 pub(crate) async fn require_drained(node: &Node, flags: &AgentFlags) -> Result<(), StartError> {
     let (runtime_dir, layout) = (flags.runtime_dir.clone(), Layout::new(&flags.work_dir));
     let find = move || mesos_linux_containerizer::apache_mesos_processes(&runtime_dir, pid_files(&layout));
-    let found = node.run_blocking(find).await.map_err(|error| error.to_string());
-    let pids =
-        found.and_then(|found| found.map_err(|error| error.to_string())).map_err(invalid("runtime_dir"))?;
+    let found = node.run_blocking(find).await.map_err(invalid("runtime_dir"))?;
+    let pids = found.map_err(invalid("runtime_dir"))?;
     if pids.is_empty() { Ok(()) } else { Err(StartError::NotDrained { pids: pids.into_iter().collect() }) }
 }
 

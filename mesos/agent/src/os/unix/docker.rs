@@ -5,7 +5,7 @@ use std::sync::Arc;
 use libprocess::Node;
 use mesos_linux_containerizer::{Containerizer, Helper};
 
-use crate::error::{StartError, invalid};
+use crate::error::{StartError, chain, invalid};
 use crate::flags::AgentFlags;
 
 /// Composes the Docker containerizer with `mesos` if `--containerizers` includes it.
@@ -45,5 +45,5 @@ pub(crate) async fn compose(
         docker_only: !uses("mesos"),
         executor: executor.unwrap_or_else(installed),
     };
-    mesos_docker::start(node, options, mesos).await.map_err(|error| unusable(error.to_string()))
+    mesos_docker::start(node, options, mesos).await.map_err(|error| unusable(chain(&error)))
 }

@@ -42,7 +42,7 @@ pub(crate) async fn start(
         ..Options::new(&flags.docker_store_dir, flags.work_dir.join("provisioner"))
     };
     let started = Provisioner::start(node, options).await;
-    started.map(Some).map_err(|error| invalid("docker_store_dir")(error.to_string()))
+    started.map(Some).map_err(invalid("docker_store_dir"))
 }
 
 /// Returns the command that pulls images. The container helper binary also serves as the puller.

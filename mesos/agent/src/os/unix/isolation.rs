@@ -25,7 +25,7 @@ pub(crate) async fn isolation(
     options.isolation = others.join(",");
     let modules = modules.to_vec();
     let made = node.run_blocking(move || Isolation::with_modules(options, modules)).await;
-    let made = made.map_err(|error| invalid("isolation")(error.to_string()))?;
+    let made = made.map_err(invalid("isolation"))?;
     made.map_err(|error| StartError::Flag { flag: error.flag, reason: error.reason })
 }
 

@@ -1,5 +1,6 @@
 //! `--local_volumes`: the built-in CSI plugin, run inside the agent.
 
+use std::error::Error;
 use std::fs::{self, File};
 use std::io;
 use std::os::fd::AsRawFd;
@@ -33,14 +34,12 @@ impl LocalVolumes {
         work_dir: &Path,
         root: &Path,
         providers: &LocalProviders,
-    ) -> Result<Self, String> {
+    ) -> Result<Self, Box<dyn Error + Send + Sync>> {
         // Links need no privileges, and leave nothing mounted when a temporary cluster ends.
         let options = Options { publish_by: PublishBy::Link, ..Options::new(work_dir.join(root), NAME) };
         let (root, sockets) = (options.root.clone(), work_dir.join("csi/.endpoints").join(NAME));
-        let prepared =
-            node.run_blocking(move || prepare(&root, &sockets)).await.map_err(|error| error.to_string())?;
-        let (sockets, socket) = prepared.map_err(|error| error.to_string())?;
-        let plugin = LocalPlugin::start(node, options, &socket).await.map_err(|error| error.to_string())?;
+        let (sockets, socket) = node.run_blocking(move || prepare(&root, &sockets)).await??;
+        let plugin = LocalPlugin::start(node, options, &socket).await?;
 
         let variables = json!([
             { "name": "CSI_ENDPOINT", "value": format!("unix://{}", socket.display()) },
@@ -52,8 +51,9 @@ impl LocalVolumes {
         let info = message(&json!({ "type": storage::TYPE, "name": NAME, "storage": { "plugin": info } }))?;
         let capability = json!({ "mount": {}, "access_mode": { "mode": "SINGLE_NODE_WRITER" } });
         let profiles = json!({ "profile_matrix": { NAME: { "volume_capabilities": capability } } });
-        let added = providers.add_built_in(info, DiskProfiles::fixed(&profiles.to_string())?).await;
-        added.map(|()| Self { plugin, _sockets: sockets }).map_err(|error| error.to_string())
+        let profiles = DiskProfiles::fixed(&profiles.to_string())?;
+        providers.add_built_in(info, profiles).await?;
+        Ok(Self { plugin, _sockets: sockets })
     }
 
     pub(crate) async fn stop(self) {

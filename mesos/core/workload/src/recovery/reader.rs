@@ -1,7 +1,8 @@
 mod resources;
 mod updates;
 
-use std::path::Path;
+use std::io;
+use std::path::{Path, PathBuf};
 
 use mesos_api::Message;
 use mesos_api::v1::{AgentInfo, ExecutorInfo, FrameworkInfo, Task};
@@ -17,18 +18,18 @@ use crate::paths::{LATEST, Layout, RunId};
 use crate::records::{NO_PID, is_never_empty};
 
 /// An error that prevents recovery.
-#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
 pub enum RecoveryError {
     /// A file or directory is unreadable or corrupt.
-    #[error("failed to read {what} from '{path}': {reason}")]
+    #[error("failed to read {what} from '{}'", path.display())]
     Read {
         /// A description of the expected content.
         what: &'static str,
         /// The path of the file or directory.
-        path: String,
-        /// The cause of the failure.
-        reason: String,
+        path: PathBuf,
+        /// The cause. Its kind is [`io::ErrorKind::InvalidData`] if the content is corrupt.
+        source: io::Error,
     },
     /// The agent's configuration is incompatible with its checkpointed info.
     #[error("{0}")]
@@ -91,14 +92,13 @@ impl Reader<'_> {
         &mut self,
         what: &'static str,
         path: &Path,
-        reason: String,
+        source: io::Error,
     ) -> Result<Option<T>, RecoveryError> {
-        let error = RecoveryError::Read { what, path: path.display().to_string(), reason };
         if self.strict {
-            return Err(error);
+            return Err(RecoveryError::Read { what, path: path.to_owned(), source });
         }
         self.found.errors += 1;
-        self.found.warnings.push(error.to_string());
+        self.found.warnings.push(format!("failed to read {what} from '{}': {source}", path.display()));
         Ok(None)
     }
 
@@ -106,7 +106,7 @@ impl Reader<'_> {
         match self.disk.read(path) {
             Ok(Some(bytes)) if bytes.is_empty() => {
                 if self.found.written_atomically && is_never_empty(path) {
-                    return self.tolerate(what, path, corruption_message("the file is empty"));
+                    return self.tolerate(what, path, corrupt("the file is empty"));
                 }
                 self.found
                     .warnings
@@ -114,7 +114,7 @@ impl Reader<'_> {
                 Ok(None)
             }
             Ok(bytes) => Ok(bytes),
-            Err(reason) => self.tolerate(what, path, reason),
+            Err(error) => self.tolerate(what, path, error),
         }
     }
 
@@ -122,7 +122,7 @@ impl Reader<'_> {
         match self.bytes(what, path)?.map(String::from_utf8) {
             None => Ok(None),
             Some(Ok(text)) => Ok(Some(text)),
-            Some(Err(_)) => self.tolerate(what, path, corruption_message("the file is not valid UTF-8")),
+            Some(Err(_)) => self.tolerate(what, path, corrupt("the file is not valid UTF-8")),
         }
     }
 
@@ -135,8 +135,8 @@ impl Reader<'_> {
         match record::decode_one(&bytes) {
             Ok(Some(message)) => Ok(Some(message)),
             // These files are replaced atomically, so a partial one is corrupt.
-            Ok(None) => self.tolerate(what, path, corruption_message("the file is truncated")),
-            Err(error) => self.tolerate(what, path, decode_error_message(&error)),
+            Ok(None) => self.tolerate(what, path, corrupt("the file is truncated")),
+            Err(error) => self.tolerate(what, path, invalid_data(decode_error_message(&error))),
         }
     }
 
@@ -152,12 +152,12 @@ impl Reader<'_> {
     }
 
     fn list(&self, what: &'static str, path: &Path) -> Result<Vec<String>, RecoveryError> {
-        let failed = |reason| RecoveryError::Read { what, path: path.display().to_string(), reason };
+        let failed = |source| RecoveryError::Read { what, path: path.to_owned(), source };
         Ok(self.disk.directories(path).map_err(failed)?.iter().map(crate::paths::id_of).collect())
     }
 
     fn link(&mut self, what: &'static str, path: &Path) -> Result<Option<String>, RecoveryError> {
-        let failed = |reason| RecoveryError::Read { what, path: path.display().to_string(), reason };
+        let failed = |source| RecoveryError::Read { what, path: path.to_owned(), source };
         self.disk.link(path).map_err(failed)
     }
 
@@ -239,11 +239,8 @@ impl Reader<'_> {
         found.never_forked = matches!(self.disk.read(&path), Ok(None));
         let Some(pid) = self.text("executor forked pid", &path)? else { return Ok(found) };
         let Ok(pid) = pid.trim().parse() else {
-            self.tolerate::<()>(
-                "executor forked pid",
-                &path,
-                corruption_message(&format!("'{pid}' is not a valid process ID")),
-            )?;
+            let error = corrupt(&format!("'{pid}' is not a valid process ID"));
+            self.tolerate::<()>("executor forked pid", &path, error)?;
             return Ok(found);
         };
         found.forked_pid = Some(pid);
@@ -285,11 +282,15 @@ fn readable<M: Message>(mut bytes: &[u8]) -> (Vec<M>, usize, Option<RecordError>
     }
 }
 
-/// Formats the message for corruption that a crash cannot explain, including the possible fixes.
-fn corruption_message(finding: &str) -> String {
-    format!(
+fn invalid_data(message: String) -> io::Error {
+    io::Error::new(io::ErrorKind::InvalidData, message)
+}
+
+/// Returns the error for corruption that a crash cannot explain, including the possible fixes.
+fn corrupt(finding: &str) -> io::Error {
+    invalid_data(format!(
         "{finding}. Restore the file, or use --no-strict to skip it, which may terminate the affected tasks"
-    )
+    ))
 }
 
 /// Formats the message for a decoding error. Checkpoints do not record the version that wrote them, so a

@@ -97,6 +97,12 @@ impl Fixture {
         self.disk.files.entry(path).or_default().extend(bytes);
     }
 
+    /// Returns the text of the error in strict mode, including its cause.
+    fn read_error(&self) -> String {
+        let error = self.read(true).unwrap_err();
+        format!("{error}: {}", stout::error::root_cause(&error))
+    }
+
     fn read(&self, strict: bool) -> Result<CheckpointedState, RecoveryError> {
         read(&self.disk, &Layout::new("/w"), Some("boot"), strict)
     }
@@ -368,7 +374,7 @@ fn updates_before_a_corrupt_record_are_kept_and_the_file_is_truncated() {
         let whole = fixture.disk.files[&path].len();
         fixture.disk.files.get_mut(&path).unwrap().extend(corruption);
         fixture.update(TaskFinished, 2, false);
-        let error = fixture.read(true).unwrap_err().to_string();
+        let error = fixture.read_error();
         assert!(error.contains(&format!("the record at byte {whole} ")), "{error}");
         let found = fixture.read(false).unwrap();
         assert_eq!((found.errors, found.truncate), (1, vec![(path, whole as u64)]));
@@ -397,7 +403,7 @@ fn unknown_task_state_of_a_newer_version_is_an_error() {
     let path = fixture.path("task.info");
     let task: mesos_api::v1::Task = record::decode_one(&fixture.disk.files[&path]).unwrap().unwrap();
     fixture.disk.files.insert(path, record::encode(&mesos_api::v1::Task { state: 99, ..task }));
-    let error = fixture.read(true).unwrap_err().to_string();
+    let error = fixture.read_error();
     for part in ["task.info", "state", "newer version", "--no-strict"] {
         assert!(error.contains(part), "{error}");
     }

@@ -10,7 +10,7 @@ use mesos_api::v1::Resource;
 use mesos_resources::Resources;
 use mesos_updates::record;
 
-use super::{Reader, RecoveryError, decode_error_message, readable};
+use super::{Reader, RecoveryError, decode_error_message, invalid_data, readable};
 use crate::recovery::CheckpointedResources;
 use crate::{records, volume_changes};
 
@@ -35,7 +35,7 @@ impl Reader<'_> {
             Some(Content::Corrupt { saved, reason }) => {
                 let reason =
                     format!("{reason}. Restore the file, or use --no-strict to continue with '{saved}'");
-                self.tolerate::<()>(WHAT, &path, reason)?;
+                self.tolerate::<()>(WHAT, &path, invalid_data(reason))?;
                 saved
             }
         };
@@ -58,17 +58,16 @@ impl Reader<'_> {
             }
             Some(Content::Corrupt { reason, .. }) => reason,
         };
-        self.tolerate(
-            WHAT,
-            &path,
-            format!("{reason}. Remove the file to discard this change and keep all volumes"),
-        )
+        let reason = format!("{reason}. Remove the file to discard this change and keep all volumes");
+        self.tolerate(WHAT, &path, invalid_data(reason))
     }
 
     fn content(&self, path: &Path) -> Option<Content> {
         let bytes = match self.disk.read(path) {
             Ok(bytes) => bytes?,
-            Err(reason) => return Some(Content::Corrupt { saved: Resources::new(), reason }),
+            Err(error) => {
+                return Some(Content::Corrupt { saved: Resources::new(), reason: error.to_string() });
+            }
         };
         let copy_path = records::copy_path(path);
         let framed = self.disk.read(&copy_path).ok().flatten().unwrap_or_default();

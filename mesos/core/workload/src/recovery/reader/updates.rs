@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use mesos_api::internal::StatusUpdateRecord;
 use mesos_api::protobuf;
 
-use super::{Reader, RecoveryError, corruption_message, decode_error_message, readable};
+use super::{Reader, RecoveryError, corrupt, decode_error_message, invalid_data, readable};
 
 const WHAT: &str = "status updates";
 
@@ -18,17 +18,17 @@ impl Reader<'_> {
         let corruption = match error {
             // After a power failure, a file's new length may be on disk without its new content.
             _ if self.found.rebooted && rest.iter().all(|byte| *byte == 0) => None,
-            Some(error) => Some(decode_error_message(&error)),
-            None if rest.get(4..).and_then(leading_record).is_some() => Some(corruption_message(&format!(
+            Some(error) => Some(invalid_data(decode_error_message(&error))),
+            None if rest.get(4..).and_then(leading_record).is_some() => Some(corrupt(&format!(
                 "the record at byte {complete} is complete, but its length prefix is wrong"
             ))),
             None if complete == 0 && self.found.written_atomically => {
-                Some(corruption_message("the file is truncated in its first record"))
+                Some(corrupt("the file is truncated in its first record"))
             }
             None => None,
         };
-        if let Some(reason) = corruption {
-            self.tolerate::<()>(WHAT, &path, reason)?;
+        if let Some(error) = corruption {
+            self.tolerate::<()>(WHAT, &path, error)?;
         }
         self.found.warnings.push(format!("truncating the last {} bytes of '{}'", rest.len(), path.display()));
         // Records appended after the partial one could never be read.

@@ -26,7 +26,7 @@ fn updated() -> (Fixture, Vec<u8>, Vec<usize>) {
 
 #[track_caller]
 fn assert_rejected(fixture: &Fixture, path: &Path) {
-    let error = fixture.read(true).unwrap_err().to_string().replace('\\', "/");
+    let error = fixture.read_error().replace('\\', "/");
     assert!(
         error.contains(&path.to_str().unwrap().replace('\\', "/")) && error.contains("--no-strict"),
         "{error}"
