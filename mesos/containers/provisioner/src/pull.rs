@@ -213,6 +213,12 @@ fn unpack_all(
     Ok(unpacked)
 }
 
+fn has_digest(bytes: &[u8], digest: &Digest) -> bool {
+    let mut hasher = digest.hasher();
+    hasher.update(bytes);
+    hasher.finish() == *digest
+}
+
 /// Truncates untrusted text and strips its control characters for use in a message.
 fn sanitize(text: &str) -> String {
     const LENGTH_MAX: usize = 500;

@@ -1,6 +1,7 @@
 //! Content digests.
 
 use std::fmt::{self, Write as _};
+use std::io;
 use std::str::FromStr;
 
 use serde::{Deserialize, Serialize};
@@ -107,6 +108,17 @@ impl Hasher {
             Hasher::Sha256(hasher) => format!("sha256:{}", hex(&hasher.finalize())),
             Hasher::Sha512(hasher) => format!("sha512:{}", hex(&hasher.finalize())),
         })
+    }
+}
+
+impl io::Write for Hasher {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        self.update(bytes);
+        Ok(bytes.len())
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        Ok(())
     }
 }
 

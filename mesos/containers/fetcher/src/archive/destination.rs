@@ -211,7 +211,7 @@ impl Destination {
                 Ok(0) => return Ok(()),
                 Ok(count) => count,
                 Err(error) if error.kind() == io::ErrorKind::Interrupted => continue,
-                Err(error) => return Err(ArchiveError::Corrupt(error.to_string())),
+                Err(error) => return Err(super::corrupt(error)),
             };
             self.count_bytes(count as u64)?;
             let read = buffer.get(..count).unwrap_or_default();

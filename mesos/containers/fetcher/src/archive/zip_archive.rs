@@ -45,10 +45,7 @@ fn unpack_entry<R: Read>(
     let attributes = Attributes { mode, modified: modified(&entry) };
     if entry.is_symlink() {
         let mut target = Vec::new();
-        (&mut entry)
-            .take(LINK_SIZE_MAX + 1)
-            .read_to_end(&mut target)
-            .map_err(|error| ArchiveError::Corrupt(error.to_string()))?;
+        (&mut entry).take(LINK_SIZE_MAX + 1).read_to_end(&mut target).map_err(super::corrupt)?;
         if target.len() as u64 > LINK_SIZE_MAX {
             return Err(rejected(&name, "the link target is too long"));
         }

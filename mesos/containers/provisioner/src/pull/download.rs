@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 use std::fs::{File, OpenOptions};
-use std::io::{Read, Seek, SeekFrom, Write};
+use std::io::{Seek, SeekFrom, Write};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
@@ -102,16 +102,9 @@ impl Progress {
     /// Opens the file and resumes from its existing content.
     fn begin(path: &Path, digest: &Digest) -> std::io::Result<Self> {
         let mut file = OpenOptions::new().create(true).truncate(false).read(true).write(true).open(path)?;
-        let mut progress = Self { hasher: digest.hasher(), length: 0, file: file.try_clone()? };
-        let mut buffer = vec![0; 64 * 1024];
-        loop {
-            let count = file.read(&mut buffer)?;
-            if count == 0 {
-                return Ok(progress);
-            }
-            progress.hasher.update(buffer.get(..count).unwrap_or_default());
-            progress.length += count as u64;
-        }
+        let mut hasher = digest.hasher();
+        let length = std::io::copy(&mut file, &mut hasher)?;
+        Ok(Self { file, hasher, length })
     }
 
     fn reset(&mut self, digest: &Digest) -> std::io::Result<()> {

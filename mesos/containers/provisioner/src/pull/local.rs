@@ -8,8 +8,8 @@ use mesos_images::layers::stack;
 use mesos_images::manifest::{Blob, Configuration, Document, IndexEntry, archive, for_platform};
 use mesos_images::{Digest, ImageName, Platform, RuntimeConfig};
 
-use super::Image;
 use super::files::{Files, Section};
+use super::{Image, has_digest};
 
 /// Maximum nesting depth of indexes.
 const DEPTH_MAX: usize = 4;
@@ -106,9 +106,7 @@ fn path(digest: &Digest) -> String {
 
 fn read(files: &Files, blob: &Blob) -> Result<Vec<u8>, String> {
     let bytes = files.read(&path(&blob.digest))?;
-    let mut hasher = blob.digest.hasher();
-    hasher.update(&bytes);
-    match hasher.finish() == blob.digest {
+    match has_digest(&bytes, &blob.digest) {
         true => Ok(bytes),
         false => Err(format!("the file {} is corrupt: expected digest {}", path(&blob.digest), blob.digest)),
     }
@@ -137,17 +135,7 @@ fn load_legacy_archive(files: &Files, name: &ImageName) -> Result<(Image, Vec<Se
 
 /// Computes the digest of a layer whose archive does not list one.
 fn digest(section: &Section) -> io::Result<Digest> {
-    struct Sink(Hasher);
-    impl io::Write for Sink {
-        fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-            self.0.update(bytes);
-            Ok(bytes.len())
-        }
-        fn flush(&mut self) -> io::Result<()> {
-            Ok(())
-        }
-    }
-    let mut sink = Sink(Hasher::default());
-    io::copy(&mut section.open()?, &mut sink)?;
-    Ok(sink.0.finish())
+    let mut hasher = Hasher::default();
+    io::copy(&mut section.open()?, &mut hasher)?;
+    Ok(hasher.finish())
 }

@@ -16,7 +16,7 @@ use reqwest::header::ACCEPT;
 use tokio::sync::OnceCell;
 
 pub(super) use self::client::{Client, RequestError};
-use super::{Image, Request, sanitize};
+use super::{Image, Request, has_digest, sanitize};
 
 /// The maximum number of manifests and indexes that are fetched for one image.
 const DOCUMENTS_MAX: usize = 32;
@@ -146,23 +146,13 @@ impl Client {
     }
 }
 
-fn has_digest(bytes: &[u8], digest: &Digest) -> bool {
-    let mut hasher = digest.hasher();
-    hasher.update(bytes);
-    hasher.finish() == *digest
-}
-
 /// Joins the whole error chain into one line, since the root cause is usually the useful part.
 pub(super) fn chain(error: &dyn std::error::Error) -> String {
     let mut text = error.to_string();
-    let mut source = error.source();
-    while let Some(cause) = source {
-        let cause_text = cause.to_string();
-        if !text.contains(&cause_text) {
-            text.push_str(": ");
-            text.push_str(&cause_text);
+    for cause in std::iter::successors(error.source(), |&cause| cause.source()).map(ToString::to_string) {
+        if !text.contains(&cause) {
+            text = format!("{text}: {cause}");
         }
-        source = cause.source();
     }
     sanitize(&text)
 }
