@@ -3,7 +3,7 @@
 use crate::workspace::Package;
 
 /// The layers, lowest first. A package may depend on packages in lower layers, and on those in its own layer
-/// only if [`SAME_LAYER`] lists the dependency.
+/// only if [`SAME_LAYER`] lists the dependency. The diagram in `ARCHITECTURE.md` must show the same layers.
 pub const LAYERS: [&[&str]; 13] = [
     &["stout", "mesos-heap", "mesos-webui", "mesos-windows", "bars"],
     &["libprocess", "mesos-api", "mesos-os"],
@@ -108,12 +108,34 @@ pub fn violations(package: &Package) -> Vec<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::workspace::packages;
+    use crate::workspace::{packages, read};
 
     #[test]
     fn all_dependencies_respect_the_layers() {
         let violations: Vec<String> = packages().iter().flat_map(violations).collect();
         assert!(violations.is_empty(), "{violations:#?}");
+    }
+
+    #[test]
+    fn layers_list_each_package_once() {
+        let mut listed = LAYERS.concat();
+        listed.sort_unstable();
+        let names: Vec<String> = packages().into_iter().map(|package| package.name).collect();
+        assert_eq!(listed, names, "left: the layers, right: the packages");
+    }
+
+    /// Returns a layer's row in the diagram.
+    fn row(layer: &[&str]) -> String {
+        let names: Vec<&str> = layer.iter().map(|name| name.trim_start_matches("mesos-")).collect();
+        names.join("  ")
+    }
+
+    #[test]
+    fn architecture_shows_the_layers() {
+        let rows: Vec<String> = LAYERS.into_iter().rev().map(row).collect();
+        let diagram = format!("```text\n{}\n```\n", rows.join("\n"));
+        let page = read("ARCHITECTURE.md");
+        assert!(page.contains(&diagram), "ARCHITECTURE.md must contain this diagram:\n{diagram}");
     }
 
     #[test]
