@@ -1,5 +1,5 @@
-//! Checks the user documentation: the summary is complete, links resolve, and code samples come from the
-//! examples.
+//! Checks the user documentation: the lists of pages are complete, links resolve, and code samples come from
+//! the examples.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -30,22 +30,43 @@ fn anchors(page: &str) -> BTreeSet<String> {
     headings.map(|line| line.trim_start_matches('#').trim().chars().filter_map(letters).collect()).collect()
 }
 
-#[test]
-fn summary_lists_each_page_once() {
-    let summary = read("mesos/docs/SUMMARY.md");
-    let mut listed = links(&summary);
+/// Asserts that `listed` has each page of the manual once, apart from those in `omitted`.
+#[track_caller]
+fn assert_lists_each_page(mut listed: Vec<&str>, omitted: &[&str]) {
     listed.sort_unstable();
     let pages = pages("mesos/docs");
     let mut names: Vec<&str> = pages.iter().filter_map(|path| path.file_name()?.to_str()).collect();
-    names.retain(|name| *name != "SUMMARY.md");
+    names.retain(|name| !omitted.contains(name));
     names.sort_unstable();
-    assert_eq!(listed, names, "left: the summary, right: the pages");
+    assert_eq!(listed, names, "left: the list, right: the pages");
+}
+
+#[test]
+fn summary_lists_each_page_once() {
+    let summary = read("mesos/docs/SUMMARY.md");
+    assert_lists_each_page(links(&summary), &["SUMMARY.md"]);
+}
+
+#[test]
+fn front_page_lists_each_page_once() {
+    let page = read("mesos/docs/README.md");
+    let rows = page.lines().filter(|line| line.starts_with('|'));
+    assert_lists_each_page(rows.flat_map(links).collect(), &["README.md", "SUMMARY.md"]);
+}
+
+#[test]
+fn readme_lists_each_page_once() {
+    let readme = read("README.md");
+    let section = readme.split("\n## ").find(|section| section.starts_with("Documentation\n"));
+    let section = section.expect("the README has a section named Documentation");
+    let listed = links(section).into_iter().filter_map(|link| link.strip_prefix("mesos/docs/"));
+    assert_lists_each_page(listed.collect(), &["README.md", "SUMMARY.md"]);
 }
 
 #[test]
 fn internal_links_resolve() {
     let mut broken = Vec::new();
-    for path in pages("").into_iter().chain(pages("mesos/docs")) {
+    for path in ["", "benches", "mesos/docs"].into_iter().flat_map(pages) {
         let page = read(&path);
         for link in links(&page) {
             let (file, anchor) = link.split_once('#').unwrap_or((link, ""));

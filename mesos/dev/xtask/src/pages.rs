@@ -15,15 +15,17 @@ pub fn pages() -> Vec<(&'static str, String)> {
     vec![
         (
             "mesos/docs/master-flags.md",
-            flags("Master", &stout::flags::docs_table::<mesos_master::Flags>(), mesos_master::IGNORED_FLAGS),
+            flags("Master", "master", &stout::flags::docs_table::<mesos_master::Flags>())
+                + &ignored_flags("master", mesos_master::IGNORED_FLAGS),
         ),
         (
             "mesos/docs/agent-flags.md",
-            flags(
-                "Agent",
-                &stout::flags::docs_table::<mesos_agent::AgentFlags>(),
-                mesos_agent::IGNORED_FLAGS,
-            ),
+            flags("Agent", "agent", &stout::flags::docs_table::<mesos_agent::AgentFlags>())
+                + &ignored_flags("agent", mesos_agent::IGNORED_FLAGS),
+        ),
+        (
+            "mesos/docs/job-server-flags.md",
+            flags("Job server", "job serve", &stout::flags::docs_table::<mesos_job_server::Flags>()),
         ),
         ("mesos/docs/agent-reconfiguration.md", reconfiguration::page()),
         ("mesos/docs/monitoring.md", monitoring::page()),
@@ -32,15 +34,21 @@ pub fn pages() -> Vec<(&'static str, String)> {
     ]
 }
 
-fn flags(title: &str, table: &str, ignored: &[stout::flags::IgnoredFlag]) -> String {
-    let daemon = title.to_lowercase();
+/// Returns the page with the flags of `mesos COMMAND`.
+fn flags(title: &str, command: &str, table: &str) -> String {
     format!(
-        "# {title} flags\n\nThis page is generated from the code. `mesos {daemon} --help` lists the same flags.\n\n\
+        "# {title} flags\n\nThis page is generated from the code. `mesos {command} --help` lists the same flags.\n\n\
          Set a flag with `--name=value` or with the environment variable `MESOS_NAME`. To read its value from a file, use \
-         `--name=file:///path`. The command line takes precedence over the environment.\n\n{}\n\n\
-         ## Flags without effect\n\nThese flags of Mesos 1.5 and 1.11 are not in the help. An accepted value causes one warning. \
+         `--name=file:///path`. The command line takes precedence over the environment.\n\n{}\n",
+        table.trim_end()
+    )
+}
+
+/// Returns the section about the flags of Mesos that a daemon ignores.
+fn ignored_flags(daemon: &str, ignored: &[stout::flags::IgnoredFlag]) -> String {
+    format!(
+        "\n## Flags without effect\n\nThese flags of Mesos 1.5 and 1.11 are not in the help. An accepted value causes one warning. \
          With any other value, the {daemon} exits with status 2.\n\n{}",
-        table.trim_end(),
         stout::flags::ignored_table(ignored)
     )
 }
