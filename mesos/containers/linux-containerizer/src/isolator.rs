@@ -72,8 +72,9 @@ pub(crate) struct Launch<'a> {
 impl Launch<'_> {
     /// Resolves when the container is destroyed or the containerizer stops. A destroy waits for
     /// [`Isolator::prepare`], which must therefore end any unbounded wait at that point.
-    pub(crate) async fn destroyed(&self) {
-        let _ = self.alive.clone().changed().await;
+    pub(crate) fn destroyed(&self) -> impl Future<Output = ()> + use<> {
+        let mut alive = self.alive.clone();
+        async move { _ = alive.changed().await }
     }
 
     /// Returns the launch description of the container being debugged, if this is a debug container.

@@ -1,6 +1,7 @@
 //! Support for container logger modules, which receive container output.
 
 use std::path::PathBuf;
+use std::sync::Arc;
 
 use mesos_modules::wire::PrepareLoggerRequest;
 use mesos_modules::{ContainerLogger, Extension, Request};
@@ -28,8 +29,9 @@ pub(crate) fn copies(
         command: Some(config.command.clone()),
         info: config.container.clone(),
     };
-    let response =
-        logger.apply_failure_policy(wait(logger.service.prepare_logger(Request::new(request)))?)?;
+    let service = Arc::clone(&logger.service);
+    let response = wait(async move { service.prepare_logger(Request::new(request)).await })?;
+    let response = logger.apply_failure_policy(response)?;
     let socket = |path: String| {
         let path = Some(PathBuf::from(path)).filter(|path| !path.as_os_str().is_empty());
         match path {

@@ -1,6 +1,7 @@
 //! Isolators implemented by operator-provided modules.
 
 use std::path::Path;
+use std::sync::Arc;
 
 use mesos_modules::wire::{CleanupRequest, Container, PrepareRequest, UpdateRequest};
 use mesos_modules::{Extension, Request};
@@ -27,9 +28,14 @@ pub(crate) fn describe_container(subject: &Subject) -> Option<Container> {
     })
 }
 
-/// Blocks on a future, which isolators are allowed to do.
-pub(crate) fn wait<T>(future: impl Future<Output = T>) -> Result<T, BoxError> {
-    Ok(Handle::try_current()?.block_on(future))
+/// Runs a future as a task and blocks until it completes. Fails if the runtime shuts down first.
+///
+/// Polling the future on this thread instead would panic if it used a timer during the shutdown.
+pub(crate) fn wait<T: Send + 'static>(
+    future: impl Future<Output = T> + Send + 'static,
+) -> Result<T, BoxError> {
+    let runtime = Handle::try_current()?;
+    Ok(runtime.block_on(runtime.spawn(future))?)
 }
 
 impl Isolator for Module {
@@ -39,7 +45,9 @@ impl Isolator for Module {
             command: Some(Box::new(launch.config.command.clone())),
             info: launch.config.container.clone().map(Box::new),
         };
-        let response = self.0.apply_failure_policy(wait(self.0.service.prepare(Request::new(request)))?)?;
+        let service = Arc::clone(&self.0.service);
+        let response = wait(async move { service.prepare(Request::new(request)).await })?;
+        let response = self.0.apply_failure_policy(response)?;
         for variable in response.environment.unwrap_or_default().variables {
             info.environment.insert(variable.name, variable.value.unwrap_or_default());
         }
@@ -72,11 +80,40 @@ impl Isolator for Module {
 
     fn update(&self, subject: &Subject) -> Result<(), BoxError> {
         let request = UpdateRequest { container: describe_container(subject) };
-        Ok(self.0.apply_failure_policy(wait(self.0.service.update(Request::new(request)))?).map(drop)?)
+        let service = Arc::clone(&self.0.service);
+        let response = wait(async move { service.update(Request::new(request)).await })?;
+        Ok(self.0.apply_failure_policy(response).map(drop)?)
     }
 
     fn cleanup(&self, subject: &Subject) -> Result<(), BoxError> {
         let request = CleanupRequest { container: describe_container(subject) };
-        Ok(self.0.apply_failure_policy(wait(self.0.service.cleanup(Request::new(request)))?).map(drop)?)
+        let service = Arc::clone(&self.0.service);
+        let response = wait(async move { service.cleanup(Request::new(request)).await })?;
+        Ok(self.0.apply_failure_policy(response).map(drop)?)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::mpsc;
+    use std::time::Duration;
+
+    use super::wait;
+
+    #[test]
+    fn runtime_shutdown_fails_a_wait_for_a_timer() {
+        let runtime = tokio::runtime::Runtime::new().unwrap();
+        let (started_sender, started) = mpsc::channel();
+        let (failed_sender, failed) = mpsc::channel();
+        runtime.spawn_blocking(move || {
+            let waited = wait(async move {
+                started_sender.send(()).unwrap();
+                tokio::time::sleep(Duration::from_secs(3600)).await;
+            });
+            failed_sender.send(waited.is_err()).unwrap();
+        });
+        started.recv().unwrap();
+        drop(runtime);
+        assert_eq!(failed.recv(), Ok(true));
     }
 }

@@ -3,8 +3,8 @@
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use reqwest::Client;
 use reqwest::header::{ACCEPT, CONTENT_TYPE};
+use reqwest::{Client, RequestBuilder};
 use serde_json::Value;
 
 use crate::isolator::BoxError;
@@ -47,15 +47,15 @@ impl Driver {
     /// Calls a plugin method. After an outer error, it is unknown whether the call took effect.
     pub(super) fn call(&self, method: &str, request: &Value) -> Result<PluginResult, BoxError> {
         let name = &self.name;
-        let reply = wait(self.post(method, request))?.map_err(|problem| {
+        let post = self.client.post(format!("http://{}/{method}", self.host)).body(request.to_string());
+        let reply = wait(Self::send(post))?.map_err(|problem| {
             let cause = std::iter::successors(problem.source(), |cause| cause.source()).last();
             format!("driver '{name}' did not respond to {method}: {}", cause.unwrap_or(&*problem))
         })?;
         Ok(reply.map_err(|reason| format!("driver '{name}' rejected {method}: {reason:.500}")))
     }
 
-    async fn post(&self, method: &str, request: &Value) -> Result<PluginResult, BoxError> {
-        let post = self.client.post(format!("http://{}/{method}", self.host)).body(request.to_string());
+    async fn send(post: RequestBuilder) -> Result<PluginResult, BoxError> {
         let mut response = post.header(ACCEPT, MEDIA_TYPE).header(CONTENT_TYPE, MEDIA_TYPE).send().await?;
         let mut body = Vec::new();
         while let Some(chunk) = response.chunk().await? {

@@ -79,13 +79,15 @@ impl Csi {
             })
         };
         let mut published = libprocess::collect(requests.iter().map(publish));
-        let paths = wait(async {
-            tokio::select! {
+        let destroyed = launch.destroyed();
+        let paths = wait(async move {
+            let paths = tokio::select! {
                 paths = &mut published => Some(paths),
-                () = launch.destroyed() => None,
-            }
+                () = destroyed => None,
+            };
+            published.discard();
+            paths
         });
-        published.discard();
         Ok(paths?.ok_or("the container was destroyed while its volumes were being published")??)
     }
 
