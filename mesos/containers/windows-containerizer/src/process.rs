@@ -29,8 +29,8 @@ pub(crate) struct ContainerizerProcess {
     containers: BTreeMap<Id, Container>,
     /// Terminated containers that can still be waited for.
     terminated: BTreeMap<Id, Terminated>,
-    /// Containers whose sandboxes are being removed.
-    removing: BTreeSet<Id>,
+    /// Containers whose sandboxes are being removed, with the callers that wait for the result.
+    removing: BTreeMap<Id, Vec<Promise<()>>>,
     metrics: Option<Metrics>,
 }
 
@@ -72,7 +72,7 @@ impl ContainerizerProcess {
             options: Arc::new(options),
             containers: BTreeMap::new(),
             terminated: BTreeMap::new(),
-            removing: BTreeSet::new(),
+            removing: BTreeMap::new(),
             metrics: None,
         }
     }
@@ -129,7 +129,7 @@ impl ContainerizerProcess {
         session: Option<Arc<Session>>,
     ) -> Result<Launch, ContainerError> {
         let unsupported = |what| ContainerError::Unsupported { id: id.to_string(), what };
-        if self.removing.contains(id) || !id.is_root() && self.terminated.contains_key(id) {
+        if self.removing.contains_key(id) || !id.is_root() && self.terminated.contains_key(id) {
             return Err(unsupported(
                 "a container with this ID has terminated and has not been removed".to_owned(),
             ));

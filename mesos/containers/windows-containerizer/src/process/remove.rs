@@ -1,6 +1,6 @@
 //! Removes the sandboxes of terminated containers, on request and periodically.
 
-use libprocess::{Context, Future, Promise};
+use libprocess::{Context, Future, FutureError, Promise};
 use mesos_containerizer_api::{ContainerError, Id};
 use tracing::warn;
 
@@ -11,6 +11,11 @@ impl ContainerizerProcess {
     pub(crate) fn remove(&mut self, cx: &mut Context<Self>, id: Id) -> Result<Future<()>, ContainerError> {
         if self.containers.contains_key(&id) {
             return Err(ContainerError::Running { id: id.to_string() });
+        }
+        let (promise, removed) = Promise::pair();
+        if let Some(waiters) = self.removing.get_mut(&id) {
+            waiters.push(promise);
+            return Ok(removed);
         }
         // A sandbox also remains after a failed launch or an agent restart.
         let directory = match id.parent() {
@@ -24,19 +29,16 @@ impl ContainerizerProcess {
         let known = self.terminated.remove(&id).and_then(|terminated| terminated.sandbox);
         self.terminated.retain(|other, _| !other.is_within(&id));
         let sandbox = known.or(directory.map(|directory| sandbox_in(&directory, &id)));
-        let Some(sandbox) = sandbox.filter(|_| self.removing.insert(id.clone())) else {
-            return Ok(Future::ready(()));
-        };
-        let (promise, removed) = Promise::pair();
+        let Some(sandbox) = sandbox else { return Ok(Future::ready(())) };
+        self.removing.insert(id.clone(), vec![promise]);
         let remove = move || stout::fs::remove_dir(&sandbox).map_err(file_error("remove", &sandbox));
         cx.run_blocking(remove, move |p, _, result| {
-            p.removing.remove(&id);
-            match result {
-                Ok(()) => promise.set(()),
-                Err(error) => {
-                    warn!(container = %id, %error, "failed to remove sandbox");
-                    promise.fail(error);
-                }
+            if let Err(error) = &result {
+                warn!(container = %id, %error, "failed to remove sandbox");
+            }
+            let outcome = result.map_err(|error| FutureError::Failed(error.into()));
+            for waiter in p.removing.remove(&id).unwrap_or_default() {
+                waiter.complete(outcome.clone());
             }
         });
         Ok(removed)
