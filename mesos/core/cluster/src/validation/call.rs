@@ -123,8 +123,10 @@ mod tests {
 
     #[test]
     fn uuid_of_an_acknowledgement_has_16_bytes() {
-        let with =
-            |uuid: Vec<u8>| Call::acknowledge(call::Acknowledge { uuid, ..call::Acknowledge::default() });
+        let with = |uuid: Vec<u8>| Call {
+            framework_id: Some("f".into()),
+            ..Call::acknowledge(call::Acknowledge { uuid, ..call::Acknowledge::default() })
+        };
         assert_eq!(super::call(&with(vec![0; 16]), None), Ok(()));
         assert!(super::call(&with(vec![0; 15]), None).is_err());
     }
