@@ -2,6 +2,27 @@
 
 use std::error::Error;
 
+/// Formats an error and its sources on one line. A source that the text already includes is not repeated.
+///
+/// ```
+/// #[derive(Debug, thiserror::Error)]
+/// #[error("failed to connect")]
+/// struct ConnectError(#[source] std::io::Error);
+///
+/// let error = ConnectError(std::io::Error::other("connection refused"));
+/// assert_eq!(stout::error::chain(&error), "failed to connect: connection refused");
+/// ```
+#[must_use]
+pub fn chain(error: &dyn Error) -> String {
+    let mut text = error.to_string();
+    for cause in std::iter::successors(error.source(), |&cause| cause.source()).map(ToString::to_string) {
+        if !text.contains(&cause) {
+            text = format!("{text}: {cause}");
+        }
+    }
+    text
+}
+
 /// Returns the last error in the chain of sources, which is `error` itself if it has no source.
 ///
 /// ```

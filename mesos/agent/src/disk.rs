@@ -233,7 +233,7 @@ mod tests {
         assert!(error.to_string().contains("/dev/full"), "{error}");
         let cause = stout::error::root_cause(&error);
         assert!(cause.is::<io::Error>(), "{cause}");
-        assert_eq!(crate::error::chain(&error), format!("{error}: {cause}"));
+        assert_eq!(stout::error::chain(&error), format!("{error}: {cause}"));
     }
 
     #[test]

@@ -10,10 +10,10 @@ use mesos_api::internal::{
 };
 use mesos_api::v1::{ContainerId, ExecutorId, FrameworkId, FrameworkInfo, Resource, TaskInfo, executor};
 use mesos_workload::{Effect, File, Input, Link, PrepareError};
+use stout::error::chain;
 use tracing::{error, info, warn};
 
 use crate::disk::{self, ResourceSync};
-use crate::error::chain;
 use crate::process::AgentProcess;
 use crate::runs::{RunJob, is_unknown};
 

@@ -1,10 +1,11 @@
-//! Errors that prevent an agent from starting, and the formatting of error chains.
+//! Errors that prevent an agent from starting.
 
 use std::error::Error;
 use std::path::PathBuf;
 
 use mesos_coordination::DetectorError;
 use mesos_daemon::access::AccessError;
+use stout::error::chain;
 
 /// An error that prevents the agent from starting.
 #[derive(Debug, thiserror::Error)]
@@ -61,15 +62,4 @@ pub enum StartError {
 /// Returns a function that converts an error or a message into the error for `--flag`.
 pub(crate) fn invalid<E: Into<Box<dyn Error + Send + Sync>>>(flag: &'static str) -> impl Fn(E) -> StartError {
     move |error| StartError::Flag { flag, reason: chain(&*error.into()) }
-}
-
-/// Formats an error with all of its sources, except those that the text already includes.
-pub(crate) fn chain(error: &dyn Error) -> String {
-    let mut text = error.to_string();
-    for cause in std::iter::successors(error.source(), |&cause| cause.source()).map(ToString::to_string) {
-        if !text.contains(&cause) {
-            text = format!("{text}: {cause}");
-        }
-    }
-    text
 }

@@ -17,13 +17,13 @@ use mesos_resource_provider::{DiskProfiles, ExternalVolumes, LocalProviders, Man
 use mesos_workload::{Effect, Input, Phase, Workload};
 use rand::rngs::Xoshiro256PlusPlus;
 use stout::Backoff;
+use stout::error::chain;
 use tokio::sync::watch;
 use tracing::{error, info};
 
 use crate::access::Identity;
 use crate::claims::Claims;
 use crate::connectivity::Connectivity;
-use crate::error::chain;
 use crate::executor_environment::HostFiles;
 use crate::flags::AgentFlags;
 use crate::gc::GarbageCollector;

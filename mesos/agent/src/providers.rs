@@ -14,10 +14,11 @@ use mesos_resource_provider::{
     Containers, DiskProfiles, LocalOptions, LocalProviders, Manager, ProfileSource, Report, storage,
 };
 use mesos_workload::{Input, Layout, ProviderState, ToProvider, Workload};
+use stout::error::chain;
 use tracing::warn;
 
 use crate::claims::Host;
-use crate::error::{StartError, chain, invalid};
+use crate::error::{StartError, invalid};
 use crate::flags::{AgentFlags, message};
 use crate::os::LocalVolumes;
 use crate::process::AgentProcess;

@@ -13,9 +13,9 @@ use mesos_coordination::Leader;
 use mesos_workload::{File, Input, Phase, records};
 use rand::RngExt;
 use stout::Backoff;
+use stout::error::chain;
 use tracing::{debug, error, info, warn};
 
-use crate::error::chain;
 use crate::process::{AgentProcess, RegistrationStatus};
 use crate::{AgentFlags, disk};
 

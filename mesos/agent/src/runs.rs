@@ -11,10 +11,10 @@ use mesos_api::v1::{ContainerId, Resource, TaskId};
 use mesos_containerizer_api::Limits;
 use mesos_containerizer_api::{ContainerConfig, ContainerError, Launched, Volume};
 use mesos_workload::{File, Input, Launch, LaunchError, PrepareError, RunKey, Termination};
+use stout::error::chain;
 use tracing::error;
 
 use crate::disk;
-use crate::error::chain;
 use crate::process::AgentProcess;
 use crate::volumes::{devices, volumes};
 

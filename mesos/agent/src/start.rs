@@ -19,9 +19,10 @@ use mesos_workload::compatible::Policy;
 use mesos_workload::{Program, Workload};
 use rand::rngs::Xoshiro256PlusPlus;
 use rand::{RngExt, SeedableRng};
+use stout::error::chain;
 use tokio::sync::watch;
 
-use crate::error::{StartError, chain, invalid};
+use crate::error::{StartError, invalid};
 use crate::executor_environment::HostFiles;
 use crate::flags::AgentFlags;
 use crate::gc::{GarbageCollector, GcOptions};

@@ -8,10 +8,10 @@ use libprocess::{Context, Node, Pid, Process};
 use mesos_api::internal::StatusUpdate;
 use mesos_api::v1::FrameworkId;
 use mesos_updates::{Effect, Input, Manager, Stream, TaskKey, Uuid, record};
+use stout::error::chain;
 use tracing::{debug, error, warn};
 
 use crate::disk::append_record;
-use crate::error::chain;
 use crate::process::AgentProcess;
 
 /// The delay before retrying a failed record write.

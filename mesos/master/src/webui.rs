@@ -1,6 +1,5 @@
 //! The web UI and its proxy to agents.
 
-use std::error::Error;
 use std::pin::pin;
 use std::time::Duration;
 
@@ -11,6 +10,7 @@ use libprocess::http::{
 use libprocess::{Node, Pid};
 use mesos_daemon::requests::encode;
 use mesos_daemon::webui;
+use stout::error::chain;
 
 use crate::gate::{self, Rejection};
 use crate::process::{MASTER_ID, MasterProcess};
@@ -118,7 +118,7 @@ async fn fetch(node: &Node, client: &Client, url: &str, headers: HeaderMap) -> R
         ))
     })?;
     let upstream = upstream.map_err(|error| {
-        let text = format!("The master failed to reach the agent: {}", with_causes(&error));
+        let text = format!("The master failed to reach the agent: {}", chain(&error));
         Response::new(StatusCode::BAD_GATEWAY).with_text(text)
     })?;
     let (writer, reader) = pipe(PENDING_BYTES_MAX);
@@ -154,21 +154,10 @@ async fn forward_body(mut upstream: ClientResponse, writer: Writer) {
                 }
                 writer.drained().await;
             }
-            Err(error) => return writer.fail(with_causes(&error)),
+            Err(error) => return writer.fail(chain(&error)),
         }
     }
     writer.close();
-}
-
-fn with_causes(error: &dyn Error) -> String {
-    let mut text = error.to_string();
-    let mut cause = error.source();
-    while let Some(error) = cause {
-        text.push_str(": ");
-        text.push_str(&error.to_string());
-        cause = error.source();
-    }
-    text
 }
 
 #[cfg(test)]

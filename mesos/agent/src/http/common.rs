@@ -5,10 +5,10 @@ use libprocess::{Context, FutureError, Pid};
 use mesos_access::{Action, Object, Subject};
 use mesos_auth::{Approvers, subject_of};
 use mesos_workload::Phase;
+use stout::error::chain;
 
 use super::ErrorResponse;
 use super::view::View;
-use crate::error::chain;
 use crate::process::AgentProcess;
 
 /// Runs `f` in the agent's actor. Fails with 503 if the actor has exited.

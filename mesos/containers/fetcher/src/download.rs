@@ -5,7 +5,6 @@ mod ftp;
 mod http;
 mod proxy;
 
-use std::error::Error;
 use std::path::Path;
 use std::time::Duration;
 
@@ -16,6 +15,7 @@ use hyper::body::Incoming;
 use hyper::header::LOCATION;
 use percent_encoding::{CONTROLS, percent_decode_str, percent_encode};
 pub use proxy::Proxies;
+use stout::error::chain;
 use tokio::io::AsyncWriteExt;
 use tokio::time::{Instant, timeout};
 use url::Url;
@@ -65,7 +65,7 @@ impl Body {
     async fn chunk(&mut self) -> Result<Option<Bytes>, String> {
         match self {
             Self::Http(body) => {
-                let frame = body.frame().await.transpose().map_err(|error| describe(&error))?;
+                let frame = body.frame().await.transpose().map_err(|error| chain(&error))?;
                 Ok(frame.map(|frame| frame.into_data().unwrap_or_default()))
             }
             Self::Ftp(retrieval) => retrieval.chunk().await,
@@ -150,17 +150,6 @@ fn redirect(base: &Url, location: &[u8]) -> Result<Url, String> {
         let location = mesos_api::redact::uri(&location);
         format!("the server redirected to '{location}', which is not an HTTP or FTP URL")
     })
-}
-
-/// Joins the whole error chain into one line, since the root cause is usually the useful part.
-fn describe(error: &dyn Error) -> String {
-    let mut text = error.to_string();
-    for cause in std::iter::successors(error.source(), |&cause| cause.source()).map(ToString::to_string) {
-        if !text.contains(&cause) {
-            text = format!("{text}: {cause}");
-        }
-    }
-    text
 }
 
 /// Detects a server that sends just enough data to avoid the stall timeout.

@@ -17,6 +17,7 @@ use libprocess::{Context, Future, FutureError, Pid, Process, Promise, Upid};
 use mesos_api::internal::log as proto;
 use mesos_paxos::{Action, Metadata, Request, Response, Status, wire};
 use stout::WireMessage;
+use stout::error::chain;
 use stout::interval::IntervalSet;
 use tracing::{error, info, warn};
 
@@ -192,7 +193,7 @@ impl ReplicaProcess {
                 self.idle(cx, Box::new(engine));
             }
             Err(error) => {
-                self.fail(cx, format!("failed to open the log replica: {}", describe(&error)));
+                self.fail(cx, format!("failed to open the log replica: {}", chain(&error)));
             }
         }
     }
@@ -283,7 +284,7 @@ impl ReplicaProcess {
                 self.idle(cx, engine);
             }
             Err((error, _responses)) => {
-                self.fail(cx, format!("the log replica failed: {}", describe(&error)));
+                self.fail(cx, format!("the log replica failed: {}", chain(&error)));
             }
         }
     }
@@ -371,12 +372,6 @@ impl ReplicaProcess {
             }
         }
     }
-}
-
-/// Formats an error with its chain of causes.
-pub(crate) fn describe(error: &dyn std::error::Error) -> String {
-    let causes = std::iter::successors(error.source(), |cause| cause.source());
-    causes.fold(error.to_string(), |text, cause| format!("{text}: {cause}"))
 }
 
 /// A handle to the local replica. Requests sent through it are handled in order.

@@ -1,12 +1,12 @@
 //! Command, HTTP and TCP probes.
 
-use std::error::Error;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 use std::time::Duration;
 
 use libprocess::http::{Client, HeaderMap, Method};
 use mesos_api::v1::network_info::Protocol;
 use mesos_api::v1::{CheckInfo, CommandInfo, HealthCheck, check_info, health_check};
+use stout::error::chain;
 use tokio::net::TcpStream;
 
 use crate::CommandRunner;
@@ -144,7 +144,7 @@ async fn get(url: &str) -> Outcome {
     for _ in 0..=REDIRECTS_MAX {
         let response = match client.request(Method::GET, &url, HeaderMap::new(), "").await {
             Ok(response) => response,
-            Err(error) => return Outcome::Failed(with_causes(&error)),
+            Err(error) => return Outcome::Failed(chain(&error)),
         };
         let code = response.status.as_u16();
         match (code, response.header("location")) {
@@ -156,13 +156,6 @@ async fn get(url: &str) -> Outcome {
         }
     }
     Outcome::Failed(format!("more than {REDIRECTS_MAX} redirects"))
-}
-
-fn with_causes(error: &dyn Error) -> String {
-    match error.source() {
-        Some(cause) => format!("{error}: {}", with_causes(cause)),
-        None => error.to_string(),
-    }
 }
 
 /// Resolves a `Location` against `base`.

@@ -6,7 +6,8 @@ use libprocess::http::{Client, StatusCode};
 use mesos_api::ContentType;
 use mesos_api::v1::executor::Call;
 use mesos_api::v1::{ExecutorId, FrameworkId};
-use mesos_api_client::{Endpoint, Events, Rejection, chain};
+use mesos_api_client::{Endpoint, Events, Rejection};
+use stout::error::chain;
 
 use crate::Options;
 

@@ -7,7 +7,8 @@ use libprocess::http::header::ACCEPT;
 use mesos_api::media::RECORDIO;
 use mesos_api::v1::agent::{Call, Response, call, response};
 use mesos_api::v1::{CommandInfo, ContainerId};
-use mesos_api_client::{Endpoint, chain};
+use mesos_api_client::Endpoint;
+use stout::error::chain;
 use tokio::time::sleep;
 use tracing::warn;
 

@@ -17,8 +17,8 @@ use libprocess::sync::{Mutex, MutexGuard};
 use libprocess::{Future, Node, Pid};
 use libprocess_grpc::Code;
 use mesos_api::csi::v1;
-use mesos_api_client::chain;
 use mesos_storage::volume::Volume;
+use stout::error::chain;
 use tracing::info;
 
 use crate::capabilities::Capabilities;

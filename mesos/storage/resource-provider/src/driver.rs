@@ -13,7 +13,8 @@ use mesos_api::v1::resource_provider::call::{
 };
 use mesos_api::v1::resource_provider::{Call, Event, event};
 use mesos_api::v1::{ResourceProviderId, ResourceProviderInfo, Uuid};
-use mesos_api_client::{Events, chain};
+use mesos_api_client::Events;
+use stout::error::chain;
 use tokio::sync::{mpsc, oneshot};
 use tracing::{info, warn};
 

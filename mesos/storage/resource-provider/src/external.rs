@@ -15,7 +15,7 @@ use libprocess::sync::Mutex;
 use libprocess::{FutureError, Node};
 use mesos_api::ext::v1::StorageProvider;
 use mesos_api::v1::volume::source::CsiVolume;
-use mesos_api_client::chain;
+use stout::error::chain;
 use tokio::sync::watch;
 
 use crate::files::ReadError;

@@ -8,7 +8,7 @@ use std::{fs, io};
 use libprocess::Node;
 use libprocess::sync::Mutex;
 use mesos_api::v1::ResourceProviderInfo;
-use mesos_api_client::chain;
+use stout::error::chain;
 use tracing::{error, info};
 
 use crate::files::{self, ReadError};

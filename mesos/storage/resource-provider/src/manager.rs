@@ -13,10 +13,10 @@ use mesos_api::v1::resource_provider::call::{Type, UpdateOperationStatus};
 use mesos_api::v1::resource_provider::event::{AcknowledgeOperationStatus, ApplyOperation};
 use mesos_api::v1::resource_provider::{Call, Event, event};
 use mesos_api::v1::{Operation, Resource, ResourceProviderId, ResourceProviderInfo, Uuid};
-use mesos_api_client::chain;
 use mesos_daemon::media::{acceptable, decode_call};
 use mesos_resources::Resources;
 use percent_encoding::percent_decode_str;
+use stout::error::chain;
 
 use process::ManagerProcess;
 use registry::Registry;

@@ -7,10 +7,10 @@ use std::time::Duration;
 
 use libprocess::http::{Client, ClientError, HeaderMap, Method};
 use libprocess::{FutureError, Node};
-use mesos_api_client::chain;
 use mesos_modules::wire::GetProfilesRequest;
 use mesos_modules::{DiskProfileAdaptor, Request};
 use mesos_storage::profiles::{Mapping, parse, update};
+use stout::error::chain;
 use tokio::sync::watch;
 use tracing::{info, warn};
 

@@ -9,12 +9,12 @@ use libprocess::metrics::Counter;
 use libprocess::{Future, FutureError, Node};
 use mesos_api::v1::csi_plugin_container_info::Service as ContainerService;
 use mesos_api::v1::{ContainerId, CsiPluginContainerInfo, CsiPluginInfo};
-use mesos_api_client::chain;
 use mesos_csi::{
     CallError, Capabilities, ConnectError, Features, Host, Layout, MOUNT_TIMEOUT, Metrics, Plugin,
     PluginOptions, Secrets, Service, Volumes, VolumesError, VolumesOptions, boot_id,
 };
 use stout::Backoff;
+use stout::error::chain;
 use tracing::warn;
 
 use crate::Containers;

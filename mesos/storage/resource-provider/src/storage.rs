@@ -21,7 +21,6 @@ use jobs::Jobs;
 use libprocess::{Future, FutureError, Node, Promise};
 use mesos_api::ext::v1::{self as ext, StorageCall, StorageError, StorageResponse};
 use mesos_api::v1::{ResourceProviderId, ResourceProviderInfo};
-use mesos_api_client::chain;
 use mesos_csi::{Layout, Volumes};
 use mesos_storage::conversion::profiles_of;
 use mesos_storage::disks::Owner;
@@ -30,6 +29,7 @@ use mesos_storage::provider::Model;
 pub use mesos_storage::provider::RequestError;
 use process::StorageProcess;
 use state::StateDirectory;
+use stout::error::chain;
 use tokio::sync::watch;
 use tracing::{info, warn};
 

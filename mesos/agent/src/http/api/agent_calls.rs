@@ -21,9 +21,9 @@ use mesos_daemon::endpoint;
 use mesos_daemon::version::version_info;
 use mesos_resource_provider::{ConfigError, LocalProviders, RemovalError};
 use mesos_workload::ProviderState;
+use stout::error::chain;
 
 use super::Incoming;
-use crate::error::chain;
 use crate::http::{ErrorResponse, common};
 
 /// Always reports healthy, since the agent was able to respond.

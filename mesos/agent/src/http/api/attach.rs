@@ -17,12 +17,12 @@ use mesos_containerizer_api::{
 };
 use mesos_daemon::stream::EventStream;
 use mesos_daemon::streaming::Records;
+use stout::error::chain;
 use tokio::sync::oneshot;
 use tracing::{info, warn};
 
 use super::nested::{authorize, config, container_of, launched, not_found};
 use super::{Incoming, common};
-use crate::error::chain;
 use crate::http::ErrorResponse;
 
 /// The maximum amount of output buffered for a client. Beyond it, a slow client applies backpressure.

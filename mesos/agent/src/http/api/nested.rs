@@ -11,9 +11,9 @@ use mesos_containerizer_api::{ContainerConfig, ContainerError, Launched, Signal,
 use mesos_resources::ResourceLimits;
 use mesos_resources::Resources;
 use mesos_workload::paths::container_text;
+use stout::error::chain;
 
 use super::{Incoming, validation};
-use crate::error::chain;
 use crate::http::containers::{self, ContainerFilter};
 use crate::http::{ErrorResponse, common};
 use crate::security::DEFAULT_USER;

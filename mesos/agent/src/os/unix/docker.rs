@@ -4,8 +4,9 @@ use std::sync::Arc;
 
 use libprocess::Node;
 use mesos_linux_containerizer::{Containerizer, Helper};
+use stout::error::chain;
 
-use crate::error::{StartError, chain, invalid};
+use crate::error::{StartError, invalid};
 use crate::flags::AgentFlags;
 
 /// Composes the Docker containerizer with `mesos` if `--containerizers` includes it.

@@ -7,6 +7,7 @@ use hyper_util::client::legacy::connect::proxy::{SocksV4, SocksV5};
 use hyper_util::client::legacy::connect::{Connected, Connection, HttpConnector};
 use hyper_util::rt::TokioIo;
 use openssl::ssl::{SslConnector, SslConnectorBuilder, SslMethod, SslVerifyMode};
+use stout::error::chain;
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::TcpStream;
 use tokio::sync::OnceCell;
@@ -14,7 +15,7 @@ use tower::{Layer, Service, service_fn};
 use url::Url;
 
 use super::proxy::Proxy;
-use super::{Login, describe, http};
+use super::{Login, http};
 use crate::FetchOptions;
 
 pub(super) trait Duplex: AsyncRead + AsyncWrite + Send + Unpin {}
@@ -81,10 +82,8 @@ impl<'a> Connector<'a> {
         let transport = service_fn(|_| std::future::ready(stream.take().ok_or("the connection is in use")));
         let mut connector = self.tls.get_or_try_init(create).await?.layer(transport);
         let uri = format!("https://{host}").parse().map_err(|_| format!("invalid host '{host}'"))?;
-        let secured = connector
-            .call(uri)
-            .await
-            .map_err(|error| format!("TLS handshake failed: {}", describe(&*error)))?;
+        let secured =
+            connector.call(uri).await.map_err(|error| format!("TLS handshake failed: {}", chain(&*error)))?;
         Ok(Box::new(TokioIo::new(secured)))
     }
 }
@@ -114,7 +113,7 @@ async fn tcp(host: &str, port: u16) -> Result<TcpStream, String> {
     let stream = HttpConnector::new().call(address_uri(host, port)?).await;
     stream
         .map(TokioIo::into_inner)
-        .map_err(|error| format!("cannot connect to {host}:{port}: {}", describe(&error)))
+        .map_err(|error| format!("cannot connect to {host}:{port}: {}", chain(&error)))
 }
 
 async fn socks(proxy: &Proxy, target_host: &str, port: u16) -> Result<TcpStream, String> {
@@ -122,14 +121,14 @@ async fn socks(proxy: &Proxy, target_host: &str, port: u16) -> Result<TcpStream,
     let resolves_locally = matches!(proxy.url.scheme(), "socks4" | "socks5");
     let stream = if proxy.url.scheme().starts_with("socks4") {
         let mut connector = SocksV4::new(address, HttpConnector::new()).local_dns(resolves_locally);
-        connector.call(target).await.map_err(|error| describe(&error))
+        connector.call(target).await.map_err(|error| chain(&error))
     } else {
         let mut connector = SocksV5::new(address, HttpConnector::new()).local_dns(resolves_locally);
         if let Some(Login { user, password }) = Login::of(&proxy.url) {
             let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
             connector = connector.with_auth(text(&user), text(&password));
         }
-        connector.call(target).await.map_err(|error| describe(&error))
+        connector.call(target).await.map_err(|error| chain(&error))
     };
     stream
         .map(TokioIo::into_inner)

@@ -10,11 +10,12 @@ use hyper::header::{ACCEPT, AUTHORIZATION, HOST, HeaderName, PROXY_AUTHORIZATION
 use hyper::http::request::Builder;
 use hyper::{Request, Response};
 use hyper_util::rt::TokioIo;
+use stout::error::chain;
 use url::{Position, Url};
 
+use super::Login;
 use super::connector::{Connector, Stream, host};
 use super::proxy::Proxy;
-use super::{Login, describe};
 
 const PRODUCT: &str = concat!("mesos/", env!("CARGO_PKG_VERSION"));
 
@@ -52,7 +53,7 @@ pub(super) async fn tunnel(stream: Stream, proxy: &Proxy, target: &str) -> Resul
             response.status().as_u16()
         ));
     }
-    Ok(Box::new(TokioIo::new(hyper::upgrade::on(response).await.map_err(|error| describe(&error))?)))
+    Ok(Box::new(TokioIo::new(hyper::upgrade::on(response).await.map_err(|error| chain(&error))?)))
 }
 
 fn authorize(request: Builder, header: HeaderName, login: Option<Login>) -> Builder {
@@ -62,7 +63,7 @@ fn authorize(request: Builder, header: HeaderName, login: Option<Login>) -> Buil
 
 async fn send(stream: Stream, request: Builder) -> Result<Response<Incoming>, String> {
     let request = request.header(USER_AGENT, PRODUCT).body(Empty::<Bytes>::new());
-    let request = request.map_err(|error| describe(&error))?;
+    let request = request.map_err(|error| chain(&error))?;
     let (mut sender, connection) = http1::Builder::new()
         .title_case_headers(true)
         .allow_obsolete_multiline_headers_in_responses(true)
@@ -70,8 +71,8 @@ async fn send(stream: Stream, request: Builder) -> Result<Response<Incoming>, St
         .ignore_invalid_headers_in_responses(true)
         .handshake(TokioIo::new(stream))
         .await
-        .map_err(|error| describe(&error))?;
+        .map_err(|error| chain(&error))?;
     // The task ends when the response is dropped. Its errors also reach the response.
     tokio::spawn(connection.with_upgrades());
-    sender.send_request(request).await.map_err(|error| describe(&error))
+    sender.send_request(request).await.map_err(|error| chain(&error))
 }

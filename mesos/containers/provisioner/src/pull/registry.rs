@@ -148,11 +148,5 @@ impl Client {
 
 /// Joins the whole error chain into one line, since the root cause is usually the useful part.
 pub(super) fn chain(error: &dyn std::error::Error) -> String {
-    let mut text = error.to_string();
-    for cause in std::iter::successors(error.source(), |&cause| cause.source()).map(ToString::to_string) {
-        if !text.contains(&cause) {
-            text = format!("{text}: {cause}");
-        }
-    }
-    sanitize(&text)
+    sanitize(&stout::error::chain(error))
 }

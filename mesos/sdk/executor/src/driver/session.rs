@@ -7,7 +7,8 @@ use std::time::Duration;
 
 use libprocess::supervision::Backoff;
 use mesos_api::v1::executor::{Call, Event, call, event};
-use mesos_api_client::{Events, StreamError, chain};
+use mesos_api_client::{Events, StreamError};
+use stout::error::chain;
 use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep_until};
 use tracing::{info, warn};

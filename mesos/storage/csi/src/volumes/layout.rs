@@ -232,7 +232,7 @@ mod tests {
         layout.write("a/b", volume.record()).unwrap();
         assert_eq!(layout.read("boot").unwrap(), [("a/b".to_owned(), volume)]);
         layout.write("bad", &VolumeState::default()).unwrap();
-        let error = mesos_api_client::chain(&layout.read("boot").unwrap_err());
+        let error = stout::error::chain(&layout.read("boot").unwrap_err());
         assert!(error.contains("bad/volume.state") && error.contains("unknown state"), "{error}");
         layout.forget("bad").unwrap();
         layout.forget("a/b").unwrap();

@@ -16,9 +16,9 @@ use mesos_api::ext::v1::volume_claim::Access;
 use mesos_api::ext::v1::{
     CsiPluginConfig, ExternalVolumes, StorageError, StorageProvider, StorageVolume, VolumeClaim,
 };
-use mesos_api_client::chain;
 use mesos_csi::{Layout, Volumes, VolumesError};
 use stout::Backoff;
+use stout::error::chain;
 use tokio::sync::watch;
 use tracing::{info, warn};
 

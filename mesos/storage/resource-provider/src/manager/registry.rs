@@ -7,7 +7,7 @@ use libprocess::http::{Response, StatusCode};
 use libprocess::{FutureError, Node};
 use mesos_api::resource_provider::registry::{Registry as Record, ResourceProvider as Entry};
 use mesos_api::v1::{ResourceProviderId, ResourceProviderInfo};
-use mesos_api_client::chain;
+use stout::error::chain;
 
 use crate::files::{self, ReadError};
 

@@ -13,9 +13,9 @@ use mesos_api::v1::resource_provider::event::{
     AcknowledgeOperationStatus, ApplyOperation, PublishResources, ReconcileOperations,
 };
 use mesos_api::v1::{ResourceProviderId, Uuid};
-use mesos_api_client::chain;
 use mesos_storage::profiles::Mapping;
 use mesos_storage::provider::{Effect, Input, Job, Model, Query, RequestError, Write};
+use stout::error::chain;
 use tracing::{error, info, warn};
 
 use super::jobs::{JobError, Jobs};

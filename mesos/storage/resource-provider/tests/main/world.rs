@@ -201,7 +201,7 @@ impl Containers for InProcess {
             options.publish_by = PublishBy::Link;
             options.capacity = Some(100 << 20);
             let started = LocalPlugin::start(&this.node, options, &socket).await;
-            let plugin = started.map_err(|error| error.to_string())?;
+            let plugin = started.map_err(|error| stout::error::chain(&error))?;
             this.launched.lock().unwrap().push(id.clone());
             this.running
                 .lock()
