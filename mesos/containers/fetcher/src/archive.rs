@@ -5,6 +5,7 @@ mod destination;
 mod tarball;
 mod zip_archive;
 
+use std::error::Error;
 use std::ffi::OsStr;
 use std::fs::File;
 use std::io::{self, Read};
@@ -15,27 +16,17 @@ use mesos_archive::Decompressor;
 
 /// An error that prevented or interrupted the extraction of an archive.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
-pub enum ArchiveError {
+pub(crate) enum ArchiveError {
     /// An entry would be written outside the directory, or has an unsupported type.
     #[error("rejected entry '{entry}': {problem}")]
-    Rejected {
-        /// The entry's name.
-        entry: String,
-        /// The reason for the rejection.
-        problem: &'static str,
-    },
+    Rejected { entry: String, problem: &'static str },
+    #[error("failed to read the archive: failed to open {}", path.display())]
+    Open { path: PathBuf, source: io::Error },
     /// The archive is corrupt, or its format does not match its name.
-    #[error("failed to read the archive: {0}")]
-    Corrupt(String),
-    /// An entry could not be written.
-    #[error("failed to write {}: {cause}", path.display())]
-    Write {
-        /// The file or directory.
-        path: PathBuf,
-        /// The underlying error.
-        cause: io::Error,
-    },
+    #[error("failed to read the archive")]
+    Corrupt(#[source] Box<dyn Error + Send + Sync>),
+    #[error("failed to write {}", path.display())]
+    Write { path: PathBuf, source: io::Error },
     /// The archive exceeds the extraction limits.
     #[error("the archive exceeds the limit of {0}")]
     TooLarge(String),
@@ -103,10 +94,8 @@ pub(crate) fn extract(
     directory: &Path,
     limits: ArchiveLimits,
 ) -> Result<(), ArchiveError> {
-    let open = || {
-        File::open(archive)
-            .map_err(|error| ArchiveError::Corrupt(format!("failed to open {}: {error}", archive.display())))
-    };
+    let open =
+        || File::open(archive).map_err(|source| ArchiveError::Open { path: archive.to_owned(), source });
     let mut destination = Destination::new(directory, limits);
     match kind {
         Kind::Tar => {
@@ -126,7 +115,7 @@ pub(crate) fn extract(
             let name = archive.file_stem().unwrap_or(OsStr::new("data"));
             let mut content = Decompressor::new(open()?).map_err(corrupt)?;
             if !content.is_compressed() {
-                return Err(ArchiveError::Corrupt("the file is not compressed".to_owned()));
+                return Err(corrupt("the file is not compressed"));
             }
             destination.file(
                 name.as_encoded_bytes(),
@@ -145,8 +134,8 @@ pub(crate) fn place(directory: &Path, file: &Path) -> Result<PathBuf, ArchiveErr
     Destination::new(directory, ArchiveLimits::default()).clear_path(file.as_os_str().as_encoded_bytes())
 }
 
-fn corrupt(error: io::Error) -> ArchiveError {
-    ArchiveError::Corrupt(error.to_string())
+fn corrupt(error: impl Into<Box<dyn Error + Send + Sync>>) -> ArchiveError {
+    ArchiveError::Corrupt(error.into())
 }
 
 #[cfg(all(test, unix))]

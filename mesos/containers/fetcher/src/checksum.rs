@@ -7,6 +7,8 @@ use std::path::Path;
 
 use sha2::{Digest, Sha256, Sha512};
 
+use crate::error::ItemError;
+
 const BUFFER_SIZE: usize = 256 * 1024;
 
 /// A digest in lowercase hexadecimal.
@@ -28,15 +30,15 @@ impl Checksum {
     }
 
     /// Verifies the file at `path` against this checksum.
-    pub(crate) fn verify(&self, path: &Path) -> Result<(), String> {
+    pub(crate) fn verify(&self, path: &Path) -> Result<(), ItemError> {
         let (expected, found) = match self {
             Self::Sha256(expected) => (expected, digest::<Sha256>(path)),
             Self::Sha512(expected) => (expected, digest::<Sha512>(path)),
         };
         match found {
             Ok(found) if found == *expected => Ok(()),
-            Ok(found) => Err(format!("checksum mismatch: expected {expected}, got {found}")),
-            Err(error) => Err(format!("failed to compute the checksum: {error}")),
+            Ok(found) => Err(ItemError::ChecksumMismatch { expected: expected.clone(), found }),
+            Err(error) => Err(ItemError::ComputeChecksum(error)),
         }
     }
 }

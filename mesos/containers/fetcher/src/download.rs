@@ -9,35 +9,64 @@ use std::path::Path;
 use std::time::Duration;
 
 use bytes::Bytes;
-use connector::Connector;
+use connector::{ConnectError, Connector};
+use ftp::FtpError;
 use http_body_util::BodyExt;
 use hyper::body::Incoming;
 use hyper::header::LOCATION;
 use percent_encoding::{CONTROLS, percent_decode_str, percent_encode};
 pub use proxy::Proxies;
-use stout::error::chain;
 use tokio::io::AsyncWriteExt;
 use tokio::time::{Instant, timeout};
 use url::Url;
 
-use crate::item::Item;
-use crate::{FetchError, FetchPlan};
+use crate::FetchPlan;
+use crate::error::ItemError;
 
 /// The schemes that can be downloaded, and that a redirect can lead to.
 pub(crate) const SCHEMES: [&str; 4] = ["http", "https", "ftp", "ftps"];
 
 const REDIRECTS_MAX: usize = 50;
 
+/// An error requesting or receiving a file.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum DownloadError {
+    #[error("invalid {0}: expected [SCHEME://]HOST[:PORT], where SCHEME is one of {schemes}", schemes = proxy::SCHEMES.join(", "))]
+    ProxyVariable(String),
+    #[error(transparent)]
+    Connect(#[from] ConnectError),
+    #[error("the proxy refused to connect to {target}, with status {code}")]
+    Tunnel { target: String, code: u16 },
+    #[error(transparent)]
+    Request(#[from] hyper::http::Error),
+    #[error(transparent)]
+    Http(#[from] hyper::Error),
+    #[error(transparent)]
+    Ftp(#[from] FtpError),
+    #[error("the server responded with status {0}, expected 200")]
+    Status(u16),
+    #[error("the server redirected to '{0}', which is not an HTTP or FTP URL")]
+    Redirect(String),
+    #[error("the server redirected more than {REDIRECTS_MAX} times")]
+    TooManyRedirects,
+    #[error("the download stalled for {0:?}")]
+    Stalled(Duration),
+}
+
 /// Downloads a URL to a new file.
-pub(crate) async fn download(
-    item: &Item,
-    url: &Url,
-    path: &Path,
-    plan: &FetchPlan,
-) -> Result<(), FetchError> {
-    let transfer = Transfer { item, path, plan };
-    let body = transfer.open(url).await?;
-    transfer.receive(body).await
+pub(crate) async fn download(url: &Url, path: &Path, plan: &FetchPlan) -> Result<(), ItemError> {
+    let stall_timeout = plan.options.stall_timeout;
+    let mut body = open(url, plan).await?;
+    let file = mesos_os::create_file(path, 0o644).map_err(ItemError::write(path))?;
+    let mut file = tokio::fs::File::from_std(file);
+    let mut rate = RateMonitor::new(stall_timeout, Instant::now());
+    while let Some(chunk) = unless_stalled(stall_timeout, body.chunk()).await? {
+        if rate.is_too_slow(chunk.len(), Instant::now()) {
+            return Err(DownloadError::Stalled(stall_timeout).into());
+        }
+        file.write_all(&chunk).await.map_err(ItemError::write(path))?;
+    }
+    file.flush().await.map_err(ItemError::write(path))
 }
 
 /// The decoded user name and password of a URL.
@@ -62,94 +91,58 @@ enum Body {
 }
 
 impl Body {
-    async fn chunk(&mut self) -> Result<Option<Bytes>, String> {
+    async fn chunk(&mut self) -> Result<Option<Bytes>, DownloadError> {
         match self {
             Self::Http(body) => {
-                let frame = body.frame().await.transpose().map_err(|error| chain(&error))?;
+                let frame = body.frame().await.transpose()?;
                 Ok(frame.map(|frame| frame.into_data().unwrap_or_default()))
             }
-            Self::Ftp(retrieval) => retrieval.chunk().await,
+            Self::Ftp(retrieval) => Ok(retrieval.chunk().await?),
         }
     }
 }
 
-struct Transfer<'a> {
-    item: &'a Item,
-    path: &'a Path,
-    plan: &'a FetchPlan,
+/// Requests the file and follows redirects.
+async fn open(first: &Url, plan: &FetchPlan) -> Result<Body, DownloadError> {
+    let connector = Connector::new(&plan.options);
+    let stall_timeout = plan.options.stall_timeout;
+    let mut url = first.clone();
+    for _ in 0..=REDIRECTS_MAX {
+        // Credentials follow a redirect only to the same server.
+        let login = Login::of(&url).or_else(|| Login::of(first).filter(|_| url.origin() == first.origin()));
+        let proxy = plan.proxies.select(&url)?;
+        let is_http = match url.scheme() {
+            "ftp" => proxy.as_ref().is_some_and(proxy::Proxy::is_http),
+            scheme => scheme != "ftps",
+        };
+        if !is_http {
+            let retrieval = ftp::Retrieval::start(&connector, &url, login, proxy.as_ref());
+            return Ok(Body::Ftp(Box::new(unless_stalled(stall_timeout, retrieval).await?)));
+        }
+        let response =
+            unless_stalled(stall_timeout, http::get(&connector, &url, login, proxy.as_ref())).await?;
+        url = match (response.status().as_u16(), response.headers().get(LOCATION)) {
+            (200, _) => return Ok(Body::Http(response.into_body())),
+            (300..400, Some(location)) => redirect(&url, location.as_bytes())?,
+            (code, _) => return Err(DownloadError::Status(code)),
+        };
+    }
+    Err(DownloadError::TooManyRedirects)
 }
 
-impl Transfer<'_> {
-    /// Requests the file and follows redirects.
-    async fn open(&self, first: &Url) -> Result<Body, FetchError> {
-        let connector = Connector::new(&self.plan.options);
-        let mut url = first.clone();
-        for _ in 0..=REDIRECTS_MAX {
-            // Credentials follow a redirect only to the same server.
-            let login =
-                Login::of(&url).or_else(|| Login::of(first).filter(|_| url.origin() == first.origin()));
-            let proxy = self.plan.proxies.select(&url).map_err(|cause| self.problem(cause))?;
-            let is_http = match url.scheme() {
-                "ftp" => proxy.as_ref().is_some_and(proxy::Proxy::is_http),
-                scheme => scheme != "ftps",
-            };
-            if !is_http {
-                let retrieval =
-                    self.step(ftp::Retrieval::start(&connector, &url, login, proxy.as_ref())).await?;
-                return Ok(Body::Ftp(Box::new(retrieval)));
-            }
-            let response = self.step(http::get(&connector, &url, login, proxy.as_ref())).await?;
-            url = match (response.status().as_u16(), response.headers().get(LOCATION)) {
-                (200, _) => return Ok(Body::Http(response.into_body())),
-                (300..400, Some(location)) => {
-                    redirect(&url, location.as_bytes()).map_err(|cause| self.problem(cause))?
-                }
-                (code, _) => return Err(FetchError::Status { uri: self.item.uri.clone(), code }),
-            };
-        }
-        Err(self.problem(format!("the server redirected more than {REDIRECTS_MAX} times")))
-    }
-
-    async fn receive(&self, mut body: Body) -> Result<(), FetchError> {
-        let file = mesos_os::create_file(self.path, 0o644).map_err(|cause| self.write_error(cause))?;
-        let mut file = tokio::fs::File::from_std(file);
-        let mut rate = RateMonitor::new(self.plan.options.stall_timeout, Instant::now());
-        while let Some(chunk) = self.step(body.chunk()).await? {
-            if rate.is_too_slow(chunk.len(), Instant::now()) {
-                return Err(self.stalled());
-            }
-            file.write_all(&chunk).await.map_err(|cause| self.write_error(cause))?;
-        }
-        file.flush().await.map_err(|cause| self.write_error(cause))
-    }
-
-    /// Runs one step of the download under the stall timeout.
-    async fn step<T>(&self, step: impl Future<Output = Result<T, String>>) -> Result<T, FetchError> {
-        let result = timeout(self.plan.options.stall_timeout, step).await.map_err(|_| self.stalled())?;
-        result.map_err(|cause| self.problem(cause))
-    }
-
-    fn stalled(&self) -> FetchError {
-        FetchError::Stalled { uri: self.item.uri.clone(), timeout: self.plan.options.stall_timeout }
-    }
-
-    fn problem(&self, cause: String) -> FetchError {
-        FetchError::Download { uri: self.item.uri.clone(), cause }
-    }
-
-    fn write_error(&self, cause: std::io::Error) -> FetchError {
-        FetchError::Write { uri: self.item.uri.clone(), path: self.path.to_owned(), cause }
-    }
+/// Runs one step of the download under the stall timeout.
+async fn unless_stalled<T>(
+    stall_timeout: Duration,
+    step: impl Future<Output = Result<T, DownloadError>>,
+) -> Result<T, DownloadError> {
+    timeout(stall_timeout, step).await.map_err(|_| DownloadError::Stalled(stall_timeout))?
 }
 
 /// Resolves a `Location` header against the URL of its request.
-fn redirect(base: &Url, location: &[u8]) -> Result<Url, String> {
+fn redirect(base: &Url, location: &[u8]) -> Result<Url, DownloadError> {
     let location = percent_encode(location, CONTROLS).to_string();
     let url = base.join(&location).ok().filter(|url| SCHEMES.contains(&url.scheme()) && !location.is_empty());
-    url.ok_or_else(|| {
-        let location = mesos_api::redact::uri(&location);
-        format!("the server redirected to '{location}', which is not an HTTP or FTP URL")
-    })
+    url.ok_or_else(|| DownloadError::Redirect(mesos_api::redact::uri(&location).into_owned()))
 }
 
 /// Detects a server that sends just enough data to avoid the stall timeout.

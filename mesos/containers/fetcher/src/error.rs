@@ -1,85 +1,62 @@
 //! Fetch errors.
 
 use std::io;
-use std::path::PathBuf;
-use std::time::Duration;
+use std::path::{Path, PathBuf};
+
+use stout::error::chain;
 
 use crate::archive::ArchiveError;
+use crate::download::DownloadError;
 
-/// An error fetching a URI.
+/// An error fetching a URI. Its source is the reason.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
-pub enum FetchError {
+#[error("failed to fetch '{uri}'")]
+pub struct FetchError {
+    /// The URI without its credentials.
+    pub(crate) uri: String,
+    pub(crate) source: ItemError,
+}
+
+impl FetchError {
+    /// Formats the error and its causes, with the cause before the path, which may be long.
+    #[must_use]
+    pub fn cause_first(&self) -> String {
+        let (cause, doing, path) = match &self.source {
+            ItemError::Copy { to, source, .. } => (chain(source), "copying it to", to),
+            ItemError::Write { path, source } => (chain(source), "writing", path),
+            ItemError::Extract { path, source } => (chain(source), "extracting", path),
+            _ => return chain(self),
+        };
+        format!("{self}: {cause} (while {doing} {})", path.display())
+    }
+}
+
+/// The reason that a URI could not be fetched.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum ItemError {
     /// The URI or its output file name is invalid.
-    #[error("failed to fetch '{uri}': {problem}")]
-    Invalid {
-        /// The URI.
-        uri: String,
-        /// The reason that it is invalid.
-        problem: String,
-    },
-    /// A local file could not be copied.
-    #[error("failed to fetch '{uri}': cannot copy {} to {}: {cause}", from.display(), to.display())]
-    Copy {
-        /// The URI.
-        uri: String,
-        /// The source file.
-        from: PathBuf,
-        /// The destination in the sandbox.
-        to: PathBuf,
-        /// The underlying error.
-        cause: io::Error,
-    },
-    /// The server was unreachable or the transfer failed.
-    #[error("failed to fetch '{uri}': {cause}")]
-    Download {
-        /// The URI.
-        uri: String,
-        /// The underlying error.
-        cause: String,
-    },
-    /// The server responded with a status other than 200.
-    #[error("failed to fetch '{uri}': the server responded with status {code}, expected 200")]
-    Status {
-        /// The URI.
-        uri: String,
-        /// The status code.
-        code: u16,
-    },
-    /// The download stalled.
-    #[error("failed to fetch '{uri}': the download stalled for {timeout:?}")]
-    Stalled {
-        /// The URI.
-        uri: String,
-        /// The stall timeout that elapsed.
-        timeout: Duration,
-    },
-    /// The sandbox could not be written.
-    #[error("failed to fetch '{uri}': cannot write {}: {cause}", path.display())]
-    Write {
-        /// The URI.
-        uri: String,
-        /// The file or directory.
-        path: PathBuf,
-        /// The underlying error.
-        cause: io::Error,
-    },
-    /// The fetched archive could not be extracted.
-    #[error("failed to fetch '{uri}': cannot extract {}: {cause}", path.display())]
-    Extract {
-        /// The URI.
-        uri: String,
-        /// The archive.
-        path: PathBuf,
-        /// The underlying error.
-        cause: ArchiveError,
-    },
-    /// The fetched file does not match the checksum in its URI.
-    #[error("failed to fetch '{uri}': {problem}")]
-    Checksum {
-        /// The URI.
-        uri: String,
-        /// The mismatch, or the error that prevented verification.
-        problem: String,
-    },
+    #[error("{0}")]
+    Invalid(String),
+    #[error("cannot copy {} to {}", from.display(), to.display())]
+    Copy { from: PathBuf, to: PathBuf, source: io::Error },
+    #[error(transparent)]
+    Download(#[from] DownloadError),
+    #[cfg(unix)]
+    #[error("the Hadoop client '{}' {source}", program.display())]
+    Hadoop { program: PathBuf, source: crate::os::HadoopError },
+    #[error("cannot write {}", path.display())]
+    Write { path: PathBuf, source: io::Error },
+    #[error("cannot extract {}", path.display())]
+    Extract { path: PathBuf, source: ArchiveError },
+    #[error("failed to compute the checksum")]
+    ComputeChecksum(#[source] io::Error),
+    #[error("checksum mismatch: expected {expected}, got {found}")]
+    ChecksumMismatch { expected: String, found: String },
+}
+
+impl ItemError {
+    /// Returns a constructor for use with `map_err`.
+    pub(crate) fn write(path: &Path) -> impl FnOnce(io::Error) -> Self {
+        move |source| Self::Write { path: path.to_owned(), source }
+    }
 }

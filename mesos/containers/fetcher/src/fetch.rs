@@ -8,6 +8,7 @@ use mesos_api::v1::command_info::Uri;
 
 use crate::archive::{self, ArchiveError, ArchiveLimits, Kind};
 use crate::cache::CacheResponse;
+use crate::error::ItemError;
 use crate::item::{Item, PostAction, Source};
 use crate::{CacheLink, FetchError, FetchOptions, Proxies, download, local, os};
 
@@ -44,7 +45,7 @@ impl FetchPlan {
 ///
 /// # Errors
 ///
-/// Returns [`FetchError::Invalid`] for the first invalid URI.
+/// Returns the error of the first invalid URI.
 pub fn validate(uris: &[Uri], frameworks_home: Option<&Path>) -> Result<(), FetchError> {
     uris.iter().try_for_each(|uri| Item::new(uri, frameworks_home).map(drop))
 }
@@ -70,9 +71,10 @@ pub async fn fetch(
     let mut sources = Sources { plan, cache };
     for item in &items {
         progress(&format!("Fetching '{}'", item.uri));
-        let path = place(item, &plan.sandbox)?;
-        let how = sources.obtain(item, &path).await?;
-        let what = post_process(item, &path, plan).await?;
+        let failed = |source| FetchError { uri: item.uri.clone(), source };
+        let path = place(item, &plan.sandbox).map_err(failed)?;
+        let how = sources.obtain(item, &path).await.map_err(failed)?;
+        let what = post_process(item, &path, plan).await.map_err(failed)?;
         progress(&format!("Fetched '{}' to '{}'{how}{what}", item.uri, path.display()));
     }
     Ok(())
@@ -101,7 +103,7 @@ struct Sources<'a> {
 impl Sources<'_> {
     /// Fetches the file to `path`. Returns a suffix for the progress line that describes how the cache was
     /// used.
-    async fn obtain(&mut self, item: &Item, path: &Path) -> Result<&'static str, FetchError> {
+    async fn obtain(&mut self, item: &Item, path: &Path) -> Result<&'static str, ItemError> {
         let Some(uri) = item.cache_key.clone() else { return self.transfer(item, path).await.map(|()| "") };
         let to = path.to_owned();
         let response = self.with_cache(move |cache| cache.lookup(&uri, &to)).await;
@@ -128,49 +130,40 @@ impl Sources<'_> {
         Some(output)
     }
 
-    async fn transfer(&self, item: &Item, path: &Path) -> Result<(), FetchError> {
+    async fn transfer(&self, item: &Item, path: &Path) -> Result<(), ItemError> {
         let options = &self.plan.options;
         match &item.source {
-            Source::Local(from) => local::copy(item, from, path).await,
-            Source::Web(url) => download::download(item, url, path, self.plan).await,
-            Source::Hadoop(url) => os::copy_with_hadoop(item, url, path, options).await,
+            Source::Local(from) => local::copy(from, path).await,
+            Source::Web(url) => download::download(url, path, self.plan).await,
+            Source::Hadoop(url) => os::copy_with_hadoop(url, path, options).await,
         }?;
         verify(item, path).await
     }
 }
 
 /// Verifies the URI's checksum, if any, and removes the file if verification fails.
-async fn verify(item: &Item, path: &Path) -> Result<(), FetchError> {
+async fn verify(item: &Item, path: &Path) -> Result<(), ItemError> {
     let Some(checksum) = item.checksum.clone() else { return Ok(()) };
     let path = path.to_owned();
-    blocking(move || checksum.verify(&path).inspect_err(|_| drop(fs::remove_file(&path))))
-        .await
-        .map_err(|problem| FetchError::Checksum { uri: item.uri.clone(), problem })
+    blocking(move || checksum.verify(&path).inspect_err(|_| drop(fs::remove_file(&path)))).await
 }
 
 /// Returns the item's path in the sandbox, after creating its parent directories and removing any existing
 /// file.
-fn place(item: &Item, sandbox: &Path) -> Result<PathBuf, FetchError> {
-    archive::place(sandbox, &item.output).map_err(|error| {
-        let path = sandbox.join(&item.output);
-        match error {
-            ArchiveError::Write { path, cause } => FetchError::Write { uri: item.uri.clone(), path, cause },
-            error => FetchError::Write { uri: item.uri.clone(), path, cause: io::Error::other(error) },
-        }
+fn place(item: &Item, sandbox: &Path) -> Result<PathBuf, ItemError> {
+    archive::place(sandbox, &item.output).map_err(|error| match error {
+        ArchiveError::Write { path, source } => ItemError::Write { path, source },
+        error => ItemError::Write { path: sandbox.join(&item.output), source: io::Error::other(error) },
     })
 }
 
 /// Extracts the file or makes it executable. Returns a suffix for the progress line that describes the
 /// action.
-async fn post_process(item: &Item, path: &Path, plan: &FetchPlan) -> Result<&'static str, FetchError> {
+async fn post_process(item: &Item, path: &Path, plan: &FetchPlan) -> Result<&'static str, ItemError> {
     match (item.action, Kind::of(path)) {
         (PostAction::Keep, _) => Ok(""),
         (PostAction::MakeExecutable, _) => {
-            mesos_os::set_mode(path, 0o755).map_err(|cause| FetchError::Write {
-                uri: item.uri.clone(),
-                path: path.to_owned(),
-                cause,
-            })?;
+            mesos_os::set_mode(path, 0o755).map_err(ItemError::write(path))?;
             Ok(" and made it executable")
         }
         (PostAction::Extract, None) => Ok(" (kept as it is: its name is not that of an archive)"),
@@ -178,9 +171,8 @@ async fn post_process(item: &Item, path: &Path, plan: &FetchPlan) -> Result<&'st
             let (archive, sandbox, limits) = (path.to_owned(), plan.sandbox.clone(), plan.limits);
             let inode = || mesos_os::file_index(path).ok();
             let before = inode();
-            blocking(move || archive::extract(kind, &archive, &sandbox, limits)).await.map_err(|cause| {
-                FetchError::Extract { uri: item.uri.clone(), path: path.to_owned(), cause }
-            })?;
+            let extracted = blocking(move || archive::extract(kind, &archive, &sandbox, limits)).await;
+            extracted.map_err(|source| ItemError::Extract { path: path.to_owned(), source })?;
             // As in Mesos, a cached archive is not kept in the sandbox. Compare inodes, since an extracted
             // entry may have replaced it.
             if item.cache_key.is_some() && inode() == before {

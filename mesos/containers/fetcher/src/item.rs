@@ -10,6 +10,7 @@ use url::Url;
 use crate::FetchError;
 use crate::checksum::Checksum;
 use crate::download::SCHEMES;
+use crate::error::ItemError;
 
 /// The source of a URI's content.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -49,8 +50,10 @@ impl Item {
         let value = uri.value.trim_start();
         let is_local = value.split_once("://").is_none_or(|(scheme, _)| scheme.eq_ignore_ascii_case("file"));
         let value = &*if is_local { Style::NATIVE.with_slashes(value) } else { value.into() };
-        let invalid =
-            |problem: String| FetchError::Invalid { uri: redact::uri(&uri.value).into_owned(), problem };
+        let invalid = |problem: String| FetchError {
+            uri: redact::uri(&uri.value).into_owned(),
+            source: ItemError::Invalid(problem),
+        };
         if value.is_empty() {
             return Err(invalid("the URI is empty".into()));
         }
@@ -145,6 +148,8 @@ fn sandbox_relative(file: &str) -> Result<PathBuf, &'static str> {
 
 #[cfg(test)]
 mod tests {
+    use stout::error::chain;
+
     use super::*;
 
     fn uri(value: &str) -> Uri {
@@ -158,7 +163,7 @@ mod tests {
                 assert_eq!((item.source, item.output), (source, PathBuf::from(output)), "{value}");
             }
             (Err(error), Err(text)) => {
-                let error = error.to_string();
+                let error = chain(&error);
                 assert!(error.contains(text) && error.contains(value.trim_start()), "{value}: {error}");
             }
             (found, _) => panic!("{value}: {found:?}"),
@@ -201,7 +206,7 @@ mod tests {
 
     #[test]
     fn relative_path_requires_frameworks_home() {
-        let error = Item::new(&uri("a"), None).unwrap_err().to_string();
+        let error = chain(&Item::new(&uri("a"), None).unwrap_err());
         assert_eq!(error, "failed to fetch 'a': a relative path requires --frameworks_home");
     }
 

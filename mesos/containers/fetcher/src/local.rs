@@ -4,19 +4,14 @@ use std::fs::File;
 use std::io;
 use std::path::Path;
 
-use crate::FetchError;
+use crate::error::ItemError;
 use crate::fetch::blocking;
-use crate::item::Item;
 
 /// Copies a file and its mode, clearing the setuid, setgid and sticky bits.
-pub(crate) async fn copy(item: &Item, from: &Path, to: &Path) -> Result<(), FetchError> {
+pub(crate) async fn copy(from: &Path, to: &Path) -> Result<(), ItemError> {
     let paths = (from.to_owned(), to.to_owned());
-    blocking(move || copy_file(&paths.0, &paths.1)).await.map_err(|cause| FetchError::Copy {
-        uri: item.uri.clone(),
-        from: from.to_owned(),
-        to: to.to_owned(),
-        cause,
-    })
+    let copied = blocking(move || copy_file(&paths.0, &paths.1)).await;
+    copied.map_err(|source| ItemError::Copy { from: from.to_owned(), to: to.to_owned(), source })
 }
 
 fn copy_file(from: &Path, to: &Path) -> io::Result<()> {

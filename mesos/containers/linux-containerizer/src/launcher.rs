@@ -338,5 +338,5 @@ pub(crate) fn check(id: &Id, config: &ContainerConfig, options: &Options) -> Res
     }
     mesos_fetcher::validate(&config.command.uris, None)
         .or_else(|_| mesos_fetcher::validate(&config.command.uris, Some(Path::new("/"))))
-        .map_err(|cause| ContainerError::Fetch { id: id.to_string(), cause: cause.to_string() })
+        .map_err(|cause| ContainerError::Fetch { id: id.to_string(), cause: stout::error::chain(&cause) })
 }

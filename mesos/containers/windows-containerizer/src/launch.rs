@@ -12,6 +12,7 @@ use mesos_containerizer_api::{ContainerConfig, ContainerError, ExitStatus, Frame
 use mesos_fetcher::{CacheLink, FetchPlan};
 use mesos_windows::Job;
 use mesos_windows::command::Spec;
+use stout::error::chain;
 use tokio::process::Child;
 use tokio::sync::{mpsc, watch};
 
@@ -116,7 +117,7 @@ impl Launch {
                 let _ = stderr.write_all(format!("{line}\n").as_bytes());
             }
         };
-        let fetched = mesos_fetcher::fetch(&plan, cache, &mut log).await.map_err(|error| error.to_string());
+        let fetched = mesos_fetcher::fetch(&plan, cache, &mut log).await.map_err(|error| chain(&error));
         fetched.inspect_err(|problem| log(problem)).map_err(|problem| self.failed(problem))
     }
 

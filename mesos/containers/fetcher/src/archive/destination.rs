@@ -250,5 +250,5 @@ fn remove_file(path: &Path) -> Result<(), ArchiveError> {
 
 fn write_error(path: &Path) -> impl FnOnce(io::Error) -> ArchiveError {
     let path = path.to_owned();
-    move |cause| ArchiveError::Write { path, cause }
+    move |source| ArchiveError::Write { path, source }
 }

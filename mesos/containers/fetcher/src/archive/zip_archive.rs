@@ -7,8 +7,8 @@ use std::time::{Duration, SystemTime};
 use zip::read::ZipFile;
 use zip::{DateTime, ExtraField, System, ZipArchive};
 
-use super::ArchiveError;
 use super::destination::{Attributes, Destination, rejected};
+use super::{ArchiveError, corrupt};
 
 /// Maximum length of a symbolic link target, matching the limit of operating systems that have one.
 const LINK_SIZE_MAX: u64 = 4096;
@@ -45,7 +45,7 @@ fn unpack_entry<R: Read>(
     let attributes = Attributes { mode, modified: modified(&entry) };
     if entry.is_symlink() {
         let mut target = Vec::new();
-        (&mut entry).take(LINK_SIZE_MAX + 1).read_to_end(&mut target).map_err(super::corrupt)?;
+        (&mut entry).take(LINK_SIZE_MAX + 1).read_to_end(&mut target).map_err(corrupt)?;
         if target.len() as u64 > LINK_SIZE_MAX {
             return Err(rejected(&name, "the link target is too long"));
         }
@@ -80,8 +80,4 @@ fn unix_seconds(time: DateTime) -> u64 {
         year * 365 + year / 4 - year / 100 + year / 400 + (153 * month + 2) / 5 + u64::from(time.day());
     let hours = (days - 1 - EPOCH_DAY) * 24 + u64::from(time.hour());
     (hours * 60 + u64::from(time.minute())) * 60 + u64::from(time.second())
-}
-
-fn corrupt(error: zip::result::ZipError) -> ArchiveError {
-    ArchiveError::Corrupt(error.to_string())
 }

@@ -1,22 +1,42 @@
 //! Connections to servers: direct, or through an HTTP or SOCKS proxy, and with or without TLS.
 
 use std::net::IpAddr;
+use std::path::PathBuf;
 
 use hyper_openssl::client::legacy::HttpsLayer;
 use hyper_util::client::legacy::connect::proxy::{SocksV4, SocksV5};
 use hyper_util::client::legacy::connect::{Connected, Connection, HttpConnector};
 use hyper_util::rt::TokioIo;
+use openssl::error::ErrorStack;
 use openssl::ssl::{SslConnector, SslConnectorBuilder, SslMethod, SslVerifyMode};
-use stout::error::chain;
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::TcpStream;
 use tokio::sync::OnceCell;
-use tower::{Layer, Service, service_fn};
+use tower::{BoxError, Layer, Service, service_fn};
 use url::Url;
 
 use super::proxy::Proxy;
-use super::{Login, http};
+use super::{DownloadError, Login, http};
 use crate::FetchOptions;
+
+/// An error opening a connection.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum ConnectError {
+    #[error("invalid host '{0}'")]
+    Host(String),
+    #[error("cannot connect to {host}:{port}")]
+    Tcp { host: String, port: u16, source: BoxError },
+    #[error("proxy")]
+    HttpProxy(#[source] Box<Self>),
+    #[error("proxy {host}:{port}")]
+    SocksProxy { host: String, port: u16, source: BoxError },
+    #[error(transparent)]
+    TlsSettings(#[from] ErrorStack),
+    #[error("failed to load {}", path.display())]
+    CaFile { path: PathBuf, source: ErrorStack },
+    #[error("TLS handshake failed")]
+    Handshake(#[source] BoxError),
+}
 
 pub(super) trait Duplex: AsyncRead + AsyncWrite + Send + Unpin {}
 
@@ -48,7 +68,7 @@ impl<'a> Connector<'a> {
         host: &str,
         port: u16,
         proxy: Option<&Proxy>,
-    ) -> Result<(Stream, Option<IpAddr>), String> {
+    ) -> Result<(Stream, Option<IpAddr>), DownloadError> {
         let stream: Stream = match proxy {
             None => {
                 let stream = tcp(host, port).await?;
@@ -63,8 +83,8 @@ impl<'a> Connector<'a> {
         Ok((stream, None))
     }
 
-    pub(super) async fn connect_to_proxy(&self, proxy: &Proxy) -> Result<Stream, String> {
-        let with_context = |error| format!("proxy: {error}");
+    pub(super) async fn connect_to_proxy(&self, proxy: &Proxy) -> Result<Stream, ConnectError> {
+        let with_context = |error| ConnectError::HttpProxy(Box::new(error));
         let stream = Box::new(tcp(host(&proxy.url), proxy.port).await.map_err(with_context)?);
         match proxy.url.scheme() {
             "https" => self.secure(stream, host(&proxy.url)).await.map_err(with_context),
@@ -74,16 +94,14 @@ impl<'a> Connector<'a> {
 
     /// Performs the TLS handshake with `host`. It resumes the previous session with that host, as FTP servers
     /// require of data connections.
-    pub(super) async fn secure(&self, stream: Stream, host: &str) -> Result<Stream, String> {
-        let create = || async {
-            HttpsLayer::with_connector(tls_settings(self.options)?).map_err(|error| error.to_string())
-        };
+    pub(super) async fn secure(&self, stream: Stream, host: &str) -> Result<Stream, ConnectError> {
+        let create =
+            || async { Ok::<_, ConnectError>(HttpsLayer::with_connector(tls_settings(self.options)?)?) };
         let mut stream = Some(TokioIo::new(stream));
         let transport = service_fn(|_| std::future::ready(stream.take().ok_or("the connection is in use")));
         let mut connector = self.tls.get_or_try_init(create).await?.layer(transport);
-        let uri = format!("https://{host}").parse().map_err(|_| format!("invalid host '{host}'"))?;
-        let secured =
-            connector.call(uri).await.map_err(|error| format!("TLS handshake failed: {}", chain(&*error)))?;
+        let uri = format!("https://{host}").parse().map_err(|_| ConnectError::Host(host.to_owned()))?;
+        let secured = connector.call(uri).await.map_err(ConnectError::Handshake)?;
         Ok(Box::new(TokioIo::new(secured)))
     }
 }
@@ -92,45 +110,44 @@ pub(super) fn host(url: &Url) -> &str {
     url.host_str().unwrap_or_default()
 }
 
-fn tls_settings(options: &FetchOptions) -> Result<SslConnectorBuilder, String> {
-    let mut builder = SslConnector::builder(SslMethod::tls_client()).map_err(|error| error.to_string())?;
+fn tls_settings(options: &FetchOptions) -> Result<SslConnectorBuilder, ConnectError> {
+    let mut builder = SslConnector::builder(SslMethod::tls_client())?;
     if !options.verify_tls {
         builder.set_verify(SslVerifyMode::NONE);
         return Ok(builder);
     }
     crate::os::trust_system(&mut builder);
     if let Some(file) = &options.ca_file {
-        builder.set_ca_file(file).map_err(|error| format!("failed to load {}: {error}", file.display()))?;
+        builder.set_ca_file(file).map_err(|source| ConnectError::CaFile { path: file.clone(), source })?;
     }
     Ok(builder)
 }
 
-fn address_uri(host: &str, port: u16) -> Result<hyper::Uri, String> {
-    format!("http://{host}:{port}").parse().map_err(|_| format!("invalid host '{host}'"))
+fn address_uri(host: &str, port: u16) -> Result<hyper::Uri, ConnectError> {
+    format!("http://{host}:{port}").parse().map_err(|_| ConnectError::Host(host.to_owned()))
 }
 
-async fn tcp(host: &str, port: u16) -> Result<TcpStream, String> {
+async fn tcp(host: &str, port: u16) -> Result<TcpStream, ConnectError> {
+    let failed = |source| ConnectError::Tcp { host: host.to_owned(), port, source };
     let stream = HttpConnector::new().call(address_uri(host, port)?).await;
-    stream
-        .map(TokioIo::into_inner)
-        .map_err(|error| format!("cannot connect to {host}:{port}: {}", chain(&error)))
+    stream.map(TokioIo::into_inner).map_err(|error| failed(error.into()))
 }
 
-async fn socks(proxy: &Proxy, target_host: &str, port: u16) -> Result<TcpStream, String> {
+async fn socks(proxy: &Proxy, target_host: &str, port: u16) -> Result<TcpStream, ConnectError> {
     let (address, target) = (address_uri(host(&proxy.url), proxy.port)?, address_uri(target_host, port)?);
     let resolves_locally = matches!(proxy.url.scheme(), "socks4" | "socks5");
     let stream = if proxy.url.scheme().starts_with("socks4") {
         let mut connector = SocksV4::new(address, HttpConnector::new()).local_dns(resolves_locally);
-        connector.call(target).await.map_err(|error| chain(&error))
+        connector.call(target).await.map_err(BoxError::from)
     } else {
         let mut connector = SocksV5::new(address, HttpConnector::new()).local_dns(resolves_locally);
         if let Some(Login { user, password }) = Login::of(&proxy.url) {
             let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
             connector = connector.with_auth(text(&user), text(&password));
         }
-        connector.call(target).await.map_err(|error| chain(&error))
+        connector.call(target).await.map_err(BoxError::from)
     };
-    stream
-        .map(TokioIo::into_inner)
-        .map_err(|error| format!("proxy {}:{}: {error}", host(&proxy.url), proxy.port))
+    let failed =
+        |source| ConnectError::SocksProxy { host: host(&proxy.url).to_owned(), port: proxy.port, source };
+    stream.map(TokioIo::into_inner).map_err(failed)
 }

@@ -10,12 +10,11 @@ use hyper::header::{ACCEPT, AUTHORIZATION, HOST, HeaderName, PROXY_AUTHORIZATION
 use hyper::http::request::Builder;
 use hyper::{Request, Response};
 use hyper_util::rt::TokioIo;
-use stout::error::chain;
 use url::{Position, Url};
 
-use super::Login;
 use super::connector::{Connector, Stream, host};
 use super::proxy::Proxy;
+use super::{DownloadError, Login};
 
 const PRODUCT: &str = concat!("mesos/", env!("CARGO_PKG_VERSION"));
 
@@ -25,7 +24,7 @@ pub(super) async fn get(
     url: &Url,
     login: Option<Login>,
     proxy: Option<&Proxy>,
-) -> Result<Response<Incoming>, String> {
+) -> Result<Response<Incoming>, DownloadError> {
     let (authority, path) =
         (&url[Position::BeforeHost..Position::AfterPort], &url[Position::BeforePath..Position::AfterQuery]);
     let request = Request::builder().header(HOST, authority).header(ACCEPT, "*/*");
@@ -44,16 +43,13 @@ pub(super) async fn get(
 }
 
 /// Turns a connection to a proxy into one to `target`.
-pub(super) async fn tunnel(stream: Stream, proxy: &Proxy, target: &str) -> Result<Stream, String> {
+pub(super) async fn tunnel(stream: Stream, proxy: &Proxy, target: &str) -> Result<Stream, DownloadError> {
     let request = Request::connect(target).header(HOST, target);
     let response = send(stream, authorize(request, PROXY_AUTHORIZATION, Login::of(&proxy.url))).await?;
     if !response.status().is_success() {
-        return Err(format!(
-            "the proxy refused to connect to {target}, with status {}",
-            response.status().as_u16()
-        ));
+        return Err(DownloadError::Tunnel { target: target.to_owned(), code: response.status().as_u16() });
     }
-    Ok(Box::new(TokioIo::new(hyper::upgrade::on(response).await.map_err(|error| chain(&error))?)))
+    Ok(Box::new(TokioIo::new(hyper::upgrade::on(response).await?)))
 }
 
 fn authorize(request: Builder, header: HeaderName, login: Option<Login>) -> Builder {
@@ -61,18 +57,16 @@ fn authorize(request: Builder, header: HeaderName, login: Option<Login>) -> Buil
     request.header(header, format!("Basic {}", STANDARD.encode([user, password].join(&b':'))))
 }
 
-async fn send(stream: Stream, request: Builder) -> Result<Response<Incoming>, String> {
-    let request = request.header(USER_AGENT, PRODUCT).body(Empty::<Bytes>::new());
-    let request = request.map_err(|error| chain(&error))?;
+async fn send(stream: Stream, request: Builder) -> Result<Response<Incoming>, DownloadError> {
+    let request = request.header(USER_AGENT, PRODUCT).body(Empty::<Bytes>::new())?;
     let (mut sender, connection) = http1::Builder::new()
         .title_case_headers(true)
         .allow_obsolete_multiline_headers_in_responses(true)
         .allow_spaces_after_header_name_in_responses(true)
         .ignore_invalid_headers_in_responses(true)
         .handshake(TokioIo::new(stream))
-        .await
-        .map_err(|error| chain(&error))?;
+        .await?;
     // The task ends when the response is dropped. Its errors also reach the response.
     tokio::spawn(connection.with_upgrades());
-    sender.send_request(request).await.map_err(|error| chain(&error))
+    Ok(sender.send_request(request).await?)
 }

@@ -6,7 +6,9 @@ use std::net::IpAddr;
 
 use url::{Host, Url};
 
-const SCHEMES: [&str; 6] = ["http", "https", "socks4", "socks4a", "socks5", "socks5h"];
+use super::DownloadError;
+
+pub(super) const SCHEMES: [&str; 6] = ["http", "https", "socks4", "socks4a", "socks5", "socks5h"];
 
 /// The port of a proxy whose URL has none, unless it uses HTTPS.
 const DEFAULT_PORT: u16 = 1080;
@@ -54,7 +56,7 @@ impl Proxies {
     }
 
     /// Returns the proxy for `target`, or `None` for a direct connection.
-    pub(super) fn select(&self, target: &Url) -> Result<Option<Proxy>, String> {
+    pub(super) fn select(&self, target: &Url) -> Result<Option<Proxy>, DownloadError> {
         let exempt = self.get("no").map_or("", |(_, value)| value);
         if target.host().is_some_and(|host| is_exempt(exempt, &host)) {
             return Ok(None);
@@ -62,12 +64,7 @@ impl Proxies {
         let Some((name, value)) = self.get(target.scheme()).or_else(|| self.get("all")) else {
             return Ok(None);
         };
-        let invalid = || {
-            format!(
-                "invalid {name}: expected [SCHEME://]HOST[:PORT], where SCHEME is one of {}",
-                SCHEMES.join(", ")
-            )
-        };
+        let invalid = || DownloadError::ProxyVariable(name.to_owned());
         let (scheme, rest) = value.split_once("://").unwrap_or(("http", value));
         let url = Url::parse(&format!("{scheme}://{rest}")).map_err(|_| invalid())?;
         if !SCHEMES.contains(&url.scheme()) || url.host().is_none() {
@@ -115,7 +112,7 @@ fn is_in_network(address: IpAddr, network: &str) -> bool {
 mod tests {
     use super::*;
 
-    fn select(variables: &str, target: &str) -> Result<Option<String>, String> {
+    fn select(variables: &str, target: &str) -> Result<Option<String>, DownloadError> {
         let variables = variables.split(';').filter_map(|variable| variable.split_once('='));
         let proxies = Proxies::new(variables.map(|(name, value)| (name.to_owned(), value.to_owned())));
         let show =
@@ -138,7 +135,7 @@ mod tests {
             assert_eq!(select(variables, target).unwrap().as_deref(), expected, "{variables}");
         }
         for value in ["gopher://me:secret@p", "me:secret@p:x", "socks5://"] {
-            let error = select(&format!("all_proxy={value}"), "http://h").unwrap_err();
+            let error = select(&format!("all_proxy={value}"), "http://h").unwrap_err().to_string();
             assert!(error.starts_with("invalid all_proxy") && !error.contains("secret"), "{error}");
         }
     }

@@ -13,6 +13,7 @@ use std::os::unix::fs::symlink;
 use std::thread;
 use std::time::Duration;
 
+use stout::error::chain;
 use tempfile::TempDir;
 
 use super::*;
@@ -68,7 +69,7 @@ impl Sandbox {
 
     async fn fetch(&self, uris: Vec<Uri>) -> Result<(), String> {
         let plan = self.plan(uris);
-        fetch(&plan, None, |_| {}).await.map_err(|error| error.to_string())
+        fetch(&plan, None, |_| {}).await.map_err(|error| chain(&error))
     }
 
     fn read(&self, name: &str) -> String {
@@ -226,7 +227,10 @@ async fn stalled_download_times_out() {
         let mut plan = sandbox.plan(vec![uri(format!("http://{address}/{path}"))]);
         plan.options.stall_timeout = Duration::from_millis(200);
         let error = fetch(&plan, None, |_| {}).await.unwrap_err();
-        assert!(matches!(error, FetchError::Stalled { .. }), "{error}");
+        assert!(
+            matches!(error.source, ItemError::Download(download::DownloadError::Stalled(_))),
+            "{error:?}"
+        );
     }
 }
 
@@ -298,6 +302,6 @@ async fn credentials_go_only_to_their_server_and_are_never_shown() {
     let error = fetch(&sandbox.plan(uris.into()), None, |line| log.push_str(line)).await.unwrap_err();
     let basic = "Basic bWU6c0BjcmV0";
     assert_eq!(["direct", "same", "other"].map(|name| sandbox.read(name)), [basic, basic, "none"]);
-    assert!(error.to_string().starts_with(&format!("failed to fetch 'http://***@{address}/missing'")));
+    assert!(chain(&error).starts_with(&format!("failed to fetch 'http://***@{address}/missing'")));
     assert!(!format!("{log} {error:?}").contains("cret"), "{log}");
 }

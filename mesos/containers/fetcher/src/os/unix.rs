@@ -13,13 +13,13 @@ pub(crate) use std::os::unix::net::UnixStream as Channel;
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
-pub(crate) use hadoop::copy as copy_with_hadoop;
+pub(crate) use hadoop::{HadoopError, copy as copy_with_hadoop};
 use nix::fcntl::OFlag;
 use nix::sys::stat::Mode;
 use nix::unistd::{geteuid, mkfifo};
 use openssl::ssl::SslContextBuilder;
 
-use crate::ArchiveError;
+use crate::archive::ArchiveError;
 
 /// Ends a connection that is about to be dropped. The socket may have another descriptor, such as stdin.
 pub(crate) fn disconnect(channel: &Channel) {

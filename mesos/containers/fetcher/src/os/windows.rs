@@ -8,8 +8,9 @@ use std::time::SystemTime;
 use openssl::ssl::SslContextBuilder;
 use stout::path::Style;
 
-use crate::item::Item;
-use crate::{ArchiveError, FetchError, FetchOptions};
+use crate::FetchOptions;
+use crate::archive::ArchiveError;
+use crate::error::ItemError;
 
 /// The longest chain of links to links.
 const LINK_DEPTH_MAX: usize = 8;
@@ -61,14 +62,9 @@ pub(crate) fn trust_system(tls: &mut SslContextBuilder) {
     }
 }
 
-pub(crate) async fn copy_with_hadoop(
-    item: &Item,
-    _url: &str,
-    _path: &Path,
-    _: &FetchOptions,
-) -> Result<(), FetchError> {
+pub(crate) async fn copy_with_hadoop(_url: &str, _path: &Path, _: &FetchOptions) -> Result<(), ItemError> {
     let problem = "this scheme requires the Hadoop client, which is not supported on Windows".to_owned();
-    Err(FetchError::Invalid { uri: item.uri.clone(), problem })
+    Err(ItemError::Invalid(problem))
 }
 
 pub(crate) fn entry_path(name: &[u8]) -> Result<PathBuf, &'static str> {
@@ -112,7 +108,7 @@ impl Links {
             for (target, path) in
                 self.0.extract_if(.., |(target, path)| remaining == 0 || path.with_file_name(target).exists())
             {
-                link(root, &target, &path).map_err(|cause| ArchiveError::Write { path, cause })?;
+                link(root, &target, &path).map_err(|source| ArchiveError::Write { path, source })?;
             }
         }
         Ok(())

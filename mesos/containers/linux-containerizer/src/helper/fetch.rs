@@ -7,7 +7,7 @@ use std::path::Path;
 use std::process::{ExitCode, Stdio};
 
 use mesos_api::v1::CommandInfo;
-use mesos_fetcher::{CacheLink, FetchError, FetchPlan, fetch};
+use mesos_fetcher::{CacheLink, FetchPlan, fetch};
 use mesos_linux::process::Identity;
 use nix::sys::signal::SigSet;
 use nix::unistd::fchdir;
@@ -92,21 +92,5 @@ fn fetch_uris(spec: &Spec, command: &CommandInfo) -> Result<(), String> {
         .build()
         .map_err(|error| format!("Failed to fetch: {error}"))?;
     let cache = io::stdin().as_fd().try_clone_to_owned().ok().map(|input| CacheLink::new(input.into()));
-    runtime.block_on(fetch(&plan, cache, |line| eprintln!("{line}"))).map_err(|error| describe_error(&error))
-}
-
-/// Formats the error with the cause before the path, which may be long.
-fn describe_error(error: &FetchError) -> String {
-    match error {
-        FetchError::Copy { uri, to, cause, .. } => {
-            format!("failed to fetch '{uri}': {cause} (while copying it to {})", to.display())
-        }
-        FetchError::Write { uri, path, cause } => {
-            format!("failed to fetch '{uri}': {cause} (while writing {})", path.display())
-        }
-        FetchError::Extract { uri, path, cause } => {
-            format!("failed to fetch '{uri}': {cause} (while extracting {})", path.display())
-        }
-        error => error.to_string(),
-    }
+    runtime.block_on(fetch(&plan, cache, |line| eprintln!("{line}"))).map_err(|error| error.cause_first())
 }

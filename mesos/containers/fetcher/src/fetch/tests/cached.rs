@@ -79,7 +79,10 @@ async fn file_with_a_checksum_mismatch_is_neither_cached_nor_served_from_the_cac
     let fixture = Fixture::new(100);
     let mut file = fixture.publish("f", "bad");
     file.value += &format!("#sha256={SHA256_OF_ABC}");
-    assert!(matches!(fixture.fetch("ann", &[&file]).await, Err(FetchError::Checksum { .. })));
+    assert!(matches!(
+        fixture.fetch("ann", &[&file]).await,
+        Err(FetchError { source: ItemError::ChecksumMismatch { .. }, .. })
+    ));
     assert_eq!(fixture.cache.size().unwrap(), 0);
     fixture.publish("f", "abc");
     fixture.fetch("ann", &[&file]).await.unwrap();

@@ -19,7 +19,7 @@ fn plan(sandbox: &Sandbox, script: &str) -> FetchPlan {
 }
 
 async fn problem(plan: &FetchPlan) -> String {
-    fetch(plan, None, |_| {}).await.unwrap_err().to_string()
+    chain(&fetch(plan, None, |_| {}).await.unwrap_err())
 }
 
 #[tokio::test]

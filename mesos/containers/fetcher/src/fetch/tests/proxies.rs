@@ -6,7 +6,7 @@ use super::*;
 
 pub(super) async fn fetch_with(variable: &str, proxy: &str, mut plan: FetchPlan) -> Result<(), String> {
     plan.proxies = Proxies::new([(variable.to_owned(), proxy.to_owned())]);
-    fetch(&plan, None, |_| {}).await.map_err(|error| error.to_string())
+    fetch(&plan, None, |_| {}).await.map_err(|error| chain(&error))
 }
 
 fn relay(client: &mut TcpStream, mut server: TcpStream) {

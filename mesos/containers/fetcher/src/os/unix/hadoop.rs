@@ -3,7 +3,7 @@
 use std::env;
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
-use std::process::Stdio;
+use std::process::{ExitStatus, Stdio};
 use std::time::Duration;
 
 use nix::sys::signal::{Signal, killpg};
@@ -12,28 +12,34 @@ use tokio::io::{AsyncBufReadExt, AsyncRead, BufReader};
 use tokio::process::{Child, Command};
 use tokio::time::timeout;
 
-use crate::item::Item;
-use crate::{FetchError, FetchOptions};
+use crate::FetchOptions;
+use crate::error::ItemError;
 
 /// Prefixes of variables hidden from the client. The agent's settings may contain secrets, and the task's
 /// user can read the client's environment.
 const HIDDEN_PREFIXES: [&str; 2] = ["MESOS_", "LIBPROCESS_"];
 
+/// A failure of the Hadoop client. Each message continues a sentence that names the client.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum HadoopError {
+    #[error("is required for this scheme but failed to start (see --hadoop_home)")]
+    Start(#[source] io::Error),
+    #[error("could not be waited for")]
+    Wait(#[source] io::Error),
+    #[error("failed with {0}; see stderr")]
+    Exit(ExitStatus),
+    #[error("did not copy anything")]
+    NoOutput,
+    #[error("timed out after {0:?}")]
+    Timeout(Duration),
+}
+
 /// Copies a file or directory with the Hadoop client, and forwards its stderr to that of this process.
-pub(crate) async fn copy(
-    item: &Item,
-    url: &str,
-    path: &Path,
-    options: &FetchOptions,
-) -> Result<(), FetchError> {
+pub(crate) async fn copy(url: &str, path: &Path, options: &FetchOptions) -> Result<(), ItemError> {
     let program = program(options);
-    let failed = |what: String| FetchError::Download {
-        uri: item.uri.clone(),
-        cause: format!("the Hadoop client '{}' {what}", program.display()),
-    };
-    let mut client = command(&program, url, path).spawn().map(Client).map_err(|error| {
-        failed(format!("is required for this scheme but failed to start (see --hadoop_home): {error}"))
-    })?;
+    let failed = |source| ItemError::Hadoop { program: program.clone(), source };
+    let mut client =
+        Client(command(&program, url, path).spawn().map_err(HadoopError::Start).map_err(failed)?);
     let errors =
         client.0.stderr.take().map(|errors| tokio::spawn(forward(errors, url.to_owned(), io::stderr())));
     let ended = timeout(options.hadoop_timeout, client.0.wait()).await;
@@ -43,11 +49,11 @@ pub(crate) async fn copy(
         let _ = timeout(Duration::from_secs(1), errors).await;
     }
     match ended {
-        Ok(Ok(status)) if !status.success() => Err(failed(format!("failed with {status}; see stderr"))),
-        Ok(Ok(_)) if !path.exists() => Err(failed("did not copy anything".into())),
+        Ok(Ok(status)) if !status.success() => Err(failed(HadoopError::Exit(status))),
+        Ok(Ok(_)) if !path.exists() => Err(failed(HadoopError::NoOutput)),
         Ok(Ok(_)) => Ok(()),
-        Ok(Err(error)) => Err(failed(format!("could not be waited for: {error}"))),
-        Err(_) => Err(failed(format!("timed out after {:?}", options.hadoop_timeout))),
+        Ok(Err(error)) => Err(failed(HadoopError::Wait(error))),
+        Err(_) => Err(failed(HadoopError::Timeout(options.hadoop_timeout))),
     }
 }
 
