@@ -18,7 +18,7 @@ mod registry;
 
 use std::ffi::OsString;
 use std::io::{self, BufRead, Write};
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::process::ExitCode;
 use std::sync::{Arc, mpsc};
 use std::thread;
@@ -28,10 +28,12 @@ use mesos_images::{Digest, Endpoint, ImageName, Layer, LayerId, Login, Platform,
 use nix::sys::resource::{Resource, setrlimit};
 use nix::sys::stat::{Mode, umask};
 use serde::{Deserialize, Serialize};
+use stout::error::chain;
 
 use crate::store::{Staging, Store};
-use crate::unpack::{Budget, unpack};
-use files::Section;
+use crate::unpack::{Budget, UnpackError, unpack};
+use files::{LocalError, Section};
+use registry::ServerErrors;
 
 /// The line that the agent sends once the layers are protected from removal.
 pub(crate) const GO: &str = "go";
@@ -93,17 +95,47 @@ enum Archives {
     Local(Vec<Section>),
 }
 
+/// An error in the puller process.
+#[derive(Debug, thiserror::Error)]
+enum PullError {
+    #[error("failed to start the image puller")]
+    Start(#[source] io::Error),
+    #[error(transparent)]
+    Resolve(#[from] ServerErrors),
+    #[error(transparent)]
+    Local(#[from] LocalError),
+    #[error(transparent)]
+    Report(io::Error),
+    #[error("the agent canceled the pull")]
+    Canceled,
+    #[error("failed to {operation}")]
+    File { operation: &'static str, source: io::Error },
+    #[error("the download task failed")]
+    DownloadTask(#[source] tokio::task::JoinError),
+    #[error("layer {digest}")]
+    Download { digest: Digest, source: ServerErrors },
+    #[error("layer {0} was not downloaded")]
+    NotDownloaded(Digest),
+    #[error("a layer of the image is missing")]
+    MissingLayer,
+    #[error(transparent)]
+    Unpack(#[from] UnpackError),
+}
+
+impl PullError {
+    /// Returns a constructor for use with `map_err`.
+    fn file(operation: &'static str) -> impl FnOnce(io::Error) -> Self {
+        move |source| Self::File { operation, source }
+    }
+}
+
 /// Entry point of the puller program named by [`Options::puller`](crate::Options::puller). Takes no
 /// arguments.
 pub fn pull_main(_arguments: Vec<OsString>) -> ExitCode {
-    let (message, result) = match begin() {
-        Ok((request, agent)) => match pull(&request, &agent) {
-            Ok(image) => (PullerMessage::Image(image), ExitCode::SUCCESS),
-            Err(problem) => (PullerMessage::Failed(problem), ExitCode::FAILURE),
-        },
-        Err(error) => {
-            (PullerMessage::Failed(format!("failed to start the image puller: {error}")), ExitCode::FAILURE)
-        }
+    let pulled = begin().map_err(PullError::Start).and_then(|(request, agent)| pull(&request, &agent));
+    let (message, result) = match pulled {
+        Ok(image) => (PullerMessage::Image(image), ExitCode::SUCCESS),
+        Err(error) => (PullerMessage::Failed(chain(&error)), ExitCode::FAILURE),
     };
     // If the agent is gone, it later finds the layers without an image record and pulls again.
     let _ = send_message(&message);
@@ -139,12 +171,12 @@ fn send_message(message: &PullerMessage) -> io::Result<()> {
     stdout.flush()
 }
 
-fn pull(request: &Request, agent: &mpsc::Receiver<String>) -> Result<Pulled, String> {
+fn pull(request: &Request, agent: &mpsc::Receiver<String>) -> Result<Pulled, PullError> {
     let runtime = tokio::runtime::Builder::new_multi_thread()
         .worker_threads(request.downloads_max.clamp(1, 8))
         .enable_all()
         .build()
-        .map_err(|error| format!("failed to start the image puller: {error}"))?;
+        .map_err(PullError::Start)?;
     let (image, archives) = match &request.origin {
         Origin::Registry(servers) => {
             let found = runtime.block_on(registry::find(request, servers))?;
@@ -156,9 +188,9 @@ fn pull(request: &Request, agent: &mpsc::Receiver<String>) -> Result<Pulled, Str
         }
     };
     let ids: Vec<LayerId> = image.layers.iter().map(|layer| layer.id.clone()).collect();
-    send_message(&PullerMessage::Layers(ids.clone())).map_err(|error| error.to_string())?;
+    send_message(&PullerMessage::Layers(ids.clone())).map_err(PullError::Report)?;
     if !agent.recv().is_ok_and(|line| line == GO) {
-        return Err("the agent canceled the pull".to_owned());
+        return Err(PullError::Canceled);
     }
     let store = Store::at(&request.store);
     let staging = Staging::of(&store, request.staging.clone());
@@ -167,14 +199,14 @@ fn pull(request: &Request, agent: &mpsc::Receiver<String>) -> Result<Pulled, Str
             let missing: Vec<&Layer> = image.layers.iter().filter(|layer| !store.has(&layer.id)).collect();
             let mut downloads = download::start(&runtime, request, &servers, &staging, &missing)?;
             unpack_all(request, &image.layers, &store, &staging, |_, layer| {
-                Section::whole(runtime.block_on(downloads.wait(&layer.blob.digest))?)
+                Ok(Section::whole(runtime.block_on(downloads.wait(&layer.blob.digest))?)?)
             })
         }
         Archives::Local(sections) => unpack_all(request, &image.layers, &store, &staging, |index, _| {
-            sections.get(index).cloned().ok_or_else(|| "a layer of the image is missing".to_owned())
+            sections.get(index).cloned().ok_or(PullError::MissingLayer)
         }),
     }?;
-    staging.publish(&unpacked).map_err(|error| format!("failed to store the layers: {error}"))?;
+    staging.publish(&unpacked).map_err(PullError::file("store the layers"))?;
     Ok(Pulled { digest: image.digest, layers: ids, runtime: image.runtime, new: unpacked })
 }
 
@@ -185,28 +217,23 @@ fn unpack_all(
     layers: &[Layer],
     store: &Store,
     staging: &Staging,
-    mut archive: impl FnMut(usize, &Layer) -> Result<Section, String>,
-) -> Result<Vec<(LayerId, u64)>, String> {
+    mut archive: impl FnMut(usize, &Layer) -> Result<Section, PullError>,
+) -> Result<Vec<(LayerId, u64)>, PullError> {
     let mut budget = request.budget;
     let mut below: Vec<PathBuf> = Vec::new();
     let mut unpacked = Vec::new();
     for (index, layer) in layers.iter().enumerate() {
-        let present = store.has(&layer.id);
-        let rootfs = match present {
-            true => store.rootfs(&layer.id),
-            false => staging
-                .layer(&layer.id)
-                .map_err(|error| format!("failed to create a layer directory: {error}"))?,
-        };
-        if !present {
-            let archive = archive(index, layer)?;
-            let reader = archive.open().map_err(|error| format!("failed to read a layer: {error}"))?;
-            let bytes = unpack(reader, &rootfs, &below, layer.content.as_ref(), &mut budget);
-            unpacked.push((layer.id.clone(), bytes.map_err(|error| error.to_string())?));
-            let later = layers.iter().skip(index + 1);
-            if !later.into_iter().any(|later| later.blob.digest == layer.blob.digest) {
-                archive.discard_if_downloaded(staging.path());
-            }
+        if store.has(&layer.id) {
+            below.insert(0, store.rootfs(&layer.id));
+            continue;
+        }
+        let rootfs = staging.layer(&layer.id).map_err(PullError::file("create a layer directory"))?;
+        let archive = archive(index, layer)?;
+        let reader = archive.open().map_err(PullError::file("read a layer"))?;
+        let bytes = unpack(reader, &rootfs, &below, layer.content.as_ref(), &mut budget)?;
+        unpacked.push((layer.id.clone(), bytes));
+        if !layers.iter().skip(index + 1).any(|later| later.blob.digest == layer.blob.digest) {
+            archive.discard_if_downloaded(staging.path());
         }
         below.insert(0, rootfs);
     }
@@ -225,14 +252,4 @@ fn sanitize(text: &str) -> String {
     let text = text.trim();
     let cut: String = text.chars().filter(|c| !c.is_control() || *c == '\n').take(LENGTH_MAX).collect();
     if cut.len() < text.len() { format!("{cut}...") } else { cut }
-}
-
-/// Joins a path from an image document to `directory`, rejecting paths that would escape it.
-fn below(directory: &Path, name: &str) -> Result<PathBuf, String> {
-    use std::path::Component;
-    let relative = Path::new(name);
-    match relative.components().all(|part| matches!(part, Component::Normal(_) | Component::CurDir)) {
-        true => Ok(directory.join(relative)),
-        false => Err(format!("path '{}' points outside the image", sanitize(name))),
-    }
 }

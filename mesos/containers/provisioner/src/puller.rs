@@ -1,5 +1,7 @@
 //! The agent's side of the puller process.
 
+use std::io;
+use std::path::PathBuf;
 use std::process::Stdio;
 
 use mesos_images::LayerId;
@@ -15,17 +17,41 @@ const LINE_LENGTH_MAX: u64 = 16 << 20;
 /// Maximum number of bytes read from the puller's stderr.
 const STDERR_LENGTH_MAX: u64 = 4096;
 
+/// An error running the puller process.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum PullerError {
+    #[error("failed to create a staging directory")]
+    Staging(#[source] io::Error),
+    #[error(transparent)]
+    StagingTask(#[from] libprocess::FutureError),
+    #[error("failed to start {}", program.display())]
+    Start { program: PathBuf, source: io::Error },
+    #[error(transparent)]
+    Request(serde_json::Error),
+    #[error("invalid message from the puller process")]
+    Message(#[source] serde_json::Error),
+    /// The failure that the puller reported.
+    #[error("{0}")]
+    Reported(String),
+    #[error("the pull was canceled")]
+    Canceled,
+    #[error("the puller exceeded its limit of {0} bytes of memory, which no well-formed image needs")]
+    OutOfMemory(u64),
+    #[error("the puller process exited unexpectedly ({status}): {stderr}")]
+    Exited { status: String, stderr: String },
+}
+
 /// Pulls an image in a child process. `admit` protects the layers from removal, and is awaited without a
 /// timeout. Dropping the future kills the process.
 pub(crate) async fn pull<F>(
     puller: &Puller,
     request: &Request,
     admit: impl FnOnce(Vec<LayerId>) -> F,
-) -> Result<Pulled, String>
+) -> Result<Pulled, PullerError>
 where
     F: Future<Output = bool>,
 {
-    let failed = |error: std::io::Error| format!("failed to start {}: {error}", puller.program.display());
+    let failed = |source| PullerError::Start { program: puller.program.clone(), source };
     let mut command = Command::new(&puller.program);
     if let Some(name) = std::env::args_os().next() {
         command.arg0(name);
@@ -38,8 +64,7 @@ where
         .kill_on_drop(true)
         .spawn()
         .map_err(failed)?;
-    let outcome = run_protocol(&mut child, request, admit).await;
-    if let Some(pulled) = outcome? {
+    if let Some(pulled) = run_protocol(&mut child, request, admit).await? {
         return Ok(pulled);
     }
     let mut stderr_output = Vec::new();
@@ -48,13 +73,10 @@ where
     }
     let stderr_output = String::from_utf8_lossy(&stderr_output).trim().to_owned();
     if stderr_output.contains("memory allocation") {
-        let memory = request.memory_max;
-        return Err(format!(
-            "the puller exceeded its limit of {memory} bytes of memory, which no well-formed image needs"
-        ));
+        return Err(PullerError::OutOfMemory(request.memory_max));
     }
     let status = child.wait().await.map_or_else(|error| error.to_string(), |status| status.to_string());
-    Err(format!("the puller process exited unexpectedly ({status}): {stderr_output}"))
+    Err(PullerError::Exited { status, stderr: stderr_output })
 }
 
 /// Runs the protocol with the puller. Returns `None` if the puller exited without reporting a result.
@@ -62,12 +84,12 @@ async fn run_protocol<F>(
     child: &mut Child,
     request: &Request,
     admit: impl FnOnce(Vec<LayerId>) -> F,
-) -> Result<Option<Pulled>, String>
+) -> Result<Option<Pulled>, PullerError>
 where
     F: Future<Output = bool>,
 {
     let (Some(mut stdin), Some(stdout)) = (child.stdin.take(), child.stdout.take()) else { return Ok(None) };
-    let mut line = serde_json::to_vec(request).map_err(|error| error.to_string())?;
+    let mut line = serde_json::to_vec(request).map_err(PullerError::Request)?;
     line.push(b'\n');
     // If the puller has exited, the read below detects it.
     let _ = stdin.write_all(&line).await;
@@ -78,15 +100,14 @@ where
         if !read.is_ok_and(|count| count > 0) {
             return Ok(None);
         }
-        let message = serde_json::from_slice(&line);
-        match message.map_err(|error| format!("invalid message from the puller process: {error}"))? {
+        match serde_json::from_slice(&line).map_err(PullerError::Message)? {
             PullerMessage::Image(pulled) => return Ok(Some(pulled)),
-            PullerMessage::Failed(problem) => return Err(problem),
+            PullerMessage::Failed(problem) => return Err(PullerError::Reported(problem)),
             PullerMessage::Layers(layers) => {
                 if let Some(admit) = admit.take()
                     && !admit(layers).await
                 {
-                    return Err("the pull was canceled".to_owned());
+                    return Err(PullerError::Canceled);
                 }
                 let _ = stdin.write_all(format!("{GO}\n").as_bytes()).await;
             }

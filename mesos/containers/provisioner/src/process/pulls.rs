@@ -10,8 +10,8 @@ use tracing::{info, warn};
 use super::{Container, ProvisionerProcess, RootfsRequest};
 use crate::ProvisionError;
 use crate::pull::{Origin, Pulled, Request};
-use crate::puller;
-use crate::store::{Record, Staging, Store};
+use crate::puller::{self, PullerError};
+use crate::store::Record;
 use crate::unpack::Budget;
 
 /// The key by which pulls are deduplicated. It includes the credentials, so that a caller cannot obtain an
@@ -50,13 +50,14 @@ impl ProvisionerProcess {
         let (pid, own_key) = (cx.pid(), key.clone());
         let origin = self.origin(&key);
         let job = async move {
-            let staging = stage(&node, &store).await?;
+            let store_path = store.path().to_owned();
+            let staging = node.run_blocking(move || store.stage()).await?.map_err(PullerError::Staging)?;
             let limits = options.limits;
             let request = Request {
                 image: own_key.name.clone(),
                 origin,
                 platform: Platform::of_this_program(),
-                store: store.path().to_owned(),
+                store: store_path,
                 staging: staging.path().to_owned(),
                 stall_timeout: options.stall_timeout,
                 budget: Budget::new(limits.entries_max, limits.bytes_max),
@@ -69,7 +70,7 @@ impl ProvisionerProcess {
             };
             let pulled = tokio::select! {
                 pulled = puller::pull(&options.puller, &request, admit) => pulled,
-                _ = canceled => Err("the pull was canceled".to_owned()),
+                _ = canceled => Err(PullerError::Canceled),
             };
             let _ = node.run_blocking(move || staging.clean()).await;
             pulled
@@ -113,10 +114,17 @@ impl ProvisionerProcess {
         self.pulls.remove(key)
     }
 
-    fn pulled(&mut self, cx: &mut Context<Self>, key: PullKey, number: u64, pulled: Result<Pulled, String>) {
+    fn pulled(
+        &mut self,
+        cx: &mut Context<Self>,
+        key: PullKey,
+        number: u64,
+        pulled: Result<Pulled, PullerError>,
+    ) {
         let pulled = match pulled {
             Ok(pulled) => pulled,
-            Err(problem) => {
+            Err(error) => {
+                let problem = stout::error::chain(&error);
                 let Some(pull) = self.take_pull(&key, number) else { return };
                 warn!(image = %key.name, %problem, "failed to pull image");
                 for waiter in pull.waiters {
@@ -176,14 +184,5 @@ impl ProvisionerProcess {
             !ended
         });
         withdrawn
-    }
-}
-
-async fn stage(node: &libprocess::Node, store: &Store) -> Result<Staging, String> {
-    let store = store.clone();
-    match node.run_blocking(move || store.stage()).await {
-        Ok(Ok(staging)) => Ok(staging),
-        Ok(Err(error)) => Err(format!("failed to create a staging directory: {error}")),
-        Err(error) => Err(error.to_string()),
     }
 }

@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
+use futures::TryFutureExt;
 use mesos_images::digest::Hasher;
 use mesos_images::manifest::Blob;
 use mesos_images::{Digest, Layer};
@@ -17,8 +18,8 @@ use tokio::sync::Semaphore;
 use tokio::task::JoinHandle;
 use tokio::time::{Instant, sleep, timeout};
 
-use super::registry::{Client, RequestError, Server, chain};
-use super::{Request, sanitize};
+use super::registry::{Client, HttpError, RegistryError, Server, ServerErrors};
+use super::{PullError, Request};
 use crate::store::Staging;
 
 /// Maximum number of consecutive attempts that make no progress.
@@ -35,7 +36,7 @@ const SPEED_MIN: u64 = 100;
 
 /// The downloads of an image.
 pub(super) struct Downloads {
-    tasks: HashMap<Digest, Option<JoinHandle<Result<PathBuf, String>>>>,
+    tasks: HashMap<Digest, Option<JoinHandle<Result<PathBuf, ServerErrors>>>>,
     done: HashMap<Digest, PathBuf>,
 }
 
@@ -46,15 +47,14 @@ pub(super) fn start(
     servers: &Arc<[Server]>,
     staging: &Staging,
     layers: &[&Layer],
-) -> Result<Downloads, String> {
+) -> Result<Downloads, PullError> {
     let permits = Arc::new(Semaphore::new(request.downloads_max.max(1)));
     let mut tasks = HashMap::new();
     for Layer { blob, .. } in layers {
         if tasks.contains_key(&blob.digest) {
             continue; // An image can contain the same blob twice.
         }
-        let path =
-            staging.blob(&blob.digest).map_err(|error| format!("failed to prepare the download: {error}"))?;
+        let path = staging.blob(&blob.digest).map_err(PullError::file("prepare the download"))?;
         let download = Download {
             servers: Arc::clone(servers),
             blob: blob.clone(),
@@ -64,7 +64,8 @@ pub(super) fn start(
         };
         let permits = Arc::clone(&permits);
         let task = runtime.spawn(async move {
-            let _permit = permits.acquire().await.map_err(|error| error.to_string())?;
+            // This cannot fail, because the semaphore is never closed.
+            let _permit = permits.acquire().await;
             download.run().await
         });
         tasks.insert(blob.digest.clone(), Some(task));
@@ -74,12 +75,13 @@ pub(super) fn start(
 
 impl Downloads {
     /// Waits for a blob to finish downloading and returns its path.
-    pub(super) async fn wait(&mut self, digest: &Digest) -> Result<PathBuf, String> {
+    pub(super) async fn wait(&mut self, digest: &Digest) -> Result<PathBuf, PullError> {
         if let Some(task) = self.tasks.get_mut(digest).and_then(Option::take) {
-            let path = task.await.map_err(|error| format!("the download task failed: {error}"))?;
-            self.done.insert(digest.clone(), path.map_err(|problem| format!("layer {digest}: {problem}"))?);
+            let downloaded = task.await.map_err(PullError::DownloadTask)?;
+            let path = downloaded.map_err(|source| PullError::Download { digest: digest.clone(), source })?;
+            self.done.insert(digest.clone(), path);
         }
-        self.done.get(digest).cloned().ok_or_else(|| format!("layer {digest} was not downloaded"))
+        self.done.get(digest).cloned().ok_or_else(|| PullError::NotDownloaded(digest.clone()))
     }
 }
 
@@ -124,24 +126,23 @@ impl Progress {
 
 impl Download {
     /// Downloads the blob from the first server that delivers it.
-    async fn run(self) -> Result<PathBuf, String> {
-        let mut problems = Vec::new();
+    async fn run(self) -> Result<PathBuf, ServerErrors> {
+        let mut errors = ServerErrors::default();
         for server in self.servers.iter() {
-            match async { self.run_at(server.client().await?).await }.await {
+            match server.client().and_then(|client| self.run_at(client).map_err(Arc::new)).await {
                 Ok(()) => return Ok(self.path),
-                Err(problem) => server.report(&problem, &mut problems),
+                Err(error) => server.report(&error, &mut errors),
             }
         }
-        Err(problems.join("; "))
+        Err(errors)
     }
 
-    async fn run_at(&self, client: &Client) -> Result<(), String> {
+    async fn run_at(&self, client: &Client) -> Result<(), RegistryError> {
         let digest = self.blob.digest.clone();
-        let write_error = |error: std::io::Error| format!("failed to write the download: {error}");
-        let mut progress = Progress::begin(&self.path, &digest).map_err(write_error)?;
+        let mut progress = Progress::begin(&self.path, &digest).map_err(RegistryError::Write)?;
         // Another registry may have sent more than the blob's size, and such a file cannot be resumed.
         if self.blob.size.is_none_or(|size| progress.length > size) {
-            progress.reset(&digest).map_err(write_error)?;
+            progress.reset(&digest).map_err(RegistryError::Write)?;
         }
         let mut resumed = progress.length > 0;
         let (mut attempts, mut reached) = (0, progress.length);
@@ -152,22 +153,24 @@ impl Download {
                 Ok(()) if progress.hasher.clone().finish() == digest => return Ok(()),
                 // The resumed content may have been corrupt or from a malicious registry, so start over.
                 Ok(()) if resumed => {
-                    progress.reset(&digest).map_err(write_error)?;
+                    progress.reset(&digest).map_err(RegistryError::Write)?;
                     (resumed, reached) = (false, 0);
                     continue;
                 }
                 Ok(()) => {
                     let found = progress.hasher.finish();
-                    return Err(format!("digest mismatch: expected {digest}, got {found}"));
+                    return Err(RegistryError::Invalid(format!(
+                        "digest mismatch: expected {digest}, got {found}"
+                    )));
                 }
-                Err(RequestError::Permanent(problem)) => return Err(problem),
-                Err(RequestError::Transient(problem)) => {
+                Err(error) if !error.is_transient() => return Err(error),
+                Err(error) => {
                     if progress.length >= reached + PROGRESS {
                         (attempts, reached) = (0, progress.length);
                     }
                     attempts += 1;
                     if attempts == ATTEMPTS_MAX {
-                        return Err(problem);
+                        return Err(error);
                     }
                     sleep(Backoff::new(RETRY_WAIT, Duration::MAX).nth(attempts)).await;
                 }
@@ -176,18 +179,13 @@ impl Download {
     }
 
     /// Downloads the remaining bytes. Returns `Ok` once the registry has sent its whole response.
-    async fn receive(&self, client: &Client, progress: &mut Progress) -> Result<(), RequestError> {
-        let stalled = || {
-            let wait = stout::duration::format(self.stall_timeout);
-            RequestError::Permanent(format!("the download stalled for {wait}"))
-        };
-        let write_error =
-            |error: std::io::Error| RequestError::Permanent(format!("failed to write the download: {error}"));
+    async fn receive(&self, client: &Client, progress: &mut Progress) -> Result<(), RegistryError> {
+        let stalled = || RegistryError::Stalled(self.stall_timeout);
         let path = format!("blobs/{}", self.blob.digest);
         let range = (progress.length > 0).then(|| (RANGE, format!("bytes={}-", progress.length)));
         let mut response = client.get(&path, range).await?;
         if response.status() != StatusCode::PARTIAL_CONTENT && progress.length > 0 {
-            progress.reset(&self.blob.digest).map_err(write_error)?;
+            progress.reset(&self.blob.digest).map_err(RegistryError::Write)?;
         }
         let size =
             self.blob.size.or(response.content_length().map(|rest| progress.length.saturating_add(rest)));
@@ -195,15 +193,12 @@ impl Download {
             && progress.length.saturating_add(rest) != size
         {
             let sent = progress.length.saturating_add(rest);
-            return Err(RequestError::Permanent(format!(
+            return Err(RegistryError::Invalid(format!(
                 "size mismatch: the manifest specifies {size} bytes, but the registry reports {sent}"
             )));
         }
         if size.is_some_and(|size| size > self.size_max) {
-            return Err(RequestError::Permanent(format!(
-                "the layer exceeds the limit of {} bytes",
-                self.size_max
-            )));
+            return Err(RegistryError::TooLarge("the layer", self.size_max));
         }
         let (mut since, mut received) = (Instant::now(), 0);
         loop {
@@ -212,22 +207,17 @@ impl Download {
             let complete = size.is_some_and(|size| progress.length == size);
             let chunk = match chunk {
                 None if complete || size.is_none() => return Ok(()),
-                None => {
-                    return Err(RequestError::Transient(
-                        "the connection closed before the layer was complete".to_owned(),
-                    ));
-                }
+                None => return Err(RegistryError::Incomplete),
                 Some(Err(_)) if complete => return Ok(()),
-                Some(Err(error)) => return Err(RequestError::Transient(chain(&error))),
+                Some(Err(error)) => return Err(RegistryError::Connection(HttpError(error))),
                 Some(Ok(chunk)) => chunk,
             };
             let length = progress.length.saturating_add(chunk.len() as u64);
             if length > size.unwrap_or(self.size_max) {
-                return Err(RequestError::Permanent(sanitize(
-                    "the registry sent more data than expected for the layer",
-                )));
+                let problem = "the registry sent more data than expected for the layer";
+                return Err(RegistryError::Invalid(problem.to_owned()));
             }
-            progress.add(&chunk).map_err(write_error)?;
+            progress.add(&chunk).map_err(RegistryError::Write)?;
             received += chunk.len() as u64;
             if since.elapsed() >= self.stall_timeout {
                 if received < SPEED_MIN.saturating_mul(since.elapsed().as_secs()) {

@@ -3,13 +3,35 @@
 use std::collections::HashMap;
 use std::fs::File;
 use std::io::{self, Read, Seek, SeekFrom};
-use std::path::{Path, PathBuf};
+use std::path::{Component, Path, PathBuf};
 
-use mesos_images::manifest::DOCUMENT_BYTES_MAX;
+use mesos_images::manifest::{DOCUMENT_BYTES_MAX, ManifestError};
 use tar::{Archive, EntryType};
+
+use super::sanitize;
 
 /// Maximum number of entries in an image archive, which needs only a few per layer.
 const ENTRIES_MAX: usize = 10_000;
+
+/// An error reading a local image.
+#[derive(Debug, thiserror::Error)]
+pub(super) enum LocalError {
+    #[error("image not found: neither {} nor {}/index.json exists", archive.display(), layout.display())]
+    NotFound { archive: PathBuf, layout: PathBuf },
+    #[error("{}", path.display())]
+    Metadata { path: PathBuf, source: io::Error },
+    #[error("failed to read tar archive {}", path.display())]
+    Archive { path: PathBuf, source: io::Error },
+    #[error("failed to read '{}'", sanitize(name))]
+    Document { name: String, source: io::Error },
+    #[error("failed to read a layer")]
+    Layer(#[source] io::Error),
+    #[error(transparent)]
+    Manifest(#[from] ManifestError),
+    /// The image is malformed or exceeds a limit.
+    #[error("{0}")]
+    Invalid(String),
+}
 
 /// A byte range of a file.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -20,9 +42,10 @@ pub(super) struct Section {
 }
 
 impl Section {
-    pub(super) fn whole(path: PathBuf) -> Result<Self, String> {
-        let length = path.metadata().map_err(|error| format!("{}: {error}", path.display()))?.len();
-        Ok(Self { path, offset: 0, length })
+    pub(super) fn whole(path: PathBuf) -> Result<Self, LocalError> {
+        let metadata =
+            path.metadata().map_err(|source| LocalError::Metadata { path: path.clone(), source })?;
+        Ok(Self { path, offset: 0, length: metadata.len() })
     }
 
     pub(super) fn open(&self) -> io::Result<impl Read + use<>> {
@@ -58,8 +81,8 @@ pub(super) enum EntryLocation {
 
 impl Files {
     /// Indexes the entries of an archive.
-    pub(super) fn archive(path: &Path) -> Result<Self, String> {
-        let failed = |error: io::Error| format!("failed to read tar archive {}: {error}", path.display());
+    pub(super) fn archive(path: &Path) -> Result<Self, LocalError> {
+        let failed = |source| LocalError::Archive { path: path.to_owned(), source };
         let mut archive = Archive::new(File::open(path).map_err(failed)?);
         let mut entries = HashMap::new();
         for entry in archive.entries_with_seek().map_err(failed)? {
@@ -85,10 +108,10 @@ impl Files {
                 _ => continue,
             };
             if entries.len() == ENTRIES_MAX {
-                return Err(format!(
+                return Err(LocalError::Invalid(format!(
                     "{} is not an image archive: it has more than {ENTRIES_MAX} files",
                     path.display()
-                ));
+                )));
             }
             entries.insert(name, place);
         }
@@ -100,9 +123,9 @@ impl Files {
     }
 
     /// Returns the location of a file's content.
-    pub(super) fn section(&self, name: &str) -> Result<Section, String> {
+    pub(super) fn section(&self, name: &str) -> Result<Section, LocalError> {
         match self {
-            Files::Directory(directory) => Section::whole(super::below(directory, name)?),
+            Files::Directory(directory) => Section::whole(below(directory, name)?),
             Files::Archive { path, entries } => {
                 let mut name = normalize(name);
                 // Follow at most one link.
@@ -115,24 +138,33 @@ impl Files {
                         None => break,
                     }
                 }
-                Err(format!("{} does not contain '{}'", path.display(), super::sanitize(&name)))
+                Err(LocalError::Invalid(format!("{} does not contain '{}'", path.display(), sanitize(&name))))
             }
         }
     }
 
     /// Reads a metadata document, up to the size limit.
-    pub(super) fn read(&self, name: &str) -> Result<Vec<u8>, String> {
+    pub(super) fn read(&self, name: &str) -> Result<Vec<u8>, LocalError> {
         let section = self.section(name)?;
         if section.length > DOCUMENT_BYTES_MAX {
-            return Err(format!(
+            return Err(LocalError::Invalid(format!(
                 "'{}' exceeds the limit of {DOCUMENT_BYTES_MAX} bytes",
-                super::sanitize(name)
-            ));
+                sanitize(name)
+            )));
         }
         let mut bytes = Vec::new();
         let read = section.open().and_then(|mut file| file.read_to_end(&mut bytes));
-        read.map_err(|error| format!("failed to read '{}': {error}", super::sanitize(name)))?;
+        read.map_err(|source| LocalError::Document { name: name.to_owned(), source })?;
         Ok(bytes)
+    }
+}
+
+/// Joins a path from an image document to `directory`, rejecting paths that would escape it.
+fn below(directory: &Path, name: &str) -> Result<PathBuf, LocalError> {
+    let relative = Path::new(name);
+    match relative.components().all(|part| matches!(part, Component::Normal(_) | Component::CurDir)) {
+        true => Ok(directory.join(relative)),
+        false => Err(LocalError::Invalid(format!("path '{}' points outside the image", sanitize(name)))),
     }
 }
 

@@ -8,7 +8,7 @@ use mesos_images::layers::stack;
 use mesos_images::manifest::{Blob, Configuration, Document, IndexEntry, archive, for_platform};
 use mesos_images::{Digest, ImageName, Platform, RuntimeConfig};
 
-use super::files::{Files, Section};
+use super::files::{Files, LocalError, Section};
 use super::{Image, has_digest};
 
 /// Maximum nesting depth of indexes.
@@ -19,7 +19,7 @@ pub(super) fn find(
     directory: &Path,
     name: &ImageName,
     machine: &Platform,
-) -> Result<(Image, Vec<Section>), String> {
+) -> Result<(Image, Vec<Section>), LocalError> {
     let archive = directory.join(format!("{name}.tar"));
     let layout = match name.registry() {
         "" => directory.join(name.repository()),
@@ -30,11 +30,7 @@ pub(super) fn find(
     } else if layout.join("index.json").is_file() {
         Files::Directory(layout)
     } else {
-        return Err(format!(
-            "image not found: neither {} nor {}/index.json exists",
-            archive.display(),
-            layout.display()
-        ));
+        return Err(LocalError::NotFound { archive, layout });
     };
     if files.has("manifest.json") {
         load_docker_archive(&files, name, machine)
@@ -45,91 +41,95 @@ pub(super) fn find(
     }
 }
 
-fn text(error: impl std::fmt::Display) -> String {
-    error.to_string()
-}
-
 fn load_docker_archive(
     files: &Files,
     name: &ImageName,
     machine: &Platform,
-) -> Result<(Image, Vec<Section>), String> {
-    let image = archive::image(&files.read("manifest.json")?, name).map_err(text)?;
-    let config = Configuration::parse(&files.read(&image.config)?, machine).map_err(text)?;
+) -> Result<(Image, Vec<Section>), LocalError> {
+    let image = archive::image(&files.read("manifest.json")?, name)?;
+    let config = Configuration::parse(&files.read(&image.config)?, machine)?;
     // The archive lists only the digests of the layers' uncompressed content, not of the saved files.
     let blobs = config.contents.iter().map(|digest| Blob { digest: digest.clone(), size: None }).collect();
     if image.layers.len() != config.contents.len() {
-        return Err("the archive and the image configuration have different numbers of layers".to_owned());
+        return Err(LocalError::Invalid(
+            "the archive and the image configuration have different numbers of layers".to_owned(),
+        ));
     }
     let sections: Result<_, _> = image.layers.iter().map(|layer| files.section(layer)).collect();
-    let layers = stack(blobs, Some(&config.contents))?;
+    let layers = stack(blobs, Some(&config.contents)).map_err(LocalError::Invalid)?;
     Ok((Image { digest: None, layers, runtime: config.runtime }, sections?))
 }
 
-fn oci(files: &Files, name: &ImageName, machine: &Platform) -> Result<(Image, Vec<Section>), String> {
-    let Document::Index(entries) = Document::parse(&files.read("index.json")?).map_err(text)? else {
-        return Err("index.json is not an image index".to_owned());
+fn oci(files: &Files, name: &ImageName, machine: &Platform) -> Result<(Image, Vec<Section>), LocalError> {
+    let Document::Index(entries) = Document::parse(&files.read("index.json")?)? else {
+        return Err(LocalError::Invalid("index.json is not an image index".to_owned()));
     };
     // Entries that share a tag are for different platforms.
-    let named = archive::tagged(&entries, name).map_err(text)?;
+    let named = archive::tagged(&entries, name)?;
     let alike: Vec<IndexEntry> = entries
         .iter()
         .filter(|entry| entry.reference == named.reference && entry.platform.is_some())
         .cloned()
         .collect();
     let mut entry = match alike.len() > 1 && named.reference.is_some() {
-        true => for_platform(&alike, machine).map_err(text)?.clone(),
+        true => for_platform(&alike, machine)?.clone(),
         false => named.clone(),
     };
     for _ in 0..DEPTH_MAX {
-        match Document::parse(&read(files, &entry.blob)?).map_err(text)? {
-            Document::Index(entries) => entry = for_platform(&entries, machine).map_err(text)?.clone(),
+        match Document::parse(&read(files, &entry.blob)?)? {
+            Document::Index(entries) => entry = for_platform(&entries, machine)?.clone(),
             Document::Legacy(_) => {
-                return Err("schema 1 manifests are not supported in an OCI layout".to_owned());
+                return Err(LocalError::Invalid(
+                    "schema 1 manifests are not supported in an OCI layout".to_owned(),
+                ));
             }
             Document::Image(image) => {
-                let config = Configuration::parse(&read(files, &image.config)?, machine).map_err(text)?;
+                let config = Configuration::parse(&read(files, &image.config)?, machine)?;
                 let sections: Result<_, _> =
                     image.layers.iter().map(|layer| files.section(&path(&layer.digest))).collect();
-                let layers = stack(image.layers, Some(&config.contents))?;
+                let layers = stack(image.layers, Some(&config.contents)).map_err(LocalError::Invalid)?;
                 let digest = Some(entry.blob.digest);
                 return Ok((Image { digest, layers, runtime: config.runtime }, sections?));
             }
         }
     }
-    Err("the image's indexes are nested too deeply".to_owned())
+    Err(LocalError::Invalid("the image's indexes are nested too deeply".to_owned()))
 }
 
 fn path(digest: &Digest) -> String {
     format!("blobs/{}", digest.as_str().replace(':', "/"))
 }
 
-fn read(files: &Files, blob: &Blob) -> Result<Vec<u8>, String> {
+fn read(files: &Files, blob: &Blob) -> Result<Vec<u8>, LocalError> {
     let bytes = files.read(&path(&blob.digest))?;
     match has_digest(&bytes, &blob.digest) {
         true => Ok(bytes),
-        false => Err(format!("the file {} is corrupt: expected digest {}", path(&blob.digest), blob.digest)),
+        false => Err(LocalError::Invalid(format!(
+            "the file {} is corrupt: expected digest {}",
+            path(&blob.digest),
+            blob.digest
+        ))),
     }
 }
 
 /// Loads an archive in the pre-2016 format, which Mesos also supports.
-fn load_legacy_archive(files: &Files, name: &ImageName) -> Result<(Image, Vec<Section>), String> {
-    let mut next = Some(archive::top_layer(&files.read("repositories")?, name).map_err(text)?);
+fn load_legacy_archive(files: &Files, name: &ImageName) -> Result<(Image, Vec<Section>), LocalError> {
+    let mut next = Some(archive::top_layer(&files.read("repositories")?, name)?);
     let (mut blobs, mut sections, mut runtime) = (Vec::new(), Vec::new(), None::<RuntimeConfig>);
     while let Some(id) = next {
         if blobs.len() > mesos_images::manifest::LAYERS_MAX {
-            return Err("the image has too many layers".to_owned());
+            return Err(LocalError::Invalid("the image has too many layers".to_owned()));
         }
-        let (parent, config) = archive::layer(&files.read(&format!("{id}/json"))?).map_err(text)?;
+        let (parent, config) = archive::layer(&files.read(&format!("{id}/json"))?)?;
         // The top layer's configuration is the image's.
         runtime.get_or_insert(config);
         let section = files.section(&format!("{id}/layer.tar"))?;
-        let digest = digest(&section).map_err(|error| format!("failed to read a layer: {error}"))?;
+        let digest = digest(&section).map_err(LocalError::Layer)?;
         blobs.insert(0, Blob { digest, size: None });
         sections.insert(0, section);
         next = parent;
     }
-    let layers = stack(blobs, None)?;
+    let layers = stack(blobs, None).map_err(LocalError::Invalid)?;
     Ok((Image { digest: None, layers, runtime: runtime.unwrap_or_default() }, sections))
 }
 

@@ -7,19 +7,26 @@ mod retry;
 use std::sync::Arc;
 use std::time::Duration;
 
+use futures::TryFutureExt;
 use mesos_images::layers::stack;
 use mesos_images::manifest::{
     Blob, Configuration, DOCUMENT_BYTES_MAX, Document, LegacyImage, MEDIA_TYPES, for_platform,
 };
 use mesos_images::{Digest, Endpoint, Login};
 use reqwest::header::ACCEPT;
+use stout::error::chain;
 use tokio::sync::OnceCell;
 
-pub(super) use self::client::{Client, RequestError};
-use super::{Image, Request, has_digest, sanitize};
+pub(super) use self::client::{Client, HttpError, RegistryError};
+use super::{Image, Request, has_digest};
 
 /// The maximum number of manifests and indexes that are fetched for one image.
 const DOCUMENTS_MAX: usize = 32;
+
+/// The message of each server that was tried, with its causes.
+#[derive(Debug, Default, thiserror::Error)]
+#[error("{}", .0.join("; "))]
+pub(super) struct ServerErrors(Vec<String>);
 
 /// A repository at a registry or mirror, with one login.
 pub(super) struct Server {
@@ -27,21 +34,21 @@ pub(super) struct Server {
     login: Option<Login>,
     repository: String,
     stall_timeout: Duration,
-    client: OnceCell<Result<Client, String>>,
+    client: OnceCell<Result<Client, Arc<RegistryError>>>,
 }
 
 impl Server {
     /// Connects on first use.
-    pub(super) async fn client(&self) -> Result<&Client, String> {
+    pub(super) async fn client(&self) -> Result<&Client, Arc<RegistryError>> {
         let connect =
             || Client::connect(&self.endpoint, &self.repository, self.login.clone(), self.stall_timeout);
-        self.client.get_or_init(connect).await.as_ref().map_err(Clone::clone)
+        self.client.get_or_init(|| connect().map_err(Arc::new)).await.as_ref().map_err(Arc::clone)
     }
 
-    /// Adds a failure of this server to `problems`, unless another login had the same one.
-    pub(super) fn report(&self, problem: &str, problems: &mut Vec<String>) {
-        problems.push(format!("{}: {problem}", self.endpoint.host));
-        problems.dedup();
+    /// Adds a failure of this server to `errors`, unless another login had the same one.
+    pub(super) fn report(&self, error: &RegistryError, errors: &mut ServerErrors) {
+        errors.0.push(format!("{}: {}", self.endpoint.host, chain(error)));
+        errors.0.dedup();
     }
 }
 
@@ -49,7 +56,7 @@ impl Server {
 pub(super) async fn find(
     request: &Request,
     servers: &[(Endpoint, Option<Login>)],
-) -> Result<(Image, Arc<[Server]>), String> {
+) -> Result<(Image, Arc<[Server]>), ServerErrors> {
     let mut servers = servers.iter().cloned().map(|(endpoint, login)| Server {
         endpoint,
         login,
@@ -57,24 +64,23 @@ pub(super) async fn find(
         stall_timeout: request.stall_timeout,
         client: OnceCell::new(),
     });
-    let mut problems = Vec::new();
+    let mut errors = ServerErrors::default();
     while let Some(server) = servers.next() {
-        match async { server.client().await?.resolve(request).await }.await {
+        match server.client().and_then(|client| client.resolve(request).map_err(Arc::new)).await {
             Ok(image) => return Ok((image, std::iter::once(server).chain(servers).collect())),
-            Err(problem) => server.report(&problem, &mut problems),
+            Err(error) => server.report(&error, &mut errors),
         }
     }
-    Err(problems.join("; "))
+    Err(errors)
 }
 
 impl Client {
     /// Searches depth first through the indexes for the manifest of this platform.
-    async fn resolve(&self, request: &Request) -> Result<Image, String> {
-        let wanted = request.image.digest().map(str::parse::<Digest>).transpose();
-        let mut candidates = vec![wanted.map_err(|error| error.to_string())?];
+    async fn resolve(&self, request: &Request) -> Result<Image, RegistryError> {
+        let mut candidates = vec![request.image.digest().map(str::parse::<Digest>).transpose()?];
         let mut mismatch = String::new();
         for _ in 0..DOCUMENTS_MAX {
-            let Some(wanted) = candidates.pop() else { return Err(mismatch) };
+            let Some(wanted) = candidates.pop() else { return Err(RegistryError::Invalid(mismatch)) };
             let (document, digest) = self.document(request.image.tag(), wanted).await?;
             let (layers, runtime) = match document {
                 Document::Index(entries) => {
@@ -89,17 +95,17 @@ impl Client {
                     }
                     continue;
                 }
-                Document::Legacy(image) => (stack(image.layers, None)?, image.runtime),
+                Document::Legacy(image) => (stack(image.layers, None), image.runtime),
                 Document::Image(image) => {
                     let config = self.configuration(&image.config).await?;
-                    let config = Configuration::parse(&config, &request.platform)
-                        .map_err(|error| error.to_string())?;
-                    (stack(image.layers, Some(&config.contents))?, config.runtime)
+                    let config = Configuration::parse(&config, &request.platform)?;
+                    (stack(image.layers, Some(&config.contents)), config.runtime)
                 }
             };
+            let layers = layers.map_err(RegistryError::Invalid)?;
             return Ok(Image { digest: Some(digest), layers, runtime });
         }
-        Err(format!("the image has more than {DOCUMENTS_MAX} nested indexes"))
+        Err(RegistryError::Invalid(format!("the image has more than {DOCUMENTS_MAX} nested indexes")))
     }
 
     /// Fetches the manifest by digest if one is given, or else by tag. Returns it with its digest.
@@ -107,14 +113,14 @@ impl Client {
         &self,
         tag: Option<&str>,
         wanted: Option<Digest>,
-    ) -> Result<(Document, Digest), String> {
+    ) -> Result<(Document, Digest), RegistryError> {
         let reference = wanted.as_ref().map(Digest::as_str).or(tag).unwrap_or("latest");
         let accept = Some((ACCEPT, MEDIA_TYPES.join(", ")));
         let response = self.get(&format!("manifests/{reference}"), accept).await?;
         let announced = response.headers().get("docker-content-digest");
         let announced = announced.and_then(|digest| digest.to_str().ok()?.parse::<Digest>().ok());
         let bytes = self.read(response, "the manifest").await?;
-        let document = Document::parse(&bytes).map_err(|error| error.to_string())?;
+        let document = Document::parse(&bytes)?;
         // The digest of a signed schema 1 manifest excludes the signatures.
         let signed =
             matches!(document, Document::Legacy(_)).then(|| LegacyImage::signed_part(&bytes).ok()).flatten();
@@ -123,30 +129,28 @@ impl Client {
         };
         match (wanted, announced) {
             (Some(wanted), _) if !fits(&wanted) => {
-                Err(format!("manifest digest mismatch: expected {wanted}"))
+                Err(RegistryError::Invalid(format!("manifest digest mismatch: expected {wanted}")))
             }
-            (None, Some(announced)) if !fits(&announced) => {
-                Err(format!("manifest digest mismatch: expected {announced}, as reported by the registry"))
-            }
+            (None, Some(announced)) if !fits(&announced) => Err(RegistryError::Invalid(format!(
+                "manifest digest mismatch: expected {announced}, as reported by the registry"
+            ))),
             (wanted, announced) => Ok((document, wanted.or(announced).unwrap_or_else(|| Digest::of(&bytes)))),
         }
     }
 
     /// Fetches and verifies an image's configuration.
-    async fn configuration(&self, blob: &Blob) -> Result<Vec<u8>, String> {
+    async fn configuration(&self, blob: &Blob) -> Result<Vec<u8>, RegistryError> {
         const WHAT: &str = "the image configuration";
         if blob.size.is_some_and(|size| size > DOCUMENT_BYTES_MAX) {
-            return Err(format!("{WHAT} exceeds the limit of {DOCUMENT_BYTES_MAX} bytes"));
+            return Err(RegistryError::TooLarge(WHAT, DOCUMENT_BYTES_MAX));
         }
         let bytes = self.read(self.get(&format!("blobs/{}", blob.digest), None).await?, WHAT).await?;
         if !has_digest(&bytes, &blob.digest) {
-            return Err(format!("digest mismatch for {WHAT}: expected {}", blob.digest));
+            return Err(RegistryError::Invalid(format!(
+                "digest mismatch for {WHAT}: expected {}",
+                blob.digest
+            )));
         }
         Ok(bytes)
     }
-}
-
-/// Joins the whole error chain into one line, since the root cause is usually the useful part.
-pub(super) fn chain(error: &dyn std::error::Error) -> String {
-    sanitize(&stout::error::chain(error))
 }

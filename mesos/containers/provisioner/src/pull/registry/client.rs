@@ -1,10 +1,13 @@
 //! Authenticated GET requests to one repository of a registry, following the OCI distribution specification.
 
+use std::io;
+use std::path::PathBuf;
 use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, SystemTime};
 
 use http_auth::ChallengeParser;
-use mesos_images::manifest::DOCUMENT_BYTES_MAX;
+use mesos_images::digest::InvalidDigest;
+use mesos_images::manifest::{DOCUMENT_BYTES_MAX, ManifestError};
 use mesos_images::name::DOCKER_HUB;
 use mesos_images::{Endpoint, Login};
 use reqwest::header::{CONTENT_TYPE, HeaderName, RETRY_AFTER, WWW_AUTHENTICATE};
@@ -12,30 +15,65 @@ use reqwest::{Certificate, RequestBuilder, Response, StatusCode, Url};
 use serde_json::Value;
 use tokio::time::{sleep, timeout};
 
-use super::{chain, helper, retry};
+use super::{helper, retry};
 use crate::pull::sanitize;
 
 const USER_AGENT: &str = concat!("mesos/", env!("CARGO_PKG_VERSION"));
 
-/// The reason that a request failed.
-pub(in crate::pull) enum RequestError {
-    /// The connection failed, so a retry may succeed.
-    Transient(String),
-    Permanent(String),
+/// An error obtaining an image from a registry.
+#[derive(Debug, thiserror::Error)]
+pub(in crate::pull) enum RegistryError {
+    #[error("{program} failed")]
+    Helper { program: String, source: io::Error },
+    #[error("docker-credential-{0} timed out")]
+    HelperTimeout(String),
+    #[error(transparent)]
+    Url(#[from] url::ParseError),
+    #[error(transparent)]
+    CaFile(io::Error),
+    #[error("{}", path.display())]
+    Certificate { path: PathBuf, source: HttpError },
+    #[error("invalid token service URL '{}'", sanitize(realm))]
+    TokenServiceUrl { realm: String, source: url::ParseError },
+    #[error("token service {server}")]
+    TokenServiceConnection { server: String, source: HttpError },
+    #[error(transparent)]
+    Connection(HttpError),
+    #[error("the connection closed before the layer was complete")]
+    Incomplete,
+    #[error(transparent)]
+    Http(#[from] HttpError),
+    #[error("the registry did not respond within {}", stout::duration::format(*.0))]
+    Timeout(Duration),
+    #[error("the download stalled for {}", stout::duration::format(*.0))]
+    Stalled(Duration),
+    #[error("failed to write the download")]
+    Write(#[source] io::Error),
+    #[error(transparent)]
+    Digest(#[from] InvalidDigest),
+    #[error(transparent)]
+    Manifest(#[from] ManifestError),
+    /// The registry or its token service refused the request.
+    #[error("{0}")]
+    Refused(String),
+    #[error("{0} exceeds the limit of {1} bytes")]
+    TooLarge(&'static str, u64),
+    /// The content of a response or of the CA file is unusable.
+    #[error("{0}")]
+    Invalid(String),
 }
 
-impl From<String> for RequestError {
-    fn from(problem: String) -> Self {
-        Self::Permanent(problem)
+impl RegistryError {
+    /// Returns whether the connection failed, so that a retry may succeed.
+    pub(in crate::pull) fn is_transient(&self) -> bool {
+        matches!(self, Self::TokenServiceConnection { .. } | Self::Connection(_) | Self::Incomplete)
     }
 }
 
-impl From<RequestError> for String {
-    fn from(error: RequestError) -> Self {
-        let (RequestError::Transient(problem) | RequestError::Permanent(problem)) = error;
-        problem
-    }
-}
+/// An error of the HTTP client. Its causes can quote the server, so it prints them sanitized and has no source.
+#[derive(Debug, thiserror::Error)]
+#[error("{}", sanitize(&stout::error::chain(.0)))]
+pub(in crate::pull) struct HttpError(pub(in crate::pull) reqwest::Error);
 
 /// A registry client.
 pub(in crate::pull) struct Client {
@@ -56,16 +94,16 @@ impl Client {
         repository: &str,
         mut login: Option<Login>,
         stall_timeout: Duration,
-    ) -> Result<Self, String> {
+    ) -> Result<Self, RegistryError> {
         if let Some(Login::Helper { name, server }) = &login {
             let response = timeout(stall_timeout, helper::login(name, server)).await;
-            login = Some(response.map_err(|_| format!("docker-credential-{name} timed out"))??);
+            login = Some(response.map_err(|_| RegistryError::HelperTimeout(name.clone()))??);
         }
         let scheme = if endpoint.plain_http { "http" } else { "https" };
         let host = if endpoint.host == DOCKER_HUB { "registry-1.docker.io" } else { &endpoint.host };
-        let base = Url::parse(&format!("{scheme}://{host}/v2/")).map_err(|error| chain(&error))?;
+        let base = Url::parse(&format!("{scheme}://{host}/v2/"))?;
         let http = reqwest::Client::builder().user_agent(USER_AGENT).tls_certs_merge(certificates(endpoint)?);
-        let http = http.build().map_err(|error| chain(&error))?;
+        let http = http.build().map_err(HttpError)?;
         let token = login.clone().filter(|login| matches!(login, Login::Token(_)));
         let has_token = token.is_some();
         let client = Self {
@@ -87,7 +125,7 @@ impl Client {
         &self,
         path: &str,
         header: Option<(HeaderName, String)>,
-    ) -> Result<Response, RequestError> {
+    ) -> Result<Response, RegistryError> {
         let attempt = || async {
             let mut request = self.http.get(format!("{}{}/{path}", self.base, self.repository));
             if let Some((name, value)) = &header {
@@ -108,15 +146,15 @@ impl Client {
         match response.status() {
             StatusCode::OK | StatusCode::PARTIAL_CONTENT => Ok(response),
             status => {
-                Err(describe_failure(status, &self.read(response, "the error").await.unwrap_or_default())
-                    .into())
+                let body = self.read(response, "the error").await.unwrap_or_default();
+                Err(RegistryError::Refused(describe_failure(status, &body)))
             }
         }
     }
 
     /// Obtains the authorization that a response's challenge requires. Returns whether there is a new one to
     /// try.
-    async fn handle_challenge(&self, response: &Response) -> Result<bool, RequestError> {
+    async fn handle_challenge(&self, response: &Response) -> Result<bool, RegistryError> {
         let headers = response.headers().get_all(WWW_AUTHENTICATE);
         let bearer = headers.iter().find_map(|header| TokenService::parse(header.to_str().ok()?));
         let authorization = match (bearer, &self.login) {
@@ -134,9 +172,9 @@ impl Client {
     async fn fetch_token(
         &self,
         TokenService { realm, service, scope }: TokenService,
-    ) -> Result<String, RequestError> {
-        let mut url = Url::parse(&realm)
-            .map_err(|error| format!("invalid token service URL '{}': {error}", sanitize(&realm)))?;
+    ) -> Result<String, RegistryError> {
+        let mut url =
+            Url::parse(&realm).map_err(|source| RegistryError::TokenServiceUrl { realm, source })?;
         let server = sanitize(&url.origin().ascii_serialization());
         let own_scope = format!("repository:{}:pull", self.repository);
         // A registry that maps repositories to other names requests their scope.
@@ -159,29 +197,27 @@ impl Client {
             self.http.get(url)
         };
         let response = self.send(request, self.login.as_ref()).await.map_err(|error| match error {
-            RequestError::Transient(cause) => {
-                RequestError::Transient(format!("token service {server}: {cause}"))
-            }
+            RegistryError::Connection(source) => RegistryError::TokenServiceConnection { server, source },
             other => other,
         })?;
         let (status, body) = (response.status(), self.read(response, "the token").await?);
         if status != StatusCode::OK {
-            return Err(format!(
+            return Err(RegistryError::Refused(format!(
                 "failed to obtain a registry token (check the image name, and the credentials if the \
                  registry requires any): {}",
                 sanitize(&String::from_utf8_lossy(&body))
-            )
-            .into());
+            )));
         }
         let body: Value = serde_json::from_slice(&body).unwrap_or_default();
         let token = ["token", "access_token"]
             .into_iter()
             .find_map(|key| body[key].as_str().filter(|token| !token.is_empty()));
-        Ok(token.ok_or_else(|| "the token service's response contains no token".to_owned())?.to_owned())
+        let missing = || RegistryError::Invalid("the token service's response contains no token".to_owned());
+        token.map(str::to_owned).ok_or_else(missing)
     }
 
     /// Sends a request, and repeats it while the server is busy.
-    async fn send(&self, request: RequestBuilder, login: Option<&Login>) -> Result<Response, RequestError> {
+    async fn send(&self, request: RequestBuilder, login: Option<&Login>) -> Result<Response, RegistryError> {
         let mut request = match login {
             Some(Login::Password { user, password }) => request.basic_auth(user, Some(password)),
             Some(Login::Token(token)) => request.bearer_auth(token),
@@ -192,7 +228,8 @@ impl Client {
             let copy = request.try_clone();
             let response = self.in_time(request.send()).await?;
             // A redirect target's URL can contain a signature.
-            let response = response.map_err(|error| RequestError::Transient(chain(&error.without_url())))?;
+            let response =
+                response.map_err(|error| RegistryError::Connection(HttpError(error.without_url())))?;
             attempts += 1;
             let retry_after = response.headers().get(RETRY_AFTER).and_then(|value| value.to_str().ok());
             let delay = retry::delay(response.status(), retry_after, attempts, SystemTime::now());
@@ -203,13 +240,17 @@ impl Client {
     }
 
     /// Reads a body of at most [`DOCUMENT_BYTES_MAX`] bytes. `what` names the body in the error.
-    pub(super) async fn read(&self, mut response: Response, what: &str) -> Result<Vec<u8>, String> {
+    pub(super) async fn read(
+        &self,
+        mut response: Response,
+        what: &'static str,
+    ) -> Result<Vec<u8>, RegistryError> {
         let read = async {
             let mut bytes = Vec::new();
-            while let Some(chunk) = response.chunk().await.map_err(|error| chain(&error))? {
+            while let Some(chunk) = response.chunk().await.map_err(HttpError)? {
                 bytes.extend_from_slice(&chunk);
                 if bytes.len() as u64 > DOCUMENT_BYTES_MAX {
-                    return Err(format!("{what} exceeds the limit of {DOCUMENT_BYTES_MAX} bytes"));
+                    return Err(RegistryError::TooLarge(what, DOCUMENT_BYTES_MAX));
                 }
             }
             Ok(bytes)
@@ -217,11 +258,8 @@ impl Client {
         self.in_time(read).await?
     }
 
-    async fn in_time<T>(&self, step: impl Future<Output = T>) -> Result<T, String> {
-        let limit = self.stall_timeout;
-        timeout(limit, step)
-            .await
-            .map_err(|_| format!("the registry did not respond within {}", stout::duration::format(limit)))
+    async fn in_time<T>(&self, step: impl Future<Output = T>) -> Result<T, RegistryError> {
+        timeout(self.stall_timeout, step).await.map_err(|_| RegistryError::Timeout(self.stall_timeout))
     }
 }
 
@@ -266,13 +304,13 @@ fn describe_failure(status: StatusCode, body: &[u8]) -> String {
     )
 }
 
-fn certificates(endpoint: &Endpoint) -> Result<Vec<Certificate>, String> {
+fn certificates(endpoint: &Endpoint) -> Result<Vec<Certificate>, RegistryError> {
     let Some(path) = &endpoint.ca_file else { return Ok(Vec::new()) };
-    let text = stout::fs::read_text(path, DOCUMENT_BYTES_MAX).map_err(|error| error.to_string())?;
+    let text = stout::fs::read_text(path, DOCUMENT_BYTES_MAX).map_err(RegistryError::CaFile)?;
     let certificates = Certificate::from_pem_bundle(text.as_bytes())
-        .map_err(|error| format!("{}: {}", path.display(), chain(&error)))?;
+        .map_err(|error| RegistryError::Certificate { path: path.clone(), source: HttpError(error) })?;
     if certificates.is_empty() {
-        return Err(format!("{} contains no PEM certificate", path.display()));
+        return Err(RegistryError::Invalid(format!("{} contains no PEM certificate", path.display())));
     }
     Ok(certificates)
 }

@@ -1,5 +1,6 @@
 //! Docker credential helpers.
 
+use std::io;
 use std::process::Stdio;
 
 use mesos_images::Login;
@@ -7,6 +8,7 @@ use serde::Deserialize;
 use tokio::io::AsyncWriteExt;
 use tokio::process::Command;
 
+use super::RegistryError;
 use crate::pull::sanitize;
 
 /// The user name with which a helper marks its secret as an identity token.
@@ -20,12 +22,12 @@ struct Response {
 }
 
 /// Runs `docker-credential-NAME get` from `PATH`.
-pub(super) async fn login(name: &str, server: &str) -> Result<Login, String> {
+pub(super) async fn login(name: &str, server: &str) -> Result<Login, RegistryError> {
     run(&format!("docker-credential-{name}"), server).await
 }
 
-async fn run(program: &str, server: &str) -> Result<Login, String> {
-    let failed = |problem: &dyn std::fmt::Display| format!("{program} failed: {problem}");
+async fn run(program: &str, server: &str) -> Result<Login, RegistryError> {
+    let failed = |source| RegistryError::Helper { program: program.to_owned(), source };
     // The puller has no umask, and helpers cache secrets in files.
     let mut child = Command::new("/bin/sh")
         .args(["-c", r#"umask 077 && exec "$0" get"#, program])
@@ -34,19 +36,20 @@ async fn run(program: &str, server: &str) -> Result<Login, String> {
         .stderr(Stdio::piped())
         .kill_on_drop(true)
         .spawn()
-        .map_err(|error| failed(&error))?;
+        .map_err(failed)?;
     if let Some(mut stdin) = child.stdin.take() {
         // A helper that exits without reading explains why in its output.
         let _ = stdin.write_all(server.as_bytes()).await;
     }
-    let output = child.wait_with_output().await.map_err(|error| failed(&error))?;
+    let output = child.wait_with_output().await.map_err(failed)?;
     if !output.status.success() {
-        return Err(failed(&sanitize(&String::from_utf8_lossy(&[output.stdout, output.stderr].concat()))));
+        let message = sanitize(&String::from_utf8_lossy(&[output.stdout, output.stderr].concat()));
+        return Err(failed(io::Error::other(message)));
     }
     match serde_json::from_slice(&output.stdout) {
         Ok(Response { username, secret }) if username == TOKEN_USER => Ok(Login::IdentityToken(secret)),
         Ok(Response { username, secret }) => Ok(Login::Password { user: username, password: secret }),
-        Err(_) => Err(failed(&"expected JSON with Username and Secret")),
+        Err(_) => Err(failed(io::Error::other("expected JSON with Username and Secret"))),
     }
 }
 
@@ -69,7 +72,10 @@ mod tests {
             let write = ["-c", r#"printf '#!/bin/sh\n%s\n' "$1" >"$0"; chmod +x "$0""#, &program, script];
             assert!(Command::new("sh").args(write).status().await.unwrap().success());
             let expected = expected.map_err(|reason| format!("{program} failed: {reason}"));
-            assert_eq!(run(&program, "host:5000").await, expected);
+            assert_eq!(
+                run(&program, "host:5000").await.map_err(|error| stout::error::chain(&error)),
+                expected
+            );
         }
     }
 }
