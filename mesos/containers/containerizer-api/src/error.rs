@@ -143,6 +143,11 @@ pub enum ContainerError {
 }
 
 impl ContainerError {
+    /// Returns a constructor of [`Self::File`] for use with `map_err`.
+    pub fn file(doing: &'static str, path: impl Into<PathBuf>) -> impl FnOnce(io::Error) -> Self {
+        move |cause| Self::File { doing, path: path.into(), cause }
+    }
+
     /// Formats the error with its cause first, for contexts that already name the operation and the container.
     ///
     /// ```

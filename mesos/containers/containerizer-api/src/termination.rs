@@ -31,6 +31,29 @@ pub struct Termination {
     pub limited_resources: Vec<v1::Resource>,
 }
 
+impl Termination {
+    /// Returns the termination of a container that exceeded its memory limit.
+    pub fn out_of_memory(message: String, megabytes: f64) -> Self {
+        let memory = v1::Resource {
+            name: "mem".to_owned(),
+            r#type: v1::value::Type::Scalar.into(),
+            scalar: Some(v1::value::Scalar { value: megabytes }),
+            ..Default::default()
+        };
+        Self::limited(v1::task_status::Reason::ContainerLimitationMemory, message, vec![memory])
+    }
+
+    /// Returns the termination of a container that exceeded its allocation of some resources.
+    pub fn limited(
+        reason: v1::task_status::Reason,
+        message: String,
+        limited_resources: Vec<v1::Resource>,
+    ) -> Self {
+        let state = Some(v1::TaskState::TaskFailed);
+        Self { state, reason: Some(reason), message: Some(message), limited_resources, ..Self::default() }
+    }
+}
+
 /// A container that the agent checkpointed before it restarted.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Recovered {
