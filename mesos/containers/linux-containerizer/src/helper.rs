@@ -20,6 +20,7 @@
 //! this output.
 
 mod confine;
+mod error;
 mod fetch;
 mod forwarder;
 mod hub;
@@ -40,6 +41,7 @@ use std::os::unix::process::CommandExt;
 use std::path::Path;
 use std::process::{Command, ExitCode};
 
+use error::HelperError;
 pub(crate) use spec::{Spec, SwitchboardSpec};
 pub(crate) use task::LAUNCHER;
 

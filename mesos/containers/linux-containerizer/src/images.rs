@@ -3,8 +3,9 @@
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
+use libprocess::FutureError;
 use mesos_api::v1;
-use mesos_provisioner::{ProvisionError, Provisioner, RuntimeConfig};
+use mesos_provisioner::{Provisioner, RuntimeConfig};
 
 use crate::{ContainerClass, ContainerConfig, ContainerError};
 
@@ -39,13 +40,9 @@ pub(crate) async fn provision(
         wanted.into_iter().map(|(purpose, image)| (purpose, provisioner.provision(&id, image))).collect();
     let mut images = Images::default();
     for (purpose, made) in made {
-        let made = made.await.map_err(|error| {
-            let problem = ProvisionError::of(&error).map(ToString::to_string);
-            ContainerError::Image {
-                id: id.value.clone(),
-                problem: problem.unwrap_or_else(|| error.to_string()),
-            }
-        })?;
+        let failed =
+            |error: FutureError| ContainerError::Image { id: id.value.clone(), problem: error.to_string() };
+        let made = made.await.map_err(failed)?;
         match purpose {
             Some(index) => drop(images.volumes.insert(index, made.rootfs)),
             None => (images.rootfs, images.runtime) = (Some(made.rootfs), Some(made.runtime)),

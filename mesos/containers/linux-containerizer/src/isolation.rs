@@ -12,12 +12,13 @@ use std::time::Duration;
 use mesos_api::v1;
 use mesos_modules::Extension;
 pub use options::{IsolationOptions, PortRange};
+use stout::error::chain;
 
 use crate::devices::DeviceOwners;
-use crate::isolator::open_files;
-use crate::isolator::private_sandboxes;
-use crate::isolator::volume_groups;
-use crate::isolator::{BoxError, Creation, ISOLATORS, Isolator, Launch, LimitWatch, Subject, module};
+use crate::isolator::{
+    BoxError, Creation, ISOLATORS, Isolator, Launch, LimitWatch, Subject, module, open_files,
+    private_sandboxes, volume_groups,
+};
 use crate::launch_info::LaunchInfo;
 use crate::launcher::linux::LinuxLauncher;
 use crate::proxy_process::ProxyIsolator;
@@ -81,29 +82,31 @@ impl Isolation {
         mut options: IsolationOptions,
         modules: Vec<Extension<dyn mesos_modules::Isolator>>,
     ) -> Result<Self, IsolationError> {
-        let rejected = |flag| move |reason: String| IsolationError { flag, reason };
-        let names = names::resolve(&options).map_err(rejected("isolation"))?;
+        let rejected = |flag| move |error: BoxError| IsolationError { flag, reason: chain(&*error) };
+        let names =
+            names::resolve(&options).map_err(|reason| IsolationError { flag: "isolation", reason })?;
         options.isolation = names.join(",");
         let launcher = launcher(&options).map_err(rejected("launcher"))?;
         let mut isolators = Vec::new();
         for row in ISOLATORS.iter().filter(|row| names.contains(&row.name)) {
             let Creation::Isolator(create) = row.creation else { continue };
-            let isolator = create(&options).map_err(|problem| {
-                rejected("isolation")(format!("'{}' cannot be used: {problem}", row.name))
+            let isolator = create(&options).map_err(|error| {
+                let reason = format!("'{}' cannot be used: {}", row.name, chain(&*error));
+                IsolationError { flag: "isolation", reason }
             })?;
             isolators.push((row.name, isolator));
         }
         if let Some(range) = &options.volume_gid_range {
-            let groups = volume_groups::create(range, &options.work_dir).map_err(|error| error.to_string());
+            let groups = volume_groups::create(range, &options.work_dir);
             isolators.push(("volume groups", groups.map_err(rejected("volume_gid_range"))?));
         }
         if let Some(limit) = options.default_container_open_files {
-            let files = open_files::create(limit).map_err(|error| error.to_string());
+            let files = open_files::create(limit);
             isolators.push(("open files", files.map_err(rejected("default_container_open_files"))?));
         }
         isolators.extend(modules.into_iter().map(|module| (MODULE, module::create(module))));
         // It comes last, because earlier mounts may have their source in another sandbox.
-        let private = private_sandboxes::create(&options).map_err(|error| error.to_string());
+        let private = private_sandboxes::create(&options);
         isolators.extend(private.map_err(rejected("private_sandboxes"))?.map(|it| ("private sandboxes", it)));
         let proxy_isolators = [("stand-in", Box::new(ProxyIsolator) as _)];
         let device_owners = DeviceOwners::new(&options.work_dir);
@@ -172,11 +175,6 @@ impl Isolation {
 
     pub(crate) fn prepare(&self, launch: &Launch<'_>) -> Result<LaunchInfo, ContainerError> {
         let id = launch.subject.id.to_string();
-        let failed = |isolator: &'static str, problem: BoxError| ContainerError::Isolator {
-            id: id.clone(),
-            isolator,
-            problem: problem.to_string(),
-        };
         // Otherwise the container would run in the host network, although it asked to be isolated from it.
         let mut networks = launch.config.container.iter().flat_map(|container| &container.network_infos);
         if let Some(name) = networks.find_map(|network| network.name.as_ref())
@@ -192,12 +190,12 @@ impl Isolation {
             if launch.config.privileged && RESTRICTIONS.contains(&name) {
                 continue;
             }
-            isolator.prepare(launch, &mut info).map_err(|problem| failed(name, problem))?;
+            isolator.prepare(launch, &mut info).map_err(isolator_error(launch.subject, name))?;
         }
         if let Some(launcher) = &self.0.launcher {
             launcher
                 .prepare(&launch.subject.id, &mut info)
-                .map_err(|error| failed("launcher", error.into()))?;
+                .map_err(isolator_error(launch.subject, "launcher"))?;
         }
         let volumes = launch.config.container.iter().flat_map(|container| &container.volumes).enumerate();
         for (index, volume) in volumes {
@@ -211,11 +209,7 @@ impl Isolation {
     }
 
     fn assign_devices(&self, subject: &Subject) -> Result<(), ContainerError> {
-        self.0.device_owners.assign(subject).map_err(|error| ContainerError::Isolator {
-            id: subject.id.to_string(),
-            isolator: DEVICE_OWNERS,
-            problem: error.to_string(),
-        })
+        self.0.device_owners.assign(subject).map_err(isolator_error(subject, DEVICE_OWNERS))
     }
 
     pub(crate) fn watch(&self, subject: &Subject) -> Vec<LimitWatch> {
@@ -229,11 +223,7 @@ impl Isolation {
     pub(crate) fn update(&self, subject: &Subject) -> Result<(), ContainerError> {
         self.assign_devices(subject)?;
         for &(name, ref isolator) in self.of(subject) {
-            isolator.update(subject).map_err(|problem| ContainerError::Isolator {
-                id: subject.id.to_string(),
-                isolator: name,
-                problem: problem.to_string(),
-            })?;
+            isolator.update(subject).map_err(isolator_error(subject, name))?;
         }
         Ok(())
     }
@@ -301,13 +291,25 @@ impl Isolation {
     }
 }
 
+/// Returns a constructor of an isolator's error for use with `map_err`.
+fn isolator_error<E: Into<BoxError>>(
+    subject: &Subject,
+    isolator: &'static str,
+) -> impl FnOnce(E) -> ContainerError {
+    move |error| ContainerError::Isolator {
+        id: subject.id.to_string(),
+        isolator,
+        problem: chain(&*error.into()),
+    }
+}
+
 /// Creates the requested launcher. Returns `None` for the POSIX launcher.
-fn launcher(options: &IsolationOptions) -> Result<Option<LinuxLauncher>, String> {
+fn launcher(options: &IsolationOptions) -> Result<Option<LinuxLauncher>, BoxError> {
     match options.launcher.as_deref() {
         None => Ok(LinuxLauncher::new(options).ok()),
         Some("posix") => Ok(None),
-        Some("linux") => LinuxLauncher::new(options).map(Some).map_err(|problem| problem.to_string()),
-        Some(other) => Err(format!("unknown launcher '{other}': expected linux or posix")),
+        Some("linux") => LinuxLauncher::new(options).map(Some),
+        Some(other) => Err(format!("unknown launcher '{other}': expected linux or posix").into()),
     }
 }
 

@@ -22,8 +22,7 @@ use std::error::Error;
 use std::pin::Pin;
 
 pub(crate) use cgroups::built_in;
-use mesos_api::v1::LinuxInfo;
-use mesos_api::v1::{ContainerStatus, ResourceStatistics};
+use mesos_api::v1::{ContainerStatus, LinuxInfo, ResourceStatistics};
 use mesos_containerizer_api::Id;
 pub(crate) use table::{Creation, ISOLATORS};
 use tokio::sync::watch;
@@ -105,7 +104,11 @@ pub(crate) trait Isolator: Send + Sync {
     }
 
     /// Prepares the container's isolation and records in `info` the steps that its first process must take.
-    fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), BoxError>;
+    ///
+    /// By default, applies the container's initial resources with [`update`](Self::update).
+    fn prepare(&self, launch: &Launch<'_>, _info: &mut LaunchInfo) -> Result<(), BoxError> {
+        self.update(launch.subject)
+    }
 
     /// Returns a future that resolves when the container exceeds a limit. Called once per launched or
     /// recovered container.

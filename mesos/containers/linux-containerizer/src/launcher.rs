@@ -97,16 +97,12 @@ pub(crate) fn spawn(plan: &Plan, options: &Options, zygotes: &Zygotes) -> Result
 }
 
 fn prepare(plan: &Plan, options: &Options) -> Result<Spec, ContainerError> {
-    let failed = |doing, path: &Path| {
-        let path = path.to_owned();
-        move |cause| ContainerError::File { doing, path, cause }
-    };
     let user = plan.config.user.as_deref();
     match (&plan.parent, plan.id.names().last()) {
         (Some(parent), Some(name)) => sandbox::create_nested(parent, name, user),
         _ => sandbox::create(&plan.sandbox, user),
     }
-    .map_err(failed("create the sandbox", &plan.log_directory))?;
+    .map_err(ContainerError::file("create the sandbox", &plan.log_directory))?;
     match plan.config.rootfs.is_some() || plan.subject.record.stand_in {
         // These containers get mounts instead of symlinks.
         true => plan.volumes.change_owner(&plan.sandbox)?,
@@ -114,9 +110,9 @@ fn prepare(plan: &Plan, options: &Options) -> Result<Spec, ContainerError> {
     }
     let directory = &plan.subject.directory;
     // Remove any files left by a previous container with the same ID.
-    directory.remove().map_err(failed("remove", directory.path()))?;
-    directory.create().map_err(failed("create", directory.path()))?;
-    let write = |name: &str| failed("write", &directory.file(name));
+    directory.remove().map_err(ContainerError::file("remove", directory.path()))?;
+    directory.create().map_err(ContainerError::file("create", directory.path()))?;
+    let write = |name: &str| ContainerError::file("write", directory.file(name));
     // Write this first, so that recovery can identify any container that has left files behind.
     directory.write_json(ContainerDir::CONFIG, &plan.subject.record).map_err(write(ContainerDir::CONFIG))?;
     let launch = Launch {
@@ -289,14 +285,16 @@ fn start(plan: &Plan, options: &Options, zygotes: &Zygotes, spec: &Spec) -> Resu
 
 /// Checkpoints the helper's pid. If this fails, the helper sees end of input and exits.
 fn checkpoint(plan: &Plan, process: Identity) -> Result<(), ContainerError> {
-    let file = |path: PathBuf| move |cause| ContainerError::File { doing: "write", path, cause };
+    let directory = &plan.subject.directory;
     let (pid, start) = (process.pid.to_string(), process.start_ticks.to_string());
     for (name, text) in [(ContainerDir::START_TIME, &start), (ContainerDir::PID, &pid)] {
-        plan.subject.directory.write(name, text).map_err(file(plan.subject.directory.file(name)))?;
+        directory.write(name, text).map_err(ContainerError::file("write", directory.file(name)))?;
     }
     if let Some(path) = &plan.config.pid_checkpoint {
         let parent = path.parent().map_or(Ok(()), stout::fs::create_dir_durable);
-        parent.and_then(|()| stout::fs::write_atomic(path, pid.as_bytes())).map_err(file(path.clone()))?;
+        parent
+            .and_then(|()| stout::fs::write_atomic(path, pid.as_bytes()))
+            .map_err(ContainerError::file("write", path))?;
     }
     Ok(())
 }

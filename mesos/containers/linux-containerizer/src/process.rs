@@ -244,8 +244,7 @@ impl ContainerizerProcess {
     }
 
     fn begin_launch(&mut self, cx: &mut Context<Self>, plan: Plan, alive: Sender<()>) -> Future<Launched> {
-        let promise = Promise::new();
-        let launched = promise.future();
+        let (promise, launched) = Promise::pair();
         let container = Container {
             record: plan.subject.record.clone(),
             log_directory: plan.log_directory.clone(),
@@ -389,8 +388,7 @@ impl ContainerizerProcess {
     pub(crate) fn wait(&mut self, id: &v1::ContainerId) -> Future<Option<Termination>> {
         let Ok(id) = Id::new(id) else { return Future::ready(None) };
         if let Some(container) = self.containers.get_mut(&id) {
-            let promise = Promise::new();
-            let future = promise.future();
+            let (promise, future) = Promise::pair();
             container.waiters.push(promise);
             container.awaited = false;
             return future;

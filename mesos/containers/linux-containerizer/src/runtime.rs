@@ -21,8 +21,7 @@ use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
 use mesos_api::v1;
-use mesos_containerizer_api::Id;
-use mesos_containerizer_api::Limits;
+use mesos_containerizer_api::{Id, Limits};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
@@ -216,7 +215,7 @@ impl ContainerDir {
 }
 
 /// The checkpointed state that a restarted agent needs to recover a container.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Default, Serialize, Deserialize)]
 pub(crate) struct Record {
     pub(crate) directory: PathBuf,
     pub(crate) user: Option<String>,
@@ -302,16 +301,6 @@ impl Resources {
     }
 }
 
-/// Builds a scalar resource.
-pub(crate) fn scalar(name: &str, value: f64) -> v1::Resource {
-    v1::Resource {
-        name: name.to_owned(),
-        r#type: v1::value::Type::Scalar as i32,
-        scalar: Some(v1::value::Scalar { value }),
-        ..Default::default()
-    }
-}
-
 /// A [`Termination`] as stored in the `termination` file.
 #[derive(Debug, Clone, PartialEq, Default, Serialize, Deserialize)]
 pub(crate) struct TerminationRecord {
@@ -357,6 +346,15 @@ impl From<TerminationRecord> for Termination {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    fn scalar(name: &str, value: f64) -> v1::Resource {
+        v1::Resource {
+            name: name.to_owned(),
+            r#type: v1::value::Type::Scalar as i32,
+            scalar: Some(v1::value::Scalar { value }),
+            ..Default::default()
+        }
+    }
 
     #[test]
     fn nested_containers_are_stored_inside_and_listed_after_their_parents() {

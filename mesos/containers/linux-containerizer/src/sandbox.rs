@@ -3,7 +3,7 @@
 use std::ffi::OsStr;
 use std::fs::File;
 use std::io;
-use std::os::fd::OwnedFd;
+use std::os::fd::{AsFd, OwnedFd};
 use std::path::{Component, Path};
 
 use nix::errno::Errno;
@@ -20,9 +20,10 @@ pub(crate) fn owner(user: Option<&str>) -> io::Result<Option<(Uid, Gid)>> {
     }
 }
 
-fn set_owner(directory: &OwnedFd, owner: Option<(Uid, Gid)>) -> io::Result<()> {
+/// Changes the owner of an open file, if there is an owner to set.
+pub(crate) fn set_owner(file: impl AsFd, owner: Option<(Uid, Gid)>) -> io::Result<()> {
     match owner {
-        Some((user, group)) => Ok(fchown(directory, Some(user), Some(group))?),
+        Some((user, group)) => Ok(fchown(file, Some(user), Some(group))?),
         None => Ok(()),
     }
 }

@@ -8,12 +8,12 @@ use std::path::{Path, PathBuf};
 
 use nix::fcntl::OFlag;
 use nix::sys::stat::Mode;
-use nix::unistd::{Gid, Uid, fchown};
+use nix::unistd::{Gid, Uid};
 use rustix::process::ioctl_tiocsctty;
 use rustix::pty::{OpenptFlags, grantpt, ioctl_tiocgptpeer, openpt, ptsname, unlockpt};
 use rustix::termios::{Winsize, tcsetwinsize};
 
-use crate::WindowSize;
+use crate::{WindowSize, sandbox};
 
 /// A newly allocated pseudoterminal, as held by the supervisor.
 pub(crate) struct Terminal {
@@ -33,9 +33,7 @@ impl Terminal {
         grantpt(&master)?;
         unlockpt(&master)?;
         let slave = ioctl_tiocgptpeer(&master, flags)?;
-        if let Some((user, group)) = owner {
-            fchown(&slave, Some(user), Some(group))?;
-        }
+        sandbox::set_owner(&slave, owner)?;
         if let Some(size) = size {
             resize(&master, size)?;
         }

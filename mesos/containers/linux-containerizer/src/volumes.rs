@@ -49,23 +49,20 @@ impl VolumeChange {
         self.to_chown.iter().try_for_each(|directory| {
             let changed =
                 sandbox.metadata().and_then(|owner| change_owner(directory, (owner.uid(), owner.gid())));
-            changed.map_err(|cause| ContainerError::File {
-                doing: "change the owner of",
-                path: directory.clone(),
-                cause,
-            })
+            changed.map_err(ContainerError::file("change the owner of", directory))
         })
     }
 
     /// Applies the change to a sandbox using symlinks. Idempotent and blocking.
     pub(crate) fn apply(&self, sandbox: &Path, user: Option<&str>) -> Result<(), ContainerError> {
-        let failed = |doing, path: PathBuf| move |cause| ContainerError::File { doing, path, cause };
         for Volume { path, directory } in &self.remove {
-            sandbox::unlink(sandbox, path, directory).map_err(failed("unlink", sandbox.join(path)))?;
+            sandbox::unlink(sandbox, path, directory)
+                .map_err(ContainerError::file("unlink", sandbox.join(path)))?;
         }
         self.change_owner(sandbox)?;
         for Volume { path, directory } in &self.add {
-            sandbox::link(sandbox, path, directory, user).map_err(failed("link", sandbox.join(path)))?;
+            sandbox::link(sandbox, path, directory, user)
+                .map_err(ContainerError::file("link", sandbox.join(path)))?;
         }
         Ok(())
     }

@@ -7,8 +7,8 @@ use std::collections::BTreeMap;
 use std::io;
 
 use seccompiler::{
-    BpfProgram, SeccompAction, SeccompCmpArgLen, SeccompCmpOp, SeccompCondition, SeccompFilter, SeccompRule,
-    TargetArch, sock_filter,
+    BackendError, BpfProgram, SeccompAction, SeccompCmpArgLen, SeccompCmpOp, SeccompCondition, SeccompFilter,
+    SeccompRule, TargetArch, sock_filter,
 };
 use serde::{Deserialize, Serialize};
 
@@ -90,14 +90,31 @@ impl Condition {
     }
 }
 
+/// An error compiling a profile.
+#[derive(Debug, thiserror::Error)]
+pub enum ProfileError {
+    /// The name of an action is unknown.
+    #[error("unknown action '{0}'")]
+    Action(String),
+    /// The name of a comparison operator is unknown.
+    #[error("unknown comparison operator '{0}'")]
+    Operator(String),
+    /// The rule for the named system call is invalid.
+    #[error("rule for '{0}'")]
+    Rule(String, #[source] BackendError),
+    /// The profile cannot be expressed as a filter on this architecture.
+    #[error(transparent)]
+    Filter(#[from] BackendError),
+}
+
 impl Profile {
     /// Compiles the filters for a process that can have these capabilities. System calls that do not exist on
     /// this architecture are skipped, since they cannot be made.
     ///
     /// # Errors
     ///
-    /// Returns a description of the invalid part of the profile.
-    pub fn compile(&self, capabilities: Capabilities) -> Result<Filters, String> {
+    /// Fails if the profile is invalid.
+    pub fn compile(&self, capabilities: Capabilities) -> Result<Filters, ProfileError> {
         let default = action(&self.default_action, self.default_errno_ret)?;
         // A filter has only one action besides its default. The kernel runs all filters and applies the
         // strictest result, so each action gets its own filter, and the first filter allows the calls that
@@ -117,7 +134,8 @@ impl Profile {
                     .or_insert_with(|| (action.clone(), BTreeMap::new()))
                     .1;
                 for rules in [own, &mut named] {
-                    add(rules, number, &conditions).map_err(|error| format!("rule for '{name}': {error}"))?;
+                    add(rules, number, &conditions)
+                        .map_err(|error| ProfileError::Rule(name.clone(), error))?;
                 }
             }
         }
@@ -130,13 +148,13 @@ impl Profile {
                 filters.push((rules, SeccompAction::Allow, own));
             }
         }
-        let architecture = TargetArch::try_from(std::env::consts::ARCH).map_err(|error| error.to_string())?;
+        let architecture = TargetArch::try_from(std::env::consts::ARCH)?;
         let programs = filters.into_iter().map(|(rules, otherwise, on_match)| {
             let filter = SeccompFilter::new(rules, otherwise, on_match, architecture);
-            let program = filter.and_then(BpfProgram::try_from).map_err(|error| error.to_string())?;
+            let program = filter.and_then(BpfProgram::try_from)?;
             Ok(program.iter().map(|step| (step.code, step.jt, step.jf, step.k)).collect())
         });
-        programs.collect::<Result<_, String>>().map(Filters)
+        programs.collect::<Result<_, ProfileError>>().map(Filters)
     }
 }
 
@@ -145,18 +163,18 @@ fn add(
     rules: &mut BTreeMap<i64, Vec<SeccompRule>>,
     number: i64,
     conditions: &[SeccompCondition],
-) -> Result<(), String> {
+) -> Result<(), BackendError> {
     let known = rules.get(&number).map(Vec::is_empty);
     if conditions.is_empty() {
         rules.insert(number, Vec::new());
     } else if known != Some(true) {
-        let rule = SeccompRule::new(conditions.to_vec()).map_err(|error| error.to_string())?;
+        let rule = SeccompRule::new(conditions.to_vec())?;
         rules.entry(number).or_default().push(rule);
     }
     Ok(())
 }
 
-fn action(name: &str, errno: Option<u32>) -> Result<SeccompAction, String> {
+fn action(name: &str, errno: Option<u32>) -> Result<SeccompAction, ProfileError> {
     Ok(match name {
         "SCMP_ACT_ALLOW" => SeccompAction::Allow,
         "SCMP_ACT_ERRNO" => SeccompAction::Errno(errno.unwrap_or(libc::EPERM as u32)),
@@ -164,11 +182,11 @@ fn action(name: &str, errno: Option<u32>) -> Result<SeccompAction, String> {
         "SCMP_ACT_KILL_PROCESS" => SeccompAction::KillProcess,
         "SCMP_ACT_LOG" => SeccompAction::Log,
         "SCMP_ACT_TRAP" => SeccompAction::Trap,
-        _ => return Err(format!("unknown action '{name}'")),
+        _ => return Err(ProfileError::Action(name.to_owned())),
     })
 }
 
-fn condition(argument: &Argument) -> Result<SeccompCondition, String> {
+fn condition(argument: &Argument) -> Result<SeccompCondition, ProfileError> {
     let (operator, value) = match argument.op.as_str() {
         "SCMP_CMP_EQ" => (SeccompCmpOp::Eq, argument.value),
         "SCMP_CMP_NE" => (SeccompCmpOp::Ne, argument.value),
@@ -177,10 +195,9 @@ fn condition(argument: &Argument) -> Result<SeccompCondition, String> {
         "SCMP_CMP_GT" => (SeccompCmpOp::Gt, argument.value),
         "SCMP_CMP_GE" => (SeccompCmpOp::Ge, argument.value),
         "SCMP_CMP_MASKED_EQ" => (SeccompCmpOp::MaskedEq(argument.value), argument.value_two),
-        operator => return Err(format!("unknown comparison operator '{operator}'")),
+        operator => return Err(ProfileError::Operator(operator.to_owned())),
     };
-    SeccompCondition::new(argument.index, SeccompCmpArgLen::Qword, operator, value)
-        .map_err(|error| error.to_string())
+    Ok(SeccompCondition::new(argument.index, SeccompCmpArgLen::Qword, operator, value)?)
 }
 
 impl Filters {

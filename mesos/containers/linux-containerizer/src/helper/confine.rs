@@ -1,19 +1,18 @@
 //! Applies the isolators' launch settings to a container's first process.
 
-use std::fs::File;
-use std::fs::OpenOptions;
+use std::fs::{File, OpenOptions};
 use std::io::{self, Write};
 use std::os::unix::fs::{OpenOptionsExt, fchown, symlink};
 use std::path::Path;
 
 use mesos_linux::mounts::{self, Missing, PathHandle, Tree};
-use mesos_linux::namespaces::Namespace;
-use mesos_linux::namespaces::with_mounts_of;
+use mesos_linux::namespaces::{Namespace, with_mounts_of};
 use mesos_linux::process::Identity;
 use mesos_linux::{KernelError, cgroups, limits};
 use nix::fcntl::{OFlag, open};
 use nix::sys::stat::Mode;
 
+use super::HelperError;
 use crate::launch_info::{LaunchInfo, Mount, RootedPath};
 use crate::sandbox;
 
@@ -29,46 +28,43 @@ const DEVICE_LINKS: [(&str, &str); 5] = [
 ];
 
 /// Joins the container's cgroups, so that all further resource usage is charged to the container.
-pub(super) fn join_cgroups(info: &LaunchInfo) -> Result<(), String> {
-    info.cgroups.iter().try_for_each(|cgroup| cgroups::join(cgroup)).map_err(|error| error.to_string())
+pub(super) fn join_cgroups(info: &LaunchInfo) -> Result<(), KernelError> {
+    info.cgroups.iter().try_for_each(|cgroup| cgroups::join(cgroup))
 }
 
 /// Enters the container's namespaces and sets up its mounts and root filesystem.
-pub(super) fn enter(info: &LaunchInfo) -> Result<(), String> {
-    let entered = || {
-        let shared_memory = info.shared_memory_of.as_deref().map_or(Ok(None), copy_shared_memory)?;
-        // Enter the mount namespace last, because paths resolve differently afterward.
-        let (mounts, others): (Vec<_>, Vec<_>) =
-            info.enter.iter().partition(|(kind, _)| *kind == Namespace::Mount);
-        others.into_iter().chain(mounts).try_for_each(|(kind, path)| kind.enter(path))?;
-        info.create.iter().try_for_each(|kind| kind.create())?;
-        if let Some(name) = &info.hostname {
-            let path = Path::new("/proc/sys/kernel/hostname");
-            nix::unistd::sethostname(name).map_err(|error| KernelError::new("write", path, error.into()))?;
-        }
-        if !info.has_mounts() {
-            return Ok(());
-        }
-        // Clone these while the namespace still propagates mounts.
-        let shared: Vec<Tree> = info.shared.iter().map(|path| copy(path)).collect::<Result<_, _>>()?;
-        mounts::isolate_mount_propagation()?;
-        info.mounts.iter().try_for_each(|it| mount(it, info))?;
-        if let Some(tree) = shared_memory {
-            let target = find(&RootedPath::new(info.root(), SHARED_MEMORY), Missing::MakeDirectory)?;
-            tree.attach(&target, false)
-                .map_err(|cause| KernelError::new("mount on", Path::new(SHARED_MEMORY), cause))?;
-        }
-        info.rootfs.as_deref().map_or(Ok(()), mounts::change_root)?;
-        // Attach only after the old root is detached. Otherwise their submounts would be unmounted with it,
-        // on the host too.
-        info.shared.iter().zip(shared).try_for_each(|(path, tree)| {
-            let target = std::fs::create_dir_all(path)
-                .and_then(|()| PathHandle::at(path).map_err(|error| error.cause));
-            let attached = target.and_then(|target| tree.attach(&target, false));
-            attached.map_err(|cause| KernelError::new("mount on", path, cause))
-        })
-    };
-    entered().map_err(|error: KernelError| error.to_string())?;
+pub(super) fn enter(info: &LaunchInfo) -> Result<(), KernelError> {
+    let shared_memory = info.shared_memory_of.as_deref().map_or(Ok(None), copy_shared_memory)?;
+    // Enter the mount namespace last, because paths resolve differently afterward.
+    let (mounts, others): (Vec<_>, Vec<_>) =
+        info.enter.iter().partition(|(kind, _)| *kind == Namespace::Mount);
+    others.into_iter().chain(mounts).try_for_each(|(kind, path)| kind.enter(path))?;
+    info.create.iter().try_for_each(|kind| kind.create())?;
+    if let Some(name) = &info.hostname {
+        let path = Path::new("/proc/sys/kernel/hostname");
+        nix::unistd::sethostname(name).map_err(|error| KernelError::new("write", path, error.into()))?;
+    }
+    if !info.has_mounts() {
+        return Ok(());
+    }
+    // Clone these while the namespace still propagates mounts.
+    let shared: Vec<Tree> = info.shared.iter().map(|path| copy(path)).collect::<Result<_, _>>()?;
+    mounts::isolate_mount_propagation()?;
+    info.mounts.iter().try_for_each(|it| mount(it, info))?;
+    if let Some(tree) = shared_memory {
+        let target = find(&RootedPath::new(info.root(), SHARED_MEMORY), Missing::MakeDirectory)?;
+        tree.attach(&target, false)
+            .map_err(|cause| KernelError::new("mount on", Path::new(SHARED_MEMORY), cause))?;
+    }
+    info.rootfs.as_deref().map_or(Ok(()), mounts::change_root)?;
+    // Attach only after the old root is detached. Otherwise their submounts would be unmounted with it,
+    // on the host too.
+    for (path, tree) in info.shared.iter().zip(shared) {
+        let target =
+            std::fs::create_dir_all(path).and_then(|()| PathHandle::at(path).map_err(|error| error.cause));
+        let attached = target.and_then(|target| tree.attach(&target, false));
+        attached.map_err(|cause| KernelError::new("mount on", path, cause))?;
+    }
     if info.rootfs.is_some() {
         for (target, link) in DEVICE_LINKS {
             // An existing entry is acceptable.
@@ -161,33 +157,25 @@ fn write_secret(path: &Path, data: &[u8], user: Option<&str>, info: &LaunchInfo)
 }
 
 /// Applies resource limits and the capability bounding set, keeping the privileges needed to switch users.
-pub(super) fn limit(info: &LaunchInfo) -> Result<(), String> {
+pub(super) fn limit(info: &LaunchInfo) -> Result<(), HelperError> {
     for (name, soft, hard) in &info.rlimits {
-        limits::set(name, *soft, *hard).map_err(|error| {
-            let value = |limit: &Option<u64>| limit.map_or("unlimited".to_owned(), |limit| limit.to_string());
-            format!(
-                "failed to set {name} to soft limit {} and hard limit {}: {error}",
-                value(soft),
-                value(hard)
-            )
-        })?;
+        let value = |limit: &Option<u64>| limit.map_or("unlimited".to_owned(), |limit| limit.to_string());
+        let operation = format!("set {name} to soft limit {} and hard limit {}", value(soft), value(hard));
+        limits::set(name, *soft, *hard).map_err(HelperError::setup(operation))?;
     }
     if let Some(bounding) = info.bounding_capabilities {
-        bounding
-            .limit_bounding_set()
-            .map_err(|error| format!("failed to set the capability bounding set: {error}"))?;
+        bounding.limit_bounding_set().map_err(HelperError::setup("set the capability bounding set"))?;
     }
     Ok(())
 }
 
 /// Drops the remaining privileges. This must be the last step before executing the command.
-pub(super) fn drop_privileges(info: &LaunchInfo) -> Result<(), String> {
+pub(super) fn drop_privileges(info: &LaunchInfo) -> Result<(), HelperError> {
     if let Some(effective) = info.effective_capabilities {
-        effective.assume().map_err(|error| format!("failed to set the capabilities {effective}: {error}"))?;
+        effective.assume().map_err(HelperError::setup(format!("set the capabilities {effective}")))?;
     }
     if info.no_new_privileges {
-        nix::sys::prctl::set_no_new_privs()
-            .map_err(|error| format!("failed to set no_new_privs: {}", error.desc()))?;
+        nix::sys::prctl::set_no_new_privs().map_err(HelperError::system_call("set no_new_privs"))?;
     }
-    info.seccomp.apply().map_err(|error| format!("failed to apply the seccomp filter: {error}"))
+    info.seccomp.apply().map_err(HelperError::setup("apply the seccomp filter"))
 }

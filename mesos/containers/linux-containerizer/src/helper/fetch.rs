@@ -13,7 +13,7 @@ use nix::sys::signal::SigSet;
 use nix::unistd::fchdir;
 
 use super::init::{become_user, exit_with_parent};
-use super::{FETCH, PROGRAM, Spec, stage};
+use super::{FETCH, HelperError, PROGRAM, Spec, stage};
 use crate::runtime::ContainerDir;
 use crate::sandbox::open_directory;
 
@@ -22,24 +22,23 @@ const ERROR_SIZE_MAX: u64 = 64 * 1024;
 
 /// Fetches in a child process that uses the host's filesystem and network, and waits for it. The current
 /// process still has the agent's privileges and serves the cache over the child's standard input.
-pub(super) fn fetch_in_child(directory: &ContainerDir, spec: &Spec) -> Result<(), String> {
-    let failed = |error: io::Error| format!("Failed to fetch: {error}");
-    let (server, client) = UnixStream::pair().map_err(failed)?;
+pub(super) fn fetch_in_child(directory: &ContainerDir, spec: &Spec) -> Result<(), HelperError> {
+    let (server, client) = UnixStream::pair().map_err(HelperError::RunFetcher)?;
     let mut child = stage(Path::new(PROGRAM), FETCH, directory)
         .stdin(OwnedFd::from(client))
         .stdout(Stdio::piped())
         .spawn()
-        .map_err(failed)?;
+        .map_err(HelperError::RunFetcher)?;
     serve_cache(spec, server);
     let mut problem = Vec::new();
     if let Some(stdout) = child.stdout.take() {
-        stdout.take(ERROR_SIZE_MAX).read_to_end(&mut problem).map_err(failed)?;
+        stdout.take(ERROR_SIZE_MAX).read_to_end(&mut problem).map_err(HelperError::RunFetcher)?;
     }
-    let status = child.wait().map_err(failed)?;
+    let status = child.wait().map_err(HelperError::RunFetcher)?;
     match (problem.is_empty(), status.success()) {
         (true, true) => Ok(()),
-        (true, false) => Err(format!("Failed to fetch: the fetcher terminated with {status}")),
-        (false, _) => Err(String::from_utf8_lossy(&problem).into_owned()),
+        (true, false) => Err(HelperError::FetcherExited(status)),
+        (false, _) => Err(HelperError::Fetch(String::from_utf8_lossy(&problem).into_owned())),
     }
 }
 
@@ -54,22 +53,20 @@ fn serve_cache(spec: &Spec, stream: UnixStream) {
 pub(super) fn main(directory: &ContainerDir) -> ExitCode {
     match run(directory) {
         Ok(()) => ExitCode::SUCCESS,
-        Err(problem) => {
-            let _ = io::stdout().write_all(problem.as_bytes());
+        Err(error) => {
+            let _ = io::stdout().write_all(stout::error::chain(&error).as_bytes());
             ExitCode::FAILURE
         }
     }
 }
 
-fn run(directory: &ContainerDir) -> Result<(), String> {
-    SigSet::all().thread_unblock().map_err(|error| format!("failed to unblock signals: {}", error.desc()))?;
+fn run(directory: &ContainerDir) -> Result<(), HelperError> {
+    SigSet::all().thread_unblock().map_err(HelperError::system_call("unblock signals"))?;
     let spec = Spec::read(directory)?;
     let command = spec.command()?;
     // The owner of the parent sandbox can replace this directory at any time.
-    let sandbox = open_directory(&spec.sandbox);
-    sandbox
-        .and_then(|sandbox| Ok(fchdir(sandbox)?))
-        .map_err(|error| format!("Failed to enter the sandbox '{}': {error}", spec.sandbox.display()))?;
+    let entered = open_directory(&spec.sandbox).and_then(|sandbox| Ok(fchdir(sandbox)?));
+    entered.map_err(|source| HelperError::EnterSandbox { path: spec.sandbox.clone(), source })?;
     if let Some(name) = &spec.user {
         become_user(name, &identity(name)?, None)?;
     }
@@ -78,19 +75,17 @@ fn run(directory: &ContainerDir) -> Result<(), String> {
 }
 
 /// Looks up a user by name.
-pub(super) fn identity(name: &str) -> Result<Identity, String> {
-    Identity::of(name)
-        .map_err(|error| format!("Failed to switch to user '{name}': {error}"))?
-        .ok_or_else(|| format!("Failed to switch to user '{name}': no such user"))
+pub(super) fn identity(name: &str) -> Result<Identity, HelperError> {
+    let failed = |source| HelperError::SwitchUser { name: name.to_owned(), source };
+    Identity::of(name).map_err(|error| failed(error.into()))?.ok_or_else(|| failed("no such user".into()))
 }
 
-fn fetch_uris(spec: &Spec, command: &CommandInfo) -> Result<(), String> {
+fn fetch_uris(spec: &Spec, command: &CommandInfo) -> Result<(), HelperError> {
     let plan =
         FetchPlan { options: spec.fetcher.clone(), ..FetchPlan::new(command.uris.clone(), Path::new(".")) };
-    let runtime = tokio::runtime::Builder::new_current_thread()
-        .enable_all()
-        .build()
-        .map_err(|error| format!("Failed to fetch: {error}"))?;
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
+    let runtime = runtime.map_err(HelperError::RunFetcher)?;
     let cache = io::stdin().as_fd().try_clone_to_owned().ok().map(|input| CacheLink::new(input.into()));
-    runtime.block_on(fetch(&plan, cache, |line| eprintln!("{line}"))).map_err(|error| error.cause_first())
+    let fetched = runtime.block_on(fetch(&plan, cache, |line| eprintln!("{line}")));
+    fetched.map_err(|error| HelperError::Fetch(error.cause_first()))
 }

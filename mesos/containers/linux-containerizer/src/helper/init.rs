@@ -14,7 +14,6 @@ use mesos_linux::capabilities::Capabilities;
 use mesos_linux::mounts::Missing;
 use mesos_linux::namespaces::Children;
 use mesos_linux::process::{Identity, exit};
-use nix::errno::Errno;
 use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
 use nix::sys::prctl;
 use nix::sys::signal::{SigSet, Signal};
@@ -22,7 +21,7 @@ use nix::unistd::{dup2_stderr, dup2_stdin, dup2_stdout, geteuid, setsid};
 
 use super::fetch::{fetch_in_child, identity};
 use super::stdin::Stdin;
-use super::{FETCHED, Spec, confine, reaper};
+use super::{FETCHED, HelperError, Spec, confine, reaper};
 use crate::launch_info::LaunchInfo;
 use crate::runtime::ContainerDir;
 
@@ -45,7 +44,8 @@ pub(super) fn init(directory: &ContainerDir, spec: &Spec, pipes: Pipes) -> ! {
 }
 
 /// Reports why the command could not be started, and exits.
-fn fail(mut report: &File, Err(problem): Result<Infallible, String>) -> ! {
+fn fail(mut report: &File, Err(error): Result<Infallible, HelperError>) -> ! {
+    let problem = stout::error::chain(&error);
     let _ = writeln!(io::stderr(), "{problem}");
     let _ = report.write_all(problem.as_bytes());
     exit(1)
@@ -60,7 +60,7 @@ fn connect(Pipes { mut go, report, stdout, stderr }: Pipes) -> io::Result<File> 
     Ok(OwnedFd::from(report).into())
 }
 
-fn run(directory: &ContainerDir, spec: &Spec, report: &File) -> Result<Infallible, String> {
+fn run(directory: &ContainerDir, spec: &Spec, report: &File) -> Result<Infallible, HelperError> {
     let command = spec.command()?;
     let isolation = &spec.isolation;
     exit_with_parent()?;
@@ -72,7 +72,7 @@ fn run(directory: &ContainerDir, spec: &Spec, report: &File) -> Result<Infallibl
     }
     // An image has its own user database.
     let user = spec.user.as_deref().filter(|_| spec.task.is_none() && !spec.stand_in);
-    let user = user.map(|name| Ok::<_, String>((name, identity(name)?))).transpose()?;
+    let user = user.map(|name| identity(name).map(|identity| (name, identity))).transpose()?;
     confine::enter(isolation)?;
     let stdin = if isolation.children == Children::New {
         reaper::split(report, stdin, spec.waits_for_orphans)?
@@ -89,11 +89,11 @@ fn become_command(
     user: Option<(&str, Identity)>,
     stdin: Stdin,
     mut report: &File,
-) -> Result<Infallible, String> {
+) -> Result<Infallible, HelperError> {
     let isolation = &spec.isolation;
     // The supervisor blocked signals, and the command would inherit that mask.
-    SigSet::all().thread_unblock().map_err(|error| format!("failed to unblock signals: {}", error.desc()))?;
-    setsid().map_err(|error| format!("failed to create a session: {}", error.desc()))?;
+    SigSet::all().thread_unblock().map_err(HelperError::system_call("unblock signals"))?;
+    setsid().map_err(HelperError::system_call("create a session"))?;
     stdin.take_control()?;
     confine::limit(isolation)?;
     if let Some((name, identity)) = user {
@@ -103,7 +103,7 @@ fn become_command(
     // supervisor.
     exit_with_parent()?;
     if !is_supervisor_alive(report) {
-        return Err("the supervisor has exited".into());
+        return Err(HelperError::Precondition("the supervisor has exited".into()));
     }
     // The command runs even if the agent has exited.
     let _ = report.write_all(FETCHED.as_bytes());
@@ -114,7 +114,7 @@ fn become_command(
 }
 
 /// Changes into the command's working directory: the sandbox, unless the image specifies another.
-pub(super) fn change_directory(isolation: &LaunchInfo, sandbox: &Path) -> Result<(), String> {
+pub(super) fn change_directory(isolation: &LaunchInfo, sandbox: &Path) -> Result<(), HelperError> {
     let sandbox = isolation.sandbox.as_deref().unwrap_or(sandbox);
     let (what, path) = match isolation.working_directory() {
         Some(directory) => ("the image's working directory", directory),
@@ -124,16 +124,12 @@ pub(super) fn change_directory(isolation: &LaunchInfo, sandbox: &Path) -> Result
         true => confine::in_root(&path, Missing::Fail).and_then(|place| place.enter()),
         false => std::env::set_current_dir(&path),
     };
-    entered.map_err(|error| {
-        let (cause, path) = (describe_errno(&error), path.display());
-        format!("{cause} (while changing into {what} {path})")
-    })
+    entered.map_err(|cause| HelperError::ChangeDirectory { what, path, cause })
 }
 
 /// Arranges for this process to be killed when its parent exits.
-pub(super) fn exit_with_parent() -> Result<(), String> {
-    prctl::set_pdeathsig(Signal::SIGKILL)
-        .map_err(|error| format!("failed to set the parent death signal: {}", error.desc()))
+pub(super) fn exit_with_parent() -> Result<(), HelperError> {
+    prctl::set_pdeathsig(Signal::SIGKILL).map_err(HelperError::system_call("set the parent death signal"))
 }
 
 /// Returns whether the supervisor still holds the report pipe open. The parent pid is of no use here, because
@@ -151,22 +147,22 @@ pub(super) fn become_user(
     name: &str,
     identity: &Identity,
     capabilities: Option<Capabilities>,
-) -> Result<(), String> {
-    let failed = |error: &dyn std::fmt::Display| format!("Failed to switch to user '{name}': {error}");
+) -> Result<(), HelperError> {
+    let failed = |source| HelperError::SwitchUser { name: name.to_owned(), source };
     if !geteuid().is_root() {
         return match identity.user == geteuid() {
             true => Ok(()),
-            false => Err(failed(&"the agent is not running as root")),
+            false => Err(failed("the agent is not running as root".into())),
         };
     }
     if capabilities.is_some() {
-        prctl::set_keepcaps(true).map_err(|error| failed(&error.desc()))?;
+        prctl::set_keepcaps(true).map_err(|error| failed(error.desc().into()))?;
     }
-    identity.assume().map_err(|error| failed(&error))
+    identity.assume().map_err(|error| failed(error.into()))
 }
 
 /// Executes the command. Returns only on failure, with the reason.
-pub(super) fn exec(environment: &BTreeMap<String, String>, info: &CommandInfo) -> String {
+pub(super) fn exec(environment: &BTreeMap<String, String>, info: &CommandInfo) -> HelperError {
     let value = info.value.as_deref().unwrap_or_default();
     let mut command;
     if info.shell.unwrap_or(true) {
@@ -180,15 +176,6 @@ pub(super) fn exec(environment: &BTreeMap<String, String>, info: &CommandInfo) -
         }
         command.args(arguments);
     }
-    let error = command.env_clear().envs(environment).exec();
-    let program = command.get_program().to_string_lossy();
-    format!("Failed to exec '{program}': {}", describe_errno(&error))
-}
-
-/// Formats the error as `perror` would.
-fn describe_errno(error: &io::Error) -> String {
-    match error.raw_os_error() {
-        Some(code) => Errno::from_raw(code).desc().to_owned(),
-        None => error.to_string(),
-    }
+    let cause = command.env_clear().envs(environment).exec();
+    HelperError::Exec { program: command.get_program().into(), cause }
 }

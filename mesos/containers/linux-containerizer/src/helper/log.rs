@@ -10,7 +10,7 @@ use std::sync::Arc;
 use mesos_containerizer_api::{Log, LogDirectory};
 use nix::fcntl::{OFlag, openat, renameat};
 use nix::sys::stat::Mode;
-use nix::unistd::{Gid, Uid, UnlinkatFlags, fchown, unlinkat};
+use nix::unistd::{Gid, Uid, UnlinkatFlags, unlinkat};
 
 use crate::{Rotation, sandbox};
 
@@ -84,9 +84,7 @@ fn create(directory: &OwnedFd, name: &str, owner: Owner) -> io::Result<File> {
     let mode = Mode::S_IRUSR | Mode::S_IWUSR | Mode::S_IRGRP | Mode::S_IROTH;
     let file = File::from(openat(directory, name, flags, mode)?);
     check(&file, name, owner)?;
-    if let Some((user, group)) = owner {
-        fchown(&file, Some(user), Some(group))?;
-    }
+    sandbox::set_owner(&file, owner)?;
     Ok(file)
 }
 

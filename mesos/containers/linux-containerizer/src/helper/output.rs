@@ -8,15 +8,14 @@ use std::sync::{Arc, Mutex, PoisonError, mpsc};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use mesos_containerizer_api::Log;
-use mesos_containerizer_api::{DATA_SIZE_MAX, Frame};
+use mesos_containerizer_api::{DATA_SIZE_MAX, Frame, Log};
 use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
 
-use super::Spec;
 use super::forwarder::Forwarder;
 use super::hub::Hub;
 use super::log::{self, Owner};
 use super::switchboard::Switchboard;
+use super::{HelperError, Spec};
 use crate::Rotation;
 use crate::runtime::ContainerDir;
 
@@ -49,17 +48,17 @@ pub(super) struct Output {
 
 impl Output {
     /// Opens the log files and listens for clients that attach to the output or input.
-    pub(super) fn open(directory: &ContainerDir, spec: &Spec, owner: Owner) -> Result<Self, String> {
+    pub(super) fn open(directory: &ContainerDir, spec: &Spec, owner: Owner) -> Result<Self, HelperError> {
         let log = |name, rotation: Rotation| {
             let log = log::open(&spec.log_directory, name, rotation, owner);
             let path = spec.log_directory.join(name);
-            log.map_err(|error| format!("failed to open {}: {error}", path.display()))
+            log.map_err(HelperError::setup(format!("open {}", path.display())))
         };
         let (stdout, stderr) = (log("stdout", spec.stdout)?, log("stderr", spec.stderr)?);
         let switchboard = spec.switchboard.as_ref();
         let switchboard = switchboard.map(|wanted| Switchboard::open(directory, wanted, owner)).transpose();
-        let switchboard = switchboard
-            .map_err(|error| format!("failed to set up the container's I/O switchboard: {error}"))?;
+        let switchboard =
+            switchboard.map_err(HelperError::setup("set up the container's I/O switchboard"))?;
         let (readers, terminal_output, terminal, stdin) = match switchboard {
             Some(Switchboard { hub, terminal: Some((terminal_output, slave)), stdin }) => {
                 (Some(hub), Some(terminal_output), Some(slave), stdin)

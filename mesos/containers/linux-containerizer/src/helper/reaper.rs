@@ -10,15 +10,15 @@ use mesos_linux::reaper::Reaper;
 use nix::sys::signal::{SigSet, Signal, kill};
 use nix::unistd::Pid;
 
-use super::EXITED;
 use super::stdin::Stdin;
 use super::supervisor::block_signals;
+use super::{EXITED, HelperError};
 
 /// Forks, and returns only in the child. The parent closes `stdin`, so that its writer notices when the command stops
 /// reading, and stays behind as process 1.
-pub(super) fn split(report: &File, stdin: Stdin, waits_for_orphans: bool) -> Result<Stdin, String> {
-    let signals = block_signals().map_err(|error| format!("failed to block signals: {}", error.desc()))?;
-    match fork().map_err(|error| format!("failed to fork the command from process 1: {error}"))? {
+pub(super) fn split(report: &File, stdin: Stdin, waits_for_orphans: bool) -> Result<Stdin, HelperError> {
+    let signals = block_signals().map_err(HelperError::system_call("block signals"))?;
+    match fork().map_err(HelperError::setup("fork the command from process 1"))? {
         Forked::Child => Ok(stdin),
         Forked::Parent(command) => {
             drop(stdin);

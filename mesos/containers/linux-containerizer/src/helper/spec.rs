@@ -7,6 +7,7 @@ use mesos_api::v1::CommandInfo;
 use mesos_fetcher::{Cache, FetchOptions};
 use serde::{Deserialize, Serialize};
 
+use super::HelperError;
 use crate::launch_info::LaunchInfo;
 use crate::logger::Copies;
 use crate::runtime::ContainerDir;
@@ -64,15 +65,14 @@ impl Spec {
         self.task.unwrap_or(self.isolation)
     }
 
-    pub(super) fn read(directory: &ContainerDir) -> Result<Self, String> {
+    pub(super) fn read(directory: &ContainerDir) -> Result<Self, HelperError> {
         let path = directory.file(ContainerDir::LAUNCH_INFO);
-        let spec = directory.read_json(ContainerDir::LAUNCH_INFO).map_err(|error| error.to_string())?;
-        spec.ok_or_else(|| format!("{} does not exist", path.display()))
+        let spec = directory.read_json(ContainerDir::LAUNCH_INFO).map_err(HelperError::Spec)?;
+        spec.ok_or_else(|| HelperError::Precondition(format!("{} does not exist", path.display())))
     }
 
-    pub(super) fn command(&self) -> Result<CommandInfo, String> {
-        mesos_api::json::from_str(&self.command)
-            .map_err(|error| format!("failed to parse the command: {error}"))
+    pub(super) fn command(&self) -> Result<CommandInfo, HelperError> {
+        mesos_api::json::from_str(&self.command).map_err(HelperError::setup("parse the command"))
     }
 }
 

@@ -5,7 +5,7 @@ use std::io;
 
 use nix::unistd::{dup2_stderr, dup2_stdin, dup2_stdout};
 
-use super::Spec;
+use super::{HelperError, Spec};
 use crate::runtime::ContainerDir;
 use crate::terminal;
 
@@ -19,26 +19,27 @@ struct Connection {
 
 impl Stdin {
     /// Opens the pipe or terminal. The supervisor holds it open until then.
-    pub(super) fn open(directory: &ContainerDir, spec: &Spec) -> Result<Self, String> {
+    pub(super) fn open(directory: &ContainerDir, spec: &Spec) -> Result<Self, HelperError> {
         let Some(switchboard) = &spec.switchboard else { return Ok(Self(None)) };
         let place = directory.file(ContainerDir::STDIN);
         let is_terminal = switchboard.terminal;
         let opened = if is_terminal { terminal::open(&place) } else { File::open(&place) };
-        let file = opened.map_err(|error| format!("failed to open {}: {error}", place.display()))?;
+        let file = opened.map_err(HelperError::setup(format!("open {}", place.display())))?;
         Ok(Self(Some(Connection { file, is_terminal })))
     }
 
     /// Makes the terminal, if any, the controlling terminal of this process's new session.
-    pub(super) fn take_control(&self) -> Result<(), String> {
+    pub(super) fn take_control(&self) -> Result<(), HelperError> {
         match &self.0 {
-            Some(Connection { file, is_terminal: true }) => terminal::take_control(file)
-                .map_err(|error| format!("failed to set the controlling terminal: {error}")),
+            Some(Connection { file, is_terminal: true }) => {
+                terminal::take_control(file).map_err(HelperError::setup("set the controlling terminal"))
+            }
             _ => Ok(()),
         }
     }
 
     /// Redirects standard input. A terminal also replaces standard output and standard error.
-    pub(super) fn connect(self) -> Result<(), String> {
+    pub(super) fn connect(self) -> Result<(), HelperError> {
         let Some(Connection { file, is_terminal }) = self.0 else { return Ok(()) };
         let connect = || -> io::Result<()> {
             dup2_stdin(&file)?;
@@ -48,6 +49,6 @@ impl Stdin {
             }
             Ok(())
         };
-        connect().map_err(|error| format!("failed to redirect standard input: {error}"))
+        connect().map_err(HelperError::setup("redirect standard input"))
     }
 }

@@ -21,7 +21,7 @@ use super::init::{Pipes, init};
 use super::log::Owner;
 use super::output::Output;
 use super::report::{Report, report_to_agent};
-use super::{FAILED, Spec};
+use super::{FAILED, HelperError, Spec};
 use crate::runtime::ContainerDir;
 
 /// How long to wait for the command's leftover processes to exit.
@@ -46,7 +46,8 @@ const FORWARDED: [Signal; 8] = [
 pub(super) fn supervise(directory: &ContainerDir) -> ! {
     match run(directory) {
         Ok(()) => exit(0),
-        Err(problem) => {
+        Err(error) => {
+            let problem = stout::error::chain(&error);
             report_to_agent(&format!("{FAILED}{problem}"));
             // For an agent that missed the report. Skipped if the agent aborted the launch and is removing
             // the files.
@@ -58,20 +59,17 @@ pub(super) fn supervise(directory: &ContainerDir) -> ! {
     }
 }
 
-fn run(directory: &ContainerDir) -> Result<(), String> {
-    let failed =
-        |what: &'static str| move |error: &dyn std::fmt::Display| format!("failed to {what}: {error}");
-    setsid().map_err(|error| failed("create a session")(&error))?;
+fn run(directory: &ContainerDir) -> Result<(), HelperError> {
+    setsid().map_err(HelperError::setup("create a session"))?;
     // Block signals before spawning threads, which inherit the mask.
-    let signals = block_signals().map_err(|error| failed("block signals")(&error))?;
-    reset_signal_actions().map_err(|error| failed("reset signal actions")(&error))?;
-    prctl::set_child_subreaper(true).map_err(|error| failed("become a child subreaper")(&error))?;
+    let signals = block_signals().map_err(HelperError::setup("block signals"))?;
+    reset_signal_actions().map_err(HelperError::setup("reset signal actions"))?;
+    prctl::set_child_subreaper(true).map_err(HelperError::setup("become a child subreaper"))?;
     let spec = Spec::read(directory)?;
     let owner = owner(&spec)?;
     // Fork before spawning threads or opening host directories, which the child would carry into the
     // container.
-    let mut started =
-        start(directory, &spec, owner).map_err(|error| failed("start the init stage")(&error))?;
+    let mut started = start(directory, &spec, owner).map_err(HelperError::setup("start the init stage"))?;
     let (mut output, signals) = match wait_for_release(directory, &spec, owner, &signals) {
         Ok(Some(ready)) => ready,
         aborted => {
@@ -96,8 +94,7 @@ fn run(directory: &ContainerDir) -> Result<(), String> {
         let _ = directory.write(ContainerDir::MESSAGE, &problem);
     }
     let status = outcome.status.unwrap_or(status);
-    let written =
-        directory.end(status).map_err(|error| failed("checkpoint the command's exit status")(&error));
+    let written = directory.end(status).map_err(HelperError::setup("checkpoint the command's exit status"));
     if let Some(cgroup) = &spec.isolation.launcher
         && cgroup.is_empty().is_ok_and(|empty| !empty)
     {
@@ -116,15 +113,15 @@ fn wait_for_release(
     spec: &Spec,
     owner: Owner,
     signals: &SigSet,
-) -> Result<Option<(Output, SignalFd)>, String> {
+) -> Result<Option<(Output, SignalFd)>, HelperError> {
     let signals = SignalFd::with_flags(signals, SfdFlags::SFD_CLOEXEC | SfdFlags::SFD_NONBLOCK)
-        .map_err(|error| format!("failed to listen for signals: {error}"))?;
+        .map_err(HelperError::setup("listen for signals"))?;
     let output = Output::open(directory, spec, owner)?;
     if io::stdin().read_exact(&mut [0]).is_err() {
         return Ok(None);
     }
     // From here on the command may run, and a recovering agent must be able to see that.
-    directory.begin().map_err(|error| format!("failed to checkpoint the start of the command: {error}"))?;
+    directory.begin().map_err(HelperError::setup("checkpoint the start of the command"))?;
     Ok(Some((output, signals)))
 }
 
@@ -137,18 +134,16 @@ pub(super) fn block_signals() -> nix::Result<SigSet> {
 }
 
 /// Returns the owner for the sandbox files.
-fn owner(spec: &Spec) -> Result<Owner, String> {
+fn owner(spec: &Spec) -> Result<Owner, HelperError> {
     let Some(name) = spec.user.as_deref().filter(|_| nix::unistd::geteuid().is_root()) else {
         return Ok(None);
     };
     if let Some((user, group)) = spec.task.as_ref().unwrap_or(&spec.isolation).image_user {
         return Ok(Some((user.into(), group.into())));
     }
-    match User::from_name(name) {
-        Ok(Some(user)) => Ok(Some((user.uid, user.gid))),
-        Ok(None) => Err(format!("user '{name}' does not exist")),
-        Err(error) => Err(format!("failed to look up user '{name}': {error}")),
-    }
+    let user = User::from_name(name).map_err(HelperError::setup(format!("look up user '{name}'")))?;
+    let user = user.ok_or_else(|| HelperError::Precondition(format!("user '{name}' does not exist")))?;
+    Ok(Some((user.uid, user.gid)))
 }
 
 struct Started {

@@ -19,13 +19,14 @@ use mesos_containerizer_api::Frame;
 use nix::errno::Errno;
 use nix::fcntl::{OFlag, open};
 use nix::sys::stat::Mode;
-use nix::unistd::{fchown, mkfifo};
+use nix::unistd::mkfifo;
 use rustix::event::{PollFd, PollFlags, poll};
 
 use super::hub::Hub;
 use super::log::Owner;
 use super::spec::SwitchboardSpec;
 use crate::runtime::ContainerDir;
+use crate::sandbox;
 use crate::switchboard::short_path;
 use crate::terminal::{self, Terminal};
 
@@ -61,9 +62,7 @@ impl Switchboard {
             mkfifo(&place, Mode::S_IRUSR | Mode::S_IWUSR)?;
             // Opening for both reading and writing avoids blocking until the other end is opened.
             let reader = open(&place, OFlag::O_RDWR | OFlag::O_CLOEXEC, Mode::empty())?;
-            if let Some((user, group)) = owner {
-                fchown(&reader, Some(user), Some(group))?;
-            }
+            sandbox::set_owner(&reader, owner)?;
             let writer = open(&place, OFlag::O_WRONLY | OFlag::O_CLOEXEC, Mode::empty())?;
             (Input::new(writer, false), None, Some(reader))
         };

@@ -14,7 +14,7 @@ use mesos_linux::program::Sealed;
 
 use super::fetch::identity;
 use super::init::{become_user, change_directory, exec};
-use super::{PROGRAM, Spec, TASK_SEALED, confine, stage};
+use super::{HelperError, PROGRAM, Spec, TASK_SEALED, confine, stage};
 use crate::launch_info::LaunchInfo;
 use crate::runtime::ContainerDir;
 
@@ -37,24 +37,26 @@ pub(super) fn seal(directory: &ContainerDir) -> ExitCode {
 }
 
 pub(super) fn main(directory: &ContainerDir) -> ExitCode {
-    let Err(problem) = run(directory);
-    eprintln!("{problem}");
+    let Err(error) = run(directory);
+    eprintln!("{}", stout::error::chain(&error));
     ExitCode::FAILURE
 }
 
-fn run(directory: &ContainerDir) -> Result<Infallible, String> {
+fn run(directory: &ContainerDir) -> Result<Infallible, HelperError> {
     let spec = Spec::read(directory)?;
-    let info = spec.task.as_ref().ok_or("the task of this container has no image")?;
-    let command =
-        std::env::var(COMMAND).map_err(|_| format!("{COMMAND} is not set or is not valid UTF-8"))?;
-    let command: CommandInfo = mesos_api::json::from_str(&command)
-        .map_err(|error| format!("failed to parse the command: {error}"))?;
+    let no_image = || HelperError::Precondition("the task of this container has no image".into());
+    let info = spec.task.as_ref().ok_or_else(no_image)?;
+    let command = std::env::var(COMMAND)
+        .map_err(|_| HelperError::Precondition(format!("{COMMAND} is not set or is not valid UTF-8")))?;
+    let command: CommandInfo =
+        mesos_api::json::from_str(&command).map_err(HelperError::setup("parse the command"))?;
     let command = match &info.image {
-        Some(image) => image.command(&command).map_err(|error| error.to_string())?,
+        Some(image) => image.command(&command).map_err(|error| HelperError::ImageCommand(error.into()))?,
         None => command,
     };
     // An image has its own user database.
-    let user = spec.user.as_deref().map(|name| Ok::<_, String>((name, identity(name)?))).transpose()?;
+    let user =
+        spec.user.as_deref().map(|name| identity(name).map(|identity| (name, identity))).transpose()?;
     confine::enter(info)?;
     confine::limit(info)?;
     if let Some((name, identity)) = user {

@@ -166,4 +166,9 @@ impl IsolationOptions {
     pub(crate) fn uses(&self, name: &str) -> bool {
         self.isolation.split(',').any(|chosen| chosen == name)
     }
+
+    /// Fails unless the isolator `name`, which another isolator depends on, is in use.
+    pub(crate) fn require(&self, name: &str) -> Result<(), String> {
+        if self.uses(name) { Ok(()) } else { Err(format!("{name} is required: add it to --isolation")) }
+    }
 }

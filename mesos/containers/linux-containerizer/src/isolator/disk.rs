@@ -5,7 +5,6 @@ pub(super) mod xfs;
 
 use std::path::{Path, PathBuf};
 
-use mesos_api::v1::TaskState;
 use mesos_api::v1::resource::disk_info::source;
 use mesos_api::v1::task_status::Reason;
 use mesos_api::v1::{DiskStatistics, Resource, ResourceStatistics};
@@ -82,12 +81,7 @@ impl Quota {
 
     fn limitation(&self, used: u64) -> Termination {
         let (used, bytes) = (Bytes(used), Bytes(self.bytes));
-        Termination {
-            state: Some(TaskState::TaskFailed),
-            reason: Some(Reason::ContainerLimitationDisk),
-            message: Some(format!("Disk usage ({used}) exceeds quota ({bytes})")),
-            limited_resources: self.resources.clone(),
-            ..Termination::default()
-        }
+        let message = format!("Disk usage ({used}) exceeds quota ({bytes})");
+        Termination::limited(Reason::ContainerLimitationDisk, message, self.resources.clone())
     }
 }

@@ -38,9 +38,7 @@ fn paths(numbers: &BTreeSet<u32>) -> impl Iterator<Item = PathBuf> {
 }
 
 pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, BoxError> {
-    if !options.uses("cgroups/devices") {
-        return Err("cgroups/devices is required: add it to --isolation".into());
-    }
+    options.require("cgroups/devices")?;
     let all: BTreeSet<u32> = match &options.nvidia_gpu_devices {
         Some(list) => {
             let number = |text: &str| {

@@ -1,4 +1,5 @@
-//! Isolators that give containers their own Linux namespaces.
+//! Isolators that give containers their own Linux namespaces. They require `filesystem/linux`, because the
+//! mounts for a namespace must not be visible to other containers.
 
 pub(super) mod ipc;
 pub(super) mod pid;
@@ -8,16 +9,7 @@ use std::path::PathBuf;
 use mesos_linux::namespaces::Namespace;
 
 use super::{BoxError, Subject};
-use crate::isolation::IsolationOptions;
 use crate::runtime::ContainerDir;
-
-/// Requires `filesystem/linux`, because the mounts for a namespace must not be visible to other containers.
-fn needs_mounts(options: &IsolationOptions) -> Result<(), BoxError> {
-    match options.uses("filesystem/linux") {
-        true => Ok(()),
-        false => Err("filesystem/linux is required: add it to --isolation".into()),
-    }
-}
 
 /// Returns the path of a running container's namespace file.
 pub(super) fn of(namespace: Namespace, subject: &Subject) -> Result<PathBuf, BoxError> {

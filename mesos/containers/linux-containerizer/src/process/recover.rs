@@ -1,17 +1,16 @@
 //! Container recovery after an agent restart.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::io;
 use std::path::{Path, PathBuf};
 
 use libprocess::{Context, Future, Promise};
-use mesos_containerizer_api::Id;
-use mesos_containerizer_api::Timeline;
+use mesos_containerizer_api::{Id, Timeline};
 use tracing::{info, warn};
 
 use super::{Container, ContainerizerProcess, HelperState, State, Terminated, Update};
 use crate::isolator::Subject;
-use crate::runtime::{ContainerDir, Record, Resources, RuntimeDir, TerminationRecord};
+use crate::runtime::{ContainerDir, Record, RuntimeDir, TerminationRecord};
 use crate::watch::{self, Identity};
 use crate::{ContainerError, ContainerState, Recovered, Termination};
 
@@ -25,8 +24,7 @@ struct CheckpointedContainer {
 
 impl ContainerizerProcess {
     pub(crate) fn recover(&mut self, cx: &mut Context<Self>, checkpointed: Vec<Recovered>) -> Future<()> {
-        let promise = Promise::new();
-        let recovered = promise.future();
+        let (promise, recovered) = Promise::pair();
         let runtime = self.runtime.clone();
         cx.run_blocking(
             move || scan(&runtime),
@@ -179,19 +177,7 @@ impl ContainerizerProcess {
 
 /// Returns a fallback record for a container whose record is lost.
 fn unrecorded(claim: Option<&Recovered>) -> Record {
-    Record {
-        directory: claim.map(|claim| claim.directory.clone()).unwrap_or_default(),
-        user: None,
-        debug: false,
-        standalone: false,
-        attachable: false,
-        resources: Resources::default(),
-        limits: Default::default(),
-        volumes: BTreeSet::new(),
-        rootfs: None,
-        bounded_apart: false,
-        stand_in: false,
-    }
+    Record { directory: claim.map(|claim| claim.directory.clone()).unwrap_or_default(), ..Record::default() }
 }
 
 fn scan(runtime: &RuntimeDir) -> io::Result<Vec<CheckpointedContainer>> {

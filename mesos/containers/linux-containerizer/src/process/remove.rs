@@ -1,7 +1,6 @@
 //! Removes the files of terminated containers, on request and periodically.
 
-use std::io;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use libprocess::{Context, Future, Promise};
 use mesos_api::v1;
@@ -108,18 +107,13 @@ struct ContainerFiles {
 
 impl ContainerFiles {
     fn remove(self) -> Result<(), ContainerError> {
-        let with_path = |path: &Path, removed: io::Result<()>| {
-            removed.map_err(|cause| ContainerError::File { doing: "remove", path: path.to_owned(), cause })
-        };
         if let Some(path) = &self.standalone {
-            with_path(path, sandbox::remove_sandbox(path))?;
+            sandbox::remove_sandbox(path).map_err(ContainerError::file("remove", path))?;
         }
         if let Some(parent) = &self.parent {
-            with_path(
-                &parent.join("containers").join(&self.name),
-                sandbox::remove_nested(parent, &self.name),
-            )?;
+            let path = parent.join("containers").join(&self.name);
+            sandbox::remove_nested(parent, &self.name).map_err(ContainerError::file("remove", path))?;
         }
-        with_path(self.directory.path(), self.directory.remove())
+        self.directory.remove().map_err(ContainerError::file("remove", self.directory.path()))
     }
 }

@@ -5,8 +5,7 @@ use std::path::PathBuf;
 
 use libprocess::{Context, Future, Promise};
 use mesos_api::v1;
-use mesos_containerizer_api::Id;
-use mesos_containerizer_api::Limits;
+use mesos_containerizer_api::{Id, Limits};
 use tracing::warn;
 
 use super::{Container, ContainerizerProcess, HelperState, State};
@@ -57,8 +56,7 @@ impl ContainerizerProcess {
         container.record.resources = resources.to_vec().into();
         container.record.limits = limits;
         container.record.volumes = volumes;
-        let promise = Promise::new();
-        let updated = promise.future();
+        let (promise, updated) = Promise::pair();
         container.update.waiting.push(promise);
         self.advance_update(cx, &id);
         updated

@@ -21,22 +21,19 @@ impl VolumeChange {
         if self.add.is_empty() && self.remove.is_empty() {
             return Ok(());
         }
-        let failed = |doing, path: &Path| {
-            let path = path.to_owned();
-            move |cause| ContainerError::File { doing, path, cause }
-        };
+
         let found = MountNamespace::of(subject)
-            .map_err(failed("enter the container of", &subject.record.directory))?;
+            .map_err(ContainerError::file("enter the container of", &subject.record.directory))?;
         let Some(MountNamespace { mounts, sandbox }) = found else { return Ok(()) };
         for volume in &self.remove {
             detach(&mounts, &volume.directory, &sandbox.join(&volume.path))
-                .map_err(failed("unmount", &volume.directory))?;
+                .map_err(ContainerError::file("unmount", &volume.directory))?;
         }
         self.change_owner(&subject.record.directory)?;
         for volume in &self.add {
             let read_only = subject.record.is_read_only(volume);
             attach(&mounts, &volume.directory, &sandbox.join(&volume.path), read_only)
-                .map_err(failed("mount", &volume.directory))?;
+                .map_err(ContainerError::file("mount", &volume.directory))?;
         }
         Ok(())
     }

@@ -1,6 +1,6 @@
 //! `cgroups/blkio`: measures a container's block I/O.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use mesos_api::v1::cgroup_info::blkio::{Operation, Statistics, Value, cfq, throttling};
 use mesos_api::v1::{ResourceStatistics, device};
@@ -69,13 +69,7 @@ fn throttled(cgroup: &Cgroup) -> Vec<throttling::Statistics> {
         }
         Version::V2 => unified(&cgroup.read("io.stat").unwrap_or_default()),
     };
-    let devices: Vec<_> = serviced
-        .keys()
-        .chain(bytes.keys())
-        .copied()
-        .collect::<std::collections::BTreeSet<_>>()
-        .into_iter()
-        .collect();
+    let devices: BTreeSet<_> = serviced.keys().chain(bytes.keys()).copied().collect();
     let statistics = |number| throttling::Statistics {
         device: device(number),
         io_serviced: serviced.remove(&number).unwrap_or_default(),

@@ -3,8 +3,7 @@
 use std::sync::Mutex;
 use std::time::Duration;
 
-use mesos_api::v1::task_status::Reason;
-use mesos_api::v1::{ResourceStatistics, TaskState};
+use mesos_api::v1::ResourceStatistics;
 use mesos_linux::KernelError;
 use mesos_linux::cgroups::{Cgroup, Notifications, Version};
 use stout::Bytes;
@@ -16,7 +15,6 @@ use crate::isolation::IsolationOptions;
 use crate::isolator::container_map::ContainerMap;
 use crate::isolator::{BoxError, Isolator, Launch, LimitWatch, Subject};
 use crate::launch_info::LaunchInfo;
-use crate::runtime::scalar;
 use crate::usage::Processes;
 
 /// The minimum memory limit of a container.
@@ -150,17 +148,12 @@ fn limitation(cgroup: &Cgroup) -> Termination {
     let limit = cgroup.read_number(limit).unwrap_or_default();
     let peak = cgroup.read_number(peak).unwrap_or(limit);
     let details = cgroup.read("memory.stat").unwrap_or_default();
-    Termination {
-        state: Some(TaskState::TaskFailed),
-        reason: Some(Reason::ContainerLimitationMemory),
-        message: Some(format!(
-            "Memory limit exceeded: Requested: {} Maximum Used: {}\n\nMEMORY STATISTICS: \n{details}",
-            Bytes(limit),
-            Bytes(peak)
-        )),
-        limited_resources: vec![scalar("mem", Bytes(peak).as_megabytes())],
-        ..Termination::default()
-    }
+    let message = format!(
+        "Memory limit exceeded: Requested: {} Maximum Used: {}\n\nMEMORY STATISTICS: \n{details}",
+        Bytes(limit),
+        Bytes(peak)
+    );
+    Termination::out_of_memory(message, Bytes(peak).as_megabytes())
 }
 
 /// Waits until the cgroup runs out of memory. Returns `None` if it is removed first.

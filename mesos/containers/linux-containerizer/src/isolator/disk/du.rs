@@ -16,8 +16,7 @@ use nix::sys::stat::Mode;
 use super::{Quota, quotas};
 use crate::isolation::IsolationOptions;
 use crate::isolator::container_map::ContainerMap;
-use crate::isolator::{BoxError, Isolator, Launch, LimitWatch, Subject};
-use crate::launch_info::LaunchInfo;
+use crate::isolator::{BoxError, Isolator, LimitWatch, Subject};
 use crate::usage::Processes;
 
 /// Half of the kernel's path length limit. A container can nest directories deeper than any path can express.
@@ -73,10 +72,6 @@ fn measure(directory: &Path) -> io::Result<u64> {
 impl Isolator for Disk {
     fn recover(&self, subjects: &[Subject]) -> Result<(), BoxError> {
         subjects.iter().try_for_each(|subject| self.update(subject))
-    }
-
-    fn prepare(&self, launch: &Launch<'_>, _: &mut LaunchInfo) -> Result<(), BoxError> {
-        self.update(launch.subject)
     }
 
     fn update(&self, subject: &Subject) -> Result<(), BoxError> {

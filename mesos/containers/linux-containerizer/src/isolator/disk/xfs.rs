@@ -6,9 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
-use std::sync::OnceLock;
-use std::sync::{Mutex, PoisonError};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::time::Duration;
 
 use libprocess::Node;
@@ -21,10 +19,8 @@ use stout::interval::IntervalSet;
 use super::{Quota, quotas};
 use crate::Termination;
 use crate::isolation::IsolationOptions;
-use crate::isolator::LimitWatch;
 use crate::isolator::container_map::ContainerMap;
-use crate::isolator::{BoxError, Isolator, Launch, Subject};
-use crate::launch_info::LaunchInfo;
+use crate::isolator::{BoxError, Isolator, LimitWatch, Subject};
 use crate::usage::Processes;
 
 /// The number of project IDs that a metric examines. IDs are assigned in ascending order.
@@ -154,10 +150,6 @@ impl Isolator for Xfs {
             recovered = recovered.and(self.update(subject));
         }
         recovered
-    }
-
-    fn prepare(&self, launch: &Launch<'_>, _: &mut LaunchInfo) -> Result<(), BoxError> {
-        self.update(launch.subject)
     }
 
     fn update(&self, subject: &Subject) -> Result<(), BoxError> {

@@ -49,8 +49,8 @@ impl Driver {
         let name = &self.name;
         let post = self.client.post(format!("http://{}/{method}", self.host)).body(request.to_string());
         let reply = wait(Self::send(post))?.map_err(|problem| {
-            let cause = std::iter::successors(problem.source(), |cause| cause.source()).last();
-            format!("driver '{name}' did not respond to {method}: {}", cause.unwrap_or(&*problem))
+            let cause = stout::error::root_cause(&*problem);
+            format!("driver '{name}' did not respond to {method}: {cause}")
         })?;
         Ok(reply.map_err(|reason| format!("driver '{name}' rejected {method}: {reason:.500}")))
     }

@@ -13,13 +13,8 @@ struct Runtime {
 }
 
 pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, BoxError> {
-    match options.uses("filesystem/linux") {
-        true => Ok(Box::new(Runtime {
-            ignored: options.docker_ignore_runtime,
-            uses_image_user: options.use_image_user,
-        })),
-        false => Err("filesystem/linux is required: add it to --isolation".into()),
-    }
+    options.require("filesystem/linux")?;
+    Ok(Box::new(Runtime { ignored: options.docker_ignore_runtime, uses_image_user: options.use_image_user }))
 }
 
 impl Isolator for Runtime {

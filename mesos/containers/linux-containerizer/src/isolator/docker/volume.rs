@@ -45,9 +45,7 @@ impl Mounted {
 }
 
 pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, BoxError> {
-    if !options.uses("filesystem/linux") {
-        return Err("filesystem/linux is required: add it to --isolation".into());
-    }
+    options.require("filesystem/linux")?;
     let plugins = Plugins(options.docker_volume_plugins_dir.clone());
     Ok(Box::new(Volumes {
         cleanups: PendingCleanups::new(options, "docker_volume", plugins),

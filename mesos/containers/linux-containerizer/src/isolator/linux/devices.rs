@@ -9,9 +9,7 @@ use crate::launch_info::{LaunchInfo, Mount, RootedPath};
 struct Devices(Vec<PathBuf>);
 
 pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, BoxError> {
-    if !options.uses("filesystem/linux") {
-        return Err("filesystem/linux is required: add it to --isolation".into());
-    }
+    options.require("filesystem/linux")?;
     let mut paths = Vec::new();
     for allowed in options.allowed_devices.iter().flat_map(|list| &list.allowed_devices) {
         let path = PathBuf::from(allowed.device.path());

@@ -4,8 +4,7 @@ use std::path::{Component, Path, PathBuf};
 
 use mesos_api::v1::SeccompInfo;
 use mesos_linux::capabilities::Capabilities;
-use mesos_linux::seccomp::Filters;
-use mesos_linux::seccomp::Profile;
+use mesos_linux::seccomp::{Filters, Profile};
 
 use crate::isolation::IsolationOptions;
 use crate::isolator::{BoxError, Isolator, Launch};
@@ -37,20 +36,28 @@ pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Bo
     }))
 }
 
+/// A profile that cannot be read, parsed or compiled.
+#[derive(Debug, thiserror::Error)]
+#[error("profile {}", path.display())]
+struct InvalidProfile {
+    path: PathBuf,
+    source: BoxError,
+}
+
 /// Reads a profile and checks that it compiles.
-fn read(path: &Path, capabilities: Capabilities) -> Result<Profile, String> {
+fn read(path: &Path, capabilities: Capabilities) -> Result<Profile, InvalidProfile> {
     if path == Path::new("builtin") || path.ends_with("builtin") && !path.exists() {
         return Ok(Profile::builtin());
     }
-    let invalid = |problem: String| format!("profile {}: {problem}", path.display());
-    let text = stout::fs::read_text(path, PROFILE_SIZE_MAX).map_err(|error| invalid(error.to_string()))?;
-    let profile: Profile = serde_json::from_str(&text).map_err(|error| invalid(error.to_string()))?;
-    profile.compile(capabilities).map_err(invalid)?;
+    let invalid = |source| InvalidProfile { path: path.to_owned(), source };
+    let text = stout::fs::read_text(path, PROFILE_SIZE_MAX).map_err(|error| invalid(error.into()))?;
+    let profile: Profile = serde_json::from_str(&text).map_err(|error| invalid(error.into()))?;
+    profile.compile(capabilities).map_err(|error| invalid(error.into()))?;
     Ok(profile)
 }
 
 impl Seccomp {
-    fn requested(&self, request: &SeccompInfo, capabilities: Capabilities) -> Result<Filters, String> {
+    fn requested(&self, request: &SeccompInfo, capabilities: Capabilities) -> Result<Filters, BoxError> {
         match (request.profile_name.as_deref().map(Path::new), request.unconfined()) {
             (None, true) if self.allows_unconfined => Ok(Filters::default()),
             (None, true) => Err("'seccomp.unconfined' is forbidden by --no-allow_unconfined_seccomp".into()),
@@ -58,7 +65,7 @@ impl Seccomp {
                 Err("'seccomp.profile_name' requires --seccomp_config_dir".into())
             }
             (Some(name), false) if name.components().all(|part| matches!(part, Component::Normal(_))) => {
-                read(&self.directory.join(name), capabilities)?.compile(capabilities)
+                Ok(read(&self.directory.join(name), capabilities)?.compile(capabilities)?)
             }
             (Some(_), false) => Err("'seccomp.profile_name' must be a file in --seccomp_config_dir".into()),
             _ => Err("'seccomp' must set exactly one of 'profile_name' and 'unconfined'".into()),

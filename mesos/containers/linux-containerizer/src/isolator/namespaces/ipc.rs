@@ -4,7 +4,7 @@ use mesos_api::v1::linux_info::IpcMode;
 use mesos_linux::namespaces::Namespace;
 use stout::Bytes;
 
-use super::{needs_mounts, of};
+use super::of;
 use crate::ContainerClass;
 use crate::isolation::IsolationOptions;
 use crate::isolator::{BoxError, Isolator, Launch};
@@ -16,7 +16,7 @@ struct Ipc {
 }
 
 pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, BoxError> {
-    needs_mounts(options)?;
+    options.require("filesystem/linux")?;
     Ok(Box::new(Ipc {
         default_shm_size: options.default_container_shm_size,
         disallow_sharing: options.disallow_sharing_agent_ipc_namespace,

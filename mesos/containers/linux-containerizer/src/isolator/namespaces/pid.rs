@@ -2,7 +2,7 @@
 
 use mesos_linux::namespaces::{Children, Namespace};
 
-use super::{needs_mounts, of};
+use super::of;
 use crate::ContainerClass;
 use crate::isolation::IsolationOptions;
 use crate::isolator::{BoxError, Isolator, Launch};
@@ -13,7 +13,7 @@ struct Pid {
 }
 
 pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, BoxError> {
-    needs_mounts(options)?;
+    options.require("filesystem/linux")?;
     Ok(Box::new(Pid { disallow_sharing: options.disallow_sharing_agent_pid_namespace }))
 }
 

@@ -55,9 +55,7 @@ struct Joined {
 }
 
 pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, BoxError> {
-    if !options.uses("filesystem/linux") {
-        return Err("filesystem/linux is required: add it to --isolation".into());
-    }
+    options.require("filesystem/linux")?;
     let (Some(config_dir), Some(plugins_dir)) =
         (&options.network_cni_config_dir, &options.network_cni_plugins_dir)
     else {

@@ -7,15 +7,14 @@ use std::time::Duration;
 
 use mesos_api::v1::task_status::Reason;
 use mesos_api::v1::value::{Range, Ranges};
-use mesos_api::v1::{Resource, TaskState, value};
+use mesos_api::v1::{Resource, value};
 use mesos_linux::KernelError;
 use mesos_linux::cgroups::Cgroup;
 
 use crate::Termination;
 use crate::isolation::{IsolationOptions, PortRange};
 use crate::isolator::container_map::ContainerMap;
-use crate::isolator::{BoxError, Isolator, Launch, LimitWatch, Subject};
-use crate::launch_info::LaunchInfo;
+use crate::isolator::{BoxError, Isolator, LimitWatch, Subject};
 use crate::launcher::linux::LinuxLauncher;
 use crate::runtime::Resources;
 
@@ -86,27 +85,19 @@ fn listening_ports(cgroup: &Cgroup, sockets: &BTreeMap<u64, u64>) -> Result<BTre
 fn limitation(id: &mesos_containerizer_api::Id, ports: &BTreeSet<u64>) -> Termination {
     let range = ports.iter().map(|port| Range { begin: *port, end: *port }).collect();
     let text: Vec<String> = ports.iter().map(|port| format!("{port}-{port}")).collect();
-    Termination {
-        state: Some(TaskState::TaskFailed),
-        reason: Some(Reason::ContainerLimitation),
-        message: Some(format!("Container {id} is listening on unallocated port(s): [{}]", text.join(","))),
-        limited_resources: vec![Resource {
-            name: "ports".into(),
-            r#type: value::Type::Ranges as i32,
-            ranges: Some(Ranges { range }),
-            ..Default::default()
-        }],
-        ..Termination::default()
-    }
+    let message = format!("Container {id} is listening on unallocated port(s): [{}]", text.join(","));
+    let resource = Resource {
+        name: "ports".into(),
+        r#type: value::Type::Ranges as i32,
+        ranges: Some(Ranges { range }),
+        ..Default::default()
+    };
+    Termination::limited(Reason::ContainerLimitation, message, vec![resource])
 }
 
 impl Isolator for Ports {
     fn recover(&self, subjects: &[Subject]) -> Result<(), BoxError> {
         subjects.iter().try_for_each(|subject| self.update(subject))
-    }
-
-    fn prepare(&self, launch: &Launch<'_>, _: &mut LaunchInfo) -> Result<(), BoxError> {
-        self.update(launch.subject)
     }
 
     fn update(&self, subject: &Subject) -> Result<(), BoxError> {

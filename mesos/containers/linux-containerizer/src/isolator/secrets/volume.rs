@@ -15,10 +15,8 @@ use crate::launch_info::{LaunchInfo, Mount};
 struct VolumeSecret;
 
 pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, BoxError> {
-    match options.uses("filesystem/linux") {
-        true => Ok(Box::new(VolumeSecret)),
-        false => Err("filesystem/linux is required: add it to --isolation".into()),
-    }
+    options.require("filesystem/linux")?;
+    Ok(Box::new(VolumeSecret))
 }
 
 impl Isolator for VolumeSecret {

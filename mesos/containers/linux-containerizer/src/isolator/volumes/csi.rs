@@ -39,9 +39,7 @@ pub(in crate::isolator) struct VolumeKey {
 }
 
 pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, BoxError> {
-    if !options.uses("filesystem/linux") {
-        return Err("filesystem/linux is required: add it to --isolation".into());
-    }
+    options.require("filesystem/linux")?;
     let manager =
         options.csi_volumes.clone().ok_or("no CSI plugins are configured: set --csi_plugin_config_dir")?;
     let cleanups = PendingCleanups::new(options, "csi_volume", manager);

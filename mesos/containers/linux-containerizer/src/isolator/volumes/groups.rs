@@ -148,13 +148,8 @@ impl Isolator for Groups {
     fn register_metrics(&self, node: &Node) {
         let (total, assigned) = (self.range.count() as f64, Arc::clone(&self.assigned));
         let free = move || {
-            total
-                - assigned
-                    .lock()
-                    .unwrap_or_else(PoisonError::into_inner)
-                    .values()
-                    .filter(|it| it.exists())
-                    .count() as f64
+            let assigned = assigned.lock().unwrap_or_else(PoisonError::into_inner);
+            total - assigned.values().filter(|it| it.exists()).count() as f64
         };
         let gauges = [
             node.metrics().pull("volume_gid_manager/volume_gids_total", move || total),

@@ -1,7 +1,6 @@
 //! `volume/host_path`: mounts host files and directories into a container.
 
-use std::path::Path;
-use std::path::{Component, PathBuf};
+use std::path::{Component, Path, PathBuf};
 
 use mesos_api::v1::Volume;
 use mesos_api::v1::mount_propagation::Mode;

@@ -8,10 +8,8 @@ use crate::launch_info::{LaunchInfo, RootedPath};
 struct Image;
 
 pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, BoxError> {
-    match options.uses("filesystem/linux") {
-        true => Ok(Box::new(Image)),
-        false => Err("filesystem/linux is required: add it to --isolation".into()),
-    }
+    options.require("filesystem/linux")?;
+    Ok(Box::new(Image))
 }
 
 impl Isolator for Image {

@@ -20,8 +20,8 @@ pub(super) struct Network {
 
 impl Network {
     /// Parses a configuration file, which describes one plugin or a list of plugins.
-    fn parse(text: &str) -> Result<Self, String> {
-        let description: Value = serde_json::from_str(text).map_err(|error| error.to_string())?;
+    fn parse(text: &str) -> Result<Self, BoxError> {
+        let description: Value = serde_json::from_str(text)?;
         let text = |key: &str| description[key].as_str().map(str::to_owned);
         let name = text("name").filter(|name| !name.is_empty()).ok_or("'name' is required")?;
         let mut version = text("cniVersion").unwrap_or_else(|| "0.2.0".to_owned());
@@ -35,14 +35,14 @@ impl Network {
             _ => vec![description],
         };
         if plugins.is_empty() || plugins.iter().any(|plugin| !plugin["type"].is_string()) {
-            return Err("'type' is required for each plugin".to_owned());
+            return Err("'type' is required for each plugin".into());
         }
         Ok(Self { name, version, plugins })
     }
 }
 
 /// Translates a Mesos port mapper configuration to the standard `portmap` plugin.
-fn port_mapper(description: &Value) -> Result<Value, String> {
+fn port_mapper(description: &Value) -> Result<Value, BoxError> {
     let mut plugin = json!({ "type": "portmap", "capabilities": { "portMappings": true } });
     match description["excludeDevices"].as_array().map(Vec::as_slice).unwrap_or_default() {
         [] => {}
@@ -72,14 +72,14 @@ pub(super) fn read(directory: &Path) -> Result<(Vec<Network>, Vec<String>), BoxE
         entries.flatten().map(|entry| entry.path()).filter(|path| path.is_file()).collect();
     paths.sort();
     for path in paths {
-        let text = stout::fs::read_text(&path, SIZE_MAX).map_err(|error| error.to_string());
+        let text = stout::fs::read_text(&path, SIZE_MAX).map_err(BoxError::from);
         let problem = match text.and_then(|text| Network::parse(&text)) {
             Ok(network) if networks.iter().all(|other| other.name != network.name) => {
                 networks.push(network);
                 continue;
             }
             Ok(network) => format!("network '{}' is already defined in another file", network.name),
-            Err(problem) => problem,
+            Err(error) => stout::error::chain(&*error),
         };
         skipped.push(format!("invalid network configuration {}: {problem}", path.display()));
     }

@@ -1,6 +1,6 @@
 //! Validates a container's CSI volumes. Nested and standalone containers do not pass the master's validation.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use mesos_api::v1::Volume;
 use mesos_api::v1::volume::Mode;
@@ -10,8 +10,8 @@ use mesos_api::v1::volume::source::{CsiVolume, Type};
 use mesos_containerizer_api::secrets;
 
 use super::VolumeKey;
-use crate::isolator::Launch;
 use crate::isolator::volumes::volumes;
+use crate::isolator::{BoxError, Launch};
 
 /// A volume to publish for a container.
 pub(super) struct Request<'a> {
@@ -22,24 +22,29 @@ pub(super) struct Request<'a> {
     pub(super) mounts: Vec<(usize, &'a Volume)>,
 }
 
+/// A published volume that is missing or of the wrong kind.
+#[derive(Debug, thiserror::Error)]
+#[error("failed to use volume '{}' of plugin '{}' at {}", key.volume_id, key.plugin, path.display())]
+pub(super) struct UnusableVolume {
+    key: VolumeKey,
+    path: PathBuf,
+    source: BoxError,
+}
+
 impl Request<'_> {
     pub(super) fn is_read_only(&self) -> bool {
         self.mounts.iter().all(|(_, mount)| mount.mode() == Mode::Ro)
     }
 
     /// Checks that the published path matches the volume's access type.
-    pub(super) fn check_published(&self, path: &Path) -> Result<(), String> {
-        let problem = match path.metadata().map(|found| found.is_dir()) {
-            Ok(true) if self.is_block => "expected a device for the access type 'block'".to_owned(),
-            Ok(false) if !self.is_block => "expected a directory for the access type 'mount'".to_owned(),
+    pub(super) fn check_published(&self, path: &Path) -> Result<(), UnusableVolume> {
+        let source = match path.metadata().map(|found| found.is_dir()) {
+            Ok(true) if self.is_block => "expected a device for the access type 'block'".into(),
+            Ok(false) if !self.is_block => "expected a directory for the access type 'mount'".into(),
             Ok(_) => return Ok(()),
-            Err(error) => error.to_string(),
+            Err(error) => error.into(),
         };
-        let VolumeKey { plugin, volume_id } = &self.key;
-        Err(format!(
-            "failed to use volume '{volume_id}' of plugin '{plugin}' at {}: {problem}",
-            path.display()
-        ))
+        Err(UnusableVolume { key: self.key.clone(), path: path.to_owned(), source })
     }
 }
 
