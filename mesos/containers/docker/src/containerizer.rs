@@ -10,9 +10,9 @@ use std::sync::Arc;
 use libprocess::{Context, Future, Node, Pid};
 use mesos_api::v1::{ContainerId, ContainerStatus, Resource, ResourceStatistics};
 use mesos_containerizer_api::Limits;
-use mesos_linux_containerizer::Signal;
 use mesos_linux_containerizer::{
-    Attachment, ContainerConfig, ContainerSummary, Containerizer, Launched, Recovered, Termination, Volume,
+    Attachment, ContainerConfig, ContainerSummary, Containerizer, Launched, Recovered, Signal, Termination,
+    Volume,
 };
 use process::DockerProcess;
 use tracing::warn;

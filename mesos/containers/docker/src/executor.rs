@@ -18,6 +18,7 @@ use mesos_api::v1::task_status::Reason;
 use mesos_checks::Checks;
 use mesos_executor::command::{Runtime, Started};
 use mesos_linux_containerizer::ProxyProcess;
+use stout::error::chain;
 
 use crate::translate::{Plan, command, responses};
 use checks::ContainerCheckRunner;
@@ -33,10 +34,11 @@ pub fn executor_main() -> ExitCode {
         eprintln!("The Docker executor must be started by an agent");
         return ExitCode::FAILURE;
     };
-    run(stand_in.clone()).unwrap_or_else(|problem| {
+    run(stand_in.clone()).unwrap_or_else(|error| {
+        let problem = chain(&*error);
         eprintln!("{problem}");
         // If this fails, the error is still in the sandbox's stderr.
-        let _ = stand_in.report_launch_failure(&problem.to_string());
+        let _ = stand_in.report_launch_failure(&problem);
         ExitCode::FAILURE
     })
 }
@@ -98,7 +100,7 @@ impl Runtime for DockerRuntime {
         killed: BoxFuture<'static, ()>,
     ) -> BoxFuture<'static, Result<Started, String>> {
         let started = self.clone().run_task(task.clone(), killed);
-        Box::pin(async { started.await.map_err(|problem| format!("Failed to launch container: {problem}")) })
+        started.map_err(|error| format!("Failed to launch container: {}", chain(&*error))).boxed()
     }
 
     fn subject(&self) -> &'static str {

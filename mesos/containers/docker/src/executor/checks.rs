@@ -69,10 +69,7 @@ impl ContainerCheckRunner {
             }
             if timeout.is_some_and(|timeout| started.elapsed() >= timeout) {
                 // The engine has no call to kill an exec either.
-                if let Some(process) = exec["Pid"]
-                    .as_i64()
-                    .and_then(|pid| ContainerProcess::find(pid, inspected["Id"].as_str()?))
-                {
+                if let Some(process) = ContainerProcess::find(&exec["Pid"], &inspected["Id"]) {
                     process.kill().await;
                 }
                 return Ok(Outcome::TimedOut);

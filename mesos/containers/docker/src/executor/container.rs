@@ -1,5 +1,6 @@
 //! The lifecycle of one Docker container, from creation to exit.
 
+use std::io;
 use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
@@ -51,9 +52,7 @@ impl Container {
         engine.start(&name).await?;
         let inspected = engine.inspect(&name).await?;
         stand_in.report_status(&responses::status(&inspected))?;
-        let process = inspected["State"]["Pid"]
-            .as_i64()
-            .and_then(|pid| ContainerProcess::find(pid, inspected["Id"].as_str()?));
+        let process = ContainerProcess::find(&inspected["State"]["Pid"], &inspected["Id"]);
         Ok((Arc::new(Self { engine, name, inspected, process, stand_in, removes }), output))
     }
 
@@ -136,15 +135,26 @@ impl Container {
     }
 }
 
+/// An error preparing the source of a bind mount.
+#[derive(Debug, thiserror::Error)]
+enum HostPathError {
+    #[error("the volume path {0} contains a symbolic link")]
+    SymbolicLink(String),
+    #[error("failed to mount {0}")]
+    Mount(String, #[source] io::Error),
+    #[error("failed to create the volume {0}")]
+    Create(String, #[source] io::Error),
+}
+
 /// Creates missing source directories of bind mounts, as `docker run --volume` does.
-fn prepare_host_paths(plan: &Plan, body: &mut Value, stand_in: &ProxyProcess) -> Result<(), String> {
+fn prepare_host_paths(plan: &Plan, body: &mut Value, stand_in: &ProxyProcess) -> Result<(), HostPathError> {
     let mounts = body.pointer_mut("/HostConfig/Mounts").and_then(Value::as_array_mut).into_iter().flatten();
     for mount in mounts.filter(|mount| mount["Type"] == "bind") {
         let Some(Value::String(path)) = mount.get_mut("Source") else { continue };
         // Containers can write to these directories, and the engine would follow their symlinks to anywhere
         // on the host.
         if plan.volumes.iter().chain([&plan.sandbox]).any(|root| has_link_below(root, Path::new(path))) {
-            return Err(format!("the volume path {path} contains a symbolic link"));
+            return Err(HostPathError::SymbolicLink(path.clone()));
         }
         let part = plan
             .volumes
@@ -154,11 +164,10 @@ fn prepare_host_paths(plan: &Plan, body: &mut Value, stand_in: &ProxyProcess) ->
             // Another container that shares the volume could create a symlink before the engine resolves the
             // path.
             let pinned =
-                stand_in.pin(root, part).map_err(|error| format!("failed to mount {path}: {error}"))?;
+                stand_in.pin(root, part).map_err(|error| HostPathError::Mount(path.clone(), error))?;
             *path = pinned.display().to_string();
         } else if matches!(Path::new(path).try_exists(), Ok(false)) {
-            std::fs::create_dir_all(&*path)
-                .map_err(|error| format!("failed to create the volume {path}: {error}"))?;
+            std::fs::create_dir_all(&*path).map_err(|error| HostPathError::Create(path.clone(), error))?;
         }
     }
     Ok(())

@@ -2,6 +2,7 @@
 
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
+use serde_json::Value;
 use stout::proc;
 
 /// Number of digits in a Docker container ID.
@@ -18,8 +19,9 @@ pub(super) struct ContainerProcess {
 impl ContainerProcess {
     /// Returns the process with the pid that the engine reported, if it is in the cgroup of `container`. The
     /// engine may run in another pid namespace, in which case the pid refers to a different process here.
-    pub(super) fn find(pid: i64, container: &str) -> Option<Self> {
-        let pid = u32::try_from(pid).ok()?;
+    pub(super) fn find(pid: &Value, container: &Value) -> Option<Self> {
+        let pid = u32::try_from(pid.as_i64()?).ok()?;
+        let container = container.as_str()?;
         let start_ticks = proc::stat(pid).ok()??.start_ticks;
         let cgroups = std::fs::read_to_string(format!("/proc/{pid}/cgroup")).ok()?;
         (container.len() == ID_LENGTH && cgroups.contains(container)).then_some(Self { pid, start_ticks })
@@ -50,9 +52,10 @@ mod tests {
 
     #[test]
     fn process_outside_the_container_is_not_found() {
-        for pid in [-1, 0, 1, std::process::id().into()] {
+        for pid in [-1_i64, 0, 1, std::process::id().into()] {
             for container in ["", "/", &"a".repeat(ID_LENGTH)] {
-                assert!(ContainerProcess::find(pid, container).is_none(), "{pid} in '{container}'");
+                let found = ContainerProcess::find(&Value::from(pid), &Value::from(container));
+                assert!(found.is_none(), "{pid} in '{container}'");
             }
         }
     }

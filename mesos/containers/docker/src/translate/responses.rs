@@ -1,8 +1,7 @@
 //! Conversion of engine responses to Mesos messages.
 
 use mesos_api::v1::network_info::{IpAddress, Protocol};
-use mesos_api::v1::task_status::Reason;
-use mesos_api::v1::{ContainerStatus, NetworkInfo, Resource, ResourceStatistics, TaskState, value};
+use mesos_api::v1::{ContainerStatus, NetworkInfo, ResourceStatistics};
 use mesos_linux_containerizer::Termination;
 use serde_json::Value;
 
@@ -53,18 +52,8 @@ pub(crate) fn data(mut inspected: Value) -> Option<Vec<u8>> {
 /// Returns the termination to report if the kernel's OOM killer ran in the container.
 pub(crate) fn limitation(inspected: &Value) -> Option<Termination> {
     let value = inspected["HostConfig"]["Memory"].as_f64()? / MEGABYTE;
-    inspected["State"]["OOMKilled"].as_bool()?.then(|| Termination {
-        state: Some(TaskState::TaskFailed),
-        reason: Some(Reason::ContainerLimitationMemory),
-        message: Some(format!("Memory limit exceeded: Requested: {value}MB")),
-        limited_resources: vec![Resource {
-            name: "mem".to_owned(),
-            r#type: value::Type::Scalar.into(),
-            scalar: Some(value::Scalar { value }),
-            ..Default::default()
-        }],
-        ..Termination::default()
-    })
+    let message = format!("Memory limit exceeded: Requested: {value}MB");
+    inspected["State"]["OOMKilled"].as_bool()?.then(|| Termination::out_of_memory(message, value))
 }
 
 /// Converts the engine's statistics, taking the timestamp and limits from `base`.
