@@ -5,10 +5,9 @@ use std::sync::Arc;
 
 use libprocess::{Context, Future, Node, Pid};
 use mesos_api::v1::{ContainerId, ContainerStatus, Resource, ResourceStatistics};
-use mesos_containerizer_api::Limits;
 use mesos_containerizer_api::{
-    Attachment, ContainerConfig, ContainerError, ContainerSummary, Containerizer, Id, Launched, Recovered,
-    Signal, Termination, Volume,
+    Attachment, ContainerConfig, ContainerError, ContainerSummary, Containerizer, Id, Launched, Limits,
+    Recovered, Signal, Termination, Volume,
 };
 
 use crate::Options;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::io::{self, PipeWriter, Write};
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::process::Stdio;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -97,14 +97,14 @@ impl Launch {
 
     fn prepare(&self, session_output: Option<mpsc::Sender<Frame>>) -> Result<Pipes, ContainerError> {
         let directory = &self.log_directory;
-        std::fs::create_dir_all(directory).map_err(file_error("create the sandbox", directory))?;
+        std::fs::create_dir_all(directory).map_err(ContainerError::file("create the sandbox", directory))?;
         volumes::change(
             &self.config.directory,
             &BTreeSet::new(),
             &(&self.config.volumes | &self.sandbox_volumes),
         )?;
         output::start(directory, &self.logs, session_output, self.copying.subscribe())
-            .map_err(file_error("create stdout and stderr in", directory))
+            .map_err(ContainerError::file("create stdout and stderr in", directory))
     }
 
     async fn fetch(&self, options: &Options, mut stderr: &PipeWriter) -> Result<(), ContainerError> {
@@ -147,7 +147,7 @@ impl Launch {
             let created = path.parent().map_or(Ok(()), stout::fs::create_dir_durable);
             created
                 .and_then(|()| stout::fs::write_atomic(path, pid.as_bytes()))
-                .map_err(file_error("checkpoint the pid in", path))?;
+                .map_err(ContainerError::file("checkpoint the pid in", path))?;
         }
         Ok(child)
     }
@@ -173,8 +173,4 @@ impl Launch {
     fn failed(&self, problem: String) -> ContainerError {
         ContainerError::Launch { id: self.id.to_string(), problem }
     }
-}
-
-pub(crate) fn file_error(doing: &'static str, path: &Path) -> impl FnOnce(io::Error) -> ContainerError {
-    move |cause| ContainerError::File { doing, path: path.to_owned(), cause }
 }

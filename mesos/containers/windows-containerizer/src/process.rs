@@ -19,7 +19,7 @@ use stout::path::Style;
 use tokio::sync::watch;
 use tracing::info;
 
-use crate::launch::{Launch, Progress, file_error};
+use crate::launch::{Launch, Progress};
 use crate::session::Session;
 use crate::{Options, environment, validation, volumes};
 
@@ -138,9 +138,8 @@ impl ContainerizerProcess {
         let parent = self.parent(id)?;
         let log_directory = match &parent {
             Some(parent) => sandbox_in(&parent.log_directory.join("containers"), id),
-            None => {
-                std::path::absolute(&config.directory).map_err(file_error("resolve", &config.directory))?
-            }
+            None => std::path::absolute(&config.directory)
+                .map_err(ContainerError::file("resolve", &config.directory))?,
         };
         let debugged = parent.as_ref().filter(|_| config.class == ContainerClass::Debug);
         config.directory = debugged.map_or(&log_directory, |parent| &parent.config.directory).clone();

@@ -44,13 +44,11 @@ pub(crate) fn change(
     current: &BTreeSet<Volume>,
     wanted: &BTreeSet<Volume>,
 ) -> Result<(), ContainerError> {
-    let failed =
-        |doing, volume: &Volume, cause| ContainerError::File { doing, path: volume.path.clone(), cause };
     for volume in current.difference(wanted) {
-        unlink(sandbox, volume).map_err(|cause| failed("unlink the volume", volume, cause))?;
+        unlink(sandbox, volume).map_err(ContainerError::file("unlink the volume", &volume.path))?;
     }
     for volume in wanted.difference(current) {
-        link(sandbox, volume).map_err(|cause| failed("link the volume", volume, cause))?;
+        link(sandbox, volume).map_err(ContainerError::file("link the volume", &volume.path))?;
     }
     Ok(())
 }

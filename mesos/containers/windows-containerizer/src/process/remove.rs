@@ -5,7 +5,6 @@ use mesos_containerizer_api::{ContainerError, Id};
 use tracing::warn;
 
 use super::{ContainerizerProcess, sandbox_in};
-use crate::launch::file_error;
 
 impl ContainerizerProcess {
     pub(crate) fn remove(&mut self, cx: &mut Context<Self>, id: Id) -> Result<Future<()>, ContainerError> {
@@ -31,7 +30,8 @@ impl ContainerizerProcess {
         let sandbox = known.or(directory.map(|directory| sandbox_in(&directory, &id)));
         let Some(sandbox) = sandbox else { return Ok(Future::ready(())) };
         self.removing.insert(id.clone(), vec![promise]);
-        let remove = move || stout::fs::remove_dir(&sandbox).map_err(file_error("remove", &sandbox));
+        let remove =
+            move || stout::fs::remove_dir(&sandbox).map_err(ContainerError::file("remove", &sandbox));
         cx.run_blocking(remove, move |p, _, result| {
             if let Err(error) = &result {
                 warn!(container = %id, %error, "failed to remove sandbox");
