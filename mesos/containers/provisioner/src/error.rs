@@ -3,13 +3,11 @@
 use std::io;
 use std::path::PathBuf;
 
-use libprocess::FutureError;
 use mesos_images::InvalidName;
 
 /// An error provisioning a root file system or removing images.
 ///
-/// The futures of [`Provisioner`](crate::Provisioner) fail with this type. Use [`ProvisionError::of`] to
-/// extract it.
+/// The futures of [`Provisioner`](crate::Provisioner) fail with this type.
 #[derive(Debug, Clone, thiserror::Error)]
 #[non_exhaustive]
 pub enum ProvisionError {
@@ -49,16 +47,6 @@ pub enum ProvisionError {
     /// Images could not be removed.
     #[error("failed to remove images: {0}")]
     Prune(String),
-}
-
-impl ProvisionError {
-    /// Returns the `ProvisionError` that a future of this crate failed with, if any.
-    pub fn of(error: &FutureError) -> Option<&Self> {
-        match error {
-            FutureError::Failed(failure) => failure.error().downcast_ref(),
-            FutureError::Discarded | FutureError::Abandoned => None,
-        }
-    }
 }
 
 /// An error starting the provisioner.

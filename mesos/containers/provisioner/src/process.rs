@@ -112,8 +112,7 @@ impl ProvisionerProcess {
         id: &ContainerId,
         image: &Image,
     ) -> Future<Provisioned> {
-        let parsed = self.parse_image(image);
-        let (name, credentials) = match parsed {
+        let (name, credentials) = match self.parse_image(image) {
             Ok(parsed) => parsed,
             Err(error) => return Future::failed(error),
         };

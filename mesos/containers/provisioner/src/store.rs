@@ -77,10 +77,7 @@ pub(crate) struct Store {
 }
 
 /// An agent's exclusive lock on a store, released on drop.
-#[derive(Debug)]
-pub(crate) struct Lock {
-    _file: Flock<File>,
-}
+pub(crate) type Lock = Flock<File>;
 
 impl Store {
     pub(crate) fn at(path: &Path) -> Self {
@@ -97,7 +94,7 @@ impl Store {
         let file =
             OpenOptions::new().create(true).truncate(false).write(true).open(store.path.join("lock"))?;
         match Flock::lock(file, FlockArg::LockExclusiveNonblock) {
-            Ok(file) => Ok((store, Lock { _file: file })),
+            Ok(lock) => Ok((store, lock)),
             Err((_, _)) => {
                 let text = format!("another agent is using {}", store.path.display());
                 Err(io::Error::new(io::ErrorKind::ResourceBusy, text))

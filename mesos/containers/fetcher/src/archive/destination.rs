@@ -249,6 +249,5 @@ fn remove_file(path: &Path) -> Result<(), ArchiveError> {
 }
 
 fn write_error(path: &Path) -> impl FnOnce(io::Error) -> ArchiveError {
-    let path = path.to_owned();
-    move |source| ArchiveError::Write { path, source }
+    move |source| ArchiveError::Write { path: path.to_owned(), source }
 }

@@ -27,8 +27,7 @@ pub(super) fn rejected(entry: &[u8], problem: &'static str) -> UnpackError {
 }
 
 pub(super) fn write_error(path: &Path) -> impl FnOnce(io::Error) -> UnpackError {
-    let path = path.to_owned();
-    move |cause| UnpackError::Write { path, cause }
+    move |cause| UnpackError::Write { path: path.to_owned(), cause }
 }
 
 impl Resolver<'_> {
