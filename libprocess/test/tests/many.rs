@@ -15,7 +15,13 @@ fn run(seeds: std::ops::Range<u64>) {
 }
 
 #[test]
-fn order_exits_and_arrivals_hold_under_200_seeds() {
+fn order_exits_and_arrivals_hold_under_40_seeds() {
+    run(0..40);
+}
+
+#[test]
+#[ignore = "endurance run; see CONTRIBUTING.md"]
+fn endurance_order_exits_and_arrivals_hold_under_200_seeds() {
     run(0..200);
 }
 

@@ -8,9 +8,6 @@ use crate::harness::{
     Cluster, Framework, command_task, framework_info, get, get_json, offer_cpus, post_json, resources, until,
 };
 
-const TASKS: usize = 100;
-const RESTARTS: usize = 20;
-
 fn checkpointing(name: &str) -> Value {
     let mut info = framework_info(name);
     info["checkpoint"] = true.into();
@@ -26,14 +23,24 @@ fn task_states(master: &str) -> BTreeMap<String, String> {
 }
 
 #[test]
-fn agent_killed_twenty_times_with_a_hundred_tasks_loses_none() {
+fn agent_killed_repeatedly_loses_no_task() {
+    no_task_is_lost(10, 5);
+}
+
+#[test]
+#[ignore = "endurance run; see CONTRIBUTING.md"]
+fn endurance_agent_killed_twenty_times_with_a_hundred_tasks_loses_none() {
+    no_task_is_lost(100, 20);
+}
+
+fn no_task_is_lost(count: usize, restarts: usize) {
     // This many executors can be slow to reregister on a small machine.
     let flags =
         ["--resources=cpus:12;mem:8192;disk:1024;ports:[]", "--executor_reregistration_timeout=15secs"];
     let mut cluster = Cluster::separate(1, &[], &flags);
     let mut framework = Framework::subscribe(cluster.master(), checkpointing("many"));
     let offer = framework.offer_of(10.0);
-    let names: Vec<String> = (0..TASKS).map(|number| format!("task-{number}")).collect();
+    let names: Vec<String> = (0..count).map(|number| format!("task-{number}")).collect();
     let tasks: Vec<Value> =
         names.iter().map(|name| command_task(name, &offer, "exec sleep 100000")).collect();
     framework.launch(&offer, &tasks);
@@ -41,7 +48,7 @@ fn agent_killed_twenty_times_with_a_hundred_tasks_loses_none() {
         framework.updates_to(name, "TASK_RUNNING");
     }
     let agent = offer["agent_id"].clone();
-    for restart in 0..RESTARTS {
+    for restart in 0..restarts {
         cluster.agent_daemon(0).kill();
         cluster.restart_agent(0);
         until("the agent to recover", || {
@@ -51,7 +58,7 @@ fn agent_killed_twenty_times_with_a_hundred_tasks_loses_none() {
         });
         cluster.until_agents(1);
         let states = task_states(cluster.master());
-        assert_eq!(states.len(), TASKS, "after restart {restart}");
+        assert_eq!(states.len(), count, "after restart {restart}");
         let lost: Vec<_> = states.iter().filter(|(_, state)| *state != "TASK_RUNNING").collect();
         assert!(lost.is_empty(), "after restart {restart}: {lost:?}");
     }

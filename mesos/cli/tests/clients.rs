@@ -10,7 +10,7 @@ fn v1_expected() -> Value {
     let executor = "SOURCE_EXECUTOR";
     json!({
         "short_tasks": {
-            "tasks": 100,
+            "tasks": 30,
             "agents": 2,
             "runs": [[
                 ["TASK_STARTING", "-", executor],

@@ -11,7 +11,8 @@ use tokio::sync::mpsc;
 
 use crate::harness::{Cluster, TIMEOUT, command_task, framework_info};
 
-const TASKS: usize = 500;
+/// More tasks than fit on the five agents at a time.
+const TASKS_MIN: usize = 60;
 
 /// CPUs per task, so that ten fit on an agent at a time.
 const CPUS: f64 = 0.2;
@@ -76,9 +77,10 @@ fn task(name: &str, offer: &Offer) -> TaskInfo {
     json::from_str(&task.to_string()).expect("a task")
 }
 
-/// Runs the tasks and returns each one's updates. Calls `on_finished` with the number of finished tasks.
+/// Runs `count` tasks and returns each one's updates. Calls `on_finished` with the number of finished tasks.
 fn run(
     cluster: &mut Cluster,
+    count: usize,
     checkpoint: bool,
     mut on_finished: impl FnMut(&mut Cluster, usize),
 ) -> BTreeMap<String, Vec<TaskStatus>> {
@@ -89,12 +91,12 @@ fn run(
             json::from_str(&framework_info("crowd").to_string()).expect("a framework");
         info.checkpoint = Some(checkpoint);
         let (updates, mut received) = mpsc::unbounded_channel();
-        let waiting = (0..TASKS).map(|number| format!("task-{number}")).collect();
+        let waiting = (0..count).map(|number| format!("task-{number}")).collect();
         let scheduler = BatchScheduler { waiting, started: HashSet::new(), updates };
         let running = mesos_scheduler::start(&node, Config::new(cluster.master(), info), scheduler);
         let mut all: BTreeMap<String, Vec<TaskStatus>> = BTreeMap::new();
         let mut finished = 0;
-        while finished < TASKS {
+        while finished < count {
             let status = tokio::time::timeout(TIMEOUT, received.recv()).await;
             let status =
                 status.unwrap_or_else(|_| panic!("only {finished} tasks finished: {}", unfinished(&all)));
@@ -132,10 +134,20 @@ fn states(statuses: &[TaskStatus]) -> Vec<TaskState> {
 const FULL_RUN: [TaskState; 3] = [TaskState::TaskStarting, TaskState::TaskRunning, TaskState::TaskFinished];
 
 #[test]
-fn five_hundred_tasks_each_start_run_and_finish_once() {
+fn tasks_each_start_run_and_finish_once() {
+    finish_once(TASKS_MIN);
+}
+
+#[test]
+#[ignore = "endurance run; see CONTRIBUTING.md"]
+fn endurance_five_hundred_tasks_each_start_run_and_finish_once() {
+    finish_once(500);
+}
+
+fn finish_once(count: usize) {
     let mut cluster = Cluster::local(5);
-    let all = run(&mut cluster, false, |_, _| {});
-    assert_eq!(all.len(), TASKS);
+    let all = run(&mut cluster, count, false, |_, _| {});
+    assert_eq!(all.len(), count);
     for (id, statuses) in &all {
         assert_eq!(states(statuses), FULL_RUN, "{id}: {statuses:?}");
     }
@@ -144,10 +156,20 @@ fn five_hundred_tasks_each_start_run_and_finish_once() {
 }
 
 #[test]
-fn five_hundred_tasks_finish_across_an_agent_restart() {
+fn tasks_finish_across_an_agent_restart() {
+    finish_across_a_restart(TASKS_MIN);
+}
+
+#[test]
+#[ignore = "endurance run; see CONTRIBUTING.md"]
+fn endurance_five_hundred_tasks_finish_across_an_agent_restart() {
+    finish_across_a_restart(500);
+}
+
+fn finish_across_a_restart(count: usize) {
     let mut cluster = Cluster::separate(5, &[], &[]);
-    let all = run(&mut cluster, true, |cluster, finished| {
-        if finished == TASKS / 3 {
+    let all = run(&mut cluster, count, true, |cluster, finished| {
+        if finished == count / 3 {
             cluster.agent_daemon(2).kill();
             cluster.restart_agent(2);
         }
@@ -158,9 +180,9 @@ fn five_hundred_tasks_finish_across_an_agent_restart() {
         format!("{id}: {:?} {last:?}", states(statuses))
     };
     let lost: Vec<_> = lost.iter().map(|row| (row.1.len(), describe(row))).collect();
-    assert_eq!(whole.len(), TASKS, "{lost:#?}");
+    assert_eq!(whole.len(), count, "{lost:#?}");
     // Tasks lost in transit to the agent were relaunched. The loss was their only update.
-    assert!(lost.iter().all(|(count, _)| *count == 1), "{lost:#?}");
+    assert!(lost.iter().all(|(updates, _)| *updates == 1), "{lost:#?}");
     let agents: HashSet<_> = all.values().flatten().filter_map(|status| status.agent_id.clone()).collect();
     assert_eq!(agents.len(), 5, "the agent that was killed kept its id");
 }

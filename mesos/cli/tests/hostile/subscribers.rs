@@ -13,8 +13,10 @@ const EVENTS: usize = 512;
 /// Limit on the master's memory growth with a stalled subscriber: half the size of the events.
 const GROWTH_BYTES_MAX: u64 = 128 << 20;
 
+/// Uses the default buffer size. The tests of `mesos-master` check the disconnect with a small buffer.
 #[test]
-fn stalled_subscriber_is_disconnected_and_others_are_served() {
+#[ignore = "endurance run; see CONTRIBUTING.md"]
+fn endurance_stalled_subscriber_is_disconnected_and_others_are_served() {
     let mut cluster = Cluster::separate(0, &[], &[]);
     let mut info = framework_info("large");
     info["labels"] = json!({ "labels": [{ "key": "large", "value": "x".repeat(EVENT_BYTES) }] });

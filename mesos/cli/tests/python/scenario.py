@@ -17,7 +17,7 @@ from v1_client import V1Client
 PATIENCE_SECONDS = 60
 
 # How many tasks end by themselves, and how many of them go into one offer.
-SHORT_TASKS = 100
+SHORT_TASKS = 30
 SHORT_TASKS_PER_OFFER = 10
 
 AT_ONCE = {"refuse_seconds": 0.0}

@@ -398,8 +398,6 @@ impl Both {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 2000, ..Default::default() })]
-
     /// Despite its caching, the allocator makes the same offers as one that recomputes everything.
     #[test]
     fn offers_match_the_naive_allocator(

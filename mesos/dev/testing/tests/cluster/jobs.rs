@@ -194,7 +194,13 @@ fn survive(sim: &mut Simulation, quorum: usize) {
 }
 
 #[test]
-fn jobs_survive_the_faults_of_50_seeds() {
+fn jobs_survive_the_faults_of_8_seeds() {
+    sweep(0..8, |sim| survive(sim, 2));
+}
+
+#[test]
+#[ignore = "endurance run; see CONTRIBUTING.md"]
+fn endurance_jobs_survive_the_faults_of_50_seeds() {
     sweep(0..50, |sim| survive(sim, 2));
 }
 

@@ -152,7 +152,13 @@ fn agent_that_reregisters_between_missed_pings_stays_reachable() {
 }
 
 #[test]
-fn cluster_survives_the_faults_of_200_seeds() {
+fn cluster_survives_the_faults_of_4_seeds() {
+    sweep(0..4, |sim| survive(sim, large(), 12));
+}
+
+#[test]
+#[ignore = "endurance run; see CONTRIBUTING.md"]
+fn endurance_cluster_survives_the_faults_of_200_seeds() {
     sweep(0..200, |sim| survive(sim, large(), 12));
 }
 
