@@ -28,7 +28,9 @@ fn descriptor_set_matches_the_tables() {
         actual.extend(items_of_package(&files, &row[0]));
         total += row[11].parse::<usize>().unwrap();
     }
-    actual.retain(|item, _| expected.contains_key(item) || !is_newer(item));
+    let additions =
+        [rows(&read("beyond-1.5.tsv")), rows(include_str!("../proto/csi/beyond-1.1.tsv"))].concat();
+    actual.retain(|item, _| expected.contains_key(item) || !is_newer(&additions, item));
     let different = |left: &Items, right: &Items| -> Vec<String> {
         left.iter()
             .filter(|(item, text)| right.get(item) != Some(text))
@@ -47,13 +49,12 @@ fn build_and_tests_use_the_same_v0_diff_table() {
 }
 
 /// Returns whether the item is listed as adopted from a later version of Mesos or CSI.
-fn is_newer((scope, member): &(String, String)) -> bool {
+fn is_newer(additions: &[Vec<String>], (scope, member): &(String, String)) -> bool {
     // Mesos has this value only in v0, but both dialects share one type here.
     if (scope.as_str(), member.as_str()) == ("mesos.v1.MasterInfo.Capability.Type", "3 QUOTA_V2") {
         return true;
     }
-    let ours = include_str!("../proto/csi/beyond-1.1.tsv");
-    [read("beyond-1.5.tsv").as_str(), ours].iter().flat_map(|list| rows(list)).any(|row| {
+    additions.iter().any(|row| {
         let of = |name: &str| name == row[2] || name == v0_scope(&row[2]);
         match row[1].as_str() {
             "scope" => of(scope) || scope.match_indices('.').any(|(end, _)| of(&scope[..end])),

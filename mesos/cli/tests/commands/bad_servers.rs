@@ -60,12 +60,12 @@ fn command_waits_for_a_leader() {
         response("503 Service Unavailable", "No leader elected"),
         redirect(&format!("127.0.0.1:{}", mesos_testing::free_port())),
         response("503 Service Unavailable", "Master has not finished recovery"),
-        redirect(cluster.master()),
     ];
-    let responses = std::sync::Mutex::new(responses.into_iter());
+    let responses = responses.into_iter().chain(std::iter::repeat(redirect(cluster.master())));
+    let responses = std::sync::Mutex::new(responses);
     let address = server(move |mut stream, _| {
         let _ = stream.read(&mut [0; 65536]);
-        let _ = stream.write_all(responses.lock().unwrap().next().unwrap_or_default().as_bytes());
+        let _ = stream.write_all(responses.lock().unwrap().next().unwrap().as_bytes());
         let _ = stream.read_to_end(&mut Vec::new());
     });
     let done = call(&cluster.scratch, &["agents", "--json", "--master", &address]);

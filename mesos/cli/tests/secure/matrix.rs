@@ -1,6 +1,7 @@
 //! Every route, call and message, with no credentials, wrong ones, and those of each role.
 
 use std::collections::BTreeMap;
+use std::thread;
 
 use mesos_api::{ext::v1 as ext, v1};
 use mesos_auth::JwtAuthenticator;
@@ -47,6 +48,15 @@ fn cluster() -> Option<(Secure, Vec<(&'static str, Client)>)> {
         ("operator", secure.login("admin", &secure.read(&format!("{ADMIN}/secret")))),
     ];
     Some((secure, clients))
+}
+
+/// Calls `check` for all clients concurrently, because each rejection costs a TLS handshake.
+fn for_each_client<'a>(clients: &[(&'a str, Client)], check: impl Fn(&(&'a str, Client)) + Sync) {
+    thread::scope(|scope| {
+        for client in clients {
+            scope.spawn(|| check(client));
+        }
+    });
 }
 
 /// A certificate of another authority fails the handshake.
@@ -96,7 +106,7 @@ fn every_route_and_call_requires_its_role() {
             let allowed = rows
                 .get(&*format!("{daemon}\t{path}"))
                 .unwrap_or_else(|| panic!("add {daemon} {path} to routes.tsv"));
-            clients.iter().for_each(|client| check_route(node, &path, allowed, client));
+            for_each_client(&clients, |client| check_route(node, &path, allowed, client));
         }
     }
     let (_, executor) = clients.iter().find(|(role, _)| *role == "executor").unwrap();
@@ -126,13 +136,13 @@ fn every_message_requires_the_certificate_of_its_sender() {
                 .post(node, &format!("/{receiver}/{name}"), "")
                 .0
         };
-        for (role, client) in &clients {
+        for_each_client(&clients, |(role, client)| {
             // The right role is rejected as a peer of Apache Mesos, and with the address of another host.
             let from = if *role == sender { "127.0.0.99:1" } else { &peer.address };
             let statuses =
                 [send(client, &peer.address), send(&client.with("libprocess-token", &"0".repeat(64)), from)];
             assert!(statuses.iter().all(|status| is_rejected(role, *status)), "{role}: {row}: {statuses:?}");
-        }
+        });
     }
     assert_eq!(state(&secure), before);
 }
