@@ -12,7 +12,6 @@ use stout::WireMessage;
 use super::{FIND_PROBLEMS, screenshot_dir};
 use crate::harness::{Browser, Cluster, Daemon, finish, get, get_json, interpreter, python, request, until};
 
-const AGENTS: usize = 100;
 const TASKS_PER_AGENT: usize = 1000;
 
 /// Returns an agent's encoded `ReregisterSlaveMessage`.
@@ -58,16 +57,26 @@ fn reregistration(agent: usize) -> Vec<u8> {
     ReregisterSlaveMessage { slave, tasks, frameworks, version, ..Default::default() }.encode_wire()
 }
 
-/// Prints timings measured in the browser, without asserting on them. Run with `--release --nocapture` to see
-/// them.
 #[test]
-fn task_list_scrolls_and_filters_100_000_tasks_with_few_dom_rows() {
+fn task_list_scrolls_and_filters_5_000_tasks_with_few_dom_rows() {
+    scroll_and_filter(5);
+}
+
+#[test]
+#[ignore = "endurance run; see CONTRIBUTING.md"]
+fn endurance_task_list_scrolls_and_filters_100_000_tasks_with_few_dom_rows() {
+    scroll_and_filter(100);
+}
+
+/// Prints timings measured in the browser, without asserting on them.
+fn scroll_and_filter(agent_count: usize) {
+    let task_count = agent_count * TASKS_PER_AGENT;
     let Some(browser) = Browser::start() else { return };
     let cluster = Cluster::separate(0, &["--agent_ping_timeout=10mins"], &[]);
     // Receives the master's messages to the simulated agents. Nothing reads them.
     let agents = TcpListener::bind("127.0.0.1:0").expect("a free port");
     let path = format!("/master/{}", ReregisterSlaveMessage::wire_name());
-    for agent in 0..AGENTS {
+    for agent in 0..agent_count {
         let from = format!("slave({agent})@{}", agents.local_addr().expect("an address"));
         assert_eq!(
             request(cluster.master(), "POST", &path, &[("Libprocess-From", &from)], &reregistration(agent))
@@ -77,7 +86,7 @@ fn task_list_scrolls_and_filters_100_000_tasks_with_few_dom_rows() {
     }
     until("all tasks to be running", || {
         let running = get_json(cluster.master(), "/metrics/snapshot")["master/tasks_running"].as_f64();
-        (running == Some((AGENTS * TASKS_PER_AGENT) as f64)).then_some(())
+        (running == Some(task_count as f64)).then_some(())
     });
     browser.set_viewport(1366, 768, "light");
     browser.open(&format!("http://{}/#/tasks", cluster.master()));
@@ -93,20 +102,20 @@ fn task_list_scrolls_and_filters_100_000_tasks_with_few_dom_rows() {
     };
     let begin =
         |script: &str| browser.run(&format!("{script}; return performance.now()")).as_f64().expect("a time");
-    let usable = shown("task-099999", "");
+    let usable = shown(&format!("task-{:06}", task_count - 1), "");
     let scrolled = -begin("scrollTo(0, document.documentElement.scrollHeight)") + shown("task-000000", "");
     browser.save_screenshot(&screenshot_dir().join("large-tasks.png"));
     let typed = begin(
-        "scrollTo(0, 0); const field = document.querySelector('.filter'); field.value = '054321'; \
+        "scrollTo(0, 0); const field = document.querySelector('.filter'); field.value = '004321'; \
          field.dispatchEvent(new Event('input'))",
     );
-    let filtered = shown("task-054321", "&& document.querySelectorAll('tbody tr').length === 1") - typed;
+    let filtered = shown("task-004321", "&& document.querySelectorAll('tbody tr').length === 1") - typed;
     let frozen = browser.run(
         "const seen = new PerformanceObserver(() => {}); seen.observe({ type: 'longtask', buffered: true }); \
          return Math.max(0, ...seen.takeRecords().map((task) => task.duration))",
     );
     println!(
-        "100,000 tasks: usable after {usable:.0} ms, scrolled to the end in {scrolled:.0} ms, filtered in \
+        "{task_count} tasks: usable after {usable:.0} ms, scrolled to the end in {scrolled:.0} ms, filtered in \
          {filtered:.0} ms; longest pause over 50 ms: {frozen} ms"
     );
     assert_eq!(browser.console_errors(), Vec::<String>::new());
