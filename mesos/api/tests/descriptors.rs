@@ -4,6 +4,7 @@
 //! need Python.
 
 use std::collections::BTreeMap;
+use std::sync::LazyLock;
 
 use prost::Message as _;
 use prost_types::field_descriptor_proto::{Label, Type};
@@ -15,6 +16,8 @@ use crate::support::{read, rows, table};
 type Items = BTreeMap<(String, String), String>;
 
 const TIERS: [&str; 4] = ["v1-api", "v0-wire", "csi", "storage"];
+
+static V0_DIFFERENCES: LazyLock<Vec<Vec<String>>> = LazyLock::new(|| table("mesos.v0-diff.tsv"));
 
 #[test]
 fn descriptor_set_matches_the_tables() {
@@ -71,10 +74,7 @@ fn items_of_table(package: &[String]) -> Items {
         let v1 = table(&format!("{}.tsv", package[4]));
         let scopes: Vec<String> = v1.iter().map(|row| v0_scope(&row[1])).collect();
         v1.iter().filter_map(|row| v0_row(row)).for_each(|row| items.extend(item(&row)));
-        for row in table("mesos.v0-diff.tsv")
-            .iter()
-            .filter(|row| row[0] == "only-v0-field" && scopes.contains(&row[1]))
-        {
+        for row in V0_DIFFERENCES.iter().filter(|row| row[0] == "only-v0-field" && scopes.contains(&row[1])) {
             let [label, kind, name, default] = [&row[3], &row[4], &row[5], &row[6]];
             items.extend(item(
                 &["field", &row[1], &row[2], label, kind, name, default, "-"].map(str::to_owned),
@@ -100,7 +100,7 @@ fn item(row: &[String]) -> Option<((String, String), String)> {
 }
 
 fn v0_scope(v1: &str) -> String {
-    for row in table("mesos.v0-diff.tsv").iter().filter(|row| row[0] == "message") {
+    for row in V0_DIFFERENCES.iter().filter(|row| row[0] == "message") {
         if let Some(rest) = v1.strip_prefix(&row[7]).filter(|rest| rest.is_empty() || rest.starts_with('.')) {
             return format!("{}{rest}", row[1]);
         }
@@ -109,8 +109,7 @@ fn v0_scope(v1: &str) -> String {
 }
 
 fn v0_row(row: &[String]) -> Option<Vec<String>> {
-    let differences = table("mesos.v0-diff.tsv");
-    let mut of_row = differences.iter().filter(|other| other[7] == row[1] && other[8] == row[5]);
+    let mut of_row = V0_DIFFERENCES.iter().filter(|other| other[7] == row[1] && other[8] == row[5]);
     let difference = of_row.next();
     if difference.is_some_and(|other| other[0].starts_with("only-v1-")) {
         return None;
