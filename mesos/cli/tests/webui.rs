@@ -6,8 +6,6 @@ mod load;
 mod overview;
 mod storage;
 
-use std::path::PathBuf;
-
 use serde_json::{Value, json};
 
 use crate::harness::{
@@ -82,12 +80,6 @@ fn show(browser: &Browser, path: &str, text: &str) {
     ));
 }
 
-fn screenshot_dir() -> PathBuf {
-    let directory = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join("webui");
-    std::fs::create_dir_all(&directory).expect("a screenshot directory");
-    directory
-}
-
 /// Script that returns the accessibility, HTML injection and overflow problems of the current page, and any
 /// error alerts.
 const FIND_PROBLEMS: &str = r"
@@ -113,7 +105,7 @@ fn check_every_viewport(browser: &Browser, page: &str) {
         for (name, width, height) in [("laptop", 1366, 768), ("phone", 390, 844), ("wide", 1920, 1080)] {
             browser.set_viewport(width, height, theme);
             assert_eq!(browser.run(FIND_PROBLEMS), json!([]), "{page} on {name}");
-            browser.save_screenshot(&screenshot_dir().join(format!("{page}-{name}-{theme}.png")));
+            browser.save_screenshot(&format!("{page}-{name}-{theme}"));
         }
     }
 }

@@ -122,10 +122,13 @@ impl Browser {
         chrome("Emulation.setEmulatedMedia", json!({ "features": [feature] }));
     }
 
-    /// Saves a screenshot.
+    /// Saves a screenshot as `NAME.png` in the directory `MESOS_TEST_SCREENSHOTS`, if that is set.
     #[track_caller]
-    pub(crate) fn save_screenshot(&self, path: &Path) {
+    pub(crate) fn save_screenshot(&self, name: &str) {
         use base64::Engine as _;
+        let Some(directory) = std::env::var_os("MESOS_TEST_SCREENSHOTS") else { return };
+        std::fs::create_dir_all(&directory).expect("a screenshot directory");
+        let path = Path::new(&directory).join(format!("{name}.png"));
         let image = self.command("GET", "/screenshot", &Value::Null);
         let image = base64::engine::general_purpose::STANDARD.decode(image.as_str().unwrap_or_default());
         std::fs::write(path, image.expect("the screenshot is not base64"))

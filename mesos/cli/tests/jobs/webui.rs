@@ -1,7 +1,5 @@
 //! The job pages and the kill button, in a browser.
 
-use std::path::Path;
-
 use super::write;
 use crate::harness::{Browser, Cluster, Shell};
 
@@ -28,20 +26,17 @@ fn operator_scales_kills_restarts_and_stops() {
     let (shell, master) = (Shell::of(&cluster), cluster.master());
     write(&shell, "web", &[&format!("command = '{COMMAND}'"), "update.healthy_for = '100ms'"]);
     shell.output("job apply web.toml");
-    let screenshot = |name: &str| {
-        browser.save_screenshot(&Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("{name}.png")))
-    };
     let follow_link = || browser.run("document.querySelector('tbody a').click()");
 
     browser.set_viewport(1280, 800, "light");
     browser.open(&format!("http://{master}/#/jobs"));
     shows(&browser, "1 of 1 up to date");
-    screenshot("jobs");
+    browser.save_screenshot("jobs");
     follow_link();
     shows(&browser, COMMAND);
     confirm(&browser, "Scale", "2");
     shows(&browser, "2 of 2 up to date");
-    screenshot("job");
+    browser.save_screenshot("job");
     follow_link();
     shows(&browser, "Timeline");
     shows(&browser, &format!("Command\n{COMMAND}"));

@@ -1,7 +1,6 @@
 //! Every route, call and message, with no credentials, wrong ones, and those of each role.
 
 use std::collections::BTreeMap;
-use std::thread;
 
 use mesos_api::{ext::v1 as ext, v1};
 use mesos_auth::JwtAuthenticator;
@@ -50,15 +49,6 @@ fn cluster() -> Option<(Secure, Vec<(&'static str, Client)>)> {
     Some((secure, clients))
 }
 
-/// Calls `check` for all clients concurrently, because each rejection costs a TLS handshake.
-fn for_each_client<'a>(clients: &[(&'a str, Client)], check: impl Fn(&(&'a str, Client)) + Sync) {
-    thread::scope(|scope| {
-        for client in clients {
-            scope.spawn(|| check(client));
-        }
-    });
-}
-
 /// A certificate of another authority fails the handshake.
 fn is_rejected(role: &str, status: u16) -> bool {
     matches!((role, status), (_, 401 | 403) | ("invalid", 0))
@@ -89,7 +79,11 @@ fn check_route(node: &Node, path: &str, allowed: &str, (role, client): &(&str, C
         || allowed == "anyone" && !["invalid", "executor"].contains(role);
     let (status, text) = client.get(node, &path.replace(['{', '}'], ""));
     assert_eq!(!is_rejected(role, status), is_allowed, "{role}: GET {path}: {status} {text:.200}");
-    for call in calls(path).into_iter().filter(|_| !is_allowed) {
+    // After a failed handshake, the daemon does not read the request.
+    if is_allowed || status == 0 {
+        return;
+    }
+    for call in calls(path) {
         let (status, _) =
             client.post(node, &path.replace(['{', '}'], ""), &format!(r#"{{"type":"{call}"}}"#));
         assert!(is_rejected(role, status), "{role}: POST {path} {call}: {status}");
@@ -106,7 +100,7 @@ fn every_route_and_call_requires_its_role() {
             let allowed = rows
                 .get(&*format!("{daemon}\t{path}"))
                 .unwrap_or_else(|| panic!("add {daemon} {path} to routes.tsv"));
-            for_each_client(&clients, |client| check_route(node, &path, allowed, client));
+            clients.iter().for_each(|client| check_route(node, &path, allowed, client));
         }
     }
     let (_, executor) = clients.iter().find(|(role, _)| *role == "executor").unwrap();
@@ -117,11 +111,30 @@ fn every_route_and_call_requires_its_role() {
     assert_eq!(state(&secure), before);
 }
 
+/// Each rejection costs a TLS handshake, so the identities take turns.
 #[test]
 fn every_message_requires_the_certificate_of_its_sender() {
+    check_messages(Identities::SenderAndOneOther);
+}
+
+#[test]
+#[ignore = "endurance run; see CONTRIBUTING.md"]
+fn endurance_every_message_is_rejected_from_every_other_identity() {
+    check_messages(Identities::All);
+}
+
+/// The identities that each message is sent with.
+#[derive(PartialEq)]
+enum Identities {
+    SenderAndOneOther,
+    All,
+}
+
+fn check_messages(identities: Identities) {
     let Some((secure, clients)) = cluster() else { return };
     let (before, master, agent) = (state(&secure), &secure.masters[0], &secure.agents[0]);
-    for row in MESSAGES.lines().chain(LATER_MESSAGES.lines()).filter(|row| !row.starts_with('#')).skip(1) {
+    let rows = MESSAGES.lines().chain(LATER_MESSAGES.lines()).filter(|row| !row.starts_with('#')).skip(1);
+    for (turn, row) in rows.enumerate() {
         let [receiver, senders, name, ..] = row.split('\t').collect::<Vec<_>>()[..] else { panic!("{row}") };
         let (node, peer, sender) = match receiver {
             "scheduler-<uuid>" | "executor(1)" => continue,
@@ -136,13 +149,19 @@ fn every_message_requires_the_certificate_of_its_sender() {
                 .post(node, &format!("/{receiver}/{name}"), "")
                 .0
         };
-        for_each_client(&clients, |(role, client)| {
+        for (number, (role, client)) in clients.iter().enumerate() {
+            if identities == Identities::SenderAndOneOther
+                && *role != sender
+                && number != turn % clients.len()
+            {
+                continue;
+            }
             // The right role is rejected as a peer of Apache Mesos, and with the address of another host.
             let from = if *role == sender { "127.0.0.99:1" } else { &peer.address };
             let statuses =
                 [send(client, &peer.address), send(&client.with("libprocess-token", &"0".repeat(64)), from)];
             assert!(statuses.iter().all(|status| is_rejected(role, *status)), "{role}: {row}: {statuses:?}");
-        });
+        }
     }
     assert_eq!(state(&secure), before);
 }

@@ -9,7 +9,7 @@ use mesos_resources::Resources;
 use serde_json::{Value, json};
 use stout::WireMessage;
 
-use super::{FIND_PROBLEMS, screenshot_dir};
+use super::FIND_PROBLEMS;
 use crate::harness::{Browser, Cluster, Daemon, finish, get, get_json, interpreter, python, request, until};
 
 const TASKS_PER_AGENT: usize = 1000;
@@ -104,7 +104,7 @@ fn scroll_and_filter(agent_count: usize) {
         |script: &str| browser.run(&format!("{script}; return performance.now()")).as_f64().expect("a time");
     let usable = shown(&format!("task-{:06}", task_count - 1), "");
     let scrolled = -begin("scrollTo(0, document.documentElement.scrollHeight)") + shown("task-000000", "");
-    browser.save_screenshot(&screenshot_dir().join("large-tasks.png"));
+    browser.save_screenshot("large-tasks");
     let typed = begin(
         "scrollTo(0, 0); const field = document.querySelector('.filter'); field.value = '004321'; \
          field.dispatchEvent(new Event('input'))",
@@ -143,7 +143,7 @@ fn pages_and_metrics_are_valid_under_pymesos_load() {
     ] {
         super::show(&browser, path, text);
         assert_eq!(browser.run(FIND_PROBLEMS), json!([]), "{path}");
-        browser.save_screenshot(&screenshot_dir().join(format!("busy-{}.png", path.trim_matches('/'))));
+        browser.save_screenshot(&format!("busy-{}", path.trim_matches('/')));
     }
     let pages = [master, cluster.agent(0)].map(|address| get(address, "/metrics").text());
     scratch.file("enough", "");
