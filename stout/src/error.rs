@@ -5,11 +5,23 @@ use std::error::Error;
 /// Formats an error and its sources on one line. A source that the text already includes is not repeated.
 ///
 /// ```
-/// #[derive(Debug, thiserror::Error)]
-/// #[error("failed to connect")]
-/// struct ConnectError(#[source] std::io::Error);
+/// use std::{error::Error, fmt, io};
 ///
-/// let error = ConnectError(std::io::Error::other("connection refused"));
+/// #[derive(Debug)]
+/// struct ConnectError(io::Error);
+/// # impl fmt::Display for ConnectError {
+/// #     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+/// #         formatter.write_str("failed to connect")
+/// #     }
+/// # }
+///
+/// impl Error for ConnectError {
+///     fn source(&self) -> Option<&(dyn Error + 'static)> {
+///         Some(&self.0)
+///     }
+/// }
+///
+/// let error = ConnectError(io::Error::other("connection refused"));
 /// assert_eq!(stout::error::chain(&error), "failed to connect: connection refused");
 /// ```
 #[must_use]
