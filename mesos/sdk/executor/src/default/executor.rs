@@ -190,7 +190,8 @@ impl DefaultExecutor {
     /// The group identifies the task, because a later group may reuse its ID.
     fn time_out(&mut self, driver: &Driver<Self>, task_id: &TaskId, group: u64) {
         if let Some(task) = self.tasks.get_mut(task_id).filter(|it| it.group == group && it.kill.is_none()) {
-            (task.timed_out, task.kill) = (true, Some(Duration::ZERO));
+            task.timed_out = true;
+            task.kill = Some(Duration::ZERO);
             self.signal(driver, task_id, Signal::SIGKILL);
         }
     }
