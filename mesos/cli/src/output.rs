@@ -37,10 +37,7 @@ pub(crate) fn failure(failed: &anyhow::Error) -> ExitCode {
 /// Prints an error and its causes.
 fn error(error: &anyhow::Error) {
     let label = paint(io::stderr().is_terminal(), "31;1", "error:");
-    let mut text = format!("{}{label} {error}", mesos_daemon::logging::error_prefix());
-    for cause in error.chain().skip(1) {
-        text.push_str(&format!(": {cause}"));
-    }
+    let text = format!("{}{label} {}", mesos_daemon::logging::error_prefix(), stout::error::chain(&**error));
     note(&text);
 }
 

@@ -40,8 +40,7 @@ pub(crate) async fn provision(
         wanted.into_iter().map(|(purpose, image)| (purpose, provisioner.provision(&id, image))).collect();
     let mut images = Images::default();
     for (purpose, made) in made {
-        let failed =
-            |error: FutureError| ContainerError::Image { id: id.value.clone(), problem: error.to_string() };
+        let failed = |source: FutureError| ContainerError::Image { id: id.value.clone(), source };
         let made = made.await.map_err(failed)?;
         match purpose {
             Some(index) => drop(images.volumes.insert(index, made.rootfs)),

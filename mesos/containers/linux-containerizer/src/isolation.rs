@@ -164,7 +164,9 @@ impl Isolation {
         let mut problems = Vec::new();
         let isolated: Vec<_> = subjects.iter().filter(|subject| !subject.record.stand_in).cloned().collect();
         for (name, isolator) in &self.0.isolators {
-            problems.extend(isolator.recover(&isolated).err().map(|problem| format!("{name}: {problem}")));
+            problems.extend(
+                isolator.recover(&isolated).err().map(|problem| format!("{name}: {}", chain(&*problem))),
+            );
         }
         if let Some(launcher) = &self.0.launcher {
             let known: BTreeSet<_> = subjects.iter().map(|subject| subject.id.clone()).collect();
@@ -245,7 +247,7 @@ impl Isolation {
         for (name, isolator) in self.of(subject) {
             if let Err(problem) = isolator.usage(subject, processes, statistics) {
                 tracing::debug!(
-                    container = %subject.id, isolator = name, %problem,
+                    container = %subject.id, isolator = name, problem = %chain(&*problem),
                     "failed to collect resource statistics"
                 );
             }
@@ -256,7 +258,7 @@ impl Isolation {
         for (name, isolator) in self.of(subject) {
             if let Err(problem) = isolator.status(subject, status) {
                 tracing::debug!(
-                    container = %subject.id, isolator = name, %problem,
+                    container = %subject.id, isolator = name, problem = %chain(&*problem),
                     "failed to collect container status"
                 );
             }
@@ -270,6 +272,7 @@ impl Isolation {
         }
         for (name, isolator) in &self.0.isolators {
             if let Err(problem) = isolator.retry_cleanup(runtime) {
+                let problem = chain(&*problem);
                 tracing::warn!(isolator = name, %problem, "failed to clean up after a terminated container");
             }
         }
@@ -285,7 +288,9 @@ impl Isolation {
         // Restore the devices while they are still published.
         problems.extend(self.0.device_owners.restore(&subject.id).err().map(|error| error.to_string()));
         for (name, isolator) in self.of(subject).iter().rev() {
-            problems.extend(isolator.cleanup(subject).err().map(|problem| format!("{name}: {problem}")));
+            problems.extend(
+                isolator.cleanup(subject).err().map(|problem| format!("{name}: {}", chain(&*problem))),
+            );
         }
         problems
     }
@@ -296,11 +301,7 @@ fn isolator_error<E: Into<BoxError>>(
     subject: &Subject,
     isolator: &'static str,
 ) -> impl FnOnce(E) -> ContainerError {
-    move |error| ContainerError::Isolator {
-        id: subject.id.to_string(),
-        isolator,
-        problem: chain(&*error.into()),
-    }
+    move |error| ContainerError::Isolator { id: subject.id.to_string(), isolator, source: error.into() }
 }
 
 /// Creates the requested launcher. Returns `None` for the POSIX launcher.

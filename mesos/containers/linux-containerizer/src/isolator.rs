@@ -19,10 +19,11 @@ mod table;
 mod volumes;
 
 use std::error::Error;
+use std::path::PathBuf;
 use std::pin::Pin;
 
 pub(crate) use cgroups::built_in;
-use mesos_api::v1::{ContainerStatus, LinuxInfo, ResourceStatistics};
+use mesos_api::v1::{ContainerStatus, LinuxInfo, ResourceStatistics, Volume};
 use mesos_containerizer_api::Id;
 pub(crate) use table::{Creation, ISOLATORS};
 use tokio::sync::watch;
@@ -37,6 +38,31 @@ use crate::{ContainerConfig, Termination};
 
 /// An isolator error.
 pub(crate) type BoxError = Box<dyn Error + Send + Sync>;
+
+/// The flag, volume or file that another error concerns.
+#[derive(Debug, thiserror::Error)]
+enum InputError {
+    #[error("{flag}")]
+    Flag { flag: String, source: BoxError },
+    #[error("volume '{container_path}'")]
+    Volume { container_path: String, source: BoxError },
+    #[error("{}", path.display())]
+    File { path: PathBuf, source: BoxError },
+}
+
+impl InputError {
+    fn flag(flag: impl Into<String>, source: impl Into<BoxError>) -> Self {
+        Self::Flag { flag: flag.into(), source: source.into() }
+    }
+
+    fn volume(volume: &Volume, source: impl Into<BoxError>) -> Self {
+        Self::Volume { container_path: volume.container_path.clone(), source: source.into() }
+    }
+
+    fn file(path: impl Into<PathBuf>, source: impl Into<BoxError>) -> Self {
+        Self::File { path: path.into(), source: source.into() }
+    }
+}
 
 /// A future that resolves when a container exceeds a limit, or to `None` when there is nothing left to watch.
 pub(crate) type LimitWatch = Pin<Box<dyn Future<Output = Option<Termination>> + Send>>;

@@ -276,10 +276,10 @@ fn start(plan: &Plan, options: &Options, zygotes: &Zygotes, spec: &Spec) -> Resu
             (pipe::Sender::from_owned_fd(go.into())?, pipe::Receiver::from_owned_fd(response.into())?);
         io::Result::Ok(Spawned { process, handshake: Handshake { go, response }, limit_watches: Vec::new() })
     };
-    start().map_err(|cause| ContainerError::Helper {
+    start().map_err(|source| ContainerError::Helper {
         id: plan.id.to_string(),
         program: helper.program.clone(),
-        cause,
+        source,
     })
 }
 
@@ -336,5 +336,5 @@ pub(crate) fn check(id: &Id, config: &ContainerConfig, options: &Options) -> Res
     }
     mesos_fetcher::validate(&config.command.uris, None)
         .or_else(|_| mesos_fetcher::validate(&config.command.uris, Some(Path::new("/"))))
-        .map_err(|cause| ContainerError::Fetch { id: id.to_string(), cause: stout::error::chain(&cause) })
+        .map_err(|error| ContainerError::Fetch { id: id.to_string(), source: error.into() })
 }

@@ -12,6 +12,7 @@ pub struct KernelError {
     /// The path that the operation applied to.
     pub path: PathBuf,
     /// The underlying error.
+    #[source]
     pub cause: io::Error,
 }
 

@@ -1,14 +1,17 @@
 //! Provisioner errors.
 
+use std::error::Error;
 use std::io;
 use std::path::PathBuf;
+use std::sync::Arc;
 
 use mesos_images::InvalidName;
 
 /// An error provisioning a root file system or removing images.
 ///
-/// The futures of [`Provisioner`](crate::Provisioner) fail with this type.
-#[derive(Debug, Clone, thiserror::Error)]
+/// The futures of [`Provisioner`](crate::Provisioner) fail with this type. Its text becomes the message of a
+/// task's status, so it includes the source. Callers that wait for one operation share that source.
+#[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
 pub enum ProvisionError {
     /// The image name is invalid.
@@ -18,35 +21,41 @@ pub enum ProvisionError {
     #[error("cannot use the image: {0}")]
     Unsupported(String),
     /// The image could not be pulled.
-    #[error("failed to pull image '{image}': {problem}")]
+    #[error("failed to pull image '{image}': {}", stout::error::chain(source))]
     Pull {
         /// The image.
         image: String,
         /// The cause.
-        problem: String,
+        source: Arc<dyn Error + Send + Sync>,
     },
     /// The root file system could not be created.
-    #[error("failed to create a root file system from image '{image}': {problem}")]
+    #[error("failed to create a root file system from image '{image}': {source}")]
     Rootfs {
         /// The image.
         image: String,
         /// The cause.
-        problem: String,
+        source: io::Error,
     },
     /// The container was destroyed during provisioning.
     #[error("container {0} was destroyed while its image was being prepared")]
     Destroyed(String),
     /// The root file systems of a container could not be removed.
-    #[error("failed to remove the root file systems of container {container}: {problem}")]
+    #[error("failed to remove the root file systems of container {container}: {source}")]
     Destroy {
         /// The container.
         container: String,
         /// The cause.
-        problem: String,
+        source: Arc<io::Error>,
     },
+    /// The state of the previous agent could not be read or cleaned up.
+    #[error("failed to recover the root file systems of containers: {0}")]
+    Recover(#[source] io::Error),
+    /// Images cannot be removed before it is known which ones are in use.
+    #[error("failed to remove images: container recovery has not finished yet")]
+    NotRecovered,
     /// Images could not be removed.
     #[error("failed to remove images: {0}")]
-    Prune(String),
+    Prune(#[source] io::Error),
 }
 
 /// An error starting the provisioner.
@@ -56,5 +65,6 @@ pub struct StartError {
     /// The directory.
     pub directory: PathBuf,
     /// The underlying error.
+    #[source]
     pub cause: io::Error,
 }

@@ -254,12 +254,12 @@ impl ProvisionerProcess {
         cx.run_blocking(
             move || directories.remove(&removed),
             move |p, _cx, removed| {
-                let problem = removed.err().map(|error| error.to_string());
-                let waiting = match &problem {
+                let failure = removed.err().map(Arc::new);
+                let waiting = match &failure {
                     None => p.containers.remove(&container).and_then(|state| state.destroying),
                     // Keep the container and its layers, so that the destroy can be retried.
-                    Some(problem) => {
-                        warn!(%container, %problem, "failed to remove the container's root file systems");
+                    Some(error) => {
+                        warn!(%container, %error, "failed to remove the container's root file systems");
                         if let Some(metrics) = &p.metrics {
                             metrics.remove_errors.inc();
                             metrics.bind_errors.add(u64::from(matches!(p.backend, Backend::Bind)));
@@ -268,12 +268,11 @@ impl ProvisionerProcess {
                     }
                 };
                 for promise in waiting.into_iter().flatten() {
-                    match &problem {
+                    match failure.clone() {
                         None => promise.set(()),
-                        Some(problem) => promise.fail(ProvisionError::Destroy {
-                            container: container.to_string(),
-                            problem: problem.clone(),
-                        }),
+                        Some(source) => {
+                            promise.fail(ProvisionError::Destroy { container: container.to_string(), source })
+                        }
                     }
                 }
             },
@@ -313,10 +312,7 @@ fn make(
     provision: &Provision,
     record: &Record,
 ) -> Result<Provisioned, ProvisionError> {
-    let failed = |error: std::io::Error| ProvisionError::Rootfs {
-        image: provision.image.to_string(),
-        problem: error.to_string(),
-    };
+    let failed = |source| ProvisionError::Rootfs { image: provision.image.to_string(), source };
     directories.record(container, provision).map_err(failed)?;
     if let Err(error) = store.record_use(record) {
         // Not fatal: the image only appears less recently used than it is.

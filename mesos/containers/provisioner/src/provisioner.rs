@@ -38,7 +38,7 @@ impl Provisioner {
         let opened = node.run_blocking(move || ProvisionerProcess::open(options)).await;
         match opened {
             Ok(opened) => Ok(Self { pid: node.spawn(opened?) }),
-            Err(error) => Err(StartError { directory, cause: std::io::Error::other(error.to_string()) }),
+            Err(error) => Err(StartError { directory, cause: std::io::Error::other(error) }),
         }
     }
 

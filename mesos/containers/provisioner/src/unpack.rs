@@ -31,10 +31,10 @@ pub(crate) enum UnpackError {
     Rejected { entry: String, problem: &'static str },
     /// The layer is not an archive, or is truncated.
     #[error("a layer is corrupt or not a tar archive: {0}")]
-    Corrupt(io::Error),
+    Corrupt(#[source] io::Error),
     /// A file could not be written.
-    #[error("failed to write {}: {cause}", path.display())]
-    Write { path: PathBuf, cause: io::Error },
+    #[error("failed to write {}: {source}", path.display())]
+    Write { path: PathBuf, source: io::Error },
     /// The image exceeds the unpacking limits.
     #[error("the unpacked image exceeds the limit of {0}")]
     TooLarge(String),

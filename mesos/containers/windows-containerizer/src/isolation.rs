@@ -42,13 +42,21 @@ impl FromStr for Isolation {
     }
 }
 
+/// An error limiting a job object.
+#[derive(Debug, thiserror::Error)]
+#[error("failed to set a cap of {cap}")]
+struct CapError {
+    cap: String,
+    source: io::Error,
+}
+
 impl Isolation {
     /// Sets the caps of a root container. A resource that it lacks gets the lowest cap.
     pub(crate) fn apply(self, id: &Id, job: &Job, limits: Limits) -> Result<(), ContainerError> {
-        let failed = |isolator, cap: String, error: io::Error| ContainerError::Isolator {
+        let failed = |isolator, cap, source| ContainerError::Isolator {
             id: id.to_string(),
             isolator,
-            problem: format!("failed to set a cap of {cap}: {error}"),
+            source: Box::new(CapError { cap, source }),
         };
         let (cpus, bytes) = (limits.cpus.unwrap_or(0.0), limits.mem_bytes.unwrap_or(0));
         if self.cpu {

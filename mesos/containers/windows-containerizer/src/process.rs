@@ -210,7 +210,7 @@ impl ContainerizerProcess {
         let container = self.containers.get_mut(id).filter(|_| id.is_root());
         let container = container.ok_or_else(|| ContainerError::Unknown { id: id.to_string() })?;
         validation::check_resources(resources)
-            .map_err(|problem| ContainerError::Update { id: id.to_string(), problem })?;
+            .map_err(|problem| ContainerError::Update { id: id.to_string(), source: problem.into() })?;
         let limits = limits.or(Limits::of(resources));
         self.options.isolation.apply(id, &container.launch.job, limits)?;
         container.limits = limits;

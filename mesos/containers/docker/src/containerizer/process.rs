@@ -170,7 +170,7 @@ impl DockerProcess {
             let resized = node.run(async move {
                 let error = resize.await.err()?;
                 warn!(container = text, %error, "failed to update container limits; keeping the current limits");
-                Some(ContainerError::Update { id: text, problem: error.to_string() })
+                Some(ContainerError::Update { id: text, source: error.into() })
             });
             match grows {
                 true => resized.and_then(|error| error.map_or(Future::ready(()), Future::failed)),

@@ -41,6 +41,15 @@ pub(super) struct PendingCleanups<P> {
     freed: Condvar,
 }
 
+/// An error releasing a container's resources.
+#[derive(Debug, thiserror::Error)]
+enum CleanupError {
+    #[error("failed to release the resources of a previous container with this ID")]
+    PreviousContainer(#[source] BoxError),
+    #[error("{}; the cleanup will be retried", stout::error::chain(&**.0))]
+    WillRetry(#[source] BoxError),
+}
+
 impl<P: Releaser> PendingCleanups<P> {
     pub(super) fn new(options: &IsolationOptions, kind: &str, releaser: P) -> Self {
         let (directory, marker) = (options.work_dir.join("isolators").join(kind), format!("uses_{kind}"));
@@ -51,9 +60,7 @@ impl<P: Releaser> PendingCleanups<P> {
     /// the resources of any previous container with the same ID.
     pub(super) fn open(&self, subject: &Subject) -> Result<(), BoxError> {
         self.with_lock(&subject.id, || {
-            self.release(&subject.id, &subject.directory).map_err(|problem| {
-                format!("failed to release the resources of a previous container with this ID: {problem}")
-            })?;
+            self.release(&subject.id, &subject.directory).map_err(CleanupError::PreviousContainer)?;
             File::create(subject.directory.file(&self.marker))?;
             ContainerDir::at(&self.directory).create()?;
             Ok(stout::fs::create_dir_durable(self.state_dir(&subject.id).path())?)
@@ -78,7 +85,7 @@ impl<P: Releaser> PendingCleanups<P> {
         self.with_lock(&subject.id, || {
             stout::fs::remove_file(subject.directory.file(&self.marker))?;
             let released = self.release(&subject.id, &subject.directory);
-            released.map_err(|problem| format!("{problem}; the cleanup will be retried").into())
+            released.map_err(|error| CleanupError::WillRetry(error).into())
         })
     }
 

@@ -33,10 +33,7 @@ impl ContainerizerProcess {
                     let to_destroy = p.register_recovered(cx, found, &checkpointed);
                     p.recover_isolation(cx, to_destroy, promise);
                 }
-                Err(cause) => {
-                    let path = p.options.runtime_dir.clone();
-                    promise.fail(ContainerError::File { doing: "read", path, cause });
-                }
+                Err(error) => promise.fail(ContainerError::file("read", &p.options.runtime_dir)(error)),
             },
         );
         recovered

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::path::PathBuf;
+use std::sync::Arc;
 
 use libprocess::{Context, Future, Promise};
 use mesos_api::v1;
@@ -85,7 +86,7 @@ impl ContainerizerProcess {
                 // An external runtime's mounts are fixed until the container terminates.
                 _ if record.stand_in && change.adds() => Err(ContainerError::Update {
                     id: subject.id.to_string(),
-                    problem: "volumes cannot be added to a running Docker container".to_owned(),
+                    source: "volumes cannot be added to a running Docker container".into(),
                 }),
                 _ if record.stand_in => Ok(()),
                 None => change.apply(&record.directory, record.user.as_deref()),
@@ -105,7 +106,8 @@ impl ContainerizerProcess {
             applied.map(|()| record.volumes)
         };
         cx.run_blocking(work, move |p, cx, applied| {
-            let problem = applied.as_ref().err().map(ToString::to_string);
+            let applied = applied.map_err(Arc::new);
+            let failure = applied.as_ref().err().cloned();
             if let Some(container) = p.containers.get_mut(&id) {
                 container.update.busy = false;
                 if let Ok(linked) = applied {
@@ -113,11 +115,10 @@ impl ContainerizerProcess {
                 }
             }
             for promise in promises {
-                match &problem {
+                match failure.clone() {
                     None => promise.set(()),
-                    Some(problem) => {
-                        let (id, problem) = (id.to_string(), problem.clone());
-                        promise.fail(ContainerError::Update { id, problem });
+                    Some(error) => {
+                        promise.fail(ContainerError::Update { id: id.to_string(), source: error.into() });
                     }
                 }
             }

@@ -26,6 +26,7 @@ pub struct DestroyError {
     /// The processes that remain in the cgroup.
     pub processes: Vec<u32>,
     /// The underlying error.
+    #[source]
     pub cause: KernelError,
 }
 

@@ -18,7 +18,7 @@ use crate::{Prune, PruneReport};
 impl ProvisionerProcess {
     pub(crate) fn prune(&mut self, cx: &mut Context<Self>, prune: Prune) -> Future<PruneReport> {
         if !self.recovered {
-            return Future::failed(ProvisionError::Prune("container recovery has not finished yet".into()));
+            return Future::failed(ProvisionError::NotRecovered);
         }
         if self.retiring {
             // Run after the removal in progress.
@@ -61,7 +61,7 @@ impl ProvisionerProcess {
                 Err(error) => {
                     warn!(%error, "failed to remove images");
                     p.metrics.iter().for_each(|metrics| metrics.prune_errors.inc());
-                    promise.fail(ProvisionError::Prune(error.to_string()));
+                    promise.fail(ProvisionError::Prune(error));
                 }
             }
             let store = p.store.clone();

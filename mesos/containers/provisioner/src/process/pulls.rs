@@ -1,6 +1,7 @@
 //! Image pulls in flight.
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 use libprocess::{Context, Future, Promise};
 use mesos_images::{Credentials, ImageName, LayerId, Platform, Source};
@@ -127,9 +128,10 @@ impl ProvisionerProcess {
                 let problem = stout::error::chain(&error);
                 let Some(pull) = self.take_pull(&key, number) else { return };
                 warn!(image = %key.name, %problem, "failed to pull image");
+                let error = Arc::new(error);
                 for waiter in pull.waiters {
-                    let (image, problem) = (key.name.to_string(), problem.clone());
-                    waiter.promise.fail(ProvisionError::Pull { image, problem });
+                    let image = key.name.to_string();
+                    waiter.promise.fail(ProvisionError::Pull { image, source: error.clone() });
                     self.finish_operation(cx, &waiter.container);
                 }
                 return;

@@ -28,10 +28,7 @@ impl ProvisionerProcess {
                     p.recovered = true;
                     promise.set(());
                 }
-                Err(error) => {
-                    let container = "state left by a previous agent".to_owned();
-                    promise.fail(ProvisionError::Destroy { container, problem: error.to_string() });
-                }
+                Err(error) => promise.fail(ProvisionError::Recover(error)),
             },
         );
         recovered

@@ -27,7 +27,7 @@ pub(super) fn rejected(entry: &[u8], problem: &'static str) -> UnpackError {
 }
 
 pub(super) fn write_error(path: &Path) -> impl FnOnce(io::Error) -> UnpackError {
-    move |cause| UnpackError::Write { path: path.to_owned(), cause }
+    move |source| UnpackError::Write { path: path.to_owned(), source }
 }
 
 impl Resolver<'_> {

@@ -11,6 +11,7 @@ use mesos_linux::cgroups::{Cgroup, DeviceRule, Version};
 use super::Controller;
 use crate::devices::{self, Device};
 use crate::isolation::IsolationOptions;
+use crate::isolator::InputError;
 use crate::isolator::{BoxError, Isolator, Launch, Subject};
 use crate::launch_info::LaunchInfo;
 
@@ -109,8 +110,8 @@ fn entry(allowed: &DeviceAccess) -> Result<DeviceRule, BoxError> {
             format!("--allowed_devices grants no access to '{path}': set read, write or mknod").into()
         );
     }
-    let device =
-        DeviceRule::of(Path::new(path)).map_err(|error| format!("--allowed_devices, '{path}': {error}"))?;
+    let device = DeviceRule::of(Path::new(path))
+        .map_err(|error| InputError::flag(format!("--allowed_devices, '{path}'"), error))?;
     Ok(DeviceRule { read, write, mknod, ..device })
 }
 

@@ -17,8 +17,10 @@ use mesos_linux::xfs::{Directory, Quotas};
 use stout::interval::IntervalSet;
 
 use super::{Quota, quotas};
+use crate::ContainerError;
 use crate::Termination;
 use crate::isolation::IsolationOptions;
+use crate::isolator::InputError;
 use crate::isolator::container_map::ContainerMap;
 use crate::isolator::{BoxError, Isolator, LimitWatch, Subject};
 use crate::usage::Processes;
@@ -43,7 +45,7 @@ struct Xfs {
 
 pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, BoxError> {
     let projects: IntervalSet<u32> =
-        options.xfs_project_range.parse().map_err(|error| format!("--xfs_project_range: {error}"))?;
+        options.xfs_project_range.parse().map_err(|error| InputError::flag("--xfs_project_range", error))?;
     if projects.is_empty() || projects.contains(0) {
         return Err("--xfs_project_range must not be empty or include 0".into());
     }
@@ -127,17 +129,16 @@ impl Xfs {
 
     /// Applies a container's quotas and removes the limits of directories that no container uses anymore.
     fn set(&self, id: &Id, quotas: &[Quota]) -> Result<(), BoxError> {
-        let failed = |path: &Path, error| format!("failed to set the quota of {}: {error}", path.display());
         let mut used = self.used.lock().unwrap_or_else(PoisonError::into_inner);
         let before = used.remove(id).unwrap_or_default();
         for quota in quotas {
             used.entry(id.clone()).or_default().insert(quota.directory.clone());
         }
         for path in before.iter().filter(|path| !used.values().any(|paths| paths.contains(*path))) {
-            self.remove_limit(path).map_err(|error| failed(path, error))?;
+            self.remove_limit(path).map_err(ContainerError::file("remove the quota of", path))?;
         }
         for quota in quotas {
-            self.set_quota(quota).map_err(|error| failed(&quota.directory, error))?;
+            self.set_quota(quota).map_err(ContainerError::file("set the quota of", &quota.directory))?;
         }
         Ok(())
     }

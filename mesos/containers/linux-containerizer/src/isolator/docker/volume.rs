@@ -12,7 +12,9 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::driver::Driver;
+use crate::ContainerError;
 use crate::isolation::IsolationOptions;
+use crate::isolator::InputError;
 use crate::isolator::pending_cleanups::{PendingCleanups, Releaser};
 use crate::isolator::volumes::{bind, volumes};
 use crate::isolator::{BoxError, Isolator, Launch, Subject};
@@ -137,12 +139,12 @@ impl Isolator for Volumes {
             let source = volume.source.as_ref().filter(|source| source.r#type() == Type::DockerVolume);
             let Some(source) = source.and_then(|source| source.docker_volume.as_ref()) else { continue };
             let path = self.mount(launch.subject, source, &mut acquired);
-            let path = path.map_err(|problem| format!("volume '{}': {problem}", volume.container_path))?;
+            let path = path.map_err(|error| InputError::volume(volume, error))?;
             if self.changes_owner
                 && let Some((user, group)) = sandbox::owner(launch.subject.record.user.as_deref())?
             {
                 change_owner(&path, (user.as_raw(), group.as_raw()))
-                    .map_err(|error| format!("failed to change the owner of {}: {error}", path.display()))?;
+                    .map_err(ContainerError::file("change the owner of", &path))?;
             }
             bind(launch, info, volume, RootedPath::at(path))?;
             info.volumes.insert(index);

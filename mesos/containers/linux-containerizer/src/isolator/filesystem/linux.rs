@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use mesos_linux::namespaces::Namespace;
 
 use crate::ContainerClass;
+use crate::ContainerError;
 use crate::isolation::IsolationOptions;
 use crate::isolator::namespaces::of;
 use crate::isolator::{BoxError, Isolator, Launch, Subject};
@@ -104,8 +105,7 @@ impl Isolator for Linux {
         }
         info.create.push(Namespace::Mount);
         for directory in &launch.config.shared_directories {
-            let made = std::fs::create_dir_all(directory);
-            made.map_err(|error| format!("failed to create {}: {error}", directory.display()))?;
+            std::fs::create_dir_all(directory).map_err(ContainerError::file("create", directory))?;
             mesos_linux::mounts::share(directory)?;
             info.shared.push(directory.clone());
         }
@@ -126,9 +126,9 @@ impl Isolator for Linux {
 
     fn update(&self, subject: &Subject) -> Result<(), BoxError> {
         if subject.record.rootfs.is_none() && !subject.record.volumes.is_empty() {
-            set_modes(subject).map_err(|error| {
-                format!("failed to set the access modes of the container's volumes: {error}")
-            })?;
+            let sandbox = &subject.record.directory;
+            set_modes(subject)
+                .map_err(ContainerError::file("set the access modes of the volumes in", sandbox))?;
         }
         Ok(())
     }

@@ -9,6 +9,7 @@ use std::path::Path;
 use mesos_linux::mounts::{Missing, PathHandle};
 
 use crate::isolation::IsolationOptions;
+use crate::isolator::InputError;
 use crate::isolator::volumes::{self, volumes};
 use crate::isolator::{BoxError, Isolator, Launch, Subject};
 use crate::launch_info::LaunchInfo;
@@ -46,7 +47,7 @@ impl Isolator for Shared {
         }
         let record = &launch.subject.record;
         for (_, volume) in volumes(launch).filter(|(_, volume)| volume.container_path.starts_with('/')) {
-            let failed = |error: io::Error| format!("volume '{}': {error}", volume.container_path);
+            let failed = |error: io::Error| InputError::volume(volume, error);
             let hidden = fs::canonicalize(&volume.container_path).map_err(failed)?;
             if record.directory.canonicalize()?.starts_with(&hidden) {
                 return Err(failed(io::Error::other("it would hide the sandbox")).into());

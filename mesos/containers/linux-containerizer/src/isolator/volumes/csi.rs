@@ -15,6 +15,7 @@ use requests::{Request, requests};
 use serde::{Deserialize, Serialize};
 
 use super::{bind, place};
+use crate::ContainerError;
 use crate::devices::{self, Device};
 use crate::isolation::IsolationOptions;
 use crate::isolator::container_map::ContainerMap;
@@ -135,7 +136,7 @@ impl Isolator for Csi {
                 && !shared.contains(&request.key)
             {
                 volumes::change_owner(path, (user.as_raw(), group.as_raw()))
-                    .map_err(|error| format!("failed to change the owner of {}: {error}", path.display()))?;
+                    .map_err(ContainerError::file("change the owner of", path))?;
             }
             mounts.extend(request.mounts.iter().map(|&(index, mount)| (index, mount, path)));
         }

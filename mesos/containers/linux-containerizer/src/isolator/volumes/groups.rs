@@ -16,6 +16,7 @@ use mesos_linux::mounts::{Missing, PathHandle};
 use stout::interval::IntervalSet;
 
 use super::{persistent, volumes};
+use crate::isolator::InputError;
 use crate::isolator::{BoxError, Isolator, Launch};
 use crate::launch_info::{LaunchInfo, RootedPath};
 use crate::runtime::Record;
@@ -39,8 +40,7 @@ pub(crate) fn create(range: &str, work_dir: &Path) -> Result<Box<dyn Isolator>, 
     let checkpoint = work_dir.join("volume_gids.json");
     let assigned =
         stout::fs::read_if_exists(&checkpoint)?.map(|bytes| serde_json::from_slice(&bytes)).transpose();
-    let assigned =
-        assigned.map_err(|error| format!("{}: {error}", checkpoint.display()))?.unwrap_or_default();
+    let assigned = assigned.map_err(|error| InputError::file(&checkpoint, error))?.unwrap_or_default();
     Ok(Box::new(Groups {
         range,
         checkpoint,
@@ -138,7 +138,7 @@ impl Isolator for Groups {
             .is_some_and(|(user, _)| !user.is_root())
         {
             for volume in shared_volumes(launch).iter().filter(|it| it.root.is_dir()) {
-                let failed = |error| format!("{}: {error}", volume.root.join(&volume.path).display());
+                let failed = |error| InputError::file(volume.root.join(&volume.path), error);
                 info.groups.push(self.assign(volume).map_err(failed)?);
             }
         }

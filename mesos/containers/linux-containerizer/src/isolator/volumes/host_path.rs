@@ -7,6 +7,7 @@ use mesos_api::v1::mount_propagation::Mode;
 use mesos_api::v1::volume::source::Type;
 
 use super::{bind, bind_from_sandbox, volumes};
+use crate::ContainerError;
 use crate::isolation::IsolationOptions;
 use crate::isolator::{BoxError, Isolator, Launch};
 use crate::launch_info::{LaunchInfo, RootedPath};
@@ -74,8 +75,7 @@ impl HostPath {
     fn create_directory(&self, path: &str) -> Result<RootedPath, BoxError> {
         let source = below(&self.creatable, path);
         let source = source.ok_or_else(|| format!("volume source '{path}' does not exist on this host"))?;
-        std::fs::create_dir_all(&source.root)
-            .map_err(|error| format!("failed to create '{path}': {error}"))?;
+        std::fs::create_dir_all(&source.root).map_err(ContainerError::file("create", path))?;
         Ok(source)
     }
 }

@@ -7,6 +7,7 @@ use mesos_api::v1::volume::source::{SandboxPath, Type, sandbox_path};
 
 use super::{bind_from_sandbox, is_below, volumes};
 use crate::isolation::IsolationOptions;
+use crate::isolator::InputError;
 use crate::isolator::{BoxError, Isolator, Launch};
 use crate::launch_info::LaunchInfo;
 use crate::runtime::Record;
@@ -59,7 +60,7 @@ impl Isolator for Sandboxes {
                     &from.directory.join(&source.path),
                     user,
                 )
-                .map_err(|error| format!("volume '{}': {error}", volume.container_path))?;
+                .map_err(|error| InputError::volume(volume, error))?;
             }
             info.volumes.insert(index);
         }

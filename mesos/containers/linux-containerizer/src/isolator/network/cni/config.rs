@@ -6,6 +6,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use crate::isolator::BoxError;
+use crate::isolator::InputError;
 
 /// Far larger than any real configuration file.
 const SIZE_MAX: u64 = 1 << 20;
@@ -64,10 +65,9 @@ fn port_mapper(description: &Value) -> Result<Value, BoxError> {
 /// Reads all network configurations in a directory. Also returns the problem with each file that it skipped,
 /// because the directory often holds other files of plugins, and backups.
 pub(super) fn read(directory: &Path) -> Result<(Vec<Network>, Vec<String>), BoxError> {
-    let failed =
-        |error: &dyn std::fmt::Display| format!("--network_cni_config_dir {}: {error}", directory.display());
+    let flag = format!("--network_cni_config_dir {}", directory.display());
     let (mut networks, mut skipped) = (Vec::<Network>::new(), Vec::new());
-    let entries = std::fs::read_dir(directory).map_err(|error| failed(&error))?;
+    let entries = std::fs::read_dir(directory).map_err(|error| InputError::flag(flag, error))?;
     let mut paths: Vec<_> =
         entries.flatten().map(|entry| entry.path()).filter(|path| path.is_file()).collect();
     paths.sort();
