@@ -3,11 +3,15 @@
 use std::fs;
 use std::io::ErrorKind;
 use std::path::Path;
+use std::time::{Duration, Instant};
 
 use libprocess_grpc::Status;
 
 use crate::commands::run;
 use crate::store::failed;
+
+/// How long to wait for a deferred detach of a loop device.
+const DETACH_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Returns whether `path` is a mount point.
 pub(crate) fn is_mounted(path: &Path) -> Result<bool, Status> {
@@ -78,15 +82,24 @@ pub(crate) fn remove_target(path: &Path) -> Result<(), Status> {
 
 /// Returns the loop device attached to an image, if any.
 pub(crate) fn loop_of(image: &Path) -> Result<Option<String>, Status> {
-    let devices = run(
-        "losetup",
-        ["--noheadings".as_ref(), "--output=NAME".as_ref(), "-j".as_ref(), image.as_os_str()],
-    )?;
-    Ok(devices.lines().map(str::trim).find(|name| !name.is_empty()).map(str::to_owned))
+    loop_column(image, "--output=NAME")
+}
+
+fn loop_column(image: &Path, output: &str) -> Result<Option<String>, Status> {
+    let rows = run("losetup", ["--noheadings".as_ref(), output.as_ref(), "-j".as_ref(), image.as_os_str()])?;
+    Ok(rows.lines().map(str::trim).find(|row| !row.is_empty()).map(str::to_owned))
 }
 
 /// Returns the loop device of an image, attaching one if necessary.
+///
+/// The kernel defers a detach while any process, such as udev, has the device open. That device can vanish, or
+/// be reused for another image, at any moment, so this waits for it. A device that stays is still mounted
+/// somewhere, and must be shared.
 pub(crate) fn attach(image: &Path) -> Result<String, Status> {
+    let deadline = Instant::now() + DETACH_TIMEOUT;
+    while loop_column(image, "--output=AUTOCLEAR")?.as_deref() == Some("1") && Instant::now() < deadline {
+        std::thread::sleep(Duration::from_millis(20));
+    }
     match loop_of(image)? {
         Some(device) => Ok(device),
         None => run("losetup", ["--find".as_ref(), "--show".as_ref(), image.as_os_str()]),

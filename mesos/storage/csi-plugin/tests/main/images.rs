@@ -1,6 +1,7 @@
 //! Tests of images and mounts. They require root, loop devices and e2fsprogs.
 
 use std::io::{Read, Write};
+use std::os::unix::fs::MetadataExt;
 use std::process::Command;
 
 use libprocess_grpc::Code;
@@ -184,6 +185,33 @@ async fn node_stage_volume_never_formats_data_written_to_a_block_device() {
     world.publish(&id).await;
     assert_eq!(std::fs::read_to_string(world.path("target/file")).unwrap(), "text");
     tear_down(&world, &id).await;
+    world.end().await;
+}
+
+#[tokio::test]
+async fn node_stage_volume_does_not_reuse_a_device_whose_detach_is_deferred() {
+    let Some((world, _mounts)) = world(Backing::Image).await else { return };
+    let id = world.create("a").await.volume_id;
+    let mut scanner = None;
+    use_as_device(&world, &id, |device| {
+        std::fs::write(device, "raw").unwrap();
+        let number = std::fs::metadata(device).unwrap().rdev();
+        let nodes = std::fs::read_dir("/dev").unwrap().flatten();
+        let mut nodes = nodes.filter(|node| node.file_name().to_string_lossy().starts_with("loop"));
+        let node = nodes.find(|node| node.metadata().unwrap().rdev() == number).unwrap();
+        scanner = Some(std::fs::File::open(node.path()).unwrap());
+    })
+    .await;
+    let scan = std::thread::spawn(move || {
+        std::thread::sleep(std::time::Duration::from_millis(500));
+        drop(scanner);
+    });
+    use_as_device(&world, &id, |device| {
+        scan.join().unwrap();
+        assert!(std::fs::read(device).unwrap().starts_with(b"raw"));
+    })
+    .await;
+    world.ok(delete(&id)).await;
     world.end().await;
 }
 
