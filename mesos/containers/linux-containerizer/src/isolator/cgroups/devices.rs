@@ -143,7 +143,8 @@ mod tests {
 
     #[test]
     fn devices_are_allowed_by_their_numbers() {
-        let entry = |text: &str| entry(&from_str(text).unwrap()).map_err(|problem| problem.to_string());
+        let entry =
+            |text: &str| entry(&from_str(text).unwrap()).map_err(|problem| stout::error::chain(&*problem));
         let null = r#"{"device":{"path":"/dev/null"},"access":{"read":true,"mknod":true}}"#;
         assert_eq!(entry(null).unwrap().to_string(), "c 1:3 rm");
         for (text, problem) in [

@@ -228,7 +228,7 @@ mod tests {
                 xfs_project_range: range.into(),
                 ..IsolationOptions::default()
             };
-            let error = create(&options).err().unwrap().to_string();
+            let error = stout::error::chain(&*create(&options).err().unwrap());
             assert!(error.contains(text), "{error}");
         }
     }
