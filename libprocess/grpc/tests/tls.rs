@@ -2,11 +2,14 @@
 
 use std::net::TcpStream;
 use std::path::{Path, PathBuf};
+use std::sync::LazyLock;
 
 use libprocess_grpc::{CallOptions, Channel, Code, Runtime, Server, Status, Tls};
 use openssl::asn1::Asn1Time;
 use openssl::bn::BigNum;
+use openssl::ec::{EcGroup, EcKey};
 use openssl::hash::MessageDigest;
+use openssl::nid::Nid;
 use openssl::pkey::{PKey, Private};
 use openssl::rsa::Rsa;
 use openssl::ssl::{SslConnector, SslFiletype, SslMethod, SslVersion};
@@ -23,7 +26,8 @@ struct Authority {
 
 impl Authority {
     fn new(dir: &Path, name: &str) -> Self {
-        let key = PKey::from_rsa(Rsa::generate(2048).unwrap()).unwrap();
+        let curve = EcGroup::from_curve_name(Nid::X9_62_PRIME256V1).unwrap();
+        let key = PKey::from_ec_key(EcKey::generate(&curve).unwrap()).unwrap();
         let mut builder = begin(&key, name);
         builder.append_extension(BasicConstraints::new().critical().ca().build().unwrap()).unwrap();
         let subject = builder_name(name);
@@ -42,7 +46,9 @@ impl Authority {
 
     /// Issues a certificate for `name` and returns the paths of the certificate and its key.
     fn issue(&self, name: &str) -> (PathBuf, PathBuf) {
-        let key = PKey::from_rsa(Rsa::generate(2048).unwrap()).unwrap();
+        // Generating an RSA key takes seconds with an unoptimized OpenSSL.
+        static KEY: LazyLock<Rsa<Private>> = LazyLock::new(|| Rsa::generate(2048).unwrap());
+        let key = PKey::from_rsa(KEY.clone()).unwrap();
         let mut builder = begin(&key, name);
         builder.set_issuer_name(self.certificate.subject_name()).unwrap();
         let context = builder.x509v3_context(Some(&self.certificate), None);

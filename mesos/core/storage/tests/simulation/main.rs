@@ -30,14 +30,20 @@ fn crash_at_any_step_neither_leaks_nor_duplicates_a_volume() {
         (2, 2),
         "expected one kept volume and one pre-existing volume"
     );
+    let steps = baseline.steps;
+    let crash_at_each_step = |fault: Fault| -> Vec<_> {
+        (0..steps).map(|step| World::new(0, 2).run(|world| (world.steps == step).then_some(fault))).collect()
+    };
     let mut points = 0;
-    for step in 0..baseline.steps {
-        for fault in Fault::CRASHES {
-            let found = World::new(0, 2).run(|world| (world.steps == step).then_some(fault));
-            all.add(&format!("{fault:?} before step {step}"), found);
-            points += 1;
+    std::thread::scope(|scope| {
+        let threads = Fault::CRASHES.map(|fault| (fault, scope.spawn(move || crash_at_each_step(fault))));
+        for (fault, thread) in threads {
+            for (step, found) in thread.join().unwrap().into_iter().enumerate() {
+                all.add(&format!("{fault:?} before step {step}"), found);
+                points += 1;
+            }
         }
-    }
+    });
     all.conclude(&format!("points tried {points}"));
 }
 
