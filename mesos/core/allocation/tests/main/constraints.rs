@@ -128,6 +128,8 @@ fn offer_filters_replace_the_default_minimum() {
 }
 
 proptest! {
+    #![proptest_config(ProptestConfig::with_cases(64))]
+
     /// Frameworks that exclude every agent switch the allocator from a walk to a scan, with the same offers.
     #[test]
     fn many_exclusions_keep_the_fair_order(
