@@ -10,8 +10,9 @@ use libprocess_grpc::Status;
 use crate::commands::run;
 use crate::store::failed;
 
-/// How long to wait for a deferred detach of a loop device.
-const DETACH_TIMEOUT: Duration = Duration::from_secs(5);
+/// How long to wait for another process, such as a disk usage scan, to close a mount or a loop device.
+const BUSY_TIMEOUT: Duration = Duration::from_secs(5);
+const BUSY_INTERVAL: Duration = Duration::from_millis(20);
 
 /// Returns whether `path` is a mount point.
 pub(crate) fn is_mounted(path: &Path) -> Result<bool, Status> {
@@ -61,8 +62,13 @@ pub(crate) fn mount(device: &str, to: &Path, fs_type: &str, flags: &[String]) ->
 /// Unmounts `path` if it is a mount point.
 pub(crate) fn unmount(path: &Path) -> Result<(), Status> {
     // Several mounts may be stacked on the same path.
+    let deadline = Instant::now() + BUSY_TIMEOUT;
     while is_mounted(path)? {
-        run("umount", [path])?;
+        match run("umount", [path]) {
+            Ok(_) => {}
+            Err(_) if Instant::now() < deadline => std::thread::sleep(BUSY_INTERVAL),
+            Err(error) => return Err(error),
+        }
     }
     Ok(())
 }
@@ -96,9 +102,9 @@ fn loop_column(image: &Path, output: &str) -> Result<Option<String>, Status> {
 /// be reused for another image, at any moment, so this waits for it. A device that stays is still mounted
 /// somewhere, and must be shared.
 pub(crate) fn attach(image: &Path) -> Result<String, Status> {
-    let deadline = Instant::now() + DETACH_TIMEOUT;
+    let deadline = Instant::now() + BUSY_TIMEOUT;
     while loop_column(image, "--output=AUTOCLEAR")?.as_deref() == Some("1") && Instant::now() < deadline {
-        std::thread::sleep(Duration::from_millis(20));
+        std::thread::sleep(BUSY_INTERVAL);
     }
     match loop_of(image)? {
         Some(device) => Ok(device),

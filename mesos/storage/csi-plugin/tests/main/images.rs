@@ -188,6 +188,25 @@ async fn node_stage_volume_never_formats_data_written_to_a_block_device() {
     world.end().await;
 }
 
+/// Keeps a file open for a moment, as a scanner would.
+fn close_soon(file: std::fs::File) -> std::thread::JoinHandle<()> {
+    std::thread::spawn(move || {
+        std::thread::sleep(std::time::Duration::from_millis(500));
+        drop(file);
+    })
+}
+
+#[tokio::test]
+async fn node_unpublish_volume_waits_for_a_mount_that_is_briefly_busy() {
+    let Some((world, _mounts)) = world(Backing::Directory).await else { return };
+    let id = world.create("a").await.volume_id;
+    world.publish(&id).await;
+    let scan = close_soon(std::fs::File::create(world.path("target/file")).unwrap());
+    tear_down(&world, &id).await;
+    scan.join().unwrap();
+    world.end().await;
+}
+
 #[tokio::test]
 async fn node_stage_volume_does_not_reuse_a_device_whose_detach_is_deferred() {
     let Some((world, _mounts)) = world(Backing::Image).await else { return };
@@ -202,10 +221,7 @@ async fn node_stage_volume_does_not_reuse_a_device_whose_detach_is_deferred() {
         scanner = Some(std::fs::File::open(node.path()).unwrap());
     })
     .await;
-    let scan = std::thread::spawn(move || {
-        std::thread::sleep(std::time::Duration::from_millis(500));
-        drop(scanner);
-    });
+    let scan = close_soon(scanner.unwrap());
     use_as_device(&world, &id, |device| {
         scan.join().unwrap();
         assert!(std::fs::read(device).unwrap().starts_with(b"raw"));
