@@ -22,7 +22,7 @@ pub(crate) fn check_task_rotation(framework: &mut Framework, container: Value) {
         let variable =
             json!({ "name": "CONTAINER_LOGGER_LOGROTATE_STDOUT_OPTIONS", "value": "rotate 3\ncompress" });
         task["command"]["environment"] = json!({ "variables": [variable] });
-        task["container"] = container;
+        task["container"] = container.clone();
         task["kill_policy"] = json!({ "grace_period": { "nanoseconds": 0 } });
         task["health_check"] = json!({
             "type": "COMMAND",

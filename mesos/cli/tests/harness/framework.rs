@@ -144,12 +144,12 @@ impl Framework {
         self.waiting.iter().any(|event| event["rescind"]["offer_id"] == offer["id"])
     }
 
-    /// Returns the next offer with at least `cpus` CPUs and declines the others.
+    /// Returns the next valid offer with at least `cpus` CPUs and declines the others.
     #[track_caller]
     pub(crate) fn offer_of(&mut self, cpus: f64) -> Value {
         loop {
             let offer = self.offer();
-            if offer_cpus(&offer) >= cpus {
+            if offer_cpus(&offer) >= cpus && !self.is_rescinded(&offer) {
                 return offer;
             }
             self.decline(&[offer], 0.0);
@@ -229,12 +229,23 @@ impl Framework {
 
     /// Launches a long-running task and waits until it is running.
     #[track_caller]
-    pub(crate) fn run(&mut self, make: impl FnOnce(&Value) -> Value) -> Value {
-        let offer = self.offer_of(0.3);
-        let task = make(&offer);
-        let id = task["task_id"]["value"].as_str().expect("a task id").to_owned();
-        self.launch(&offer, &[task]);
-        self.updates_to(&id, "TASK_RUNNING").pop().expect("an update")
+    pub(crate) fn run(&mut self, make: impl Fn(&Value) -> Value) -> Value {
+        loop {
+            let offer = self.offer_of(0.3);
+            let task = make(&offer);
+            let id = task["task_id"]["value"].as_str().expect("a task id").to_owned();
+            self.launch(&offer, &[task]);
+            let first = self.update_of(&id);
+            // An offer from before an agent's restart may be used before its RESCIND event is read.
+            if first["reason"] == "REASON_INVALID_OFFERS" && self.is_rescinded(&offer) {
+                continue;
+            }
+            if first["state"] == "TASK_RUNNING" {
+                return first;
+            }
+            assert!(!is_terminal(&first), "{id} terminated before TASK_RUNNING: {first}");
+            return self.updates_to(&id, "TASK_RUNNING").pop().expect("an update");
+        }
     }
 
     /// Tears down the framework.

@@ -77,6 +77,20 @@ pub(crate) fn processes_of(directory: &Path) -> Vec<Pid> {
 }
 
 fn is_of(pid: Pid, directory: &Path) -> bool {
+    // An executor hides its environment and working directory from everyone but root.
+    let is_hidden = || fs::File::open(format!("/proc/{pid}/environ")).is_err();
+    refers_to(pid, directory) || is_hidden() && parent_of(pid).is_some_and(|parent| is_of(parent, directory))
+}
+
+/// Returns the parent of a process that has not exited.
+fn parent_of(pid: Pid) -> Option<Pid> {
+    let status = fs::read_to_string(format!("/proc/{pid}/status")).ok()?;
+    let is_zombie = status.lines().any(|line| line.starts_with("State:\tZ"));
+    let parent = status.lines().find_map(|line| line.strip_prefix("PPid:")).filter(|_| !is_zombie)?;
+    parent.trim().parse().ok().map(Pid::from_raw)
+}
+
+fn refers_to(pid: Pid, directory: &Path) -> bool {
     let directory = directory.as_os_str().as_bytes();
     let has = |bytes: &[u8]| bytes.windows(directory.len()).any(|window| window == directory);
     let proc = PathBuf::from(format!("/proc/{pid}"));
