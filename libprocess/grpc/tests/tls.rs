@@ -24,10 +24,20 @@ struct Authority {
     dir: PathBuf,
 }
 
+/// One key for all tests: generating an RSA key takes seconds with an unoptimized OpenSSL.
+fn rsa_key() -> PKey<Private> {
+    static KEY: LazyLock<Rsa<Private>> = LazyLock::new(|| Rsa::generate(2048).unwrap());
+    PKey::from_rsa(KEY.clone()).unwrap()
+}
+
 impl Authority {
     fn new(dir: &Path, name: &str) -> Self {
         let curve = EcGroup::from_curve_name(Nid::X9_62_PRIME256V1).unwrap();
         let key = PKey::from_ec_key(EcKey::generate(&curve).unwrap()).unwrap();
+        Self::with_key(dir, name, key)
+    }
+
+    fn with_key(dir: &Path, name: &str, key: PKey<Private>) -> Self {
         let mut builder = begin(&key, name);
         builder.append_extension(BasicConstraints::new().critical().ca().build().unwrap()).unwrap();
         let subject = builder_name(name);
@@ -46,9 +56,7 @@ impl Authority {
 
     /// Issues a certificate for `name` and returns the paths of the certificate and its key.
     fn issue(&self, name: &str) -> (PathBuf, PathBuf) {
-        // Generating an RSA key takes seconds with an unoptimized OpenSSL.
-        static KEY: LazyLock<Rsa<Private>> = LazyLock::new(|| Rsa::generate(2048).unwrap());
-        let key = PKey::from_rsa(KEY.clone()).unwrap();
+        let key = rsa_key();
         let mut builder = begin(&key, name);
         builder.set_issuer_name(self.certificate.subject_name()).unwrap();
         let context = builder.x509v3_context(Some(&self.certificate), None);
@@ -115,7 +123,7 @@ async fn certificate_must_match_a_trusted_ca_and_the_server_name() {
 #[tokio::test]
 async fn server_with_ca_requires_client_certificates() {
     let world = World::new().await;
-    let ours = Authority::new(world.dir.path(), "ours");
+    let ours = Authority::with_key(world.dir.path(), "ours", rsa_key());
     let (certificate, key) = ours.issue("localhost");
     let server = serve(&world, Tls::new().identity(certificate, key).authorities(ours.file())).await;
     let (certificate, key) = ours.issue("client");
