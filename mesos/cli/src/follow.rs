@@ -127,6 +127,11 @@ impl Follower {
         })
     }
 
+    /// Returns `true` if a whole file may have been lost unreported, because it filled up between two polls.
+    pub(crate) fn may_have_missed_a_file(&self) -> bool {
+        self.view.has_unverified_rotation
+    }
+
     /// Continues reading at `offset`.
     pub(crate) fn seek(&mut self, offset: u64) {
         self.offset = offset;

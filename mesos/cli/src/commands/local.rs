@@ -11,7 +11,10 @@ use std::time::Duration;
 use announcement::announce;
 use anyhow::{Context as _, bail};
 use mesos_agent::AgentFlags;
+use mesos_containerizer_api::Logs;
 use mesos_local::{Cluster, Options, StartError};
+use mesos_modules::ModuleList;
+use serde_json::json;
 use stout::flags::{Flags, IgnoredFlag, Parsed, Parser, Presets, at_least};
 
 use crate::os::Interrupts;
@@ -159,6 +162,11 @@ fn from_environment<F: Flags>(
 pub(super) fn embedded(directory: &mut Option<Temporary>) -> anyhow::Result<Options> {
     let mut options = Options::new(directory.insert(Temporary::make()?).path());
     options.agent.executor_shutdown_grace_period = Duration::from_secs(1);
+    // Output is lost if a task fills two files between two polls. At the default size, that takes under a second.
+    let parameters = ["max_stdout_size", "max_stderr_size"].map(|key| json!({"key": key, "value": "1GB"}));
+    let logger = json!({"name": Logs::LOGROTATE_MODULE, "parameters": parameters});
+    options.agent.container_logger = Some(Logs::LOGROTATE_MODULE.to_owned());
+    options.agent.modules.listed.modules = Some(ModuleList(json!({"libraries": [{"modules": [logger]}]})));
     Ok(options)
 }
 

@@ -193,6 +193,18 @@ async fn rotations_missed_between_polls_are_reported() {
 }
 
 #[tokio::test]
+async fn rotation_before_the_first_poll_may_hide_a_loss() {
+    let late = Fixture::new(&[("stdout.1", &text(1)), ("stdout", &text(2))]).await;
+    assert!(late.follower.may_have_missed_a_file());
+
+    let mut early = Fixture::new(&[("stdout", &text(0))]).await;
+    assert_eq!(early.data().await, text(0));
+    early.rename(&text(1));
+    assert_eq!(early.data().await, text(1));
+    assert!(!early.follower.may_have_missed_a_file());
+}
+
+#[tokio::test]
 async fn truncated_file_is_read_from_its_beginning() {
     let mut fixture = Fixture::new(&[("stdout", "one two ")]).await;
     assert_eq!(fixture.data().await, "one two ");

@@ -27,6 +27,9 @@ const THROTTLE_FACTOR: u32 = 4;
 /// Maximum number of rotated files kept readable through open downloads. They use disk space on the agent.
 pub(super) const COPIES_MAX: usize = 16;
 
+/// No further download is opened once the open ones have this total size.
+const COPIES_BYTES_MAX: u64 = 1600 << 20;
+
 /// Number of leading bytes kept to identify a file.
 const HEAD_BYTES: usize = 256;
 
@@ -34,10 +37,12 @@ const HEAD_BYTES: usize = 256;
 const ROTATED_MAX: usize = 10_000;
 
 /// The result of a poll.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, Default)]
 pub(super) struct View {
     /// The number of rotations so far, which is also the generation of the current file.
     pub(super) generation: u64,
+    /// Whether a file was rotated before its first bytes were known, which would hide an earlier rotation.
+    pub(super) has_unverified_rotation: bool,
 }
 
 /// A rotated file.
@@ -70,13 +75,13 @@ impl Watch {
         from_beginning: bool,
     ) -> anyhow::Result<(Self, View)> {
         let (requests, received) = mpsc::unbounded_channel();
-        let (sender, latest) = signal::channel(View { generation: 0 });
+        let (sender, latest) = signal::channel(View::default());
         let (directory, name) = name.rsplit_once('/').unwrap_or(("", name));
         let mut watcher = Watcher {
             sandbox,
             directory: directory.to_owned(),
             name: name.to_owned(),
-            generation: 0,
+            view: View::default(),
             renamed: None,
             size: 0,
             fast: false,
@@ -88,7 +93,7 @@ impl Watch {
             watcher.renamed = watcher.list().await?.renamed;
         }
         watcher.poll().await?;
-        let view = View { generation: watcher.generation };
+        let view = watcher.view;
         tokio::spawn(watcher.run(received));
         Ok((Self { requests, latest }, view))
     }
@@ -137,7 +142,7 @@ struct Watcher {
     sandbox: Sandbox,
     directory: String,
     name: String,
-    generation: u64,
+    view: View,
     renamed: Option<Identity>,
     size: u64,
     fast: bool,
@@ -172,7 +177,7 @@ impl Watcher {
             pause = if self.fast { usual } else { usual.max(start.elapsed() * THROTTLE_FACTOR) };
             // A failed background poll is simply retried.
             if let Some(reply) = reply {
-                let _ = reply.send(polled.map(|()| View { generation: self.generation }));
+                let _ = reply.send(polled.map(|()| self.view));
             }
         }
     }
@@ -185,29 +190,35 @@ impl Watcher {
     async fn poll(&mut self) -> anyhow::Result<()> {
         let mut seen = self.list().await?;
         while let Some(rotated) = seen.renamed.filter(|renamed| Some(*renamed) != self.renamed) {
-            let copies = self.rotated.iter().filter(|(_, rotated)| rotated.copy.is_some()).count();
-            let copy = match copies < COPIES_MAX {
+            let copy = match self.can_keep_copy() {
                 true => self.sandbox.download(&self.path(&format!("{}.1", self.name))).await.ok(),
                 false => None,
             };
             let begins = self.head_matches().await;
+            self.view.has_unverified_rotation |= begins.is_none();
             // The download is valid only if no further rotation has happened since.
             seen = self.list().await?;
             let copy = copy.filter(|_| seen.renamed == Some(rotated));
             if self.rotated.len() < ROTATED_MAX {
                 let rotated =
                     RotatedFile { size: rotated.size, copy, missed: begins.is_some_and(|same| !same) };
-                self.rotated.push_back((self.generation, rotated));
+                self.rotated.push_back((self.view.generation, rotated));
             }
             self.head.clear();
-            self.generation += 1;
+            self.view.generation += 1;
             self.renamed = Some(rotated);
         }
         self.remember_head(&seen).await;
         self.fast = seen.size.abs_diff(self.size) >= FAST_BYTES;
         self.size = seen.size;
-        self.latest.send_replace(View { generation: self.generation });
+        self.latest.send_replace(self.view);
         Ok(())
+    }
+
+    fn can_keep_copy(&self) -> bool {
+        let copies = self.rotated.iter().filter(|(_, rotated)| rotated.copy.is_some());
+        let sizes: Vec<u64> = copies.map(|(_, rotated)| rotated.size).collect();
+        sizes.len() < COPIES_MAX && sizes.iter().sum::<u64>() < COPIES_BYTES_MAX
     }
 
     /// Records the first bytes of the current file, unless it was rotated during the read.

@@ -103,13 +103,22 @@ fn shell(scratch: &Scratch, script: &str) -> String {
     done.stdout
 }
 
-/// The output file fills up twice during this test.
+/// With the default size limit, the output file would fill up twice, possibly before the first poll.
 #[test]
 fn large_task_output_is_complete() {
     let scratch = Scratch::new();
     let digest = shell(&scratch, "set -o pipefail; $MESOS run -q 'seq 1 27000000' | cksum");
     assert_eq!(digest, shell(&scratch, "seq 1 27000000 | cksum"));
     assert_cleaned_up(&scratch);
+}
+
+/// The output file fills up once, so no timing can lose any of it.
+#[test]
+fn output_is_complete_across_a_rotation() {
+    let cluster = Cluster::local(1);
+    let script =
+        format!("set -o pipefail; $MESOS run -q --master {} 'seq 1 14000000' | cksum", cluster.master());
+    assert_eq!(shell(&cluster.scratch, &script), shell(&cluster.scratch, "seq 1 14000000 | cksum"));
 }
 
 #[test]

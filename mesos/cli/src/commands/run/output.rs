@@ -90,5 +90,10 @@ async fn copy(
             Piece::Lost(loss) => note(&loss.warning(name)),
         }
     }
+    if follower.may_have_missed_a_file() {
+        note(&format!(
+            "warning: part of {name} may be missing: the file was rotated before it could be read"
+        ));
+    }
     Ok(())
 }
