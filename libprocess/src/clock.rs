@@ -12,7 +12,7 @@ use std::task::Poll;
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use parking_lot::{Condvar, Mutex};
-use stout::Time;
+use libprocess_stout::Time;
 use tokio::sync::Notify;
 
 use crate::{Future, Promise};

@@ -16,7 +16,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use stout::{Time, WireMessage};
+use libprocess_stout::{Time, WireMessage};
 use tracing::{debug, error, warn};
 
 use crate::clock::Timer;

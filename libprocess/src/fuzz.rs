@@ -4,7 +4,7 @@
 //! `cargo test` runs them on the corpus in `tests/corpus` and on random mutations of it; `.ci/fuzz` searches
 //! for new inputs.
 
-use stout::recordio::{Decoder, encode};
+use libprocess_stout::recordio::{Decoder, encode};
 
 use crate::Upid;
 use crate::http::fuzz as http;

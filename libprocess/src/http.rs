@@ -114,7 +114,7 @@ pub(crate) use server::keep_alive::{KEEPALIVE_TIME, keep_alive};
 pub use server::limits::{HEAD_BYTES_MAX, Limits, MESSAGE_BYTES_MAX, REQUEST_BYTES_MAX};
 pub use server::serve;
 pub use server::service::Service;
-pub use stout::recordio;
+pub use libprocess_stout::recordio;
 pub use tower::ServiceBody;
 
 /// Former name of [`BodyPolicy`].

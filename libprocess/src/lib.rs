@@ -164,7 +164,7 @@ pub use pid::{Pid, WeakPid, repeat_on};
 pub use process::Process;
 pub use recipient::{ActorService, Address, Published, Recipient, Subscription, Topic};
 pub use runtime::run;
-pub use stout::{Time, WireMessage};
+pub use libprocess_stout::{Time, WireMessage};
 pub use upid::{ParseUpidError, Upid};
 
 /// Compiles and runs the README's example as a doctest.

@@ -6,7 +6,7 @@ use tracing::info;
 
 use crate::http::{Request, Response, Route};
 use crate::{Context, Future, Node, Pid, Process, SpawnError, Timer};
-use stout::duration;
+use libprocess_stout::duration;
 
 /// The default log level.
 const ORIGINAL: u32 = 0;
@@ -124,7 +124,7 @@ mod tests {
     use crate::http::{Client, HeaderMap, Method};
     use std::sync::Arc;
     use std::sync::atomic::{AtomicU32, Ordering};
-    use stout::Time;
+    use libprocess_stout::Time;
 
     async fn start() -> (Node, Logging, Arc<AtomicU32>) {
         let node = Node::builder().clock(Clock::paused(Time::EPOCH)).start().await.unwrap();

@@ -116,13 +116,13 @@ fn prefetch_for_write(address: usize) {
 pub(crate) fn prefault(memory: &mut [MaybeUninit<u8>]) {
     #[cfg(target_os = "linux")]
     {
-        use nix::sys::mman::{MmapAdvise, madvise};
+        use rustix::mm::{Advice, madvise};
         // This may fail with larger pages, and fails before Linux 5.14. The pages then fault in one by one.
         const PAGE_BYTES: usize = 4096;
         let Some(pages) = memory.get_mut(memory.as_ptr().align_offset(PAGE_BYTES)..) else { return };
         let bytes = pages.len() / PAGE_BYTES * PAGE_BYTES;
         // SAFETY: the pages are borrowed, and this advice does not change their contents.
-        let _ = unsafe { madvise(NonNull::from(pages).cast(), bytes, MmapAdvise::MADV_POPULATE_WRITE) };
+        let _ = unsafe { madvise(pages.as_mut_ptr().cast(), bytes, Advice::LinuxPopulateWrite) };
     }
     #[cfg(not(target_os = "linux"))]
     let _ = memory;

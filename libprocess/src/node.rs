@@ -26,7 +26,7 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Weak};
 
 use bytes::Bytes;
-use stout::{Time, WireMessage};
+use libprocess_stout::{Time, WireMessage};
 
 use crate::group::Groups;
 use crate::mailbox::{Cell, Turn};

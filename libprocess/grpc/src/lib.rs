@@ -35,7 +35,10 @@
 //! To use a tonic-generated client, pass it the transport provided by [`Runtime::run`].
 //!
 //! With [`cancel_on_drop`](libprocess::Future::cancel_on_drop), as above, a timeout or `select!` that drops the
-//! future cancels the call. With `default-features = false`, the crate has no TLS and does not build OpenSSL.
+//! future cancels the call.
+//!
+//! TLS is available with any set of Cargo features. To build without OpenSSL, set
+//! `RUSTFLAGS="--cfg libprocess_grpc_no_tls"`; a channel or server that asks for TLS is then an error.
 
 #![forbid(unsafe_code)]
 

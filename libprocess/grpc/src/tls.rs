@@ -1,7 +1,7 @@
 //! TLS configuration.
 
-#[cfg_attr(feature = "tls", path = "tls/openssl.rs")]
-#[cfg_attr(not(feature = "tls"), path = "tls/absent.rs")]
+#[cfg_attr(not(libprocess_grpc_no_tls), path = "tls/openssl.rs")]
+#[cfg_attr(libprocess_grpc_no_tls, path = "tls/absent.rs")]
 mod backend;
 
 use std::path::{Path, PathBuf};
@@ -10,8 +10,7 @@ pub(crate) use backend::{TlsAcceptor, TlsConnector};
 
 /// TLS settings for a client or server: the trusted certificate authorities and the local identity.
 ///
-/// By default, a client trusts the system's CA certificates. Clients and servers use TLS 1.2 or 1.3. Using
-/// these settings requires the `tls` feature, which is enabled by default.
+/// By default, a client trusts the system's CA certificates. Clients and servers use TLS 1.2 or 1.3.
 #[derive(Debug, Clone, Default)]
 pub struct Tls {
     authorities: Option<PathBuf>,

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use parking_lot::Mutex;
-use stout::Time;
+use libprocess_stout::Time;
 use tracing::warn;
 
 use super::gate::{Gate, Pushed};

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use stout::Time;
+use libprocess_stout::Time;
 
 use super::wheel::{Wheel, WheelKey};
 

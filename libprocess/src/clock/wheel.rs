@@ -7,7 +7,7 @@
 
 use std::time::Duration;
 
-use stout::Time;
+use libprocess_stout::Time;
 
 use super::timers::Callback;
 

@@ -76,7 +76,7 @@ impl<T: Send + 'static> Future<T> {
 mod tests {
     use super::*;
     use crate::FutureError;
-    use stout::Time;
+    use libprocess_stout::Time;
 
     const WAIT: Duration = Duration::from_secs(5);
 

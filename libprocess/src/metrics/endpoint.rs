@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use stout::duration;
+use libprocess_stout::duration;
 
 use super::Metrics;
 use crate::http::{Reply, Request, Response};
@@ -51,7 +51,7 @@ mod tests {
 
     use futures::FutureExt;
     use futures::future::join_all;
-    use stout::Time;
+    use libprocess_stout::Time;
 
     use super::*;
     use crate::Clock;

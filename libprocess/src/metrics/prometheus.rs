@@ -246,7 +246,7 @@ mod tests {
     use super::*;
     use crate::Clock;
     use std::time::Duration;
-    use stout::Time;
+    use libprocess_stout::Time;
 
     async fn page(metrics: &Metrics) -> String {
         let response = text(metrics, Request::get("/metrics")).response().await;

@@ -207,7 +207,7 @@ mod tests {
     use super::*;
 
     fn metrics() -> (Metrics, Clock) {
-        let clock = Clock::paused(stout::Time::from_nanos(0));
+        let clock = Clock::paused(libprocess_stout::Time::from_nanos(0));
         (Metrics::with_rate(clock.clone(), None), clock)
     }
 

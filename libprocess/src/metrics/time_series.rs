@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 use std::time::Duration;
 
-use stout::Time;
+use libprocess_stout::Time;
 
 use super::Statistics;
 

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use parking_lot::Mutex;
-use stout::Time;
+use libprocess_stout::Time;
 
 use super::registry::Registration;
 use super::{Statistics, TimeSeries};

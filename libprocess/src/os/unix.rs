@@ -7,28 +7,26 @@ use std::os::unix::process::CommandExt;
 use std::path::Path;
 use std::process::Command;
 
-use nix::errno::Errno;
-use nix::fcntl::OFlag;
-use nix::sys::resource::{Resource, getrlimit};
-use nix::sys::signal::{Signal, kill, killpg};
-use nix::unistd::Pid;
+use rustix::fs::OFlags;
+use rustix::io::Errno;
+use rustix::process::{Pid, Resource, Signal, getrlimit, kill_process, kill_process_group};
 use tokio::process::Child;
 
 /// Whether a listener sets `SO_REUSEADDR`, so that it can bind while old connections linger.
 pub(crate) const REUSE_ADDRESS: bool = true;
 
 pub(crate) fn open_files_max() -> usize {
-    let limit = getrlimit(Resource::RLIMIT_NOFILE).ok();
-    limit.and_then(|(soft, _)| usize::try_from(soft).ok()).unwrap_or(usize::MAX)
+    let limit = getrlimit(Resource::Nofile).current;
+    limit.and_then(|soft| usize::try_from(soft).ok()).unwrap_or(usize::MAX)
 }
 
 pub(crate) fn is_out_of_files(error: &io::Error) -> bool {
-    matches!(error.raw_os_error().map(Errno::from_raw), Some(Errno::EMFILE | Errno::ENFILE))
+    matches!(Errno::from_io_error(error), Some(Errno::MFILE | Errno::NFILE))
 }
 
 /// Opens a file for reading, without waiting for a writer if it is a FIFO.
 pub(crate) fn open_nonblocking(path: &Path) -> io::Result<File> {
-    File::options().read(true).custom_flags(OFlag::O_NONBLOCK.bits()).open(path)
+    File::options().read(true).custom_flags(OFlags::NONBLOCK.bits().cast_signed()).open(path)
 }
 
 /// Makes the command start a process group.
@@ -39,13 +37,13 @@ pub(crate) fn start_group(command: &mut Command) -> io::Result<()> {
 
 /// Signals a child or its group. Returns `false` if it does not exist.
 pub(crate) fn signal(child: &mut Child, group: bool, signal: i32) -> io::Result<bool> {
-    let signal = Signal::try_from(signal)?;
-    let Some(pid) = child.id().and_then(|id| i32::try_from(id).ok()).map(Pid::from_raw) else {
+    let signal = Signal::from_named_raw(signal).ok_or(Errno::INVAL)?;
+    let Some(pid) = child.id().and_then(|id| i32::try_from(id).ok()).and_then(Pid::from_raw) else {
         return Ok(false);
     };
-    match if group { killpg(pid, signal) } else { kill(pid, signal) } {
+    match if group { kill_process_group(pid, signal) } else { kill_process(pid, signal) } {
         Ok(()) => Ok(true),
-        Err(Errno::ESRCH) => Ok(false),
+        Err(Errno::SRCH) => Ok(false),
         Err(errno) => Err(errno.into()),
     }
 }

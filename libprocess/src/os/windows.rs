@@ -39,7 +39,7 @@ pub(crate) fn signal(child: &mut Child, _group: bool, signal: i32) -> io::Result
 
 #[cfg(feature = "tls")]
 pub(crate) fn add_root_certificates(tls: &mut openssl::ssl::SslContextBuilder) {
-    for der in stout::certificates::trusted_roots() {
+    for der in libprocess_stout::certificates::trusted_roots() {
         let _ = openssl::x509::X509::from_der(&der).and_then(|root| tls.cert_store_mut().add_cert(root));
     }
 }

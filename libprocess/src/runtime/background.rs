@@ -14,7 +14,7 @@ use super::{tokio_worker, worker};
 /// ```
 pub fn lower_priority() {
     if !worker::is_worker_thread() && !tokio_worker::is_running() {
-        stout::lower_priority();
+        libprocess_stout::lower_priority();
     }
 }
 

@@ -24,7 +24,7 @@ async fn status_reports_exit_codes_and_signals_to_all_waiters() {
 
     let program = Subprocess::spawn(shell("kill -USR1 $$")).unwrap();
     let status = program.status().await.unwrap();
-    assert_eq!(status.signal(), Some(nix::sys::signal::Signal::SIGUSR1 as i32));
+    assert_eq!(status.signal(), Some(rustix::process::Signal::USR1.as_raw()));
 }
 
 #[tokio::test]
@@ -87,8 +87,9 @@ async fn program_is_reaped_without_a_waiter() {
     while shared.strong_count() > 0 {
         tokio::task::yield_now().await;
     }
-    let pid = nix::unistd::Pid::from_raw(i32::try_from(id).unwrap());
-    assert_eq!(nix::sys::wait::waitpid(pid, None), Err(nix::Error::ECHILD));
+    let pid = rustix::process::Pid::from_raw(i32::try_from(id).unwrap());
+    let waited = rustix::process::waitpid(pid, rustix::process::WaitOptions::empty());
+    assert_eq!(waited.err(), Some(rustix::io::Errno::CHILD));
 }
 
 #[tokio::test]

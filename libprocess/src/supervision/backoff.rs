@@ -21,7 +21,7 @@ use std::time::Duration;
 /// ```
 #[derive(Clone, Default)]
 pub struct Backoff {
-    delays: stout::Backoff,
+    delays: libprocess_stout::Backoff,
     jitter: Option<Arc<dyn Fn() -> f64 + Send + Sync>>,
 }
 
@@ -33,7 +33,7 @@ impl Backoff {
 
     /// Starts with a delay of `wait_min` and doubles it up to `wait_max`.
     pub fn exponential(wait_min: Duration, wait_max: Duration) -> Self {
-        Self { delays: stout::Backoff::new(wait_min, wait_max), jitter: None }
+        Self { delays: libprocess_stout::Backoff::new(wait_min, wait_max), jitter: None }
     }
 
     /// Adds jitter, which shortens each delay by up to half so that children that fail together do not

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::time::Duration;
 
-use stout::Time;
+use libprocess_stout::Time;
 
 use super::{Backoff, Restart, Strategy, TooManyRestarts};
 use crate::Exit;

@@ -154,7 +154,7 @@ impl std::error::Error for OverCapacity {}
 mod tests {
     use super::*;
     use std::time::Duration;
-    use stout::Time;
+    use libprocess_stout::Time;
 
     const SECOND: Duration = Duration::from_secs(1);
 

@@ -4,7 +4,7 @@ use std::fmt;
 use std::str::FromStr;
 use std::time::Duration;
 
-use stout::duration;
+use libprocess_stout::duration;
 
 /// A number of permits per period, written as, for example, `2/1secs`.
 ///

@@ -5,7 +5,7 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use parking_lot::Mutex;
-use stout::Time;
+use libprocess_stout::Time;
 
 use super::Rate;
 use super::waiters::{Ticket, Waiters};

@@ -30,7 +30,7 @@ async fn check_both_ways(here: Node, there: Node) {
 #[tokio::test]
 async fn nodes_communicate_over_ipv6() {
     if std::net::TcpListener::bind("[::1]:0").is_err() {
-        stout::testing::skip("this machine has no IPv6");
+        libprocess_stout::testing::skip("this machine has no IPv6");
         return;
     }
     let start = |bind: &str| Node::builder().bind(bind.parse().unwrap()).start();
@@ -44,7 +44,7 @@ async fn nodes_communicate_over_ipv6() {
 #[tokio::test]
 async fn node_bound_to_the_ipv6_wildcard_advertises_a_specific_address() {
     let Ok(node) = Node::builder().bind("[::]:0".parse().unwrap()).start().await else {
-        stout::testing::skip("this machine has no IPv6");
+        libprocess_stout::testing::skip("this machine has no IPv6");
         return;
     };
     assert!(node.address().is_ipv6());

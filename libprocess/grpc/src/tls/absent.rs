@@ -1,4 +1,4 @@
-//! Replaces the TLS backend in builds without the `tls` feature.
+//! Replaces the TLS backend in builds with `--cfg libprocess_grpc_no_tls`.
 
 use std::convert::Infallible;
 
@@ -7,7 +7,8 @@ use tokio::net::TcpStream;
 use super::Tls;
 use crate::connector::Stream;
 
-const DISABLED: &str = "libprocess-grpc was built without the `tls` feature";
+const DISABLED: &str =
+    "libprocess-grpc was built without TLS: remove `--cfg libprocess_grpc_no_tls` from RUSTFLAGS";
 
 #[derive(Clone)]
 pub(crate) struct TlsConnector(Infallible);

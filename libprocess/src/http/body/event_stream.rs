@@ -178,7 +178,7 @@ mod tests {
     use super::*;
     use crate::Clock;
     use crate::http::Body;
-    use stout::Time;
+    use libprocess_stout::Time;
 
     #[test]
     fn text_cannot_inject_fields() {

@@ -14,7 +14,8 @@ pub fn names() -> Vec<String> {
     names.filter(|name| name != "default").collect()
 }
 
-/// Returns the crates needed to build libprocess without default features, including libprocess itself.
+/// Returns the crates needed to build libprocess without default features, each with its enabled features.
+/// They include libprocess itself and build dependencies.
 ///
 /// # Errors
 ///
@@ -23,7 +24,7 @@ pub fn minimal_crates() -> Result<BTreeSet<String>, String> {
     let cargo = std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into());
     let output = Command::new(cargo)
         .args(["tree", "--locked", "-p", "libprocess", "--no-default-features"])
-        .args(["-e", "normal", "--prefix", "none", "--format", "{p}"])
+        .args(["-e", "normal,build", "--prefix", "none", "--format", "{p} {f}"])
         .current_dir(root())
         .output()
         .map_err(|error| format!("failed to run cargo: {error}"))?;
@@ -40,10 +41,20 @@ mod tests {
     use super::*;
 
     #[test]
-    fn minimal_build_needs_fewer_than_40_crates() {
+    fn minimal_build_needs_at_most_31_crates() {
         let crates = minimal_crates().unwrap();
         assert!(crates.iter().any(|name| name.starts_with("libprocess ")), "{crates:?}");
-        assert!(crates.len() < 40, "{} crates: {crates:#?}", crates.len());
+        assert!(crates.len() <= 31, "{} crates: {crates:#?}", crates.len());
+    }
+
+    /// Cargo would enable these features for the whole program, and they change how its JSON or logs behave.
+    #[test]
+    fn minimal_build_enables_no_feature_that_changes_a_program() {
+        for line in minimal_crates().unwrap() {
+            for feature in ["preserve_order", "arbitrary_precision", "max_level", "tracing-log"] {
+                assert!(!line.contains(feature), "{line}");
+            }
+        }
     }
 
     #[test]

@@ -5,7 +5,7 @@ use crate::workspace::Package;
 /// The layers, lowest first. A package may depend on packages in lower layers, and on those in its own layer
 /// only if [`SAME_LAYER`] lists the dependency. The diagram in `ARCHITECTURE.md` must show the same layers.
 pub const LAYERS: [&[&str]; 13] = [
-    &["stout", "mesos-heap", "mesos-webui", "mesos-windows", "bars"],
+    &["libprocess-stout", "stout", "mesos-heap", "mesos-webui", "mesos-windows", "bars"],
     &["libprocess", "mesos-api", "mesos-os"],
     &["mesos-resources", "mesos-api-client", "libprocess-grpc", "libprocess-test"],
     &[
@@ -61,7 +61,7 @@ pub const LAYERS: [&[&str]; 13] = [
 ];
 
 /// Permitted dependencies within a layer, each with its reason.
-pub const SAME_LAYER: [(&str, &str, &str); 6] = [
+pub const SAME_LAYER: [(&str, &str, &str); 7] = [
     ("mesos-cluster", "mesos-registry", "the effects of the master's model use the registry's types"),
     ("mesos-cluster", "mesos-allocation", "they also use the allocator's types, to avoid duplicating them"),
     (
@@ -69,6 +69,7 @@ pub const SAME_LAYER: [(&str, &str, &str); 6] = [
         "mesos-access",
         "authorization requests use the actions and objects of the access table",
     ),
+    ("stout", "libprocess-stout", "it is a re-export"),
     ("mesos-workload", "mesos-updates", "the agent's model holds the status update streams of its tasks"),
     ("mesos-modules", "mesos-auth", "a module can act as the authorizer"),
     (

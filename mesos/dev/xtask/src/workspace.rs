@@ -108,6 +108,7 @@ mod tests {
             "http" | "http-body-util" | "hyper-util" | "tower-service" => "hyper".to_owned(),
             "hyper-openssl" | "openssl-probe" | "tokio-openssl" => "openssl".to_owned(),
             "futures-core" => "futures".to_owned(),
+            "tokio-tungstenite" => "axum".to_owned(),
             "tokio-stream" => "tokio".to_owned(),
             "tonic-health" | "tonic-prost" | "tonic-prost-build" | "tower" => "tonic".to_owned(),
             "idna_adapter" => "url".to_owned(),
@@ -156,7 +157,7 @@ mod tests {
                 let forbids = std::fs::read_to_string(file).unwrap().contains("#![forbid(unsafe_code)]");
                 let is_low_level = matches!(
                     package.name.as_str(),
-                    "libprocess" | "stout" | "mesos-linux" | "mesos-windows" | "mesos-heap" | "mesos-jni"
+                    "libprocess" | "mesos-linux" | "mesos-windows" | "mesos-heap" | "mesos-jni"
                 );
                 assert!(forbids || is_low_level, "{} does not forbid unsafe code", file.display());
             }

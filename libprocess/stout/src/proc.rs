@@ -1,7 +1,7 @@
 //! Process information from `/proc`, and signals to whole process trees.
 //!
 //! ```
-//! use stout::proc;
+//! use libprocess_stout::proc;
 //!
 //! let me = proc::stat(std::process::id())?.expect("this process runs");
 //! let all = proc::snapshot()?;

@@ -47,14 +47,14 @@ element!(u8, u16, u32, u64);
 /// # Examples
 ///
 /// ```
-/// use stout::interval::IntervalSet;
+/// use libprocess_stout::interval::IntervalSet;
 ///
 /// let mut ports: IntervalSet<u64> = "[31000-31009]".parse()?;
 /// ports.remove(31002..=31004);
 /// assert_eq!(ports.to_string(), "[31000-31001, 31005-31009]");
 /// assert!(ports.contains(31005) && !ports.contains(31004));
 /// assert_eq!(ports.count(), 7);
-/// # Ok::<(), stout::interval::ParseIntervalError>(())
+/// # Ok::<(), libprocess_stout::interval::ParseIntervalError>(())
 /// ```
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct IntervalSet<T = u64> {

@@ -8,7 +8,7 @@
 /// # Examples
 ///
 /// ```
-/// use stout::WireMessage;
+/// use libprocess_stout::WireMessage;
 ///
 /// #[derive(Debug, PartialEq)]
 /// struct Note(String);

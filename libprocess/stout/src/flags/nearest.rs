@@ -3,7 +3,7 @@
 /// Returns the `known` name that is closest to `name`, if it is similar enough to be a likely typo.
 ///
 /// ```
-/// use stout::flags::nearest;
+/// use libprocess_stout::flags::nearest;
 ///
 /// assert_eq!(nearest("portt", ["ip", "port"]), Some("port"));
 /// assert_eq!(nearest("colour", ["ip", "port"]), None);

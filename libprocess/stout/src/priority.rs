@@ -1,13 +1,4 @@
-//! Platform-specific code.
-
-#[cfg(unix)]
-mod unix;
-#[cfg(unix)]
-pub(crate) use unix::*;
-#[cfg(windows)]
-mod windows;
-#[cfg(windows)]
-pub(crate) use windows::*;
+//! Thread priorities.
 
 /// Lowers the scheduling priority of the current thread, for background work. The change cannot be undone,
 /// and threads that it spawns inherit it. It does nothing on platforms other than Linux, where it would apply

@@ -6,9 +6,9 @@
 //!
 //! ```
 //! use std::time::Duration;
-//! use stout::flags::{self, Parsed, Parser};
+//! use libprocess_stout::flags::{self, Parsed, Parser};
 //!
-//! stout::flags! {
+//! libprocess_stout::flags! {
 //!     /// Flags shared by all servers.
 //!     pub struct NetworkFlags {
 //!         "Network" {
@@ -18,7 +18,7 @@
 //!     }
 //! }
 //!
-//! stout::flags! {
+//! libprocess_stout::flags! {
 //!     /// Flags of this server.
 //!     pub struct ServerFlags {
 //!         use network: NetworkFlags;
@@ -48,7 +48,7 @@
 //! assert_eq!(flags.agent_timeout, Duration::from_secs(90));
 //! assert_eq!(warnings, ["flag '--slave_timeout' is deprecated: use '--agent_timeout'"]);
 //! assert_eq!(flags::to_json(&flags)["agent_timeout"], "90secs");
-//! # Ok::<(), stout::flags::FlagsError>(())
+//! # Ok::<(), libprocess_stout::flags::FlagsError>(())
 //! ```
 //!
 //! # Sources of values

@@ -10,7 +10,7 @@ use std::time::Duration;
 ///
 /// ```
 /// use std::time::Duration;
-/// use stout::Backoff;
+/// use libprocess_stout::Backoff;
 ///
 /// let mut backoff = Backoff::new(Duration::from_secs(2), Duration::from_secs(10));
 /// let delays: Vec<u64> = (0..5).map(|_| backoff.advance().as_secs()).collect();

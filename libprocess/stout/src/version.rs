@@ -14,12 +14,12 @@ use std::str::FromStr;
 /// # Examples
 ///
 /// ```
-/// use stout::Version;
+/// use libprocess_stout::Version;
 ///
 /// let version: Version = "1.5.0-rc1+build".parse()?;
 /// assert!(version < Version::new(1, 5, 0));
 /// assert_eq!("1.5".parse::<Version>()?.to_string(), "1.5.0");
-/// # Ok::<(), stout::ParseVersionError>(())
+/// # Ok::<(), libprocess_stout::ParseVersionError>(())
 /// ```
 #[derive(Clone, Debug)]
 pub struct Version {

@@ -38,7 +38,7 @@ impl Style {
     /// Converts an identifier that is a valid name on Unix to a file name. Different identifiers name different files.
     ///
     /// ```
-    /// use stout::path::Style;
+    /// use libprocess_stout::path::Style;
     ///
     /// assert_eq!(Style::Windows.escape("job:1"), "job@3a1");
     /// assert_eq!(Style::Windows.unescape("job@3a1"), "job:1");

@@ -12,7 +12,7 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 ///
 /// ```
 /// use std::time::Duration;
-/// use stout::Time;
+/// use libprocess_stout::Time;
 ///
 /// let start = Time::from_secs_f64(1.5);
 /// let end = start + Duration::from_secs(2);

@@ -17,13 +17,13 @@ const TB: u64 = 1 << 40;
 /// # Examples
 ///
 /// ```
-/// use stout::Bytes;
+/// use libprocess_stout::Bytes;
 ///
 /// let size: Bytes = "32MB".parse()?;
 /// assert_eq!(size, Bytes::megabytes(32));
 /// assert_eq!((size * 64).to_string(), "2GB");
 /// assert_eq!(Bytes(1025).to_string(), "1025B");
-/// # Ok::<(), stout::ParseBytesError>(())
+/// # Ok::<(), libprocess_stout::ParseBytesError>(())
 /// ```
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Bytes(pub u64);

@@ -22,7 +22,7 @@ use std::error::Error;
 /// }
 ///
 /// let error = ConnectError(io::Error::other("connection refused"));
-/// assert_eq!(stout::error::chain(&error), "failed to connect: connection refused");
+/// assert_eq!(libprocess_stout::error::chain(&error), "failed to connect: connection refused");
 /// ```
 #[must_use]
 pub fn chain(error: &dyn Error) -> String {
@@ -39,7 +39,7 @@ pub fn chain(error: &dyn Error) -> String {
 ///
 /// ```
 /// let error = std::io::Error::other("connection refused");
-/// assert_eq!(stout::error::root_cause(&error).to_string(), "connection refused");
+/// assert_eq!(libprocess_stout::error::root_cause(&error).to_string(), "connection refused");
 /// ```
 #[must_use]
 pub fn root_cause<'a>(mut error: &'a (dyn Error + 'static)) -> &'a (dyn Error + 'static) {

@@ -4,7 +4,7 @@
 //!
 //! ```
 //! use std::time::Duration;
-//! use stout::duration;
+//! use libprocess_stout::duration;
 //!
 //! assert_eq!(duration::parse("1.5hrs")?, Duration::from_mins(90));
 //! assert_eq!(duration::format(Duration::from_mins(90)), "90mins");
@@ -107,8 +107,8 @@ pub fn format(duration: Duration) -> String {
 ///
 /// ```
 /// # use std::time::Duration;
-/// assert_eq!(stout::duration::format_approximate(Duration::from_secs(93_784)), "1days 2hrs");
-/// assert_eq!(stout::duration::format_approximate(Duration::from_millis(7_519)), "7.5secs");
+/// assert_eq!(libprocess_stout::duration::format_approximate(Duration::from_secs(93_784)), "1days 2hrs");
+/// assert_eq!(libprocess_stout::duration::format_approximate(Duration::from_millis(7_519)), "7.5secs");
 /// ```
 pub fn format_approximate(duration: Duration) -> String {
     let tenths = duration.as_millis() / 100;

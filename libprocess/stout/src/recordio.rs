@@ -2,7 +2,7 @@
 //! bytes.
 //!
 //! ```
-//! use stout::recordio::{Decoder, encode};
+//! use libprocess_stout::recordio::{Decoder, encode};
 //!
 //! let mut decoder = Decoder::new(1024);
 //! let stream = [encode(b"hello"), encode(b"")].concat();
@@ -10,7 +10,7 @@
 //! assert_eq!(decoder.push(&stream[..4])?, Vec::<Vec<u8>>::new());
 //! assert_eq!(decoder.push(&stream[4..])?, [b"hello".to_vec(), Vec::new()]);
 //! decoder.finish()?;
-//! # Ok::<(), stout::recordio::RecordError>(())
+//! # Ok::<(), libprocess_stout::recordio::RecordError>(())
 //! ```
 
 use std::error::Error;
