@@ -85,10 +85,13 @@ pub trait Network: Send + Sync + 'static {
         None
     }
 
-    /// Returns a number that differs from that of every earlier node at this address. It makes the ids of remote
-    /// asks and monitors deterministic. By default they are random.
+    /// Returns the seed of the ids of remote asks and monitors, or `None` to make them random. The default is a
+    /// constant, so that every run sends the same bytes.
+    ///
+    /// If a node can restart at the same address, return a different number for each start, or it may accept a
+    /// reply that was meant for its predecessor. A network between real machines should return `None`.
     fn incarnation(&self) -> Option<u64> {
-        None
+        Some(0)
     }
 
     /// Called when the node shuts down. Its connections should close once all queued messages have been sent.

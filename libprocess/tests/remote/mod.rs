@@ -5,4 +5,5 @@ mod addresses;
 pub(crate) mod asks;
 mod connections;
 mod faults;
+mod replay;
 mod support;
