@@ -4,6 +4,7 @@ use std::net::{Ipv4Addr, SocketAddr};
 use std::sync::Arc;
 
 use bytes::Bytes;
+use hyper::upgrade::OnUpgrade;
 use hyper::{HeaderMap, Method, Uri};
 use parking_lot::Mutex;
 
@@ -41,6 +42,8 @@ pub struct Request {
     pub params: Params,
     /// The query as sent, for mounted services.
     pub(super) raw_query: Option<Box<str>>,
+    /// The connection after a protocol upgrade, for mounted services.
+    pub(super) upgrade: Option<OnUpgrade>,
     /// The streaming body, until the handler takes it.
     stream: Option<Arc<Mutex<Option<BodyReader>>>>,
     /// The endpoint that will handle the request, once it has been resolved.
@@ -107,6 +110,7 @@ impl Request {
             rest,
             params: Params::default(),
             raw_query: None,
+            upgrade: None,
             stream: None,
             admitted: None,
         }

@@ -47,6 +47,9 @@ pub(crate) fn service_request(
     let mut converted =
         hyper::Request::builder().method(request.method).uri(uri).extension(request.peer).body(body)?;
     *converted.headers_mut() = request.headers;
+    if let Some(upgrade) = request.upgrade {
+        converted.extensions_mut().insert(upgrade);
+    }
     if let Some(principal) = request.principal {
         converted.extensions_mut().insert(principal);
     }

@@ -17,3 +17,4 @@ mod streams;
 mod support;
 #[cfg(feature = "tls")]
 mod tls;
+mod upgrades;

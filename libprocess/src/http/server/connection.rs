@@ -19,7 +19,7 @@ use crate::http::body::pipe::PipeError;
 use crate::http::messages::delivery_order::DeliveryOrder;
 use crate::http::messages::{End, Messages};
 use crate::http::server::budget::Budget;
-use crate::http::server::peer::{Peer, Transport};
+use crate::http::server::peer::{Peer, Transport, Upgraded};
 use crate::http::server::receive::Receiver;
 use crate::http::{Limits, Service};
 
@@ -71,7 +71,13 @@ async fn serve(receiver: Arc<Receiver>, mut stopped: watch::Receiver<bool>) {
     match Messages::new(Arc::clone(&receiver)).run(&mut stopped).await {
         Ok(End::Other) => {
             receiver.position.mark_as_requests();
-            serve_requests(receiver, stopped).await;
+            if let Some(upgraded) = serve_requests(receiver, stopped.clone()).await {
+                // The connection still counts against the limits, and is closed when the server stops.
+                tokio::select! {
+                    () = upgraded.released() => {}
+                    _ = stopped.wait_for(|stopped| *stopped) => {}
+                }
+            }
         }
         Ok(End::Stopped) => {}
         Ok(End::Rejected) => linger(&receiver.peer).await,
@@ -82,12 +88,12 @@ async fn serve(receiver: Arc<Receiver>, mut stopped: watch::Receiver<bool>) {
     }
 }
 
-/// Serves the rest of the connection with hyper.
-async fn serve_requests(receiver: Arc<Receiver>, mut stopped: watch::Receiver<bool>) {
+/// Serves the rest of the connection with hyper. Returns the connection if a service has taken it over.
+async fn serve_requests(receiver: Arc<Receiver>, mut stopped: watch::Receiver<bool>) -> Option<Upgraded> {
     let (peer, address) = (receiver.peer.clone(), receiver.address);
     let builder = builder(&receiver.server.limits);
     let service = service_fn(move |request| receiver.handle(request));
-    let connection = builder.serve_connection(TokioIo::new(peer.clone()), service);
+    let connection = builder.serve_connection(TokioIo::new(peer.clone()), service).with_upgrades();
     let mut connection = pin!(connection);
     let stop_signal = stopped.clone();
     let mut stopping = pin!(async move { stopped.wait_for(|stopped| *stopped).await.is_ok() });
@@ -113,11 +119,16 @@ async fn serve_requests(receiver: Arc<Receiver>, mut stopped: watch::Receiver<bo
         // hyper polls a streaming body only when it can send more data, so check for failure here.
         peer.poll_stream_failed(context).map(|failed| Err(failed.into()))
     });
-    match ended.await {
+    let ended = ended.await;
+    if let Some(upgraded) = peer.upgraded() {
+        return Some(upgraded);
+    }
+    match ended {
         Ok(()) if stops => {}
         Ok(()) => linger(&peer).await,
         Err(failure) => close_after_error(&peer, address, &failure).await,
     }
+    None
 }
 
 async fn close_after_error(peer: &Peer, address: SocketAddr, failure: &Failure) {

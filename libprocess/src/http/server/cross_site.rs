@@ -1,6 +1,6 @@
 //! Protection against cross-site requests from browsers (CSRF).
 
-use hyper::header::{HOST, HeaderValue, ORIGIN};
+use hyper::header::{HOST, HeaderValue, ORIGIN, UPGRADE};
 use hyper::{HeaderMap, Method};
 
 use crate::http::{Request, Response};
@@ -10,9 +10,10 @@ use crate::http::{Request, Response};
 /// being unreachable from outside, but the browser can reach them.
 ///
 /// Other clients do not send the relevant headers and are unaffected. So are GET requests: their handlers
-/// decide what other sites may read.
+/// decide what other sites may read. A WebSocket handshake is not among those, because the connection can write.
 pub(in crate::http) fn rejection(method: &Method, headers: &HeaderMap) -> Option<Response> {
-    let only_reads = matches!(*method, Method::GET | Method::HEAD | Method::OPTIONS);
+    let only_reads =
+        matches!(*method, Method::GET | Method::HEAD | Method::OPTIONS) && !headers.contains_key(UPGRADE);
     (!only_reads && is_cross_site(headers)).then(|| {
         Response::forbidden(
             "cross-site request rejected: a page on another site may not change state on this server",
@@ -92,5 +93,7 @@ mod tests {
         check(Method::POST, &[host, ("origin", "https://ui"), ("x-forwarded-host", "ui")], false);
         check(Method::POST, &[host, ("origin", "https://ui"), ("sec-fetch-site", "same-origin")], false);
         check(Method::GET, &[host, ("origin", "http://evil.example")], false);
+        check(Method::GET, &[host, ("origin", "http://evil.example"), ("upgrade", "websocket")], true);
+        check(Method::GET, &[host, ("origin", "http://master:5050"), ("upgrade", "websocket")], false);
     }
 }

@@ -5,6 +5,8 @@
 //! out a trickling head without timing out idle connections, and read all messages from a node that closes
 //! without reading the responses.
 
+mod upgrade;
+
 use std::cell::RefCell;
 use std::future::poll_fn;
 use std::io;
@@ -25,6 +27,8 @@ use tokio::time::{Instant, Sleep, sleep_until};
 use crate::http::Certificate;
 use crate::http::Limits;
 use crate::http::body::pipe::{PipeError, Watch};
+use upgrade::Upgrade;
+pub(in crate::http) use upgrade::Upgraded;
 
 /// The maximum number of bytes read ahead in order to detect the end of the connection behind them.
 const AHEAD_BYTES_MAX: usize = 16 << 10;
@@ -125,8 +129,8 @@ impl Transport for TcpStream {
     }
 }
 
-/// A handle to the socket, shared by the connection's driver, requests and responses, which all run on one
-/// task.
+/// A handle to the socket, shared by the connection's driver, requests and responses. They all run on one
+/// task until the connection is upgraded.
 #[derive(Clone)]
 pub(in crate::http) struct Peer(Arc<Mutex<State>>);
 
@@ -153,6 +157,8 @@ struct State {
     /// Whether `head_timer` has expired.
     head_is_late: bool,
     write_timer: Deadline,
+    /// Present once the connection speaks another protocol.
+    upgrade: Option<Box<Upgrade>>,
 }
 
 /// The phase of the request cycle on a connection.
@@ -199,6 +205,7 @@ impl Peer {
             head_timer: Deadline::new(limits.head_wait_max),
             head_is_late: false,
             write_timer: Deadline::new(limits.write_wait_max),
+            upgrade: None,
         })))
     }
 
@@ -351,7 +358,7 @@ impl State {
     }
 
     fn received(&mut self) {
-        if matches!(self.phase, Phase::Idle) {
+        if matches!(self.phase, Phase::Idle) && self.upgrade.is_none() {
             self.phase = Phase::Head;
         }
     }
@@ -363,7 +370,9 @@ impl State {
         length: usize,
         write: impl FnOnce(Pin<&mut Box<dyn Transport>>, &mut Context<'_>) -> Poll<io::Result<usize>>,
     ) -> Poll<io::Result<usize>> {
-        if self.sending == Sending::Broken {
+        if let Some(upgrade) = &mut self.upgrade {
+            upgrade.writer = Some(context.waker().clone());
+        } else if self.sending == Sending::Broken {
             return Poll::Ready(Ok(length));
         }
         match write(Pin::new(&mut self.transport), context) {
@@ -371,6 +380,7 @@ impl State {
                 self.write_timer.stop();
                 Poll::Ready(Ok(bytes))
             }
+            Poll::Ready(Err(error)) if self.upgrade.is_some() => Poll::Ready(Err(error)),
             Poll::Ready(Err(_)) => {
                 self.sending = Sending::Broken;
                 Poll::Ready(Ok(length))
@@ -452,6 +462,9 @@ impl AsyncRead for Peer {
     ) -> Poll<io::Result<()>> {
         let state = &mut *self.0.lock();
         state.release_waiters();
+        if let Some(upgrade) = &mut state.upgrade {
+            upgrade.reader = Some(context.waker().clone());
+        }
         if !state.ahead.is_empty() {
             state.drained = false;
             let length = state.ahead.len().min(buffer.remaining());

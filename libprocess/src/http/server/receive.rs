@@ -13,7 +13,8 @@ use hyper::body::{Body as _, Incoming as Stream};
 use hyper::header::ORIGIN;
 use hyper::header::{CONTENT_ENCODING, EXPECT, TRANSFER_ENCODING};
 use hyper::http::request::Parts;
-use hyper::{HeaderMap, Method, StatusCode, Uri};
+use hyper::upgrade::OnUpgrade;
+use hyper::{HeaderMap, Method, StatusCode};
 use tokio::time::sleep;
 use tracing::{debug, error};
 
@@ -107,6 +108,7 @@ impl Receiver {
         let exchange = self.peer.exchange();
         let (head, body) = request.into_parts();
         let compresses = head.method != Method::HEAD && accept::accepts_encoding(&head.headers, "gzip");
+        let may_upgrade = head.extensions.get::<OnUpgrade>().is_some();
         let responding = async move {
             let (response, streamed, close) = match this.respond(head, body).await {
                 Ok((response, streamed)) => (response, streamed, false),
@@ -116,6 +118,9 @@ impl Receiver {
             };
             let response = if compresses { compress(response).await } else { response };
             let close = close || streamed.as_ref().is_some_and(|body| !body.is_read());
+            if may_upgrade && response.status == StatusCode::SWITCHING_PROTOCOLS {
+                this.peer.upgrade();
+            }
             Ok(finish(response, close, exchange, streamed))
         };
         responding.boxed()
@@ -135,7 +140,7 @@ impl Receiver {
         let expects = head.headers.contains_key(EXPECT);
         let step = match host::problem(head.version, &head.headers) {
             Some(problem) => Step::Refused(Response::bad_request(problem)),
-            None => self.validate_head(head.method, &head.uri, head.headers),
+            None => self.validate_head(head),
         };
         self.read_and_respond(step, expects, body).await
     }
@@ -182,17 +187,19 @@ impl Receiver {
     }
 
     /// Validates the head of a request and asks the service to admit it.
-    fn validate_head(&self, method: Method, uri: &Uri, headers: HeaderMap) -> Step {
+    fn validate_head(&self, head: Parts) -> Step {
+        let Parts { method, uri, headers, mut extensions, .. } = head;
         if target::has_traversal(uri.path()) {
             return Step::Refused(Response::not_found());
         }
         if let Some(rejection) = cross_site::rejection(&method, &headers) {
             return Step::Refused(rejection);
         }
-        let mut request = match Request::received(method, uri, headers, self.address) {
+        let mut request = match Request::received(method, &uri, headers, self.address) {
             Ok(request) => Box::new(request),
             Err(text) => return Step::Refused(Response::bad_request(text)),
         };
+        request.upgrade = extensions.remove();
         request.certificate.clone_from(&self.certificate);
         cross_site::jsonp_rejection(&request).map_or_else(|| self.admit(request), Step::Refused)
     }

@@ -1,6 +1,7 @@
 //! Tower services on the node's port.
 
 use std::future::poll_fn;
+use std::net::SocketAddr;
 use std::sync::Arc;
 
 use bytes::Bytes;
@@ -24,12 +25,16 @@ impl Node {
     /// precedence over the routes of actors. At the path `/`, it instead receives the requests that nothing else
     /// matches. The route's realm, limits and timeout apply, as do the node's TLS, [limits](crate::http::Limits)
     /// and rejection of cross-site requests. The extensions of a request hold the client's `SocketAddr` and, if it
-    /// is authenticated, its [`Principal`](crate::http::Principal). In axum, use `Extension<SocketAddr>` instead
-    /// of `ConnectInfo`.
+    /// is authenticated, its [`Principal`](crate::http::Principal). For axum's `ConnectInfo`, use
+    /// [`Node::mount_with_connect_info`].
     ///
-    /// The service's future is dropped when the client disconnects, and its error becomes a 500 response. Upgrades
-    /// such as WebSocket, and trailers, are not supported. The [guide](crate::guide#tower-and-axum) has an example.
-    #[doc(alias("axum", "tower", "nest"))]
+    /// The service's future is dropped when the client disconnects, and its error becomes a 500 response. Trailers
+    /// are not supported. The [guide](crate::guide::http#tower-and-axum) has an example.
+    ///
+    /// The service can upgrade a connection, for example with axum's `WebSocketUpgrade`. A handshake from a page on
+    /// another site is rejected. An upgraded connection counts against the connection limits and has no idle timeout.
+    /// A graceful shutdown does not wait for it, and closes it after the actors have stopped.
+    #[doc(alias("axum", "tower", "nest", "websocket"))]
     #[cfg_attr(docsrs, doc(cfg(feature = "http")))]
     pub fn mount<S, B>(&self, route: Route, service: S)
     where
@@ -46,11 +51,49 @@ impl Node {
         self.mount_boxed(
             route,
             Arc::new(move |request| {
-                let mut service = service.clone();
+                let service = service.clone();
+                Box::pin(async move { Ok(boxed(call(service, request).await?)) })
+            }),
+        );
+    }
+
+    /// Like [`Node::mount`], for a service that creates the service of each request from the client's address. Pass
+    /// what you would pass to `axum::serve`, and handlers can extract `ConnectInfo`:
+    ///
+    /// ```
+    /// use std::net::SocketAddr;
+    ///
+    /// use axum::{Router, extract::ConnectInfo, routing::get};
+    /// use libprocess::http::Route;
+    ///
+    /// # libprocess::run(async {
+    /// # let node = libprocess::Node::builder().start().await.unwrap();
+    /// let app = Router::new().route("/ip", get(async |client: ConnectInfo<SocketAddr>| client.ip().to_string()));
+    /// node.mount_with_connect_info(Route::new("/"), app.into_make_service_with_connect_info::<SocketAddr>());
+    /// # }).unwrap();
+    /// ```
+    #[doc(alias("ConnectInfo", "MakeService"))]
+    #[cfg_attr(docsrs, doc(cfg(feature = "http")))]
+    pub fn mount_with_connect_info<M, S, B>(&self, route: Route, make_service: M)
+    where
+        M: Service<SocketAddr, Response = S> + Clone + Send + Sync + 'static,
+        M::Error: Into<BoxError>,
+        M::Future: Send,
+        S: Service<hyper::Request<ServiceBody>, Response = hyper::Response<B>> + Send + 'static,
+        S::Error: Into<BoxError>,
+        S::Future: Send,
+        B: hyper::body::Body<Data = Bytes> + Send + 'static,
+        B::Error: Into<BoxError>,
+    {
+        self.mount_boxed(
+            route,
+            Arc::new(move |request| {
+                let make_service = make_service.clone();
                 Box::pin(async move {
-                    poll_fn(|cx| service.poll_ready(cx).map_err(Into::into)).await?;
-                    let response = service.call(request).await.map_err(Into::into)?;
-                    Ok(response.map(|body| body.map_err(Into::into).boxed_unsync()))
+                    let client = request.extensions().get::<SocketAddr>().copied();
+                    let service =
+                        call(make_service, client.ok_or("the request has no client address")?).await?;
+                    Ok(boxed(call(service, request).await?))
                 })
             }),
         );
@@ -70,6 +113,23 @@ impl Node {
         let route = Route { allows_half_close: false, ..route.directory() };
         self.inner.server.mounts.add(route, false, Arc::new(handler));
     }
+}
+
+async fn call<S, Q>(mut service: S, request: Q) -> Result<S::Response, BoxError>
+where
+    S: Service<Q>,
+    S::Error: Into<BoxError>,
+{
+    poll_fn(|cx| service.poll_ready(cx).map_err(Into::into)).await?;
+    service.call(request).await.map_err(Into::into)
+}
+
+fn boxed<B>(response: hyper::Response<B>) -> ServiceResponse
+where
+    B: hyper::body::Body<Data = Bytes> + Send + 'static,
+    B::Error: Into<BoxError>,
+{
+    response.map(|body| body.map_err(Into::into).boxed_unsync())
 }
 
 async fn respond(
