@@ -49,6 +49,7 @@
 //! ```
 
 mod ask;
+mod backlog;
 mod gate;
 mod pid;
 mod process;
@@ -59,11 +60,12 @@ mod tests;
 
 use crate::{Node, Process, SpawnError};
 pub use ask::Ask;
+pub(crate) use backlog::{Backlog, Entry, Lost};
 pub(crate) use gate::{Permit, Permits};
 pub use pid::{BoundedPid, WeakBoundedPid};
 pub(crate) use process::Bounded;
 pub use refused::{MailboxFull, Refused};
-pub(crate) use sink::{Capacity, Sink};
+pub(crate) use sink::{Capacity, Consumers, Sink};
 
 /// The capacity of a bounded mailbox, and the policy that applies when it is full.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

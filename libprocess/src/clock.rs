@@ -2,6 +2,7 @@
 
 mod driver;
 mod timers;
+mod tokio_driver;
 mod wheel;
 
 use std::future::{Future as StdFuture, poll_fn};
@@ -11,12 +12,13 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::task::Poll;
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
-use parking_lot::{Condvar, Mutex};
 use libprocess_stout::Time;
+use parking_lot::{Condvar, Mutex};
 use tokio::sync::Notify;
 
 use crate::{Future, Promise};
 use timers::{Callback, TimerKey, Timers};
+use tokio_driver::TokioTime;
 
 /// A source of time, timers and timeouts, either real or virtual.
 ///
@@ -59,6 +61,8 @@ struct Shared {
     began_at: Time,
     /// Whether pending work is counted so that `settle` can wait for it. Only test clocks pay this cost.
     tracks: bool,
+    /// The source of time, if it is not the system.
+    tokio: Option<TokioTime>,
     state: Mutex<State>,
     changed: Condvar,
     busy: AtomicUsize,
@@ -82,12 +86,19 @@ enum ClockState {
     Running(Instant, Time),
 }
 
+enum Source {
+    System,
+    Test,
+    Tokio(TokioTime),
+}
+
 struct DriverGuard(Arc<Shared>);
 
 impl Drop for DriverGuard {
     fn drop(&mut self) {
         self.0.state.lock().closed = true;
         self.0.changed.notify_all();
+        self.0.wake_tokio_driver();
     }
 }
 
@@ -105,9 +116,16 @@ impl Shared {
     }
 
     fn now(&self, reading: ClockState) -> Time {
-        match reading {
-            ClockState::Paused(at) => at,
-            ClockState::Running(since, from) => from + since.elapsed(),
+        match (reading, &self.tokio) {
+            (ClockState::Paused(at), _) => at,
+            (ClockState::Running(since, from), None) => from + since.elapsed(),
+            (ClockState::Running(_, from), Some(tokio)) => from + tokio.elapsed(),
+        }
+    }
+
+    fn wake_tokio_driver(&self) {
+        if let Some(tokio) = &self.tokio {
+            tokio.changed.notify_one();
         }
     }
 }
@@ -116,28 +134,38 @@ impl Clock {
     /// Creates a monotonic system clock. It starts at the current wall-clock time and then follows the
     /// machine's monotonic clock, so it never jumps.
     pub fn system() -> Self {
-        Self::new(system_time(), false, None)
+        Self::new(system_time(), Source::System)
+    }
+
+    /// Creates a clock that follows the time of a tokio runtime.
+    pub(crate) fn of_tokio(runtime: tokio::runtime::Handle) -> Self {
+        let clock = Self::new(system_time(), Source::Tokio(TokioTime::new(runtime)));
+        if let Some(tokio) = &clock.shared.tokio {
+            tokio.start_driver(Arc::clone(&clock.shared));
+        }
+        clock
     }
 
     /// Creates a test clock that is paused at `at` until it is advanced or resumed.
     pub fn paused(at: Time) -> Self {
-        Self::new(at, true, Some(at))
+        Self::new(at, Source::Test)
     }
 
-    fn new(began_at: Time, tracks: bool, paused_at: Option<Time>) -> Self {
+    fn new(began_at: Time, source: Source) -> Self {
         let began = Instant::now();
-        let reading = paused_at.map_or(ClockState::Running(began, began_at), ClockState::Paused);
-        let state = State {
-            reading,
-            timers: if tracks { Timers::exact() } else { Timers::wheel(began_at) },
-            driven: false,
-            wakes_at: None,
-            closed: false,
+        let tracks = matches!(source, Source::Test);
+        let running = ClockState::Running(began, began_at);
+        let (reading, timers, tokio) = match source {
+            Source::System => (running, Timers::wheel(began_at), None),
+            Source::Test => (ClockState::Paused(began_at), Timers::exact(), None),
+            Source::Tokio(tokio) => (running, Timers::exact(), Some(tokio)),
         };
+        let state = State { reading, timers, driven: tokio.is_some(), wakes_at: None, closed: false };
         let shared = Arc::new(Shared {
             began,
             began_at,
             tracks,
+            tokio,
             state: Mutex::new(state),
             changed: Condvar::new(),
             busy: AtomicUsize::new(0),
@@ -148,7 +176,7 @@ impl Clock {
 
     /// Returns the current time.
     pub fn now(&self) -> Time {
-        if !self.shared.tracks {
+        if !self.shared.tracks && self.shared.tokio.is_none() {
             return self.shared.began_at + self.shared.began.elapsed();
         }
         let state = self.shared.state.lock();
@@ -295,6 +323,8 @@ impl Clock {
             // Wake the driver only for an earlier deadline, not for every timeout that is set and canceled.
             self.shared.changed.notify_all();
         }
+        drop(state);
+        self.shared.wake_tokio_driver();
         Timer { shared: Arc::downgrade(&self.shared), key }
     }
 
@@ -397,6 +427,8 @@ impl Timer {
     pub fn cancel(&self) -> bool {
         let Some(shared) = self.shared.upgrade() else { return false };
         let callback = shared.state.lock().timers.remove(self.key);
+        // tokio would otherwise advance its paused time to this deadline.
+        shared.wake_tokio_driver();
         callback.is_some()
     }
 }

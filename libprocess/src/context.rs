@@ -2,6 +2,7 @@
 
 mod async_handler;
 mod monitor;
+mod replies;
 #[cfg(feature = "remote")]
 mod requests;
 #[cfg(feature = "http")]
@@ -20,6 +21,7 @@ use libprocess_stout::{Time, WireMessage};
 use tracing::{debug, error, warn};
 
 use crate::clock::Timer;
+use crate::future::take_abandoned_reply;
 use crate::mailbox::{Cell, SelfRef};
 use crate::pid::{AnyProcess, Shared, WeakPid};
 use crate::runner::Body;
@@ -53,6 +55,8 @@ struct Extra<P> {
     /// The exit reason, if the actor failed or panicked.
     exit: Option<Exit>,
     tasks: Option<Arc<TaskSet>>,
+    /// Each reply that the actor still owes holds a clone.
+    pending_replies: Option<Arc<()>>,
 }
 
 struct Handlers<P> {
@@ -77,7 +81,7 @@ impl<P: Process> Context<P> {
                 requests: HashMap::new(),
                 queued: VecDeque::new(),
             };
-            Box::new(Extra { handlers, links, monitors, exit, tasks })
+            Box::new(Extra { handlers, links, monitors, exit, tasks, pending_replies: None })
         })
     }
 
@@ -237,6 +241,10 @@ impl<P: Process> Context<P> {
         self.extra.as_ref()?.exit.as_ref()
     }
 
+    pub(crate) fn identity(&self) -> usize {
+        self.own.identity()
+    }
+
     pub(crate) fn weak_pid(&self) -> WeakPid<P> {
         WeakPid::of(&self.own)
     }
@@ -287,7 +295,7 @@ impl<P> Drop for Context<P> {
             false => Exit::Normal,
         };
         if let Some(extra) = self.extra.take() {
-            let Extra { handlers, links, monitors, exit: known, tasks } = *extra;
+            let Extra { handlers, links, monitors, exit: known, tasks, pending_replies: _ } = *extra;
             if let Some(tasks) = tasks {
                 tasks.close();
             }
@@ -299,6 +307,9 @@ impl<P> Drop for Context<P> {
             }
             shared.log_drop_panic(panic::catch(|| drop(handlers)));
             exit = known.unwrap_or(exit);
+        }
+        if take_abandoned_reply() {
+            shared.node.note_abandoned_work();
         }
         shared.node.forget(shared);
         shared.ended(exit);

@@ -10,6 +10,7 @@ mod many;
 mod nesting;
 mod promise;
 mod repeat;
+mod reply;
 mod shared;
 mod state;
 
@@ -20,6 +21,7 @@ pub use many::{await_all, collect, select};
 pub(crate) use nesting::run as run_callback;
 pub use promise::Promise;
 pub use repeat::repeat;
+pub(crate) use reply::take_abandoned_reply;
 pub use state::FutureState;
 
 use std::pin::Pin;
@@ -151,7 +153,10 @@ impl<T> std::future::Future for Future<T> {
                 self.shared = None;
                 Some(outcome)
             }
-            _ => self.shared.take().and_then(Shared::take),
+            _ => {
+                ready!(crate::runtime::poll_budget(cx));
+                self.shared.take().and_then(Shared::take)
+            }
         };
         // The outcome can be taken only once.
         Poll::Ready(outcome.unwrap_or(Err(FutureError::Abandoned)))

@@ -7,9 +7,13 @@ use std::sync::{Arc, Weak};
 
 use parking_lot::Mutex;
 
+use crate::address::Mailbox;
+use crate::bounded::{Capacity, Consumers, Permit, Sink};
 use crate::node::WeakNode;
 use crate::pid::AnyProcess;
-use crate::{Context, Future, FutureError, Node, Pid, Process};
+use crate::runner::Job;
+use crate::runtime::Wakeup;
+use crate::{Address, Clock, Context, Future, FutureError, Node, Pid, Process};
 
 #[cfg(test)]
 mod tests;
@@ -20,8 +24,11 @@ mod tests;
 /// when they joined. [`Node::group`] returns handles to the same group for the same name and type. A group
 /// exists as long as it has a member or a handle.
 ///
+/// The methods of [`Address`] send to one member, chosen round-robin even if it is busy. To give each message to an
+/// idle actor, use a [pool](crate::pool).
+///
 /// ```
-/// use libprocess::{Node, Process};
+/// use libprocess::prelude::*;
 ///
 /// #[derive(Default)]
 /// struct Worker {
@@ -38,7 +45,7 @@ mod tests;
 /// }
 /// // Jobs are distributed round-robin.
 /// for _ in 0..6 {
-///     workers.tell_one(|worker, _cx| worker.jobs += 1);
+///     workers.try_tell(|worker, _cx| worker.jobs += 1)?;
 /// }
 /// for worker in workers.members() {
 ///     assert_eq!(worker.ask(|worker, _cx| worker.jobs).await?, 2);
@@ -147,27 +154,68 @@ impl<P: Process> Group<P> {
     }
 
     /// Sends `f` to one member, chosen round-robin. If the group is empty, drops `f` and returns `false`.
+    #[deprecated(note = "use `Address::try_tell`")]
     pub fn tell_one(&self, f: impl FnOnce(&mut P, &mut Context<P>) + Send + 'static) -> bool {
-        let Some(member) = self.next() else { return false };
+        let Some(member) = self.inner.next() else { return false };
         member.tell(f);
         true
     }
 
     /// [Asks](Pid::ask) one member, chosen as in [`Group::tell_one`]. The future is abandoned if the group is
     /// empty.
+    #[deprecated(note = "use `Address::ask_timeout`")]
     pub fn ask_one<R: Send + 'static>(
         &self,
         f: impl FnOnce(&mut P, &mut Context<P>) -> R + Send + 'static,
     ) -> Future<R> {
-        match self.next() {
+        match self.inner.next() {
             Some(member) => member.ask(f),
             None => Future::from(Err(FutureError::Abandoned)),
         }
     }
+}
 
+impl<P: Process> Address<P> for Group<P> {
+    fn mailbox(&self) -> Mailbox<P> {
+        Mailbox(Arc::clone(&self.inner) as _)
+    }
+
+    fn next_mailbox(&self) -> Mailbox<P> {
+        self.inner.next().map_or_else(|| self.mailbox(), |member| member.mailbox())
+    }
+}
+
+impl<P: Process> Capacity for Inner<P> {
+    fn name(&self) -> String {
+        format!("group '{}'", self.key.1)
+    }
+
+    /// An actor can join at any time.
+    fn is_closed(&self) -> bool {
+        false
+    }
+
+    fn clock(&self) -> Option<Clock> {
+        self.node.upgrade().map(|node| node.clock().clone())
+    }
+
+    fn consumers(self: Arc<Self>) -> Consumers {
+        let members = self.members.lock();
+        let running = members.all.values().map(|member| Arc::clone(&member.pid.shared) as _).collect();
+        Consumers { running, expects_more: false }
+    }
+}
+
+impl<P: Process> Sink<P> for Inner<P> {
+    fn push_job(&self, permit: Option<Permit>, wakeup: Wakeup, job: Job<P>) -> bool {
+        self.next().is_some_and(|member| member.shared.push_job(permit, wakeup, job))
+    }
+}
+
+impl<P: Process> Inner<P> {
     /// Returns the next member in round-robin order.
     fn next(&self) -> Option<Pid<P>> {
-        let mut members = self.inner.members.lock();
+        let mut members = self.members.lock();
         let behind = members.all.range(members.last + 1..);
         let (&number, member) = behind.chain(&members.all).find(|(_, member)| member.is_there())?;
         let pid = member.pid.clone();

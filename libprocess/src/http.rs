@@ -101,6 +101,7 @@ pub use client::{Client, ClientBuilder, ClientError, ClientResponse, Connection}
 pub use files::files;
 pub use hyper::header;
 pub use hyper::{HeaderMap, Method, StatusCode};
+pub use libprocess_stout::recordio;
 pub use messages::message::{Arrival, Delivery, Incoming, drain, encode_message};
 #[cfg(feature = "remote")]
 pub(crate) use messages::message::{OptionalHeaders, append_message, encode_with, message_bytes};
@@ -114,7 +115,6 @@ pub(crate) use server::keep_alive::{KEEPALIVE_TIME, keep_alive};
 pub use server::limits::{HEAD_BYTES_MAX, Limits, MESSAGE_BYTES_MAX, REQUEST_BYTES_MAX};
 pub use server::serve;
 pub use server::service::Service;
-pub use libprocess_stout::recordio;
 pub use tower::ServiceBody;
 
 /// Former name of [`BodyPolicy`].

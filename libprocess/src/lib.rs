@@ -36,7 +36,9 @@
 //!
 //! If you are new to the library, start with the [guide].
 //!
-//! * **Actors:** [`Process`], [`Context`] and [`Pid`] define actors and send them messages.
+//! * **Actors:** [`Process`], [`Context`] and [`Pid`] define actors and send them messages. [`prelude`] has
+//!   the common names.
+//! * **Asks with a timeout:** [`Address`] sends through any kind of handle, and its asks cannot hang.
 //! * **Async code:** an [`AsyncHandler`] awaits while it holds the actor, and [`Context::spawn`] runs a task that
 //!   the actor owns.
 //! * **Delivery:** [`Recipient`] hides an actor's type, [`Topic`] is publish/subscribe, and [`DeadLetter`] reports
@@ -44,6 +46,7 @@
 //! * **Supervision:** [`supervision`] restarts failed actors, and [`Context::monitor`] reports exit reasons.
 //! * **Named actors and groups:** [`Node::find`] looks up an actor by id, and a [`Group`] addresses several
 //!   at once.
+//! * **Many actors:** [`keyed`] starts an actor per key on demand, and a [`pool`] shares one queue among workers.
 //! * **Backpressure:** [`bounded`] limits the size of a mailbox.
 //! * **Futures and cancellation:** [`Future`] and [`Promise`] carry asynchronous results that can be
 //!   canceled. [`collect`], [`await_all`], [`select`] and [`repeat`] combine them.
@@ -90,6 +93,7 @@
 // import only each other, which `tests/layers.rs` checks. They reach actors and nodes through
 // `mailbox::Drive`, `runtime::WatchedNode` and `runtime::defer_cleanup`.
 
+mod address;
 #[doc(alias("backpressure", "mailbox"))]
 pub mod bounded;
 #[cfg(feature = "http")]
@@ -122,6 +126,7 @@ mod open_files;
 mod os;
 mod panic;
 mod pid;
+pub mod prelude;
 mod process;
 mod recipient;
 #[cfg(feature = "remote")]
@@ -150,21 +155,22 @@ pub mod trace;
 mod tracked;
 mod upid;
 
+pub use address::{Address, TimedAsk, TimedAskError, TimedAskErrorKind};
 pub use clock::{Clock, Timer};
 pub use context::{AsyncHandler, AsyncMessageHandler, Context, Monitor, TaskHandle};
 pub use exit::Exit;
 pub use future::{CancelOnDrop, Failure, Future, FutureError, FutureState, Promise};
 pub use future::{await_all, collect, repeat, select};
 pub use group::Group;
+pub use libprocess_stout::{Time, WireMessage};
 #[cfg(feature = "http")]
 #[cfg_attr(docsrs, doc(cfg(feature = "http")))]
 pub use logging::Logging;
 pub use node::{DeadLetter, DeadLetterReason, Node, NodeBuilder, SpawnError};
 pub use pid::{Pid, WeakPid, repeat_on};
 pub use process::Process;
-pub use recipient::{ActorService, Address, Published, Recipient, Subscription, Topic};
+pub use recipient::{ActorService, Published, Recipient, Subscription, Topic};
 pub use runtime::run;
-pub use libprocess_stout::{Time, WireMessage};
 pub use upid::{ParseUpidError, Upid};
 
 /// Compiles and runs the README's example as a doctest.

@@ -122,9 +122,9 @@ mod tests {
     use super::*;
     use crate::Clock;
     use crate::http::{Client, HeaderMap, Method};
+    use libprocess_stout::Time;
     use std::sync::Arc;
     use std::sync::atomic::{AtomicU32, Ordering};
-    use libprocess_stout::Time;
 
     async fn start() -> (Node, Logging, Arc<AtomicU32>) {
         let node = Node::builder().clock(Clock::paused(Time::EPOCH)).start().await.unwrap();

@@ -38,6 +38,7 @@ use crate::tracked::{FinishGuard, Tracked};
 use crate::{Clock, Context, Exit, Future, Pid, Process, Promise, Upid, trace};
 use asks::Asks;
 pub(crate) use asks::Running;
+pub(crate) use graceful::InFlight;
 pub(crate) use id_prefixes::Number;
 use server::Server;
 use table::Table;
@@ -49,8 +50,8 @@ use table::Table;
 /// they were separate machines. Cloning returns another handle to the same node.
 ///
 /// A node runs until it is [shut down](Node::shutdown) or the tokio runtime that it was started in shuts
-/// down. Dropping all handles does not stop its actors or its server. The runtime's shutdown waits up to five
-/// seconds for running handlers and background tasks, so that they can still use tokio's timers.
+/// down. Dropping all handles does not stop its actors or its server. The runtime's shutdown
+/// [waits briefly](NodeBuilder::runtime_shutdown_timeout) for running handlers and background tasks.
 #[derive(Clone)]
 #[doc(alias = "ActorSystem")]
 pub struct Node {

@@ -7,6 +7,7 @@ mod repeat;
 #[cfg(feature = "http")]
 mod requests;
 mod shared;
+mod transitions;
 mod weak;
 
 use std::fmt;
@@ -17,17 +18,17 @@ use crate::bounded::Refused;
 use crate::mailbox::Cell;
 use crate::runner::Body;
 use crate::runtime::Wakeup;
-use crate::{AsyncHandler, Context, Exit, Future, Node, Process, Promise, Upid, trace};
+use crate::{AsyncHandler, Context, Exit, Future, FutureError, Node, Process, Promise, Upid, trace};
 
-pub(crate) use enqueue::{notify, push, push_message, push_token, tell};
+pub(crate) use enqueue::{Pushed, notify, push, push_message, push_token, push_waking, tell};
 pub(crate) use hooks::Hook;
 #[cfg(feature = "remote")]
 pub(crate) use hooks::{Hooks, call_hooks};
-pub(crate) use lifecycle::Stage;
+pub(crate) use lifecycle::{Lifecycle, Stage};
 pub use repeat::repeat_on;
 #[cfg(feature = "http")]
 pub(crate) use requests::request;
-pub(crate) use shared::{AnyProcess, Id, Link, Queued, Shared};
+pub(crate) use shared::{AnyProcess, Id, Link, Queued, Shared, supervise};
 pub use weak::WeakPid;
 
 /// A typed handle to a local actor, used to send it messages.
@@ -103,7 +104,7 @@ impl<P: Process> Pid<P> {
         &self,
         f: impl FnOnce(&mut P, &mut Context<P>) -> R + Send + 'static,
     ) -> Future<R> {
-        let (promise, future) = Promise::pair();
+        let (promise, future) = Promise::reply();
         self.enqueue(Wakeup::Nearby, move |process, cx| promise.set_with(|| f(process, cx)));
         self.record_ask(&future);
         future
@@ -116,7 +117,7 @@ impl<P: Process> Pid<P> {
     /// Dropping the future does not affect the handler. [Discarding](Future::discard) it, or dropping it after
     /// [`Future::cancel_on_drop`], skips a queued handler and drops a running one at its current `await`.
     pub fn ask_async<R: Send + 'static>(&self, f: impl AsyncHandler<P, R>) -> Future<R> {
-        let (promise, future) = Promise::pair();
+        let (promise, future) = Promise::reply();
         self.enqueue(Wakeup::Nearby, move |_, cx| cx.queue_async(Some(promise), f));
         self.record_ask(&future);
         future
@@ -128,10 +129,11 @@ impl<P: Process> Pid<P> {
         &self,
         f: impl FnOnce(&mut P, &mut Context<P>) -> Future<R> + Send + 'static,
     ) -> Future<R> {
-        let (promise, future) = Promise::pair();
+        let (promise, future) = Promise::reply();
         self.enqueue(Wakeup::Nearby, move |process, cx| {
             if !promise.is_canceled() {
-                promise.associate(f(process, cx));
+                let later = f(process, cx);
+                cx.reply_later(promise, later);
             }
         });
         self.record_ask(&future);
@@ -163,23 +165,14 @@ impl<P: Process> Pid<P> {
     /// Returns a future of this handle that completes once [`Process::on_start`] has succeeded. If the actor
     /// exits before that, the future fails with the reason, and the actor's id is free again.
     ///
+    /// For a [supervisor](crate::supervision#startup), it also waits for the children, and fails if one of them
+    /// cannot start.
+    ///
     /// Call it before sending messages: while the actor is starting, it waits behind those already queued.
     pub fn started(&self) -> Future<Self> {
-        let has_started = |pid: &Self| pid.shared.lifecycle.stage() >= Stage::Running;
-        if has_started(self) {
-            return Future::ready(self.clone());
-        }
         let (pid, (promise, future)) = (self.clone(), Promise::watching());
-        self.shared.drained().on_any(move |_| {
-            if has_started(&pid) {
-                return promise.set(pid);
-            }
-            pid.exit().on_any(move |exit| match exit {
-                Ok(Exit::Failed(failure)) => promise.fail(failure),
-                Ok(exit) => promise.fail(exit),
-                Err(error) => promise.complete(Err(error)),
-            });
-        });
+        let shared: Arc<dyn AnyProcess> = Arc::clone(&self.shared) as _;
+        start_outcome(shared).on_any(move |outcome| promise.complete(outcome.map(|()| pid)));
         future
     }
 
@@ -203,6 +196,7 @@ impl<P: Process> Pid<P> {
     /// Terminates the actor after it has handled the messages that are already queued.
     pub fn terminate_after_queued(&self) {
         let _ = push(&self.shared, |body: &mut Body<P>| body.cx.terminate());
+        self.shared.note_stopping();
     }
 
     /// Returns a future that completes when the actor has terminated and its state has been dropped. An actor
@@ -242,6 +236,29 @@ impl<P: Process> Pid<P> {
     pub fn queued_http_requests(&self) -> usize {
         self.shared.queued().http_requests
     }
+}
+
+/// Returns a future that completes when an actor has started, or fails with the reason why it has not.
+fn start_outcome(actor: Arc<dyn AnyProcess>) -> Future<()> {
+    let is_running = |actor: &dyn AnyProcess| actor.shared().lifecycle.stage() >= Stage::Running;
+    let hooks_done = if is_running(&*actor) { Future::ready(()) } else { actor.drained() };
+    let (promise, outcome) = Promise::pair();
+    hooks_done.on_any(move |_| {
+        let started = match actor.shared().transitions() {
+            Some(transitions) => transitions.start_finished(),
+            None if is_running(&*actor) => Future::ready(()),
+            None => Future::from(Err(FutureError::Abandoned)),
+        };
+        started.on_any(move |started| match started {
+            Err(FutureError::Abandoned) => actor.shared().exit().on_any(move |exit| match exit {
+                Ok(Exit::Failed(failure)) => promise.fail(failure),
+                Ok(exit) => promise.fail(exit),
+                Err(error) => promise.complete(Err(error)),
+            }),
+            started => promise.complete(started),
+        });
+    });
+    outcome
 }
 
 impl<P> Clone for Pid<P> {

@@ -22,6 +22,13 @@ pub trait Process: Sized + Send + 'static {
     /// The prefix of generated ids. For example, `slave` produces `slave(1)`, `slave(2)` and so on.
     const ID_PREFIX: &'static str = "process";
 
+    /// Whether the actor may run on the thread of a tokio task that asks it, which makes such asks much faster.
+    ///
+    /// Set it only if all handlers are short and never block: `block_on`, `blocking_send` and `blocking_lock` panic
+    /// on a tokio thread. See [the rules](crate::runtime#running-on-the-callers-thread).
+    #[doc(alias = "inline")]
+    const RUN_ON_CALLER_THREAD: bool = false;
+
     /// Called before the first event. Install message handlers, routes and links here.
     fn initialize(&mut self, _cx: &mut Context<Self>) {}
 

@@ -5,47 +5,31 @@ mod topic;
 
 use std::fmt;
 use std::sync::Arc;
+use std::time::Duration;
 
-use crate::bounded::{Ask, BoundedPid, Capacity, Permit, Refused, Sink};
+use crate::address::Ticket;
+use crate::bounded::{Ask, Capacity, Permit, Refused, Sink};
 use crate::runner::Job;
 use crate::runtime::Wakeup;
-use crate::supervision::{Child, Handle};
-use crate::{AsyncMessageHandler, Context, Pid, Process, Promise};
+use crate::{Address, AsyncMessageHandler, Context, Process, Promise, TimedAsk};
 
 pub use service::ActorService;
 pub use topic::{Published, Subscription, Topic};
 
-/// A handle through which a [`Recipient`] can send: a [`Pid`], a [`BoundedPid`] or a supervised [`Child`]. This
-/// trait is sealed.
-pub trait Address<P> {
-    #[doc(hidden)]
-    fn mailbox(&self) -> sealed::Mailbox<P>;
-}
-
-mod sealed {
-    pub struct Mailbox<P>(pub(crate) std::sync::Arc<dyn super::Sink<P>>);
-}
-
-impl<P: Process> Address<P> for Pid<P> {
-    fn mailbox(&self) -> sealed::Mailbox<P> {
-        sealed::Mailbox(Arc::clone(&self.shared) as _)
-    }
-}
-
-impl<P: Process> Address<P> for BoundedPid<P> {
-    fn mailbox(&self) -> sealed::Mailbox<P> {
-        sealed::Mailbox(Arc::clone(&self.bounded) as _)
-    }
-}
-
-impl<P: Process, H: Handle<P>> Address<P> for Child<P, H> {
-    fn mailbox(&self) -> sealed::Mailbox<P> {
-        sealed::Mailbox(self.sink())
-    }
-}
-
 /// Queues a message, with the promise of its reply if there is one. Returns `false` if it was dropped.
-type Deliver<M, R> = dyn Fn(Option<Permit>, M, Option<Promise<R>>) -> bool + Send + Sync;
+type Deliver<M, R> = dyn Fn(Option<Permit>, M, Option<Reply<R>>) -> bool + Send + Sync;
+
+struct Reply<R> {
+    promise: Promise<R>,
+    /// Present if the ask has a timeout.
+    ticket: Option<Arc<Ticket>>,
+}
+
+impl<R> From<Promise<R>> for Reply<R> {
+    fn from(promise: Promise<R>) -> Self {
+        Self { promise, ticket: None }
+    }
+}
 
 /// A type-erased handle that sends messages of type `M` to one handler of an actor, which replies with `R`.
 ///
@@ -109,8 +93,14 @@ impl<M: Send + 'static, R: Send + 'static> Recipient<M, R> {
         Self {
             mailbox: Arc::clone(&sink) as _,
             deliver: Arc::new(move |permit, message, reply| {
-                let wakeup = if reply.is_some() { Wakeup::Nearby } else { Wakeup::Pool };
-                sink.push_job(permit, wakeup, job(message, reply))
+                let Some(Reply { promise, ticket }) = reply else {
+                    return sink.push_job(permit, Wakeup::Pool, job(message, None));
+                };
+                let mut job = job(message, Some(promise));
+                if let Some(ticket) = ticket {
+                    job = ticket.guard(job);
+                }
+                sink.push_job(permit, Wakeup::Nearby, job)
             }),
         }
     }
@@ -125,7 +115,7 @@ impl<M: Send + 'static, R: Send + 'static> Recipient<M, R> {
         self.push(self.mailbox.try_reserve(), message)
     }
 
-    /// Sends a message, waiting for capacity like [`BoundedPid::send`].
+    /// Sends a message, waiting for capacity like [`Address::send`].
     ///
     /// # Errors
     ///
@@ -136,8 +126,20 @@ impl<M: Send + 'static, R: Send + 'static> Recipient<M, R> {
 
     /// Sends a message, waiting for capacity, and waits for the reply.
     pub fn ask(&self, message: M) -> Ask<R> {
-        let ((promise, reply), deliver) = (Promise::pair(), Arc::clone(&self.deliver));
-        Ask::new(Arc::clone(&self.mailbox), reply, move |permit| deliver(permit, message, Some(promise)))
+        let ((promise, reply), deliver) = (Promise::reply(), Arc::clone(&self.deliver));
+        Ask::new(Arc::clone(&self.mailbox), reply, move |permit| {
+            deliver(permit, message, Some(promise.into()))
+        })
+    }
+
+    /// Like [`Recipient::ask`], with the timeout and errors of [`Address::ask_timeout`].
+    pub fn ask_timeout(&self, timeout: Duration, message: M) -> TimedAsk<R> {
+        let (promise, future) = Promise::reply();
+        let ticket = Arc::<Ticket>::default();
+        let reply = Reply { promise, ticket: Some(Arc::clone(&ticket)) };
+        let deliver = Arc::clone(&self.deliver);
+        let push = Box::new(move |permit| deliver(permit, message, Some(reply)));
+        TimedAsk::new(Arc::clone(&self.mailbox), timeout, ticket, push, future)
     }
 
     /// Returns `true` until the actor has terminated or, for a supervised child, will not be restarted.

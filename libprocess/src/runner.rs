@@ -5,12 +5,14 @@ use std::task::{Poll, Waker};
 
 use tracing::error;
 
+use crate::address::waits;
+use crate::future::take_abandoned_reply;
 use crate::mailbox::{BodyRef, Cell, Drive, Inbox, Turn};
 use crate::node::{Running, cleanup};
 use crate::panic::{self, Panic};
-use crate::pid::{Shared, Stage};
-use crate::runtime::{Runtime, Slice, ticks};
-use crate::{Context, DeadLetterReason, Exit, Process};
+use crate::pid::{AnyProcess, Shared, Stage};
+use crate::runtime::{Runtime, Slice, ticks, with_budget};
+use crate::{Context, DeadLetterReason, Exit, Failure, Process};
 
 /// The part of an actor that only the running thread accesses. `process` is dropped before `cx`, whose
 /// destructor reports the exit.
@@ -154,7 +156,7 @@ fn advance<P: Process>(
             if cell.terminates_now() {
                 return Some(Next::End);
             }
-            match place.poll(waker) {
+            match poll_handler(cell, cell.identity(), &mut || place.poll(waker)) {
                 Poll::Ready(result) => handled = result,
                 Poll::Pending => return Some(Next::Suspend),
             }
@@ -186,6 +188,9 @@ fn advance<P: Process>(
             (Stage::Starting, _) => {
                 lifecycle.enter(Stage::Running);
                 cell.set_initialized();
+                if let Some(transitions) = cell.transitions() {
+                    transitions.note_running();
+                }
             }
             (Stage::Running, false) => {
                 lifecycle.clear_interrupt();
@@ -200,6 +205,25 @@ fn advance<P: Process>(
     }
 }
 
+/// Polls an async handler or hook.
+fn poll_handler(
+    actor: &Shared,
+    identity: usize,
+    poll: &mut dyn FnMut() -> Poll<Result<(), Failure>>,
+) -> Poll<Result<(), Failure>> {
+    let polled = waits::in_handler(&actor.lifecycle, identity, || with_budget(poll));
+    if polled.is_ready() {
+        waits::end_handler(&actor.lifecycle, identity);
+    } else if let Some(transitions) = actor.transitions() {
+        match actor.lifecycle.stage() {
+            Stage::New | Stage::Initializing | Stage::Starting => transitions.note_waiting(),
+            _ if actor.lifecycle.is_ending() => transitions.note_stopping(),
+            Stage::Running | Stage::Stopping => {}
+        }
+    }
+    polled
+}
+
 /// Terminates an actor, dropping everything it owns before observers are notified.
 fn finish<P: Process>(mut turn: Turn<Shared, Body<P>>, finalizes: bool, mut panicked: Option<Panic>) {
     let (mut inbox, mut place) = turn.parts();
@@ -208,7 +232,10 @@ fn finish<P: Process>(mut turn: Turn<Shared, Body<P>>, finalizes: bool, mut pani
     cell.lifecycle.set_ending();
     // HTTP requests must not wait for a start that has failed.
     cell.set_initialized();
+    // The context reports the replies that are abandoned from here on.
+    take_abandoned_reply();
     let canceled = panic::catch(|| place.cancel());
+    waits::end_handler(&cell.lifecycle, cell.identity());
     if let Some(Body { process, cx }) = place.body() {
         // Each check precedes all logging: a panicking subscriber would release the turn unchecked.
         cx.assert_of(cell);

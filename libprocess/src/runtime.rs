@@ -29,9 +29,18 @@
 //! would on one of its threads. A future that mostly waits for sockets is faster on tokio's own threads; see
 //! [`Node::run_io`](crate::Node::run_io).
 //!
-//! When a task of a multi-threaded tokio runtime asks an idle actor, or wakes its async handler, the actor runs
-//! on the same tokio thread as soon as that task waits. This avoids two thread switches. It never runs inside
-//! the caller, so the caller's locks and timeouts are unaffected. These rules keep sockets responsive:
+//! By default, handlers never run on tokio's threads. They can call `block_on`, `blocking_send` and
+//! `blocking_lock`, and a slow one delays no tokio task.
+//!
+//! # Running on the caller's thread
+//!
+//! An ask from a tokio task switches threads twice, which costs far more than a short handler. To avoid that, opt in
+//! for an actor type with [`Process::RUN_ON_CALLER_THREAD`](crate::Process::RUN_ON_CALLER_THREAD), or for a whole
+//! node with [`NodeBuilder::run_on_caller_thread`](crate::NodeBuilder::run_on_caller_thread).
+//!
+//! When a task of a multi-threaded tokio runtime then asks an idle actor, or wakes its async handler, the actor runs
+//! on the same tokio thread as soon as that task waits. It never runs inside the caller, so the caller's locks and
+//! timeouts are unaffected. These rules keep sockets responsive:
 //!
 //! * At least one of tokio's threads is always free of actors. A runtime with one thread never runs them.
 //! * Work that continues for more than 100 µs moves to the worker pool after the current turn.
@@ -39,11 +48,12 @@
 //! * If a handler or the caller blocks the thread, the monitor moves the waiting actor and replies elsewhere
 //!   within 20 ms, and has another tokio thread poll the sockets.
 //!
-//! As in any tokio task, calls such as `block_on` and `blocking_send` panic there, and the last tokio task that a
-//! handler spawns or wakes waits until the handler returns. A node whose handlers block on tokio
-//! needs [`NodeBuilder::dedicated_workers`](crate::NodeBuilder::dedicated_workers).
+//! Do not opt in for an actor whose handlers block. As in any tokio task, `block_on`, `blocking_send` and
+//! `blocking_lock` panic there, the last tokio task that a handler spawns or wakes waits until the handler returns,
+//! and a handler that never returns keeps the runtime from shutting down.
 
 mod background;
+mod budget;
 mod handoff;
 mod idle;
 mod monitor;
@@ -52,12 +62,13 @@ mod scheduler;
 mod slice;
 mod sync;
 mod task;
+mod tokio_scheduler;
 mod tokio_worker;
 mod worker;
 
 use std::collections::HashMap;
 use std::io;
-use std::sync::{Arc, Weak};
+use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 
 pub use background::lower_priority;
@@ -65,6 +76,7 @@ pub use background::lower_priority;
 pub use background::{give_way, step_aside};
 pub use scheduler::{Runnable, Scheduler};
 
+pub(crate) use budget::{poll_budget, with_budget};
 pub(crate) use monitor::{TICK, WatchedNode, ticks};
 pub(crate) use slice::Slice;
 pub(crate) use task::{Task, Tasks};
@@ -74,6 +86,7 @@ pub(crate) use worker::defer_cleanup;
 use crate::Upid;
 use crate::mailbox::{Host, Ready};
 use pool::Pool;
+use tokio_scheduler::TokioScheduler;
 use tokio_worker::TokioWorkers;
 
 /// Runs a future to completion on a new tokio runtime. Use it in a `main` function that has no other need for
@@ -107,8 +120,29 @@ pub fn run<F: Future>(program: F) -> std::io::Result<F::Output> {
 pub(crate) struct Runtime {
     pub(crate) tokio: tokio::runtime::Handle,
     queue: Queue,
-    /// `None` if the actors never run on tokio's threads.
-    tokio_workers: Option<Arc<TokioWorkers>>,
+    caller_thread: CallerThread,
+    /// Started by the first actor that runs on its caller's thread. A single-threaded runtime has none.
+    tokio_workers: OnceLock<Option<Arc<TokioWorkers>>>,
+    /// Whether the scheduler also runs blocking work.
+    schedules_blocking_work: bool,
+}
+
+/// The threads that a node's actors run on.
+pub(crate) enum Threads {
+    Pool(CallerThread),
+    /// Only those of the tokio runtime.
+    Tokio,
+    Custom(Arc<dyn Scheduler>),
+}
+
+/// Which actors of a node may run on the tokio thread of their caller.
+#[derive(Debug, Clone, Copy, Default)]
+pub(crate) enum CallerThread {
+    Never,
+    /// Those whose type opts in.
+    #[default]
+    OptedIn,
+    Always,
 }
 
 enum Queue {
@@ -121,7 +155,7 @@ enum Queue {
 pub(crate) enum Wakeup {
     /// On the worker pool, in parallel with the sender.
     Pool,
-    /// On the same thread if possible, because the sender is about to wait.
+    /// On the same thread if that is allowed, because the sender is about to wait.
     Nearby,
 }
 
@@ -135,20 +169,14 @@ impl Runtime {
     /// # Errors
     ///
     /// Fails if there is no custom scheduler and the worker pool cannot be started.
-    pub(crate) fn new(
-        tokio: tokio::runtime::Handle,
-        scheduler: Option<Arc<dyn Scheduler>>,
-        dedicated: bool,
-    ) -> io::Result<Self> {
-        let queue = match scheduler {
-            Some(scheduler) => Queue::Custom(scheduler),
-            None => Queue::Pool(pool::get()?),
+    pub(crate) fn new(tokio: tokio::runtime::Handle, threads: Threads) -> io::Result<Self> {
+        let schedules_blocking_work = matches!(threads, Threads::Custom(_));
+        let (queue, caller_thread) = match threads {
+            Threads::Pool(caller_thread) => (Queue::Pool(pool::get()?), caller_thread),
+            Threads::Tokio => (Queue::Custom(Arc::new(TokioScheduler(tokio.clone()))), CallerThread::Never),
+            Threads::Custom(scheduler) => (Queue::Custom(scheduler), CallerThread::Never),
         };
-        let tokio_workers = match queue {
-            Queue::Pool(pool) if !dedicated => pool.monitor.tokio_workers.get(pool, &tokio),
-            _ => None,
-        };
-        Ok(Self { tokio, queue, tokio_workers })
+        Ok(Self { tokio, queue, caller_thread, tokio_workers: OnceLock::new(), schedules_blocking_work })
     }
 
     /// Returns `true` if the node uses a custom [`Scheduler`].
@@ -159,8 +187,8 @@ impl Runtime {
     /// Returns the simulated duration of blocking work, if the node uses a custom [`Scheduler`].
     pub(crate) fn blocking_time(&self) -> Option<Duration> {
         match &self.queue {
-            Queue::Pool(_) => None,
-            Queue::Custom(scheduler) => Some(scheduler.blocking_time()),
+            Queue::Custom(scheduler) if self.schedules_blocking_work => Some(scheduler.blocking_time()),
+            _ => None,
         }
     }
 
@@ -197,12 +225,30 @@ impl Runtime {
         }
     }
 
-    /// Schedules an actor that has been woken.
+    /// Schedules an actor that has been woken. `opted_in` says whether its type may run on the caller's thread.
     #[inline]
-    pub(crate) fn wake(&self, work: Work, wakeup: Wakeup) {
-        match &self.tokio_workers {
-            Some(workers) if !worker::is_worker_thread() => workers.schedule(work, wakeup),
+    pub(crate) fn wake(&self, work: Work, wakeup: Wakeup, opted_in: bool) {
+        match (&self.queue, wakeup) {
+            (Queue::Pool(pool), Wakeup::Nearby) if !worker::is_worker_thread() => {
+                self.wake_for_caller(pool, work, opted_in);
+            }
             _ => self.schedule(work),
+        }
+    }
+
+    /// Schedules an actor for a caller outside the pool that is about to wait.
+    fn wake_for_caller(&self, pool: &'static Pool, work: Work, opted_in: bool) {
+        let is_allowed = match self.caller_thread {
+            CallerThread::Never => false,
+            CallerThread::OptedIn => opted_in,
+            CallerThread::Always => true,
+        };
+        if !is_allowed {
+            return pool.inject_for_caller(work);
+        }
+        match self.tokio_workers.get_or_init(|| pool.monitor.tokio_workers.get(pool, &self.tokio)) {
+            Some(workers) => workers.schedule(work),
+            None => pool.inject_for_caller(work),
         }
     }
 
@@ -223,15 +269,6 @@ impl Runtime {
             Queue::Pool(pool) => worker::schedule_last(pool, work),
             Queue::Custom(scheduler) => scheduler.schedule(Runnable(work)),
         }
-    }
-}
-
-/// Polls a future with tokio's cooperative budget, so that it yields even if its channels and sockets are always ready.
-pub(crate) fn with_budget<T>(poll: impl FnOnce() -> T) -> T {
-    match worker::is_worker_thread() {
-        // This future never waits. `block_on` is the only way to get a budget outside a tokio task.
-        true => tokio::runtime::Handle::current().block_on(async { poll() }),
-        false => poll(),
     }
 }
 

@@ -77,11 +77,18 @@
 //! # }).unwrap();
 //! ```
 //!
-//! # An actor per key
+//! # Startup
 //!
-//! [`Supervisor::keyed`] creates a supervisor for many independent children, such as one for each user, and
-//! [`Pid::get_or_start`](crate::Pid::get_or_start) starts them on demand. With [`ChildSpec::keep_mailbox`],
-//! queued messages survive a restart.
+//! A supervisor creates each child only after the previous one has started, which includes its
+//! [`on_start`](crate::Process::on_start) and, for a nested supervisor, all of its children. Children that restart
+//! together do so in the same way. The supervisor handles messages in the meantime, including a shutdown.
+//!
+//! A child that fails to start is restarted like any other. With [`Strategy::OneForOne`], the later children do not
+//! wait for its backoff. [`Pid::started`](crate::Pid::started) on a supervisor completes when all of its children have
+//! started. It fails if one of them cannot: the child is not restarted, or has used up the
+//! [restart limit](Supervisor::intensity) without starting once, however long that took.
+//!
+//! A child that is [added later](Supervisor::start_child) does not hold back the next one.
 //!
 //! # Graceful shutdown
 //!
@@ -91,6 +98,9 @@
 //! messages, and is terminated if it exceeds its [`Shutdown`] timeout. A nested supervisor stops its whole
 //! subtree before the next sibling is stopped. Calling [`Pid::terminate`](crate::Pid::terminate) on a
 //! supervisor terminates the whole tree immediately, without waiting.
+//!
+//! For an actor per user or session, see [`keyed`](crate::keyed), and for interchangeable workers,
+//! [`pool`](crate::pool).
 
 mod backoff;
 mod child;
@@ -107,6 +117,7 @@ use std::time::Duration;
 
 pub use backoff::Backoff;
 pub use child::Child;
+pub(crate) use error::StartFailed;
 pub use error::TooManyRestarts;
 pub use handle::Handle;
 pub use spec::ChildSpec;
@@ -149,6 +160,16 @@ pub enum Shutdown {
     Within(Duration),
     /// Wait indefinitely. This is meant for supervisors, which enforce timeouts on their own children.
     Patient,
+}
+
+impl Shutdown {
+    pub(crate) fn timeout(self) -> Option<Duration> {
+        match self {
+            Self::AtOnce => Some(Duration::ZERO),
+            Self::Within(timeout) => Some(timeout),
+            Self::Patient => None,
+        }
+    }
 }
 
 impl Default for Shutdown {

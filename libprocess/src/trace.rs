@@ -1,10 +1,21 @@
-//! Distributed tracing of messages across actors and machines.
+//! Spans across actors, and distributed tracing across machines.
 //!
-//! When a [`tracing`] subscriber enables [`TARGET`] at level `TRACE`, each message is handled in a span whose
-//! parent is the span in which it was sent. Messages sent by a handler are therefore children of the message
-//! that it handles. Tracing covers `tell` and `ask`, delayed and deferred calls, named messages from other
-//! processes, and requests to routes. Work that [runs](crate::Context::run) in the background continues in
-//! the span that started it. The span is named `message` and has these fields:
+//! # The sender's span
+//!
+//! At any log level, the handler of a `tell` or an `ask` runs in the [`tracing`] span that the message was sent
+//! from, as a function call would. Its events carry the id of the request that caused them, and the span stays open
+//! until the handler has returned.
+//!
+//! Spans do not nest without limit, because an actor may send itself messages forever. A message starts afresh if it
+//! is the 17th in a chain of messages, or if the sender's span is nested 32 deep.
+//!
+//! # A span for each message
+//!
+//! When a subscriber enables [`TARGET`] at level `TRACE`, each message is also handled in a span of its own, whose
+//! parent is the span in which it was sent. Beyond the limits above, it has a `follows_from` link instead of a parent.
+//! This covers `tell` and `ask`, delayed and deferred calls, named messages from other processes, and requests to
+//! routes. Work that [runs](crate::Context::run) in the background continues in the span that started it. The span is
+//! named `message` and has these fields:
 //!
 //! | field | description |
 //! |---|---|
@@ -21,7 +32,7 @@
 //! Messages that a process sends while it initializes, terminates or handles the exit of another process also
 //! start new traces.
 //!
-//! Without such a subscriber, tracing is disabled: the overhead is one comparison per message, and the wire
+//! Without any subscriber, the overhead is one comparison per message. Without one for this target, the wire
 //! format is byte-identical to that of C++ libprocess. Peers need not agree on tracing, because a node that
 //! does not trace ignores the header, as does C++ libprocess. A filter must name the target, as in
 //! `RUST_LOG=libprocess::message=trace` for `tracing-subscriber`; filtering by span name alone does not
@@ -49,6 +60,7 @@
 //! [W3C Trace Context]: https://www.w3.org/TR/trace-context/
 
 mod context;
+mod depth;
 #[cfg(feature = "http")]
 pub(crate) mod http;
 mod ids;
@@ -59,7 +71,7 @@ use std::cell::Cell;
 use tracing::level_filters::LevelFilter;
 
 pub use context::{ParseTraceContextError, TraceContext};
-pub(crate) use origin::{Origin, Scope, dispatch, job, message, origin};
+pub(crate) use origin::{Origin, Scope, dispatch, handler_origin, job, message, origin, sender};
 
 /// The target of the spans in which messages are handled.
 pub const TARGET: &str = "libprocess::message";

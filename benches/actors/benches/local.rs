@@ -9,7 +9,7 @@ use tokio::runtime::{Builder, Handle, Runtime};
 use crate::bare::Tokio;
 use crate::library::Library;
 use crate::measure::Sample;
-use crate::ours::Libprocess;
+use crate::ours::{Libprocess, LibprocessByDefault};
 use crate::peers::actix::Actix;
 use crate::peers::kameo::Kameo;
 use crate::peers::ractor::Ractor;
@@ -68,10 +68,11 @@ const ROWS: [(Row, Work, u64); 18] = [
 
 type Measure = fn(Work, u64) -> Sample;
 
-const COMPETITORS: [(&str, Role, Measure); 8] = [
+const COMPETITORS: [(&str, Role, Measure); 9] = [
     ("call", Role::Floor, call),
     ("tokio", Role::Baseline, sample::<Tokio>),
     ("libprocess", Role::Ours, sample::<Libprocess>),
+    ("ours, default", Role::OursByDefault, sample::<LibprocessByDefault>),
     ("actix", Role::Crate, sample::<Actix<2>>),
     ("actix (1)", Role::Crate, sample::<Actix<1>>),
     ("ractor", Role::Crate, sample::<Ractor>),
@@ -100,6 +101,7 @@ pub(crate) fn measure(plan: &Plan) -> Vec<String> {
                 let takes_part = match role {
                     Role::Floor => is_call(*work),
                     Role::Crate => round % ROUNDS_PER_CRATE == 0 || results.fastest_crate(at) == Some(turn),
+                    Role::OursByDefault => matches!(work, Work::TokioAsk { .. } | Work::RemoteAsk),
                     Role::Baseline | Role::Ours => true,
                 };
                 let sample = takes_part.then(|| {

@@ -9,8 +9,13 @@ use tokio::runtime::Handle;
 use crate::library::{Actor, Library, Tell, Worker, timers};
 use crate::measure::{Sample, Stopwatch};
 
+/// A node that runs actors on their caller's thread.
+pub(crate) type Libprocess = Adapter<true>;
+/// A node with the default settings.
+pub(crate) type LibprocessByDefault = Adapter<false>;
+
 #[derive(Clone)]
-pub(crate) struct Libprocess(pub(crate) Node);
+pub(crate) struct Adapter<const ON_CALLER_THREAD: bool>(pub(crate) Node);
 
 pub(crate) struct Player(Worker<Pid<Player>>);
 
@@ -25,11 +30,12 @@ impl Request for Bump {
     type Codec = Json;
 }
 
-impl Library for Libprocess {
+impl<const ON_CALLER_THREAD: bool> Library for Adapter<ON_CALLER_THREAD> {
     type Actor = Pid<Player>;
 
     fn start(runtime: &Handle) -> Self {
-        let node = runtime.block_on(Node::builder().start());
+        let builder = if ON_CALLER_THREAD { Node::builder().run_on_caller_thread() } else { Node::builder() };
+        let node = runtime.block_on(builder.start());
         Self(node.expect("failed to start a node on loopback"))
     }
 

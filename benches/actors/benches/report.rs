@@ -16,7 +16,10 @@ pub(crate) enum Role {
     Floor,
     /// Bare tokio. The ratio to it has a limit only in some rows.
     Baseline,
+    /// libprocess on a node that runs actors on their caller's thread.
     Ours,
+    /// libprocess without that option, in the rows where it makes a difference. It has no limit.
+    OursByDefault,
     /// A third-party crate that libprocess must match or beat.
     Crate,
 }
@@ -114,11 +117,21 @@ impl Results {
             let of_role = self.competitors.iter().zip(samples).filter(move |((_, other), _)| *other == role);
             of_role.map(|(_, rounds)| rounds.iter().map(|sample| row.figure.of(*sample)).collect::<Vec<_>>())
         };
-        let ours = figures(Role::Ours).next().unwrap_or_default();
-        let ratio = |others: Vec<f64>| median(ours.iter().zip(others).map(|(ours, other)| ours / other));
-        // `max` ignores NaN.
-        let worst = |role: Role| figures(role).map(ratio).fold(f64::NAN, f64::max);
+        let worst_of = |ours: Role, role: Role| {
+            let ours = figures(ours).next().unwrap_or_default();
+            let ratio = |others: Vec<f64>| median(ours.iter().zip(others).map(|(ours, other)| ours / other));
+            // `max` ignores NaN.
+            figures(role).map(ratio).fold(f64::NAN, f64::max)
+        };
+        let worst = |role: Role| worst_of(Role::Ours, role);
         println!("{:14} {:.2} times tokio", row.name, worst(Role::Baseline));
+        let [tokio, crates] = [Role::Baseline, Role::Crate].map(|role| worst_of(Role::OursByDefault, role));
+        if !tokio.is_nan() {
+            println!(
+                "{:14} by default, {tokio:.2} times tokio and {crates:.2} times the fastest crate",
+                row.name
+            );
+        }
         let bar =
             |limit, name, role| Limit::AtMost(limit).bar(&format!("actors/{}/{name}", row.name), worst(role));
         let mut bars = vec![bar(CRATE_RATIO_MAX, "ahead", Role::Crate)];

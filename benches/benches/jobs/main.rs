@@ -33,7 +33,7 @@ struct Replica {
 
 impl Replica {
     async fn start(master: &Node, directory: &Path, network: &Network) -> Self {
-        let node = Node::builder().dedicated_workers().start().await.expect("failed to start a node");
+        let node = Node::builder().start().await.expect("failed to start a node");
         let log = Log::start(
             &node,
             directory.join("log"),
@@ -82,8 +82,7 @@ impl Replica {
 /// Returns the seconds until all instances run, until a standby leads, and until it has started one more.
 async fn measure(agent_count: u32, count: u32) -> [f64; 3] {
     let directory = tempfile::tempdir().expect("failed to create a directory");
-    let master =
-        Master::prepare(Node::builder().dedicated_workers()).start().await.expect("failed to start a node");
+    let master = Master::prepare(Node::builder()).start().await.expect("failed to start a node");
     let _master = Master::start(&master, mesos_master::Flags::default()).expect("failed to start the master");
     let mut agents = Agents::start(&master.address().to_string()).await;
     agents.grow(agent_count as usize, Duration::ZERO).await;

@@ -103,7 +103,7 @@ impl<P: Process> BoundedPid<P> {
     where
         F: FnOnce(&mut P, &mut Context<P>) -> R + Send + 'static,
     {
-        let (promise, future) = Promise::pair();
+        let (promise, future) = Promise::reply();
         let sent = match &self.bounded.gate {
             Gate::Permits(permits) => {
                 let Some(permit) = permits.take() else { return self.refuse(f) };

@@ -5,17 +5,17 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use bytes::Bytes;
-use parking_lot::Mutex;
 use libprocess_stout::Time;
+use parking_lot::Mutex;
 use tracing::warn;
 
 use super::gate::{Gate, Pushed};
-use super::{Bound, Capacity, Permit, Permits, Sink};
+use super::{Bound, Capacity, Consumers, Permit, Permits, Sink};
 use crate::future::Probe;
 use crate::pid::{AnyProcess, ProcessCell, Queued, Shared, push_message, push_token};
 use crate::runner::{Body, Job};
 use crate::runtime::Wakeup;
-use crate::{DeadLetterReason, Future, Process, Upid, trace};
+use crate::{Clock, DeadLetterReason, Future, Process, Upid, trace};
 
 /// The minimum interval between warnings about lost messages.
 const WARNING_INTERVAL: Duration = Duration::from_secs(10);
@@ -99,6 +99,14 @@ impl<P: Process> Capacity for Bounded<P> {
             Gate::Permits(permits) => Some(permits.clone()),
             Gate::Recent(_) => None,
         }
+    }
+
+    fn clock(&self) -> Option<Clock> {
+        self.cell.clock()
+    }
+
+    fn consumers(self: Arc<Self>) -> Consumers {
+        Consumers::only(self)
     }
 
     fn count_refusal(&self) {

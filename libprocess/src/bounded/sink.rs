@@ -6,10 +6,10 @@ use std::sync::Arc;
 use super::{Ask, MailboxFull, Permit, Permits, Refused};
 use crate::future::Probe;
 use crate::mailbox::Cell;
-use crate::pid::{Shared, tell};
+use crate::pid::{AnyProcess, Shared, tell};
 use crate::runner::{Body, Job};
 use crate::runtime::Wakeup;
-use crate::{AsyncHandler, Context, FutureError, Process, Promise};
+use crate::{AsyncHandler, Clock, Context, Failure, FutureError, Process, Promise};
 
 /// The part of a mailbox's interface that does not depend on the actor's type.
 pub(crate) trait Capacity: Send + Sync {
@@ -23,7 +23,28 @@ pub(crate) trait Capacity: Send + Sync {
     }
     fn count_refusal(&self) {}
     /// Records an ask for [`watch_asks`](crate::NodeBuilder::watch_asks).
-    fn record_ask(&self, probe: &dyn Fn() -> Option<Probe>);
+    fn record_ask(&self, _probe: &dyn Fn() -> Option<Probe>) {}
+    /// Returns the clock of the actor's node, if that is known.
+    fn clock(&self) -> Option<Clock>;
+    fn consumers(self: Arc<Self>) -> Consumers;
+    /// Returns the reason why queued messages were last dropped, if no actor could be started for them.
+    fn start_failure(&self) -> Option<Failure> {
+        None
+    }
+}
+
+/// The actors that take messages from a mailbox.
+#[derive(Default)]
+pub(crate) struct Consumers {
+    pub(crate) running: Vec<Arc<dyn AnyProcess>>,
+    /// Whether others are going to start, even if none of these makes progress.
+    pub(crate) expects_more: bool,
+}
+
+impl Consumers {
+    pub(crate) fn only(actor: Arc<dyn AnyProcess>) -> Self {
+        Self { running: vec![actor], expects_more: false }
+    }
 }
 
 /// A mailbox that accepts boxed jobs.
@@ -77,12 +98,12 @@ impl<P: Process> dyn Sink<P> {
         self: Arc<Self>,
         f: impl FnOnce(&mut P, &mut Context<P>) -> R + Send + 'static,
     ) -> Ask<R> {
-        let (promise, reply) = Promise::pair();
+        let (promise, reply) = Promise::reply();
         self.ask_with(reply, Box::new(|body| promise.set_with(|| f(&mut body.process, &mut body.cx))))
     }
 
     pub(crate) fn ask_async<R: Send + 'static>(self: Arc<Self>, f: impl AsyncHandler<P, R>) -> Ask<R> {
-        let (promise, reply) = Promise::pair();
+        let (promise, reply) = Promise::reply();
         self.ask_with(reply, Box::new(|body| body.cx.queue_async(Some(promise), f)))
     }
 
@@ -106,6 +127,14 @@ impl<P: Process> Capacity for Cell<Shared, Body<P>> {
         {
             asks.note(self, probe);
         }
+    }
+
+    fn clock(&self) -> Option<Clock> {
+        Some(self.node.clock().clone())
+    }
+
+    fn consumers(self: Arc<Self>) -> Consumers {
+        Consumers::only(self)
     }
 }
 

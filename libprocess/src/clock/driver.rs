@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use tracing::error;
 
-use super::{ClockState, Shared};
+use super::{Callback, ClockState, Shared};
 use crate::panic;
 
 /// Starts the driver thread, which exits when the last handle to the clock is dropped.
@@ -31,16 +31,20 @@ fn drive(shared: &Shared) {
                 let units = callbacks.len();
                 shared.begin(units);
                 drop(state);
-                for callback in callbacks {
-                    // A panic must not kill this thread, which all other timers depend on.
-                    if let Err(panic) = panic::catch(callback) {
-                        error!("timer callback panicked: {}", panic.text());
-                    }
-                }
+                fire(callbacks);
                 shared.end(units);
                 state = shared.state.lock();
             }
             _ => shared.changed.wait(&mut state),
+        }
+    }
+}
+
+pub(super) fn fire(callbacks: Vec<Callback>) {
+    for callback in callbacks {
+        // A panic must not kill the driver, which all other timers depend on.
+        if let Err(panic) = panic::catch(callback) {
+            error!("timer callback panicked: {}", panic.text());
         }
     }
 }

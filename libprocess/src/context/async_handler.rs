@@ -12,7 +12,11 @@ use crate::{Future, Process, Promise, trace};
 /// An async closure or function that takes the actor and its context, and whose future is `Send`.
 ///
 /// The handler has exclusive access to the actor until it returns. Other messages wait in the mailbox, but no
-/// thread is blocked. It must not await an ask to its own actor, directly or through others: that deadlocks.
+/// thread is blocked. It must not await an ask to its own actor, directly or through others: that deadlocks,
+/// or fails if the asks have a [timeout](crate::Address::ask_timeout).
+///
+/// Like a tokio task, a handler yields from time to time if the channels, sockets and futures that it awaits are
+/// always ready.
 ///
 /// ```
 /// use libprocess::{Node, Process};
@@ -120,11 +124,22 @@ impl<P: Process> Context<P> {
     }
 
     fn queue_boxed(&mut self, mut handler: QueuedHandler<P>) {
-        if let Some(origin) = trace::origin() {
+        if let Some(origin) = trace::handler_origin() {
             handler = Box::new(move |body| origin.carry(handler(body)));
         }
         self.extra().handlers.queued.push_back(handler);
         self.own.lifecycle.interrupt();
+    }
+
+    /// Calls `f` after the async handlers that are queued now, or at once if there are none.
+    pub(crate) fn after_async_handlers(&mut self, f: impl FnOnce() + Send + 'static) {
+        if self.extra.as_ref().is_none_or(|extra| extra.handlers.queued.is_empty()) {
+            return f();
+        }
+        self.queue_boxed(Box::new(move |_| {
+            f();
+            Box::pin(std::future::ready(Ok(())))
+        }));
     }
 
     pub(crate) fn next_async_handler(&mut self) -> Option<QueuedHandler<P>> {

@@ -24,7 +24,8 @@ impl<P: Process> Context<P> {
     }
 
     /// Like [`Context::install_request`], for an [async handler](AsyncMessageHandler). If the caller cancels the
-    /// request or its deadline passes, the handler is dropped at its current `await`.
+    /// request or its deadline passes, the handler is dropped at its current `await`, unless the caller lets it
+    /// [run to completion](crate::remote::RemotePid::run_to_completion).
     pub fn install_request_async<Q: Request>(&mut self, handler: impl AsyncMessageHandler<P, Q, Q::Reply>) {
         self.install_request_future(move |_, cx, request: Q| {
             let (promise, reply) = Promise::pair();

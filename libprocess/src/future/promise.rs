@@ -161,11 +161,16 @@ impl<T: Send + 'static> Promise<T> {
         match future.outcome() {
             Ok(outcome) => self.complete(outcome),
             Err(future) => {
-                if let Some(upstream) = future.upstream() {
-                    self.shared.follow(upstream);
-                }
+                self.follow(&future);
                 future.on_any(move |outcome| self.complete(outcome));
             }
+        }
+    }
+
+    /// Also forwards discard requests to `future`.
+    pub(crate) fn follow<U: Send + 'static>(&self, future: &Future<U>) {
+        if let Some(upstream) = future.upstream() {
+            self.shared.follow(upstream);
         }
     }
 
@@ -191,6 +196,7 @@ impl<T> Default for Promise<T> {
 impl<T> Drop for Promise<T> {
     fn drop(&mut self) {
         if self.armed {
+            self.note_abandonment();
             self.shared.complete(Outcome::Err(FutureError::Abandoned));
         }
     }

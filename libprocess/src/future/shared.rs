@@ -18,6 +18,8 @@ pub(super) struct Shared<T> {
     discarded: AtomicBool,
     /// Whether that request came from a dropped [`CancelOnDrop`](super::CancelOnDrop).
     pub(super) canceled: AtomicBool,
+    /// Whether this is the reply to an ask or request.
+    pub(super) is_reply: AtomicBool,
     /// The number of future handles created so far. Each handle registers its waker under its own number.
     handles: AtomicU32,
 }
@@ -168,6 +170,7 @@ impl<T> Shared<T> {
             ended: AtomicBool::new(ended),
             discarded: AtomicBool::new(false),
             canceled: AtomicBool::new(false),
+            is_reply: AtomicBool::new(false),
             handles: AtomicU32::new(1),
         }
     }

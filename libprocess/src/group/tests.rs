@@ -38,6 +38,20 @@ async fn terminated_members_leave_automatically() {
 }
 
 #[tokio::test]
+async fn address_methods_select_members_round_robin() {
+    let (_clock, node) = paused_node().await;
+    let group = node.group::<Worker>("workers");
+    assert_eq!(group.try_tell(|_worker, _cx| {}), Err(crate::bounded::Refused::Ended));
+    let workers: Vec<_> = (0..3).map(|_| node.spawn(Worker::default())).collect();
+    workers.iter().for_each(|worker| _ = group.join(worker));
+    for worker in workers.iter().cycle().take(6) {
+        let asked = group.ask_timeout(std::time::Duration::MAX, |_worker, cx| cx.pid());
+        assert_eq!(asked.await.as_ref(), Ok(worker));
+    }
+}
+
+#[tokio::test]
+#[expect(deprecated, reason = "`tell_one` and `ask_one` must keep working")]
 async fn members_are_selected_round_robin() {
     let (_clock, node) = paused_node().await;
     let group = node.group("workers");

@@ -218,6 +218,7 @@ impl From<BoxFuture<'static, Response>> for Reply {
 /// A failed future becomes a 500 response with the error message.
 impl From<crate::Future<Response>> for Reply {
     fn from(future: crate::Future<Response>) -> Self {
+        future.mark_as_reply();
         Self::later(async move {
             future.await.unwrap_or_else(|error| Response::internal_server_error(error.to_string()))
         })

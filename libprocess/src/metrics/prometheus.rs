@@ -245,8 +245,8 @@ fn sanitize(name: &str) -> String {
 mod tests {
     use super::*;
     use crate::Clock;
-    use std::time::Duration;
     use libprocess_stout::Time;
+    use std::time::Duration;
 
     async fn page(metrics: &Metrics) -> String {
         let response = text(metrics, Request::get("/metrics")).response().await;

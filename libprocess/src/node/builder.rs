@@ -16,12 +16,12 @@ use super::server::{self, Listener, Server};
 use super::table::Table;
 use super::{Inner, Node, WeakNode};
 use crate::group::Groups;
-use crate::runtime::{Runtime, Scheduler, Tasks};
+use crate::runtime::{CallerThread, Runtime, Scheduler, Tasks, Threads};
 use crate::tls::Tls;
 use crate::{Clock, remote};
 
-/// How long the shutdown of a tokio runtime waits for the handlers and background tasks of one node.
-const STOP_TIMEOUT: Duration = Duration::from_secs(5);
+/// The default of [`NodeBuilder::runtime_shutdown_timeout`].
+const RUNTIME_SHUTDOWN_TIMEOUT: Duration = Duration::from_millis(500);
 
 /// A builder for configuring and starting a [`Node`].
 ///
@@ -45,7 +45,9 @@ pub struct NodeBuilder {
     clock: Option<Clock>,
     scheduler: Option<CustomScheduler>,
     asks_timeout: Option<Duration>,
-    dedicated_workers: bool,
+    caller_thread: CallerThread,
+    tokio_time: bool,
+    runtime_shutdown_timeout: Duration,
     local_only: bool,
     pub(super) dead_letters: DeadLetters,
     pub(super) server: server::Settings,
@@ -72,7 +74,9 @@ impl Default for NodeBuilder {
             clock: None,
             scheduler: None,
             asks_timeout: None,
-            dedicated_workers: false,
+            caller_thread: CallerThread::default(),
+            tokio_time: false,
+            runtime_shutdown_timeout: RUNTIME_SHUTDOWN_TIMEOUT,
             local_only: false,
             dead_letters: DeadLetters::default(),
             server: Default::default(),
@@ -121,11 +125,36 @@ impl NodeBuilder {
         self
     }
 
-    /// Keeps the node's actors off tokio's threads, at the cost of two thread switches for each ask from a tokio
-    /// task. Use it if handlers are often slow or call tokio's blocking functions. See
-    /// [Using tokio](crate::runtime#using-tokio).
+    /// Lets every actor of the node run on the thread of a tokio task that asks it, as if its type set
+    /// [`Process::RUN_ON_CALLER_THREAD`](crate::Process::RUN_ON_CALLER_THREAD). Use it only if no handler blocks.
+    #[doc(alias = "inline")]
+    pub fn run_on_caller_thread(mut self) -> Self {
+        self.caller_thread = CallerThread::Always;
+        self
+    }
+
+    /// Keeps all actors of the node off tokio's threads, even those whose type
+    /// [opts in](crate::Process::RUN_ON_CALLER_THREAD).
     pub fn dedicated_workers(mut self) -> Self {
-        self.dedicated_workers = true;
+        self.caller_thread = CallerThread::Never;
+        self
+    }
+
+    /// Makes the node work with tokio's paused time, as in `#[tokio::test(start_paused = true)]`.
+    ///
+    /// All actors run as tokio tasks, so tokio does not skip ahead while one has work to do, and handlers must not
+    /// block. The node's [clock](Node::clock) follows tokio's, so `tokio::time::sleep` also moves the actors' timers.
+    /// The [guide](crate::guide::testing) has an example.
+    #[doc(alias("start_paused", "pause"))]
+    pub fn tokio_time(mut self) -> Self {
+        self.tokio_time = true;
+        self
+    }
+
+    /// Sets how long the shutdown of the tokio runtime waits for handlers and background tasks that are running at
+    /// that moment. One that takes longer panics if it then uses a tokio timer. The default is half a second.
+    pub fn runtime_shutdown_timeout(mut self, timeout: Duration) -> Self {
+        self.runtime_shutdown_timeout = timeout;
         self
     }
 
@@ -157,7 +186,7 @@ impl NodeBuilder {
     /// # Errors
     ///
     /// Fails if the address cannot be bound, a custom network rejects the node, or the worker threads cannot
-    /// be spawned.
+    /// be spawned. Also fails if [`tokio_time`](Self::tokio_time) is combined with a clock or a scheduler.
     ///
     /// # Panics
     ///
@@ -166,7 +195,21 @@ impl NodeBuilder {
         self.build()
     }
 
+    fn threads(&mut self) -> io::Result<Threads> {
+        if self.tokio_time && (self.clock.is_some() || self.scheduler.is_some()) {
+            let reason =
+                "cannot start a node with both `tokio_time` and a `clock` or `scheduler`: remove one";
+            return Err(io::Error::new(io::ErrorKind::InvalidInput, reason));
+        }
+        Ok(match self.scheduler.take() {
+            Some(CustomScheduler(scheduler)) => Threads::Custom(scheduler),
+            None if self.tokio_time => Threads::Tokio,
+            None => Threads::Pool(self.caller_thread),
+        })
+    }
+
     fn build(mut self) -> io::Result<Node> {
+        let threads = self.threads()?;
         if self.bind.port() == 0 && (self.local_only || cfg!(not(feature = "http"))) {
             self.bind.set_port(placeholder_port());
         }
@@ -176,7 +219,11 @@ impl NodeBuilder {
             .advertise_ip
             .unwrap_or_else(|| if self.local_only { bound.ip() } else { reachable(bound.ip()) });
         let runtime = tokio::runtime::Handle::current();
-        let clock = self.clock.unwrap_or_else(Clock::system);
+        let clock = match self.clock {
+            Some(clock) => clock,
+            None if self.tokio_time => Clock::of_tokio(runtime.clone()),
+            None => Clock::system(),
+        };
         let (server, opening) = Server::new(self.server, listener);
         let dead_letters = self.dead_letters;
         #[cfg(feature = "metrics")]
@@ -194,11 +241,7 @@ impl NodeBuilder {
             tracks: clock.tracks(),
             remote: self.remote.open(self.tls.clone(), &clock, self.local_only),
             clock,
-            runtime: Arc::new(Runtime::new(
-                runtime.clone(),
-                self.scheduler.map(|own| own.0),
-                self.dedicated_workers,
-            )?),
+            runtime: Arc::new(Runtime::new(runtime.clone(), threads)?),
             tasks: Tasks::new(member),
             server,
             processes: Table::default(),
@@ -214,7 +257,7 @@ impl NodeBuilder {
         node.inner.runtime.watch(node.downgrade().0);
         opening.start(&node, self.tls);
         let group = (!node.inner.runtime.is_own()).then_some(group);
-        let guard = RuntimeGuard { node: node.downgrade(), group };
+        let guard = RuntimeGuard { node: node.downgrade(), group, timeout: self.runtime_shutdown_timeout };
         runtime.spawn(async move {
             let _guard = guard;
             std::future::pending::<()>().await;
@@ -236,6 +279,7 @@ struct RuntimeGuard {
     node: WeakNode,
     /// The wait group. `None` with a custom scheduler, which may need the waiting thread to run anything.
     group: Option<mpsc::Receiver<Infallible>>,
+    timeout: Duration,
 }
 
 impl Drop for RuntimeGuard {
@@ -245,9 +289,9 @@ impl Drop for RuntimeGuard {
         }
         // A worker can still be polling a task of a node that has been dropped.
         if let Some(group) = &self.group
-            && group.recv_timeout(STOP_TIMEOUT) == Err(RecvTimeoutError::Timeout)
+            && group.recv_timeout(self.timeout) == Err(RecvTimeoutError::Timeout)
         {
-            warn!(timeout = ?STOP_TIMEOUT, "stopping tokio while a handler or background task is running");
+            warn!(timeout = ?self.timeout, "stopping tokio while a handler or background task is running");
         }
     }
 }

@@ -2,6 +2,7 @@
 
 use std::pin::Pin;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use tokio::sync::watch;
@@ -13,21 +14,31 @@ use crate::pid::AnyProcess;
 /// Limits the passes over all mailboxes, because actors may keep each other busy forever.
 const DRAIN_PASSES_MAX: usize = 16;
 
-/// Holds `true` once the node is draining. Each request in flight holds a receiver.
 #[derive(Default)]
-pub(super) struct Drain(watch::Sender<bool>);
+pub(super) struct Drain {
+    /// Holds `true` once the node is draining. Each [`InFlight`] holds a receiver.
+    draining: watch::Sender<bool>,
+    /// Whether a reply or a kept message has been dropped since then.
+    has_abandoned_work: AtomicBool,
+}
+
+/// A guard for a request, a reply or queued messages, for which a graceful shutdown waits.
+pub(crate) struct InFlight(#[expect(dead_code, reason = "held only to be dropped")] watch::Receiver<bool>);
 
 impl Node {
     /// Shuts down the node after its actors have finished their work. Returns `false` if `timeout` expired on
-    /// the node's clock first.
+    /// the node's clock first, or if work was abandoned: an actor stopped without sending a reply that a caller was
+    /// waiting for, or a [kept mailbox](crate::supervision::ChildSpec::keep_mailbox), [keyed actor](crate::keyed)
+    /// or [pool](crate::pool) lost a message.
     ///
     /// 1. New HTTP requests and remote asks are rejected. For at most half of the timeout, all actors keep
-    ///    running, so that queued messages, remote asks and HTTP requests can complete.
+    ///    running and supervisors keep restarting them, so that queued messages, asks and HTTP requests can complete.
     /// 2. All actors without a supervisor are [asked to shut down](crate::Pid::shutdown) concurrently. Each
     ///    handles its remaining messages and runs [`Process::shutdown`](crate::Process::shutdown) and
     ///    [`Process::on_stop`](crate::Process::on_stop). Actors that must stop in order need a common supervisor.
     ///    A supervisor applies its children's own shutdown timeouts, and does not restart a child that is in a backoff.
-    /// 3. [`Node::shutdown`] terminates the actors that remain. It cannot interrupt a handler that blocks.
+    /// 3. Responses that are still being sent get the rest of the timeout.
+    /// 4. [`Node::shutdown`] terminates the actors that remain. It cannot interrupt a handler that blocks.
     ///
     /// An actor must pass this future to [`Node::run`] instead of awaiting it, or it would wait for itself.
     ///
@@ -40,6 +51,7 @@ impl Node {
             let stopping = async {
                 node.clock().timeout(timeout / 2, node.drain()).await;
                 node.stop_actors().await;
+                node.inner.drain.draining.closed().await;
             };
             let stopped = node.clock().timeout(timeout, stopping).await.is_some();
             if !stopped {
@@ -50,16 +62,21 @@ impl Node {
                 node.inner.remote.close().await;
             }
             node.shutdown().await;
-            stopped
+            let has_abandoned_work = node.inner.drain.has_abandoned_work.load(Ordering::Acquire);
+            if stopped && has_abandoned_work {
+                warn!("graceful shutdown abandoned a reply or a kept message");
+            }
+            stopped && !has_abandoned_work
         });
         shutdown
     }
 
     async fn drain(&self) {
-        self.inner.drain.0.send_replace(true);
-        self.inner.drain.0.closed().await;
+        let draining = &self.inner.drain.draining;
+        draining.send_replace(true);
         let mut expected = None;
         for _ in 0..DRAIN_PASSES_MAX {
+            draining.closed().await;
             let processes = self.processes();
             let handled = || processes.iter().map(|process| process.handled()).sum::<u64>();
             let before = handled();
@@ -69,7 +86,7 @@ impl Node {
                 let _ = marker.await;
             }
             // The node is idle if two consecutive passes have handled nothing but their markers.
-            if expected == Some(handled()) {
+            if expected == Some(handled()) && draining.is_closed() {
                 return;
             }
             expected = Some(before + 2 * processes.len() as u64);
@@ -100,14 +117,20 @@ impl Node {
     }
 
     /// Returns `true` once a graceful shutdown has begun.
-    #[cfg(feature = "http")]
     pub(crate) fn is_draining(&self) -> bool {
-        *self.inner.drain.0.borrow()
+        *self.inner.drain.draining.borrow()
     }
 
     /// Returns a guard for which a graceful shutdown waits before it stops any actor.
-    #[cfg(feature = "http")]
-    pub(crate) fn request_guard(&self) -> impl Send + use<> {
-        self.inner.drain.0.subscribe()
+    pub(crate) fn in_flight(&self) -> InFlight {
+        InFlight(self.inner.drain.draining.subscribe())
+    }
+
+    /// Makes a graceful shutdown that is in progress report a failure.
+    #[cold]
+    pub(crate) fn note_abandoned_work(&self) {
+        if self.is_draining() {
+            self.inner.drain.has_abandoned_work.store(true, Ordering::Release);
+        }
     }
 }

@@ -2,7 +2,7 @@
 //!
 //! | Function | Traced | Dead letter if lost | Used for |
 //! |---|---|---|---|
-//! | [`tell`], [`push_message`] | yes | yes | messages from users |
+//! | [`tell`], [`push_message`] | yes | yes | messages from users; `tell` also carries the sender's span |
 //! | [`notify`] | yes | no | an actor's own timers and callbacks |
 //! | [`push`] | no | no | events of the runtime |
 
@@ -16,34 +16,49 @@ use super::{ProcessCell, Shared};
 use crate::mailbox::{Cell, Turn};
 use crate::runner::{Body, Job};
 use crate::runtime::{Wakeup, Work};
+use crate::trace::Origin;
 use crate::{DeadLetterReason, Process, Upid, trace};
+
+/// The position of a message that has been queued.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Pushed {
+    /// The actor was idle, and handles it next.
+    Woke,
+    /// The actor was busy.
+    Waits,
+}
 
 #[inline]
 fn enqueue<const REPORTED: bool, P: Process, F>(
     cell: &Cell<Shared, Body<P>>,
     wakeup: Wakeup,
     f: F,
-) -> Result<(), F>
+) -> Result<Pushed, F>
 where
     F: FnOnce(&mut Body<P>) + Send + 'static,
 {
     // The work is registered first, so that a test clock cannot settle between the push and the scheduling.
     cell.node.begin_work();
     match cell.push::<REPORTED, F>(f) {
-        Ok(Some(turn)) => schedule(cell, turn, wakeup),
-        Ok(None) => cell.node.end_work(),
+        Ok(Some(turn)) => {
+            schedule(cell, turn, wakeup);
+            Ok(Pushed::Woke)
+        }
+        Ok(None) => {
+            cell.node.end_work();
+            Ok(Pushed::Waits)
+        }
         Err(f) => {
             cell.node.end_work();
-            return Err(f);
+            Err(f)
         }
     }
-    Ok(())
 }
 
 /// Separate from [`enqueue`] so that it is compiled once for each process type, not for each closure.
 fn schedule<P: Process>(cell: &Shared, turn: Turn<Shared, Body<P>>, wakeup: Wakeup) {
     cell.note_ready();
-    cell.node.runtime().wake(Work::from(turn), wakeup);
+    cell.node.runtime().wake(Work::from(turn), wakeup, P::RUN_ON_CALLER_THREAD);
 }
 
 /// Schedules an actor whose async handler is waiting.
@@ -71,7 +86,16 @@ pub(crate) fn push<P: Process, F>(cell: &Cell<Shared, Body<P>>, f: F) -> Result<
 where
     F: FnOnce(&mut Body<P>) + Send + 'static,
 {
-    enqueue::<false, P, F>(cell, Wakeup::Pool, f)
+    enqueue::<false, P, F>(cell, Wakeup::Pool, f).map(drop)
+}
+
+/// Like [`push`], but reports whether the actor was idle. Returns `None` if it has terminated.
+pub(crate) fn push_waking<P: Process>(
+    cell: &Cell<Shared, Body<P>>,
+    wakeup: Wakeup,
+    f: impl FnOnce(&mut Body<P>) + Send + 'static,
+) -> Option<Pushed> {
+    enqueue::<false, P, _>(cell, wakeup, f).ok()
 }
 
 /// Enqueues a callback of the actor itself.
@@ -81,7 +105,7 @@ pub(crate) fn notify<P: Process>(
     f: impl FnOnce(&mut Body<P>) + Send + 'static,
 ) {
     if trace::enabled() {
-        enqueue_traced::<false, P>(cell, Wakeup::Pool, Box::new(f));
+        enqueue_traced::<false, P>(cell, Wakeup::Pool, trace::sender(), Box::new(f));
     } else {
         let _ = push(cell, f);
     }
@@ -93,9 +117,9 @@ pub(crate) fn tell<P: Process, F>(cell: &Cell<Shared, Body<P>>, wakeup: Wakeup, 
 where
     F: FnOnce(&mut Body<P>) + Send + 'static,
 {
-    let queued = match trace::enabled() {
-        true => enqueue_traced::<true, P>(cell, wakeup, Box::new(f)),
-        false => enqueue::<true, P, F>(cell, wakeup, f).is_ok(),
+    let queued = match trace::sender() {
+        None => enqueue::<true, P, F>(cell, wakeup, f).is_ok(),
+        sender => enqueue_traced::<true, P>(cell, wakeup, sender, Box::new(f)),
     };
     if !queued {
         cell.dead_letter(DeadLetterReason::Terminated);
@@ -122,9 +146,10 @@ pub(crate) fn push_token<const REPORTED: bool, P: Process>(
 fn enqueue_traced<const REPORTED: bool, P: Process>(
     cell: &Cell<Shared, Body<P>>,
     wakeup: Wakeup,
+    sender: Option<Box<Origin>>,
     job: Job<P>,
 ) -> bool {
-    enqueue::<REPORTED, P, _>(cell, wakeup, trace::dispatch(job)).is_ok()
+    enqueue::<REPORTED, P, _>(cell, wakeup, trace::dispatch(sender, job)).is_ok()
 }
 
 /// Enqueues a wire message. Returns `false` if the actor has terminated. `held` is dropped when the message

@@ -22,6 +22,8 @@ pub(crate) struct Lifecycle {
     /// Whether a hook or an async handler must run before the next message. This is the only field that is
     /// read for every message.
     interrupted: AtomicBool,
+    /// Whether the current async handler has an entry in the wait-for graph.
+    awaits_asks: AtomicBool,
 }
 
 impl Lifecycle {
@@ -31,6 +33,7 @@ impl Lifecycle {
             stage: AtomicU8::new(Stage::New as u8),
             ending: AtomicBool::new(false),
             interrupted: AtomicBool::new(true),
+            awaits_asks: AtomicBool::new(false),
         }
     }
 
@@ -64,6 +67,15 @@ impl Lifecycle {
     #[inline]
     pub(crate) fn interrupt(&self) {
         self.interrupted.store(true, Ordering::Relaxed);
+    }
+
+    #[inline]
+    pub(crate) fn awaits_asks(&self) -> bool {
+        self.awaits_asks.load(Ordering::Relaxed)
+    }
+
+    pub(crate) fn set_awaits_asks(&self, awaits: bool) {
+        self.awaits_asks.store(awaits, Ordering::Relaxed);
     }
 
     #[inline]

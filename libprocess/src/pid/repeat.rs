@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use parking_lot::Mutex;
 
-use crate::{Context, Future, Pid, Process, repeat};
+use crate::{Context, Future, Pid, Process, Promise, repeat};
 
 /// Like [`repeat`], but runs `next` and `body` on an actor. Each call is a separate message, so the actor can
 /// handle other events in between. If the actor terminates, the future is abandoned.
@@ -51,13 +51,27 @@ where
     repeat(
         move || {
             let next = Arc::clone(&next);
-            here.ask_future(move |process, cx| next.lock()(process, cx))
+            step(&here, move |process, cx| next.lock()(process, cx))
         },
         move |value| {
             let body = Arc::clone(&body);
-            there.ask_future(move |process, cx| body.lock()(process, cx, value).into())
+            step(&there, move |process, cx| body.lock()(process, cx, value).into())
         },
     )
+}
+
+/// Like [`Pid::ask_future`], but a graceful shutdown does not wait for it, because a loop may never end.
+fn step<P: Process, T: Send + 'static>(
+    pid: &Pid<P>,
+    f: impl FnOnce(&mut P, &mut Context<P>) -> Future<T> + Send + 'static,
+) -> Future<T> {
+    let (promise, future) = Promise::pair();
+    pid.tell(move |process, cx| {
+        if !promise.is_canceled() {
+            promise.associate(f(process, cx));
+        }
+    });
+    future
 }
 
 #[cfg(test)]

@@ -8,7 +8,7 @@ use crate::http::{Reply, Request, Response, Route};
 use crate::mailbox::Cell;
 use crate::routes::{ActorHandler, Endpoint, Handler, Routes};
 use crate::runner::Body;
-use crate::{Process, trace};
+use crate::{Process, Promise, trace};
 
 impl Shared {
     /// Adds a route. `in_process` indicates whether its handler runs on the actor.
@@ -39,12 +39,11 @@ pub(crate) fn request<P: Process>(
     request: Box<Request>,
 ) -> Reply {
     let handler = if trace::enabled() { trace::http::handler(handler, &request) } else { handler };
-    let (reply, answer) = tokio::sync::oneshot::channel();
+    let (reply, answer) = Promise::reply();
     cell.extra().requests.fetch_add(1, Ordering::Relaxed);
     let handle = move |body: &mut Body<P>| {
         body.cx.shared().extra().requests.fetch_sub(1, Ordering::Relaxed);
-        // The client may have disconnected in the meantime.
-        let _ = reply.send(handler(&mut body.process, &mut body.cx, request));
+        reply.set(handler(&mut body.process, &mut body.cx, request));
     };
     if push(cell, handle).is_err() {
         cell.extra().requests.fetch_sub(1, Ordering::Relaxed);

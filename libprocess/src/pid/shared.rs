@@ -7,6 +7,7 @@ use std::collections::HashMap;
 use std::collections::hash_map::Entry;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering, fence};
 use std::sync::{Arc, OnceLock};
+use std::time::Duration;
 
 use bytes::Bytes;
 use once_cell::race::OnceBox;
@@ -25,6 +26,7 @@ use crate::{Exit, Future, Node, Process, Promise, Upid, panic};
 use super::enqueue::{push, push_message, resume};
 use super::hooks::{Hook, Hooks, call_hooks};
 use super::lifecycle::Lifecycle;
+use super::transitions::Transitions;
 
 /// The state shared by an actor, its node and all handles to it.
 pub(crate) struct Shared {
@@ -56,6 +58,7 @@ pub(super) struct Extra {
     pub(super) messages: AtomicU32,
     pub(super) requests: AtomicU32,
     managed: AtomicBool,
+    transitions: OnceBox<Transitions>,
 }
 
 /// The routes, links, waiters and exit hooks attached to an actor.
@@ -292,6 +295,9 @@ impl Shared {
         {
             error!(pid = %self.upid(), panic = panic.text(), "an HTTP handler panicked in its destructor");
         }
+        if let Some(transitions) = self.transitions() {
+            transitions.note_exit();
+        }
         self.node.runtime().each(linkers, |_, linker| linker.exited(self.upid().clone()));
         call_hooks(hooks, &exit);
         waiters.take_all().for_each(|waiter| waiter.set(()));
@@ -312,9 +318,36 @@ impl Shared {
         self.extra.get().is_some_and(|extra| extra.managed.load(Ordering::Acquire))
     }
 
+    /// Returns `None` unless the actor is supervised or is a supervisor.
+    #[inline]
+    pub(crate) fn transitions(&self) -> Option<&Transitions> {
+        self.extra.get()?.transitions.get()
+    }
+
+    /// Call this before the actor's start has finished.
+    pub(crate) fn track_transitions(&self) -> &Transitions {
+        self.extra().transitions.get_or_init(Box::default)
+    }
+
+    /// Starts the shutdown timeout of a supervised actor.
+    pub(crate) fn note_stopping(&self) {
+        if let Some(transitions) = self.transitions() {
+            transitions.note_stopping();
+        }
+    }
+
     #[inline]
     pub(crate) fn set_initialized(&self) {
         self.initialized.store(true, Ordering::Release);
+    }
+}
+
+/// Puts an actor that has not run yet under supervision.
+pub(crate) fn supervise(actor: &Arc<dyn AnyProcess>, shutdown_timeout: Option<Duration>) {
+    actor.shared().set_managed();
+    let transitions = actor.shared().track_transitions();
+    if let Some(timeout) = shutdown_timeout {
+        transitions.limit_stop(Arc::downgrade(actor), timeout);
     }
 }
 
@@ -352,6 +385,7 @@ impl<P: Process> AnyProcess for Cell<Shared, Body<P>> {
 
     fn shutdown(&self) {
         super::notify(self, |body: &mut Body<P>| body.process.shutdown(&mut body.cx));
+        self.note_stopping();
     }
 
     fn drained(&self) -> Future<()> {

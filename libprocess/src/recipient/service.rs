@@ -11,7 +11,7 @@ use crate::{AsyncMessageHandler, CancelOnDrop, FutureError, Pid, Process, Promis
 
 type Reservation = Result<Option<Permit>, Refused<()>>;
 
-/// An actor's handler as a `tower::Service`, created by [`Pid::service`] or [`Recipient::into_service`].
+/// An actor's handler as a `tower::Service`, created by [`Recipient::into_service`].
 ///
 /// `poll_ready` reserves space in a bounded mailbox, so tower's load shedding and balancing see its
 /// backpressure, and fails once the actor has terminated. Dropping a response future cancels the handler.
@@ -23,17 +23,9 @@ pub struct ActorService<M, R> {
 
 impl<M, R> Recipient<M, R> {
     /// Converts the recipient to a `tower::Service`.
-    pub fn into_service(self) -> ActorService<M, R> {
-        ActorService { recipient: self, reserving: None, reserved: None }
-    }
-}
-
-impl<P: Process> Pid<P> {
-    /// Returns a `tower::Service` that runs `handler` on this actor for each request. For a bounded or supervised
-    /// actor, use [`Recipient::into_service`].
     ///
     /// ```
-    /// use libprocess::{Node, Process};
+    /// use libprocess::{Node, Process, Recipient};
     /// use tower::ServiceExt;
     ///
     /// struct Scale(u32);
@@ -41,11 +33,19 @@ impl<P: Process> Pid<P> {
     ///
     /// # libprocess::run(async {
     /// # let node = Node::builder().start().await.unwrap();
-    /// let service = node.spawn(Scale(2)).service(async |scale, _cx, value: u32| scale.0 * value);
-    /// assert_eq!(service.oneshot(21).await, Ok(42));
+    /// let scale = Recipient::new(&node.spawn(Scale(2)), |scale, _cx, value: u32| scale.0 * value);
+    /// assert_eq!(scale.into_service().oneshot(21).await, Ok(42));
     /// # }).unwrap();
     /// ```
     #[doc(alias = "tower")]
+    pub fn into_service(self) -> ActorService<M, R> {
+        ActorService { recipient: self, reserving: None, reserved: None }
+    }
+}
+
+impl<P: Process> Pid<P> {
+    /// Returns a `tower::Service` that runs `handler` on this actor for each request.
+    #[deprecated(note = "use `Recipient::into_service`, which works with every handle")]
     pub fn service<M: Send + 'static, R: Send + 'static>(
         &self,
         handler: impl AsyncMessageHandler<P, M, R>,
@@ -77,9 +77,9 @@ impl<M, R> tower_service::Service<M> for ActorService<M, R> {
 
     fn call(&mut self, request: M) -> Self::Future {
         let Recipient { mailbox, deliver } = &self.recipient;
-        let (promise, response) = Promise::pair();
+        let (promise, response) = Promise::reply();
         match self.reserved.take().unwrap_or_else(|| mailbox.try_reserve()) {
-            Ok(permit) => _ = deliver(permit, request, Some(promise)),
+            Ok(permit) => _ = deliver(permit, request, Some(promise.into())),
             Err(refused) => promise.complete(Err(mailbox.ask_error(refused))),
         }
         response.cancel_on_drop()

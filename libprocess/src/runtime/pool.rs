@@ -35,6 +35,8 @@ pub(super) struct Pool {
     pub(super) workers: Box<[Remote]>,
     pub(super) idle: Idle,
     pub(super) monitor: Monitor,
+    /// Set by a caller outside the pool, and taken by the next worker that runs out of work.
+    has_outside_caller: AtomicBool,
 }
 
 /// The part of a worker that other threads access, aligned to avoid false sharing.
@@ -153,6 +155,7 @@ impl Pool {
             workers: remotes.into(),
             idle: Idle::new(count),
             monitor: Monitor::default(),
+            has_outside_caller: AtomicBool::new(false),
         };
         (pool, workers)
     }
@@ -183,6 +186,18 @@ impl Pool {
     pub(super) fn inject(&self, work: Work) {
         self.injector.push(work);
         self.wake_one();
+    }
+
+    /// Like [`Pool::inject`], for a caller that waits for a reply and may then ask again.
+    pub(super) fn inject_for_caller(&self, work: Work) {
+        self.has_outside_caller.store(true, Ordering::Relaxed);
+        self.inject(work);
+    }
+
+    /// Returns `true` if a caller outside the pool has asked since the last call.
+    pub(super) fn take_outside_caller(&self) -> bool {
+        self.has_outside_caller.load(Ordering::Relaxed)
+            && self.has_outside_caller.swap(false, Ordering::Relaxed)
     }
 
     /// Wakes a sleeping worker, unless a searching worker will find the new work anyway.

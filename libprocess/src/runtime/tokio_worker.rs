@@ -5,6 +5,7 @@
 
 use std::cell::{Cell, RefCell};
 use std::future::poll_fn;
+use std::pin::pin;
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
 use std::sync::{Arc, OnceLock, Weak};
 use std::task::{Poll, Waker};
@@ -16,7 +17,7 @@ use tokio::runtime::{Handle, Id};
 use super::handoff::Handoff;
 use super::monitor::external::Watch;
 use super::pool::Pool;
-use super::{Runtime, TICK, Wakeup, Work, ticks};
+use super::{Runtime, TICK, Work, budget, ticks};
 use crate::panic;
 
 /// How long a worker keeps running the actors that wake each other.
@@ -83,14 +84,13 @@ struct TokioWorker {
 
 impl TokioWorkers {
     /// Schedules an actor from a thread that is not part of the pool.
-    pub(super) fn schedule(&self, work: Work, wakeup: Wakeup) {
-        if let Err(work) = self.try_schedule(work, wakeup) {
+    pub(super) fn schedule(&self, work: Work) {
+        if let Err(work) = self.try_schedule(work) {
             self.pool.inject(work);
         }
     }
 
-    fn try_schedule(&self, work: Work, wakeup: Wakeup) -> Result<(), Work> {
-        let Wakeup::Nearby = wakeup else { return Err(work) };
+    fn try_schedule(&self, work: Work) -> Result<(), Work> {
         let Some(number) = thread_number() else { return Err(work) };
         if let Ok(Some(current)) = CURRENT.try_with(|current| current.borrow().clone()) {
             return if current.tokio == self.tokio { current.chain(work) } else { Err(work) };
@@ -192,8 +192,11 @@ impl Registry {
         known.push(Arc::downgrade(&all));
         for worker in all.workers.iter().cloned() {
             let mut task = WorkerTask { all: Arc::clone(&all), worker, wakers: Vec::new(), runtime: None };
-            // Handlers behave as on the pool, where tokio's cooperative budget does not apply.
-            handle.spawn(tokio::task::unconstrained(poll_fn(move |cx| task.poll(cx.waker()))));
+            handle.spawn(poll_fn(move |cx| {
+                budget::save();
+                // As on the pool, synchronous handlers have no budget.
+                pin!(tokio::task::unconstrained(poll_fn(|cx| task.poll(cx.waker())))).poll(cx)
+            }));
         }
         Some(all)
     }

@@ -3,6 +3,7 @@
 use std::cell::Cell;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
+use std::time::{Duration, Instant};
 
 use tracing::error;
 
@@ -23,6 +24,9 @@ const ADDED_PER_WAKE_MAX: u32 = 1024;
 /// This avoids contending with a producer that is still writing to its newest entries.
 const SEARCHES: u32 = 6;
 const SPINS_PER_SEARCH: u32 = 16;
+/// How long a worker keeps searching for the next ask of a caller outside the pool, which then need not wake it.
+/// It does so only while such asks follow each other within this time.
+const CALLER_WAIT: Duration = Duration::from_micros(50);
 
 pub(super) struct Worker {
     index: usize,
@@ -36,6 +40,8 @@ pub(super) struct Worker {
     checked_at: Cell<u64>,
     /// The function passed to [`defer_cleanup`], until the worker calls it.
     cleanup: Cell<Option<fn()>>,
+    /// Whether the last ask from outside the pool was followed by more work within [`CALLER_WAIT`].
+    caller_is_busy: Cell<bool>,
 }
 
 thread_local! {
@@ -78,7 +84,16 @@ pub(super) fn schedule_last(pool: &'static Pool, work: Work) {
 impl Worker {
     pub(super) fn new(index: usize, queue: crossbeam_deque::Worker<Work>, next: slot::Owner<Work>) -> Self {
         let (added, wakes_at, checked_at) = (Cell::new(0), Cell::new(0), Cell::new(0));
-        Self { index, queue, next, added, wakes_at, checked_at, cleanup: Cell::new(None) }
+        Self {
+            index,
+            queue,
+            next,
+            added,
+            wakes_at,
+            checked_at,
+            cleanup: Cell::new(None),
+            caller_is_busy: Cell::new(false),
+        }
     }
 
     /// Runs the worker loop forever.
@@ -192,16 +207,39 @@ impl Worker {
     /// Searches or sleeps until there is work. The worker's own queue is empty.
     #[cold]
     fn find(&self, pool: &Pool, remote: &Remote) -> Work {
+        if !pool.take_outside_caller() {
+            return self.search_or_sleep(pool, remote, None);
+        }
+        let deadline = Instant::now() + CALLER_WAIT;
+        let work = self.search_or_sleep(pool, remote, self.caller_is_busy.get().then_some(deadline));
+        self.caller_is_busy.set(Instant::now() < deadline);
+        work
+    }
+
+    /// Tries to steal work a few times, and then until `deadline` if there is one.
+    fn search(&self, pool: &Pool, deadline: Option<Instant>) -> Option<Work> {
+        for search in (0..SEARCHES).rev() {
+            if let Some(work) = pool.steal(self.index, &self.queue, 1 << search) {
+                return Some(work);
+            }
+            (0..SPINS_PER_SEARCH).for_each(|_| std::hint::spin_loop());
+        }
+        while deadline.is_some_and(|deadline| Instant::now() < deadline) {
+            // The caller may be waiting for this core.
+            std::thread::yield_now();
+            if let Some(work) = pool.steal(self.index, &self.queue, 1) {
+                return Some(work);
+            }
+        }
+        None
+    }
+
+    fn search_or_sleep(&self, pool: &Pool, remote: &Remote, deadline: Option<Instant>) -> Work {
         let mut searches = pool.idle.start_search();
         loop {
-            if searches {
-                for search in (0..SEARCHES).rev() {
-                    if let Some(work) = pool.steal(self.index, &self.queue, 1 << search) {
-                        pool.end_search();
-                        return work;
-                    }
-                    (0..SPINS_PER_SEARCH).for_each(|_| std::hint::spin_loop());
-                }
+            if searches && let Some(work) = self.search(pool, deadline) {
+                pool.end_search();
+                return work;
             }
             if self.cleanup.get().is_some() {
                 if searches {

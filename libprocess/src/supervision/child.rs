@@ -12,7 +12,7 @@ use super::kept_mailbox::KeptMailbox;
 use crate::bounded::Bound;
 use crate::node::WeakNode;
 use crate::sync::waiters::Waiters;
-use crate::{Future, FutureError, Pid, Process, Promise, Upid};
+use crate::{Future, FutureError, Node, Pid, Process, Promise, Upid};
 
 /// A handle to a supervised child that always refers to its current instance.
 ///
@@ -44,8 +44,10 @@ pub(super) struct Slot<P, H> {
 struct State<H> {
     /// The current instance and the number of its exit hook.
     current: Option<(u64, H)>,
+    /// The node of the latest supervisor.
+    node: Option<WeakNode>,
     /// The address of the latest instance, for dead letters.
-    last: Option<(WeakNode, Upid)>,
+    last: Option<Upid>,
     /// Waiters for an instance that has not been started yet.
     waiting: Waiters<Promise<H>>,
     /// Waiters that were registered before the latest instance was stored. Any later waiter has already seen
@@ -70,6 +72,7 @@ impl<P: Process, H: Handle<P>> Slot<P, H> {
     pub(super) fn new(name: String, bound: Option<Bound>) -> Self {
         let state = State {
             current: None,
+            node: None,
             last: None,
             waiting: Waiters::default(),
             to_notify: Waiters::default(),
@@ -94,11 +97,19 @@ impl<P: Process, H: Handle<P>> Slot<P, H> {
         self.state.lock().alive().cloned()
     }
 
+    /// Records that a supervisor on `node` is going to start the child.
+    pub(super) fn adopt(&self, node: &Node) {
+        self.state.lock().node = Some(node.downgrade());
+        if let Some(kept) = self.kept.get() {
+            kept.adopt(node);
+        }
+    }
+
     /// Stores an instance that is about to start.
     pub(super) fn fill(&self, number: u64, pid: H) {
         let shared = pid.pid().shared;
         let mut state = self.state.lock();
-        state.last = Some((shared.node.downgrade(), shared.upid().clone()));
+        state.last = Some(shared.upid().clone());
         let State { current, waiting, to_notify, .. } = &mut *state;
         let before = current.replace((number, pid));
         let canceled: Vec<_> = waiting.take_all().flat_map(|waiter| to_notify.push(waiter)).collect();
@@ -190,7 +201,6 @@ impl<P: Process, H: Handle<P> + fmt::Debug> fmt::Debug for Child<P, H> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::Node;
 
     struct Idle;
     impl Process for Idle {}

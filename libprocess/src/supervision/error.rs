@@ -37,3 +37,22 @@ impl Error for TooManyRestarts {
         self.last.source()
     }
 }
+
+/// The error of an actor that has not started in any of its attempts.
+#[derive(Debug, Clone, PartialEq)]
+pub(crate) struct StartFailed {
+    pub(crate) name: String,
+    pub(crate) last: Exit,
+}
+
+impl fmt::Display for StartFailed {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "cannot start {}: {}", self.name, self.last)
+    }
+}
+
+impl Error for StartFailed {
+    fn source(&self) -> Option<&(dyn Error + 'static)> {
+        self.last.source()
+    }
+}

@@ -3,37 +3,49 @@
 //! The jobs stay here, and the mailbox of the current instance holds a token for each. When an instance exits,
 //! only its tokens are lost, and the next instance receives new ones.
 
-use std::collections::VecDeque;
 use std::sync::Arc;
 
 use parking_lot::Mutex;
 
-use crate::bounded::{Bound, Permit, Permits};
+use crate::bounded::{Backlog, Bound, Entry, Permit, Permits};
 use crate::pid::push_token;
 use crate::runner::Job;
 use crate::runtime::Wakeup;
-use crate::{DeadLetterReason, Pid, Process, trace};
+use crate::{DeadLetterReason, Node, Pid, Process, trace};
 
 pub(super) struct KeptMailbox<P> {
     pub(super) permits: Option<Permits>,
-    /// The length at which a new job evicts the oldest, if that is the policy.
-    evicts_at: Option<usize>,
     state: Mutex<State<P>>,
 }
 
 struct State<P> {
-    jobs: VecDeque<(Job<P>, Option<Permit>)>,
+    backlog: Backlog<P>,
+    /// The node of the supervisor, while there is one.
+    node: Option<Node>,
     /// The latest instance, which may have terminated.
     instance: Option<Pid<P>>,
     closed: bool,
 }
 
+impl<P> State<P> {
+    fn hold_shutdown(&mut self) {
+        if let Some(node) = &self.node {
+            self.backlog.hold_shutdown(node);
+        }
+    }
+}
+
 impl<P: Process> KeptMailbox<P> {
     pub(super) fn new(bound: Option<Bound>) -> Arc<Self> {
-        let permits = bound.and_then(Permits::new);
-        let evicts_at = bound.filter(|_| permits.is_none()).map(|bound| bound.waiting_max());
-        let state = Mutex::new(State { jobs: VecDeque::new(), instance: None, closed: false });
-        Arc::new(Self { permits, evicts_at, state })
+        let state = State { backlog: Backlog::new(bound), node: None, instance: None, closed: false };
+        Arc::new(Self { permits: bound.and_then(Permits::new), state: Mutex::new(state) })
+    }
+
+    /// Records that a supervisor on `node` is going to start the child.
+    pub(super) fn adopt(&self, node: &Node) {
+        let mut state = self.state.lock();
+        state.node = Some(node.clone());
+        state.hold_shutdown();
     }
 
     /// Queues a job. Returns `false` if there will be no further instance.
@@ -43,8 +55,8 @@ impl<P: Process> KeptMailbox<P> {
         if state.closed {
             return false;
         }
-        let evicted = if self.evicts_at == Some(state.jobs.len()) { state.jobs.pop_front() } else { None };
-        state.jobs.push_back((job, permit));
+        let evicted = state.backlog.push(Entry { job, permit });
+        state.hold_shutdown();
         let instance = state.instance.clone();
         drop(state);
         match (instance, evicted) {
@@ -59,7 +71,8 @@ impl<P: Process> KeptMailbox<P> {
     pub(super) fn attach(self: &Arc<Self>, instance: &Pid<P>) {
         let mut state = self.state.lock();
         state.closed = false;
-        let (_previous, queued) = (state.instance.replace(instance.clone()), state.jobs.len());
+        let _previous = state.instance.replace(instance.clone());
+        let queued = state.backlog.len();
         drop(state);
         (0..queued).for_each(|_| self.send_token(instance, Wakeup::Pool));
     }
@@ -67,8 +80,8 @@ impl<P: Process> KeptMailbox<P> {
     fn send_token(self: &Arc<Self>, instance: &Pid<P>, wakeup: Wakeup) {
         let this = Arc::clone(self);
         push_token::<false, P>(&instance.shared, wakeup, move || {
-            let next = this.state.lock().jobs.pop_front();
-            next.map(|(job, _permit)| job)
+            let next = this.state.lock().backlog.pop();
+            next.map(Entry::start)
         });
     }
 
@@ -76,10 +89,15 @@ impl<P: Process> KeptMailbox<P> {
     pub(super) fn close(&self) {
         let mut state = self.state.lock();
         state.closed = true;
-        let (instance, lost) = (state.instance.take(), std::mem::take(&mut state.jobs));
+        let node = state.node.take();
+        let instance = state.instance.take();
+        let lost = state.backlog.take();
         drop(state);
+        if let Some(node) = node.filter(|_| !lost.entries.is_empty()) {
+            node.note_abandoned_work();
+        }
         if let Some(instance) = instance {
-            lost.iter().for_each(|_| instance.shared.dead_letter(DeadLetterReason::Terminated));
+            lost.entries.iter().for_each(|_| instance.shared.dead_letter(DeadLetterReason::Terminated));
         }
     }
 }

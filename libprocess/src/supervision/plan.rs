@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use libprocess_stout::Time;
 
-use super::{Backoff, Restart, Strategy, TooManyRestarts};
+use super::{Backoff, Restart, StartFailed, Strategy, TooManyRestarts};
 use crate::Exit;
 
 #[cfg(test)]
@@ -18,6 +18,10 @@ pub(super) type Key = u64;
 #[derive(Debug, Clone, PartialEq)]
 pub(super) enum Effect {
     Start(Key),
+    /// Start the child, and report to the plan when it has started. Later children wait for that.
+    StartInOrder(Key),
+    /// The initial children have started, or one of them cannot.
+    StartupFinished(Result<(), StartFailed>),
     /// Stop the child, and report its exit to the plan.
     End(Key),
     /// Remove the child, which has exited permanently.
@@ -53,6 +57,19 @@ pub(super) struct Plan {
     ending: usize,
     forgotten: VecDeque<Key>,
     wake: Option<Time>,
+    /// The child whose start the others wait for.
+    starting: Option<Key>,
+    /// The initial children that have not started yet.
+    unstarted: BTreeSet<Key>,
+    startup: Startup,
+}
+
+#[derive(Debug)]
+enum Startup {
+    InProgress,
+    /// The failure has not been returned as an effect yet.
+    Failed(StartFailed),
+    Reported,
 }
 
 #[derive(Debug)]
@@ -70,6 +87,10 @@ struct Member {
     failures: u32,
     /// Like [`Plan::restarts`], if the intensity applies to each child.
     restarts: VecDeque<Time>,
+    /// Whether the child was added at run time and has never been started.
+    is_new: bool,
+    /// The number of exits of an initial child before its first successful start.
+    failed_starts: usize,
     state: State,
 }
 
@@ -110,6 +131,33 @@ impl Plan {
             ending: 0,
             forgotten: VecDeque::new(),
             wake: None,
+            starting: None,
+            unstarted: BTreeSet::new(),
+            startup: Startup::InProgress,
+        }
+    }
+
+    /// Appends one of the children that the supervisor was created with.
+    pub(super) fn add_initial(&mut self, name: String, restart: Restart, now: Time) -> Key {
+        let key = self.add(name, restart, now);
+        if let Some(member) = self.members.get_mut(&key) {
+            member.is_new = false;
+            self.unstarted.insert(key);
+        }
+        key
+    }
+
+    /// Records that a child has started.
+    pub(super) fn started(&mut self, key: Key) {
+        self.starting.take_if(|starting| *starting == key);
+        self.unstarted.remove(&key);
+    }
+
+    /// Records that an initial child, or one of its own children, cannot start.
+    pub(super) fn fail_startup(&mut self, key: Key, last: &Exit) {
+        if let (Startup::InProgress, Some(member)) = (&self.startup, self.members.get(&key)) {
+            let name = format!("child '{}'", member.name);
+            self.startup = Startup::Failed(StartFailed { name, last: last.clone() });
         }
     }
 
@@ -120,8 +168,10 @@ impl Plan {
         match self.phase {
             Phase::Running => {
                 let state = State::Waiting { until: now };
-                self.members
-                    .insert(key, Member { name, restart, failures: 0, restarts: VecDeque::new(), state });
+                let restarts = VecDeque::new();
+                let member =
+                    Member { name, restart, failures: 0, restarts, is_new: true, failed_starts: 0, state };
+                self.members.insert(key, member);
                 self.waiting.insert((now, key));
             }
             Phase::Stopping(_) | Phase::Finished => self.forgotten.push_back(key),
@@ -170,9 +220,22 @@ impl Plan {
             Restart::Transient => !exit.is_normal(),
             Restart::Temporary => false,
         };
+        if self.unstarted.contains(&key) {
+            member.failed_starts += 1;
+            let gives_up = if again { member.failed_starts > self.restarts_max } else { !exit.is_normal() };
+            if gives_up {
+                self.fail_startup(key, exit);
+            }
+        }
         if !again {
             return self.forget(key);
         }
+        self.restart(key, exit, since, now);
+    }
+
+    /// Schedules the restart of a child that ran from `since` until `now`, unless that exceeds the intensity.
+    fn restart(&mut self, key: Key, exit: &Exit, since: Time, now: Time) {
+        let Some(member) = self.members.get_mut(&key) else { return };
         let stable = now - since >= self.backoff.reset_after();
         member.failures = if stable { 1 } else { member.failures.saturating_add(1) };
         let until = now + self.backoff.wait(member.failures);
@@ -222,6 +285,7 @@ impl Plan {
     fn forget(&mut self, key: Key) {
         if let Some(member) = self.members.remove(&key) {
             self.unindex(key, member.state);
+            self.unstarted.remove(&key);
             self.forgotten.push_back(key);
         }
     }
@@ -232,7 +296,7 @@ impl Plan {
             State::Waiting { until } => _ = self.waiting.remove(&(until, key)),
             State::StopQueued { .. } => _ = self.stop_queue.remove(&key),
             State::Ending { .. } => self.ending -= 1,
-            State::Running { .. } => {}
+            State::Running { .. } => _ = self.starting.take_if(|starting| *starting == key),
         }
     }
 
@@ -255,7 +319,7 @@ impl Plan {
             return Some(Effect::End(key));
         }
         match &mut self.phase {
-            Phase::Running => self.next_start(now),
+            Phase::Running => self.finish_startup().or_else(|| self.next_start(now)),
             Phase::Stopping(failure) if self.members.is_empty() => {
                 let failure = failure.take();
                 self.phase = Phase::Finished;
@@ -265,21 +329,60 @@ impl Plan {
         }
     }
 
+    /// A supervisor that is stopping reports nothing here, because its exit has the reason.
+    fn finish_startup(&mut self) -> Option<Effect> {
+        if matches!(self.startup, Startup::InProgress) && !self.unstarted.is_empty() {
+            return None;
+        }
+        match std::mem::replace(&mut self.startup, Startup::Reported) {
+            Startup::InProgress => Some(Effect::StartupFinished(Ok(()))),
+            Startup::Failed(failure) => Some(Effect::StartupFinished(Err(failure))),
+            Startup::Reported => None,
+        }
+    }
+
+    /// Returns the waiting child that starts next, with the time at which it is due.
+    fn next_waiting(&self, now: Time) -> Option<(Time, Key)> {
+        let mut waiting = self.waiting.iter().copied();
+        if self.strategy != Strategy::OneForOne {
+            return waiting.min_by_key(|(_, key)| *key).filter(|_| self.starting.is_none());
+        }
+        // Independent children wait for each other only until their first start.
+        if self.starting.is_some() {
+            return waiting.find(|(_, key)| !self.unstarted.contains(key));
+        }
+        let first_due = self.unstarted.iter().find_map(|key| match self.state(*key) {
+            Some(State::Waiting { until }) if until <= now => Some((until, *key)),
+            _ => None,
+        });
+        first_due.or_else(|| waiting.next())
+    }
+
     fn next_start(&mut self, now: Time) -> Option<Effect> {
-        let next = match self.strategy {
-            Strategy::OneForOne => self.waiting.first(),
-            Strategy::OneForAll | Strategy::RestForOne => self.waiting.iter().min_by_key(|(_, key)| *key),
-        };
-        let &(until, key) = next?;
+        let (until, key) = self.next_waiting(now)?;
         if until <= now {
             self.set(key, State::Running { since: now });
-            return Some(Effect::Start(key));
+            let is_new = std::mem::take(&mut self.members.get_mut(&key)?.is_new);
+            let is_ordered = match self.strategy {
+                Strategy::OneForOne => self.unstarted.contains(&key),
+                Strategy::OneForAll | Strategy::RestForOne => !is_new,
+            };
+            if !is_ordered {
+                return Some(Effect::Start(key));
+            }
+            self.starting = Some(key);
+            return Some(Effect::StartInOrder(key));
         }
         if self.wake.is_some_and(|wake| wake > now && wake <= until) {
             return None; // An early enough wakeup is already scheduled.
         }
         self.wake = Some(until);
         Some(Effect::Wake(until))
+    }
+
+    /// Returns `true` if other children wait for this one to start.
+    pub(super) fn awaits_start_of(&self, key: Key) -> bool {
+        self.starting == Some(key)
     }
 
     pub(super) fn is_running(&self) -> bool {

@@ -3,12 +3,13 @@
 use std::any::Any;
 use std::fmt;
 use std::sync::Arc;
+use std::time::Duration;
 
 use super::child::{Open, Slot};
 use super::handle::Handle;
 use super::{Child, Restart, Shutdown, Supervisor};
 use crate::bounded::{Bound, BoundedPid};
-use crate::pid::{AnyProcess, Hook};
+use crate::pid::{AnyProcess, Hook, supervise};
 use crate::{Exit, Failure, Node, Pid, Process, SpawnError, panic};
 
 type Start<P> = Arc<dyn Fn() -> Result<P, Failure> + Send + Sync>;
@@ -117,7 +118,8 @@ impl<P: Process, H: Handle<P>> ChildSpec<P, H> {
         Self { restart, ..self }
     }
 
-    /// Sets the shutdown timeout.
+    /// Sets the shutdown timeout. It applies however the child begins to stop: at the request of its supervisor or
+    /// of another caller, or on its own.
     pub fn shutdown(self, shutdown: Shutdown) -> Self {
         Self { shutdown, ..self }
     }
@@ -162,11 +164,13 @@ pub(super) trait AnyChild: Any + Send {
     fn identity(&self) -> usize;
     fn restart(&self) -> Restart;
     fn shutdown(&self) -> Shutdown;
+    /// Records that a supervisor on `node` is going to start the child.
+    fn adopt(&self, node: &Node);
     /// If a previous instance still holds the child's id, registers a hook for its exit and returns `true`.
     fn await_previous(&self, ended: Hook) -> bool;
     /// Starts an instance and registers a hook for its exit.
     fn start(&self, node: &Node, ended: Hook) -> Result<Arc<dyn AnyProcess>, NotStarted>;
-    /// Requests a graceful shutdown of the current instance.
+    /// Stops the current instance within its shutdown timeout.
     fn end(&self);
     fn terminate_now(&self);
     /// Signals that there will be no further instance.
@@ -214,6 +218,10 @@ impl<P: Process, H: Handle<P>> AnyChild for ChildSpec<P, H> {
         self.shutdown
     }
 
+    fn adopt(&self, node: &Node) {
+        self.slot.0.adopt(node);
+    }
+
     fn await_previous(&self, ended: Hook) -> bool {
         let Some(previous) = self.slot.0.current().filter(|_| self.named) else { return false };
         let previous = previous.pid();
@@ -229,7 +237,7 @@ impl<P: Process, H: Handle<P>> AnyChild for ChildSpec<P, H> {
         let id = self.named.then(|| self.name());
         // Fill the slot before the actor runs, because it may look up its own handle.
         let fill = |pid: H| {
-            pid.pid().shared.set_managed();
+            supervise(&(pid.pid().shared as _), self.shutdown.timeout());
             self.slot.0.fill(number, pid);
         };
         let pid = H::spawn(node, id, process, self.bound, fill).inspect_err(|_| self.slot.0.clear(number))?;
@@ -244,8 +252,10 @@ impl<P: Process, H: Handle<P>> AnyChild for ChildSpec<P, H> {
     }
 
     fn end(&self) {
-        if let Some(pid) = self.slot.0.current() {
-            pid.pid().shutdown();
+        match self.slot.0.current() {
+            Some(pid) if self.shutdown.timeout() == Some(Duration::ZERO) => pid.pid().terminate(),
+            Some(pid) => pid.pid().shutdown(),
+            None => {}
         }
     }
 

@@ -1,6 +1,7 @@
 //! The actor that starts, stops and restarts its children.
 
 mod keyed;
+mod startup;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -12,7 +13,7 @@ use tracing::{info, warn};
 use super::handle::Handle;
 use super::plan::{Effect, Key, Plan, State};
 use super::spec::{AnyChild, NotStarted};
-use super::{Backoff, Child, ChildSpec, Shutdown, Strategy};
+use super::{Backoff, Child, ChildSpec, Strategy};
 use crate::pid::AnyProcess;
 use crate::{Context, Exit, Process, Timer};
 
@@ -119,9 +120,9 @@ impl Supervisor {
     }
 
     /// Adds a child to a running supervisor, as its last child. The child starts immediately unless other
-    /// children are about to be restarted. If another actor has its id, even a child that is waiting to be
+    /// children that it depends on are about to be started. If another actor has its id, even a child that is waiting to be
     /// restarted, the new child is rejected, and the returned handle behaves like that of a permanently stopped
-    /// child. To use the existing child instead, call [`Supervisor::get_or_start`].
+    /// child.
     ///
     /// ```
     /// use libprocess::supervision::{ChildSpec, Restart, Strategy, Supervisor};
@@ -213,7 +214,9 @@ impl Supervisor {
     }
 
     fn add(&mut self, cx: &Context<Self>, child: Box<dyn AnyChild>, is_new: bool) {
-        let key = self.plan.add(child.name().to_owned(), child.restart(), cx.now());
+        let add = if is_new { Plan::add } else { Plan::add_initial };
+        let key = add(&mut self.plan, child.name().to_owned(), child.restart(), cx.now());
+        child.adopt(cx.node());
         self.names.insert((child.name().to_owned(), key));
         self.children.insert(
             key,
@@ -225,10 +228,13 @@ impl Supervisor {
     fn run(&mut self, cx: &mut Context<Self>) {
         while let Some(effect) = self.plan.next(cx.now()) {
             match effect {
-                Effect::Start(key) => {
+                Effect::Start(key) | Effect::StartInOrder(key) => {
                     if !self.start(cx, key) {
                         return;
                     }
+                }
+                Effect::StartupFinished(outcome) => {
+                    cx.shared().track_transitions().finish_start(outcome.map_err(Into::into));
                 }
                 Effect::End(key) => self.end(cx, key),
                 Effect::Forget(key) => {
@@ -264,7 +270,10 @@ impl Supervisor {
             cx.hook(move |supervisor: &mut Self, cx, exit| supervisor.ended(cx, key, generation, &exit));
         let exit = match entry.child.start(cx.node(), ended) {
             Ok(instance) => {
-                entry.instance = Some(instance);
+                entry.instance = Some(Arc::clone(&instance));
+                if self.plan.awaits_start_of(key) {
+                    Self::await_start(cx, key, generation, instance);
+                }
                 return true;
             }
             Err(NotStarted::IdInUse(error)) if is_new => {
@@ -302,8 +311,12 @@ impl Supervisor {
 
     fn ended(&mut self, cx: &mut Context<Self>, key: Key, generation: u64, exit: &Exit) {
         let Some(entry) = self.current(key, generation) else { return };
+        let has_started = entry.start_outcome().is_some_and(|outcome| outcome.is_ok());
         entry.release_instance(cx);
         let child = entry.child.name().to_owned();
+        if has_started {
+            self.plan.started(key);
+        }
         self.plan.ended(key, exit, cx.now());
         match self.plan.state(key) {
             Some(_) => warn!(supervisor = %cx.upid(), child, %exit, "child exited; restarting it"),
@@ -323,25 +336,13 @@ impl Supervisor {
     fn end(&mut self, cx: &mut Context<Self>, key: Key) {
         let Some(entry) = self.children.get_mut(&key) else { return };
         let generation = entry.generation;
-        match entry.child.shutdown() {
-            Shutdown::AtOnce => self.terminate_now(cx, key, generation),
-            Shutdown::Patient => entry.child.end(),
-            Shutdown::Within(wait) => {
-                entry.child.end();
-                let late = move |supervisor: &mut Self, cx: &mut Context<Self>| {
-                    supervisor.terminate_now(cx, key, generation);
-                };
-                entry.deadline = Some(cx.delay(wait, late));
-            }
+        // The instance enforces its own shutdown timeout.
+        entry.child.end();
+        if let Some(timeout) = entry.child.shutdown().timeout() {
+            let give_up =
+                move |supervisor: &mut Self, cx: &mut Context<Self>| supervisor.give_up(cx, key, generation);
+            entry.deadline = Some(cx.delay(timeout.saturating_add(STUCK_AFTER), give_up));
         }
-    }
-
-    fn terminate_now(&mut self, cx: &mut Context<Self>, key: Key, generation: u64) {
-        let Some(entry) = self.current(key, generation) else { return };
-        entry.child.terminate_now();
-        entry.deadline = Some(cx.delay(STUCK_AFTER, move |supervisor, cx| {
-            supervisor.give_up(cx, key, generation);
-        }));
     }
 
     /// Stops waiting for a child that does not exit.
@@ -359,6 +360,7 @@ impl Process for Supervisor {
     const ID_PREFIX: &'static str = "supervisor";
 
     fn initialize(&mut self, cx: &mut Context<Self>) {
+        cx.shared().track_transitions().extend_start();
         for child in std::mem::take(&mut self.initial_children) {
             self.add(cx, child, false);
         }

@@ -153,8 +153,8 @@ impl std::error::Error for OverCapacity {}
 #[cfg(test)]
 mod tests {
     use super::*;
-    use std::time::Duration;
     use libprocess_stout::Time;
+    use std::time::Duration;
 
     const SECOND: Duration = Duration::from_secs(1);
 

@@ -4,8 +4,8 @@ use std::fmt;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use parking_lot::Mutex;
 use libprocess_stout::Time;
+use parking_lot::Mutex;
 
 use super::Rate;
 use super::waiters::{Ticket, Waiters};

@@ -3,8 +3,10 @@
 use std::future::poll_fn;
 use std::pin::Pin;
 
+use tracing::level_filters::LevelFilter;
 use tracing::{Span, field, span, trace_span};
 
+use super::depth::{self, Hops};
 use super::{CURRENT, TARGET, TraceContext, current, enabled};
 use crate::Process;
 use crate::pid::Shared;
@@ -35,6 +37,8 @@ impl Drop for Scope {
 pub(crate) struct Origin {
     context: Option<TraceContext>,
     span: Span,
+    /// The number of messages in the chain that led to the span.
+    hops: u8,
 }
 
 /// The kind of a message, with its name or path.
@@ -53,15 +57,37 @@ pub(crate) fn origin() -> Option<Box<Origin>> {
     if enabled() { Origin::capture() } else { None }
 }
 
+/// Captures the origin of a message. Returns `None` if its handler needs no span.
+#[inline]
+pub(crate) fn sender() -> Option<Box<Origin>> {
+    if LevelFilter::current() == LevelFilter::OFF { None } else { Origin::capture_sender() }
+}
+
+/// Captures the origin for an async handler, which continues the current one.
+#[inline]
+pub(crate) fn handler_origin() -> Option<Box<Origin>> {
+    if LevelFilter::current() == LevelFilter::OFF { None } else { Origin::capture() }
+}
+
 impl Origin {
     fn here() -> Self {
-        Self { context: current(), span: Span::current() }
+        Self { context: current(), span: Span::current(), hops: Hops::current() }
+    }
+
+    #[inline(never)]
+    fn capture_sender() -> Option<Box<Self>> {
+        let here = Self::here();
+        (enabled() || (!here.span.is_none() && here.can_nest())).then(|| Box::new(here))
+    }
+
+    fn can_nest(&self) -> bool {
+        depth::can_nest(self.hops, &self.span)
     }
 
     /// Creates an origin for a trace that started outside this program.
     #[cfg(feature = "http")]
     pub(super) fn outside(context: TraceContext) -> Self {
-        Self { context: Some(context), span: Span::none() }
+        Self { context: Some(context), span: Span::none(), hops: 0 }
     }
 
     #[cfg(feature = "http")]
@@ -69,7 +95,6 @@ impl Origin {
         context.map_or_else(Self::here, Self::outside)
     }
 
-    #[cold]
     #[inline(never)]
     fn capture() -> Option<Box<Self>> {
         let here = Self::here();
@@ -77,8 +102,8 @@ impl Origin {
     }
 
     /// Enters the origin's span and context on this thread.
-    pub(crate) fn enter(&self) -> (span::Entered<'_>, Scope) {
-        (self.span.enter(), Scope::enter(self.context))
+    pub(crate) fn enter(&self) -> (span::Entered<'_>, Scope, Hops) {
+        (self.span.enter(), Scope::enter(self.context), Hops::enter(self.hops))
     }
 
     /// Wraps a future so that it enters the origin whenever it is polled.
@@ -100,9 +125,10 @@ impl Origin {
             Kind::Request(path) => ("request", None, Some(path)),
         };
         let parent_id = self.context.map(|parent| field::display(format!("{:016x}", parent.span_id())));
+        let can_nest = self.can_nest();
         let span = trace_span!(
             target: TARGET,
-            parent: &self.span,
+            parent: self.span.id().filter(|_| can_nest),
             "message",
             pid = %to.upid(),
             kind,
@@ -112,35 +138,46 @@ impl Origin {
             span_id = format_args!("{:016x}", context.span_id()),
             parent_id,
         );
-        Self { context: Some(context), span }
+        if !can_nest {
+            span.follows_from(&self.span);
+        }
+        Self { context: Some(context), span, hops: if can_nest { self.hops + 1 } else { 1 } }
     }
 }
 
-/// Wraps a closure so that it runs in a child of the current span.
-#[cold]
+/// Wraps a closure so that it runs in the span of its sender, or in a child of it if tracing is enabled.
 #[inline(never)]
-pub(crate) fn dispatch<P: Process>(job: Job<P>) -> impl FnOnce(&mut Body<P>) + Send + use<P> {
-    in_span(None, job)
+pub(crate) fn dispatch<P: Process>(
+    sender: Option<Box<Origin>>,
+    job: Job<P>,
+) -> impl FnOnce(&mut Body<P>) + Send + use<P> {
+    let has_own_span = enabled();
+    move |body: &mut Body<P>| {
+        let handled = sender.map(|sender| match has_own_span {
+            true => sender.child(body.cx.shared(), Kind::Dispatch),
+            false => Origin { context: None, hops: sender.hops.saturating_add(1), span: sender.span },
+        });
+        let _here = handled.as_ref().map(Origin::enter);
+        job(body);
+    }
 }
 
-/// Like [`dispatch`] if tracing is enabled, for a job that is queued outside the mailbox.
+/// Like [`dispatch`], for a job that is queued outside the mailbox.
 pub(crate) fn job<P: Process>(job: Job<P>) -> Job<P> {
-    if enabled() { Box::new(dispatch(job)) } else { job }
+    match sender() {
+        None => job,
+        sender => Box::new(dispatch(sender, job)),
+    }
 }
 
 /// Wraps the handler of a named message so that it runs in a child of the current span.
 #[cold]
 #[inline(never)]
 pub(crate) fn message<P: Process>(name: &str, job: Job<P>) -> impl FnOnce(&mut Body<P>) + Send + use<P> {
-    in_span(Some(name.into()), job)
-}
-
-fn in_span<P: Process>(name: Option<Box<str>>, job: Job<P>) -> impl FnOnce(&mut Body<P>) + Send + use<P> {
-    let sent = Box::new((Origin::here(), name));
+    let sent = Box::new((Origin::here(), Box::<str>::from(name)));
     move |body: &mut Body<P>| {
         let (origin, name) = &*sent;
-        let kind = name.as_deref().map_or(Kind::Dispatch, Kind::Message);
-        let handled = origin.child(body.cx.shared(), kind);
+        let handled = origin.child(body.cx.shared(), Kind::Message(name));
         let _here = handled.enter();
         job(body);
     }

@@ -8,7 +8,9 @@ use super::*;
 #[tokio::test]
 async fn handles_report_a_terminated_actor() {
     let table = paused().await.1.spawn(Table::default());
-    let (weak, mut service) = (table.downgrade(), table.service(Table::insert));
+    let weak = table.downgrade();
+    #[expect(deprecated, reason = "it must keep working")]
+    let mut service = table.service(Table::insert);
     assert_eq!(
         (table.try_tell(|_, cx| assert!(cx.pid().is_alive())), weak.upgrade()),
         (Ok(()), Some(table.clone()))

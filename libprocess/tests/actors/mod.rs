@@ -1,10 +1,13 @@
-//! Async handlers, owned tasks, keyed supervision, shutdown and delivery, under virtual time.
+//! Async handlers, owned tasks, supervision, keyed actors, pools, timeouts, shutdown and delivery.
 
 mod delivery;
 mod handlers;
+#[expect(deprecated, reason = "`get_or_start` must keep working")]
 mod keyed;
 mod shutdown;
+mod startup;
 mod tasks;
+mod with_tokio;
 
 use std::sync::{Arc, Mutex};
 use std::time::Duration;

@@ -1,4 +1,5 @@
-use libprocess::supervision::{ChildSpec, Strategy, Supervisor};
+use libprocess::Promise;
+use libprocess::supervision::{Backoff, ChildSpec, Shutdown, Strategy, Supervisor};
 
 use super::*;
 
@@ -20,7 +21,8 @@ async fn supervisor_decides_whether_its_children_stop_in_parallel() {
         let supervisor = node.spawn(supervisor);
         for number in 0..200 {
             let session = session.clone();
-            supervisor.get_or_start(ChildSpec::new(format!("s{number}"), move || session.clone()));
+            let spec = ChildSpec::new(format!("s{number}"), move || session.clone());
+            supervisor.tell(|supervisor, cx| drop(supervisor.start_child(cx, spec)));
         }
         clock.advance(SECOND).await;
         assert_eq!(shut_down(&node, 2).await, parallel);
@@ -52,4 +54,59 @@ async fn stuck_actor_is_terminated_at_the_deadline_and_others_still_stop() {
     stuck.tell_async(async |_, _| std::future::pending().await);
     assert!(!shut_down(&node, 10).await && !stuck.is_alive());
     assert_eq!(session.events.take(), ["start", "stop", "finalize"]);
+}
+
+#[tokio::test]
+async fn deferred_reply_is_awaited_and_its_loss_is_reported() {
+    for (takes, is_graceful) in [(3, true), (7, false)] {
+        let (_, node) = paused().await;
+        let reply = node.spawn(Table::default()).ask_future(move |_, cx| {
+            let (promise, reply) = Promise::pair();
+            cx.spawn_timer(takes * SECOND, |_, _| promise.set(()));
+            reply
+        });
+        assert_eq!(shut_down(&node, 10).await, is_graceful);
+        assert_eq!(reply.await.is_ok(), is_graceful);
+    }
+}
+
+#[tokio::test]
+async fn reply_that_nobody_awaits_is_not_a_loss() {
+    let (clock, node) = paused().await;
+    let reply = node.spawn(Table::default()).ask_future(|_, cx| {
+        let (promise, reply) = Promise::pair();
+        cx.spawn_timer(100 * SECOND, |_, _| promise.set(()));
+        reply
+    });
+    clock.settle().await;
+    drop(reply);
+    assert!(shut_down(&node, 10).await);
+}
+
+#[tokio::test]
+async fn reply_lost_to_the_shutdown_timeout_of_a_child_is_reported() {
+    let (_, node) = paused().await;
+    let spec = ChildSpec::new("table", Table::default).shutdown(Shutdown::Within(SECOND));
+    let table = spec.handle();
+    node.spawn(Supervisor::new(Strategy::OneForOne).child(spec)).started().await.unwrap();
+    let reply = table.ask_async(async |_, _| std::future::pending::<()>().await);
+    assert!(!shut_down(&node, 10).await);
+    assert!(reply.await.is_err());
+}
+
+#[tokio::test]
+async fn kept_mailbox_is_delivered_after_a_short_backoff_and_reported_after_a_long_one() {
+    for (backoff, is_graceful) in [(3, true), (7, false)] {
+        let ((clock, node), events) = (paused().await, Events::default());
+        let spec = ChildSpec::new("table", Table::default).keep_mailbox();
+        let table = spec.handle();
+        let backoff = Backoff::exponential(backoff * SECOND, backoff * SECOND);
+        node.spawn(Supervisor::new(Strategy::OneForOne).backoff(backoff).child(spec));
+        table.tell(|_, cx| cx.fail("on purpose"));
+        clock.settle().await;
+        let kept = events.clone();
+        table.tell(move |_, _| kept.push("kept"));
+        assert_eq!(shut_down(&node, 10).await, is_graceful);
+        assert_eq!(events.take().len(), usize::from(is_graceful));
+    }
 }

@@ -8,7 +8,7 @@ use libprocess::{Clock, Context, Future, Node, Process, Promise, Time, Upid};
 use serde::{Deserialize, Serialize};
 use tokio::task::JoinHandle;
 
-use crate::actors::SECOND;
+use crate::actors::{SECOND, Table};
 
 macro_rules! request {
     ($type:ident $fields:tt, $name:literal, $reply:ty) => {
@@ -151,4 +151,40 @@ async fn graceful_shutdown_delivers_the_replies_in_flight() {
         installed.await.unwrap();
         assert_eq!(nodes.remote("a").ask(&Stop()).await.map(|reply| reply.len()), Ok(1 << 20));
     }
+}
+
+#[tokio::test]
+async fn timeout_can_leave_a_started_handler_to_finish_and_still_skips_a_queued_one() {
+    request!(Write(u32), "Write", ());
+    let nodes = Nodes::start().await;
+    let table = nodes.there.spawn_as("table", Table::default()).unwrap();
+    let (starts, mut started) = tokio::sync::mpsc::unbounded_channel();
+    let installed = table.ask(|_, cx| {
+        cx.install_request_future(move |_, cx, Write(row)| {
+            let starts = starts.clone();
+            cx.continue_async(async move |table, cx| {
+                let written = cx.node().clock().sleep(2 * SECOND);
+                starts.send(()).unwrap();
+                written.await.unwrap();
+                table.0.push(row);
+            })
+        });
+    });
+    installed.await.unwrap();
+    let remote = nodes.remote("table").with_timeout(SECOND).run_to_completion();
+    let first = tokio::spawn(remote.ask(&Write(1)));
+    started.recv().await.unwrap();
+    let second = tokio::spawn(remote.ask(&Write(2)));
+    while table.queued_dispatches() == 0 {
+        tokio::task::yield_now().await;
+    }
+    nodes.here.clock().advance(SECOND).await;
+    for asked in [first, second] {
+        let error = asked.await.unwrap().unwrap_err();
+        assert!(error == AskError::Timeout && error.handler_may_have_run());
+    }
+    // Any cancellation would arrive before this request.
+    assert!(!nodes.remote("absent").ask(&Halve(2)).await.unwrap_err().handler_may_have_run());
+    nodes.there.clock().advance(4 * SECOND).await;
+    assert_eq!(table.ask(Table::rows).await, Ok(vec![1]));
 }

@@ -151,3 +151,34 @@ async fn panicking_handler_does_not_leak_its_trace_context() {
         assert_eq!(found, Ok(None));
     }
 }
+
+/// Repeats itself through messages or through timers.
+fn repeat(cx: &mut libprocess::Context<Quiet>, uses_timer: bool, left: u32, done: Promise<()>) {
+    let Some(left) = left.checked_sub(1) else { return done.set(()) };
+    let next = move |_: &mut Quiet, cx: &mut libprocess::Context<Quiet>| repeat(cx, uses_timer, left, done);
+    match uses_timer {
+        true => drop(cx.spawn_timer(Duration::ZERO, next)),
+        false => cx.pid().tell(next),
+    }
+}
+
+#[tokio::test]
+async fn spans_of_a_loop_are_linked_instead_of_nested_without_limit() {
+    let node = node().await;
+    for uses_timer in [false, true] {
+        let (pid, (promise, done)) = (node.spawn(Quiet), Promise::pair());
+        let context = begin(|| pid.tell(move |_quiet, cx| repeat(cx, uses_timer, 99, promise)));
+        done.await.unwrap();
+        let handled = handled(context);
+        assert_eq!(handled.len(), 100, "the trace continues");
+        for (number, pair) in (1..).zip(handled.windows(2)) {
+            assert_child_of(&pair[1], &pair[0]);
+            let (previous, other) = match number % 16 {
+                0 => (pair[1].follows(), pair[1].parent()),
+                _ => (pair[1].parent(), pair[1].follows()),
+            };
+            assert_eq!(previous.unwrap().fields, pair[0].fields, "{number}");
+            assert!(other.is_none(), "{number}");
+        }
+    }
+}

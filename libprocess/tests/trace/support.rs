@@ -20,11 +20,17 @@ pub(super) struct RecordedSpan {
     pub(super) fields: BTreeMap<&'static str, String>,
     /// The index of its parent among the recorded spans.
     parent: Option<usize>,
+    /// The index of the span that it is linked to.
+    follows: Option<usize>,
 }
 
 impl RecordedSpan {
     pub(super) fn field(&self, name: &str) -> &str {
         self.fields.get(name).map_or("", String::as_str)
+    }
+
+    pub(super) fn follows(&self) -> Option<Self> {
+        self.follows.map(|place| SPANS.lock().unwrap()[place].clone())
     }
 
     pub(super) fn parent(&self) -> Option<Self> {
@@ -42,11 +48,16 @@ impl<S: Subscriber + for<'a> LookupSpan<'a>> Layer<S> for Recorder {
     fn on_new_span(&self, attributes: &Attributes<'_>, id: &Id, context: Context<'_, S>) {
         let span = context.span(id).unwrap();
         let parent = span.parent().and_then(|parent| Some(parent.extensions().get::<Place>()?.0));
-        let mut recorded = RecordedSpan { name: span.name(), fields: BTreeMap::new(), parent };
+        let mut recorded = RecordedSpan { name: span.name(), fields: BTreeMap::new(), parent, follows: None };
         attributes.record(&mut recorded);
         let mut all = SPANS.lock().unwrap();
         span.extensions_mut().insert(Place(all.len()));
         all.push(recorded);
+    }
+
+    fn on_follows_from(&self, id: &Id, follows: &Id, context: Context<'_, S>) {
+        let place = |id| context.span(id).unwrap().extensions().get::<Place>().unwrap().0;
+        SPANS.lock().unwrap()[place(id)].follows = Some(place(follows));
     }
 }
 

@@ -187,7 +187,8 @@ impl Cluster {
 }
 
 async fn listen(address: SocketAddr, prepare: fn(NodeBuilder) -> NodeBuilder) -> Result<Node, StartError> {
-    let node = prepare(Node::builder().dedicated_workers().bind(address)).start().await;
+    let builder = Node::builder().runtime_shutdown_timeout(mesos_daemon::network::RUNTIME_SHUTDOWN_TIMEOUT);
+    let node = prepare(builder.bind(address)).start().await;
     node.map_err(|source| StartError::Listen { address, source })
 }
 

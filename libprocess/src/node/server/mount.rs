@@ -102,7 +102,7 @@ impl Node {
     fn mount_boxed(&self, route: Route, call: Arc<Call>) {
         let (node, depth) = (self.downgrade(), route.path.split('/').filter(|name| !name.is_empty()).count());
         let handler = move |request: Box<Request>| {
-            let (call, guard) = (Arc::clone(&call), node.upgrade().map(|node| node.request_guard()));
+            let (call, guard) = (Arc::clone(&call), node.upgrade().map(|node| node.in_flight()));
             Reply::later(async move {
                 respond(&*call, *request, depth, guard).await.unwrap_or_else(|error| {
                     warn!(%error, "mounted service failed");

@@ -140,7 +140,7 @@ impl Service for NodeService {
         let Some(admitted) = request.admitted.take() else { return Response::not_found().into() };
         match admitted.endpoint.respond(admitted.guard, &self.clock, request) {
             Reply::Later(response) => {
-                let in_flight = self.node.upgrade().map(|node| node.request_guard());
+                let in_flight = self.node.upgrade().map(|node| node.in_flight());
                 Reply::later(futures::FutureExt::inspect(response, |_| drop(in_flight)))
             }
             now => now,

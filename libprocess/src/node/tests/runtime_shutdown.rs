@@ -35,7 +35,9 @@ impl Probe {
 fn check(start: fn(&Node, Probe), stop: fn(&Runtime, Node)) {
     for mut builder in [Builder::new_current_thread(), Builder::new_multi_thread()] {
         let runtime = builder.worker_threads(2).enable_all().build().unwrap();
-        let node = runtime.block_on(node());
+        let node = runtime
+            .block_on(Node::builder().runtime_shutdown_timeout(Duration::from_secs(60)).start())
+            .unwrap();
         let (started, has_started) = mpsc::channel();
         let (report_drop, runtime_dropped) = mpsc::channel();
         let (outcome, polled) = mpsc::channel();
@@ -84,4 +86,19 @@ fn runtime_waits_for_a_task_that_outlives_its_node() {
         drop(node);
         assert!(runtime.block_on(termination::is_freed(&inner)));
     });
+}
+
+#[test]
+fn stuck_handler_does_not_block_the_shutdown_of_the_runtime() {
+    let runtime = Builder::new_multi_thread().worker_threads(2).enable_all().build().unwrap();
+    let pid = runtime.block_on(node()).spawn(Recorder::default());
+    let (started, has_started) = mpsc::channel();
+    let (release, held) = mpsc::channel::<()>();
+    runtime.spawn(async move {
+        pid.ask(|_recorder, _cx| ()).await.unwrap();
+        pid.ask(move |_recorder, _cx| (started.send(()), held.recv())).await
+    });
+    has_started.recv().unwrap();
+    drop(runtime);
+    assert!(release.send(()).is_ok(), "the handler is still running");
 }

@@ -18,12 +18,16 @@ pub(in crate::remote) struct OutgoingAsks(Mutex<BTreeMap<u64, (Upid, Promise<Out
 struct CancelGuard<'a> {
     node: &'a Node,
     number: u64,
+    /// Whether the other node is notified.
+    sends_cancel: bool,
 }
 
 impl Drop for CancelGuard<'_> {
     fn drop(&mut self) {
         let remote = self.node.remote();
-        if let Some((to, _)) = remote.remove_ask(self.number) {
+        if let Some((to, _)) = remote.remove_ask(self.number)
+            && self.sends_cancel
+        {
             self.node.send_ask_message(&to, remote.tokens.token(self.number), &Message::Cancel);
         }
     }
@@ -34,7 +38,7 @@ impl Node {
     pub(super) async fn ask_encoded(&self, to: &Upid, request: EncodedRequest) -> Outcome {
         let (number, (promise, reply)) = (self.next_number(), Promise::pair());
         self.remote().outgoing.0.lock().insert(number, (to.clone(), promise));
-        let _guard = CancelGuard { node: self, number };
+        let _guard = CancelGuard { node: self, number, sends_cancel: !request.runs_to_completion };
         let node = self.downgrade();
         let disconnected = move |_| {
             if let Some(node) = node.upgrade() {

@@ -2,7 +2,7 @@
 
 /// A request that can be sent to an actor on another node, with the type of its reply.
 ///
-/// The guide's chapter on [remote calls](crate::guide#remote-calls) has an example.
+/// The guide's chapter on [remote calls](crate::guide::remote#remote-calls) has an example.
 pub trait Request: Sized + Send + 'static {
     /// The name that selects the handler, such as `shop.GetPrice`. Both nodes must agree on it.
     const NAME: &'static str;

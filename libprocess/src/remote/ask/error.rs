@@ -32,6 +32,25 @@ pub enum AskError {
     InvalidRequest(String),
 }
 
+impl AskError {
+    /// Returns `false` if the handler has not run and never will, so that it is safe to send the request again.
+    pub fn handler_may_have_run(&self) -> bool {
+        match self {
+            Self::Timeout
+            | Self::ConnectionLost
+            | Self::Abandoned
+            | Self::Failed(_)
+            | Self::InvalidReply(_) => true,
+            Self::Resolve(_)
+            | Self::NoSuchProcess
+            | Self::NoHandler(_)
+            | Self::Overloaded
+            | Self::ShuttingDown
+            | Self::InvalidRequest(_) => false,
+        }
+    }
+}
+
 impl fmt::Display for AskError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("remote ask failed: ")?;

@@ -28,6 +28,7 @@ pub struct RemotePid {
     node: Node,
     target: Target,
     timeout: Duration,
+    runs_to_completion: bool,
 }
 
 #[derive(Clone)]
@@ -46,7 +47,11 @@ struct HostTarget {
 impl RemotePid {
     /// Creates a handle through which `node` asks the actor at `pid`.
     pub fn new(node: &Node, pid: Upid) -> Self {
-        Self { node: node.clone(), target: Target::Address(pid), timeout: DEFAULT_TIMEOUT }
+        Self::of(node, Target::Address(pid))
+    }
+
+    fn of(node: &Node, target: Target) -> Self {
+        Self { node: node.clone(), target, timeout: DEFAULT_TIMEOUT, runs_to_completion: false }
     }
 
     /// Creates a handle from `id@host:port`, where the host is an IP address or a name. A name is resolved by the
@@ -73,7 +78,7 @@ impl RemotePid {
         }
         let target =
             HostTarget { id: id.to_owned(), host: host.to_owned(), port, resolved: Mutex::default() };
-        Ok(Self { node: node.clone(), target: Target::Host(Arc::new(target)), timeout: DEFAULT_TIMEOUT })
+        Ok(Self::of(node, Target::Host(Arc::new(target))))
     }
 
     /// Returns a handle whose asks time out after `timeout` on the node's clock. The default is 30 seconds.
@@ -81,6 +86,15 @@ impl RemotePid {
     #[doc(alias = "deadline")]
     pub fn with_timeout(&self, timeout: Duration) -> Self {
         Self { timeout, ..self.clone() }
+    }
+
+    /// Returns a handle whose asks never interrupt a handler. After a timeout, a request that is still queued is
+    /// skipped, but a handler that has started runs to its end. Dropping the future has no effect on the other node.
+    ///
+    /// Use it for handlers that must not stop halfway, such as one that writes to two systems.
+    #[must_use]
+    pub fn run_to_completion(&self) -> Self {
+        Self { runs_to_completion: true, ..self.clone() }
     }
 
     /// Sends `request` to the actor's [handler](crate::Context::install_request) and waits for the reply. Nothing
@@ -94,7 +108,8 @@ impl RemotePid {
     /// # Cancel safety
     ///
     /// Dropping the future or reaching the timeout cancels the request on the other node: it is skipped if it is
-    /// still queued, and an async handler is dropped at its current `await`.
+    /// still queued, and an async handler is dropped at its current `await`. To let it finish, use
+    /// [`RemotePid::run_to_completion`].
     pub fn ask<Q: Request>(
         &self,
         request: &Q,
@@ -110,7 +125,8 @@ impl RemotePid {
     ) -> BoxFuture<'static, Outcome> {
         Box::pin(async move {
             let payload = encoded.and_then(wire::payload).map_err(AskError::InvalidRequest)?;
-            let request = EncodedRequest { timeout: self.timeout, name: name.into(), payload };
+            let Self { timeout, runs_to_completion, .. } = self;
+            let request = EncodedRequest { timeout, runs_to_completion, name: name.into(), payload };
             let asking = async { self.node.ask_encoded(&self.resolve().await?, request).await };
             let outcome =
                 self.node.clock().timeout(self.timeout, asking).await.unwrap_or(Err(AskError::Timeout));

@@ -25,6 +25,7 @@ pub(in crate::remote) struct IncomingAsks(Mutex<HashMap<(SocketAddr, Token), Ups
 pub(crate) struct IncomingRequest {
     name: Bytes,
     payload: Bytes,
+    runs_to_completion: bool,
     reply: Promise<Outcome>,
 }
 
@@ -53,21 +54,31 @@ impl IncomingRequest {
                 .map_err(AskError::InvalidReply)
         };
         match <Q::Codec as Codec<Q>>::decode(&self.payload) {
-            Ok(request) => self.reply.associate(handler(request).then(encode)),
+            Ok(request) => reply_with(self.reply, handler(request).then(encode), self.runs_to_completion),
             Err(cause) => self.reject(AskError::InvalidRequest(cause)),
         }
     }
 }
 
+fn reply_with(reply: Promise<Outcome>, outcome: Future<Outcome>, runs_to_completion: bool) {
+    if !runs_to_completion {
+        reply.follow(&outcome);
+    }
+    outcome.on_any(move |outcome| match outcome {
+        Err(FutureError::Abandoned) => drop(reply), // A graceful shutdown counts this.
+        outcome => reply.complete(outcome),
+    });
+}
+
 impl Node {
     pub(super) fn serve_ask(&self, from: Upid, id: &str, token: Token, request: EncodedRequest) {
         let reject = |error| self.send_ask_message(&from, token, &Message::Reply(Err(error)));
-        let guard = self.request_guard();
+        let guard = self.in_flight();
         if self.is_draining() && from.address() != self.address() {
             return reject(AskError::ShuttingDown);
         }
         let Some(process) = self.process(id) else { return reject(AskError::NoSuchProcess) };
-        let (key, (reply, outcome)) = ((from.address(), token), Promise::pair());
+        let (key, (reply, outcome)) = ((from.address(), token), Promise::reply());
         let Some(cancel) = outcome.upstream() else { return };
         let mut in_flight = self.remote().incoming.0.lock();
         if in_flight.contains_key(&key) {
@@ -94,7 +105,8 @@ impl Node {
             };
             node.send_ask_message(&from, token, &Message::Reply(outcome));
         });
-        process.request(IncomingRequest { name: request.name, payload: request.payload, reply });
+        let EncodedRequest { name, payload, runs_to_completion, timeout: _ } = request;
+        process.request(IncomingRequest { name, payload, runs_to_completion, reply });
     }
 
     pub(super) fn cancel_incoming_ask(&self, caller: SocketAddr, token: Token) {

@@ -5,6 +5,9 @@
 //! | `libprocess.ask.Request` | timeout in milliseconds (8 bytes), name length (4 bytes), name, payload |
 //! | `libprocess.ask.Reply` | status (1 byte), then the payload for status 0 and an error text otherwise |
 //! | `libprocess.ask.Cancel` | nothing |
+//!
+//! The highest bit of the timeout asks the receiver to let a started handler finish, unless all bits are set. No
+//! cancellation follows such a request. A receiver that does not know the bit sees a timeout that never expires.
 
 use std::time::Duration;
 
@@ -23,6 +26,10 @@ const CANCEL: &str = "libprocess.ask.Cancel";
 const HEADER_BYTES_MAX: usize = 1024;
 const ERROR_BYTES_MAX: usize = 16 << 10;
 
+const RUNS_TO_COMPLETION: u64 = 1 << 63;
+/// The longest timeout, in milliseconds. With the flag, it still has one bit that is not set.
+const TIMEOUT_MAX: u64 = RUNS_TO_COMPLETION - 2;
+
 #[derive(Debug, PartialEq)]
 pub(super) enum Message {
     Request(EncodedRequest),
@@ -33,6 +40,8 @@ pub(super) enum Message {
 #[derive(Debug, PartialEq)]
 pub(super) struct EncodedRequest {
     pub(super) timeout: Duration,
+    /// Whether a handler that has started finishes despite the timeout.
+    pub(super) runs_to_completion: bool,
     pub(super) name: Bytes,
     pub(super) payload: Bytes,
 }
@@ -53,8 +62,10 @@ pub(super) fn encode(token: Token, message: &Message) -> (&'static str, Vec<u8>)
     let mut body = Vec::with_capacity(128);
     body.put_u128(token);
     match message {
-        Message::Request(EncodedRequest { timeout, name, payload }) => {
-            body.put_u64(timeout.as_nanos().div_ceil(1_000_000).try_into().unwrap_or(u64::MAX));
+        Message::Request(EncodedRequest { timeout, runs_to_completion, name, payload }) => {
+            let millis = timeout.as_nanos().div_ceil(1_000_000).try_into().unwrap_or(u64::MAX);
+            let flag = if *runs_to_completion { RUNS_TO_COMPLETION } else { 0 };
+            body.put_u64(millis.min(TIMEOUT_MAX) | flag);
             body.put_u32(name.len() as u32);
             body.put_slice(name);
             body.put_slice(payload);
@@ -102,10 +113,13 @@ pub(super) fn decode(name: &str, mut body: Bytes) -> Option<(Token, Message)> {
     let token = body.try_get_u128().ok()?;
     let message = match name {
         REQUEST => {
-            let timeout = Duration::from_millis(body.try_get_u64().ok()?);
+            let field = body.try_get_u64().ok()?;
+            let timeout = Duration::from_millis(field & !RUNS_TO_COMPLETION);
+            let runs_to_completion = field & RUNS_TO_COMPLETION != 0 && field != u64::MAX;
             let length =
                 usize::try_from(body.try_get_u32().ok()?).ok().filter(|length| *length <= body.len())?;
-            Message::Request(EncodedRequest { timeout, name: body.split_to(length), payload: body })
+            let name = body.split_to(length);
+            Message::Request(EncodedRequest { timeout, runs_to_completion, name, payload: body })
         }
         REPLY => Message::Reply(match body.try_get_u8().ok()? {
             0 => Ok(body),
@@ -124,6 +138,7 @@ mod tests {
     fn request_has_the_documented_layout_and_truncation_is_rejected() {
         let request = Message::Request(EncodedRequest {
             timeout: Duration::from_millis(5),
+            runs_to_completion: false,
             name: "ab".into(),
             payload: "c".into(),
         });
@@ -133,6 +148,22 @@ mod tests {
             assert_eq!(decode(name, Bytes::copy_from_slice(&body[..length])), None, "{length}");
         }
         assert_eq!(decode(name, body.into()), Some((7, request)));
+    }
+
+    #[test]
+    fn flag_survives_any_timeout_and_is_not_read_from_a_saturated_one() {
+        let flag_of = |body: Vec<u8>| match decode(REQUEST, body.into()) {
+            Some((_, Message::Request(request))) => request.runs_to_completion,
+            other => panic!("{other:?}"),
+        };
+        for timeout in [Duration::ZERO, Duration::from_secs(5), Duration::MAX] {
+            for runs_to_completion in [false, true] {
+                let request =
+                    EncodedRequest { timeout, runs_to_completion, name: "a".into(), payload: "".into() };
+                assert_eq!(flag_of(encode(7, &Message::Request(request)).1), runs_to_completion);
+            }
+        }
+        assert!(!flag_of([&[0; 16][..], &[0xff; 8], &[0; 4]].concat()));
     }
 
     #[test]

@@ -3,11 +3,11 @@
 use std::sync::Arc;
 
 use super::{Child, Handle, Slot};
-use crate::bounded::{Ask, BoundedPid, Capacity, Permit, Permits, Refused, Sink};
+use crate::bounded::{Ask, BoundedPid, Capacity, Consumers, Permit, Permits, Refused, Sink};
 use crate::future::Probe;
 use crate::runner::Job;
 use crate::runtime::Wakeup;
-use crate::{AsyncHandler, Context, DeadLetterReason, Future, Pid, Process, Promise};
+use crate::{AsyncHandler, Clock, Context, DeadLetterReason, Future, Pid, Process, Promise};
 
 impl<P: Process, H: Handle<P>> Capacity for Slot<P, H> {
     fn name(&self) -> String {
@@ -29,6 +29,15 @@ impl<P: Process, H: Handle<P>> Capacity for Slot<P, H> {
         if let Some(instance) = self.current() {
             instance.mailbox().0.record_ask(probe);
         }
+    }
+
+    fn clock(&self) -> Option<Clock> {
+        let node = self.state.lock().node.clone()?.upgrade()?;
+        Some(node.clock().clone())
+    }
+
+    fn consumers(self: Arc<Self>) -> Consumers {
+        self.current().map_or_else(Consumers::default, |instance| Consumers::only(instance.pid().shared))
     }
 
     fn count_refusal(&self) {
@@ -56,7 +65,9 @@ impl<P: Process, H: Handle<P>> Sink<P> for Slot<P, H> {
 
 impl<P, H> Slot<P, H> {
     fn dead_letter(&self) {
-        let last = self.state.lock().last.clone();
+        let state = self.state.lock();
+        let last = state.node.clone().zip(state.last.clone());
+        drop(state);
         if let Some((node, to)) = last.and_then(|(node, to)| Some((node.upgrade()?, to))) {
             node.dead_letter(&to, None, DeadLetterReason::Terminated);
         }
@@ -95,7 +106,7 @@ impl<P: Process> Child<P> {
         if let Some(pid) = self.direct() {
             return pid.ask(f);
         }
-        let (promise, reply) = Promise::pair();
+        let (promise, reply) = Promise::reply();
         self.slot.push_job(
             None,
             Wakeup::Nearby,
@@ -110,7 +121,7 @@ impl<P: Process> Child<P> {
         if let Some(pid) = self.direct() {
             return pid.ask_async(f);
         }
-        let (promise, reply) = Promise::pair();
+        let (promise, reply) = Promise::reply();
         self.slot.push_job(None, Wakeup::Nearby, Box::new(|body| body.cx.queue_async(Some(promise), f)));
         self.slot.record_ask(&|| reply.probe());
         reply

@@ -12,7 +12,22 @@ fn panicked() -> Exit {
 
 /// Returns all effects that are due at `now`.
 fn effects(plan: &mut Plan, now: Time) -> Vec<Effect> {
-    std::iter::from_fn(|| plan.next(now)).collect()
+    std::iter::from_fn(|| next(plan, now)).collect()
+}
+
+/// Returns the next effect, for children that start at once.
+fn next(plan: &mut Plan, now: Time) -> Option<Effect> {
+    match plan.next(now)? {
+        Effect::StartInOrder(key) => {
+            plan.started(key);
+            Some(Effect::Start(key))
+        }
+        Effect::StartupFinished(outcome) => {
+            assert_eq!(outcome, Ok(()));
+            next(plan, now)
+        }
+        effect => Some(effect),
+    }
 }
 
 /// Returns a plan with one running child per character: `p` is permanent, `t` is transient, and any other is
@@ -25,7 +40,7 @@ fn running(strategy: Strategy, kinds: &str) -> Plan {
             't' => Restart::Transient,
             _ => Restart::Temporary,
         };
-        plan.add(kind.to_string(), restart, at(0));
+        plan.add_initial(kind.to_string(), restart, at(0));
     }
     let started: Vec<_> = (0..kinds.len() as Key).map(Effect::Start).collect();
     assert_eq!(effects(&mut plan, at(0)), started);
@@ -53,7 +68,7 @@ fn restart_depends_on_the_policy_and_the_exit_reason() {
 /// Returns all effects that are due, reporting an immediate exit for each child that is asked to stop.
 fn effects_with_ends(plan: &mut Plan, now: Time) -> Vec<Effect> {
     let mut all = Vec::new();
-    while let Some(effect) = plan.next(now) {
+    while let Some(effect) = next(plan, now) {
         if let Effect::End(key) = effect {
             assert_eq!(plan.next(now), None, "children stop one at a time");
             plan.ended(key, &panicked(), now);
@@ -182,4 +197,21 @@ fn stopped_child_is_not_restarted() {
     plan.ended(0, &panicked(), at(2));
     assert_eq!(effects(&mut plan, at(2)), [Effect::Forget(0)]);
     assert_eq!(plan.state(0), None);
+}
+
+#[test]
+fn child_added_during_the_startup_waits_only_if_it_depends_on_the_others() {
+    for (strategy, waits) in [(Strategy::OneForOne, false), (Strategy::RestForOne, true)] {
+        let mut plan = Plan::new(strategy);
+        let [first, second] = ["a", "b"].map(|name| plan.add_initial(name.into(), Restart::Permanent, at(0)));
+        assert_eq!(plan.next(at(0)), Some(Effect::StartInOrder(first)));
+        let added = plan.add("added".into(), Restart::Permanent, at(0));
+        assert_eq!(plan.next(at(0)), (!waits).then_some(Effect::Start(added)));
+        assert_eq!(plan.next(at(0)), None);
+        plan.started(first);
+        assert_eq!(plan.next(at(1)), Some(Effect::StartInOrder(second)));
+        plan.started(second);
+        assert_eq!(plan.next(at(2)), Some(Effect::StartupFinished(Ok(()))));
+        assert_eq!(plan.next(at(2)), waits.then_some(Effect::Start(added)));
+    }
 }

@@ -11,8 +11,8 @@ use crate::{Context, Future, FutureError, Pid, Process, Promise};
 pub(super) type Lookup = Box<dyn FnOnce(&mut Supervisor, &mut Context<Supervisor>) + Send>;
 
 impl Supervisor {
-    /// Creates a one-for-one supervisor for many unrelated children, usually [started on
-    /// demand](Pid::get_or_start).
+    /// Creates a one-for-one supervisor for many unrelated children, which are
+    /// [added at run time](Supervisor::start_child). To start actors on demand, see [`keyed`](crate::keyed).
     ///
     /// The [restart intensity](Supervisor::intensity) applies to each child separately. A child that exceeds it
     /// is removed, without affecting the others. The children [stop concurrently](Supervisor::parallel_shutdown).
@@ -25,7 +25,16 @@ impl Supervisor {
     }
 
     /// Like [`Pid::get_or_start`], from within the supervisor.
+    #[deprecated(note = "use `libprocess::keyed::Keyed`, which loses no message that races with an exit")]
     pub fn get_or_start<P: Process, H: Handle<P>>(
+        &mut self,
+        cx: &mut Context<Self>,
+        spec: ChildSpec<P, H>,
+    ) -> Future<Child<P, H>> {
+        self.find_or_start(cx, spec)
+    }
+
+    fn find_or_start<P: Process, H: Handle<P>>(
         &mut self,
         cx: &mut Context<Self>,
         spec: ChildSpec<P, H>,
@@ -50,7 +59,7 @@ impl Supervisor {
             let (promise, child) = Promise::pair();
             entry
                 .lookups
-                .push(Box::new(|supervisor, cx| promise.associate(supervisor.get_or_start(cx, spec))));
+                .push(Box::new(|supervisor, cx| promise.associate(supervisor.find_or_start(cx, spec))));
             return child;
         }
         match (&*entry.child as &dyn Any).downcast_ref::<ChildSpec<P, H>>() {
@@ -80,25 +89,8 @@ impl Pid<Supervisor> {
     /// The future completes when an instance has [started](Pid::started). It waits out a restart backoff, and if the child is
     /// stopping, it waits for the exit and starts a new one. It fails if the supervisor is stopping, the name
     /// belongs to another actor or type, or the child cannot be created or fails to start.
-    ///
-    /// ```
-    /// use libprocess::supervision::{ChildSpec, Supervisor};
-    /// use libprocess::{Node, Process};
-    ///
-    /// #[derive(Default)]
-    /// struct Cart(Vec<&'static str>);
-    /// impl Process for Cart {}
-    ///
-    /// # libprocess::run(async {
-    /// # let node = Node::builder().start().await.unwrap();
-    /// let carts = node.spawn(Supervisor::keyed());
-    /// // Unnamed, so that a user's name cannot collide with the id of another actor.
-    /// let cart = |user| carts.get_or_start(ChildSpec::new(user, Cart::default).unnamed().keep_mailbox());
-    /// cart("user-1").await?.tell(|cart, _cx| cart.0.push("tea"));
-    /// assert_eq!(cart("user-1").await?.ask(|cart, _cx| cart.0.len()).await?, 1);
-    /// # Ok::<(), libprocess::FutureError>(()) }).unwrap().unwrap();
-    /// ```
+    #[deprecated(note = "use `libprocess::keyed::Keyed`, which loses no message that races with an exit")]
     pub fn get_or_start<P: Process, H: Handle<P>>(&self, spec: ChildSpec<P, H>) -> Future<Child<P, H>> {
-        self.ask_future(|supervisor, cx| supervisor.get_or_start(cx, spec))
+        self.ask_future(|supervisor, cx| supervisor.find_or_start(cx, spec))
     }
 }

@@ -1,6 +1,7 @@
 //! Builds a libprocess node from a daemon's network flags.
 
 use std::net::{IpAddr, Ipv4Addr, SocketAddr, ToSocketAddrs, UdpSocket};
+use std::time::Duration;
 
 use libprocess::http::Limits;
 use libprocess::tls::{Settings, Tls, TlsError};
@@ -12,6 +13,9 @@ use crate::flags::{NetworkFlags, disabled_endpoints};
 /// Environment variable that makes the node reject messages whose source IP differs from their claimed
 /// sender's.
 const IP_MATCH: &str = "LIBPROCESS_REQUIRE_PEER_ADDRESS_IP_MATCH";
+
+/// How long a daemon that exits waits for handlers that are running, which may be writing to a slow disk.
+pub const RUNTIME_SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// An address that only a default route leads to. It is reserved for documentation.
 const ELSEWHERE: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::new(192, 0, 2, 1)), 9);
@@ -74,9 +78,8 @@ impl NetworkFlags {
         let mut limits = Limits::default();
         limits.require_peer_address_ip_match = ip_match(std::env::var(IP_MATCH).ok())?;
         let disabled = disabled_endpoints(self.firewall_rules.as_ref()).map_err(NetworkError::Firewall)?;
-        // Some handlers of a daemon take milliseconds, and a log replica may sync its disk.
         let mut node = Node::builder()
-            .dedicated_workers()
+            .runtime_shutdown_timeout(RUNTIME_SHUTDOWN_TIMEOUT)
             .bind(SocketAddr::new(ip, port))
             .limits(limits)
             .disable_endpoints(disabled);

@@ -101,7 +101,7 @@ mod tests {
         let socket = UnixDatagram::bind(&path).unwrap();
         let manager =
             ServiceManager { socket: Some(path.into()), watchdog_timeout: Some(Duration::from_millis(4)) };
-        let node = Node::builder().dedicated_workers().start().await.unwrap();
+        let node = Node::builder().start().await.unwrap();
         let main = node.spawn(Main);
 
         // The third ping is queued behind a handler that blocks.

@@ -1,0 +1,189 @@
+//! The sending interface that all local handles share.
+
+mod cycle;
+mod error;
+mod ticket;
+mod timed_ask;
+pub(crate) mod waits;
+
+use std::pin::Pin;
+use std::sync::Arc;
+use std::time::Duration;
+
+use crate::bounded::{BoundedPid, Capacity, Refused, Sink};
+use crate::runner::Body;
+use crate::runtime::Wakeup;
+use crate::supervision::{Child, Handle};
+use crate::{AsyncHandler, Context, Future, Pid, Process, Promise};
+
+pub use error::{TimedAskError, TimedAskErrorKind};
+pub(crate) use sealed::Mailbox;
+pub(crate) use ticket::Ticket;
+pub use timed_ask::TimedAsk;
+
+/// The future of [`Address::send`].
+type Sending = Pin<Box<dyn std::future::Future<Output = Result<(), Refused<()>>> + Send>>;
+
+/// A handle that sends closures to an actor of type `P`. This trait is sealed.
+///
+/// | Handle | A message goes to |
+/// |---|---|
+/// | [`Pid`], [`BoundedPid`] | the actor |
+/// | [`Child`] | the current instance of a supervised actor |
+/// | [`Group`](crate::Group) | the next member, round-robin |
+/// | [`Pool`](crate::pool::Pool) | the first worker that is idle |
+/// | [`KeyedPid`](crate::keyed::KeyedPid) | the actor of one key, which is started if necessary |
+///
+/// ```
+/// use std::time::Duration;
+///
+/// use libprocess::TimedAskError;
+/// use libprocess::bounded::Bound;
+/// use libprocess::prelude::*;
+///
+/// struct Counter(u32);
+/// impl Process for Counter {}
+///
+/// async fn increment(counter: &impl Address<Counter>) -> Result<u32, TimedAskError> {
+///     let add = |counter: &mut Counter, _cx: &mut Context<Counter>| {
+///         counter.0 += 1;
+///         counter.0
+///     };
+///     counter.ask_timeout(Duration::from_secs(30), add).await
+/// }
+///
+/// # libprocess::run(async {
+/// # let node = Node::builder().start().await.unwrap();
+/// assert_eq!(increment(&node.spawn(Counter(0))).await, Ok(1));
+/// assert_eq!(increment(&node.spawn_bounded(Counter(6), Bound::wait(8))).await, Ok(7));
+/// # }).unwrap();
+/// ```
+#[doc(alias("Sender", "ActorRef"))]
+pub trait Address<P> {
+    #[doc(hidden)]
+    fn mailbox(&self) -> Mailbox<P>;
+
+    /// Returns the mailbox for one message.
+    #[doc(hidden)]
+    fn next_mailbox(&self) -> Mailbox<P> {
+        self.mailbox()
+    }
+
+    /// Sends `f` without waiting for capacity. Success means that it is queued.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`Refused::Full`] if the mailbox is full, and [`Refused::Ended`] if no actor will handle `f`.
+    fn try_tell(&self, f: impl FnOnce(&mut P, &mut Context<P>) + Send + 'static) -> Result<(), Refused<()>>
+    where
+        P: Process,
+    {
+        let Mailbox(sink) = self.mailbox();
+        let permit = <dyn Capacity>::try_reserve(&*sink)?;
+        let queued = sink.push_job(permit, Wakeup::Pool, Box::new(|body| f(&mut body.process, &mut body.cx)));
+        if queued { Ok(()) } else { Err(Refused::Ended) }
+    }
+
+    /// Sends `f`, waiting for capacity if the mailbox is [bounded](crate::bounded::Bound::wait). Nothing is sent
+    /// until the future is polled.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`Refused::Full`] if a full mailbox rejects messages, and [`Refused::Ended`] if no actor will
+    /// handle `f`.
+    #[must_use = "nothing is sent until the future is polled"]
+    fn send(&self, f: impl FnOnce(&mut P, &mut Context<P>) + Send + 'static) -> Sending
+    where
+        P: Process,
+    {
+        self.mailbox().0.send(Box::new(|body| f(&mut body.process, &mut body.cx)))
+    }
+
+    /// Like [`Address::send`], for an [async handler](AsyncHandler).
+    ///
+    /// # Errors
+    ///
+    /// Fails in the same cases.
+    #[must_use = "nothing is sent until the future is polled"]
+    fn send_async(&self, f: impl AsyncHandler<P, ()>) -> Sending
+    where
+        P: Process,
+    {
+        self.mailbox().0.send(Box::new(|body| body.cx.queue_async(None, f)))
+    }
+
+    /// Sends `f` and returns a future of its result, which fails after `timeout` on the node's clock. The timeout
+    /// includes the wait for capacity. The [error](TimedAskError) says whether `f` may have run.
+    #[doc(alias("call", "timeout", "deadline"))]
+    fn ask_timeout<R: Send + 'static>(
+        &self,
+        timeout: Duration,
+        f: impl FnOnce(&mut P, &mut Context<P>) -> R + Send + 'static,
+    ) -> TimedAsk<R>
+    where
+        P: Process,
+    {
+        let (reply, future) = Promise::reply();
+        let job = Box::new(|body: &mut Body<P>| reply.set(f(&mut body.process, &mut body.cx)));
+        TimedAsk::send(self.next_mailbox().0, timeout, Arc::default(), job, future)
+    }
+
+    /// Like [`Address::ask_timeout`], for an [async handler](AsyncHandler). A handler that has started runs to its
+    /// end despite the timeout, unless you call [`TimedAsk::cancel_on_drop`].
+    fn ask_async_timeout<R: Send + 'static>(
+        &self,
+        timeout: Duration,
+        f: impl AsyncHandler<P, R>,
+    ) -> TimedAsk<R>
+    where
+        P: Process,
+    {
+        let (reply, future) = Promise::reply();
+        let job = Box::new(|body: &mut Body<P>| body.cx.queue_async(Some(reply), f));
+        TimedAsk::send(self.next_mailbox().0, timeout, Arc::default(), job, future)
+    }
+
+    /// Like [`Address::ask_timeout`], for an `f` that starts an operation and returns its future. The actor handles
+    /// other messages in the meantime.
+    fn ask_future_timeout<R: Send + 'static>(
+        &self,
+        timeout: Duration,
+        f: impl FnOnce(&mut P, &mut Context<P>) -> Future<R> + Send + 'static,
+    ) -> TimedAsk<R>
+    where
+        P: Process,
+    {
+        let (reply, future) = Promise::reply();
+        let ticket = Arc::<Ticket>::default();
+        let own_ticket = Arc::clone(&ticket);
+        let job = Box::new(move |body: &mut Body<P>| {
+            let later = f(&mut body.process, &mut body.cx);
+            // If `f` has continued in an async handler, the caller still waits for this actor.
+            body.cx.after_async_handlers(move || own_ticket.detach());
+            body.cx.reply_later(reply, later);
+        });
+        TimedAsk::send(self.next_mailbox().0, timeout, ticket, job, future)
+    }
+}
+
+mod sealed {
+    pub struct Mailbox<P>(pub(crate) std::sync::Arc<dyn super::Sink<P>>);
+}
+
+impl<P: Process> Address<P> for Pid<P> {
+    fn mailbox(&self) -> Mailbox<P> {
+        Mailbox(Arc::clone(&self.shared) as _)
+    }
+}
+
+impl<P: Process> Address<P> for BoundedPid<P> {
+    fn mailbox(&self) -> Mailbox<P> {
+        Mailbox(Arc::clone(&self.bounded) as _)
+    }
+}
+
+impl<P: Process, H: Handle<P>> Address<P> for Child<P, H> {
+    fn mailbox(&self) -> Mailbox<P> {
+        Mailbox(self.sink())
+    }
+}

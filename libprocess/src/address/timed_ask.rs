@@ -1,0 +1,214 @@
+//! The future of an ask with a timeout.
+
+use std::fmt;
+use std::pin::Pin;
+use std::sync::{Arc, LazyLock};
+use std::task::{Context, Poll};
+use std::time::Duration;
+
+use parking_lot::Mutex;
+
+use super::waits::{self, Wait};
+use super::{Sending, Ticket, TimedAskError, TimedAskErrorKind};
+use crate::bounded::{Capacity, Permit, Refused, Sink};
+use crate::future::Probe;
+use crate::runner::Job;
+use crate::runtime::Wakeup;
+use crate::{Clock, FutureError, Process, Timer};
+
+/// Measures the timeouts of a child whose supervisor has not started, and whose node is therefore unknown.
+static SYSTEM_CLOCK: LazyLock<Clock> = LazyLock::new(Clock::system);
+
+/// The future of an [ask with a timeout](crate::Address::ask_timeout).
+///
+/// The message is queued at once if the mailbox has capacity, and otherwise while the future is polled. If an async
+/// handler awaits the future, and the recipient in turn waits for that handler's actor through such asks, it fails
+/// at once with [`TimedAskErrorKind::Cycle`].
+///
+/// # Cancel safety
+///
+/// A timeout, or dropping the future, withdraws a message that is still queued. A handler that has started runs to
+/// its end, unless [`TimedAsk::cancel_on_drop`] was called.
+#[must_use = "dropping this future withdraws the message"]
+pub struct TimedAsk<R> {
+    /// `None` once the future has completed.
+    attempt: Option<Attempt>,
+    reply: crate::Future<R>,
+    cancels: bool,
+}
+
+/// The part of a [`TimedAsk`] that does not depend on its reply.
+struct Attempt {
+    mailbox: Arc<dyn Capacity>,
+    ticket: Arc<Ticket>,
+    timeout: Duration,
+    /// Keeps the timer's clock running.
+    _clock: Clock,
+    timer: Timer,
+    delivery: Delivery,
+    wait: Option<Wait>,
+}
+
+enum Delivery {
+    /// The mutex only makes the type `Sync`, and is never locked.
+    WaitsForCapacity(Mutex<Sending>),
+    Queued,
+    Refused(Refused<()>),
+}
+
+/// Queues a message, and returns whether it was accepted.
+type Push = Box<dyn FnOnce(Option<Permit>) -> bool + Send>;
+
+impl<R> TimedAsk<R> {
+    pub(super) fn send<P: Process>(
+        sink: Arc<dyn Sink<P>>,
+        timeout: Duration,
+        ticket: Arc<Ticket>,
+        job: Job<P>,
+        reply: crate::Future<R>,
+    ) -> Self {
+        let mailbox = Arc::clone(&sink);
+        let push = pusher(sink, Arc::clone(&ticket), job);
+        Self::new(mailbox, timeout, ticket, push, reply)
+    }
+
+    /// `push` must queue a job that is [guarded](Ticket::guard) by `ticket`.
+    pub(crate) fn new(
+        mailbox: Arc<dyn Capacity>,
+        timeout: Duration,
+        ticket: Arc<Ticket>,
+        push: Push,
+        reply: crate::Future<R>,
+    ) -> Self {
+        Self { attempt: Some(Attempt::begin(mailbox, timeout, ticket, push)), reply, cancels: false }
+    }
+
+    /// Makes a timeout, or dropping the future, also cancel a handler that has started. An async handler is dropped
+    /// at its current `await`, and a future that a handler returned is [discarded](crate::Future::discard).
+    pub fn cancel_on_drop(mut self) -> Self {
+        self.cancels = true;
+        self
+    }
+
+    fn end(&mut self) {
+        if self.attempt.take().is_some() && self.cancels {
+            self.reply.cancel();
+        }
+    }
+}
+
+fn pusher<P: Process>(sink: Arc<dyn Sink<P>>, ticket: Arc<Ticket>, job: Job<P>) -> Push {
+    Box::new(move |permit| sink.push_job(permit, Wakeup::Nearby, ticket.guard(job)))
+}
+
+impl Attempt {
+    fn begin(mailbox: Arc<dyn Capacity>, timeout: Duration, ticket: Arc<Ticket>, push: Push) -> Self {
+        let clock = mailbox.clock().unwrap_or_else(|| SYSTEM_CLOCK.clone());
+        let expiring = Arc::clone(&ticket);
+        let timer = clock.after(timeout, move || expiring.expire());
+        let delivery = Delivery::begin(&mailbox, push);
+        Self { mailbox, ticket, timeout, _clock: clock, timer, delivery, wait: None }
+    }
+
+    /// Continues to wait for capacity.
+    fn poll_delivery(&mut self, cx: &mut Context<'_>) {
+        if let Delivery::WaitsForCapacity(sending) = &mut self.delivery
+            && let Poll::Ready(sent) = sending.get_mut().as_mut().poll(cx)
+        {
+            self.delivery = sent.map_or_else(Delivery::Refused, |()| Delivery::Queued);
+        }
+    }
+
+    /// Returns the reason to stop waiting for a reply that is pending, if there is one.
+    fn poll_failure(
+        &mut self,
+        cx: &Context<'_>,
+        probe: &dyn Fn() -> Option<Probe>,
+    ) -> Option<TimedAskErrorKind> {
+        if self.ticket.poll_expired(cx.waker()) {
+            return Some(TimedAskErrorKind::Timeout(self.timeout));
+        }
+        let cycle = waits::record(&mut self.wait, &self.mailbox, &self.ticket, probe).err();
+        cycle.map(TimedAskErrorKind::Cycle)
+    }
+
+    /// Returns the reason why the reply has completed without a value.
+    fn explain(&self, cx: &Context<'_>, error: FutureError) -> TimedAskErrorKind {
+        if let FutureError::Failed(failure) = error {
+            return TimedAskErrorKind::Failed(failure);
+        }
+        if matches!(self.delivery, Delivery::Refused(Refused::Full(()))) {
+            return TimedAskErrorKind::MailboxFull;
+        }
+        if self.ticket.poll_expired(cx.waker()) && self.ticket.withdraw() {
+            return TimedAskErrorKind::Timeout(self.timeout);
+        }
+        let start_failure = self.mailbox.start_failure().filter(|_| self.ticket.withdraw());
+        start_failure.map_or(TimedAskErrorKind::Abandoned, TimedAskErrorKind::Failed)
+    }
+
+    fn error(&self, kind: TimedAskErrorKind) -> TimedAskError {
+        TimedAskError { recipient: self.mailbox.name(), kind, has_started: !self.ticket.withdraw() }
+    }
+}
+
+impl Delivery {
+    /// A refusal drops `push`, which abandons the reply.
+    fn begin(mailbox: &Arc<dyn Capacity>, push: Push) -> Self {
+        let permit = match mailbox.permits().map(|permits| permits.take()) {
+            None => None,
+            Some(Some(permit)) => Some(permit),
+            Some(None) => return Self::wait(Arc::clone(mailbox), push),
+        };
+        if push(permit) { Self::Queued } else { Self::Refused(Refused::Ended) }
+    }
+
+    fn wait(mailbox: Arc<dyn Capacity>, push: Push) -> Self {
+        Self::WaitsForCapacity(Mutex::new(Box::pin(async move {
+            let permit = mailbox.reserve().await?;
+            if push(permit) { Ok(()) } else { Err(Refused::Ended) }
+        })))
+    }
+}
+
+impl Drop for Attempt {
+    fn drop(&mut self) {
+        self.timer.cancel();
+        self.ticket.withdraw();
+    }
+}
+
+impl<R: Send + 'static> Future for TimedAsk<R> {
+    type Output = Result<R, TimedAskError>;
+
+    fn poll(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<Self::Output> {
+        let Self { attempt: Some(attempt), reply, .. } = &mut *self else { return Poll::Pending };
+        attempt.poll_delivery(cx);
+        let outcome = match Pin::new(&mut *reply).poll(cx) {
+            Poll::Ready(Ok(value)) => Ok(value),
+            Poll::Ready(Err(error)) => Err(attempt.explain(cx, error)),
+            // The reply is ready, but the task has to yield first.
+            Poll::Pending if !reply.is_pending() => return Poll::Pending,
+            Poll::Pending => match attempt.poll_failure(cx, &|| reply.probe()) {
+                Some(kind) => Err(kind),
+                None => return Poll::Pending,
+            },
+        };
+        let outcome = outcome.map_err(|kind| attempt.error(kind));
+        self.end();
+        Poll::Ready(outcome)
+    }
+}
+
+impl<R> Drop for TimedAsk<R> {
+    fn drop(&mut self) {
+        self.end();
+    }
+}
+
+impl<R> fmt::Debug for TimedAsk<R> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let timeout = self.attempt.as_ref().map(|attempt| attempt.timeout);
+        f.debug_struct("TimedAsk").field("timeout", &timeout).finish_non_exhaustive()
+    }
+}

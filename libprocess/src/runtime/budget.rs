@@ -1,0 +1,87 @@
+//! Cooperative budgets, which make an async handler or task yield even if everything it awaits is ready.
+
+use std::cell::Cell;
+use std::future::poll_fn;
+use std::pin::pin;
+use std::task::{Context, Poll, Waker};
+
+use tokio::task::coop::{RestoreOnPending, poll_proceed, unconstrained};
+
+use super::worker;
+
+/// How many ready futures of this crate one poll may await. tokio's budget has the same size.
+const READY_FUTURES_MAX: u8 = 128;
+
+thread_local! {
+    /// Gives this thread a full tokio budget when it is dropped.
+    ///
+    /// tokio grants a budget only to its tasks and inside `block_on`, where its blocking functions panic. A saved
+    /// budget works anywhere.
+    static SAVED: Cell<Option<RestoreOnPending>> = const { Cell::new(None) };
+    /// How many more ready futures the current poll may await. `None` outside [`with_budget`].
+    static READY_FUTURES_LEFT: Cell<Option<u8>> = const { Cell::new(None) };
+}
+
+/// Calls `poll` with a full budget.
+#[inline]
+pub(crate) fn with_budget<T>(poll: impl FnOnce() -> T) -> T {
+    let _restore = RestoreLimit(READY_FUTURES_LEFT.replace(Some(READY_FUTURES_MAX)));
+    let mut poll = Some(poll);
+    let budgeted = poll_fn(|_| {
+        refill();
+        poll.take().map_or(Poll::Pending, |poll| Poll::Ready(poll()))
+    });
+    // `unconstrained` removes the budget again, so that synchronous handlers have none.
+    match pin!(unconstrained(budgeted)).poll(&mut Context::from_waker(Waker::noop())) {
+        Poll::Ready(output) => output,
+        Poll::Pending => unreachable!("the first poll is ready"),
+    }
+}
+
+/// Restores the saved tokio budget, and saves it for the next poll. The thread of a custom scheduler has none.
+fn refill() {
+    let mut saved = SAVED.try_with(Cell::take).ok().flatten();
+    if saved.is_none() && worker::is_worker_thread() {
+        saved = Some(tokio::runtime::Handle::current().block_on(poll_fn(poll_proceed)));
+    }
+    if let Some(saved) = saved {
+        drop(saved);
+        save();
+    }
+}
+
+/// Saves the current tokio budget for the actors that run on this thread. Call it at the start of a task's poll.
+pub(super) fn save() {
+    if let Poll::Ready(budget) = poll_proceed(&mut Context::from_waker(Waker::noop()))
+        && let Some(previous) = SAVED.replace(Some(budget))
+    {
+        previous.made_progress(); // Or dropping it would change the current budget.
+    }
+}
+
+/// Charges the budget for a future that is ready. Once it is used up, wakes the task and returns `Pending`.
+#[inline]
+pub(crate) fn poll_budget(cx: &Context<'_>) -> Poll<()> {
+    match READY_FUTURES_LEFT.get() {
+        None => Poll::Ready(()),
+        Some(0) => {
+            // Refill at once, or a nested `block_on` would never finish.
+            READY_FUTURES_LEFT.set(Some(READY_FUTURES_MAX));
+            cx.waker().wake_by_ref();
+            Poll::Pending
+        }
+        Some(left) => {
+            READY_FUTURES_LEFT.set(Some(left - 1));
+            Poll::Ready(())
+        }
+    }
+}
+
+struct RestoreLimit(Option<u8>);
+
+impl Drop for RestoreLimit {
+    #[inline]
+    fn drop(&mut self) {
+        READY_FUTURES_LEFT.set(self.0);
+    }
+}
