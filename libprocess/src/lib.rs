@@ -112,6 +112,7 @@ pub mod guide;
 #[cfg(feature = "http")]
 #[cfg_attr(docsrs, doc(cfg(feature = "http")))]
 pub mod http;
+pub mod keyed;
 #[cfg(feature = "http")]
 mod logging;
 #[allow(unsafe_code)]
@@ -126,6 +127,7 @@ mod open_files;
 mod os;
 mod panic;
 mod pid;
+pub mod pool;
 pub mod prelude;
 mod process;
 mod recipient;
@@ -154,6 +156,7 @@ pub mod tls;
 pub mod trace;
 mod tracked;
 mod upid;
+mod workers;
 
 pub use address::{Address, TimedAsk, TimedAskError, TimedAskErrorKind};
 pub use clock::{Clock, Timer};

@@ -1,5 +1,5 @@
-//! A chat service in two OS processes. axum passes each line to its user's session, an actor under a keyed
-//! supervisor. The session asks a moderator in the other process, then appends the line to the database.
+//! A chat service in two OS processes. axum passes each line to its user's session, an actor that runs
+//! while the user is active. The session asks a moderator in the other process, then appends the line to the database.
 //!
 //! ```text
 //! cargo run --example chat             # posts a few lines and exits
@@ -19,16 +19,19 @@ use axum::Router;
 use axum::extract::{Path, State};
 use axum::http::{Method, StatusCode};
 use axum::routing::post;
+use libprocess::Clock;
 use libprocess::bounded::Bound;
 use libprocess::http::{Client, Route};
+use libprocess::keyed::Keyed;
+use libprocess::prelude::*;
 use libprocess::remote::{Json, RemotePid, Request};
-use libprocess::supervision::{ChildSpec, Supervisor};
-use libprocess::{Clock, Context, Failure, Node, Pid, Process};
 use serde::{Deserialize, Serialize};
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, BufReader};
 use tokio::process::Command;
 use tokio::sync::Mutex;
 
+const IDLE_TIMEOUT: Duration = Duration::from_secs(600);
+const POST_TIMEOUT: Duration = Duration::from_secs(30);
 const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Asks whether a line may be posted. An error is the reason why not.
@@ -82,26 +85,27 @@ fn unavailable(error: impl ToString) -> (StatusCode, String) {
 struct Session {
     user: String,
     posted: usize,
-    chat: Chat,
+    moderator: RemotePid,
+    database: Database,
 }
 
 impl Process for Session {
     async fn on_start(&mut self, _cx: &mut Context<Self>) -> Result<(), Failure> {
-        self.posted = self.chat.database.history(&self.user).await.len();
+        self.posted = self.database.history(&self.user).await.len();
         Ok(())
     }
 
     async fn on_stop(&mut self, _cx: &mut Context<Self>) -> Result<(), Failure> {
-        self.chat.database.append(&self.user, "(left)".into()).await
+        self.database.append(&self.user, "(left)".into()).await
     }
 }
 
 impl Session {
     /// The mailbox waits for both calls, so a user's lines are stored in order.
     async fn post(&mut self, line: String) -> Posted {
-        let verdict = self.chat.moderator.ask(&Review(line.clone())).await.map_err(unavailable)?;
+        let verdict = self.moderator.ask(&Review(line.clone())).await.map_err(unavailable)?;
         verdict.map_err(|reason| (StatusCode::FORBIDDEN, reason))?;
-        self.chat.database.append(&self.user, line).await.map_err(unavailable)?;
+        self.database.append(&self.user, line).await.map_err(unavailable)?;
         self.posted += 1;
         Ok(self.posted)
     }
@@ -109,31 +113,30 @@ impl Session {
 
 #[derive(Clone)]
 struct Chat {
-    sessions: Pid<Supervisor>,
-    moderator: RemotePid,
+    sessions: Keyed<String, Session>,
     database: Database,
 }
 
 impl Chat {
     fn new(node: &Node, moderator: &str) -> Result<Self, Box<dyn Error>> {
-        Ok(Self {
-            sessions: node.spawn(Supervisor::keyed()),
-            moderator: RemotePid::parse(node, moderator)?.with_timeout(Duration::from_secs(5)),
-            database: Database { clock: node.clock().clone(), lines: Arc::default() },
-        })
+        let moderator = RemotePid::parse(node, moderator)?.with_timeout(Duration::from_secs(5));
+        let database = Database { clock: node.clock().clone(), lines: Arc::default() };
+        let shared = database.clone();
+        let create = move |user: &String| Session {
+            user: user.clone(),
+            posted: 0,
+            moderator: moderator.clone(),
+            database: shared.clone(),
+        };
+        let sessions = Keyed::builder(IDLE_TIMEOUT, create).bounded(Bound::wait(16)).spawn(node);
+        Ok(Self { sessions, database })
     }
 
     async fn post(self, user: String, line: String) -> Posted {
-        let chat = self.clone();
-        let spec = ChildSpec::new(user.clone(), move || Session {
-            user: user.clone(),
-            posted: 0,
-            chat: chat.clone(),
-        });
-        let spec = spec.unnamed().bounded(Bound::wait(16)).keep_mailbox();
-        let session = self.sessions.get_or_start(spec).await.map_err(unavailable)?;
-        // If the HTTP client disconnects, this future is dropped, which cancels the handler.
-        let posted = session.ask_async(async move |session, _cx| session.post(line).await).cancel_on_drop();
+        let session = self.sessions.get(user);
+        // If the HTTP client disconnects, this future is dropped, which withdraws a line that is still queued.
+        let posted =
+            session.ask_async_timeout(POST_TIMEOUT, async move |session, _cx| session.post(line).await);
         posted.await.map_err(unavailable)?
     }
 

@@ -4,6 +4,7 @@ mod asks;
 mod chatter;
 mod clocks;
 mod crashes;
+mod keyed;
 mod many;
 mod network;
 mod replay;

@@ -4,9 +4,11 @@ mod delivery;
 mod handlers;
 #[expect(deprecated, reason = "`get_or_start` must keep working")]
 mod keyed;
+mod on_demand;
 mod shutdown;
 mod startup;
 mod tasks;
+mod timed_asks;
 mod with_tokio;
 
 use std::sync::{Arc, Mutex};

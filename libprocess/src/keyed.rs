@@ -1,0 +1,261 @@
+//! An actor per key, such as a user, device or session, that is started on demand and stopped when it is idle.
+//!
+//! The messages of a key wait in a queue outside its actor, and are handled in the order they were sent. If the
+//! actor stops, because it is idle, terminates itself or fails, the messages behind it go to a successor. That starts
+//! only after the previous actor has exited, so it can load what [`on_stop`](Process::on_stop) has saved. A message
+//! whose handler panics is not repeated.
+//!
+//! ```
+//! use std::time::Duration;
+//!
+//! use libprocess::keyed::Keyed;
+//! use libprocess::prelude::*;
+//!
+//! struct Cart {
+//!     user: String,
+//!     items: Vec<&'static str>,
+//! }
+//!
+//! impl Process for Cart {}
+//!
+//! # libprocess::run(async {
+//! # let node = Node::builder().start().await?;
+//! let create = |user: &String| Cart { user: user.clone(), items: Vec::new() };
+//! let carts = Keyed::builder(Duration::from_secs(600), create).spawn(&node);
+//!
+//! let cart = carts.get("user-1".to_owned());
+//! cart.send(|cart, _cx| cart.items.push("tea")).await?;
+//! let items = cart.ask_timeout(Duration::from_secs(30), |cart, _cx| cart.items.clone()).await?;
+//! assert_eq!(items, ["tea"]);
+//! # Ok::<(), Box<dyn std::error::Error>>(()) }).unwrap().unwrap();
+//! ```
+//!
+//! # Idle actors
+//!
+//! An actor is idle if no message is queued for its key, no handler of such a message is running, and it owes no
+//! [deferred reply](Address::ask_future_timeout). Its own timers and tasks do not keep it running. An idle actor is
+//! [shut down](crate::Pid::shutdown) gracefully. A key without an actor or a handle uses no memory.
+//!
+//! # Failed starts
+//!
+//! If an actor exits before it takes a message, the start is repeated after a [backoff](KeyedBuilder::backoff). After
+//! [five attempts](KeyedBuilder::start_attempts), the queued messages become [dead letters](crate::DeadLetter), and
+//! their asks fail with the cause. The next message starts over.
+
+use std::collections::HashMap;
+use std::fmt;
+use std::hash::Hash;
+use std::sync::{Arc, Weak};
+use std::time::Duration;
+
+use parking_lot::Mutex;
+
+use crate::address::Mailbox;
+use crate::bounded::{Bound, Capacity};
+use crate::supervision::{Backoff, ChildSpec, Shutdown};
+use crate::workers::{Factory, Lifetime, Managed, Settings, WorkQueue};
+use crate::{Address, Future, Node, Process};
+
+type Create<K, P> = Box<dyn Fn(&K) -> P + Send + Sync>;
+
+/// The bounds on a key. `Debug` names the key in errors and logs.
+pub trait Key: Clone + Eq + Hash + fmt::Debug + Send + Sync + 'static {}
+
+impl<K: Clone + Eq + Hash + fmt::Debug + Send + Sync + 'static> Key for K {}
+
+/// A handle to one actor of type `P` for each key of type `K`. See the [module documentation](self).
+///
+/// Cloning it is cheap, and dropping it stops no actor.
+#[doc(alias("sharding", "virtual actor", "passivation", "entity"))]
+pub struct Keyed<K, P>(Arc<Inner<K, P>>);
+
+struct Inner<K, P> {
+    managed: Arc<Managed<P>>,
+    create: Create<K, P>,
+    /// A queue exists while it has a message, an actor or a handle.
+    queues: Mutex<HashMap<K, Weak<WorkQueue<P>>>>,
+}
+
+/// A handle to the actor of one key, which stays valid across its stops and restarts. Send to it with the methods of
+/// [`Address`].
+pub struct KeyedPid<P>(Arc<WorkQueue<P>>);
+
+/// The settings of a [`Keyed`].
+#[must_use = "a builder does nothing until you call `spawn` or `supervised`"]
+pub struct KeyedBuilder<K, P> {
+    create: Create<K, P>,
+    settings: Settings,
+}
+
+impl<K: Key, P: Process> Keyed<K, P> {
+    /// Returns a builder for actors that `create` creates from their key, and that stop after `idle_timeout` without
+    /// work. With `Duration::MAX` they keep running.
+    ///
+    /// `create` runs for one key at a time, so put slow work in [`Process::on_start`].
+    pub fn builder(
+        idle_timeout: Duration,
+        create: impl Fn(&K) -> P + Send + Sync + 'static,
+    ) -> KeyedBuilder<K, P> {
+        let settings = Settings::new(1, Lifetime::UntilIdleFor(idle_timeout));
+        KeyedBuilder { create: Box::new(create), settings }
+    }
+
+    /// Returns the handle of a key. Its actor starts with the first message.
+    pub fn get(&self, key: K) -> KeyedPid<P> {
+        let mut queues = self.0.queues.lock();
+        if let Some(queue) = queues.get(&key).and_then(Weak::upgrade) {
+            return KeyedPid(queue);
+        }
+        let entry = queues.entry(key.clone());
+        let factory = Box::new(KeyFactory { keyed: Arc::clone(&self.0), key });
+        let queue = WorkQueue::new(Arc::clone(&self.0.managed), factory);
+        entry.insert_entry(Arc::downgrade(&queue));
+        KeyedPid(queue)
+    }
+
+    /// Returns the number of keys whose actor is starting, running or stopping.
+    pub fn active(&self) -> usize {
+        self.0.managed.workers()
+    }
+
+    /// Rejects new messages, and stops all actors after they have handled the queued ones. The future completes when
+    /// they have stopped, or when the [shutdown timeout](KeyedBuilder::shutdown) has expired.
+    pub fn shutdown(&self) -> Future<()> {
+        self.0.managed.shutdown()
+    }
+}
+
+impl<K: Key, P: Process> KeyedBuilder<K, P> {
+    /// Limits the number of queued messages of each key. By default there is no limit.
+    pub fn bounded(mut self, bound: Bound) -> Self {
+        self.settings.bound = Some(bound);
+        self
+    }
+
+    /// Sets how long an actor may take to stop, which is also the limit for a [shutdown](Keyed::shutdown) of all of
+    /// them. The default is five seconds.
+    pub fn shutdown(mut self, shutdown: Shutdown) -> Self {
+        self.settings.shutdown = shutdown;
+        self
+    }
+
+    /// Sets the delay after a failed start. By default it doubles from 100 milliseconds to 10 seconds.
+    pub fn backoff(mut self, backoff: Backoff) -> Self {
+        self.settings.backoff = backoff;
+        self
+    }
+
+    /// Sets after how many consecutive failed starts the queued messages of a key are dropped. The default is five.
+    /// With `u32::MAX`, they wait until the actor starts.
+    pub fn start_attempts(mut self, attempts: u32) -> Self {
+        self.settings.start_attempts = attempts;
+        self
+    }
+
+    /// Returns the handle. The actors run on `node`, and stop with it.
+    pub fn spawn(self, node: &Node) -> Keyed<K, P> {
+        let keyed = self.build(node);
+        keyed.0.managed.spawn(None);
+        keyed
+    }
+
+    /// Like [`KeyedBuilder::spawn`], but also returns a child for a [supervisor](crate::supervision) on `node`. The
+    /// actors then start after the children before it, such as a database connection, and stop before them.
+    pub fn supervised(self, node: &Node, name: &str) -> (Keyed<K, P>, ChildSpec<impl Process + use<K, P>>) {
+        let keyed = self.build(node);
+        let child = keyed.0.managed.child_spec(name, None);
+        (keyed, child)
+    }
+
+    fn build(self, node: &Node) -> Keyed<K, P> {
+        let managed = Managed::new(node, self.settings);
+        Keyed(Arc::new(Inner { managed, create: self.create, queues: Mutex::default() }))
+    }
+}
+
+/// Creates the actors of one key, and removes the key when its queue is dropped.
+struct KeyFactory<K: Key, P> {
+    keyed: Arc<Inner<K, P>>,
+    key: K,
+}
+
+impl<K: Key, P: Process> Factory<P> for KeyFactory<K, P> {
+    fn name(&self) -> String {
+        format!("{} {:?}", P::ID_PREFIX, self.key)
+    }
+
+    fn create(&self) -> P {
+        (self.keyed.create)(&self.key)
+    }
+}
+
+impl<K: Key, P> Drop for KeyFactory<K, P> {
+    fn drop(&mut self) {
+        let mut queues = self.keyed.queues.lock();
+        // A new queue for the same key may have been created in the meantime.
+        if queues.get(&self.key).is_some_and(|queue| queue.strong_count() == 0) {
+            queues.remove(&self.key);
+        }
+    }
+}
+
+impl<P: Process> Address<P> for KeyedPid<P> {
+    fn mailbox(&self) -> Mailbox<P> {
+        Mailbox(Arc::clone(&self.0) as _)
+    }
+}
+
+impl<K, P> Clone for Keyed<K, P> {
+    fn clone(&self) -> Self {
+        Self(Arc::clone(&self.0))
+    }
+}
+
+impl<P> Clone for KeyedPid<P> {
+    fn clone(&self) -> Self {
+        Self(Arc::clone(&self.0))
+    }
+}
+
+impl<K: Key, P: Process> fmt::Debug for Keyed<K, P> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Keyed").field("active", &self.active()).finish_non_exhaustive()
+    }
+}
+
+impl<P: Process> fmt::Debug for KeyedPid<P> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "KeyedPid({})", self.0.name())
+    }
+}
+
+impl<K, P> fmt::Debug for KeyedBuilder<K, P> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("KeyedBuilder").field("settings", &self.settings).finish_non_exhaustive()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{Clock, Time};
+
+    struct Idle;
+    impl Process for Idle {}
+
+    #[tokio::test]
+    async fn key_without_an_actor_or_a_handle_is_forgotten() {
+        let clock = Clock::paused(Time::EPOCH);
+        let node = Node::builder().local_only().clock(clock.clone()).start().await.unwrap();
+        let keyed = Keyed::builder(Duration::from_secs(1), |_: &u32| Idle).spawn(&node);
+        for key in 0..100 {
+            keyed.get(key).try_tell(|_, _| ()).unwrap();
+        }
+        drop(keyed.get(100));
+        clock.settle().await;
+        assert_eq!(keyed.0.queues.lock().len(), 100);
+        clock.advance(Duration::from_secs(1)).await;
+        assert_eq!(keyed.0.queues.lock().len(), 0);
+        assert_eq!(clock.next_timer(), None);
+    }
+}
