@@ -1,0 +1,134 @@
+//! Messages and replies: async handlers, timeouts, retries and cancellation.
+//!
+//! # Request and reply
+//!
+//! [`tell`](crate::Pid::tell) is fire-and-forget. [`ask`](crate::Pid::ask) returns a
+//! [`Future`](crate::Future) of the closure's result, which code outside an actor can await:
+//!
+//! ```
+//! # use libprocess::{Node, Process};
+//! # struct Account { cents: u64 }
+//! # impl Process for Account {}
+//! # tokio::runtime::Runtime::new().unwrap().block_on(async {
+//! # let node = Node::builder().start().await.unwrap();
+//! # let account = node.spawn(Account { cents: 500 });
+//! let cents = account.ask(|account, _cx| account.cents).await;
+//! assert_eq!(cents, Ok(500));
+//! # });
+//! ```
+//!
+//! # One interface for all handles
+//!
+//! The [`Address`](crate::Address) trait, which is in the [prelude](crate::prelude), sends through a `Pid`, a bounded
+//! mailbox, a supervised child, a group, a pool or a keyed actor. Take an `impl Address<P>` to accept any of them.
+//!
+//! | To | Synchronous handler | Async handler |
+//! |---|---|---|
+//! | send without waiting | [`try_tell`](crate::Address::try_tell) | |
+//! | send, waiting for capacity | [`send`](crate::Address::send) | [`send_async`](crate::Address::send_async) |
+//! | get a reply | [`ask_timeout`](crate::Address::ask_timeout) | [`ask_async_timeout`](crate::Address::ask_async_timeout) |
+//!
+//! # Async handlers
+//!
+//! [`ask_async`](crate::Pid::ask_async) and [`tell_async`](crate::Pid::tell_async) take an async closure. It holds
+//! the actor's state across each `await`, and the mailbox waits until it returns. Operations therefore finish in
+//! order, and a [bounded mailbox](super::backpressure) limits how many are pending.
+//!
+//! [`on_start`](crate::Process::on_start) and [`on_stop`](crate::Process::on_stop) are async and can fail.
+//! [`started`](crate::Pid::started) reports a failed start to the spawner.
+//!
+//! ```
+//! use libprocess::{Context, Failure, Node, Process};
+//! use tokio::fs::File;
+//! use tokio::io::AsyncWriteExt;
+//!
+//! struct Journal {
+//!     file: File,
+//!     lines: u64,
+//! }
+//!
+//! impl Process for Journal {
+//!     async fn on_start(&mut self, _cx: &mut Context<Self>) -> Result<(), Failure> {
+//!         Ok(self.file.write_all(b"opened\n").await?)
+//!     }
+//!
+//!     async fn on_stop(&mut self, _cx: &mut Context<Self>) -> Result<(), Failure> {
+//!         Ok(self.file.sync_all().await?)
+//!     }
+//! }
+//!
+//! impl Journal {
+//!     async fn append(&mut self, line: &str) -> std::io::Result<u64> {
+//!         self.file.write_all(line.as_bytes()).await?;
+//!         self.lines += 1;
+//!         Ok(self.lines)
+//!     }
+//! }
+//!
+//! # libprocess::run(async {
+//! # let (node, file) = (Node::builder().start().await?, File::from_std(tempfile::tempfile()?));
+//! let journal = node.spawn(Journal { file, lines: 0 }).started().await?;
+//! let lines = journal.ask_async(async |journal, _cx| journal.append("hello\n").await).await??;
+//! assert_eq!(lines, 1);
+//! # Ok::<(), Box<dyn std::error::Error>>(()) }).unwrap().unwrap();
+//! ```
+//!
+//! A synchronous handler, such as that of a timer or a route, can go on with an async one through
+//! [`Context::continue_async`](crate::Context::continue_async).
+//!
+//! To keep handling messages while waiting, use a [task](super::tasks) instead.
+//!
+//! # Timeouts and retries
+//!
+//! A plain `ask` waits for as long as the actor takes. [`ask_timeout`](crate::Address::ask_timeout) and its
+//! [async](crate::Address::ask_async_timeout) and [deferred](crate::Address::ask_future_timeout) forms cannot hang. Their
+//! [error](crate::TimedAskError) says whether the handler may have run. If it has not, it never will, and a retry is safe.
+//!
+//! ```
+//! # use std::time::Duration;
+//! # use libprocess::prelude::*;
+//! # struct Account { cents: u64 }
+//! # impl Process for Account {}
+//! # libprocess::run(async {
+//! # let account = Node::builder().start().await.unwrap().spawn(Account { cents: 0 });
+//! let deposited = loop {
+//!     match account.ask_timeout(Duration::from_secs(5), |account, _cx| account.cents += 500).await {
+//!         Err(error) if !error.handler_may_have_run() && account.is_alive() => continue,
+//!         outcome => break outcome,
+//!     }
+//! };
+//! # deposited.unwrap();
+//! # }).unwrap();
+//! ```
+//!
+//! Two async handlers that wait for each other's actors would deadlock. If they use asks with a timeout, the one that
+//! closes the cycle fails at once with an [error that names the actors](crate::TimedAskErrorKind::Cycle). A cycle that
+//! includes a plain ask, a task or a [remote call](super::remote#remote-calls) ends at the timeout instead.
+//!
+//! # Cancellation
+//!
+//! A plain ask runs even if its future is dropped, and a timeout leaves a started handler to finish. Add
+//! [`cancel_on_drop`](crate::Future::cancel_on_drop) to have a timeout, a `select!` or a disconnecting client cancel it. This
+//! works for every [`Future`](crate::Future), including the calls of `libprocess-grpc`.
+//!
+//! ```
+//! # use std::time::Duration;
+//! # use libprocess::prelude::*;
+//! # struct Index;
+//! # impl Process for Index {}
+//! # impl Index { async fn search(&mut self) { std::future::pending().await } }
+//! # libprocess::run(async {
+//! # let index = Node::builder().start().await.unwrap().spawn(Index);
+//! let found = index.ask_async_timeout(Duration::from_millis(10), async |index, _cx| index.search().await);
+//! assert!(found.cancel_on_drop().await.is_err());
+//! # }).unwrap();
+//! ```
+//!
+//! A queued handler is skipped, and a running async handler is dropped at its current `await`. The actor goes on
+//! with its next message, so a cancelable handler must keep the state consistent at every `await`.
+//!
+//! To cancel an operation and still see its outcome, [discard](crate::Future::discard) its future. The request
+//! propagates through any chained futures to the producer, which decides whether to stop. If the producer goes
+//! away, the future completes as [abandoned](crate::FutureError::Abandoned) instead of staying pending forever.
+//!
+//! For any other future, use [`Clock::timeout`](crate::Clock::timeout), which also works with [virtual time](super::testing).
