@@ -65,7 +65,7 @@ pub(crate) use gate::{Permit, Permits};
 pub use pid::{BoundedPid, WeakBoundedPid};
 pub(crate) use process::Bounded;
 pub use refused::{MailboxFull, Refused};
-pub(crate) use sink::{Capacity, Consumers, Sink};
+pub(crate) use sink::{Capacity, Consumers, Push, Sink};
 
 /// The capacity of a bounded mailbox, and the policy that applies when it is full.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -13,7 +13,7 @@ use crate::node::WeakNode;
 use crate::pid::AnyProcess;
 use crate::runner::Job;
 use crate::runtime::Wakeup;
-use crate::{Address, Clock, Context, Future, FutureError, Node, Pid, Process};
+use crate::{Address, Context, Future, FutureError, Node, Pid, Process};
 
 #[cfg(test)]
 mod tests;
@@ -195,8 +195,8 @@ impl<P: Process> Capacity for Inner<P> {
         false
     }
 
-    fn clock(&self) -> Option<Clock> {
-        self.node.upgrade().map(|node| node.clock().clone())
+    fn node(&self) -> Option<Node> {
+        self.node.upgrade()
     }
 
     fn consumers(self: Arc<Self>) -> Consumers {

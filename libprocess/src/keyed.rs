@@ -118,8 +118,9 @@ impl<K: Key, P: Process> Keyed<K, P> {
         self.0.managed.workers()
     }
 
-    /// Rejects new messages, and stops all actors after they have handled the queued ones. The future completes when
-    /// they have stopped, or when the [shutdown timeout](KeyedBuilder::shutdown) has expired.
+    /// Rejects new messages, and stops all actors after they have handled the queued ones. Deferred replies get half
+    /// of the timeout. The future completes when they have stopped, or when the
+    /// [shutdown timeout](KeyedBuilder::shutdown) has expired.
     pub fn shutdown(&self) -> Future<()> {
         self.0.managed.shutdown()
     }

@@ -24,6 +24,7 @@ use std::future::Future as StdFuture;
 use std::net::SocketAddr;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Weak};
+use std::time::Duration;
 
 use bytes::Bytes;
 use libprocess_stout::{Time, WireMessage};
@@ -485,13 +486,24 @@ impl Node {
     ///
     /// Once this future has been polled, the node shuts down even if the future is dropped.
     pub async fn shutdown(&self) {
+        self.shutdown_within(None).await;
+    }
+
+    /// `timeout` limits the wait for the actors.
+    async fn shutdown_within(&self, timeout: Option<Duration>) {
         let processes = self.close();
         self.inner.server.stop();
         let ends: Vec<_> = processes.iter().map(|process| process.shared().wait()).collect();
         processes.into_iter().for_each(AnyProcess::terminate);
-        for end in ends {
-            // Any outcome means that the process has terminated.
-            let _ = end.await;
+        let exited = async {
+            for end in ends {
+                // Any outcome means that the process has terminated.
+                let _ = end.await;
+            }
+        };
+        match timeout {
+            Some(timeout) => _ = self.clock().timeout(timeout, exited).await,
+            None => exited.await,
         }
         self.inner.remote.fail_asks();
         // The server shuts down concurrently.

@@ -67,13 +67,19 @@ impl<P: Process> Pool<P> {
         PoolBuilder { factory: PoolFactory(Box::new(create)), settings }
     }
 
+    /// Returns a future that completes when all workers have started, and fails if one of them cannot.
+    pub fn started(&self) -> Future<()> {
+        self.managed.started()
+    }
+
     /// Returns the number of messages that no worker has taken yet.
     pub fn queued(&self) -> usize {
         self.queue.len()
     }
 
-    /// Rejects new messages, and stops the workers after they have handled the queued ones. The future completes when
-    /// they have stopped, or when the [shutdown timeout](PoolBuilder::shutdown) has expired.
+    /// Rejects new messages, and stops the workers after they have handled the queued ones. Deferred replies get half
+    /// of the timeout. The future completes when they have stopped, or when the
+    /// [shutdown timeout](PoolBuilder::shutdown) has expired.
     pub fn shutdown(&self) -> Future<()> {
         self.managed.shutdown()
     }
@@ -114,7 +120,8 @@ impl<P: Process> PoolBuilder<P> {
     }
 
     /// Like [`PoolBuilder::spawn`], but also returns a child for a [supervisor](crate::supervision) on `node`. The
-    /// workers then start after the children before it, such as a database connection, and stop before them.
+    /// workers then start after the children before it, such as a database connection, and stop before them. The
+    /// children after it wait until the pool has [started](Pool::started).
     pub fn supervised(self, node: &Node, name: &str) -> (Pool<P>, ChildSpec<impl Process + use<P>>) {
         let pool = self.build(node);
         let child = pool.managed.child_spec(name, Some(Arc::clone(&pool.queue)));

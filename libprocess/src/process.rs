@@ -7,8 +7,8 @@ use crate::{Context, Failure, Upid};
 
 /// An actor: private state that handles the events in its mailbox one at a time.
 ///
-/// Events from one sender are handled in the order they were sent. Handlers must not block their thread. To
-/// wait, use an [async handler](crate::AsyncHandler), which holds back later events, or [`Context::spawn`], which
+/// Events from one sender are handled in the order they were sent. A handler that blocks occupies a worker thread. To
+/// wait, prefer an [async handler](crate::AsyncHandler), which holds back later events, or [`Context::spawn`], which
 /// delivers the result as another event.
 ///
 /// The hooks run in this order: [`initialize`](Process::initialize), [`on_start`](Process::on_start), the

@@ -30,7 +30,8 @@
 //! [`Node::run_io`](crate::Node::run_io).
 //!
 //! By default, handlers never run on tokio's threads. They can call `block_on`, `blocking_send` and
-//! `blocking_lock`, and a slow one delays no tokio task.
+//! `blocking_lock`, and a slow one delays no tokio task. Async handlers have tokio's cooperative budget, so like a tokio
+//! task, they must not wait for tokio's channels or sockets with another executor's `block_on`.
 //!
 //! # Running on the caller's thread
 //!

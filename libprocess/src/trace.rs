@@ -7,7 +7,7 @@
 //! until the handler has returned.
 //!
 //! Spans do not nest without limit, because an actor may send itself messages forever. A message starts afresh if it
-//! is the 17th in a chain of messages, or if the sender's span is nested 32 deep.
+//! is the 17th in a chain of messages under one root span, or if the sender's span is nested 32 deep.
 //!
 //! # A span for each message
 //!

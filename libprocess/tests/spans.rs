@@ -6,7 +6,7 @@ use std::time::Duration;
 use libprocess::bounded::Bound;
 use libprocess::keyed::Keyed;
 use libprocess::pool::Pool;
-use libprocess::{Address, Node, Pid, Process, Promise};
+use libprocess::{Address, Context, Node, Pid, Process, Promise};
 use tracing::level_filters::LevelFilter;
 use tracing::{Instrument, Span, info_span};
 use tracing_subscriber::prelude::*;
@@ -104,4 +104,36 @@ async fn timers_do_not_keep_the_span_of_the_request_that_set_them() {
     let request = info_span!("request");
     request.in_scope(|| pid.tell(|_, cx| drop(cx.spawn_timer(Duration::ZERO, |_, _| promise.set(scope())))));
     assert_eq!(fired.await, Ok(vec![]));
+}
+
+/// Continues in an async handler inside a new span, `left` more times. Completes `done` with the greatest depth.
+fn continue_nested(cx: &mut Context<Quiet>, left: u32, depth: usize, done: Promise<usize>) {
+    let depth = depth.max(scope().len());
+    let Some(left) = left.checked_sub(1) else { return done.set(depth) };
+    info_span!("step")
+        .in_scope(|| cx.continue_async(async move |_, cx| continue_nested(cx, left, depth, done)));
+}
+
+#[tokio::test]
+async fn loop_of_async_handlers_does_not_nest_without_limit() {
+    let (done, depth) = Promise::pair();
+    node().await.spawn(Quiet).tell(|_, cx| continue_nested(cx, 500, 0, done));
+    assert_eq!(depth.await, Ok(63));
+}
+
+fn next_job(cx: &mut Context<Quiet>, left: u32, done: Promise<()>) {
+    let Some(left) = left.checked_sub(1) else { return done.set(()) };
+    info_span!(parent: None, "job").in_scope(|| {
+        cx.pid().tell(move |_, cx| {
+            assert_eq!(scope(), ["job"]);
+            next_job(cx, left, done);
+        });
+    });
+}
+
+#[tokio::test]
+async fn new_root_span_starts_a_new_chain() {
+    let (done, finished) = Promise::pair();
+    node().await.spawn(Quiet).tell(|_, cx| next_job(cx, 50, done));
+    assert_eq!(finished.await, Ok(()));
 }

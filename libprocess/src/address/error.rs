@@ -4,7 +4,7 @@ use std::error::Error;
 use std::fmt;
 use std::time::Duration;
 
-use crate::{Failure, Upid};
+use crate::Failure;
 
 /// The reason that an [ask with a timeout](crate::Address::ask_timeout) has no reply, and whether its handler may
 /// have run.
@@ -25,9 +25,9 @@ pub enum TimedAskErrorKind {
     MailboxFull,
     /// The actor terminated or panicked, a newer message evicted this one, or there was no actor to send it to.
     Abandoned,
-    /// The ask would have deadlocked. An async handler of each of these actors waits for the next actor, and the
-    /// last one waits for the first, which is the caller.
-    Cycle(Vec<Upid>),
+    /// The ask closes a cycle. An async handler of each of these actors waits for the next actor, and the last one
+    /// waits for the first, which is the caller. An actor is named by its address, its child name or its key.
+    Cycle(Vec<String>),
     /// The future that the handler returned failed, or an actor that is started on demand could not start.
     Failed(Failure),
 }
@@ -60,7 +60,7 @@ impl fmt::Display for TimedAskErrorKind {
             Self::MailboxFull => f.write_str("its mailbox is full"),
             Self::Abandoned => f.write_str("the actor terminated or dropped the message"),
             Self::Cycle(actors) => {
-                let ids: Vec<_> = actors.iter().chain(actors.first()).map(Upid::id).collect();
+                let ids: Vec<_> = actors.iter().chain(actors.first()).map(String::as_str).collect();
                 write!(f, "the asks form a cycle: {}", ids.join(" -> "))
             }
             Self::Failed(failure) => failure.fmt(f),

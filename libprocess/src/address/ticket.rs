@@ -2,11 +2,12 @@
 
 use std::sync::Arc;
 use std::task::Waker;
+use std::time::Duration;
 
 use parking_lot::Mutex;
 
-use crate::Process;
 use crate::runner::Job;
+use crate::{Clock, Process, Timer};
 
 /// The actor starts a message or the caller withdraws it, whichever comes first.
 #[derive(Default)]
@@ -17,6 +18,10 @@ struct State {
     stage: Stage,
     is_expired: bool,
     caller: Option<Waker>,
+    /// The timer, with its clock, which it keeps running.
+    deadline: Option<(Timer, Clock)>,
+    /// Whether the caller has stopped waiting.
+    is_closed: bool,
 }
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -66,8 +71,28 @@ impl Ticket {
         state.stage == Stage::Withdrawn
     }
 
+    /// Starts the timeout on `clock`, in place of any other.
+    pub(super) fn set_timeout(self: &Arc<Self>, clock: &Clock, timeout: Duration) {
+        let this = Arc::clone(self);
+        let deadline = (clock.after(timeout, move || this.expire()), clock.clone());
+        let mut state = self.0.lock();
+        let obsolete = if state.is_closed { Some(deadline) } else { state.deadline.replace(deadline) };
+        drop(state);
+        cancel(obsolete);
+    }
+
+    /// Withdraws the message and cancels the timeout.
+    pub(super) fn close(&self) {
+        self.withdraw();
+        let mut state = self.0.lock();
+        state.is_closed = true;
+        let deadline = state.deadline.take();
+        drop(state);
+        cancel(deadline);
+    }
+
     /// Withdraws the message because of its timeout, and wakes the caller.
-    pub(super) fn expire(&self) {
+    fn expire(&self) {
         let mut state = self.0.lock();
         state.is_expired = true;
         if state.stage == Stage::Queued {
@@ -88,5 +113,11 @@ impl Ticket {
         drop(state);
         drop(previous);
         is_expired
+    }
+}
+
+fn cancel(deadline: Option<(Timer, Clock)>) {
+    if let Some((timer, _clock)) = deadline {
+        timer.cancel();
     }
 }

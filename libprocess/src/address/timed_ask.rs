@@ -10,20 +10,21 @@ use parking_lot::Mutex;
 
 use super::waits::{self, Wait};
 use super::{Sending, Ticket, TimedAskError, TimedAskErrorKind};
-use crate::bounded::{Capacity, Permit, Refused, Sink};
+use crate::bounded::{Capacity, Push, Refused, Sink};
 use crate::future::Probe;
 use crate::runner::Job;
 use crate::runtime::Wakeup;
-use crate::{Clock, FutureError, Process, Timer};
+use crate::{Clock, FutureError, Process};
 
-/// Measures the timeouts of a child whose supervisor has not started, and whose node is therefore unknown.
+/// Measures the timeouts of a child until its supervisor has started, because its node is unknown.
 static SYSTEM_CLOCK: LazyLock<Clock> = LazyLock::new(Clock::system);
 
 /// The future of an [ask with a timeout](crate::Address::ask_timeout).
 ///
 /// The message is queued at once if the mailbox has capacity, and otherwise while the future is polled. If an async
 /// handler awaits the future, and the recipient in turn waits for that handler's actor through such asks, it fails
-/// at once with [`TimedAskErrorKind::Cycle`].
+/// at once with [`TimedAskErrorKind::Cycle`]. A handler counts as waiting for an ask from its first poll until it is
+/// dropped, even in a `select!` that another branch could end.
 ///
 /// # Cancel safety
 ///
@@ -42,9 +43,6 @@ struct Attempt {
     mailbox: Arc<dyn Capacity>,
     ticket: Arc<Ticket>,
     timeout: Duration,
-    /// Keeps the timer's clock running.
-    _clock: Clock,
-    timer: Timer,
     delivery: Delivery,
     wait: Option<Wait>,
 }
@@ -55,9 +53,6 @@ enum Delivery {
     Queued,
     Refused(Refused<()>),
 }
-
-/// Queues a message, and returns whether it was accepted.
-type Push = Box<dyn FnOnce(Option<Permit>) -> bool + Send>;
 
 impl<R> TimedAsk<R> {
     pub(super) fn send<P: Process>(
@@ -103,11 +98,15 @@ fn pusher<P: Process>(sink: Arc<dyn Sink<P>>, ticket: Arc<Ticket>, job: Job<P>) 
 
 impl Attempt {
     fn begin(mailbox: Arc<dyn Capacity>, timeout: Duration, ticket: Arc<Ticket>, push: Push) -> Self {
-        let clock = mailbox.clock().unwrap_or_else(|| SYSTEM_CLOCK.clone());
-        let expiring = Arc::clone(&ticket);
-        let timer = clock.after(timeout, move || expiring.expire());
+        if let Some(node) = mailbox.node() {
+            ticket.set_timeout(node.clock(), timeout);
+        } else {
+            ticket.set_timeout(&SYSTEM_CLOCK, timeout);
+            let ticket = Arc::clone(&ticket);
+            mailbox.on_adoption(Box::new(move |node| ticket.set_timeout(node.clock(), timeout)));
+        }
         let delivery = Delivery::begin(&mailbox, push);
-        Self { mailbox, ticket, timeout, _clock: clock, timer, delivery, wait: None }
+        Self { mailbox, ticket, timeout, delivery, wait: None }
     }
 
     /// Continues to wait for capacity.
@@ -155,26 +154,20 @@ impl Attempt {
 impl Delivery {
     /// A refusal drops `push`, which abandons the reply.
     fn begin(mailbox: &Arc<dyn Capacity>, push: Push) -> Self {
-        let permit = match mailbox.permits().map(|permits| permits.take()) {
-            None => None,
-            Some(Some(permit)) => Some(permit),
-            Some(None) => return Self::wait(Arc::clone(mailbox), push),
-        };
-        if push(permit) { Self::Queued } else { Self::Refused(Refused::Ended) }
-    }
-
-    fn wait(mailbox: Arc<dyn Capacity>, push: Push) -> Self {
-        Self::WaitsForCapacity(Mutex::new(Box::pin(async move {
-            let permit = mailbox.reserve().await?;
-            if push(permit) { Ok(()) } else { Err(Refused::Ended) }
-        })))
+        match mailbox.deliver_now(push) {
+            Ok(Ok(())) => Self::Queued,
+            Ok(Err(refused)) => Self::Refused(refused),
+            Err(push) => {
+                let mailbox = Arc::clone(mailbox);
+                Self::WaitsForCapacity(Mutex::new(Box::pin(async move { mailbox.deliver(push).await })))
+            }
+        }
     }
 }
 
 impl Drop for Attempt {
     fn drop(&mut self) {
-        self.timer.cancel();
-        self.ticket.withdraw();
+        self.ticket.close();
     }
 }
 

@@ -10,7 +10,6 @@ use parking_lot::Mutex;
 
 use super::cycle::{self, Candidates};
 use super::ticket::{Stage, Ticket};
-use crate::Upid;
 use crate::bounded::Capacity;
 use crate::future::Probe;
 use crate::pid::Lifecycle;
@@ -81,7 +80,7 @@ pub(super) fn record(
     mailbox: &Arc<dyn Capacity>,
     ticket: &Arc<Ticket>,
     probe: &dyn Fn() -> Option<Probe>,
-) -> Result<(), Vec<Upid>> {
+) -> Result<(), Vec<String>> {
     let waiter = HANDLER.get().map(|handler| handler.actor);
     // Another task may have taken over the ask.
     wait.take_if(|wait| Some(wait.waiter) != waiter);
@@ -109,24 +108,25 @@ fn cycle_closed_by(
     graph: &BTreeMap<usize, HashMap<usize, Edge>>,
     waiter: usize,
     edge: &Edge,
-) -> Option<Vec<Upid>> {
-    let mut names = HashMap::new();
-    let candidates = edge.candidates(&mut names);
+) -> Option<Vec<String>> {
+    let mut mailboxes = HashMap::new();
+    let candidates = edge.candidates(&mut mailboxes);
     if !candidates.iter().all(|actor| *actor == waiter || graph.contains_key(actor)) {
         return None;
     }
     let mut cycle = cycle::find(waiter, candidates, |actor| {
         let mut edges: Vec<_> = graph.get(&actor).into_iter().flat_map(HashMap::values).collect();
         edges.sort_by_key(|edge| edge.number);
-        edges.into_iter().map(|edge| edge.candidates(&mut names)).collect()
+        edges.into_iter().map(|edge| edge.candidates(&mut mailboxes)).collect()
     })?;
     cycle.rotate_right(1);
-    Some(cycle.iter().filter_map(|actor| names.remove(actor)).collect())
+    Some(cycle.iter().filter_map(|actor| Some(mailboxes.get(actor)?.name())).collect())
 }
 
 impl Edge {
-    /// Returns the actors that could answer the ask, or none if it can be answered without any of them.
-    fn candidates(&self, names: &mut HashMap<usize, Upid>) -> Candidates {
+    /// Returns the actors that could answer the ask, or none if it can be answered without any of them. Adds the
+    /// mailbox of each to `mailboxes`.
+    fn candidates<'a>(&'a self, mailboxes: &mut HashMap<usize, &'a dyn Capacity>) -> Candidates {
         let stage = self.ticket.stage();
         if matches!(stage, Stage::Withdrawn | Stage::Detached) || !(self.is_pending)() {
             return Vec::new();
@@ -138,7 +138,7 @@ impl Edge {
             _ => {}
         }
         for consumer in &consumers.running {
-            names.insert(consumer.identity(), consumer.shared().upid().clone());
+            mailboxes.insert(consumer.identity(), &*self.mailbox);
         }
         consumers.running.iter().map(|consumer| consumer.identity()).collect()
     }

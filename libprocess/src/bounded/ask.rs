@@ -40,8 +40,7 @@ impl<R> Ask<R> {
     {
         mailbox.record_ask(&|| reply.probe());
         let sending: Sending = Box::pin(async move {
-            let permit = mailbox.reserve().await.map_err(|refused| mailbox.ask_error(refused))?;
-            if push(permit) { Ok(()) } else { Err(FutureError::Abandoned) }
+            mailbox.deliver(Box::new(push)).await.map_err(|refused| mailbox.ask_error(refused))
         });
         Self { sending: Some(sending.into()), reply, cancels: false }
     }

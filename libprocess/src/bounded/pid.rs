@@ -1,7 +1,7 @@
 //! The handle to an actor with a bounded mailbox.
 
 use std::fmt;
-use std::future::Future as StdFuture;
+use std::future::{Future as StdFuture, poll_fn};
 use std::hash::{Hash, Hasher};
 use std::sync::atomic::Ordering;
 use std::sync::{Arc, Weak};
@@ -10,7 +10,7 @@ use super::gate::{Gate, Permit};
 use super::{Ask, Bound, Bounded, Capacity, Refused, Sink};
 use crate::pid::tell;
 use crate::runner::{Body, Job};
-use crate::runtime::Wakeup;
+use crate::runtime::{Wakeup, poll_budget};
 use crate::{AsyncHandler, Context, Exit, Future, Node, Pid, Process, Promise, Upid};
 
 /// A handle to an actor with a bounded mailbox.
@@ -84,7 +84,10 @@ impl<P: Process> BoundedPid<P> {
     {
         let this = self.clone();
         async move {
-            let Gate::Permits(permits) = &this.bounded.gate else { return this.try_tell(f) };
+            let Gate::Permits(permits) = &this.bounded.gate else {
+                poll_fn(|cx| poll_budget(cx)).await;
+                return this.try_tell(f);
+            };
             match permits.wait().await {
                 Some(permit) => this.push(permit, f),
                 None => this.refuse(f),

@@ -15,7 +15,7 @@ use crate::future::Probe;
 use crate::pid::{AnyProcess, ProcessCell, Queued, Shared, push_message, push_token};
 use crate::runner::{Body, Job};
 use crate::runtime::Wakeup;
-use crate::{Clock, DeadLetterReason, Future, Process, Upid, trace};
+use crate::{DeadLetterReason, Future, Node, Process, Upid, trace};
 
 /// The minimum interval between warnings about lost messages.
 const WARNING_INTERVAL: Duration = Duration::from_secs(10);
@@ -101,8 +101,8 @@ impl<P: Process> Capacity for Bounded<P> {
         }
     }
 
-    fn clock(&self) -> Option<Clock> {
-        self.cell.clock()
+    fn node(&self) -> Option<Node> {
+        Some(self.cell.node.clone())
     }
 
     fn consumers(self: Arc<Self>) -> Consumers {

@@ -1,5 +1,6 @@
 //! The common interface of unbounded, bounded and supervised mailboxes.
 
+use std::future::poll_fn;
 use std::pin::Pin;
 use std::sync::Arc;
 
@@ -8,8 +9,8 @@ use crate::future::Probe;
 use crate::mailbox::Cell;
 use crate::pid::{AnyProcess, Shared, tell};
 use crate::runner::{Body, Job};
-use crate::runtime::Wakeup;
-use crate::{AsyncHandler, Clock, Context, Failure, FutureError, Process, Promise};
+use crate::runtime::{Wakeup, poll_budget};
+use crate::{AsyncHandler, Context, Failure, FutureError, Node, Process, Promise};
 
 /// The part of a mailbox's interface that does not depend on the actor's type.
 pub(crate) trait Capacity: Send + Sync {
@@ -24,14 +25,19 @@ pub(crate) trait Capacity: Send + Sync {
     fn count_refusal(&self) {}
     /// Records an ask for [`watch_asks`](crate::NodeBuilder::watch_asks).
     fn record_ask(&self, _probe: &dyn Fn() -> Option<Probe>) {}
-    /// Returns the clock of the actor's node, if that is known.
-    fn clock(&self) -> Option<Clock>;
+    /// Returns the actor's node. It is unknown for a child that no supervisor has adopted yet.
+    fn node(&self) -> Option<Node>;
+    /// Calls `f` when such a child is adopted.
+    fn on_adoption(&self, _f: Box<dyn FnOnce(&Node) + Send>) {}
     fn consumers(self: Arc<Self>) -> Consumers;
     /// Returns the reason why queued messages were last dropped, if no actor could be started for them.
     fn start_failure(&self) -> Option<Failure> {
         None
     }
 }
+
+/// Queues a message, and returns whether it was accepted.
+pub(crate) type Push = Box<dyn FnOnce(Option<Permit>) -> bool + Send>;
 
 /// The actors that take messages from a mailbox.
 #[derive(Default)]
@@ -61,8 +67,37 @@ impl dyn Capacity {
 
     /// Reserves space for one message, waiting if that is the mailbox's policy.
     pub(crate) async fn reserve(&self) -> Result<Option<Permit>, Refused<()>> {
-        let Some(permits) = self.permits() else { return Ok(None) };
+        let Some(permits) = self.permits() else {
+            poll_fn(|cx| poll_budget(cx)).await;
+            return Ok(None);
+        };
         permits.wait().await.map(Some).ok_or_else(|| self.refusal())
+    }
+
+    /// Waits for capacity and queues an ask with `push`. A graceful shutdown waits for it in the meantime.
+    pub(crate) async fn deliver(&self, push: Push) -> Result<(), Refused<()>> {
+        let push = match self.deliver_now(push) {
+            Ok(delivered) => return delivered,
+            Err(push) => push,
+        };
+        let node = self.node();
+        let _in_flight = node.as_ref().map(Node::in_flight);
+        if push(self.reserve().await?) {
+            return Ok(());
+        }
+        if let Some(node) = &node {
+            node.note_abandoned_work();
+        }
+        Err(Refused::Ended)
+    }
+
+    /// Like `deliver`, but returns `push` if the mailbox is full.
+    pub(crate) fn deliver_now(&self, push: Push) -> Result<Result<(), Refused<()>>, Push> {
+        let permit = match self.permits().map(|permits| permits.take()) {
+            Some(None) => return Err(push),
+            permit => permit.flatten(),
+        };
+        Ok(if push(permit) { Ok(()) } else { Err(Refused::Ended) })
     }
 
     pub(super) fn refusal(&self) -> Refused<()> {
@@ -129,8 +164,8 @@ impl<P: Process> Capacity for Cell<Shared, Body<P>> {
         }
     }
 
-    fn clock(&self) -> Option<Clock> {
-        Some(self.node.clock().clone())
+    fn node(&self) -> Option<Node> {
+        Some(self.node.clone())
     }
 
     fn consumers(self: Arc<Self>) -> Consumers {

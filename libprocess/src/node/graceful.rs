@@ -9,16 +9,20 @@ use tokio::sync::watch;
 use tracing::warn;
 
 use super::{Node, sort};
+use crate::future::take_abandoned_reply;
 use crate::pid::AnyProcess;
 
 /// Limits the passes over all mailboxes, because actors may keep each other busy forever.
 const DRAIN_PASSES_MAX: usize = 16;
 
+/// How long a terminated actor may take to exit before it counts as stuck in a handler.
+const STUCK_AFTER: Duration = Duration::from_secs(1);
+
 #[derive(Default)]
 pub(super) struct Drain {
     /// Holds `true` once the node is draining. Each [`InFlight`] holds a receiver.
     draining: watch::Sender<bool>,
-    /// Whether a reply or a kept message has been dropped since then.
+    /// Whether a reply, a kept message or the stop of an actor has been abandoned since then.
     has_abandoned_work: AtomicBool,
 }
 
@@ -28,7 +32,7 @@ pub(crate) struct InFlight(#[expect(dead_code, reason = "held only to be dropped
 impl Node {
     /// Shuts down the node after its actors have finished their work. Returns `false` if `timeout` expired on
     /// the node's clock first, or if work was abandoned: an actor stopped without sending a reply that a caller was
-    /// waiting for, or a [kept mailbox](crate::supervision::ChildSpec::keep_mailbox), [keyed actor](crate::keyed)
+    /// waiting for, a child exceeded its shutdown timeout, or a [kept mailbox](crate::supervision::ChildSpec::keep_mailbox), [keyed actor](crate::keyed)
     /// or [pool](crate::pool) lost a message.
     ///
     /// 1. New HTTP requests and remote asks are rejected. For at most half of the timeout, all actors keep
@@ -38,7 +42,8 @@ impl Node {
     ///    [`Process::on_stop`](crate::Process::on_stop). Actors that must stop in order need a common supervisor.
     ///    A supervisor applies its children's own shutdown timeouts, and does not restart a child that is in a backoff.
     /// 3. Responses that are still being sent get the rest of the timeout.
-    /// 4. [`Node::shutdown`] terminates the actors that remain. It cannot interrupt a handler that blocks.
+    /// 4. [`Node::shutdown`] terminates the actors that remain. A handler that blocks cannot be interrupted, and
+    ///    is left behind after another second.
     ///
     /// An actor must pass this future to [`Node::run`] instead of awaiting it, or it would wait for itself.
     ///
@@ -61,10 +66,10 @@ impl Node {
             if stopped {
                 node.inner.remote.close().await;
             }
-            node.shutdown().await;
+            node.shutdown_within(Some(STUCK_AFTER)).await;
             let has_abandoned_work = node.inner.drain.has_abandoned_work.load(Ordering::Acquire);
             if stopped && has_abandoned_work {
-                warn!("graceful shutdown abandoned a reply or a kept message");
+                warn!("graceful shutdown abandoned a reply, a kept message or the stop of an actor");
             }
             stopped && !has_abandoned_work
         });
@@ -124,6 +129,17 @@ impl Node {
     /// Returns a guard for which a graceful shutdown waits before it stops any actor.
     pub(crate) fn in_flight(&self) -> InFlight {
         InFlight(self.inner.drain.draining.subscribe())
+    }
+
+    /// Runs a shutdown hook. A reply that it abandons, or that it asks a stopped actor for, counts as lost.
+    #[inline]
+    pub(crate) fn run_stop_hook<T>(&self, hook: impl FnOnce() -> T) -> T {
+        take_abandoned_reply();
+        let output = hook();
+        if take_abandoned_reply() {
+            self.note_abandoned_work();
+        }
+        output
     }
 
     /// Makes a graceful shutdown that is in progress report a failure.

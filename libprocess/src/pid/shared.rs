@@ -384,7 +384,10 @@ impl<P: Process> AnyProcess for Cell<Shared, Body<P>> {
     }
 
     fn shutdown(&self) {
-        super::notify(self, |body: &mut Body<P>| body.process.shutdown(&mut body.cx));
+        super::notify(self, |body: &mut Body<P>| {
+            let node = body.cx.node().clone();
+            node.run_stop_hook(|| body.process.shutdown(&mut body.cx));
+        });
         self.note_stopping();
     }
 

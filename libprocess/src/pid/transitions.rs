@@ -173,6 +173,7 @@ fn complete(waiter: Option<Promise<()>>) {
 fn terminate_late(actor: &Weak<dyn AnyProcess>, timeout: Duration) {
     if let Some(actor) = actor.upgrade() {
         warn!(pid = %actor.shared().upid(), ?timeout, "terminating a process that exceeded its shutdown timeout");
+        actor.shared().node.note_abandoned_work();
         actor.terminate();
     }
 }

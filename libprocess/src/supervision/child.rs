@@ -41,11 +41,15 @@ pub(super) struct Slot<P, H> {
     kept: OnceLock<Arc<KeptMailbox<P>>>,
 }
 
+type OnAdoption = Box<dyn FnOnce(&Node) + Send>;
+
 struct State<H> {
     /// The current instance and the number of its exit hook.
     current: Option<(u64, H)>,
     /// The node of the latest supervisor.
     node: Option<WeakNode>,
+    /// The callbacks that wait for a first supervisor.
+    on_adoption: Vec<OnAdoption>,
     /// The address of the latest instance, for dead letters.
     last: Option<Upid>,
     /// Waiters for an instance that has not been started yet.
@@ -73,6 +77,7 @@ impl<P: Process, H: Handle<P>> Slot<P, H> {
         let state = State {
             current: None,
             node: None,
+            on_adoption: Vec::new(),
             last: None,
             waiting: Waiters::default(),
             to_notify: Waiters::default(),
@@ -99,7 +104,11 @@ impl<P: Process, H: Handle<P>> Slot<P, H> {
 
     /// Records that a supervisor on `node` is going to start the child.
     pub(super) fn adopt(&self, node: &Node) {
-        self.state.lock().node = Some(node.downgrade());
+        let mut state = self.state.lock();
+        state.node = Some(node.downgrade());
+        let callbacks = std::mem::take(&mut state.on_adoption);
+        drop(state);
+        callbacks.into_iter().for_each(|callback| callback(node));
         if let Some(kept) = self.kept.get() {
             kept.adopt(node);
         }

@@ -71,7 +71,8 @@ pub(crate) fn handler_origin() -> Option<Box<Origin>> {
 
 impl Origin {
     fn here() -> Self {
-        Self { context: current(), span: Span::current(), hops: Hops::current() }
+        let span = Span::current();
+        Self { context: current(), hops: Hops::of(&span), span }
     }
 
     #[inline(never)]
@@ -97,13 +98,16 @@ impl Origin {
 
     #[inline(never)]
     fn capture() -> Option<Box<Self>> {
-        let here = Self::here();
+        let mut here = Self::here();
+        if !depth::can_continue(&here.span) {
+            here.span = Span::none();
+        }
         (here.context.is_some() || !here.span.is_none()).then(|| Box::new(here))
     }
 
     /// Enters the origin's span and context on this thread.
     pub(crate) fn enter(&self) -> (span::Entered<'_>, Scope, Hops) {
-        (self.span.enter(), Scope::enter(self.context), Hops::enter(self.hops))
+        (self.span.enter(), Scope::enter(self.context), Hops::enter(&self.span, self.hops))
     }
 
     /// Wraps a future so that it enters the origin whenever it is polled.

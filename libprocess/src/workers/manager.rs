@@ -7,12 +7,12 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use parking_lot::{Mutex, RwLock};
 use tracing::warn;
 
-use super::{Settings, WorkQueue};
+use super::{Lifetime, Settings, WorkQueue};
 use crate::bounded::Sink;
 use crate::pid::ProcessCell;
 use crate::runtime::Wakeup;
 use crate::supervision::{ChildSpec, Restart, Shutdown};
-use crate::{Address, Context, Future, Node, Pid, Process, Promise};
+use crate::{Address, Context, Failure, Future, Node, Pid, Process, Promise};
 
 /// The state that a manager shares with its queues. It outlives the instances of a supervised manager.
 pub(crate) struct Managed<P> {
@@ -127,7 +127,26 @@ impl<P: Process> Managed<P> {
             manager.shutdown(cx);
         });
         // The message is dropped if the manager has already exited.
-        stopped.recover(|_| Future::ready(()))
+        let stopped = stopped.recover(|_| Future::ready(()));
+        match self.settings.shutdown.timeout() {
+            // A supervised manager may not have started yet.
+            Some(timeout) => stopped.after(self.node.clock(), timeout, |_| Future::ready(())),
+            None => stopped,
+        }
+    }
+
+    /// Sets the outcome of the start of a manager that has a permanent queue.
+    pub(super) fn finish_start(&self, outcome: Result<(), Failure>) {
+        if self.settings.lifetime == Lifetime::Permanent {
+            self.tell(|_, cx| cx.shared().track_transitions().finish_start(outcome));
+        }
+    }
+
+    /// Returns a future of that outcome.
+    pub(crate) fn started(&self) -> Future<()> {
+        let (promise, started) = Promise::pair();
+        self.tell(|_, cx| promise.associate(cx.shared().track_transitions().start_finished()));
+        started
     }
 
     fn queues(&self) -> Vec<Arc<WorkQueue<P>>> {
@@ -160,6 +179,7 @@ impl<P: Process> Manager<P> {
 
     fn stop_late(&mut self, cx: &mut Context<Self>) {
         warn!(manager = %cx.upid(), "terminating the workers that exceeded the shutdown timeout");
+        cx.node().note_abandoned_work();
         self.managed.state.lock().phase = Phase::Stopped;
         cx.terminate();
     }
@@ -168,7 +188,7 @@ impl<P: Process> Manager<P> {
 impl<P: Process> Process for Manager<P> {
     const ID_PREFIX: &'static str = "workers";
 
-    fn initialize(&mut self, _cx: &mut Context<Self>) {
+    fn initialize(&mut self, cx: &mut Context<Self>) {
         let mut state = self.managed.state.lock();
         // A shutdown may have been requested before the first instance started.
         if std::mem::replace(&mut state.phase, Phase::Running) == Phase::Stopped {
@@ -176,6 +196,7 @@ impl<P: Process> Process for Manager<P> {
         }
         drop(state);
         if let Some(queue) = &self.permanent {
+            cx.shared().track_transitions().extend_start();
             queue.start_workers();
         }
     }

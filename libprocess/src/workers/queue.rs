@@ -15,7 +15,7 @@ use crate::bounded::{Backlog, Capacity, Consumers, Entry, Lost, Permit, Permits,
 use crate::pid::{Pushed, push, push_waking};
 use crate::runner::{Body, Job};
 use crate::runtime::Wakeup;
-use crate::{Clock, Context, DeadLetterReason, Failure, Pid, Process, Timer, Upid, trace};
+use crate::{Context, DeadLetterReason, Failure, Node, Pid, Process, Timer, Upid, trace};
 
 pub(crate) struct WorkQueue<P> {
     own: Weak<Self>,
@@ -111,8 +111,8 @@ impl<P: Process> WorkQueue<P> {
 
     fn take_job(self: Arc<Self>, slot: usize, body: &mut Body<P>) {
         let (step, is_first) = self.next_step(slot);
-        if is_first && let Lifetime::UntilIdleFor(timeout) = self.managed.settings.lifetime {
-            self.check_idle_after(timeout, slot, &body.cx);
+        if is_first {
+            self.worker_started(slot, &body.cx);
         }
         match step {
             Step::Run(entry) => {
@@ -120,7 +120,20 @@ impl<P: Process> WorkQueue<P> {
                 entry.start()(body);
             }
             Step::Wait => {}
-            Step::Stop => body.cx.pid().shutdown(),
+            Step::Stop => {
+                let timeout = self.managed.settings.shutdown.timeout().unwrap_or(Duration::MAX);
+                stop_after_replies(&body.cx, timeout / 2);
+            }
+        }
+    }
+
+    fn worker_started(self: &Arc<Self>, slot: usize, cx: &Context<P>) {
+        if let Lifetime::UntilIdleFor(timeout) = self.managed.settings.lifetime {
+            return self.check_idle_after(timeout, slot, cx);
+        }
+        let all_have_started = self.state.lock().roster.all_have_started();
+        if all_have_started {
+            self.managed.finish_start(Ok(()));
         }
     }
 
@@ -214,6 +227,15 @@ impl<P: Process> WorkQueue<P> {
     }
 }
 
+/// Shuts a worker down once it has sent its deferred replies, or after `patience`.
+fn stop_after_replies<P: Process>(cx: &Context<P>, patience: Duration) {
+    const INTERVAL: Duration = Duration::from_millis(10);
+    match patience.checked_sub(INTERVAL).filter(|_| cx.has_pending_replies()) {
+        Some(left) => drop(cx.delay(INTERVAL, move |_, cx| stop_after_replies(cx, left))),
+        None => cx.pid().shutdown(),
+    }
+}
+
 struct Enqueued<P: Process> {
     slots: Vec<Slot<P>>,
     evicted: Option<Entry<P>>,
@@ -232,8 +254,8 @@ impl<P: Process> Capacity for WorkQueue<P> {
         self.permits.clone()
     }
 
-    fn clock(&self) -> Option<Clock> {
-        Some(self.managed.node.clock().clone())
+    fn node(&self) -> Option<Node> {
+        Some(self.managed.node.clone())
     }
 
     fn consumers(self: Arc<Self>) -> Consumers {

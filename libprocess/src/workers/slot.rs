@@ -95,6 +95,7 @@ impl<P: Process> Slot<P> {
     /// Drops the queued messages, unless another worker handles them. The next message tries again.
     fn give_up(self, last: Exit) {
         let failure = Failure::from(StartFailed { name: self.queue.factory.name(), last });
+        self.queue.managed.finish_start(Err(failure.clone()));
         let mut state = self.queue.state.lock();
         if state.roster.has_active_worker() {
             drop(state);

@@ -228,3 +228,37 @@ async fn concurrent_senders_lose_nothing_to_stopping_actors() {
     assert!(node.shutdown_gracefully(10 * MINUTE).await);
     assert!(counts.iter().all(|count| count.load(Ordering::Relaxed) == EACH));
 }
+
+#[tokio::test]
+async fn supervised_pool_holds_back_the_next_child_and_reports_a_failed_start() {
+    for failing in [None, Some("start")] {
+        let ((clock, node), session) = (paused().await, Session { failing, ..Session::default() });
+        let (pool, child) = Pool::builder(2, move || session.clone()).supervised(&node, "pool");
+        let next = ChildSpec::new("next", Table::default);
+        let to_next = next.handle();
+        let started = node.spawn(Supervisor::new(Strategy::RestForOne).child(child).child(next)).started();
+        clock.settle().await;
+        assert!(to_next.pid().is_none());
+        clock.advance(MINUTE).await;
+        let expected =
+            failing.map(|_| "cannot start child 'pool': cannot start process pool: start".to_owned());
+        assert_eq!(started.await.err().map(|error| error.to_string()), expected);
+        assert_eq!(pool.started().await.is_ok(), failing.is_none());
+    }
+}
+
+#[tokio::test]
+async fn shutdown_waits_for_deferred_replies_but_not_for_a_supervisor_that_never_starts_the_pool() {
+    let (clock, node) = paused().await;
+    let pool = Pool::builder(1, Table::default).spawn(&node);
+    let deferred = pool.ask_future_timeout(MINUTE, |_, cx| {
+        let (promise, reply) = libprocess::Promise::pair();
+        cx.spawn_timer(SECOND, |_, _| promise.set(()));
+        reply
+    });
+    let (unstarted, _child) = Pool::builder(1, Table::default).supervised(&node, "pool");
+    let stops = libprocess::collect([pool.shutdown(), unstarted.shutdown()]);
+    clock.advance(5 * SECOND).await;
+    assert_eq!(deferred.await, Ok(()));
+    assert!(stops.await.is_ok());
+}

@@ -1,5 +1,7 @@
-use libprocess::Promise;
+use libprocess::bounded::Bound;
+use libprocess::pool::Pool;
 use libprocess::supervision::{Backoff, ChildSpec, Shutdown, Strategy, Supervisor};
+use libprocess::{Address, Promise};
 
 use super::*;
 
@@ -109,4 +111,65 @@ async fn kept_mailbox_is_delivered_after_a_short_backoff_and_reported_after_a_lo
         assert_eq!(shut_down(&node, 10).await, is_graceful);
         assert_eq!(events.take().len(), usize::from(is_graceful));
     }
+}
+
+async fn check_asks_that_wait_for_capacity(node: Node, table: impl Address<Table>, count: u32) {
+    let ask =
+        |row| table.ask_async_timeout(1000 * SECOND, async move |table, cx| table.insert(cx, row).await);
+    let replies: Vec<_> = (0..count).map(|row| node.run(ask(row))).collect();
+    node.clock().settle().await;
+    let is_graceful = shut_down(&node, 100).await;
+    let replies = futures::future::join_all(replies).await;
+    assert_eq!(is_graceful, count < 50);
+    assert_eq!(replies.iter().all(|reply| reply == &Ok(Ok(()))), is_graceful);
+}
+
+#[tokio::test]
+async fn asks_that_wait_for_capacity_are_awaited_and_their_loss_is_reported() {
+    for count in [45, 70] {
+        let (_, node) = paused().await;
+        let table = node.spawn_bounded(Table::default(), Bound::wait(1));
+        check_asks_that_wait_for_capacity(node, table, count).await;
+        let (_, node) = paused().await;
+        let pool = Pool::builder(1, Table::default).bounded(Bound::wait(1)).spawn(&node);
+        check_asks_that_wait_for_capacity(node, pool, count).await;
+    }
+}
+
+#[tokio::test]
+async fn flush_to_an_actor_that_has_already_stopped_is_reported() {
+    struct Buffer(libprocess::Pid<Table>);
+
+    impl Process for Buffer {
+        async fn on_stop(&mut self, _: &mut Context<Self>) -> Result<(), Failure> {
+            self.0.wait().await?;
+            Ok(self.0.ask(|table, _| table.0.push(1)).await?)
+        }
+    }
+
+    let (_, node) = paused().await;
+    node.spawn(Buffer(node.spawn(Table::default())));
+    assert!(!shut_down(&node, 10).await);
+}
+
+#[tokio::test]
+async fn stop_that_exceeds_its_shutdown_timeout_is_reported() {
+    let (_, node) = paused().await;
+    let spec = ChildSpec::new("session", Session::default).shutdown(Shutdown::Within(SECOND / 2));
+    node.spawn(Supervisor::new(Strategy::OneForOne).child(spec));
+    assert!(!shut_down(&node, 10).await);
+}
+
+#[tokio::test]
+async fn handler_that_blocks_is_left_behind() {
+    let node = Node::builder().local_only().start().await.unwrap();
+    let (release, held) = std::sync::mpsc::channel::<()>();
+    let (promise, blocks) = Promise::pair();
+    node.spawn(Table::default()).tell(move |_, _| {
+        promise.set(());
+        let _ = held.recv();
+    });
+    blocks.await.unwrap();
+    assert!(!node.shutdown_gracefully(Duration::from_millis(10)).await);
+    assert!(release.send(()).is_ok(), "the handler is still running");
 }

@@ -130,7 +130,7 @@ async fn cycle_of_asks_is_an_error_that_names_the_actors() {
         let error = relay(path.into_iter().cloned().collect()).await.unwrap_err();
         let TimedAskErrorKind::Cycle(actors) = error.kind() else { panic!("{error}") };
         // Either end of a cycle can be the last to wait.
-        let mut ids: Vec<_> = actors.iter().map(|actor| actor.id()).collect();
+        let mut ids: Vec<_> = actors.iter().map(|actor| actor.split_once('@').unwrap().0).collect();
         let first = ids.iter().position(|id| expected.starts_with(id)).unwrap();
         ids.rotate_left(first);
         assert_eq!(format!("{} -> {}", ids.join(" -> "), ids[0]), expected);
@@ -149,7 +149,8 @@ async fn cycle_is_found_through_keyed_actors_and_across_nodes() {
         bank.ask_async_timeout(HOUR, async move |_, _| account.ask_timeout(HOUR, Table::rows).await).await?
     });
     let (kind, _) = facts(asked.await.unwrap());
-    assert!(matches!(&kind, TimedAskErrorKind::Cycle(actors) if actors.len() == 2), "{kind}");
+    let TimedAskErrorKind::Cycle(actors) = &kind else { panic!("{kind}") };
+    assert!(actors.len() == 2 && actors.contains(&"process 1".to_owned()), "{kind}");
 }
 
 #[tokio::test]
@@ -190,4 +191,14 @@ async fn asks_that_can_make_progress_are_not_a_cycle() {
         let asked = pool.ask_async_timeout(HOUR, async move |_, _| own.ask_timeout(HOUR, Table::rows).await);
         assert_eq!(asked.await.unwrap().is_ok(), is_ok);
     }
+}
+
+#[tokio::test]
+async fn ask_before_the_supervisor_has_started_times_out_on_the_clock_of_its_node() {
+    let (clock, node) = paused().await;
+    let spec = ChildSpec::new("table", Table::default).keep_mailbox();
+    let asked = spec.handle().ask_async_timeout(HOUR, async |_, _| std::future::pending::<()>().await);
+    node.spawn(Supervisor::new(Strategy::OneForOne).child(spec));
+    clock.advance(HOUR).await;
+    assert_eq!(facts(asked.await), (TimedAskErrorKind::Timeout(HOUR), true));
 }

@@ -31,15 +31,25 @@ async fn handlers_can_block_on_tokio_by_default() {
     asking.await.unwrap();
 }
 
-/// Loops forever over a tokio channel or over futures of libprocess, without ever having to wait.
-async fn spin(uses_tokio: bool) {
+/// An operation that never has to wait.
+#[derive(Clone, Copy)]
+enum Ready {
+    TokioChannel,
+    Future,
+    Send,
+}
+
+async fn spin(ready: Ready, node: Node) {
     let (sender, mut receiver) = mpsc::unbounded_channel();
+    let other = node.spawn(Table::default());
     loop {
-        if uses_tokio {
-            sender.send(()).unwrap();
-            receiver.recv().await.unwrap();
-        } else {
-            Future::ready(()).await.unwrap();
+        match ready {
+            Ready::TokioChannel => {
+                sender.send(()).unwrap();
+                receiver.recv().await.unwrap();
+            }
+            Ready::Future => Future::ready(()).await.unwrap(),
+            Ready::Send => other.send(|_, _| ()).await.unwrap(),
         }
     }
 }
@@ -49,12 +59,12 @@ async fn always_ready_async_handler_can_be_canceled_and_terminated() {
     for builder in [Node::builder(), Node::builder().run_on_caller_thread(), Node::builder().tokio_time()] {
         let node = builder.local_only().start().await.unwrap();
         let test = tokio::spawn(async move {
-            for uses_tokio in [true, false] {
+            for ready in [Ready::TokioChannel, Ready::Future, Ready::Send] {
                 let table = node.spawn(Table::default());
                 let spin_after = |signal: tokio::sync::oneshot::Sender<()>| {
-                    table.ask_async(async move |_, _| {
+                    table.ask_async(async move |_, cx| {
                         signal.send(()).unwrap();
-                        spin(uses_tokio).await;
+                        spin(ready, cx.node().clone()).await;
                     })
                 };
                 let (signal, spins) = tokio::sync::oneshot::channel();

@@ -7,7 +7,7 @@ use crate::bounded::{Ask, BoundedPid, Capacity, Consumers, Permit, Permits, Refu
 use crate::future::Probe;
 use crate::runner::Job;
 use crate::runtime::Wakeup;
-use crate::{AsyncHandler, Clock, Context, DeadLetterReason, Future, Pid, Process, Promise};
+use crate::{AsyncHandler, Context, DeadLetterReason, Future, Node, Pid, Process, Promise};
 
 impl<P: Process, H: Handle<P>> Capacity for Slot<P, H> {
     fn name(&self) -> String {
@@ -31,9 +31,17 @@ impl<P: Process, H: Handle<P>> Capacity for Slot<P, H> {
         }
     }
 
-    fn clock(&self) -> Option<Clock> {
-        let node = self.state.lock().node.clone()?.upgrade()?;
-        Some(node.clock().clone())
+    fn node(&self) -> Option<Node> {
+        self.state.lock().node.clone()?.upgrade()
+    }
+
+    fn on_adoption(&self, f: Box<dyn FnOnce(&Node) + Send>) {
+        let mut state = self.state.lock();
+        let Some(node) = state.node.clone() else { return state.on_adoption.push(f) };
+        drop(state);
+        if let Some(node) = node.upgrade() {
+            f(&node);
+        }
     }
 
     fn consumers(self: Arc<Self>) -> Consumers {
