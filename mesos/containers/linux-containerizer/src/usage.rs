@@ -126,15 +126,18 @@ mod tests {
     #[test]
     fn children_are_counted_but_their_supervisor_is_not() {
         let mut child = std::process::Command::new("sh").args(["-c", "sleep 600; true"]).spawn().unwrap();
+        let deadline = std::time::Instant::now() + std::time::Duration::from_secs(60);
         let usage = loop {
             let usage = measure(&[child.id()], &ProcessTable::default()).unwrap();
-            if usage.count == 1 {
+            // A process has no resident pages for a moment during `exec`.
+            if usage.resident_bytes > 0 || std::time::Instant::now() > deadline {
                 break usage;
             }
         };
         proc::signal_process_tree(child.id(), &[], nix::sys::signal::Signal::SIGKILL).unwrap();
         child.wait().unwrap();
-        assert!(usage.resident_bytes > 0 && usage.threads == 1);
+        assert!(usage.resident_bytes > 0, "{usage:?}");
+        assert_eq!((usage.count, usage.threads), (1, 1));
     }
 
     #[test]
