@@ -211,8 +211,9 @@ fn poll_handler(
     identity: usize,
     poll: &mut dyn FnMut() -> Poll<Result<(), Failure>>,
 ) -> Poll<Result<(), Failure>> {
-    let mut poll = || waits::in_handler(&actor.lifecycle, identity, || with_budget(&mut *poll));
-    let polled = if actor.lifecycle.is_ending() { actor.node.run_stop_hook(poll) } else { poll() };
+    let polled = waits::in_handler(&actor.lifecycle, identity, || {
+        with_budget(|| if actor.lifecycle.is_ending() { actor.node.run_stop_hook(poll) } else { poll() })
+    });
     if polled.is_ready() {
         waits::end_handler(&actor.lifecycle, identity);
     } else if let Some(transitions) = actor.transitions() {

@@ -45,7 +45,8 @@
 //!
 //! * At least one of tokio's threads is always free of actors. A runtime with one thread never runs them.
 //! * Work that continues for more than 100 µs moves to the worker pool after the current turn.
-//! * After a turn of more than a millisecond, the pool is used for ten times as long, up to five seconds.
+//! * After a turn of more than a millisecond, the pool is used for ten times as long, up to five seconds. Every
+//!   eighth turn is timed, and one of 20 ms is always noticed.
 //! * If a handler or the caller blocks the thread, the monitor moves the waiting actor and replies elsewhere
 //!   within 20 ms, and has another tokio thread poll the sockets.
 //!

@@ -43,7 +43,7 @@ pub(super) struct Wait {
 }
 
 /// Calls `poll` on behalf of an async handler of `actor`.
-#[inline]
+#[inline(always)]
 pub(crate) fn in_handler<T>(lifecycle: &Lifecycle, actor: usize, poll: impl FnOnce() -> T) -> T {
     struct Restore<'a>(Option<Handler>, &'a Lifecycle);
 

@@ -2,6 +2,7 @@
 
 use std::cell::Cell;
 use std::future::poll_fn;
+use std::mem::ManuallyDrop;
 use std::pin::pin;
 use std::task::{Context, Poll, Waker};
 
@@ -16,14 +17,14 @@ thread_local! {
     /// Gives this thread a full tokio budget when it is dropped.
     ///
     /// tokio grants a budget only to its tasks and inside `block_on`, where its blocking functions panic. A saved
-    /// budget works anywhere.
-    static SAVED: Cell<Option<RestoreOnPending>> = const { Cell::new(None) };
+    /// budget works anywhere. It owns nothing, so the thread needs no destructor for it.
+    static SAVED: Cell<Option<ManuallyDrop<RestoreOnPending>>> = const { Cell::new(None) };
     /// How many more ready futures the current poll may await. `None` outside [`with_budget`].
     static READY_FUTURES_LEFT: Cell<Option<u8>> = const { Cell::new(None) };
 }
 
 /// Calls `poll` with a full budget.
-#[inline]
+#[inline(always)]
 pub(crate) fn with_budget<T>(poll: impl FnOnce() -> T) -> T {
     let _restore = RestoreLimit(READY_FUTURES_LEFT.replace(Some(READY_FUTURES_MAX)));
     let mut poll = Some(poll);
@@ -39,23 +40,31 @@ pub(crate) fn with_budget<T>(poll: impl FnOnce() -> T) -> T {
 }
 
 /// Restores the saved tokio budget, and saves it for the next poll. The thread of a custom scheduler has none.
+#[inline]
 fn refill() {
-    let mut saved = SAVED.try_with(Cell::take).ok().flatten();
-    if saved.is_none() && worker::is_worker_thread() {
-        saved = Some(tokio::runtime::Handle::current().block_on(poll_fn(poll_proceed)));
-    }
-    if let Some(saved) = saved {
+    if let Some(saved) = SAVED.take().map(ManuallyDrop::into_inner).or_else(first_budget) {
         drop(saved);
-        save();
+        SAVED.set(current_budget());
     }
 }
 
-/// Saves the current tokio budget for the actors that run on this thread. Call it at the start of a task's poll.
+#[cold]
+fn first_budget() -> Option<RestoreOnPending> {
+    worker::is_worker_thread().then(|| tokio::runtime::Handle::current().block_on(poll_fn(poll_proceed)))
+}
+
+/// Saves the current tokio budget for the actors that run on this thread, unless one is saved already. Call it at
+/// the start of a task's poll.
+#[inline]
 pub(super) fn save() {
-    if let Poll::Ready(budget) = poll_proceed(&mut Context::from_waker(Waker::noop()))
-        && let Some(previous) = SAVED.replace(Some(budget))
-    {
-        previous.made_progress(); // Or dropping it would change the current budget.
+    SAVED.set(SAVED.take().or_else(current_budget));
+}
+
+#[inline]
+fn current_budget() -> Option<ManuallyDrop<RestoreOnPending>> {
+    match poll_proceed(&mut Context::from_waker(Waker::noop())) {
+        Poll::Ready(budget) => Some(ManuallyDrop::new(budget)),
+        Poll::Pending => None,
     }
 }
 

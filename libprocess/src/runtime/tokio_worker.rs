@@ -24,6 +24,8 @@ use crate::panic;
 const BUDGET: Duration = Duration::from_micros(100);
 /// A worker that holds its thread for this long takes no work for [`PAUSE_FACTOR`] times as long.
 const SLOW: Duration = Duration::from_millis(1);
+/// Reading the clock twice costs a sixth of an ask, so a worker whose turns are fast times only one poll in this many.
+const POLLS_PER_TIMING: u32 = 8;
 const PAUSE_FACTOR: u32 = 10;
 const PAUSE_MAX: Duration = Duration::from_secs(5);
 
@@ -119,32 +121,45 @@ struct WorkerTask {
     wakers: Vec<Waker>,
     /// The runtime of the last actor, kept to avoid contention on its reference count.
     runtime: Option<Arc<Runtime>>,
+    /// The number of polls before the next one that is timed.
+    untimed_polls: u32,
 }
 
 impl WorkerTask {
     fn poll(&mut self, task: &Waker) -> Poll<()> {
         self.worker.task.get_or_init(|| task.clone());
         CURRENT.set(Some(Arc::clone(&self.worker)));
-        let (began, mut took) = (Instant::now(), Duration::ZERO);
+        let mut began = (self.untimed_polls == 0).then(Instant::now);
+        self.untimed_polls = self.untimed_polls.checked_sub(1).unwrap_or(POLLS_PER_TIMING - 1);
+        let (first_tick, mut took) = (ticks(), Duration::ZERO);
         while let Some(work) = self.worker.handoff.begin_run() {
             if took > BUDGET {
                 self.all.pool.inject(work);
                 continue;
             }
             self.run(work);
-            took = began.elapsed();
+            // The ticks reveal a long turn in any poll.
+            let whole_ticks = u32::try_from((ticks() - first_tick).saturating_sub(1)).unwrap_or(u32::MAX);
+            took = began.map_or(TICK * whole_ticks, |began| began.elapsed());
             if took > SLOW {
-                let pause = (took * PAUSE_FACTOR).min(PAUSE_MAX).div_duration_f32(TICK) as u64;
-                self.worker.paused_until.store(ticks() + pause, Ordering::Relaxed);
+                self.pause(took);
             }
             self.worker.handoff.end_run(&mut self.wakers);
             self.wakers.drain(..).for_each(wake);
             if !CHAINED.take() {
                 break;
             }
+            began.get_or_insert_with(Instant::now);
         }
         CURRENT.set(None);
         Poll::Pending
+    }
+
+    /// Leaves the work to the pool for a while, after a slow turn.
+    fn pause(&mut self, took: Duration) {
+        let pause = (took * PAUSE_FACTOR).min(PAUSE_MAX).div_duration_f32(TICK) as u64;
+        self.worker.paused_until.store(ticks() + pause, Ordering::Relaxed);
+        self.untimed_polls = 0;
     }
 
     fn run(&mut self, work: Work) {
@@ -191,7 +206,13 @@ impl Registry {
         let all = Arc::new(TokioWorkers { tokio, pool, workers: (1..threads).map(worker).collect() });
         known.push(Arc::downgrade(&all));
         for worker in all.workers.iter().cloned() {
-            let mut task = WorkerTask { all: Arc::clone(&all), worker, wakers: Vec::new(), runtime: None };
+            let mut task = WorkerTask {
+                all: Arc::clone(&all),
+                worker,
+                wakers: Vec::new(),
+                runtime: None,
+                untimed_polls: 0,
+            };
             handle.spawn(poll_fn(move |cx| {
                 budget::save();
                 // As on the pool, synchronous handlers have no budget.
