@@ -76,6 +76,7 @@ pub trait Address<P> {
     /// Returns [`Refused::Full`] if the mailbox is full, and [`Refused::Ended`] if no actor will handle `f`.
     fn try_tell(&self, f: impl FnOnce(&mut P, &mut Context<P>) + Send + 'static) -> Result<(), Refused<()>>
     where
+        Self: Sized,
         P: Process,
     {
         let Mailbox(sink) = self.mailbox();
@@ -94,6 +95,7 @@ pub trait Address<P> {
     #[must_use = "nothing is sent until the future is polled"]
     fn send(&self, f: impl FnOnce(&mut P, &mut Context<P>) + Send + 'static) -> Sending
     where
+        Self: Sized,
         P: Process,
     {
         self.mailbox().0.send(Box::new(|body| f(&mut body.process, &mut body.cx)))
@@ -107,6 +109,7 @@ pub trait Address<P> {
     #[must_use = "nothing is sent until the future is polled"]
     fn send_async(&self, f: impl AsyncHandler<P, ()>) -> Sending
     where
+        Self: Sized,
         P: Process,
     {
         self.mailbox().0.send(Box::new(|body| body.cx.queue_async(None, f)))
@@ -121,6 +124,7 @@ pub trait Address<P> {
         f: impl FnOnce(&mut P, &mut Context<P>) -> R + Send + 'static,
     ) -> TimedAsk<R>
     where
+        Self: Sized,
         P: Process,
     {
         let (reply, future) = Promise::reply();
@@ -136,6 +140,7 @@ pub trait Address<P> {
         f: impl AsyncHandler<P, R>,
     ) -> TimedAsk<R>
     where
+        Self: Sized,
         P: Process,
     {
         let (reply, future) = Promise::reply();
@@ -151,6 +156,7 @@ pub trait Address<P> {
         f: impl FnOnce(&mut P, &mut Context<P>) -> Future<R> + Send + 'static,
     ) -> TimedAsk<R>
     where
+        Self: Sized,
         P: Process,
     {
         let (reply, future) = Promise::reply();

@@ -32,7 +32,11 @@ pub struct Credential {
 /// assert_eq!(Credentials::parse(json), Credentials::parse("ann hunter2\n"));
 /// ```
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Credentials(Vec<Entry>);
+pub struct Credentials {
+    entries: Vec<Entry>,
+    /// The entries whose secret is not hashed.
+    plain: Vec<Credential>,
+}
 
 /// An error reading a credentials file. It gives the location of the problem, but never the file's contents.
 #[derive(Debug, thiserror::Error)]
@@ -111,7 +115,7 @@ impl Credentials {
     ///
     /// Fails if the file cannot be read or parsed, or does not contain exactly one credential.
     pub fn read_one(path: &Path) -> Result<Credential, CredentialsError> {
-        let mut all = Self::read(path)?.0;
+        let mut all = Self::read(path)?.entries;
         match (all.pop(), all.len()) {
             (Some(Entry { principal, secret: Some(secret), .. }), 0) => Ok(Credential { principal, secret }),
             (Some(_), 0) => Err(CredentialsError {
@@ -140,10 +144,10 @@ impl Credentials {
             return lines
                 .map(|(index, line)| Credential::parse_line(index + 1, line).map(Entry::from))
                 .collect::<Result<_, _>>()
-                .map(Self);
+                .map(Self::of);
         }
         if let Ok(one) = serde_json::from_str::<Credential>(text) {
-            return Ok(Self(vec![one.into()]));
+            return Ok(Self::of(vec![one.into()]));
         }
         let listed = serde_json::from_str::<Listed>(text).map_err(|error| {
             let (line, column) = (error.line(), error.column());
@@ -154,11 +158,24 @@ impl Credentials {
             format!("line {line}, column {column}: {unknown}expecting {{\"credentials\": [{{\"principal\": ..., \"secret\": ...}}]}}")
         })?;
         listed.credentials.iter().try_for_each(Entry::check)?;
-        Ok(Self(listed.credentials))
+        Ok(Self::of(listed.credentials))
+    }
+
+    fn of(entries: Vec<Entry>) -> Self {
+        let plain = entries.iter().filter_map(|entry| {
+            let secret = entry.secret.clone()?;
+            Some(Credential { principal: entry.principal.clone(), secret })
+        });
+        Self { plain: plain.collect(), entries }
+    }
+
+    /// Returns the credentials in the order of the file, except for those with a hashed secret.
+    pub fn iter(&self) -> impl Iterator<Item = &Credential> {
+        self.plain.iter()
     }
 
     fn find(&self, principal: &str) -> Option<&Entry> {
-        self.0.iter().rfind(|entry| entry.principal == principal)
+        self.entries.iter().rfind(|entry| entry.principal == principal)
     }
 
     /// Returns a principal's entry if the secret matches.
@@ -212,6 +229,15 @@ fn open(path: &Path) -> io::Result<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn iteration_skips_hashed_secrets() {
+        let hashed = format!(r#"{{"principal": "bob", "secret_sha256": "{}"}}"#, "0".repeat(64));
+        let text = format!(r#"{{"credentials": [{hashed}, {{"principal": "ann", "secret": "a"}}]}}"#);
+        let credentials = Credentials::parse(&text).unwrap();
+        let expected = Credential { principal: "ann".into(), secret: "a".into() };
+        assert_eq!(credentials.iter().collect::<Vec<_>>(), [&expected]);
+    }
 
     #[test]
     fn parse_errors_give_location_without_leaking_secrets() {
