@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Checks two rules that cargo-semver-checks does not know.
 
-* A public type that the release did not have is `#[non_exhaustive]` or has a private field, so that it can grow.
+* A new public type is `#[non_exhaustive]` or has a private field, so that it can grow.
 * The public types of mesos-api and mesos-modules gain no fields or variants.
 
 Usage: .ci/public-types.py RELEASE CURRENT
@@ -40,13 +40,15 @@ def describe(item: Any, index: Any) -> PublicType:
 
 
 def public_types(file: Path) -> dict[str, list[PublicType]]:
-    """Returns the types by name. A type may move between private modules, except in the generated mesos-api."""
+    """Returns the types by name. A type may move between private modules, except in mesos-api."""
     crate = json.loads(file.read_text())
     types: dict[str, list[PublicType]] = {}
     for number, item in crate["index"].items():
         is_type = "struct" in item["inner"] or "enum" in item["inner"]
         if is_type and item["crate_id"] == 0 and item["visibility"] == "public":
-            name = "::".join(crate["paths"][number]["path"][1:]) if file.stem == "mesos_api" else item["name"]
+            name = item["name"]
+            if file.stem == "mesos_api":
+                name = "::".join(crate["paths"][number]["path"][1:])
             types.setdefault(name, []).append(describe(item, crate["index"]))
     return types
 
@@ -55,11 +57,12 @@ def problems(release: Path, current: Path) -> Iterator[str]:
     for file in sorted(current.glob("*.json")):
         released = public_types(release / file.name) if (release / file.name).exists() else {}
         for name, types in sorted(public_types(file).items()):
-            for public_type in types:
-                if name not in released:
-                    if not public_type.can_grow:
-                        yield f"{file.stem}::{name} is new: make it #[non_exhaustive] or give it a private field"
-                elif file.stem in FROZEN and not any(public_type.members <= old.members for old in released[name]):
+            earlier = released.get(name, [])
+            for new in types:
+                keeps_shape = any(new.members <= old.members for old in earlier)
+                if not earlier and not new.can_grow:
+                    yield f"{file.stem}::{name} is new: make it #[non_exhaustive] or give it a private field"
+                if earlier and file.stem in FROZEN and not keeps_shape:
                     yield f"{file.stem}::{name} has a new field or variant: put new data into a new type"
 
 
