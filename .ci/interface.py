@@ -22,6 +22,7 @@ ENVIRONMENT = {
 }
 # The names of the programs of Apache Mesos, under which the binary can be linked.
 PROGRAMS = ["master", "agent", "slave", "local", "execute", "log", "ps", "resolve", "cat", "tail"]
+FRAMEWORK_ID = re.compile(r"[0-9a-f-]{36}-\d{4}")
 HTTP = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
 
@@ -79,7 +80,7 @@ def endpoints(daemon: str, port: int) -> Iterator[str]:
     for name in json.loads(get(port, "/metrics/snapshot")):
         # Percentiles appear only after several samples, so a timer counts as one metric.
         if "_ms/" not in name:
-            yield f"metric {daemon} {name}"
+            yield f"metric {daemon} {FRAMEWORK_ID.sub('FRAMEWORK_ID', name)}"
     for name in re.findall(r"^# TYPE (\S+)", get(port, "/metrics"), re.MULTILINE):
         yield f"metric {daemon} {name}"
 
