@@ -1,15 +1,17 @@
 //! A guide to libprocess, from a first actor to a distributed system. Read this page first, and then these chapters:
 //!
-//! 1. [`messages`]: messages and replies: async handlers, timeouts, retries and cancellation.
-//! 2. [`tasks`]: work that runs beside an actor: futures, streams, blocking work and timers.
-//! 3. [`failures`]: panics, supervisors and graceful shutdown.
-//! 4. [`many_actors`]: an actor per key, pools, names and groups.
-//! 5. [`backpressure`]: bounded mailboxes, and messages that are not delivered.
-//! 6. [`http`]: routes on actors, and tower and axum services, including WebSocket.
-//! 7. [`remote`]: messages and calls between machines.
-//! 8. [`observability`]: logs, distributed tracing and queue statistics.
-//! 9. [`testing`]: tests with tokio's paused time, a virtual clock or a simulation.
-//! 10. [`migrating`]: equivalents in kameo, ractor, actix and C++ libprocess.
+//! | Chapter | Subject |
+//! |---|---|
+//! | [`messages`] | replies, async handlers, timeouts, retries and cancellation |
+//! | [`tasks`] | futures, streams, blocking work and timers that run beside an actor |
+//! | [`failures`] | panics, supervisors and graceful shutdown |
+//! | [`many_actors`] | an actor per key, pools, names and groups |
+//! | [`backpressure`] | bounded mailboxes, and messages that are not delivered |
+//! | [`http`] | routes on actors, and tower and axum services, including WebSocket |
+//! | [`remote`] | messages and calls between machines |
+//! | [`observability`] | logs, distributed tracing and queue statistics |
+//! | [`testing`] | tokio's paused time, a virtual clock and simulation |
+//! | [`migrating`] | equivalents in kameo, ractor, actix and C++ libprocess |
 //!
 //! # Your first actor
 //!

@@ -31,9 +31,14 @@ pub(crate) struct InFlight(#[expect(dead_code, reason = "held only to be dropped
 
 impl Node {
     /// Shuts down the node after its actors have finished their work. Returns `false` if `timeout` expired on
-    /// the node's clock first, or if work was abandoned: an actor stopped without sending a reply that a caller was
-    /// waiting for, a child exceeded its shutdown timeout, or a [kept mailbox](crate::supervision::ChildSpec::keep_mailbox), [keyed actor](crate::keyed)
-    /// or [pool](crate::pool) lost a message.
+    /// the node's clock first, or if work was abandoned:
+    ///
+    /// * An actor stopped without sending a reply that a caller was waiting for.
+    /// * A child exceeded its shutdown timeout.
+    /// * A [kept mailbox](crate::supervision::ChildSpec::keep_mailbox), [keyed actor](crate::keyed) or
+    ///   [pool](crate::pool) lost a message.
+    ///
+    /// The shutdown has four steps:
     ///
     /// 1. New HTTP requests and remote asks are rejected. For at most half of the timeout, all actors keep
     ///    running and supervisors keep restarting them, so that queued messages, asks and HTTP requests can complete.

@@ -120,9 +120,9 @@ impl Supervisor {
     }
 
     /// Adds a child to a running supervisor, as its last child. The child starts immediately unless other
-    /// children that it depends on are about to be started. If another actor has its id, even a child that is waiting to be
-    /// restarted, the new child is rejected, and the returned handle behaves like that of a permanently stopped
-    /// child.
+    /// children that it depends on are about to be started. If another actor has its id, even a child that is
+    /// waiting to be restarted, the new child is rejected, and the returned handle behaves like that of a permanently
+    /// stopped child.
     ///
     /// ```
     /// use libprocess::supervision::{ChildSpec, Restart, Strategy, Supervisor};
