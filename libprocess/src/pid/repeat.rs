@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use parking_lot::Mutex;
 
+use crate::runtime::Wakeup;
 use crate::{Context, Future, Pid, Process, Promise, repeat};
 
 /// Like [`repeat`], but runs `next` and `body` on an actor. Each call is a separate message, so the actor can
@@ -66,11 +67,12 @@ fn step<P: Process, T: Send + 'static>(
     f: impl FnOnce(&mut P, &mut Context<P>) -> Future<T> + Send + 'static,
 ) -> Future<T> {
     let (promise, future) = Promise::pair();
-    pid.tell(move |process, cx| {
+    pid.enqueue(Wakeup::Nearby, move |process, cx| {
         if !promise.is_canceled() {
             promise.associate(f(process, cx));
         }
     });
+    pid.record_ask(&future);
     future
 }
 
