@@ -45,7 +45,7 @@ impl Permits {
         Some(Self { permits: Arc::new(Semaphore::new(bound.waiting_max.min(Semaphore::MAX_PERMITS))), waits })
     }
 
-    pub(crate) fn take(&self) -> Option<Permit> {
+    pub(super) fn take(&self) -> Option<Permit> {
         Arc::clone(&self.permits).try_acquire_owned().ok().map(Permit)
     }
 
