@@ -43,6 +43,9 @@ pub(crate) struct ContainerizerProcess {
     terminated: BTreeMap<Id, Terminated>,
     /// The standalone containers among them, in order of termination.
     standalone_terminated: VecDeque<Id>,
+    /// The latest containers that exceeded a limit. An executor's last update can be handled after its container
+    /// has been removed.
+    limited: VecDeque<(Id, Termination)>,
     /// Containers whose files are being removed, with the operations waiting for the removal.
     removing: BTreeMap<Id, Vec<remove::Deferred>>,
     inspections: inspect::Inspections,
@@ -135,6 +138,7 @@ impl ContainerizerProcess {
             containers: BTreeMap::new(),
             terminated: BTreeMap::new(),
             standalone_terminated: VecDeque::new(),
+            limited: VecDeque::new(),
             removing: BTreeMap::new(),
             inspections: inspect::Inspections::default(),
             metrics: None,
@@ -437,8 +441,11 @@ impl ContainerizerProcess {
         cx: &mut Context<Self>,
         id: &v1::ContainerId,
     ) -> Future<Option<Termination>> {
-        let found = Id::new(id).ok().and_then(|id| Some((self.containers.get(&id)?, id)));
-        let Some((container, id)) = found else { return Future::ready(None) };
+        let Ok(id) = Id::new(id) else { return Future::ready(None) };
+        let Some(container) = self.containers.get(&id) else {
+            let removed = self.limited.iter().rfind(|(other, _)| *other == id);
+            return Future::ready(removed.map(|(_, termination)| termination.clone()));
+        };
         if container.cause.is_some() {
             return Future::ready(container.cause.clone());
         }

@@ -27,6 +27,9 @@ const KILL_INTERVAL: Duration = Duration::from_millis(50);
 /// The maximum number of retained standalone container terminations.
 const STANDALONE_TERMINATED_MAX: usize = 1000;
 
+/// The maximum number of removed containers whose exceeded limits are remembered.
+const LIMITED_MAX: usize = 100;
+
 /// How long to wait for the helper to exit after it has been killed.
 const HELPER_EXIT_TIMEOUT: Duration = Duration::from_secs(5);
 
@@ -108,7 +111,7 @@ impl ContainerizerProcess {
             }
             (HelperState::Gone, Stage::Waiting | Stage::Killing) => {
                 *stage = Stage::Finishing;
-                let (cause, record) = (container.cause.take(), container.record.clone());
+                let (cause, record) = (container.cause.clone(), container.record.clone());
                 let finish = Cleanup {
                     subject: Subject::new(&self.runtime, id, record),
                     isolation: self.options.isolation.clone(),
@@ -184,6 +187,13 @@ impl ContainerizerProcess {
             container = %id, status = termination.status, message = termination.message,
             "container terminated"
         );
+        self.limited.retain(|(other, _)| other != id);
+        if !termination.limited_resources.is_empty() {
+            if self.limited.len() == LIMITED_MAX {
+                self.limited.pop_front();
+            }
+            self.limited.push_back((id.clone(), termination.clone()));
+        }
         let terminated = container.end(id, &termination);
         let failed = match container.state {
             State::Destroying { launch: Some((promise, error)), .. } => {

@@ -79,6 +79,9 @@ fn exceeding_the_memory_limit_terminates_only_that_container() {
         assert!(message.starts_with("Memory limit exceeded: Requested: 32MB Maximum Used: 3"), "{message}");
         assert!(message.contains("MEMORY STATISTICS: \n") && message.contains("total_rss "), "{message}");
         assert_eq!(end.limited_resources[0].name, "mem");
+        // The agent asks when it handles the executor's last update, which can be this late.
+        let limitation = f.containerizer.limitation(&greedy).await.unwrap();
+        assert_eq!(limitation.and_then(|it| it.reason), Some(Reason::ContainerLimitationMemory));
         assert_eq!(f.containerizer.destroy(&other).await.unwrap().unwrap(), signalled(9));
         f
     });
