@@ -62,6 +62,21 @@ async fn chain_is_not_a_cycle_and_is_pruned_after_the_reply() {
     assert!(node.asks().unwrap().state.lock().waits.is_empty());
 }
 
+#[tokio::test]
+async fn step_of_a_loop_on_another_actor_is_an_ask() {
+    let (clock, node, links) = chain(2).await;
+    let second = links[1].clone();
+    let _result = links[0].ask_future(move |_link, _cx| {
+        crate::repeat_on(
+            &second,
+            |link, _cx| link.question(),
+            |_link, _cx, value| std::ops::ControlFlow::Break(value),
+        )
+    });
+    clock.settle().await;
+    assert_eq!(report(&node, &links[0]), (vec!["process(2)".to_owned()], None));
+}
+
 /// Closes a cycle: the last of four actors asks the second, and never receives a reply.
 fn close(links: &[Pid<Link>]) {
     let (second, last) = (links[1].clone(), &links[3]);
