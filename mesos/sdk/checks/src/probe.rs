@@ -137,7 +137,8 @@ async fn connect(address: SocketAddr) -> Outcome {
     }
 }
 
-/// Returns the status code after following redirects. Like `curl -k`, accepts any certificate.
+/// Returns the status code after following the redirects that stay on the task's host. Another host says nothing
+/// about the task. Like `curl -k`, accepts any certificate.
 async fn get(url: &str) -> Outcome {
     let client = Client::builder().trust_anyone().build();
     let mut url = url.to_owned();
@@ -149,13 +150,23 @@ async fn get(url: &str) -> Outcome {
         let code = response.status.as_u16();
         match (code, response.header("location")) {
             (301 | 302 | 303 | 307 | 308, Some(location)) => match redirected(&url, location) {
-                Ok(next) => url = next,
+                Ok(next) if is_same_host(&url, &next) => url = next,
+                Ok(_) => return Outcome::Answered(code),
                 Err(error) => return Outcome::Failed(format!("invalid redirect to '{location}': {error}")),
             },
             _ => return Outcome::Answered(code),
         }
     }
     Outcome::Failed(format!("more than {REDIRECTS_MAX} redirects"))
+}
+
+fn is_same_host(one: &str, other: &str) -> bool {
+    let host = |url: &str| {
+        let host = url::Url::parse(url).ok()?.host_str()?.to_owned();
+        let is_loopback = ["localhost", "127.0.0.1", "[::1]"].contains(&host.as_str());
+        Some(if is_loopback { "localhost".to_owned() } else { host })
+    };
+    host(one) == host(other)
 }
 
 /// Resolves a `Location` against `base`.
@@ -213,7 +224,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn http_probe_follows_redirects() {
+    async fn http_probe_follows_only_redirects_to_its_own_host() {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let address = listener.local_addr().unwrap();
         tokio::spawn(async move {
@@ -223,6 +234,7 @@ mod tests {
                 let request = String::from_utf8_lossy(&request[..count]).into_owned();
                 let response = match request.split(' ').nth(1) {
                     Some("/a") => "302 Found\r\nLocation: b",
+                    Some("/away") => "302 Found\r\nLocation: http://login.invalid/",
                     Some("/b") => "404 Not Found",
                     Some("/") => "200 OK",
                     _ => "500 Wrong",
@@ -235,6 +247,7 @@ mod tests {
         let at = |path: Option<&str>| http("http", LOOPBACK, u32::from(address.port()), path);
         assert_eq!(run_probe(at(None), None).await, Outcome::Answered(200));
         assert_eq!(run_probe(at(Some("/a")), None).await, Outcome::Answered(404));
+        assert_eq!(run_probe(at(Some("/away")), None).await, Outcome::Answered(302));
         assert_eq!(run_probe(at(Some("x")), None).await, Outcome::Answered(500));
     }
 
