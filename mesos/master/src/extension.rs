@@ -3,6 +3,7 @@
 mod agents;
 pub(crate) mod explanation;
 mod history;
+pub(crate) mod inventory;
 mod offers;
 pub(crate) mod storage;
 mod tasks;

@@ -51,6 +51,14 @@ pub(crate) fn install(cx: &mut Context<MasterProcess>) {
         "Handles calls to the v1 scheduler API (POST).",
         scheduler_api::call,
     );
+    add(
+        cx,
+        SCHEDULER,
+        &["api/ext/v1/scheduler/inventory"],
+        "Returns the agents with their persistent volumes, and the caller's frameworks with their tasks. Query \
+         parameter: name, of the frameworks.",
+        extension::inventory::endpoint,
+    );
     add(cx, READONLY, &["state", "state.json"], "Returns the full cluster state as JSON.", endpoints::state);
     add(
         cx,

@@ -4,6 +4,7 @@ pub(crate) mod calls;
 pub(crate) mod disconnect;
 pub(crate) mod event;
 pub(crate) mod framework;
+mod inventory;
 pub(crate) mod subscribe;
 pub(crate) mod teardown;
 pub(crate) mod update;

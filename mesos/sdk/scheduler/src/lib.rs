@@ -33,6 +33,7 @@
 
 mod config;
 mod driver;
+pub mod inventory;
 mod leader;
 mod process;
 pub mod raw;

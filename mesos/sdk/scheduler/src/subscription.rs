@@ -122,7 +122,7 @@ impl Client {
 
 /// Resolves a redirect location such as `//host:port/master/api/v1/scheduler` against a master, and returns
 /// its origin.
-fn leader(master: &str, location: &str) -> Option<String> {
+pub(crate) fn leader(master: &str, location: &str) -> Option<String> {
     let leader = url::Url::parse(master).ok()?.join(location).ok()?;
     (location.contains("//") && leader.origin().is_tuple()).then(|| leader.origin().ascii_serialization())
 }

@@ -1,0 +1,150 @@
+//! Reads what the master knows about a framework, for a scheduler that has lost its own state.
+
+use std::time::Duration;
+
+use libprocess::http::{self, ClientResponse, HeaderMap, Method, StatusCode, header};
+use libprocess::{Future, Node, Upid};
+use mesos_api::ContentType;
+use mesos_api::v1::master::response::GetState;
+use mesos_coordination::{LEADER_HEADER, MasterAddress};
+
+use crate::subscription::{describe, leader, origin, resolved};
+use crate::{Config, Credential};
+
+const PATH: &str = "/master/api/ext/v1/scheduler/inventory";
+const LEADER_TIMEOUT: Duration = Duration::from_secs(5);
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(30);
+const RESPONSE_BYTES_MAX: usize = 1 << 30;
+const ERROR_BYTES_MAX: usize = 4 << 10;
+const REDIRECTS_MAX: usize = 3;
+
+/// The parts of the inventory to read.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Scope {
+    /// The agents. Their `total_resources` has only the persistent volumes of the roles that the principal may use.
+    Agents,
+    /// Also the frameworks with the configured name and principal, and their tasks.
+    AgentsAndTasks,
+}
+
+/// Why the inventory could not be read.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Error {
+    /// No leading master has responded. Another attempt may succeed.
+    Unavailable(String),
+    /// The master denies the request or, like Apache Mesos, does not support it.
+    Refused(String),
+}
+
+impl std::fmt::Display for Error {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        let (Self::Unavailable(text) | Self::Refused(text)) = self;
+        f.write_str(text)
+    }
+}
+
+impl std::error::Error for Error {}
+
+/// Reads the inventory from the leading master, with the address and credential in `config`. This needs no
+/// subscription.
+pub fn read(node: &Node, config: &Config, scope: Scope) -> Future<Result<GetState, Error>> {
+    let trusted_servers = node.access_policy().and_then(|policy| policy.trusted_servers());
+    let mut headers = HeaderMap::new();
+    headers.insert(header::ACCEPT, header::HeaderValue::from_static(ContentType::Protobuf.name()));
+    if let Some(Credential { principal, secret }) = &config.credential {
+        headers.insert(header::AUTHORIZATION, http::basic_authorization(principal, secret));
+    }
+    let mut query = url::form_urlencoded::Serializer::new(String::new());
+    if scope == Scope::AgentsAndTasks {
+        query.append_pair("name", &config.framework.name);
+    }
+    let reader = Reader {
+        client: http::Client::builder().tls_from_environment().trust_servers(trusted_servers).build(),
+        uses_address: trusted_servers.is_some(),
+        headers,
+        target: format!("{PATH}?{}", query.finish()),
+    };
+    let own = node.clone();
+    let master = config.master.clone();
+    node.run(async move {
+        let master = locate(&own, &master).await?;
+        let timed_out = Error::Unavailable(format!("{} has not responded", origin(&master)));
+        tokio::time::timeout(RESPONSE_TIMEOUT, reader.read(master)).await.unwrap_or(Err(timed_out))
+    })
+}
+
+/// Returns the address of a master, which may redirect to the leader.
+async fn locate(node: &Node, master: &str) -> Result<String, Error> {
+    if !["zk://", "file://"].iter().any(|scheme| master.trim_start().starts_with(scheme)) {
+        return Ok(master.to_owned());
+    }
+    match master.parse::<MasterAddress>().map_err(|error| Error::Refused(error.to_string()))? {
+        MasterAddress::Standalone(address) => Ok(address),
+        MasterAddress::ZooKeeper(url) => match mesos_coordination::find(node, &url, LEADER_TIMEOUT).await {
+            Ok(leader) => Ok(leader.pid.address().to_string()),
+            Err(error) => Err(Error::Unavailable(error.to_string())),
+        },
+    }
+}
+
+struct Reader {
+    client: http::Client,
+    /// Whether masters are identified by their IP addresses.
+    uses_address: bool,
+    headers: HeaderMap,
+    target: String,
+}
+
+impl Reader {
+    async fn read(&self, master: String) -> Result<GetState, Error> {
+        let response = self.get_from_leader(master).await?;
+        let status = response.status;
+        if status == StatusCode::OK {
+            let body = response
+                .bytes(RESPONSE_BYTES_MAX)
+                .await
+                .map_err(|error| Error::Unavailable(describe(&error)))?;
+            return ContentType::Protobuf.decode(&body).map_err(|error| Error::Refused(error.to_string()));
+        }
+        let body = response.bytes(ERROR_BYTES_MAX).await.unwrap_or_default();
+        let text = format!("the master responded with {status} {}", String::from_utf8_lossy(&body).trim());
+        let text = text.trim_end().to_owned();
+        Err(if status.is_client_error() { Error::Refused(text) } else { Error::Unavailable(text) })
+    }
+
+    async fn get_from_leader(&self, master: String) -> Result<ClientResponse, Error> {
+        let mut master = origin(&if self.uses_address { resolved(master).await } else { master });
+        // A master that is starting has no routes yet, which must not be taken for a lack of support.
+        if self.get(&master, "/master/health").await?.status != StatusCode::OK {
+            return Err(Error::Unavailable(format!("{master} is not a running master")));
+        }
+        let mut response = self.get(&master, &self.target).await?;
+        for _ in 0..REDIRECTS_MAX {
+            if response.status != StatusCode::TEMPORARY_REDIRECT {
+                break;
+            }
+            let by_name = response.header("location").and_then(|location| leader(&master, location));
+            let pid = response.header(LEADER_HEADER).and_then(|pid| pid.parse::<Upid>().ok());
+            let by_address = pid.and_then(|pid| leader(&master, &format!("//{}", pid.address())));
+            // Either form may not work from here.
+            let mut outcome = Err(Error::Unavailable(format!("{master} did not redirect to a leader")));
+            for candidate in by_address.into_iter().chain(by_name) {
+                outcome = self.get(&candidate, &self.target).await;
+                if outcome.is_ok() {
+                    master = candidate;
+                    break;
+                }
+            }
+            response = outcome?;
+        }
+        Ok(response)
+    }
+
+    async fn get(&self, master: &str, target: &str) -> Result<ClientResponse, Error> {
+        let url = format!("{master}{target}");
+        let response = self.client.request(Method::GET, &url, self.headers.clone(), "").await;
+        response.map_err(|error| Error::Unavailable(describe(&error)))
+    }
+}
