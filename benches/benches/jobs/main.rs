@@ -12,7 +12,7 @@ use bench_support::synthetic::Agents;
 use libprocess::Node;
 use mesos_api::v1::MasterInfo;
 use mesos_coordination::{StandaloneContender, StandaloneDetector};
-use mesos_job_server::{Flags, Parts, Server};
+use mesos_job_server::{Election, Flags, Parts, Server};
 use mesos_jobs::{Change, Spec};
 use mesos_log::{Log, Network, Options};
 use mesos_master::Master;
@@ -48,7 +48,8 @@ impl Replica {
             MasterInfo { id: parts.id.clone(), pid: Some(log.upid().to_string()), ..MasterInfo::default() };
         let (detector, contender) =
             (Arc::<StandaloneDetector>::default(), Arc::new(StandaloneContender::new(Arc::default())));
-        let server = Server::start_with(&node, Parts { log, contender, detector: detector.clone(), ..parts });
+        let election = Election { contender, detector: detector.clone() };
+        let server = Server::start_with(&node, Parts { log, election, ..parts });
         Self { node, server, detector, info }
     }
 
@@ -72,7 +73,7 @@ impl Replica {
         let spec = Spec::parse(&format!("name = 'web'\ncommand = 'serve'\nports.http = 0\ncount = {count}"))
             .expect("invalid job");
         self.server
-            .change(spec.name.clone(), Change::Apply(spec.into()), |_| true)
+            .change(spec.name.clone(), Change::apply(spec), |_| true)
             .await
             .expect("failed to apply the job");
         self.wait(count).await;

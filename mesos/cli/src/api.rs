@@ -13,6 +13,7 @@ use mesos_api::media::RECORDIO;
 use mesos_api::v1::master::response::get_agents::Agent;
 use mesos_api::v1::{agent, master};
 use mesos_api::{ContentType, Message};
+use mesos_jobs::ErrorCode;
 use tokio::time::{Instant, sleep, timeout};
 
 use crate::address::Address;
@@ -32,7 +33,7 @@ const REDIRECTS_MAX: usize = 3;
 /// The delay between requests while no master is ready to lead.
 const RETRY_DELAY: Duration = Duration::from_millis(250);
 
-/// The bodies of 503 responses that precede any processing of the request.
+/// The bodies of a master's 503 responses that precede any processing of the request. Mesos has no error codes.
 const NOT_READY: [&str; 2] = ["No leader elected", "Master has not finished recovery"];
 
 const MASTER: &str = "master";
@@ -43,6 +44,8 @@ pub(crate) struct NotFound {
     daemon: String,
     /// The daemon's explanation, which may be empty.
     pub(crate) text: String,
+    /// The error code of a job server.
+    pub(crate) code: Option<String>,
 }
 
 impl std::fmt::Display for NotFound {
@@ -215,7 +218,7 @@ impl Api {
         self.require_master().await?;
         let body = self.raw_at("/api/ext/v1/storage", call, ContentType::Protobuf).await;
         let body = body.map_err(|error| match error.downcast_ref() {
-            Some(NotFound { daemon, text }) if !text.is_empty() => {
+            Some(NotFound { daemon, text, .. }) if !text.is_empty() => {
                 anyhow::anyhow!("{daemon} returned {}: {text}", StatusCode::NOT_FOUND)
             }
             _ => error,
@@ -392,10 +395,11 @@ impl Api {
         if status.is_success() {
             return Ok(response);
         }
+        let code = response.header(ErrorCode::HEADER).map(str::to_owned);
         // If the address came from a flag, a 404 more likely means that it points to some other server.
         if status == StatusCode::NOT_FOUND && self.flag.is_empty() {
             let text = self.error_text(response).await.unwrap_or_default();
-            bail!(NotFound { daemon: self.name(), text });
+            bail!(NotFound { daemon: self.name(), text, code });
         }
         if status == StatusCode::UNAUTHORIZED {
             let problem = match self.authorization {
@@ -408,7 +412,9 @@ impl Api {
         let text = self.error_text(response).await?;
         let message =
             format!("{} returned {status}{}{text}", self.name(), if text.is_empty() { "" } else { ": " });
-        if status == StatusCode::SERVICE_UNAVAILABLE && NOT_READY.contains(&text.as_str()) {
+        let is_not_ready =
+            code.as_deref() == Some(ErrorCode::NoLeader.as_str()) || NOT_READY.contains(&text.as_str());
+        if status == StatusCode::SERVICE_UNAVAILABLE && is_not_ready {
             bail!(RequestError::NoLeader(message));
         }
         bail!(message)

@@ -1,5 +1,6 @@
 //! Command-line arguments of `mesos`.
 
+pub(crate) mod backup;
 pub(crate) mod containers;
 pub(crate) mod csi;
 mod doctor;
@@ -97,6 +98,9 @@ pub(crate) enum Command {
     /// Schedule machine maintenance and drain agents
     #[command(subcommand, after_help = examples::MAINTENANCE)]
     Maintenance(maintenance::Maintenance),
+    /// Back up or restore the registry and the job log
+    #[command(subcommand, after_help = examples::BACKUP)]
+    Backup(backup::Backup),
     /// Create certificates and credentials, and check a cluster's security
     #[command(subcommand, after_help = examples::security::ALL)]
     Security(security::Security),

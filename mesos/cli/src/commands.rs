@@ -2,6 +2,7 @@
 
 mod agent_name;
 mod api;
+mod backup;
 mod command_info;
 mod containers;
 mod doctor;
@@ -84,6 +85,7 @@ pub(crate) async fn perform(command: Command, directory: &mut Option<Temporary>)
         Command::Ls(args) | Command::Files(Files::Ls(args)) => files::ls(args).await?,
         Command::Cat(args) | Command::Files(Files::Cat(args)) => files::cat(args).await?,
         Command::Tail(args) | Command::Files(Files::Tail(args)) => files::tail(args).await?,
+        Command::Backup(command) => backup::backup(command).await?,
         Command::Log(command) => log::log(command).await?,
         Command::LogLevels(args) => log_levels::log_levels(args).await?,
         Command::CsiPlugin(args) => crate::os::csi_plugin(args).await?,

@@ -3,6 +3,8 @@
 mod commands;
 mod failover;
 mod getting_started;
+mod protection;
+mod recovery;
 mod webui;
 
 use crate::harness::{Daemon, Shell, get, until};

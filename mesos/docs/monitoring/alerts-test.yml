@@ -55,3 +55,39 @@ tests:
       exp_annotations:
         summary: 10 tasks were lost in the last ten minutes
         description: These tasks became lost, gone or dropped instead of exiting or being killed.
+
+- name: a dead service and a failed run fire, and a stopped service does not
+  interval: 1m
+  input_series:
+  - {series: 'mesos_job_instances_desired{job="mesos",instance="j1:5052",mesos_job="web"}', values: '2x10'}
+  - {series: 'mesos_job_instances_healthy{job="mesos",instance="j1:5052",mesos_job="web"}', values: '2x4 0x5'}
+  - {series: 'mesos_job_instances_desired{job="mesos",instance="j1:5052",mesos_job="old"}', values: '0x10'}
+  - {series: 'mesos_job_instances_healthy{job="mesos",instance="j1:5052",mesos_job="old"}', values: '0x10'}
+  - {series: 'mesos_job_last_run_succeeded{job="mesos",instance="j1:5052",mesos_job="backup"}', values: '1x4 0x5'}
+  alert_rule_test:
+  - {eval_time: 4m, alertname: MesosServiceDown}
+  - {eval_time: 4m, alertname: MesosJobRunFailed}
+  - eval_time: 8m
+    alertname: MesosServiceDown
+    exp_alerts:
+    - exp_labels: {severity: critical, job: mesos, instance: 'j1:5052', mesos_job: web}
+      exp_annotations: {summary: Service web has no healthy instance, description: Run 'mesos job status web'.}
+  - eval_time: 5m
+    alertname: MesosJobRunFailed
+    exp_alerts:
+    - exp_labels: {severity: warning, job: mesos, instance: 'j1:5052', mesos_job: backup}
+      exp_annotations: {summary: The last run of job backup has failed, description: Run 'mesos job status backup'.}
+
+- name: job servers that take turns without a master fire
+  interval: 1m
+  input_series:
+  - {series: 'mesos_jobs_master_disconnected{job="mesos",instance="j1:5052"}', values: '1 0 1 0 1 0 1'}
+  - {series: 'mesos_jobs_master_disconnected{job="mesos",instance="j2:5052"}', values: '0 0 0 1 0 0 0'}
+  alert_rule_test:
+  - eval_time: 5m
+    alertname: MesosJobServerDisconnected
+    exp_alerts:
+    - exp_labels: {severity: critical, job: mesos}
+      exp_annotations:
+        summary: The leading job server cannot reach a master
+        description: No task is restarted, and the states of jobs are unknown.

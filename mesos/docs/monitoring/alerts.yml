@@ -1,5 +1,5 @@
-# Prometheus alerting rules for masters and agents. Add this file to 'rule_files'. See ../operating.md for how to
-# respond to each alert. If your scrape job is not named 'mesos', change the job in the first rule.
+# Prometheus alerting rules for masters, agents and jobs. Add this file to 'rule_files'. See ../operating.md for how
+# to respond to each alert. If your scrape job is not named 'mesos', change the job in the first rule.
 groups:
 - name: mesos
   rules:
@@ -9,7 +9,7 @@ groups:
     labels: {severity: warning}
     annotations:
       summary: "{{ $labels.instance }} is down"
-      description: Prometheus has been unable to scrape this master or agent for two minutes.
+      description: Prometheus has been unable to scrape this daemon for two minutes.
 
   - alert: MesosWithoutLeader
     expr: absent(mesos_master_elected == 1)
@@ -110,3 +110,57 @@ groups:
     annotations:
       summary: Sandboxes at {{ $labels.instance }} are deleted after {{ $value | humanizeDuration }}
       description: The --work_dir disk is so full that sandboxes are garbage collected in less than a day.
+
+  - alert: MesosJobServerWithoutLeader
+    expr: max by (job) (mesos_jobs_elected) == 0
+    for: 2m
+    labels: {severity: critical}
+    annotations:
+      summary: No leading job server
+      description: Tasks keep running, but none is restarted and no scheduled run begins.
+
+  - alert: MesosJobServerDisconnected
+    expr: max by (job) (max_over_time(mesos_jobs_master_disconnected[2m])) == 1
+    for: 3m
+    labels: {severity: critical}
+    annotations:
+      summary: The leading job server cannot reach a master
+      description: No task is restarted, and the states of jobs are unknown.
+
+  - alert: MesosJobLogUnreadable
+    expr: mesos_jobs_log_unreadable == 1
+    labels: {severity: warning}
+    annotations:
+      summary: The job server at {{ $labels.instance }} cannot read the job log
+      description: It stays a replica, but cannot lead until it is upgraded.
+
+  - alert: MesosServiceDown
+    expr: mesos_job_instances_healthy == 0 and mesos_job_instances_desired > 0
+    for: 2m
+    labels: {severity: critical}
+    annotations:
+      summary: Service {{ $labels.mesos_job }} has no healthy instance
+      description: Run 'mesos job status {{ $labels.mesos_job }}'.
+
+  - alert: MesosServiceDegraded
+    expr: mesos_job_degraded == 1
+    for: 10m
+    labels: {severity: warning}
+    annotations:
+      summary: Service {{ $labels.mesos_job }} is degraded, or its rollout has failed
+      description: Run 'mesos job status {{ $labels.mesos_job }}'.
+
+  - alert: MesosJobPending
+    expr: mesos_job_instances_pending > 0
+    for: 30m
+    labels: {severity: warning}
+    annotations:
+      summary: Job {{ $labels.mesos_job }} has waited for resources or volumes for 30 minutes
+      description: Run 'mesos job status {{ $labels.mesos_job }}'.
+
+  - alert: MesosJobRunFailed
+    expr: mesos_job_last_run_succeeded == 0
+    labels: {severity: warning}
+    annotations:
+      summary: The last run of job {{ $labels.mesos_job }} has failed
+      description: Run 'mesos job status {{ $labels.mesos_job }}'.

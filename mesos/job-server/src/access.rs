@@ -8,9 +8,11 @@ use mesos_access::{Action, Object};
 use mesos_api::v1::FrameworkInfo;
 use mesos_auth::{Approvers, Authorizer, Role, subject_of};
 use mesos_daemon::access::{self, AccessError, HttpAuthenticators, RealmConfig};
-use mesos_jobs::Spec;
+use mesos_jobs::spec::Access;
+use mesos_jobs::{Error, ErrorCode, Spec};
 
-use crate::Flags;
+use crate::response::error;
+use crate::{Flags, Rejection};
 
 pub(crate) const READONLY: &str = "mesos-jobs-readonly";
 pub(crate) const READWRITE: &str = "mesos-jobs-readwrite";
@@ -38,7 +40,9 @@ pub(crate) fn guard(node: &Node, flags: &Flags) -> Result<Arc<dyn Authorizer>, A
     let credentials = access::credentials("credentials", flags.credentials.as_deref())?;
     let authenticators =
         HttpAuthenticators { credentials, is_secure: flags.access.is_secure(), ..Default::default() };
-    realms(flags).into_iter().try_for_each(|realm| authenticators.guard(node, realm))?;
+    for realm in realms(flags) {
+        authenticators.guard(node, realm)?;
+    }
     access::authorizer(&flags.access, "acls", "local", None)
 }
 
@@ -48,31 +52,63 @@ pub(crate) async fn approvers(
     actions: &'static [Action],
 ) -> Result<Approvers, Response> {
     let approvers = Approvers::ask(authorizer, &subject_of(request.principal.as_ref()), actions).await;
-    approvers.map_err(|error| Response::internal_server_error(error.to_string()))
+    approvers.map_err(|cause| error(ErrorCode::Internal, cause.to_string()))
 }
 
-/// Returns a test for the jobs on which a request's principal may perform all `actions`.
-pub(crate) async fn permission(
-    authorizer: &dyn Authorizer,
-    request: &Request,
+/// What a request's principal may do with jobs.
+#[derive(Clone)]
+pub(crate) struct Permissions {
+    approvers: Approvers,
     actions: &'static [Action],
-) -> Result<impl Fn(&Spec) -> bool + Send + use<>, Response> {
-    let approvers = approvers(authorizer, request, actions).await?;
-    Ok(move |spec: &Spec| {
+}
+
+impl Permissions {
+    pub(crate) async fn of(
+        authorizer: &dyn Authorizer,
+        request: &Request,
+        actions: &'static [Action],
+    ) -> Result<Self, Response> {
+        Ok(Self { approvers: approvers(authorizer, request, actions).await?, actions })
+    }
+
+    /// Returns a test for the jobs on which the principal may perform all actions.
+    pub(crate) fn test(&self) -> impl Fn(&Spec) -> bool + Send + use<> {
+        let permissions = self.clone();
+        move |spec: &Spec| permissions.missing(&spec.access()).is_empty()
+    }
+
+    /// Returns the names of the ACLs that deny a job.
+    fn missing(&self, access: &Access) -> Vec<&'static str> {
         let user = || {
-            Object::any().with_framework(FrameworkInfo {
-                user: spec.user.clone().unwrap_or_default(),
-                ..FrameworkInfo::default()
-            })
+            Object::any().with_framework(FrameworkInfo { user: access.user.clone(), ..Default::default() })
         };
-        actions.iter().all(|&action| match action {
-            Action::ViewTask | Action::RunTask => approvers.allow(action, user),
-            Action::ReserveResources | Action::CreateVolume
-                if spec.volumes.iter().all(|it| it.size.is_none()) =>
-            {
-                true
+        let role = || Object::of_value(access.role.as_str());
+        let denying_acl = |action: Action| {
+            let (acl, is_allowed) = match action {
+                Action::ViewTask => ("view_tasks", self.approvers.allow(action, user)),
+                Action::RunTask => ("run_tasks", self.approvers.allow(action, user)),
+                Action::ReserveResources => {
+                    ("reserve_resources", !access.creates_volumes || self.approvers.allow(action, role))
+                }
+                Action::CreateVolume => {
+                    ("create_volumes", !access.creates_volumes || self.approvers.allow(action, role))
+                }
+                _ => ("register_frameworks", self.approvers.allow(action, role)),
+            };
+            (!is_allowed).then_some(acl)
+        };
+        self.actions.iter().copied().filter_map(denying_acl).collect()
+    }
+
+    /// Adds the missing permissions to a denial.
+    pub(crate) fn explain<T>(&self, outcome: Result<T, Rejection>) -> Result<T, Rejection> {
+        outcome.map_err(|rejection| match rejection {
+            Rejection::Invalid(Error::Forbidden { subject, access }) => {
+                let missing = self.missing(&access).join(" and ");
+                let subject = format!("{subject}: the principal lacks {missing}; see 'mesos security can'");
+                Rejection::Invalid(Error::Forbidden { subject, access })
             }
-            _ => approvers.allow(action, || Object::of_value(spec.role.as_str())),
+            other => other,
         })
-    })
+    }
 }

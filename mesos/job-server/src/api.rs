@@ -11,18 +11,16 @@ use mesos_daemon::security::effective_flags;
 use mesos_daemon::webui;
 use mesos_jobs::spec::FILE_BYTES_MAX;
 use mesos_jobs::view::Endpoint;
-use mesos_jobs::{Change, Error, Spec};
-use serde::Serialize;
+use mesos_jobs::{Change, ErrorCode, Spec, Volumes};
 use serde_json::{Value, json};
 
-use crate::access::{CHANGE, READONLY, READWRITE, VIEW, approvers, permission};
+use crate::access::{CHANGE, Permissions, READONLY, READWRITE, VIEW, approvers};
+use crate::response::{Outcome, error, reject, respond};
 use crate::{Flags, Rejection, Server};
 
 pub(crate) const ID: &str = "jobs";
 /// The number of concurrent requests to one route.
 const REQUESTS_MAX: usize = 1000;
-
-type Outcome = Result<Response, Response>;
 
 #[derive(Clone)]
 pub(crate) struct Api {
@@ -44,6 +42,21 @@ impl Process for Api {
         self.add(cx, Method::GET, "flags", "Returns the flags of the job server.", Self::flags);
         self.add(cx, Method::GET, "v1/jobs", "Lists the jobs.", Self::list);
         self.add(cx, Method::GET, "v1/jobs/{name}", "Returns the status of a job.", Self::status);
+        self.add(cx, Method::GET, "v1/jobs/{name}/runs/{run}", "Returns the instances of a run.", Self::run);
+        self.add(
+            cx,
+            Method::GET,
+            "v1/server",
+            "Returns the status of the leading server.",
+            Self::server_status,
+        );
+        self.add(
+            cx,
+            Method::POST,
+            "v1/backup",
+            "Returns a copy of the log, with secrets (POST).",
+            Self::backup,
+        );
         self.add(
             cx,
             Method::GET,
@@ -57,7 +70,7 @@ impl Process for Api {
             cx,
             Method::POST,
             "v1/jobs/{name}/{action}",
-            "Performs scale, restart, rollback, stop or release (POST).",
+            "Performs scale, restart, rollback, stop, release, pin or migrate (POST).",
             Self::act,
         );
     }
@@ -74,7 +87,8 @@ impl Api {
     ) where
         F: Future<Output = Outcome> + Send + 'static,
     {
-        let (api, realm) = (self.clone(), if method == Method::GET { READONLY } else { READWRITE });
+        let api = self.clone();
+        let realm = if method == Method::GET { READONLY } else { READWRITE };
         let route = Route::new(path)
             .help(help)
             .realm(realm)
@@ -83,11 +97,16 @@ impl Api {
         cx.serve_with(route, move |request| {
             requests::logged(request, |request| {
                 if request.method != method {
-                    return Response::method_not_allowed(&[method.as_str()], &request.method).into();
+                    let response = Response::method_not_allowed(&[method.as_str()], &request.method);
+                    return response
+                        .with_header(ErrorCode::HEADER, ErrorCode::InvalidRequest.as_str())
+                        .into();
                 }
-                let known: &[_] = if path == "v1/endpoints" { &["job", "port", "format"] } else { &[] };
-                if let Some((name, _)) = request.query.iter().find(|(name, _)| !known.contains(name)) {
-                    return Response::bad_request(format!("unknown query parameter '{name}'")).into();
+                if let Some((name, _)) =
+                    request.query.iter().find(|(name, _)| !query_parameters(path).contains(name))
+                {
+                    return error(ErrorCode::InvalidRequest, format!("unknown query parameter '{name}'"))
+                        .into();
                 }
                 let outcome = handler(api.clone(), request);
                 Reply::later(async move { outcome.await.unwrap_or_else(|rejection| rejection) })
@@ -98,24 +117,49 @@ impl Api {
     async fn flags(self, request: Request) -> Outcome {
         let approvers = approvers(&*self.authorizer, &request, &[Action::ViewFlags]).await?;
         if !approvers.allow(Action::ViewFlags, Object::any) {
-            return Err(Response::forbidden("not authorized to view the flags"));
+            return Err(error(
+                ErrorCode::Forbidden,
+                "not authorized to view the flags: the principal lacks view_flags",
+            ));
         }
         respond(&request, Ok(json!({ "flags": effective_flags(&*self.flags) })))
     }
 
+    async fn permissions(
+        &self,
+        request: &Request,
+        actions: &'static [Action],
+    ) -> Result<Permissions, Response> {
+        Permissions::of(&*self.authorizer, request, actions).await
+    }
+
     async fn list(self, request: Request) -> Outcome {
-        let visible = permission(&*self.authorizer, &request, VIEW).await?;
+        let visible = self.permissions(&request, VIEW).await?.test();
         respond(&request, self.server.read(move |jobs, _| Ok(jobs.list(&visible))).await)
     }
 
+    async fn server_status(self, request: Request) -> Outcome {
+        let visible = self.permissions(&request, VIEW).await?.test();
+        respond(&request, self.server.read(move |jobs, _| Ok(jobs.server_status(&visible))).await)
+    }
+
     async fn status(self, request: Request) -> Outcome {
-        let (name, visible) =
-            (parameter(&request, "name"), permission(&*self.authorizer, &request, VIEW).await?);
+        let name = parameter(&request, "name");
+        let visible = self.permissions(&request, VIEW).await?.test();
         respond(&request, self.server.read(move |jobs, now| jobs.status(&name, &visible, now)).await)
     }
 
+    async fn run(self, request: Request) -> Outcome {
+        let name = parameter(&request, "name");
+        let number = parameter(&request, "run").parse();
+        let number = number.map_err(|_| error(ErrorCode::InvalidRequest, "expected the number of a run"))?;
+        let visible = self.permissions(&request, VIEW).await?.test();
+        respond(&request, self.server.read(move |jobs, now| jobs.run(&name, number, &visible, now)).await)
+    }
+
     async fn endpoints(self, request: Request) -> Outcome {
-        let (query, visible) = (request.query.clone(), permission(&*self.authorizer, &request, VIEW).await?);
+        let query = request.query.clone();
+        let visible = self.permissions(&request, VIEW).await?.test();
         let found = self
             .server
             .read(move |jobs, _| jobs.endpoints(query.get("job"), query.get("port"), &visible))
@@ -125,33 +169,67 @@ impl Api {
             Some("prometheus") => {
                 respond(&request, found.map(|all| Value::from_iter(all.iter().map(target))))
             }
-            Some(_) => Err(Response::bad_request("the only format is 'prometheus'")),
+            Some(_) => Err(error(ErrorCode::InvalidRequest, "the only format is 'prometheus'")),
         }
     }
 
     async fn plan(self, request: Request) -> Outcome {
-        let (spec, allowed) = (job_file(&request)?, permission(&*self.authorizer, &request, CHANGE).await?);
-        respond(&request, self.server.read(move |jobs, _| jobs.plan(&spec, &allowed)).await)
+        let spec = job_file(&request)?;
+        let volumes = volumes(&request)?;
+        let permissions = self.permissions(&request, CHANGE).await?;
+        let allowed = permissions.test();
+        let plan = self.server.read(move |jobs, _| jobs.plan(&spec, volumes, &allowed)).await;
+        respond(&request, permissions.explain(plan))
     }
 
     async fn apply(self, request: Request) -> Outcome {
-        let spec = job_file(&request)?;
-        self.change(&request, spec.name.clone(), Change::Apply(Arc::new(spec)), "apply").await
+        let spec = Arc::new(job_file(&request)?);
+        let volumes = volumes(&request)?;
+        let action = if volumes == Volumes::MayChange { "apply, changing volumes" } else { "apply" };
+        self.change(&request, spec.name.clone(), Change::Apply { spec, volumes }, action).await
     }
 
     async fn act(self, request: Request) -> Outcome {
-        let invalid = |error: serde_json::Error| Response::bad_request(format!("invalid request: {error}"));
-        let body = Some(request.body.trim_ascii()).filter(|body| !body.is_empty()).unwrap_or(b"{}");
-        let (action, arguments) =
-            (parameter(&request, "action"), Value::Object(serde_json::from_slice(body).map_err(invalid)?));
+        let invalid =
+            |cause: serde_json::Error| error(ErrorCode::InvalidRequest, format!("invalid request: {cause}"));
+        let body = match request.body.trim_ascii() {
+            [] => b"{}",
+            body => body,
+        };
+        let action = parameter(&request, "action");
+        let arguments = Value::Object(serde_json::from_slice(body).map_err(invalid)?);
         let change = serde_json::from_value(json!({ &action: arguments })).map_err(invalid)?;
         self.change(&request, parameter(&request, "name"), change, &format!("{action} {arguments}")).await
     }
 
     async fn change(self, request: &Request, name: String, change: Change, action: &str) -> Outcome {
-        let allowed = permission(&*self.authorizer, request, CHANGE).await?;
+        let permissions = self.permissions(request, CHANGE).await?;
         let audit = Audit::new(request, "CHANGE_JOB", format!("job {name}: {action}"));
-        audit.of(async { respond(request, self.server.change(name, change, allowed).await) }).await
+        let changed = async {
+            let rollout = self.server.change(name, change, permissions.test()).await;
+            respond(request, permissions.explain(rollout))
+        };
+        audit.of(changed).await
+    }
+
+    async fn backup(self, request: Request) -> Outcome {
+        let permissions = self.permissions(&request, CHANGE).await?;
+        let audit = Audit::new(&request, "BACK_UP_JOBS", "all jobs".to_owned());
+        let copied = async {
+            match permissions.explain(self.server.backup(permissions.test()).await) {
+                Ok(entry) => Ok(Response::json(entry.encode())),
+                Err(rejection) => Err(reject(&request, rejection)),
+            }
+        };
+        audit.of(copied).await
+    }
+}
+
+fn query_parameters(path: &str) -> &'static [&'static str] {
+    match path {
+        "v1/endpoints" => &["job", "port", "format"],
+        "v1/plan" | "v1/apply" => &["change_volumes"],
+        _ => &[],
     }
 }
 
@@ -169,9 +247,17 @@ fn parameter(request: &Request, name: &str) -> String {
 }
 
 fn job_file(request: &Request) -> Result<Spec, Response> {
-    let text =
-        str::from_utf8(&request.body).map_err(|_| Response::bad_request("a job file must be UTF-8"))?;
-    Spec::parse(text).map_err(|error| Response::bad_request(error.to_string()))
+    let text = str::from_utf8(&request.body)
+        .map_err(|_| error(ErrorCode::InvalidFile, "a job file must be UTF-8"))?;
+    Spec::parse(text).map_err(|cause| error(ErrorCode::InvalidFile, cause.to_string()))
+}
+
+fn volumes(request: &Request) -> Result<Volumes, Response> {
+    match request.query.get("change_volumes") {
+        None | Some("false") => Ok(Volumes::MustStay),
+        Some("true") => Ok(Volumes::MayChange),
+        Some(_) => Err(error(ErrorCode::InvalidRequest, "change_volumes: expected 'true' or 'false'")),
+    }
 }
 
 /// Returns a target group of Prometheus' HTTP service discovery.
@@ -184,24 +270,4 @@ fn target(endpoint: &Endpoint) -> Value {
         "__meta_mesos_task_id": endpoint.task_id,
     });
     json!({ "targets": [endpoint.address], "labels": labels })
-}
-
-fn respond(request: &Request, outcome: Result<impl Serialize, Rejection>) -> Outcome {
-    let body = serde_json::to_vec(&outcome.map_err(|rejection| reject(request, rejection))?);
-    body.map(Response::json).map_err(|error| Response::internal_server_error(error.to_string()))
-}
-
-fn reject(request: &Request, rejection: Rejection) -> Response {
-    match rejection {
-        Rejection::Standby(Some(leader)) => {
-            Response::temporary_redirect(&format!("//{leader}{}", requests::target(&request.path, request)))
-        }
-        Rejection::Standby(None) => Response::service_unavailable("No leader elected"),
-        Rejection::Interrupted => Response::internal_server_error(
-            "the leader stopped, and the change may not be stored: check the job's status",
-        ),
-        Rejection::Invalid(error @ Error::NotFound(_)) => Response::not_found().with_text(error.to_string()),
-        Rejection::Invalid(error @ Error::Forbidden(_)) => Response::forbidden(error.to_string()),
-        Rejection::Invalid(Error::Invalid(problem)) => Response::bad_request(problem),
-    }
 }

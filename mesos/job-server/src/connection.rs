@@ -1,10 +1,12 @@
 //! The connection to the master, through the scheduler library.
 
-use libprocess::Node;
+use libprocess::{Future, Node};
+use mesos_api::v1::master::response::GetState;
 use mesos_api::v1::scheduler::{Call, call, event};
 use mesos_api::v1::{FrameworkInfo, InverseOffer, Offer, OfferId, TaskStatus};
-use mesos_jobs::Event;
-use mesos_scheduler::{Config, Driver, Scheduler};
+use mesos_coordination::Leader;
+use mesos_jobs::{Event, InventoryError, Scope};
+use mesos_scheduler::{Config, Driver, Scheduler, inventory};
 use tracing::warn;
 
 /// Receives the events of one connection.
@@ -12,6 +14,9 @@ pub type Events = Box<dyn Fn(Event) + Send>;
 
 /// Opens a connection for a framework.
 pub type Connector = Box<dyn FnMut(FrameworkInfo, Events) -> Box<dyn Connection> + Send>;
+
+/// Reads the master's inventory.
+pub type InventoryReader = Box<dyn FnMut(Scope) -> Future<Result<GetState, InventoryError>> + Send>;
 
 /// A subscription that follows the leading master until it is dropped.
 pub trait Connection: Send {
@@ -26,6 +31,21 @@ pub(crate) fn over_http(node: &Node, mut config: Config) -> Connector {
     Box::new(move |framework, events| {
         config.framework = framework;
         Box::new(Http(mesos_scheduler::start(&node, config.clone(), Forwarder(events)).driver()))
+    })
+}
+
+pub(crate) fn inventory_over_http(node: &Node, config: Config) -> InventoryReader {
+    let node = node.clone();
+    Box::new(move |scope| {
+        let scope = match scope {
+            Scope::Agents => inventory::Scope::Agents,
+            Scope::Everything => inventory::Scope::AgentsAndTasks,
+        };
+        inventory::read(&node, &config, scope).then(|response| match response {
+            Ok(state) => Ok(state),
+            Err(inventory::Error::Refused(cause)) => Err(InventoryError::Unsupported(cause)),
+            Err(error) => Err(InventoryError::Unavailable(error.to_string())),
+        })
     })
 }
 
@@ -47,6 +67,9 @@ struct Forwarder(Events);
 
 impl Scheduler for Forwarder {
     fn subscribed(&mut self, _: &Driver, subscribed: event::Subscribed) {
+        if let Some(master) = subscribed.master_info.and_then(|info| Leader::new(info).ok()) {
+            self.0(Event::MasterLocated(master.pid.address().to_string()));
+        }
         self.0(Event::Subscribed(subscribed.framework_id));
     }
 

@@ -4,7 +4,7 @@ use std::pin::pin;
 use std::time::Duration;
 
 use futures::future::select;
-use libprocess::{Clock, Future};
+use libprocess::{Clock, Future, FutureError};
 use mesos_jobs::{Entry, Scheduler, State};
 use mesos_log::{Log, Reader, Writer};
 use tracing::debug;
@@ -16,6 +16,31 @@ const QUORUM_TIMEOUT: Duration = Duration::from_secs(20);
 const ENTRY_OVERHEAD: usize = 1 << 10;
 const COMPACTION_MIN: usize = 64 << 10;
 
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum JournalError {
+    #[error("failed to open the log")]
+    Open(#[source] FutureError),
+    #[error("failed to read the log")]
+    Read(#[source] FutureError),
+    #[error(
+        "cannot replay entry {position} of the log, which a newer version has probably written: upgrade this server"
+    )]
+    Replay { position: u64, source: serde_json::Error },
+    #[error("failed to write the log")]
+    Write(#[source] FutureError),
+    #[error("timed out waiting for a quorum of servers")]
+    NoQuorum,
+    #[error("another server has taken over the log")]
+    Deposed,
+}
+
+/// Whether a standby understands all entries that it has seen.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Readability {
+    Readable,
+    Unreadable(String),
+}
+
 /// The leader's end of the log.
 pub(crate) struct Journal {
     writer: Writer,
@@ -24,13 +49,19 @@ pub(crate) struct Journal {
     budget: usize,
 }
 
-/// Replays the log until `elected` completes, then becomes its writer and reads the rest.
+/// Replays the log until `elected` completes, then becomes its writer and reads the rest. Calls `report` after the
+/// local replica is read, and whenever the result changes.
 pub(crate) async fn take_over(
     log: Log,
     clock: Clock,
     elected: Future<()>,
-) -> Result<(State, Journal), String> {
-    let mut replay = Replay { reader: log.reader(), state: State::default(), next: 0 };
+    report: Box<dyn FnMut(Readability) + Send>,
+) -> Result<(State, Journal), JournalError> {
+    // A server without a usable replica must not win.
+    log.recovered().await.map_err(JournalError::Open)?;
+    let mut replay =
+        Replay { reader: log.reader(), state: State::default(), next: 0, report, reported: None };
+    replay.read_replica().await;
     select(elected, pin!(replay.follow(&clock))).await;
     let writer = log.writer();
     let end = loop {
@@ -38,42 +69,76 @@ pub(crate) async fn take_over(
             break end;
         }
     };
-    replay.read_to(end).await.map_err(|error| format!("failed to read the log: {error}"))?;
+    replay.read_to(end).await?;
     Ok((replay.state, Journal { writer, clock, budget: COMPACTION_MIN }))
 }
 
-async fn with_quorum(clock: &Clock, operation: Future<Option<u64>>) -> Result<Option<u64>, String> {
-    let outcome =
-        clock.timeout(QUORUM_TIMEOUT, operation).await.ok_or("timed out waiting for a quorum of servers")?;
-    outcome.map_err(|error| format!("failed to write the log: {error}"))
+async fn with_quorum(clock: &Clock, operation: Future<Option<u64>>) -> Result<Option<u64>, JournalError> {
+    let outcome = clock.timeout(QUORUM_TIMEOUT, operation).await.ok_or(JournalError::NoQuorum)?;
+    outcome.map_err(JournalError::Write)
 }
 
 struct Replay {
     reader: Reader,
     state: State,
+    /// The first position that is not replayed.
     next: u64,
+    report: Box<dyn FnMut(Readability) + Send>,
+    reported: Option<Readability>,
 }
 
 impl Replay {
     async fn follow(&mut self, clock: &Clock) {
         while clock.sleep(CATCHUP_INTERVAL).await.is_ok() {
-            if let Ok(end) = self.reader.catchup().await
-                && let Err(error) = self.read_to(end).await
-            {
-                debug!(%error, "failed to follow the log; retrying");
+            if let Ok(end) = self.reader.catchup().await {
+                let outcome = self.read_to(end).await;
+                if outcome.is_err() {
+                    self.judge(outcome);
+                    continue;
+                }
             }
+            // A catch-up omits the last entry, which the replica has usually learned.
+            self.read_replica().await;
         }
     }
 
-    async fn read_to(&mut self, end: u64) -> Result<(), libprocess::Failure> {
-        // A truncated log begins with a snapshot.
-        let start = self.reader.beginning().await?.max(self.next);
-        if start <= end {
-            for entry in self.reader.read(start, end).await? {
-                self.state.replay(&entry.data)?;
+    async fn read_replica(&mut self) {
+        let outcome = match self.reader.ending().await {
+            Ok(end) => self.read_to(end).await,
+            Err(error) => Err(JournalError::Read(error)),
+        };
+        self.judge(outcome);
+    }
+
+    fn judge(&mut self, outcome: Result<(), JournalError>) {
+        let readability = match outcome {
+            Ok(()) => Readability::Readable,
+            Err(error @ JournalError::Replay { .. }) => Readability::Unreadable(stout::error::chain(&error)),
+            Err(error) => {
+                // The replica has gaps, which says nothing about the entries.
+                debug!(error = stout::error::chain(&error), "failed to follow the log; retrying");
+                self.reported.clone().unwrap_or(Readability::Readable)
             }
-            self.next = end + 1;
+        };
+        if self.reported.as_ref() != Some(&readability) {
+            self.reported = Some(readability.clone());
+            (self.report)(readability);
         }
+    }
+
+    async fn read_to(&mut self, end: u64) -> Result<(), JournalError> {
+        // A truncated log begins with a snapshot.
+        let start = self.reader.beginning().await.map_err(JournalError::Read)?.max(self.next);
+        if start > end {
+            return Ok(());
+        }
+        for mesos_log::Entry { position, data } in
+            self.reader.read(start, end).await.map_err(JournalError::Read)?
+        {
+            self.state.replay(&data).map_err(|source| JournalError::Replay { position, source })?;
+            self.next = position + 1;
+        }
+        self.next = end + 1;
         Ok(())
     }
 }
@@ -85,7 +150,7 @@ impl Journal {
         &mut self,
         entry: &Entry,
         scheduler: &Scheduler,
-    ) -> impl std::future::Future<Output = Result<Option<u64>, String>> + use<> {
+    ) -> impl std::future::Future<Output = Result<Option<u64>, JournalError>> + use<> {
         let is_snapshot = self.budget == 0;
         let data = if is_snapshot { scheduler.snapshot().encode() } else { entry.encode() };
         self.budget = if is_snapshot {
@@ -93,10 +158,10 @@ impl Journal {
         } else {
             self.budget.saturating_sub(data.len() + ENTRY_OVERHEAD)
         };
-        let (appended, clock) = (self.writer.append(data), self.clock.clone());
+        let appended = self.writer.append(data);
+        let clock = self.clock.clone();
         async move {
-            let position =
-                with_quorum(&clock, appended).await?.ok_or("another server has taken over the log")?;
+            let position = with_quorum(&clock, appended).await?.ok_or(JournalError::Deposed)?;
             Ok(is_snapshot.then_some(position))
         }
     }

@@ -21,10 +21,15 @@ mod api;
 mod connection;
 mod flags;
 mod journal;
+mod leader;
+mod metrics;
 mod process;
+mod response;
 mod server;
 mod setup;
 
-pub use connection::{Connection, Connector, Events};
+pub use connection::{Connection, Connector, Events, InventoryReader};
 pub use flags::{DEFAULT_PORT, Flags};
-pub use server::{Parts, Rejection, Server};
+pub use metrics::METRICS;
+pub use server::{Election, Parts, Rejection, Server};
+pub use setup::LOG_DIRECTORY;

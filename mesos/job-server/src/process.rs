@@ -1,132 +1,108 @@
-//! The server's actor. It joins the election, and as the leader performs each step after it is durable.
+//! The server's actor. It connects the model to the election, the log and the master.
+
+mod election;
 
 use std::net::SocketAddr;
+use std::sync::Arc;
 use std::time::Duration;
 
-use libprocess::{Context, Future, Process, Promise, TaskHandle};
-use mesos_api::v1::MasterInfo;
-use mesos_coordination::{Candidacy, Detected};
-use mesos_jobs::{Change, Effect, Event, Output, Permission, Rollout, Scheduler, State};
-use stout::Time;
-use tracing::{error, info};
+use libprocess::{Context, Future, Process, Promise};
+use mesos_coordination::MasterContender;
+use mesos_jobs::{Change, Effect, Event, InventoryError, Output, Permission, Rollout, Scheduler};
+use tracing::{error, info, warn};
 
-use crate::journal::{self, Journal};
-use crate::{Connection, Parts, Rejection};
+use crate::leader::Leader;
+use crate::metrics::{Gauges, Sample};
+use crate::{Parts, Rejection};
 
 /// How long events are collected for one step.
 const BATCH_DELAY: Duration = Duration::from_millis(10);
 
+/// The time between updates of the metrics, and between checks of the contact with the master.
+const TICK_INTERVAL: Duration = Duration::from_secs(1);
+
 pub(crate) struct ServerProcess {
     parts: Parts,
-    /// Set when this server wins the election, and then `None`.
-    elected: Option<Promise<()>>,
+    role: Role,
+    /// The number of times that this server has left the election. Events of earlier terms are dropped.
+    term: u64,
     other_leader: Option<SocketAddr>,
-    leader: Option<Leader>,
+    is_log_unreadable: bool,
+    gauges: Gauges,
+    /// Whether the model has advanced since the metrics were updated.
+    has_stepped: bool,
     failure: Option<Promise<String>>,
 }
 
-struct Leader {
-    scheduler: Scheduler,
-    journal: Journal,
-    connection: Option<Box<dyn Connection>>,
-    /// Identifies the latest connection. Events of earlier ones are dropped.
-    generation: u64,
-    /// The changes to confirm when the next entry is durable.
-    waiting: Vec<Promise<()>>,
-    is_writing: bool,
-    due: Time,
-    timer: Option<TaskHandle>,
+enum Role {
+    /// It has not started, or has failed.
+    Stopped,
+    /// It follows the log until `elected` is set.
+    Standby {
+        elected: Promise<()>,
+        is_candidate: bool,
+    },
+    /// It has won, and reads the rest of the log.
+    TakingOver,
+    Leader(Box<Leader>),
+}
+
+/// The connection that an event comes from.
+#[derive(Clone, Copy)]
+struct Origin {
+    term: u64,
+    /// `None` if the event does not belong to a subscription.
+    generation: Option<u64>,
 }
 
 impl Process for ServerProcess {
     const ID_PREFIX: &'static str = "job-server";
 
     fn initialize(&mut self, cx: &mut Context<Self>) {
-        let (log, elected) = (self.parts.log.clone(), self.elected.insert(Promise::new()).future());
-        cx.spawn(log.failed(), |server, cx, cause| {
-            server.fail(cx, format!("the log failed: {}", cause.unwrap_or_else(|error| error.to_string())))
+        cx.spawn(self.parts.log.failed(), |server, cx, cause| {
+            let cause = cause.unwrap_or_else(|error| error.to_string());
+            server.fail(cx, format!("the log failed: {cause}"));
         });
-        // A server without a usable replica must not win.
-        cx.spawn(log.recovered(), |server, cx, recovered| match recovered {
-            Ok(()) => server.contend(cx),
-            Err(error) => server.fail(cx, format!("failed to open the log: {error}")),
-        });
-        cx.spawn(
-            journal::take_over(log, cx.node().clock().clone(), elected),
-            |server, cx, taken| match taken {
-                Ok((state, journal)) => server.lead(cx, state, journal),
-                Err(error) => server.fail(cx, error),
-            },
-        );
+        self.stand_by(cx);
+        self.watch_election(cx);
+        self.tick(cx);
+        cx.spawn_interval(TICK_INTERVAL, Self::tick);
     }
 }
 
 impl ServerProcess {
-    pub(crate) fn new(parts: Parts, failure: Promise<String>) -> Self {
-        Self { parts, elected: None, other_leader: None, leader: None, failure: Some(failure) }
-    }
-
-    fn contend(&self, cx: &Context<Self>) {
-        let info = MasterInfo {
-            id: self.parts.id.clone(),
-            pid: Some(cx.upid().to_string()),
-            ..MasterInfo::default()
-        };
-        self.parts.detector.watch(Box::new(cx.pid().defer(Self::detected)));
-        self.parts.contender.contend(info, Box::new(cx.pid().defer(Self::candidacy)));
-    }
-
-    fn candidacy(&mut self, cx: &mut Context<Self>, candidacy: Candidacy) {
-        match candidacy {
-            Candidacy::Lost(cause) if self.elected.is_none() => {
-                self.fail(cx, format!("lost leadership: {cause}"))
-            }
-            Candidacy::Failed(cause) => self.fail(cx, format!("failed to join the election: {cause}")),
-            Candidacy::Entered | Candidacy::Lost(_) => {}
+    pub(crate) fn new(parts: Parts, gauges: Gauges, failure: Promise<String>) -> Self {
+        Self {
+            parts,
+            role: Role::Stopped,
+            term: 0,
+            other_leader: None,
+            is_log_unreadable: false,
+            gauges,
+            has_stepped: false,
+            failure: Some(failure),
         }
     }
 
-    fn detected(&mut self, cx: &mut Context<Self>, detected: Detected) {
-        let winner = match detected {
-            Ok(winner) => winner,
-            Err(error) => return self.fail(cx, format!("failed to follow the election: {}", error.reason)),
-        };
-        // ZooKeeper lists an earlier run at this address until its session expires.
-        self.other_leader =
-            winner.as_ref().map(|it| it.pid.address()).filter(|it| *it != cx.node().address());
-        if winner.and_then(|it| it.info).is_some_and(|it| it.id == self.parts.id) {
-            self.elected.take().into_iter().for_each(|elected| elected.set(()));
-        } else if self.elected.is_none() {
-            self.fail(cx, "lost leadership".to_owned());
-        }
-    }
-
-    fn lead(&mut self, cx: &mut Context<Self>, state: State, journal: Journal) {
-        info!("elected as the leading job server");
-        let scheduler = Scheduler::new(state, self.parts.framework.clone(), cx.now());
-        self.leader = Some(Leader {
-            scheduler,
-            journal,
-            connection: None,
-            generation: 0,
-            waiting: Vec::new(),
-            is_writing: false,
-            due: Time::MAX,
-            timer: None,
-        });
-        self.step(cx);
-    }
-
-    /// Stops for good, because the state in memory may be ahead of the log.
+    /// Stops permanently, because the state in memory may be ahead of the log.
     fn fail(&mut self, cx: &mut Context<Self>, reason: String) {
         error!(reason, "the job server is stopping");
-        self.leader = None;
-        self.failure.take().into_iter().for_each(|failure| failure.set(reason.clone()));
+        self.role = Role::Stopped;
+        if let Some(failure) = self.failure.take() {
+            failure.set(reason);
+        }
         cx.terminate();
     }
 
+    pub(crate) fn contender(&self) -> Arc<dyn MasterContender> {
+        Arc::clone(&self.parts.election.contender)
+    }
+
     pub(crate) fn scheduler(&self) -> Result<&Scheduler, Rejection> {
-        self.leader.as_ref().map(|leader| &leader.scheduler).ok_or(Rejection::Standby(self.other_leader))
+        match &self.role {
+            Role::Leader(leader) => Ok(&leader.scheduler),
+            _ => Err(Rejection::Standby(self.other_leader)),
+        }
     }
 
     /// Returns the change's rollout, and a future that completes when the change is durable.
@@ -137,77 +113,111 @@ impl ServerProcess {
         change: Change,
         allowed: Permission<'_>,
     ) -> Result<(Rollout, Future<()>), Rejection> {
-        let leader = self.leader.as_mut().ok_or(Rejection::Standby(self.other_leader))?;
+        let Role::Leader(leader) = &mut self.role else { return Err(Rejection::Standby(self.other_leader)) };
         let rollout = leader.scheduler.change(name, change, allowed, cx.now()).map_err(Rejection::Invalid)?;
-        let (promise, stored) = Promise::pair();
-        leader.waiting.push(promise);
-        leader.step_by(cx.now(), cx);
-        Ok((rollout, stored))
+        Ok((rollout, self.next_write(cx)))
     }
 
-    fn event(&mut self, cx: &mut Context<Self>, generation: u64, event: Event) {
-        if let Some(leader) = self.leader.as_mut().filter(|leader| leader.generation == generation) {
+    /// Returns a future that completes when the current state is durable, which shows that this server still leads.
+    pub(crate) fn next_write(&mut self, cx: &mut Context<Self>) -> Future<()> {
+        let (promise, stored) = Promise::pair();
+        if let Role::Leader(leader) = &mut self.role {
+            leader.waiting.push(promise);
+            leader.step_by(cx.now(), cx);
+        }
+        stored
+    }
+
+    fn event(&mut self, cx: &mut Context<Self>, origin: Origin, event: Event) {
+        let Role::Leader(leader) = &mut self.role else { return };
+        if origin.term == self.term && origin.generation.is_none_or(|it| it == leader.generation) {
             leader.scheduler.handle(event, cx.now());
             leader.step_by(cx.now() + BATCH_DELAY, cx);
         }
     }
 
-    fn step(&mut self, cx: &mut Context<Self>) {
-        let Some(leader) = self.leader.as_mut().filter(|leader| !leader.is_writing) else { return };
+    pub(crate) fn step(&mut self, cx: &mut Context<Self>) {
+        let Role::Leader(leader) = &mut self.role else { return };
+        if leader.is_writing {
+            return;
+        }
         let Output { entry, effects, due } = leader.scheduler.advance(cx.now());
+        self.has_stepped = true;
         leader.due = due;
         if entry.is_empty() && leader.waiting.is_empty() {
             return leader.set_timer(cx);
         }
         leader.is_writing = true;
-        leader.generation += u64::from(effects.iter().any(|effect| matches!(effect, Effect::Connect(_))));
+        if effects.iter().any(|effect| matches!(effect, Effect::Connect(_))) {
+            leader.generation += 1;
+        }
         let waiting = std::mem::take(&mut leader.waiting);
         cx.spawn(leader.journal.append(&entry, &leader.scheduler), |server, cx, stored| match stored {
             Ok(snapshot) => {
-                waiting.into_iter().for_each(|change| change.set(()));
-                server.perform(cx, effects, snapshot);
+                for change in waiting {
+                    change.set(());
+                }
+                server.finish_step(cx, effects, snapshot);
             }
-            Err(error) => server.fail(cx, error),
+            Err(error) => server.fail(cx, stout::error::chain(&error)),
         });
     }
 
-    fn perform(&mut self, cx: &mut Context<Self>, effects: Vec<Effect>, snapshot: Option<u64>) {
-        let Some(leader) = &mut self.leader else { return };
+    fn finish_step(&mut self, cx: &mut Context<Self>, effects: Vec<Effect>, snapshot: Option<u64>) {
         for effect in effects {
-            match (effect, &leader.connection) {
-                (Effect::Connect(framework), _) => {
-                    let generation = leader.generation;
-                    let events = cx
-                        .pid()
-                        .defer(move |server: &mut Self, cx, event| server.event(cx, generation, event));
-                    leader.connection = None;
-                    leader.connection = Some((self.parts.connector)(*framework, Box::new(events)));
-                }
-                (Effect::Call(call), Some(connection)) => connection.call(*call),
-                // Reconciliation repeats a kill that precedes the subscription.
-                (Effect::Call(_), None) => {}
-                (Effect::Log(message), _) => info!("{message}"),
-            }
+            self.perform(cx, effect);
         }
-        snapshot.into_iter().for_each(|position| leader.journal.truncate(position));
+        let Role::Leader(leader) = &mut self.role else { return };
+        if let Some(position) = snapshot {
+            leader.journal.truncate(position);
+        }
         leader.is_writing = false;
         leader.set_timer(cx);
     }
-}
 
-impl Leader {
-    fn step_by(&mut self, time: Time, cx: &mut Context<ServerProcess>) {
-        if time < self.due {
-            self.due = time;
-            self.set_timer(cx);
+    fn perform(&mut self, cx: &mut Context<Self>, effect: Effect) {
+        let Role::Leader(leader) = &mut self.role else { return };
+        match effect {
+            Effect::Connect(framework) => {
+                let origin = Origin { term: self.term, generation: Some(leader.generation) };
+                let events =
+                    cx.pid().defer(move |server: &mut Self, cx, event| server.event(cx, origin, event));
+                // The old subscription must end first.
+                leader.connection = None;
+                leader.connection = Some((self.parts.connector)(*framework, Box::new(events)));
+            }
+            Effect::Call(call) => {
+                // Reconciliation repeats a kill that precedes the subscription.
+                if let Some(connection) = &leader.connection {
+                    connection.call(*call);
+                }
+            }
+            Effect::ReadInventory(scope) => {
+                let origin = Origin { term: self.term, generation: None };
+                cx.spawn((self.parts.inventory)(scope), move |server, cx, response| {
+                    let response =
+                        response.unwrap_or_else(|error| Err(InventoryError::Unavailable(error.to_string())));
+                    server.event(cx, origin, Event::Inventory(response.map(Box::new)));
+                });
+            }
+            Effect::Log(message) => info!("{message}"),
+            Effect::Warn(message) => warn!("{message}"),
         }
     }
 
-    fn set_timer(&mut self, cx: &mut Context<ServerProcess>) {
-        self.timer.take().inspect(|timer| {
-            timer.cancel();
-        });
-        let delay = self.due.checked_duration_since(cx.now()).unwrap_or_default();
-        self.timer = (self.due != Time::MAX).then(|| cx.spawn_timer(delay, ServerProcess::step));
+    fn tick(&mut self, cx: &mut Context<Self>) {
+        self.resign_if_cut_off(cx);
+        let sample = match &self.role {
+            Role::Leader(_) if !self.has_stepped => return,
+            Role::Leader(leader) => Sample {
+                is_elected: true,
+                is_disconnected: leader.scheduler.disconnected_since().is_some(),
+                is_log_unreadable: false,
+                jobs: leader.scheduler.list(&|_| true),
+            },
+            _ => Sample { is_log_unreadable: self.is_log_unreadable, ..Sample::default() },
+        };
+        self.has_stepped = false;
+        self.gauges.publish(&sample);
     }
 }

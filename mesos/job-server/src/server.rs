@@ -8,13 +8,14 @@ use futures::future::Shared;
 use libprocess::{Failure, Future, Node, Pid, Promise};
 use mesos_api::v1::FrameworkInfo;
 use mesos_coordination::{MasterContender, MasterDetector};
-use mesos_jobs::{Change, Error, Rollout, Scheduler, Spec};
+use mesos_jobs::{Change, Entry, Error, Rollout, Scheduler, Spec};
 use mesos_log::Log;
 use stout::Time;
 
 use crate::api::{self, Api};
+use crate::metrics::Gauges;
 use crate::process::ServerProcess;
-use crate::{Connector, Flags, access};
+use crate::{Connector, Flags, InventoryReader, access};
 
 /// What a server depends on. [`Flags::parts`] returns the usual ones.
 pub struct Parts {
@@ -24,12 +25,22 @@ pub struct Parts {
     pub framework: FrameworkInfo,
     /// This server's replica.
     pub log: Log,
-    /// Joins the election among the servers.
+    /// The election among the servers.
+    pub election: Election,
+    /// Enters the election again after a withdrawal. `None` if no other server can lead.
+    pub rejoin: Option<Box<dyn FnMut() -> Election + Send>>,
+    /// Connects to the master.
+    pub connector: Connector,
+    /// Reads the master's inventory.
+    pub inventory: InventoryReader,
+}
+
+/// One server's access to the election.
+pub struct Election {
+    /// Joins it.
     pub contender: Arc<dyn MasterContender>,
     /// Reports its winner.
     pub detector: Arc<dyn MasterDetector>,
-    /// Connects to the master.
-    pub connector: Connector,
 }
 
 /// Why a request did not succeed.
@@ -66,12 +77,10 @@ impl Server {
 
     /// Starts a server without an HTTP API.
     pub fn start_with(node: &Node, parts: Parts) -> Self {
-        let ((promise, failure), contender) = (Promise::pair(), Arc::clone(&parts.contender));
-        Self {
-            pid: node.spawn(ServerProcess::new(parts, promise)),
-            contender,
-            failure: FutureExt::shared(failure),
-        }
+        let (promise, failure) = Promise::pair();
+        let contender = Arc::clone(&parts.election.contender);
+        let process = ServerProcess::new(parts, Gauges::new(node.metrics().clone()), promise);
+        Self { pid: node.spawn(process), contender, failure: FutureExt::shared(failure) }
     }
 
     /// Changes a job, and returns when a quorum has stored the change.
@@ -88,6 +97,20 @@ impl Server {
         let changed = self.pid.ask(move |server, cx| server.change(cx, &name, change, &allowed));
         let (rollout, stored) = changed.await.unwrap_or(Err(Rejection::Standby(None)))?;
         stored.await.map(|()| rollout).map_err(|_| Rejection::Interrupted)
+    }
+
+    /// Returns a copy of the log as one entry, once a quorum has confirmed that this server still leads.
+    ///
+    /// # Errors
+    ///
+    /// See [`Rejection`].
+    pub async fn backup(&self, allowed: impl Fn(&Spec) -> bool + Send + 'static) -> Result<Entry, Rejection> {
+        let copied = self.pid.ask(move |server, cx| {
+            let entry = server.scheduler()?.backup(&allowed).map_err(Rejection::Invalid)?;
+            Ok((entry, server.next_write(cx)))
+        });
+        let (entry, stored) = copied.await.unwrap_or(Err(Rejection::Standby(None)))?;
+        stored.await.map(|()| entry).map_err(|_| Rejection::Standby(None))
     }
 
     /// Reads the leader's state.
@@ -117,9 +140,11 @@ impl Server {
 
     /// Stops the server, so that a standby takes over at once. Tasks keep running.
     pub async fn stop(&self) {
+        let latest = self.pid.ask(|server, _cx| server.contender()).await;
+        let contender = latest.unwrap_or_else(|_| Arc::clone(&self.contender));
         self.pid.terminate();
         // Both fail only if the node is already shutting down.
         let _ = self.pid.wait().await;
-        let _ = self.contender.withdraw().await;
+        let _ = contender.withdraw().await;
     }
 }

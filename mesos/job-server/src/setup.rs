@@ -2,47 +2,25 @@
 
 use std::io;
 use std::sync::Arc;
+use std::time::Duration;
 
-use libprocess::metrics::Described;
 use libprocess::{Failure, Node, NodeBuilder};
 use mesos_api::v1::{FrameworkInfo, Label, Labels};
 use mesos_auth::{Bundle, Credentials, Role};
 use mesos_coordination::{
-    Group, MasterAddress, MasterContender, MasterDetector, StandaloneContender, StandaloneDetector,
-    ZooKeeperContender, ZooKeeperDetector,
+    Group, MasterAddress, StandaloneContender, StandaloneDetector, ZooKeeperContender, ZooKeeperDetector,
+    ZooKeeperUrl,
 };
 use mesos_daemon::security::{DaemonNode, Profile};
+use mesos_jobs::FRAMEWORK_LABEL;
 use mesos_log::{Log, Network};
 use mesos_scheduler::Config;
 use stout::flags::Presets;
 
-use crate::{Flags, Parts, access, api, connection};
+use crate::{Election, Flags, Parts, access, api, connection};
 
-/// The master's web UI links to the frameworks with this label.
-const LABEL: &str = "mesos.jobs";
-
-const METRICS: [Described; 4] = [
-    Described::gauge(
-        "jobs/log/recovered",
-        "mesos_jobs_log_recovered",
-        "1 once this job server's replica has recovered, 0 before.",
-    ),
-    Described::gauge(
-        "jobs/log/ensemble_size",
-        "mesos_jobs_log_replicas",
-        "Number of known replicas of the job log.",
-    ),
-    Described::gauge(
-        "jobs/log/last_position",
-        "mesos_jobs_log_last_position",
-        "Last position that this job server's replica has received.",
-    ),
-    Described::gauge(
-        "jobs/log/learned_position",
-        "mesos_jobs_log_learned_position",
-        "Position up to which this job server's replica has learned every entry.",
-    ),
-];
+/// The directory of the replica within the work directory.
+pub const LOG_DIRECTORY: &str = "jobs_log";
 
 impl Flags {
     /// Sets the flags that follow from `--profile`, and checks those that depend on each other.
@@ -115,13 +93,19 @@ impl Flags {
             libprocess::tls::set_client_default(bundle.tls_settings());
             config.framework.principal = config.framework.principal.or(bundle.certificate.common_name);
         }
-        let (contender, detector) = self.election(node);
+        // A child path keeps the servers out of the masters' election, even with the same URL.
+        let url = self.zk.as_ref().map(|url| url.child("job_servers"));
+        let session_timeout = self.zk_session_timeout;
+        let own = node.clone();
+        let election = move || election(&own, url.as_ref(), session_timeout);
+        let has_standbys = self.quorum.is_some_and(|quorum| quorum > 1);
         Ok(Parts {
             id: uuid::Uuid::new_v4().to_string(),
             framework: config.framework.clone(),
             log: self.open_log(node)?,
-            contender,
-            detector,
+            election: election(),
+            rejoin: has_standbys.then(|| Box::new(election) as _),
+            inventory: connection::inventory_over_http(node, config.clone()),
             connector: connection::over_http(node, config),
         })
     }
@@ -137,39 +121,41 @@ impl Flags {
                 node.tls().map_or("http", |_| "https"),
                 node.address()
             )),
-            labels: Some(Labels { labels: vec![Label { key: LABEL.to_owned(), value: None }] }),
+            labels: Some(Labels { labels: vec![Label { key: FRAMEWORK_LABEL.to_owned(), value: None }] }),
             ..FrameworkInfo::default()
         }
     }
 
-    fn election(&self, node: &Node) -> (Arc<dyn MasterContender>, Arc<dyn MasterDetector>) {
-        // A child path keeps the servers out of the masters' election, even with the same URL.
-        let Some(url) = self.zk.as_ref().map(|url| url.child("job_servers")) else {
-            let detector = Arc::new(StandaloneDetector::default());
-            return (Arc::new(StandaloneContender::new(Arc::clone(&detector))), detector);
-        };
-        let group = Group::start(node, url.clone(), self.zk_session_timeout);
-        (Arc::new(ZooKeeperContender::new(group.clone())), Arc::new(ZooKeeperDetector::new(group, &url)))
-    }
-
     fn open_log(&self, node: &Node) -> io::Result<Log> {
-        let directory = self.work_dir.join("jobs_log");
+        let directory = self.work_dir.join(LOG_DIRECTORY);
         stout::fs::create_dir_durable(&directory)?;
         // Job files can contain secrets.
         mesos_os::set_mode(&directory, 0o700)?;
-        let (peers, network) = (self.zk.as_ref().map(|url| url.child("job_replicas")), Network::default());
+        let peers = self.zk.as_ref().map(|url| url.child("job_replicas"));
+        let network = Network::default();
         let options = mesos_log::Options {
             quorum: self.quorum.unwrap_or(1) as usize,
             metrics_prefix: "jobs/".to_owned(),
             identity: peers.as_ref().map(|url| url.path().to_owned()),
             auto_initialize: true,
         };
-        node.metrics().describe(&METRICS);
         let log = Log::start(node, directory, network.clone(), options);
         if let Some(url) = peers {
             Group::start(node, url, self.zk_session_timeout)
                 .discover_peers(log.upid(), move |all| network.set(all));
         }
         Ok(log)
+    }
+}
+
+fn election(node: &Node, url: Option<&ZooKeeperUrl>, session_timeout: Duration) -> Election {
+    let Some(url) = url else {
+        let detector = Arc::new(StandaloneDetector::default());
+        return Election { contender: Arc::new(StandaloneContender::new(Arc::clone(&detector))), detector };
+    };
+    let group = Group::start(node, url.clone(), session_timeout);
+    Election {
+        contender: Arc::new(ZooKeeperContender::new(group.clone())),
+        detector: Arc::new(ZooKeeperDetector::new(group, url)),
     }
 }

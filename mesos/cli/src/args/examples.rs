@@ -183,9 +183,12 @@ pub(super) const MAINTENANCE_STOP: &str = "Examples:
   mesos maintenance stop agent7.example";
 
 pub(super) const MAINTENANCE_DRAIN: &str = "Examples:
-  mesos maintenance drain agent7.example --wait && ssh agent7.example reboot
+  mesos maintenance drain agent7.example --migrate --wait && ssh agent7.example reboot
   mesos maintenance drain agent7.example --grace-period 5mins   give tasks at most 5 minutes to exit
   mesos maintenance drain agent7.example --gone                 remove the agent permanently
+
+A drain kills all tasks at once. With --migrate, the services of 'mesos job' first move to other
+agents. A drain that would take a service below the min_healthy in its file fails, unless it has --force.
 
 The agent stays registered, even across agent and master restarts, and receives no new tasks until
 'mesos maintenance reactivate'. A task counts as drained once its framework has received the
@@ -385,6 +388,22 @@ pub(super) const VERSION: &str = "Examples:
 pub(super) const DESCRIPTORS: &str = "Examples:
   mesos api descriptors > mesos.pb
   mesos api descriptors | protoc --decode=google.protobuf.FileDescriptorSet google/protobuf/descriptor.proto";
+
+pub(super) const BACKUP: &str = "Examples:
+  mesos backup save /backup/mesos-monday
+  mesos backup restore /backup/mesos-monday --master-work-dir /var/lib/mesos";
+
+pub(super) const BACKUP_SAVE: &str = "Examples:
+  mesos backup save /backup/mesos-monday
+  mesos backup save /backup/registry --only registry
+
+The certificate authority and the data in volumes are not included.";
+
+pub(super) const BACKUP_RESTORE: &str = "Examples:
+  mesos backup restore /backup/mesos-monday --master-work-dir /var/lib/mesos
+  mesos backup restore /backup/mesos-monday --jobs-work-dir /var/lib/mesos-jobs --force
+
+Stop all masters, or all job servers, restore the same backup on each of them, and then start them.";
 
 pub(super) const LOG: &str = "Examples:
   mesos log status --path /var/lib/mesos/replicated_log

@@ -43,7 +43,13 @@ pub(crate) enum Job {
     },
     /// Replace the tasks of a service by a rolling update, or run another job now
     #[command(after_help = examples::RESTART)]
-    Restart(Waited<Named>),
+    Restart {
+        #[command(flatten)]
+        job: Waited<Named>,
+        /// Make the agents pull the image again, as a new version
+        #[arg(long)]
+        pull: bool,
+    },
     /// Return to an earlier version
     #[command(after_help = examples::ROLLBACK)]
     Rollback {
@@ -52,6 +58,9 @@ pub(crate) enum Job {
         /// Version to restore. Defaults to the last one that succeeded and differs from the current one
         #[arg(long, value_name = "VERSION")]
         to: Option<u64>,
+        /// Allow instances to start without a local volume that they have
+        #[arg(long)]
+        change_volumes: bool,
     },
     /// Stop a job's tasks and its schedule
     #[command(after_help = examples::STOP)]
@@ -70,13 +79,24 @@ pub(crate) enum Job {
         /// Index of the instance
         instance: u32,
     },
+    /// Make an instance use the local volumes that an agent has
+    #[command(after_help = examples::PIN)]
+    Pin {
+        #[command(flatten)]
+        job: Waited<Named>,
+        /// Index of the instance
+        instance: u32,
+        /// Agent, by hostname, IP address, ID or ID prefix
+        #[arg(value_parser = Name::new())]
+        agent: String,
+    },
     /// Run the job server (see 'mesos job serve --help' for flags)
     #[command(disable_help_flag = true)]
     Serve(RawArgs),
 }
 
 #[derive(Debug, Args)]
-pub(crate) struct Server {
+pub(crate) struct Addresses {
     /// Job servers, separated by commas. Defaults to that of 'mesos local', or port 5052 on the master's host
     #[arg(
         long,
@@ -86,6 +106,12 @@ pub(crate) struct Server {
         hide_env_values = true
     )]
     pub(crate) server: Vec<Address>,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct Server {
+    #[command(flatten)]
+    pub(crate) addresses: Addresses,
     #[command(flatten)]
     pub(crate) master: Master,
     /// Print JSON
@@ -106,6 +132,9 @@ pub(crate) struct Named {
 pub(crate) struct File {
     /// Job file in TOML or JSON, or - for standard input
     pub(crate) file: PathBuf,
+    /// Allow instances to start without a local volume that they have. No data is deleted
+    #[arg(long)]
+    pub(crate) change_volumes: bool,
     #[command(flatten)]
     pub(crate) server: Server,
 }
@@ -152,13 +181,16 @@ pub(crate) struct Logs {
     /// Use the instance's last terminated task
     #[arg(long, short)]
     pub(crate) previous: bool,
+    /// ID of a task of the job, instead of an instance
+    #[arg(long, value_name = "ID", conflicts_with_all = ["instance", "run", "previous"])]
+    pub(crate) task: Option<String>,
     /// Print standard error instead of standard output
     #[arg(long)]
     pub(crate) stderr: bool,
     /// Number of lines to print from the end
     #[arg(long, short = 'n', default_value_t = 100)]
     pub(crate) lines: usize,
-    /// Keep printing until Ctrl-C
+    /// Keep printing until Ctrl-C, or until the batch job or the given run has ended
     #[arg(long, short, conflicts_with = "json")]
     pub(crate) follow: bool,
 }

@@ -5,6 +5,7 @@ use std::time::Duration;
 use clap::{Args, Subcommand};
 use stout::duration;
 
+use super::job::Addresses;
 use super::{List, Master, Name, Watched, examples};
 
 /// Subcommands of `mesos maintenance`.
@@ -61,6 +62,17 @@ pub(crate) struct Drain {
     /// Wait until the agents are drained
     #[arg(long)]
     pub(crate) wait: bool,
+    /// First move the services of 'mesos job' to other agents, and wait for its batch tasks to end
+    #[arg(long)]
+    pub(crate) migrate: bool,
+    /// Maximum time for --migrate. The agents then stay deactivated, and their tasks keep running
+    #[arg(long, default_value = "10mins", value_name = "DURATION", value_parser = duration::parse, requires = "migrate")]
+    pub(crate) migrate_timeout: Duration,
+    /// Drain even if a service then has fewer healthy instances than its min_healthy
+    #[arg(long)]
+    pub(crate) force: bool,
+    #[command(flatten)]
+    pub(crate) job_servers: Addresses,
 }
 
 #[derive(Debug, Args)]

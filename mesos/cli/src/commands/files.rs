@@ -90,7 +90,7 @@ pub(super) async fn print_tail(
 }
 
 /// Prints the last lines of a file, then everything appended to it.
-pub(super) async fn follow(
+async fn follow(
     sandbox: impl Future<Output = anyhow::Result<Sandbox>>,
     path: &str,
     lines: usize,

@@ -3,16 +3,18 @@
 mod client;
 mod file;
 mod logs;
+mod migration;
 mod plan;
 mod rollout;
 mod status;
 
 use std::process::ExitCode;
 
-use serde_json::json;
-
 use super::show;
 use crate::args::job::Job;
+pub(super) use client::Client;
+pub(super) use migration::{Affected, Shortfall};
+use rollout::Action;
 
 pub(super) async fn job(command: Job) -> anyhow::Result<ExitCode> {
     match command {
@@ -23,13 +25,14 @@ pub(super) async fn job(command: Job) -> anyhow::Result<ExitCode> {
         Job::Status(args) => show(args.watch, || status::status(&args.what)).await,
         Job::Logs(args) => logs::logs(args).await,
         Job::Endpoints(args) => status::endpoints(&args).await,
-        Job::Scale { job, count } => rollout::change(&job, "scale", json!({ "count": count })).await,
-        Job::Restart(job) => rollout::change(&job, "restart", json!({})).await,
-        Job::Rollback { job, to } => rollout::change(&job, "rollback", json!({ "version": to })).await,
-        Job::Stop { job, purge } => rollout::change(&job, "stop", json!({ "purge": purge })).await,
-        Job::Release { job, instance } => {
-            rollout::change(&job, "release", json!({ "instance": instance })).await
+        Job::Scale { job, count } => rollout::change(&job, Action::Scale { count }).await,
+        Job::Restart { job, pull } => rollout::change(&job, Action::Restart { pull }).await,
+        Job::Rollback { job, to, change_volumes } => {
+            rollout::change(&job, Action::Rollback { version: to, change_volumes }).await
         }
+        Job::Stop { job, purge } => rollout::change(&job, Action::Stop { purge }).await,
+        Job::Release { job, instance } => rollout::change(&job, Action::Release { instance }).await,
+        Job::Pin { job, instance, agent } => rollout::pin(&job, instance, &agent).await,
         Job::Serve(_) => anyhow::bail!("'serve' must directly follow 'mesos job'"),
     }?;
     Ok(ExitCode::SUCCESS)

@@ -7,7 +7,7 @@ mod interrupt;
 pub(crate) mod terminal;
 
 use std::fs::{File, TryLockError};
-use std::os::unix::fs::OpenOptionsExt;
+use std::os::unix::fs::{MetadataExt, OpenOptionsExt};
 use std::path::Path;
 use std::process::ExitCode;
 
@@ -22,6 +22,15 @@ use nix::libc;
 use tokio::signal::unix::{Signal, SignalKind, signal};
 
 pub(crate) const HOME_VARIABLE: &str = "HOME";
+
+/// Gives `path` the owner of `model`. Only root can, and another user's files need no change.
+pub(crate) fn copy_owner(model: &Path, path: &Path) -> std::io::Result<()> {
+    if !nix::unistd::geteuid().is_root() {
+        return Ok(());
+    }
+    let model = std::fs::metadata(model)?;
+    std::os::unix::fs::chown(path, Some(model.uid()), Some(model.gid()))
+}
 
 /// The description in the agent's help.
 pub(crate) const AGENT_ABOUT: &str = "Run an agent, which runs the tasks that frameworks launch on it. Ctrl-C stops the agent and leaves \

@@ -18,6 +18,11 @@ use crate::temporary::LOCK;
 
 pub(crate) const HOME_VARIABLE: &str = "USERPROFILE";
 
+/// A new file inherits the permissions of its directory.
+pub(crate) fn copy_owner(_model: &Path, _path: &Path) -> std::io::Result<()> {
+    Ok(())
+}
+
 pub(crate) const AGENT_ABOUT: &str = "Run an agent, which runs the tasks that frameworks launch on it. Ctrl-C stops the \
      agent and kills its tasks. Ctrl-Break, in place of SIGUSR1, also removes it from the cluster. Add --service \
      to the command line of a Windows service. Flags for features of Linux are rejected.";

@@ -1,7 +1,7 @@
 //! `mesos job` and related commands.
 
 use super::{SERVICE, running, serve, write};
-use crate::harness::{Cluster, Daemon, Shell, until};
+use crate::harness::{Cluster, Daemon, Shell, get, until};
 
 #[test]
 fn service_is_replaced_after_a_kill_a_drain_and_a_teardown() {
@@ -37,10 +37,15 @@ fn plan_rejects_invalid_and_oversized_jobs() {
     shell.fails("job init", "cannot create web.toml");
     shell.fails("job init ../x", "invalid name");
     assert_eq!(shell.json("job plan web.toml")["fits"], true);
+    assert!(shell.output("job plan web.toml").contains("not checked: whether user '"));
     shell.output("quota set small --limit cpus:0.2");
     for (line, error) in [
         ("resources.cpus = 1000", "capacity for 0 of 1 instances: not enough cpus on 1 agent"),
         ("role = 'small'\ncount = 3", "capacity for 2 of 3 instances: the quota of role 'small'"),
+        (
+            "volumes = [{ path = 'a', host_path = '/tmp' }]",
+            "no support for mounts (--isolation=filesystem/linux) on 1 agent",
+        ),
         ("cont = 1", "web.toml: line 5: cont: unknown key; did you mean 'count'?"),
     ] {
         write(&shell, "web", &[SERVICE, line]);
@@ -101,7 +106,10 @@ fn failing_health_check_fails_the_rollout() {
             "health = { command = 'false', grace_period = 0, failures = 1 }",
         ],
     );
-    shell.fails("job apply ill.toml", "the health check failed");
+    shell.fails(
+        "job apply ill.toml",
+        "the health check failed: The health check's command exited with status 1",
+    );
 }
 
 #[test]
@@ -122,14 +130,40 @@ fn security_check_reports_an_open_job_server() {
 }
 
 #[test]
-fn logs_follow_an_instance_to_its_next_task() {
+fn logs_follow_each_task_of_an_instance_to_its_end() {
     let cluster = Cluster::local(1);
     let shell = Shell::of(&cluster);
-    write(&shell, "web", &["command = 'echo started; exec sleep 1000'", "update.healthy_for = 0"]);
+    let command = "command = 'trap \"echo stopped; exit\" TERM; echo started; sleep 1000 & wait'";
+    write(&shell, "web", &[command, "update.healthy_for = '200ms'"]);
     shell.output("job apply web.toml");
     let mut logs = Daemon::spawn(shell.scratch, "logs", shell.command("job logs web --follow"));
     logs.until_printed("the first task", |output| output.find("started"));
-    shell.output("tasks kill web.0");
-    logs.until_printed("the second task", |output| output.find("started\nstarted\n"));
+    shell.output("job restart web");
+    logs.until_printed("the end of the first task", |output| output.find("stopped\n"));
+    logs.until_printed("the second task", |output| output.match_indices("started\n").nth(1).map(drop));
     assert!(logs.log().contains("following task web.0.2"));
+}
+
+#[test]
+fn failing_schedule_is_reported_and_every_listed_run_has_its_output() {
+    let cluster = Cluster::local(1);
+    let shell = Shell::of(&cluster);
+    let command = "command = 'echo run $MESOS_JOB_RUN; exit 1'";
+    write(&shell, "nightly", &[command, "kind = 'scheduled'", "schedule.cron = '0 3 1 1 *'"]);
+    assert_eq!(shell.output("job plan nightly.toml").matches("next run: ").count(), 3);
+    shell.output("job apply nightly.toml");
+    for run in 1..=4 {
+        shell.fails(
+            "job restart nightly",
+            &format!("'mesos job logs nightly --task nightly.0.{run}.run-{run} --stderr'"),
+        );
+    }
+    assert_eq!(shell.rows("job list"), ["nightly scheduled failed 1 0/1"]);
+    assert_eq!(shell.output("job logs nightly --run 1"), "run 1\n");
+    assert_eq!(shell.output("job logs nightly --run 4 --follow"), "run 4\n");
+    assert_eq!(shell.output("job logs nightly --task nightly.0.2.run-2"), "run 2\n");
+    let metric = "mesos_job_last_run_succeeded{mesos_job=\"nightly\"} 0";
+    until("the metric", || get(cluster.master(), "/metrics").text().contains(metric).then_some(()));
+    let missing = get(cluster.master(), "/jobs/v1/jobs/absent");
+    assert_eq!(missing.header("mesos-error-code"), Some("job_not_found"));
 }

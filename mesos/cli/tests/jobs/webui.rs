@@ -20,7 +20,7 @@ fn confirm(browser: &Browser, button: &str, value: &str) {
 }
 
 #[test]
-fn operator_scales_kills_restarts_and_stops() {
+fn operator_scales_kills_restarts_rolls_back_and_stops() {
     let Some(browser) = Browser::start() else { return };
     let cluster = Cluster::local(1);
     let (shell, master) = (Shell::of(&cluster), cluster.master());
@@ -44,10 +44,18 @@ fn operator_scales_kills_restarts_and_stops() {
     shows(&browser, "Killed");
 
     // The server's own frame.
+    let log_link = "[...document.querySelectorAll('tbody a')].find((it) => it.textContent === 'stderr')";
+    browser.open(&format!("http://{master}/jobs#/jobs/web"));
+    browser.until(&format!("return {log_link} !== undefined"));
+    browser.run(&format!("{log_link}.click()"));
+    shows(&browser, "Starting task");
     browser.open(&format!("http://{master}/jobs#/jobs/web"));
     shows(&browser, "web.0.3");
     confirm(&browser, "Restart", "");
     shows(&browser, "web.1.5");
+    shows(&browser, "2 of 2 up to date");
+    confirm(&browser, "Roll back", "1");
+    shows(&browser, "Version\n3");
     confirm(&browser, "Stop", "");
     shows(&browser, "stopped");
     assert_eq!(browser.console_errors(), [""; 0]);

@@ -41,7 +41,17 @@ fn job_server_grants_no_user_that_the_operator_lacks() {
     secure.succeed("job plan web.toml", &option);
     secure.succeed("job apply web.toml", &option);
     until("the output", || secure.succeed("job logs web", &option).find("nobody\n"));
-    secure.fail("job apply root.toml", &option, "not authorized to manage jobs with user 'root'");
+    secure.fail(
+        "job apply root.toml",
+        &option,
+        "with user 'root' and role '*': the principal lacks run_tasks;",
+    );
+    assert_eq!(viewer.post(&server, "/jobs/v1/backup", "").0, 403);
+    secure.succeed("backup save copy", &option);
+    let inventory = "/master/api/ext/v1/scheduler/inventory?name=jobs";
+    let framework = secure.client(Some("security/frameworks/jobs"));
+    assert!(framework.get(&secure.masters[0], inventory).1.contains("web.0.1"));
+    assert!(!admin.get(&secure.masters[0], inventory).1.contains("web.0.1"));
     let (status, text) = viewer.get(&server, "/jobs/v1/jobs/web");
     assert_eq!([status, viewer.post(&server, "/jobs/v1/jobs/web/stop", "").0], [200, 403]);
 

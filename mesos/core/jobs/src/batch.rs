@@ -5,142 +5,209 @@ use std::time::Duration;
 
 use stout::Time;
 
-use crate::instance::Outcome;
-use crate::job::{Goal, Job, RolloutState, Run, RunState};
-use crate::scheduler::Step;
-use crate::spec::{Kind, Missed, Overlap};
+use crate::header::Goal;
+use crate::instance::{Outcome, Wait};
+use crate::job::Job;
+use crate::rollout::{FailedTask, RolloutState};
+use crate::run::{Run, RunState};
+use crate::spec::{Kind, Missed, Overlap, Schedule};
+use crate::step::Step;
 
 /// The number of seconds after which a run counts as missed.
 const LATENESS_MAX: i64 = 60;
 const CONCURRENT_RUNS_MAX: usize = 10;
-/// The number of ended runs that are listed, and the number that keep their instances.
+/// The number of runs that are listed.
 const LISTED_RUNS: usize = 20;
+/// The number of ended runs whose instances the status shows.
 const DETAILED_RUNS: usize = 3;
+/// The largest run whose instances are kept for as long as it is listed.
+const KEPT_INSTANCES_MAX: u32 = 1000;
 
 impl Job {
     pub(crate) fn advance_runs(&mut self, step: &mut Step) {
         // Runs that have just ended must not count as an overlap.
         self.advance_each_run(step);
-        if self.follow_schedule(step) {
+        if let Some(time) = self.due_time(step) {
+            self.add_scheduled_run(time, step.now);
             self.advance_each_run(step);
         }
+        if let Some(next) = self.next_run() {
+            step.wake_at(Time::from_nanos(next.saturating_mul(1_000_000_000)));
+        }
+        self.settle_rollout(step);
         self.forget_old_runs();
-        let (state, error) =
-            match (self.header.goal, self.spec().kind, self.header.runs.last().map(|run| run.state)) {
-                (Goal::Run, Kind::Scheduled, _) | (Goal::Run, _, Some(RunState::Succeeded)) => {
-                    (RolloutState::Succeeded, None)
-                }
-                (Goal::Run, _, Some(RunState::Failed)) => {
-                    (RolloutState::Failed, self.last_failure().map(str::to_owned))
-                }
-                (Goal::Stop | Goal::Remove, ..) if self.tasks().next().is_none() => {
-                    (RolloutState::Succeeded, None)
-                }
-                _ => return,
-            };
-        self.set_rollout(state, error, step);
+    }
+
+    /// Returns the run that decides the rollout.
+    pub(crate) fn awaited_run(&self) -> Option<u64> {
+        match self.spec().kind {
+            Kind::Batch => self.header.runs.last().map(|run| run.number),
+            Kind::Service | Kind::Scheduled => self.header.awaited_run,
+        }
+    }
+
+    fn settle_rollout(&mut self, step: &mut Step) {
+        if self.header.goal != Goal::Run {
+            if self.tasks().next().is_none() {
+                self.set_rollout(RolloutState::Succeeded, None, step);
+            }
+            return;
+        }
+        let Some(run) = self.awaited_run().and_then(|number| self.header.run(number)).copied() else {
+            if self.header.rollout.state.is_active() {
+                self.set_rollout(RolloutState::Succeeded, None, step);
+            }
+            return;
+        };
+        match run.state {
+            RunState::Queued | RunState::Running => {}
+            RunState::Succeeded => self.set_rollout(RolloutState::Succeeded, None, step),
+            RunState::Failed => {
+                let cause = self.header.rollout.failed_task.as_ref().map(FailedTask::describe);
+                let error = cause.unwrap_or_else(|| format!("run {} failed", run.number));
+                self.set_rollout(RolloutState::Failed, Some(error), step);
+            }
+            RunState::Canceled | RunState::Skipped | RunState::Missed => {
+                let error = format!("run {} was {}", run.number, run.state);
+                self.set_rollout(RolloutState::Failed, Some(error), step);
+            }
+        }
     }
 
     fn advance_each_run(&mut self, step: &mut Step) {
         let may_overlap = self.spec().schedule.as_ref().is_some_and(|it| it.overlap == Overlap::Allow);
-        let (mut runs, mut is_busy) = (self.header.runs.clone(), false);
+        let mut runs = self.header.runs.clone();
+        let mut is_busy = false;
         for run in &mut runs {
             if run.state == RunState::Queued && (may_overlap || !is_busy) {
                 run.state = RunState::Running;
             }
-            is_busy |= self.advance_run(run, step);
+            if run.state == RunState::Running {
+                self.advance_instances(run, step);
+            }
+            if !run.is_active() {
+                self.stop_instances(run, step);
+            }
+            is_busy |= run.is_active() || self.has_tasks(run);
         }
         self.is_changed |= self.header.runs != runs;
         self.header.runs = runs;
     }
 
-    /// Returns whether the run is active or still has tasks.
-    fn advance_run(&mut self, run: &mut Run, step: &mut Step) -> bool {
-        let is_running = run.state == RunState::Running;
-        if is_running {
-            self.add_instances(run.number, run.count);
-        }
-        let (mut has_ended, mut has_failed, mut has_tasks) = (true, false, false);
+    /// Starts the tasks of a run, and ends the run when all instances have an outcome.
+    fn advance_instances(&mut self, run: &mut Run, step: &mut Step) {
+        self.add_instances(run.number, run.count);
         for (_, instance) in self.instances.range_mut(run.keys()) {
-            instance.stop(|_| !is_running, Duration::ZERO, step);
-            instance.request_task(is_running && instance.tasks.is_empty(), step);
-            has_ended &= instance.outcome.is_some();
-            has_failed |= instance.outcome == Some(Outcome::Failed);
-            has_tasks |= !instance.tasks.is_empty();
+            if instance.outcome == Some(Outcome::Succeeded) {
+                instance.stop_all(step);
+            } else if instance.tasks.is_empty() {
+                instance.request_task(step);
+            } else {
+                instance.wait = Wait::Nothing;
+                instance.stop_duplicates(|_| true, step);
+            }
+            instance.kill_drained(Duration::ZERO, step);
         }
-        if is_running && has_ended {
-            run.state = if has_failed { RunState::Failed } else { RunState::Succeeded };
-            step.log(format!("run {} of job '{}': {:?}", run.number, self.spec().name, run.state));
+        let outcomes = || self.instances.range(run.keys()).map(|(_, instance)| instance.outcome);
+        if outcomes().any(|outcome| outcome.is_none()) {
+            return;
         }
-        run.is_active() || has_tasks
+        if outcomes().any(|outcome| outcome == Some(Outcome::Failed)) {
+            run.state = RunState::Failed;
+        } else {
+            run.state = RunState::Succeeded;
+            self.header.last_success = Some(step.now.as_secs());
+        }
+        self.header.last_result = Some(*run);
+        step.log(format!("run {} of job '{}': {:?}", run.number, self.spec().name, run.state));
+    }
+
+    fn stop_instances(&mut self, run: &Run, step: &mut Step) {
+        for (_, instance) in self.instances.range_mut(run.keys()) {
+            instance.stop_all(step);
+            instance.kill_drained(Duration::ZERO, step);
+        }
+    }
+
+    pub(crate) fn has_tasks(&self, run: &Run) -> bool {
+        self.instances.range(run.keys()).any(|(_, instance)| !instance.tasks.is_empty())
     }
 
     pub(crate) fn next_run(&self) -> Option<i64> {
-        self.spec()
-            .schedule
-            .as_ref()
-            .filter(|_| self.header.goal == Goal::Run)?
-            .next(self.header.scheduled_until)
+        if self.header.goal != Goal::Run {
+            return None;
+        }
+        self.spec().schedule.as_ref()?.next(self.header.scheduled_until)
     }
 
-    /// Adds the latest run that is due, and returns whether there is one.
-    fn follow_schedule(&mut self, step: &mut Step) -> bool {
-        let (spec, now) = (Arc::clone(self.spec()), step.now.as_secs());
-        let due = self
-            .next_run()
-            .filter(|next| step.has_reached(Time::from_nanos(next.saturating_mul(1_000_000_000))));
-        let Some((schedule, first)) = spec.schedule.as_ref().zip(due) else { return false };
-        let time = schedule.previous(now).unwrap_or(first).max(first);
-        let mut active = self.header.runs.iter().filter(|run| run.is_active());
-        let state = match schedule.overlap {
-            _ if schedule.missed == Missed::Skip && now - time > LATENESS_MAX => RunState::Missed,
-            Overlap::Skip if active.next().is_some() => RunState::Skipped,
-            Overlap::Queue if active.any(|run| run.state == RunState::Queued) => RunState::Skipped,
-            Overlap::Allow if active.count() >= CONCURRENT_RUNS_MAX => RunState::Skipped,
-            _ => RunState::Queued,
-        };
-        if (schedule.overlap, state) == (Overlap::Replace, RunState::Queued) {
+    /// Returns the latest time of the schedule that is due and has no run.
+    fn due_time(&self, step: &Step) -> Option<i64> {
+        // A log that was restored from a backup does not know which times have run.
+        if !step.is_log_verified {
+            return None;
+        }
+        let now = step.now.as_secs();
+        let first = self.next_run().filter(|next| *next <= now)?;
+        let latest = self.spec().schedule.as_ref()?.previous(now).unwrap_or(first);
+        Some(latest.max(first))
+    }
+
+    fn add_scheduled_run(&mut self, time: i64, now: Time) {
+        let spec = Arc::clone(self.spec());
+        let Some(schedule) = &spec.schedule else { return };
+        let state = self.initial_state(schedule, now.as_secs() - time);
+        if state == RunState::Queued && schedule.overlap == Overlap::Replace {
             self.cancel_runs();
         }
         self.add_run(time, state);
-        self.header.scheduled_until = now;
-        // The next pass sets the timer for the following run.
-        step.due = step.now;
-        true
+        self.header.scheduled_until = now.as_secs();
     }
 
-    pub(crate) fn add_run(&mut self, time: i64, state: RunState) {
-        let number = self.header.runs.last().map_or(1, |last| last.number + 1);
-        self.header.runs.push(Run {
-            number,
-            version: self.header.current.number,
-            count: self.spec().count,
-            time,
-            state,
-        });
+    /// Applies the policies for missed and overlapping runs.
+    fn initial_state(&self, schedule: &Schedule, lateness: i64) -> RunState {
+        if schedule.missed == Missed::Skip && lateness > LATENESS_MAX {
+            return RunState::Missed;
+        }
+        let runs = &self.header.runs;
+        let active = runs.iter().filter(|run| run.is_active()).count();
+        let is_skipped = match schedule.overlap {
+            Overlap::Skip => active > 0,
+            Overlap::Queue => runs.iter().any(|run| run.state == RunState::Queued),
+            Overlap::Allow => active >= CONCURRENT_RUNS_MAX,
+            Overlap::Replace => false,
+        };
+        if is_skipped { RunState::Skipped } else { RunState::Queued }
+    }
+
+    /// Returns the run's number.
+    pub(crate) fn add_run(&mut self, time: i64, state: RunState) -> u64 {
+        let number = self.header.next_run_number();
+        let run = Run { number, version: self.header.current.number, count: self.spec().count, time, state };
+        self.header.runs.push(run);
         self.is_changed = true;
+        number
     }
 
     pub(crate) fn cancel_runs(&mut self) {
-        self.header
-            .runs
-            .iter_mut()
-            .filter(|run| run.is_active())
-            .for_each(|run| run.state = RunState::Canceled);
+        for run in self.header.runs.iter_mut().filter(|run| run.is_active()) {
+            run.state = RunState::Canceled;
+        }
+    }
+
+    /// Returns the ended runs that have instances, apart from the latest few.
+    pub(crate) fn older_runs(&self) -> impl Iterator<Item = &Run> {
+        let has_instances = |run: &Run| self.instances.range(run.keys()).next().is_some();
+        let ended = self.header.runs.iter().rev().filter(move |run| !run.is_active() && has_instances(run));
+        ended.skip(DETAILED_RUNS)
     }
 
     fn forget_old_runs(&mut self) {
-        let ended = self
-            .header
-            .runs
-            .iter()
-            .rev()
-            .filter(|run| !run.is_active() && self.instances.range(run.keys()).next().is_some());
-        let old: Vec<_> = ended.skip(DETAILED_RUNS).map(|run| run.number).collect();
-        self.remove_instances(|key| old.contains(&key.run));
-        let first = self.header.runs.iter().rev().nth(LISTED_RUNS - 1).map_or(0, |run| run.number);
+        let first_listed = self.header.runs.iter().rev().nth(LISTED_RUNS - 1).map_or(0, |run| run.number);
+        let is_forgotten = |run: &&Run| run.number < first_listed || run.count > KEPT_INSTANCES_MAX;
+        let forgotten: Vec<_> = self.older_runs().filter(is_forgotten).map(|run| run.number).collect();
+        self.remove_instances(|key| forgotten.contains(&key.run));
         self.header.runs.retain(|run| {
-            run.number >= first || run.is_active() || self.instances.range(run.keys()).next().is_some()
+            run.number >= first_listed || run.is_active() || self.instances.range(run.keys()).next().is_some()
         });
     }
 }

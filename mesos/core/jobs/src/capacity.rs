@@ -1,13 +1,12 @@
 //! The estimate of whether a job fits, for `mesos job plan`.
 
-use std::collections::BTreeSet;
-
 use mesos_api::v1;
 use mesos_api::v1::master::response::get_agents::Agent;
 use mesos_resources::Resources;
 use serde::Serialize;
 
-use crate::fit::{AGENT_LIMIT, Host, Request, Shortage};
+use crate::fit::{Attributes, Available, Request};
+use crate::shortage::{Misfit, Shortage};
 use crate::spec::Spec;
 
 /// How many instances of a job fit on some agents.
@@ -19,52 +18,100 @@ pub struct Capacity {
     pub shortage: Option<String>,
 }
 
+fn resources(protos: &[v1::Resource]) -> Resources {
+    let mut resources = Resources::from_protos(protos.to_vec()).unwrap_or_default();
+    resources.unallocate();
+    resources
+}
+
 impl Capacity {
     /// Returns what would fit if the agents ran nothing else.
     pub fn total(spec: &Spec, agents: &[Agent]) -> Self {
-        Self::of(spec, agents, |_| &[])
+        Self::of(spec, agents, |agent| resources(&agent.total_resources))
     }
 
-    /// Returns what fits beside the running tasks.
-    pub fn free(spec: &Spec, agents: &[Agent]) -> Self {
-        Self::of(
-            spec,
-            agents,
-            |agent| if agent.active { &agent.allocated_resources } else { &agent.total_resources },
-        )
+    /// Returns what fits beside the running tasks, once the tasks in `replaced` have stopped.
+    pub fn free(spec: &Spec, agents: &[Agent], replaced: &[v1::Task]) -> Self {
+        Self::of(spec, agents, |agent| {
+            if !agent.active || agent.deactivated() {
+                return Resources::new();
+            }
+            let mut taken = resources(&agent.allocated_resources);
+            for task in replaced.iter().filter(|task| agent.agent_info.id.as_ref() == Some(&task.agent_id)) {
+                taken -= &resources(&task.resources);
+            }
+            &resources(&agent.total_resources) - &taken
+        })
     }
 
-    fn of(spec: &Spec, agents: &[Agent], taken: fn(&Agent) -> &[v1::Resource]) -> Self {
-        let (mut unplaced, mut shortage) = (Vec::from_iter((0..spec.count).rev()), Shortage::default());
-        for agent in agents {
-            let [mut resources, mut taken] = [&agent.total_resources, taken(agent)]
-                .map(|it| Resources::from_protos(it.to_vec()).unwrap_or_default());
-            taken.unallocate();
-            resources -= &taken;
-            let (info, usable) = (&agent.agent_info, resources.reservable_to(&spec.role).non_revocable());
-            let mut host = Host::new(&info.hostname, info.domain.as_ref(), &info.attributes, usable);
-            match host.group(spec) {
-                Ok(_) => host.fill(spec, &mut unplaced).unwrap_or_else(|reason| shortage.add(reason)),
-                Err(name) => shortage.add_attribute(name),
+    /// Returns whether an agent has the attributes that a job requires.
+    pub fn matches(spec: &Spec, agent: &Agent) -> bool {
+        attributes(agent).group(spec).is_ok()
+    }
+
+    fn of(spec: &Spec, agents: &[Agent], usable: impl Fn(&Agent) -> Resources) -> Self {
+        let for_role =
+            |resources: Resources| Available::new(resources.reservable_to(&spec.role).non_revocable());
+        let totals: Vec<_> = agents.iter().map(|agent| for_role(resources(&agent.total_resources))).collect();
+        // An instance whose volume exists can run only beside it.
+        let mut pinned = vec![Vec::new(); agents.len()];
+        let mut unpinned = Vec::new();
+        for index in 0..spec.count {
+            let ids = spec.volume_ids(index);
+            let has_volume = |total: &Available| ids.iter().any(|id| total.has_volume(id));
+            let home = if ids.is_empty() { None } else { totals.iter().position(has_volume) };
+            match home {
+                Some(position) => pinned[position].push(index),
+                None => unpinned.push(index),
             }
         }
-        let shortage = (!unplaced.is_empty())
-            .then(|| shortage.describe().unwrap_or("no agent is registered".to_owned()));
-        Self { instances: spec.count - unplaced.len() as u32, shortage }
+        let mut shortage = Shortage::default();
+        let mut stranded = Vec::new();
+        for (agent, mut own) in agents.iter().zip(pinned) {
+            let mut filling = Filling { spec, available: for_role(usable(agent)), placed: 0 };
+            let suits = attributes(agent).group(spec).map(drop);
+            if let Err(misfit) = suits.clone().and_then(|()| filling.add_all(&mut own)) {
+                stranded
+                    .extend(own.into_iter().map(|index| (index, &agent.agent_info.hostname, misfit.clone())));
+            }
+            if let Err(misfit) = suits.and_then(|()| filling.add_all(&mut unpinned)) {
+                shortage.add(&agent.agent_info.id.clone().unwrap_or_default().value, misfit);
+            }
+        }
+        let shortage = match stranded.first() {
+            Some((index, hostname, misfit)) => {
+                Some(format!("{misfit} on {hostname}, which has the volume of instance {index}"))
+            }
+            None if unpinned.is_empty() => None,
+            None => Some(shortage.describe().unwrap_or_else(|| "no agent is registered".to_owned())),
+        };
+        Self { instances: spec.count - (unpinned.len() + stranded.len()) as u32, shortage }
     }
 }
 
-impl Host {
-    /// Takes instances from the end of `unplaced` until one does not fit.
-    fn fill(&mut self, spec: &Spec, unplaced: &mut Vec<u32>) -> Result<(), String> {
-        if let Some(volume) = spec.persistent_volumes().next() {
-            unplaced.sort_by_cached_key(|index| self.has_volume(&volume.persistence_id(&spec.name, *index)));
-        }
-        for _ in 0..spec.placement.max_per_agent.unwrap_or(u32::MAX) {
-            let Some(&index) = unplaced.last() else { return Ok(()) };
-            self.claim(&Request { spec, index, serial: 0, used: &BTreeSet::new(), principal: &None })?;
+fn attributes(agent: &Agent) -> Attributes {
+    let info = &agent.agent_info;
+    Attributes::new(&info.hostname, info.domain.as_ref(), &info.attributes)
+}
+
+/// An agent that receives instances until one does not fit.
+struct Filling<'a> {
+    spec: &'a Spec,
+    available: Available,
+    placed: u32,
+}
+
+impl Filling<'_> {
+    /// Removes the instances that fit from `unplaced`.
+    fn add_all(&mut self, unplaced: &mut Vec<u32>) -> Result<(), Misfit> {
+        while let Some(&index) = unplaced.last() {
+            if self.spec.placement.max_per_agent.is_some_and(|limit| self.placed >= limit) {
+                return Err(Misfit::AgentLimit);
+            }
+            self.available.claim(&Request::new(self.spec, index))?;
+            self.placed += 1;
             unplaced.pop();
         }
-        Err(AGENT_LIMIT.to_owned())
+        Ok(())
     }
 }

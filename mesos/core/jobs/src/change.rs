@@ -5,18 +5,17 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 use stout::Time;
 
-use crate::instance::{Instance, Key};
-use crate::job::{Goal, Job, Rollout, RolloutState, RunState, Version};
+use crate::admission::{Permission, authorize_stored};
+use crate::error::{Error, require};
+use crate::header::{Goal, Pull, Version};
+use crate::instance::Key;
+use crate::inventory::Inventory;
+use crate::job::Job;
+use crate::rollout::{Rollout, RolloutState};
+use crate::run::RunState;
 use crate::scheduler::Scheduler;
-use crate::spec::{INSTANCES_MAX, Kind, Spec};
-use crate::view::Plan;
-
-const JOBS_MAX: usize = 10_000;
-/// The limit for all stored definitions, which must fit into one log entry.
-const DEFINITION_BYTES_MAX: usize = 256 << 20;
-
-/// Decides whether the caller may view, or change, a job with this definition.
-pub type Permission<'a> = &'a dyn Fn(&Spec) -> bool;
+use crate::spec::{Kind, Spec};
+use crate::volumes::{Home, home};
 
 /// A request to change a job.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -24,18 +23,30 @@ pub type Permission<'a> = &'a dyn Fn(&Spec) -> bool;
 pub enum Change {
     /// Creates or updates it.
     #[serde(skip)]
-    Apply(Arc<Spec>),
+    Apply {
+        /// The definition.
+        spec: Arc<Spec>,
+        /// Whether it may drop a local volume.
+        volumes: Volumes,
+    },
     /// Changes its count.
     Scale {
         /// The new count.
         count: u32,
     },
     /// Replaces a service's tasks, or starts a run.
-    Restart {},
+    Restart {
+        /// Also make the agents pull the image again.
+        #[serde(default)]
+        pull: bool,
+    },
     /// Applies an earlier version.
     Rollback {
         /// Defaults to the last stable one before the current one.
         version: Option<u64>,
+        /// Whether it may drop a local volume.
+        #[serde(default, rename = "change_volumes")]
+        volumes: Volumes,
     },
     /// Stops its tasks and its schedule.
     Stop {
@@ -48,57 +59,51 @@ pub enum Change {
         /// The instance's index.
         instance: u32,
     },
+    /// Makes an instance use the local volumes that an agent has.
+    Pin {
+        /// The instance's index.
+        instance: u32,
+        /// The agent's ID.
+        agent: String,
+    },
+    /// Moves a service's tasks off agents as in an update, unless their volumes are there. This is no rollout.
+    Migrate {
+        /// The IDs of the agents, which must not be offered any more.
+        agents: Vec<String>,
+    },
 }
 
-/// A rejected request. The job is unchanged.
-#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum Error {
-    /// The job does not exist, or the caller may not view it.
-    #[error("there is no job '{}'", .0.escape_debug())]
-    NotFound(String),
-    /// The caller lacks a permission for what the text describes.
-    #[error(
-        "not authorized to manage {0}: that requires run_tasks and register_frameworks, and for local volumes \
-         reserve_resources and create_volumes; see 'mesos security can'"
-    )]
-    Forbidden(String),
-    /// The request is impossible.
-    #[error("{0}")]
-    Invalid(String),
+impl Change {
+    /// Returns the change that applies a definition, and keeps every instance with its data.
+    pub fn apply(spec: impl Into<Arc<Spec>>) -> Self {
+        Self::Apply { spec: spec.into(), volumes: Volumes::MustStay }
+    }
 }
 
-fn require(holds: bool, problem: &str) -> Result<(), Error> {
-    if holds { Ok(()) } else { Err(Error::Invalid(problem.to_owned())) }
+/// Whether a new version may start instances without a local volume that they have.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(from = "bool", into = "bool")]
+pub enum Volumes {
+    /// Such a version is rejected.
+    #[default]
+    MustStay,
+    /// The operator has allowed it.
+    MayChange,
 }
 
-/// The error omits the user and the role, because the caller may be unable to view the job.
-fn authorize_stored(spec: &Spec, allowed: Permission<'_>) -> Result<(), Error> {
-    allowed(spec)
-        .then_some(())
-        .ok_or_else(|| Error::Forbidden(format!("a stored version of job '{}'", spec.name)))
+impl From<bool> for Volumes {
+    fn from(may_change: bool) -> Self {
+        if may_change { Self::MayChange } else { Self::MustStay }
+    }
+}
+
+impl From<Volumes> for bool {
+    fn from(volumes: Volumes) -> Self {
+        volumes == Volumes::MayChange
+    }
 }
 
 impl Scheduler {
-    /// Returns what applying a definition would change.
-    ///
-    /// # Errors
-    ///
-    /// Fails if applying it would fail.
-    pub fn plan(&self, spec: &Spec, allowed: Permission<'_>) -> Result<Plan, Error> {
-        let spec = self.admit(&spec.name, spec, allowed)?;
-        let job = self.state.jobs.get(&spec.name);
-        let old = job.map_or_else(Arc::default, |job| Arc::clone(job.spec()));
-        let running = job.map_or(0, Job::count);
-        let replaces = !old.has_same_tasks(&spec) || spec.kind == Kind::Batch && old != spec;
-        Ok(Plan {
-            version: job.map(|job| job.header.current.number),
-            differences: old.differences(&spec),
-            start: spec.count.saturating_sub(running),
-            replace: if replaces { running.min(spec.count) } else { 0 },
-            stop: running.saturating_sub(spec.count),
-        })
-    }
-
     /// Applies a change and returns its rollout. Report success only after the next log entry is durable.
     ///
     /// # Errors
@@ -112,29 +117,43 @@ impl Scheduler {
         now: Time,
     ) -> Result<Rollout, Error> {
         let spec = self.definition_after(name, &change, allowed)?;
+        if self.state.identity.framework_id.is_none() && self.state.live_jobs().next().is_none() {
+            // The first job makes the server register, and its predecessor may have disconnected by now.
+            self.verify_log();
+        }
         let job = self.state.jobs.entry(name.to_owned()).or_default();
         match change {
-            Change::Apply(_) | Change::Rollback { .. } => job.apply(spec, false, now),
-            Change::Restart {} => job.apply(spec, true, now),
+            Change::Apply { volumes, .. } | Change::Rollback { volumes, .. } => {
+                job.apply(spec, now);
+                job.volumes = volumes;
+                if volumes == Volumes::MayChange {
+                    job.forget_inherited_volumes();
+                    job.due = now;
+                }
+            }
+            Change::Restart { pull } => job.restart(pull, now)?,
             Change::Scale { count } => job.scale(count, now),
             Change::Stop { purge } => {
                 job.cancel_runs();
                 job.begin_rollout(if purge { Goal::Remove } else { Goal::Stop }, now);
             }
-            Change::Release { instance } => job.release(instance, now)?,
+            Change::Release { instance } => job.release(instance, &self.inventory, now)?,
+            Change::Pin { instance, agent } => job.pin_by_operator(instance, &agent, &self.inventory, now)?,
+            Change::Migrate { agents } => job.evict(|agent| agents.iter().any(|id| id == agent), now),
         }
         self.subscription.retry_role(&job.spec().role);
         Ok(job.header.rollout.clone())
     }
 
+    /// Checks a change, and returns the job's definition after it.
     fn definition_after(
         &self,
         name: &str,
         change: &Change,
         allowed: Permission<'_>,
     ) -> Result<Arc<Spec>, Error> {
-        if let Change::Apply(spec) = change {
-            return self.admit(name, spec, allowed);
+        if let Change::Apply { spec, volumes } = change {
+            return self.admit(name, spec, *volumes, allowed);
         }
         let job = self.changeable(name, allowed)?.ok_or_else(|| Error::NotFound(name.to_owned()))?;
         match *change {
@@ -144,141 +163,212 @@ impl Scheduler {
                     "a batch job cannot be scaled: apply it with another count",
                 )?;
                 let mut spec = Spec { count, ..Spec::clone(job.spec()) };
+                // A count below it is allowed, and lowers it.
                 spec.update.min_healthy = None;
-                self.admit(name, &spec, allowed)
+                self.admit(name, &spec, Volumes::MustStay, allowed)
             }
-            Change::Rollback { version } => {
-                let is_previous = |it: &Version| it.is_stable && it.spec != *job.spec();
-                let found = job
-                    .header
-                    .versions()
-                    .filter(|it| version.map_or_else(|| is_previous(it), |number| it.number == number))
-                    .last();
-                let missing =
-                    version.map_or("earlier stable version".to_owned(), |number| format!("version {number}"));
-                let spec =
-                    &found.ok_or_else(|| Error::Invalid(format!("job '{name}' has no {missing}")))?.spec;
-                authorize_stored(spec, allowed)
-                    .and_then(|()| self.check_limits(spec))
-                    .map(|()| Arc::clone(spec))
+            Change::Rollback { version, volumes } => {
+                let spec = &job.rollback_target(version)?.spec;
+                authorize_stored(spec, allowed)?;
+                self.check_volumes(spec, volumes)?;
+                self.check_limits(spec)?;
+                Ok(Arc::clone(spec))
             }
-            Change::Restart {} => self.check_limits(job.spec()).map(|()| Arc::clone(job.spec())),
+            Change::Restart { .. } => {
+                self.check_limits(job.spec())?;
+                Ok(Arc::clone(job.spec()))
+            }
             _ => Ok(Arc::clone(job.spec())),
         }
     }
-
-    fn changeable(&self, name: &str, allowed: Permission<'_>) -> Result<Option<&Job>, Error> {
-        let job = self.state.jobs.get(name);
-        job.iter()
-            .flat_map(|job| job.header.versions_in_use())
-            .try_for_each(|it| authorize_stored(&it.spec, allowed))?;
-        Ok(job)
-    }
-
-    /// Checks a new definition and fills in its user.
-    fn admit(&self, name: &str, spec: &Spec, allowed: Permission<'_>) -> Result<Arc<Spec>, Error> {
-        require(spec.name == name, "the name in the file differs from the name in the request")?;
-        spec.validate().map_err(|(field, problem)| Error::Invalid(format!("{field}: {problem}")))?;
-        let mut spec = spec.clone();
-        spec.user.get_or_insert_with(|| self.framework.user.clone());
-        if !allowed(&spec) {
-            let (user, role) = (spec.user.unwrap_or_default(), spec.role);
-            return Err(Error::Forbidden(format!("jobs with user '{user}' and role '{role}'")));
-        }
-        if let Some(job) = self.changeable(name, allowed)? {
-            require(
-                job.spec().kind == spec.kind,
-                "kind: cannot be changed; run 'mesos job stop --purge' first",
-            )?;
-            require(
-                keeps_volumes(job.spec(), &spec),
-                "volumes: the size and role of a local volume cannot change; use another path",
-            )?;
-        }
-        self.check_limits(&spec).map(|()| Arc::new(spec))
-    }
-
-    fn check_limits(&self, spec: &Spec) -> Result<(), Error> {
-        let others = || self.state.jobs.values().filter(|job| job.spec().name != spec.name);
-        require(others().count() < JOBS_MAX, &format!("the limit of {JOBS_MAX} jobs is reached"))?;
-        let instances = others().map(Job::count).sum::<u32>() + spec.count;
-        require(
-            instances <= INSTANCES_MAX,
-            &format!("all jobs together can have at most {INSTANCES_MAX} instances"),
-        )?;
-        let bytes: usize = others().flat_map(|job| job.header.versions()).map(|version| version.bytes).sum();
-        require(bytes < DEFINITION_BYTES_MAX, "the stored job files exceed 256 MB: purge unused jobs")
-    }
 }
 
-fn keeps_volumes(old: &Spec, new: &Spec) -> bool {
-    old.volumes.iter().filter(|volume| volume.size.is_some()).all(|before| {
-        let after = new.volumes.iter().find(|it| it.path == before.path && it.size.is_some());
-        after.is_none_or(|after| after.size == before.size && old.role == new.role)
-    })
+/// Whether a new version needs new tasks even if its definition is the same.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Tasks {
+    KeepIfSame,
+    Replace,
 }
 
 impl Job {
-    fn apply(&mut self, spec: Arc<Spec>, restarts: bool, now: Time) {
-        let (kind, differs) = (spec.kind, spec != *self.spec());
-        let is_on_course =
-            matches!(self.header.rollout.state, RolloutState::InProgress | RolloutState::Succeeded);
-        if !differs && !restarts && self.header.goal == Goal::Run && is_on_course {
+    fn rollback_target(&self, number: Option<u64>) -> Result<&Version, Error> {
+        let mut versions = self.header.versions();
+        let name = &self.spec().name;
+        match number {
+            Some(number) => versions
+                .rfind(|version| version.number == number)
+                .ok_or_else(|| Error::Invalid(format!("job '{name}' has no version {number}"))),
+            None => versions
+                .rfind(|version| version.is_stable && version.spec != *self.spec())
+                .ok_or_else(|| Error::Invalid(format!("job '{name}' has no earlier stable version"))),
+        }
+    }
+
+    fn apply(&mut self, spec: Arc<Spec>, now: Time) {
+        if self.header.is_purged {
+            self.revive(&spec);
+        }
+        let is_unchanged = spec == *self.spec();
+        let is_degraded = self.is_service() && self.is_degraded();
+        let is_on_course = match self.header.rollout.state {
+            RolloutState::InProgress => true,
+            RolloutState::Succeeded => !is_degraded,
+            RolloutState::Failed | RolloutState::RollingBack | RolloutState::RolledBack => false,
+        };
+        if is_unchanged && is_on_course && self.header.goal == Goal::Run {
             return;
         }
         if spec.schedule != self.spec().schedule {
             self.header.scheduled_until = self.header.scheduled_until.max(now.as_secs());
         }
-        if differs || restarts && kind == Kind::Service {
-            let number = self.header.next_number();
-            let same = self.header.versions_in_use().find(|it| !restarts && it.spec.has_same_tasks(&spec));
-            let (revision, bytes) =
-                (same.map_or(number, |it| it.revision), serde_json::json!(spec).to_string().len());
-            self.header.switch_to(Version { number, revision, is_stable: false, bytes, spec });
+        if !is_unchanged {
+            self.add_version(spec, Tasks::KeepIfSame);
         }
-        if kind == Kind::Batch || kind == Kind::Scheduled && restarts {
-            self.cancel_runs();
-            self.add_run(now.as_secs(), RunState::Queued);
+        let repair = is_degraded.then(|| self.repair_observation());
+        self.begin_rollout(Goal::Run, now);
+        self.repair = repair;
+        if self.spec().kind == Kind::Batch {
+            self.start_run(now);
+        }
+    }
+
+    /// Turns the remains of a purged job into a new one, which finds the same volumes.
+    fn revive(&mut self, spec: &Spec) {
+        if spec.role != self.spec().role {
+            // The volumes of another role are out of reach.
+            let others = self.instances.extract_if(.., |_, instance| {
+                let inherited = instance.pin.as_ref().and_then(|pin| pin.inherited.as_ref());
+                inherited.is_none_or(|volumes| volumes.role != spec.role)
+            });
+            self.removed.extend(others.map(|(key, _)| key));
+        }
+        self.header = Default::default();
+    }
+
+    fn restart(&mut self, pulls_image: bool, now: Time) -> Result<(), Error> {
+        let spec = Arc::clone(self.spec());
+        require(!pulls_image || spec.image.is_some(), "the job has no image to pull")?;
+        if self.is_service() || pulls_image {
+            self.add_version(Arc::clone(&spec), Tasks::Replace);
+        }
+        if let Some(image) = spec.image.clone().filter(|_| pulls_image) {
+            self.header.pull = Some(Pull { image, revision: self.header.current.revision });
+            self.pulled_on.clear();
         }
         self.begin_rollout(Goal::Run, now);
+        if !self.is_service() {
+            self.start_run(now);
+        }
+        Ok(())
+    }
+
+    fn start_run(&mut self, now: Time) {
+        self.cancel_runs();
+        self.header.awaited_run = Some(self.add_run(now.as_secs(), RunState::Queued));
+    }
+
+    fn add_version(&mut self, spec: Arc<Spec>, tasks: Tasks) {
+        let number = self.header.next_version_number();
+        let has_same_tasks = |version: &&Version| version.number != 0 && version.spec.has_same_tasks(&spec);
+        let same = self.header.versions_in_use().find(has_same_tasks).filter(|_| tasks == Tasks::KeepIfSame);
+        let version = Version {
+            number,
+            revision: same.map_or(number, |version| version.revision),
+            is_stable: false,
+            is_unproven: same.is_none_or(|version| version.is_unproven),
+            bytes: crate::stored::encode(Spec::clone(&spec)).len(),
+            spec,
+        };
+        self.header.switch_to(version);
     }
 
     /// Also scales the version that a failed rollout would restore.
     fn scale(&mut self, count: u32, now: Time) {
         let in_use: Vec<_> = self.header.versions_in_use().map(|version| version.number).collect();
-        let versions = self.header.history.iter_mut().chain([&mut self.header.current]);
-        versions
-            .filter(|it| in_use.contains(&it.number))
-            .for_each(|it| Arc::make_mut(&mut it.spec).count = count);
+        for version in self.header.history.iter_mut().chain([&mut self.header.current]) {
+            if in_use.contains(&version.number) {
+                Arc::make_mut(&mut version.spec).count = count;
+            }
+        }
         self.begin_rollout(Goal::Run, now);
     }
 
-    fn release(&mut self, index: u32, now: Time) -> Result<(), Error> {
-        let is_idle = self.instances.iter().all(|(key, it)| key.index != index || it.tasks.is_empty());
-        let instance = self.instances.get_mut(&Key::permanent(index)).filter(|it| it.pin.is_some());
-        let instance =
-            instance.ok_or_else(|| Error::Invalid(format!("instance {index} has no local volume")))?;
-        require(
-            is_idle,
-            &format!("instance {index} has a task: wait until its agent is unreachable, or stop the job"),
-        )?;
-        instance.released.extend(instance.pin.take().map(|pin| pin.hostname));
-        instance.is_changed = true;
+    fn release(&mut self, index: u32, inventory: &Inventory, now: Time) -> Result<(), Error> {
+        let hostnames = match (self.pin(index), home(inventory, self.spec(), index)) {
+            (Some(pin), _) => vec![pin.hostname.clone()],
+            (None, Home::Ambiguous(hostnames) | Home::OtherVolumes(hostnames))
+                if self.released(index).is_none() =>
+            {
+                hostnames
+            }
+            (None, Home::Agent(agent)) if self.released(index).is_none() => {
+                vec![inventory.hostname(&agent).to_owned()]
+            }
+            (None, _) => return Err(Error::Invalid(format!("instance {index} has no local volume"))),
+        };
+        self.leave_volumes(index)?;
+        for hostname in hostnames {
+            self.release_host(index, hostname);
+        }
         self.begin_rollout(self.header.goal, now);
         Ok(())
     }
 
-    fn begin_rollout(&mut self, goal: Goal, now: Time) {
-        let header = &mut self.header;
-        if header.goal != goal {
-            header.scheduled_until = header.scheduled_until.max(now.as_secs());
+    fn pin_by_operator(
+        &mut self,
+        index: u32,
+        agent: &str,
+        inventory: &Inventory,
+        now: Time,
+    ) -> Result<(), Error> {
+        let spec = Arc::clone(self.spec());
+        require(spec.has_local_volumes(), "the job has no local volume")?;
+        require(index < spec.count, &format!("the job has no instance {index}"))?;
+        require(!agent.is_empty(), "agent: must not be empty")?;
+        let previous_host = self.pin(index).filter(|pin| pin.agent != agent).map(|pin| pin.hostname.clone());
+        self.leave_volumes(index)?;
+        if let Some(hostname) = previous_host {
+            self.release_host(index, hostname);
         }
-        (header.goal, header.rollout) = (goal, Rollout { id: header.rollout.id + 1, ..Rollout::default() });
-        (self.is_changed, self.due, self.progress, self.shortage) = (true, now, (0, now), None);
-        // Offers that were declined may suit the new definition.
-        self.instances.values_mut().for_each(|instance| instance.pending_since = None);
-        if self.spec().kind == Kind::Service {
-            self.instances.values_mut().for_each(Instance::forget_failures);
+        let hostname = inventory.hostname(agent);
+        // The volumes must exist there, so they count as used.
+        self.pin_to(index, agent, hostname).used.extend(spec.volume_ids(index));
+        if let Some(owner) = self.instances.get_mut(&Key::permanent(index)) {
+            owner.released.remove(hostname);
+        }
+        self.begin_rollout(self.header.goal, now);
+        Ok(())
+    }
+
+    /// Unpins an instance that has no task, and gives up its tasks on unreachable agents.
+    fn leave_volumes(&mut self, index: u32) -> Result<(), Error> {
+        let is_idle =
+            self.instances.iter().all(|(key, instance)| key.index != index || instance.tasks.is_empty());
+        require(
+            is_idle,
+            &format!("instance {index} has a task: wait until its agent is unreachable, or stop the job"),
+        )?;
+        for (_, instance) in self.instances.iter_mut().filter(|(key, _)| key.index == index) {
+            instance.forget_missing_tasks();
+            instance.pin = None;
+            instance.is_changed = true;
+        }
+        Ok(())
+    }
+
+    /// Makes a service's tasks on the selected agents move, unless their volumes are there.
+    pub(crate) fn evict(&mut self, is_selected: impl Fn(&str) -> bool, now: Time) {
+        if !self.is_service() {
+            return;
+        }
+        for instance in self.instances.values_mut() {
+            for task in &mut instance.tasks {
+                if is_selected(&task.agent) && task.volumes.is_empty() && !task.is_evicted {
+                    task.is_evicted = true;
+                    instance.is_changed = true;
+                    self.due = now;
+                }
+            }
         }
     }
 }

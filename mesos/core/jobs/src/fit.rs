@@ -1,36 +1,83 @@
 //! Whether an instance fits on an agent, and which resources it takes there.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::time::Duration;
 
 use mesos_api::v1::resource::{DiskInfo, ReservationInfo, disk_info, reservation_info};
-use mesos_api::v1::{self, Attribute, DomainInfo, Unavailability};
+use mesos_api::v1::{self, Attribute, DomainInfo};
 use mesos_resources::{Ranges, Resource, Resources, Scalar, Value};
-use stout::Time;
 
-use crate::launch::mount;
-use crate::spec::{Spec, Volume};
-
-pub(crate) const AGENT_LIMIT: &str = "max_per_agent is reached";
+use crate::launch::sandbox_mount;
+use crate::shortage::Misfit;
+use crate::spec::{Size, Source, Spec, Volume};
+use crate::task::Task;
 
 /// The number of free ports among which new tasks rotate.
 const PORTS_ROTATED: u64 = 1000;
 
-/// How long before its maintenance an agent is vacated.
-const MAINTENANCE_LEAD: Duration = Duration::from_mins(10);
+/// The names and values of an agent's attributes, including `hostname`, `region` and `zone`. A name can occur several
+/// times.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Attributes(Vec<(String, String)>);
 
-pub(crate) fn is_imminent(window: &Unavailability, now: Time) -> bool {
-    let start = window.start.nanoseconds;
-    start <= (now + MAINTENANCE_LEAD).as_nanos()
-        && window.duration.is_none_or(|it| start.saturating_add(it.nanoseconds) > now.as_nanos())
+impl Attributes {
+    pub(crate) fn new(hostname: &str, domain: Option<&DomainInfo>, own: &[Attribute]) -> Self {
+        let mut all = vec![("hostname".to_owned(), hostname.to_owned())];
+        if let Some(domain) = domain.and_then(|domain| domain.fault_domain.clone()) {
+            all.push(("region".to_owned(), domain.region.name));
+            all.push(("zone".to_owned(), domain.zone.name));
+        }
+        for Attribute { name, text, scalar, .. } in own {
+            match (text, scalar) {
+                (Some(text), _) => all.push((name.clone(), text.value.clone())),
+                (None, Some(scalar)) => all.push((name.clone(), scalar.value.to_string())),
+                (None, None) => {}
+            }
+        }
+        Self(all)
+    }
+
+    fn values<'a>(&'a self, name: &str) -> impl Iterator<Item = &'a str> {
+        self.0.iter().filter(move |(own, _)| own == name).map(|(_, value)| value.as_str())
+    }
+
+    /// Returns the value over which a job spreads its tasks, if the agent suits the job.
+    pub(crate) fn group(&self, spec: &Spec) -> Result<&str, Misfit> {
+        for (name, wanted) in &spec.placement.attributes {
+            if !self.values(name).any(|value| is_same_value(value, wanted)) {
+                return Err(Misfit::Attribute(name.clone()));
+            }
+        }
+        match spec.placement.spread.as_deref() {
+            None | Some("agent") => Ok(""),
+            Some(name) => self.values(name).next().ok_or_else(|| Misfit::Attribute(name.to_owned())),
+        }
+    }
 }
 
-/// An agent's attributes and available resources.
-#[derive(Debug)]
-pub(crate) struct Host {
-    /// Names and values, including `hostname`, `region` and `zone`. A name can occur several times.
-    attributes: Vec<(String, String)>,
-    resources: Resources,
+fn is_same_value(one: &str, other: &str) -> bool {
+    one == other || one.parse::<f64>().is_ok_and(|number| other.parse() == Ok(number))
+}
+
+/// The available resources of an agent.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Available(Resources);
+
+/// What an instance asks of an agent.
+#[derive(Clone, Copy)]
+pub(crate) struct Request<'a> {
+    pub(crate) spec: &'a Spec,
+    pub(crate) index: u32,
+    /// Varies the port, so that a client with a stale endpoint is unlikely to reach another task.
+    pub(crate) serial: u64,
+    /// The volumes that already hold data, and must not be created.
+    pub(crate) used: Option<&'a BTreeSet<String>>,
+    pub(crate) principal: Option<&'a str>,
+}
+
+impl<'a> Request<'a> {
+    pub(crate) fn new(spec: &'a Spec, index: u32) -> Self {
+        Self { spec, index, serial: 0, used: None, principal: None }
+    }
 }
 
 /// The resources of one task.
@@ -43,66 +90,44 @@ pub(crate) struct Claim {
     pub(crate) create: Vec<v1::Resource>,
 }
 
-/// What an instance asks of an agent.
-pub(crate) struct Request<'a> {
-    pub(crate) spec: &'a Spec,
-    pub(crate) index: u32,
-    /// Varies the port, so that a client with a stale endpoint is unlikely to reach another task.
-    pub(crate) serial: u64,
-    /// The volumes that already hold data.
-    pub(crate) used: &'a BTreeSet<String>,
-    pub(crate) principal: &'a Option<String>,
-}
-
-impl Host {
-    pub(crate) fn new(
-        hostname: &str,
-        domain: Option<&DomainInfo>,
-        own: &[Attribute],
-        mut resources: Resources,
-    ) -> Self {
-        let mut attributes = vec![("hostname".to_owned(), hostname.to_owned())];
-        if let Some(domain) = domain.and_then(|it| it.fault_domain.clone()) {
-            attributes
-                .extend([("region".to_owned(), domain.region.name), ("zone".to_owned(), domain.zone.name)]);
-        }
-        for Attribute { name, text, scalar, .. } in own {
-            let value = text.as_ref().map(|it| it.value.clone()).or(scalar.map(|it| it.value.to_string()));
-            attributes.extend(value.map(|value| (name.clone(), value)));
-        }
+impl Available {
+    pub(crate) fn new(mut resources: Resources) -> Self {
         resources.unallocate();
-        Self { attributes, resources }
-    }
-
-    /// Returns the value to spread over, or the name of the attribute that rules out the agent.
-    pub(crate) fn group<'a>(&self, spec: &'a Spec) -> Result<&str, &'a str> {
-        let values = |name: &'a str| self.attributes.iter().filter(move |it| it.0 == name).map(|it| &*it.1);
-        let is_same = |one: &str, other: &str| {
-            one == other || one.parse::<f64>().is_ok_and(|it| other.parse() == Ok(it))
-        };
-        if let Some((name, _)) = spec
-            .placement
-            .attributes
-            .iter()
-            .find(|(name, wanted)| !values(name).any(|it| is_same(it, wanted)))
-        {
-            return Err(name);
-        }
-        match spec.placement.spread.as_deref() {
-            None | Some("agent") => Ok(""),
-            Some(name) => values(name).next().ok_or(name),
-        }
+        Self(resources)
     }
 
     pub(crate) fn has_volume(&self, id: &str) -> bool {
-        self.resources.iter().any(|it| it.persistence_id() == Some(id))
+        self.0.iter().any(|resource| resource.persistence_id() == Some(id))
     }
 
-    /// Removes the resources of one instance, or returns what is missing.
-    pub(crate) fn claim(&mut self, request: &Request<'_>) -> Result<Claim, String> {
-        let (mut left, mut claim) = (self.resources.clone(), Claim::default());
+    /// Removes the resources of one instance.
+    pub(crate) fn claim(&mut self, request: &Request<'_>) -> Result<Claim, Misfit> {
+        self.claim_except(request, &[])
+    }
+
+    /// Removes what an instance needs in addition to the resources of its task on this agent.
+    pub(crate) fn claim_in_place_of(&mut self, task: &Task, request: &Request<'_>) -> Result<(), Misfit> {
+        let mut after_update = self.clone();
+        for (name, amount) in &task.amounts {
+            after_update.0.insert(Resource::new(name.as_str(), Value::Scalar(Scalar::from_f64(*amount))));
+        }
+        for port in task.ports.values() {
+            after_update.0.insert(single_port((*port).into()));
+        }
+        after_update.claim_except(request, &task.volumes)?;
+        let growth = &self.0 - &after_update.0;
+        self.0 -= &growth;
+        Ok(())
+    }
+
+    fn claim_except(&mut self, request: &Request<'_>, held_volumes: &[String]) -> Result<Claim, Misfit> {
+        let mut left = self.0.clone();
+        let mut claim = Claim::default();
         for volume in request.spec.persistent_volumes() {
-            claim.add_volume(&mut left, volume, request)?;
+            let id = volume.persistence_id(&request.spec.name, request.index);
+            if !held_volumes.contains(&id) {
+                claim.add_volume(&mut left, volume, id, request)?;
+            }
         }
         for (name, amount) in request.spec.resources.amounts() {
             claim.add_scalar(&mut left, name, Scalar::from_f64(amount))?;
@@ -111,9 +136,17 @@ impl Host {
         for (name, number) in fixed.into_iter().chain(any) {
             claim.add_port(&mut left, name, *number, request.serial)?;
         }
-        self.resources = left;
+        self.0 = left;
         Ok(claim)
     }
+}
+
+fn single_port(port: u64) -> Resource {
+    Resource::new("ports", Value::Ranges(Ranges::from_iter([port..=port]).into()))
+}
+
+fn megabytes(size: Size) -> Scalar {
+    Scalar::from_f64(size.0.into())
 }
 
 /// Returns the divisible resources with a name, reserved ones first.
@@ -125,34 +158,45 @@ fn candidates(left: &Resources, name: &str) -> Vec<Resource> {
     found
 }
 
+/// Returns a port of a resource, and that part of the resource. The number 0 selects any port.
+fn select_port(source: &Resource, number: u16, serial: u64) -> Option<(u16, Resource)> {
+    let ranges = source.ranges()?;
+    let port = if number == 0 {
+        let position = serial.checked_rem(ranges.count().min(PORTS_ROTATED))?;
+        ranges.iter().nth(position as usize)?
+    } else {
+        number.into()
+    };
+    if !ranges.contains(port) {
+        return None;
+    }
+    let part = v1::Resource { reservations: source.reservations().to_vec(), ..single_port(port).to_proto() };
+    Some((u16::try_from(port).ok()?, Resource::from_proto(part).ok()?))
+}
+
 impl Claim {
-    fn add_scalar(&mut self, left: &mut Resources, name: &str, mut missing: Scalar) -> Result<(), String> {
+    fn add_scalar(&mut self, left: &mut Resources, name: &'static str, amount: Scalar) -> Result<(), Misfit> {
+        let mut missing = amount;
         for mut part in candidates(left, name) {
-            if !missing.is_zero() && part.scalar().is_some() && part.shrink(missing) {
+            if missing.is_zero() || part.scalar().is_none() {
+                continue;
+            }
+            let is_small_enough = part.shrink(missing);
+            if is_small_enough {
                 missing -= part.scalar().unwrap_or_default();
                 left.remove(&part);
                 self.resources.push(part.to_proto());
             }
         }
-        if missing.is_zero() { Ok(()) } else { Err(format!("not enough {name}")) }
+        if missing.is_zero() { Ok(()) } else { Err(Misfit::Resource(name)) }
     }
 
-    fn add_port(&mut self, left: &mut Resources, name: &str, number: u16, serial: u64) -> Result<(), String> {
-        let select = |source: &Resource| {
-            let ranges = source.ranges()?;
-            let port = if number == 0 {
-                ranges.iter().nth(serial.checked_rem(ranges.count().min(PORTS_ROTATED))? as usize)?
-            } else {
-                number.into()
-            };
-            let part = Resource::new("ports", Value::Ranges(Ranges::from_iter([port..=port]).into()));
-            let part = v1::Resource { reservations: source.reservations().to_vec(), ..part.to_proto() };
-            u16::try_from(port).ok().filter(|_| ranges.contains(port)).zip(Resource::from_proto(part).ok())
+    fn add_port(&mut self, left: &mut Resources, name: &str, number: u16, serial: u64) -> Result<(), Misfit> {
+        let selected =
+            candidates(left, "ports").iter().find_map(|source| select_port(source, number, serial));
+        let Some((port, part)) = selected else {
+            return Err(if number == 0 { Misfit::NoPort } else { Misfit::Port(number) });
         };
-        let missing = || {
-            if number == 0 { "no free port".to_owned() } else { format!("port {number} is not available") }
-        };
-        let (port, part) = candidates(left, "ports").iter().find_map(select).ok_or_else(missing)?;
         left.remove(&part);
         self.resources.push(part.to_proto());
         self.ports.insert(name.to_owned(), port);
@@ -163,70 +207,59 @@ impl Claim {
         &mut self,
         left: &mut Resources,
         volume: &Volume,
+        id: String,
         request: &Request<'_>,
-    ) -> Result<(), String> {
-        let id = volume.persistence_id(&request.spec.name, request.index);
-        if let Some(existing) = left.iter().find(|it| it.persistence_id() == Some(&id)).cloned() {
-            if volume.size.is_some_and(|size| existing.scalar() < Some(Scalar::from_f64(size.0.into()))) {
-                return Err(format!("volume '{id}' exists with a smaller size"));
+    ) -> Result<(), Misfit> {
+        let existing = left.iter().find(|resource| resource.persistence_id() == Some(&id)).cloned();
+        let holds_data = request.used.is_some_and(|used| used.contains(&id));
+        match (existing, &volume.source) {
+            (Some(existing), Source::Local { size, .. }) if existing.scalar() < Some(megabytes(*size)) => {
+                Err(Misfit::VolumeTooSmall(id))
             }
-            left.remove(&existing);
-            let mut attached = existing.to_proto();
-            attached.disk.get_or_insert_default().volume = Some(mount(volume));
-            self.resources.push(attached);
-            return Ok(());
+            (Some(existing), _) => {
+                left.remove(&existing);
+                let mut attached = existing.to_proto();
+                attached.disk.get_or_insert_default().volume = Some(sandbox_mount(volume));
+                self.resources.push(attached);
+                Ok(())
+            }
+            (None, Source::Local { size, .. }) if !holds_data => {
+                let mut disk = self.add_disk(left, megabytes(*size), request)?;
+                let principal = request.principal.map(str::to_owned);
+                disk.disk = Some(DiskInfo {
+                    persistence: Some(disk_info::Persistence { id, principal }),
+                    volume: Some(sandbox_mount(volume)),
+                    source: None,
+                });
+                self.create.push(disk.clone());
+                self.resources.push(disk);
+                Ok(())
+            }
+            (None, _) => Err(Misfit::VolumeUnavailable { id, role: request.spec.role.clone() }),
         }
-        let size = volume
-            .size
-            .filter(|_| !request.used.contains(&id))
-            .ok_or_else(|| format!("volume '{id}' is not available to role '{}'", request.spec.role))?;
-        let size = Scalar::from_f64(size.0.into());
-        let mut disk = candidates(left, "disk")
-            .into_iter()
-            .find(|it| it.scalar() >= Some(size))
-            .ok_or("not enough disk")?;
+    }
+
+    /// Takes the disk for a new volume, and reserves it unless it is reserved.
+    fn add_disk(
+        &mut self,
+        left: &mut Resources,
+        size: Scalar,
+        request: &Request<'_>,
+    ) -> Result<v1::Resource, Misfit> {
+        let large_enough = candidates(left, "disk").into_iter().find(|disk| disk.scalar() >= Some(size));
+        let mut disk = large_enough.ok_or(Misfit::Resource("disk"))?;
         disk.shrink(size);
         left.remove(&disk);
-        let (mut disk, principal) = (disk.to_proto(), request.principal.clone());
+        let mut disk = disk.to_proto();
         if disk.reservations.is_empty() {
-            let (r#type, role) =
-                (Some(reservation_info::Type::Dynamic.into()), Some(request.spec.role.clone()));
             disk.reservations.push(ReservationInfo {
-                r#type,
-                role,
-                principal: principal.clone(),
+                r#type: Some(reservation_info::Type::Dynamic.into()),
+                role: Some(request.spec.role.clone()),
+                principal: request.principal.map(str::to_owned),
                 labels: None,
             });
             self.reserve.push(disk.clone());
         }
-        disk.disk = Some(DiskInfo {
-            persistence: Some(disk_info::Persistence { id, principal }),
-            volume: Some(mount(volume)),
-            source: None,
-        });
-        self.create.push(disk.clone());
-        self.resources.push(disk);
-        Ok(())
-    }
-}
-
-/// Counts the agents for each reason that prevents a placement.
-#[derive(Debug, Default)]
-pub(crate) struct Shortage(BTreeMap<String, usize>);
-
-impl Shortage {
-    pub(crate) fn add(&mut self, reason: String) {
-        *self.0.entry(reason).or_default() += 1;
-    }
-
-    pub(crate) fn add_attribute(&mut self, name: &str) {
-        self.add(format!("attribute '{name}' is missing or different"));
-    }
-
-    pub(crate) fn describe(&self) -> Option<String> {
-        let reasons = self.0.iter().take(5).map(|(reason, count)| {
-            format!("{reason} on {count} agent{}", if *count == 1 { "" } else { "s" })
-        });
-        reasons.reduce(|all, next| format!("{all}; {next}"))
+        Ok(disk)
     }
 }

@@ -1,13 +1,14 @@
-//! An instance of a job, and its tasks.
+//! An instance of a job: its tasks, and what it waits for.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::time::Duration;
 
-use mesos_api::v1::TaskStatus;
 use serde::{Deserialize, Serialize};
 use stout::Time;
 
-use crate::scheduler::Step;
+use crate::spec::Spec;
+use crate::step::Step;
+use crate::task::{Phase, Task};
 
 /// Identifies an instance within its job.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -21,28 +22,15 @@ impl Key {
     pub(crate) fn permanent(index: u32) -> Self {
         Self { run: 0, index }
     }
-
-    pub(crate) fn task_id(self, job: &str, serial: u64) -> String {
-        match self {
-            Self { run: 0, index } => format!("{job}.{index}.{serial}"),
-            Self { run, index } => format!("{job}.{index}.{serial}.run-{run}"),
-        }
-    }
-
-    /// Returns the job and the instance that a status is about.
-    pub(crate) fn of(status: &TaskStatus) -> Option<(&str, Self)> {
-        let mut parts = status.task_id.value.split('.');
-        let (job, index) = (parts.next()?, parts.next()?.parse().ok()?);
-        let run = parts.nth(1).map_or(Some(0), |run| run.strip_prefix("run-")?.parse().ok())?;
-        Some((job, Self { run, index }))
-    }
 }
 
-/// Timers are not stored, because the next leader has another clock.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(crate) struct Instance {
-    /// The tasks that have not terminated, oldest first. There are several during an update.
+    /// The live tasks, oldest first. There are several during an update.
     pub(crate) tasks: Vec<Task>,
+    /// The tasks on unreachable agents, oldest first.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) missing: Vec<MissingTask>,
     /// The number of consecutive failures.
     pub(crate) failures: u32,
     pub(crate) last_exit: Option<Exit>,
@@ -52,18 +40,42 @@ pub(crate) struct Instance {
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub(crate) released: BTreeSet<String>,
     #[serde(skip)]
-    pub(crate) retry_at: Option<Time>,
-    /// When it started to wait for an offer.
+    pub(crate) wait: Wait,
+    /// How long its last task was healthy before it failed.
     #[serde(skip)]
-    pub(crate) pending_since: Option<Time>,
+    pub(crate) last_uptime: Duration,
     /// Whether it differs from the log.
     #[serde(skip)]
     pub(crate) is_changed: bool,
 }
 
+/// What an instance waits for before its next task can start.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Wait {
+    /// It needs no task.
+    #[default]
+    Nothing,
+    Backoff {
+        until: Time,
+    },
+    Offer {
+        since: Time,
+    },
+}
+
+/// A task on an unreachable agent. It is kept if it returns before the instance has another healthy task.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(crate) struct MissingTask {
+    pub(crate) task: Task,
+    /// How long after `task.since` it is replaced, or `None` once the instance has stopped waiting for it.
+    pub(crate) replace_after: Option<Duration>,
+}
+
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(crate) struct Exit {
     pub(crate) task: String,
+    #[serde(default)]
+    pub(crate) agent: Option<String>,
     pub(crate) message: String,
 }
 
@@ -80,51 +92,29 @@ pub(crate) struct Pin {
     pub(crate) hostname: String,
     /// The volumes that a task has used, which must not be created again.
     pub(crate) used: BTreeSet<String>,
+    /// The local volumes of the latest adopted task, until this log launches another.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) inherited: Option<InheritedVolumes>,
 }
 
+/// The data that an instance had, according to the master.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub(crate) struct Task {
-    pub(crate) id: String,
-    pub(crate) agent: String,
-    pub(crate) hostname: String,
-    /// The agent's IP address.
-    pub(crate) address: String,
-    /// The agent's value of the attribute in `placement.spread`.
-    pub(crate) group: String,
-    pub(crate) ports: BTreeMap<String, u16>,
-    pub(crate) volumes: Vec<String>,
-    pub(crate) revision: u64,
-    pub(crate) has_health_check: bool,
-    /// Whether it must move because of its agent's maintenance.
-    pub(crate) is_evicted: bool,
-    pub(crate) phase: Phase,
-    /// When it entered the phase, or when this leader took over.
-    #[serde(skip)]
-    pub(crate) since: Time,
+pub(crate) struct InheritedVolumes {
+    pub(crate) role: String,
+    /// Their IDs within the instance.
+    pub(crate) ids: Vec<String>,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) enum Phase {
-    Staging,
-    Starting,
-    Healthy,
-    Unhealthy,
-    /// Removed from discovery, but still serving its clients.
-    Draining,
-    Killing,
-}
-
-impl Task {
-    pub(crate) fn is_healthy(&self) -> bool {
-        self.phase == Phase::Healthy
-    }
-
-    pub(crate) fn is_stopping(&self) -> bool {
-        matches!(self.phase, Phase::Draining | Phase::Killing)
-    }
-
-    pub(crate) fn is_current(&self, revision: u64) -> bool {
-        self.revision == revision && !self.is_evicted && !self.is_stopping()
+impl InheritedVolumes {
+    /// Describes how a definition would lose this data.
+    pub(crate) fn conflict(&self, spec: &Spec) -> Option<String> {
+        let is_kept = |id: &&String| spec.local_volumes().any(|volume| volume.local_id() == **id);
+        let lost = self.ids.iter().find(|id| self.role != spec.role || !is_kept(id))?;
+        Some(format!(
+            "the instance's data is in volume '{lost}' of role '{}', which this version does not have; apply a file \
+             with that role and id = \"{lost}\", or use --change-volumes",
+            self.role
+        ))
     }
 }
 
@@ -133,34 +123,100 @@ impl Instance {
         self.tasks.iter().any(Task::is_healthy)
     }
 
-    /// Starts to stop the selected tasks, and kills those that have drained.
-    pub(crate) fn stop(&mut self, selected: impl Fn(&Task) -> bool, drain_delay: Duration, step: &mut Step) {
-        for task in &mut self.tasks {
-            let before = task.phase;
-            if !task.is_stopping() && selected(task) {
-                let has_clients = task.is_healthy() && !task.ports.is_empty();
-                (task.phase, task.since) =
-                    (if has_clients { Phase::Draining } else { Phase::Killing }, step.now);
-            }
-            if task.phase == Phase::Draining && step.has_reached(task.since + drain_delay) {
-                task.phase = Phase::Killing;
-            }
-            if task.phase == Phase::Killing && before != Phase::Killing {
-                step.kill(task.id.as_str().into(), Some(task.agent.as_str().into()));
-            }
-            self.is_changed |= task.phase != before;
+    pub(crate) fn is_serving(&self) -> bool {
+        self.tasks.iter().any(Task::is_serving)
+    }
+
+    /// Returns when it started to wait for an offer.
+    pub(crate) fn pending_since(&self) -> Option<Time> {
+        match self.wait {
+            Wait::Offer { since } => Some(since),
+            Wait::Nothing | Wait::Backoff { .. } => None,
         }
     }
 
-    /// Makes the instance wait for an offer if it needs a task and its restart policy allows one.
-    pub(crate) fn request_task(&mut self, is_needed: bool, step: &mut Step) {
-        self.retry_at.take_if(|at| step.has_reached(*at));
-        let is_pending = is_needed && self.outcome.is_none() && self.retry_at.is_none();
-        self.pending_since = is_pending.then(|| self.pending_since.unwrap_or(step.now));
+    /// Returns whether it still waits for a task on an unreachable agent.
+    pub(crate) fn awaits_missing_task(&self) -> bool {
+        self.missing.iter().any(|missing| missing.replace_after.is_some())
+    }
+
+    pub(crate) fn remembers_volumes(&self) -> bool {
+        self.pin.is_some() || !self.released.is_empty()
+    }
+
+    /// Starts to stop the selected tasks. One that may have clients first leaves discovery.
+    pub(crate) fn stop(&mut self, is_selected: impl Fn(&Task) -> bool, step: &mut Step) {
+        for task in self.tasks.iter_mut().filter(|task| !task.is_stopping() && is_selected(task)) {
+            if task.is_healthy() && !task.ports.is_empty() {
+                task.enter(Phase::Draining, step.now);
+            } else {
+                task.kill(step);
+            }
+            self.is_changed = true;
+        }
+    }
+
+    /// Stops all tasks, and gives up the missing ones, which are killed if they return.
+    pub(crate) fn stop_all(&mut self, step: &mut Step) {
+        self.stop(|_| true, step);
+        self.forget_missing_tasks();
+        self.wait = Wait::Nothing;
+    }
+
+    pub(crate) fn forget_missing_tasks(&mut self) {
+        self.is_changed |= !self.missing.is_empty();
+        self.missing.clear();
+    }
+
+    /// Keeps one of the selected tasks: the oldest of those that serve, or else the oldest. Duplicates result from
+    /// a task that returns, and from an update that supersedes another.
+    pub(crate) fn stop_duplicates(&mut self, is_selected: impl Fn(&Task) -> bool, step: &mut Step) {
+        let selected = || self.tasks.iter().filter(|task| !task.is_stopping() && is_selected(task));
+        if selected().count() < 2 || selected().any(|task| task.unconfirmed_since.is_some()) {
+            return;
+        }
+        let kept = selected().find(|task| task.is_serving()).or(selected().next());
+        let kept = kept.map(|task| task.id.clone());
+        self.stop(|task| is_selected(task) && Some(&task.id) != kept.as_ref(), step);
+    }
+
+    /// Kills the tasks that have been out of discovery for `drain_delay`.
+    pub(crate) fn kill_drained(&mut self, drain_delay: Duration, step: &mut Step) {
+        for task in self.tasks.iter_mut().filter(|task| task.phase == Phase::Draining) {
+            let drained_at = task.since + drain_delay;
+            if drained_at <= step.now {
+                task.kill(step);
+                self.is_changed = true;
+            } else {
+                step.wake_at(drained_at);
+            }
+        }
+    }
+
+    /// Makes the instance wait for an offer, once its restart policy allows another task.
+    pub(crate) fn request_task(&mut self, step: &mut Step) {
+        if self.outcome.is_some() || self.awaits_missing_task() {
+            self.wait = Wait::Nothing;
+            return;
+        }
+        match self.wait {
+            Wait::Backoff { until } if until > step.now => step.wake_at(until),
+            Wait::Nothing | Wait::Backoff { .. } => self.wait = Wait::Offer { since: step.now },
+            Wait::Offer { .. } => {}
+        }
+    }
+
+    /// Makes a pending instance ask for offers again, because those that were declined may suit it now.
+    pub(crate) fn renew_request(&mut self) {
+        if self.pending_since().is_some() {
+            self.wait = Wait::Nothing;
+        }
     }
 
     pub(crate) fn forget_failures(&mut self) {
         self.is_changed |= self.failures > 0;
-        (self.failures, self.outcome, self.retry_at) = (0, None, None);
+        self.failures = 0;
+        self.outcome = None;
+        self.wait = Wait::Nothing;
     }
 }

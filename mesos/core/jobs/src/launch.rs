@@ -1,68 +1,131 @@
 //! The translation of a job's definition into a Mesos task.
 
+use std::collections::BTreeMap;
+use std::fmt::Write;
+
 use mesos_api::v1::environment::{Variable, variable};
+use mesos_api::v1::volume::source::{SandboxPath, sandbox_path};
 use mesos_api::v1::{
     self, CommandInfo, ContainerInfo, DiscoveryInfo, DurationInfo, Environment, HealthCheck, Image,
-    KillPolicy, Port, Ports, TaskInfo, command_info, container_info, discovery_info, health_check, image,
-    secret, value, volume,
+    KillPolicy, Label, Labels, Port, Ports, TaskInfo, command_info, container_info, discovery_info,
+    health_check, image, secret, value, volume,
 };
+use sha2::{Digest, Sha256};
 
-use crate::instance::Task;
-use crate::job::Run;
-use crate::spec::{Health, Interval, Secret, Spec, Volume};
+use crate::run::Run;
+use crate::spec::{Health, Interval, Secret, Source, Spec, Volume};
+use crate::task::Task;
+
+/// The labels by which a server without the log recognizes a task: the [`fingerprint`] of its definition, and the
+/// time of its run.
+pub(crate) const DEFINITION_LABEL: &str = "mesos.jobs.definition";
+pub(crate) const RUN_TIME_LABEL: &str = "mesos.jobs.run_time";
+
+/// The inputs of one task's description.
+pub(crate) struct Launch<'a> {
+    pub(crate) spec: &'a Spec,
+    pub(crate) fingerprint: Option<&'a str>,
+    pub(crate) index: u32,
+    pub(crate) run: Option<&'a Run>,
+    pub(crate) task: &'a Task,
+    /// Whether the agent must pull the image even if it has a copy.
+    pub(crate) pulls_image: bool,
+}
 
 pub(crate) fn port_variable(name: &str) -> String {
     format!("PORT_{}", name.to_ascii_uppercase().replace('-', "_"))
 }
 
-pub(crate) fn task_info(
-    spec: &Spec,
-    index: u32,
-    run: Option<&Run>,
-    task: &Task,
-    resources: Vec<v1::Resource>,
-) -> TaskInfo {
-    let duration =
-        |it: Interval| DurationInfo { nanoseconds: it.0.as_nanos().try_into().unwrap_or(i64::MAX) };
-    let limits = [("cpus", spec.limits.cpus), ("mem", spec.limits.mem.map(|it| it.0.into()))];
+/// Returns the scalar resources of a task by name.
+pub(crate) fn amounts(spec: &Spec) -> BTreeMap<String, f64> {
+    let amounts = spec.resources.amounts().into_iter().filter(|(_, amount)| *amount > 0.0);
+    amounts.map(|(name, amount)| (name.to_owned(), amount)).collect()
+}
+
+/// Returns a hash that is equal for definitions with the same tasks. A definition that contains a secret has none,
+/// because a reader of the hash could test guesses against it.
+pub(crate) fn fingerprint(spec: &Spec) -> Option<String> {
+    let has_password = |uri: &String| mesos_api::redact::uri(uri) != uri.as_str();
+    if spec.secrets.values().any(|secret| secret.value.is_some()) || spec.uris.iter().any(has_password) {
+        return None;
+    }
+    let digest = Sha256::digest(crate::stored::encode(spec.task_settings()));
+    let mut text = String::new();
+    for byte in digest.iter().take(8) {
+        let _ = write!(text, "{byte:02x}");
+    }
+    Some(text)
+}
+
+impl Launch<'_> {
+    pub(crate) fn task_info(&self, resources: Vec<v1::Resource>) -> TaskInfo {
+        let Self { spec, index, task, .. } = *self;
+        TaskInfo {
+            name: format!("{}.{index}", spec.name),
+            task_id: task.id.as_str().into(),
+            agent_id: task.agent.as_str().into(),
+            resources,
+            limits: limits(spec).collect(),
+            command: Some(command(spec, environment(spec, index, self.run, task))),
+            container: container(spec, self.pulls_image),
+            health_check: spec.health.as_ref().map(|health| health_check(health, task)),
+            kill_policy: Some(KillPolicy { grace_period: Some(duration(spec.kill_grace_period)) }),
+            max_completion_time: spec.timeout.map(duration),
+            discovery: discovery(spec, task),
+            labels: self.labels(),
+            ..TaskInfo::default()
+        }
+    }
+
+    fn labels(&self) -> Option<Labels> {
+        let label = |key: &str, value: String| Label { key: key.to_owned(), value: Some(value) };
+        let mut labels = Vec::new();
+        if let Some(fingerprint) = self.fingerprint {
+            labels.push(label(DEFINITION_LABEL, fingerprint.to_owned()));
+        }
+        if let Some(run) = self.run {
+            labels.push(label(RUN_TIME_LABEL, run.time.to_string()));
+        }
+        (!labels.is_empty()).then_some(Labels { labels })
+    }
+}
+
+fn duration(interval: Interval) -> DurationInfo {
+    DurationInfo { nanoseconds: interval.0.as_nanos().try_into().unwrap_or(i64::MAX) }
+}
+
+fn limits(spec: &Spec) -> impl Iterator<Item = (String, value::Scalar)> {
+    let limits = [("cpus", spec.limits.cpus), ("mem", spec.limits.mem.map(|size| size.0.into()))];
+    limits.into_iter().filter_map(|(name, limit)| Some((name.to_owned(), value::Scalar { value: limit? })))
+}
+
+fn command(spec: &Spec, environment: Environment) -> CommandInfo {
+    let uris = spec.uris.iter().map(|uri| command_info::Uri { value: uri.clone(), ..Default::default() });
+    CommandInfo {
+        shell: Some(spec.command.is_some()),
+        value: spec.command.as_ref().or(spec.args.first()).cloned(),
+        arguments: spec.args.clone(),
+        user: spec.user.clone(),
+        uris: uris.collect(),
+        environment: Some(environment),
+    }
+}
+
+fn discovery(spec: &Spec, task: &Task) -> Option<DiscoveryInfo> {
+    if task.ports.is_empty() {
+        return None;
+    }
     let ports = task.ports.iter().map(|(name, number)| Port {
         number: (*number).into(),
         name: Some(name.clone()),
         ..Port::default()
     });
-    TaskInfo {
-        name: format!("{}.{index}", spec.name),
-        task_id: task.id.as_str().into(),
-        agent_id: task.agent.as_str().into(),
-        resources,
-        limits: limits
-            .into_iter()
-            .filter_map(|(name, limit)| Some((name.to_owned(), value::Scalar { value: limit? })))
-            .collect(),
-        command: Some(CommandInfo {
-            shell: Some(spec.command.is_some()),
-            value: spec.command.as_ref().or(spec.args.first()).cloned(),
-            arguments: spec.args.clone(),
-            user: spec.user.clone(),
-            uris: spec
-                .uris
-                .iter()
-                .map(|uri| command_info::Uri { value: uri.clone(), ..Default::default() })
-                .collect(),
-            environment: Some(environment(spec, index, run, task)),
-        }),
-        container: container(spec),
-        health_check: spec.health.as_ref().map(|health| health_check(health, task)),
-        kill_policy: Some(KillPolicy { grace_period: Some(duration(spec.kill_grace_period)) }),
-        max_completion_time: spec.timeout.map(duration),
-        discovery: (!task.ports.is_empty()).then(|| DiscoveryInfo {
-            visibility: discovery_info::Visibility::Cluster.into(),
-            name: Some(spec.name.clone()),
-            ports: Some(Ports { ports: ports.collect() }),
-            ..DiscoveryInfo::default()
-        }),
-        ..TaskInfo::default()
-    }
+    Some(DiscoveryInfo {
+        visibility: discovery_info::Visibility::Cluster.into(),
+        name: Some(spec.name.clone()),
+        ports: Some(Ports { ports: ports.collect() }),
+        ..DiscoveryInfo::default()
+    })
 }
 
 fn environment(spec: &Spec, index: u32, run: Option<&Run>, task: &Task) -> Environment {
@@ -94,21 +157,41 @@ fn secret_variable((name, Secret { value, reference, key }): (String, Secret)) -
     Variable { name, r#type: Some(variable::Type::Secret.into()), value: None, secret: Some(secret) }
 }
 
-pub(crate) fn mount(volume: &Volume) -> v1::Volume {
-    v1::Volume {
-        mode: if volume.read_only { volume::Mode::Ro } else { volume::Mode::Rw }.into(),
-        container_path: volume.path.clone(),
-        host_path: volume.host_path.clone(),
-        ..v1::Volume::default()
-    }
+fn mount(volume: &Volume, container_path: String) -> v1::Volume {
+    let mode = if volume.read_only { volume::Mode::Ro } else { volume::Mode::Rw };
+    v1::Volume { mode: mode.into(), container_path, ..v1::Volume::default() }
 }
 
-fn container(spec: &Spec) -> Option<ContainerInfo> {
-    let volumes: Vec<_> =
-        spec.volumes.iter().filter(|volume| volume.host_path.is_some()).map(mount).collect();
+/// Returns the mount of a persistent volume, which Mesos allows only in the sandbox.
+pub(crate) fn sandbox_mount(volume: &Volume) -> v1::Volume {
+    mount(volume, volume.directory())
+}
+
+/// Returns the mount that a volume needs in the container's description, if any.
+fn container_mount(volume: &Volume) -> Option<v1::Volume> {
+    let mut mounted = mount(volume, volume.path.clone());
+    match &volume.source {
+        Source::HostPath { path } => mounted.host_path = Some(path.clone()),
+        Source::Local { .. } | Source::Named { .. } if volume.has_absolute_path() => {
+            let origin =
+                SandboxPath { r#type: Some(sandbox_path::Type::Self_.into()), path: volume.directory() };
+            mounted.source = Some(volume::Source {
+                r#type: Some(volume::source::Type::SandboxPath.into()),
+                sandbox_path: Some(origin),
+                ..volume::Source::default()
+            });
+        }
+        Source::Local { .. } | Source::Named { .. } => return None,
+    }
+    Some(mounted)
+}
+
+fn container(spec: &Spec, pulls_image: bool) -> Option<ContainerInfo> {
+    let volumes: Vec<_> = spec.volumes.iter().filter_map(container_mount).collect();
     let image = spec.image.clone().map(|name| Image {
         r#type: image::Type::Docker.into(),
         docker: Some(image::Docker { name, ..Default::default() }),
+        cached: pulls_image.then_some(false),
         ..Image::default()
     });
     (image.is_some() || !volumes.is_empty()).then(|| ContainerInfo {

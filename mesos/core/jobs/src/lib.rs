@@ -4,13 +4,24 @@
 //! a log entry and the effects, which the caller must perform only after the entry is durable. A standby replays
 //! the entries into a [`State`].
 //!
+//! To read the code, start at `scheduler`. Each step passes over the jobs that are due:
+//!
+//! | Module | Decides |
+//! |---|---|
+//! | `admission`, `change` | whether a request is accepted, and what it changes |
+//! | `update`, `missing` | what follows from a task's status |
+//! | `service`, `batch`, `rollout` | which instances need a task, which tasks stop, and whether a change has succeeded |
+//! | `placement`, `volumes`, `fit` | where a task starts |
+//! | `room` | whether an old task stops before its successor starts |
+//! | `recovery`, `adoption` | what happens to tasks that the log does not know |
+//!
 //! ```
 //! use mesos_jobs::{Change, Scheduler, Spec, State};
 //! use stout::Time;
 //!
 //! let spec = Spec::parse("name = 'web'\ncommand = 'sleep 1000'\ncount = 3")?;
 //! let mut leader = Scheduler::new(State::default(), Default::default(), Time::EPOCH);
-//! leader.change("web", Change::Apply(spec.into()), &|_| true, Time::EPOCH)?;
+//! leader.change("web", Change::apply(spec), &|_| true, Time::EPOCH)?;
 //!
 //! let mut standby = State::default();
 //! standby.replay(&leader.advance(Time::EPOCH).entry.encode())?;
@@ -21,25 +32,48 @@
 
 #![forbid(unsafe_code)]
 
+mod admission;
+mod adoption;
 mod batch;
 mod capacity;
 mod change;
+mod error;
 mod fit;
+mod header;
 mod instance;
+mod inventory;
 mod job;
 mod launch;
+mod launch_failures;
+mod missing;
+mod offers;
 mod placement;
+mod reconciliation;
+mod recovery;
+mod rollout;
+mod room;
+mod run;
 mod scheduler;
 mod service;
+mod shortage;
 pub mod spec;
 mod state;
+mod step;
+mod stored;
 mod subscription;
+mod task;
 mod update;
 pub mod view;
+mod volumes;
 
+pub use admission::Permission;
 pub use capacity::Capacity;
-pub use change::{Change, Error, Permission};
-pub use job::{Rollout, RolloutState, Run, RunState};
+pub use change::{Change, Volumes};
+pub use error::{Error, ErrorCode};
+pub use inventory::{InventoryError, Scope};
+pub use recovery::FRAMEWORK_LABEL;
+pub use rollout::{FailedTask, Rollout, RolloutState};
+pub use run::{Run, RunState};
 pub use scheduler::{Effect, Event, Output, Scheduler};
 pub use spec::Spec;
 pub use state::{Entry, State};

@@ -5,32 +5,43 @@ use std::mem::take;
 use std::time::Duration;
 
 use mesos_api::v1::framework_info::{Capability, capability};
-use mesos_api::v1::scheduler::Call;
-use mesos_api::v1::scheduler::call::{self};
+use mesos_api::v1::master::response::GetState;
+use mesos_api::v1::scheduler::{Call, call};
 use mesos_api::v1::{
-    AgentId, Filters, FrameworkId, FrameworkInfo, InverseOffer, Offer, OfferId, TaskId, TaskState, TaskStatus,
+    AgentId, Filters, FrameworkId, FrameworkInfo, InverseOffer, Offer, OfferId, TaskState, TaskStatus,
 };
 use stout::Time;
 
-use crate::fit::is_imminent;
-use crate::instance::{Key, Task};
-use crate::job::{Goal, Job};
-use crate::placement::Offers;
-use crate::spec::Kind;
-use crate::state::{Entry, Record, State};
+use crate::adoption::Found;
+use crate::inventory::{Inventory, InventoryError, Scope};
+use crate::job::Job;
+use crate::offers::{Offers, is_imminent};
+use crate::placement::Placement;
+use crate::reconciliation::Reconciliation;
+use crate::recovery::Verification;
+use crate::state::{Entry, Identity, Record, State};
+use crate::step::Step;
 use crate::subscription::Subscription;
-use crate::update::is_live;
+use crate::task::{Presence, TaskName};
+use crate::update::Verdict;
 
-const RECONCILIATION_INTERVAL: Duration = Duration::from_secs(60);
 /// Tasks keep running this long without any server.
 const FAILOVER_TIMEOUT: Duration = Duration::from_hours(365 * 24);
 const INVERSE_OFFER_FILTER: Filters = Filters { refuse_seconds: Some(60.0) };
+/// How long a failover of the master may take before the states of the jobs count as unknown.
+const DISCONNECTION_GRACE: Duration = Duration::from_secs(15);
+/// The number of purged jobs whose volumes are remembered.
+const PURGED_JOBS_MAX: usize = 10_000;
+/// The scheduler API has no error codes. Every version of Mesos reports a teardown with this text.
+const REMOVED_ERROR: &str = "has been removed";
 
 /// An event of the connection to the master.
 #[derive(Clone, Debug)]
 pub enum Event {
     /// The master accepted the subscription.
     Subscribed(FrameworkId),
+    /// The leading master has this `HOST:PORT`.
+    MasterLocated(String),
     /// The connection is down, and reconnects by itself.
     Disconnected(String),
     /// A call may have been lost.
@@ -45,6 +56,8 @@ pub enum Event {
     InverseOffers(Vec<InverseOffer>),
     /// A task's status.
     Update(Box<TaskStatus>),
+    /// The response to [`Effect::ReadInventory`].
+    Inventory(Result<Box<GetState>, InventoryError>),
 }
 
 /// An action for the caller of [`Scheduler::advance`].
@@ -54,8 +67,12 @@ pub enum Effect {
     Connect(Box<FrameworkInfo>),
     /// Send a call on it.
     Call(Box<Call>),
+    /// Request the master's inventory, and report the outcome exactly once.
+    ReadInventory(Scope),
     /// Log a message.
     Log(String),
+    /// Log a warning.
+    Warn(String),
 }
 
 /// The result of [`Scheduler::advance`].
@@ -69,35 +86,18 @@ pub struct Output {
     pub due: Time,
 }
 
-/// Collects effects, and the earliest time that a decision is waiting for.
-#[derive(Debug, Default)]
-pub(crate) struct Step {
-    pub(crate) now: Time,
-    pub(crate) due: Time,
-    pub(crate) is_subscribed: bool,
-    effects: Vec<Effect>,
-}
-
-impl Step {
-    /// Returns whether a time has come, and otherwise requests a step at that time.
-    pub(crate) fn has_reached(&mut self, time: Time) -> bool {
-        if time > self.now {
-            self.due = self.due.min(time);
-        }
-        time <= self.now
-    }
-
-    pub(crate) fn call(&mut self, call: Call) {
-        self.effects.push(Effect::Call(Box::new(call)));
-    }
-
-    pub(crate) fn kill(&mut self, task_id: TaskId, agent_id: Option<AgentId>) {
-        self.call(Call::kill(call::Kill { task_id, agent_id, kill_policy: None }));
-    }
-
-    pub(crate) fn log(&mut self, message: String) {
-        self.effects.push(Effect::Log(message));
-    }
+/// Whether the master responds.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Contact {
+    /// It does, or nothing needs it.
+    Fine,
+    /// It has not responded for a short time, as during a failover.
+    Interrupted {
+        since: Time,
+    },
+    Lost {
+        since: Time,
+    },
 }
 
 /// Decides which tasks to start and stop. It subscribes when the first job exists.
@@ -105,11 +105,21 @@ impl Step {
 pub struct Scheduler {
     pub(crate) state: State,
     pub(crate) framework: FrameworkInfo,
+    pub(crate) taken_over_at: Time,
     pub(crate) subscription: Subscription,
+    /// The address of the latest leading master, for links to its web UI.
+    pub(crate) master: Option<String>,
+    pub(crate) contact: Contact,
+    pub(crate) inventory: Inventory,
+    pub(crate) verification: Verification,
+    pub(crate) reconciliation: Reconciliation,
+    /// The inherited tasks that no job has adopted, by job name and serial number.
+    pub(crate) unclaimed: BTreeMap<String, BTreeMap<u64, Found>>,
+    /// Collects the effects of events until the next step.
+    pub(crate) step: Step,
     offers: Vec<Offer>,
-    known_agents: BTreeSet<AgentId>,
-    reconcile_at: Time,
-    step: Step,
+    /// The agents that have been offered during this subscription.
+    offered_agents: BTreeSet<AgentId>,
 }
 
 impl Scheduler {
@@ -120,138 +130,239 @@ impl Scheduler {
         };
         let capabilities = [GpuResources, MultiRole, PartitionAware, ReservationRefinement, TaskKillingState];
         framework.capabilities = capabilities.map(|it| Capability { r#type: Some(it.into()) }).into();
-        (framework.checkpoint, framework.failover_timeout) =
-            (Some(true), Some(FAILOVER_TIMEOUT.as_secs_f64()));
+        framework.checkpoint = Some(true);
+        framework.failover_timeout = Some(FAILOVER_TIMEOUT.as_secs_f64());
         for job in state.jobs.values_mut() {
-            (job.due, job.progress) = (now, (0, now));
-            job.instances.values_mut().flat_map(|it| &mut it.tasks).for_each(|task| task.since = now);
+            job.take_over(now);
+        }
+        let mut inventory = Inventory::default();
+        inventory.want(Scope::Everything);
+        if state.identity.inherited_until > 0 {
+            inventory.mark_log_incomplete();
         }
         Self {
             state,
             framework,
+            taken_over_at: now,
             subscription: Subscription::default(),
-            offers: Vec::new(),
-            known_agents: BTreeSet::new(),
-            reconcile_at: now,
+            master: None,
+            contact: Contact::Fine,
+            inventory,
+            verification: Verification::Pending,
+            reconciliation: Reconciliation::default(),
+            unclaimed: BTreeMap::new(),
             step: Step::default(),
+            offers: Vec::new(),
+            offered_agents: BTreeSet::new(),
         }
     }
 
     /// Records an event. Its effects come from the next [`advance`](Self::advance).
     pub fn handle(&mut self, event: Event, now: Time) {
         match event {
-            Event::Subscribed(id) => {
-                self.step.log(format!("subscribed as framework {id}"));
-                (self.state.identity.framework_id, self.reconcile_at) = (Some(id.value), now);
-                self.offers.clear();
-                self.known_agents.clear();
-                self.subscription.subscribed();
-                for job in self.state.jobs.values_mut() {
-                    job.due = now;
-                    job.instances
-                        .values_mut()
-                        .flat_map(|it| &mut it.pending_since)
-                        .for_each(|since| *since = now);
-                }
-            }
+            Event::Subscribed(id) => self.subscribed(id, now),
+            Event::MasterLocated(address) => self.master = Some(address),
             Event::Disconnected(error) => self.subscription.disconnected(error),
             Event::CallFailed(error) => self.subscription.close(error, now),
-            Event::Error(error) if error.contains("has been removed") => self.lose_framework(error, now),
+            Event::Error(error) if error.contains(REMOVED_ERROR) => self.lose_framework(error, now),
             Event::Error(error) => self.subscription.rejected(error, now),
             Event::Offers(offers) => self.offers.extend(offers),
             Event::Rescinded(id) => self.offers.retain(|offer| offer.id != id),
-            Event::InverseOffers(offers) => offers.into_iter().for_each(|offer| self.evict(offer, now)),
+            Event::InverseOffers(offers) => {
+                for offer in offers {
+                    self.evict(offer, now);
+                }
+            }
             Event::Update(status) => self.update(*status, now),
+            Event::Inventory(response) => self.receive_inventory(response, now),
+        }
+    }
+
+    fn subscribed(&mut self, id: FrameworkId, now: Time) {
+        self.step.log(format!("subscribed as framework {id}"));
+        self.state.identity.framework_id = Some(id.value);
+        self.offers.clear();
+        self.offered_agents.clear();
+        self.subscription.subscribed();
+        self.reconciliation.restart(now);
+        self.inventory.forget_error();
+        for job in self.state.jobs.values_mut() {
+            job.due = now;
+            for task in job.tasks_mut() {
+                task.unconfirmed_since = Some(now);
+            }
+            // The time without a master does not count as a wait for resources.
+            for instance in job.instances.values_mut() {
+                instance.renew_request();
+            }
         }
     }
 
     fn update(&mut self, status: TaskStatus, now: Time) {
-        let job = Key::of(&status).and_then(|(name, key)| Some((self.state.jobs.get_mut(name)?, key)));
-        if !job.is_some_and(|(job, key)| job.update(key, &status, now)) && is_live(&status) {
+        if self.judge(&status, now) == Verdict::Kill {
             self.step.kill(status.task_id.clone(), status.agent_id.clone());
         }
         if let TaskStatus { task_id, agent_id: Some(agent_id), uuid: Some(uuid), .. } = status {
-            let acknowledge = call::Acknowledge { agent_id, task_id, uuid };
-            self.step.call(Call::acknowledge(acknowledge));
+            self.step.call(Call::acknowledge(call::Acknowledge { agent_id, task_id, uuid }));
+        }
+    }
+
+    fn judge(&mut self, status: &TaskStatus, now: Time) -> Verdict {
+        let Some(name) = TaskName::parse(&status.task_id.value) else {
+            return if Presence::of(status) == Presence::Live { Verdict::Kill } else { Verdict::Accept };
+        };
+        let job = self.state.jobs.get_mut(name.job);
+        match job.map_or(Verdict::Unknown, |job| job.update(name.key, status, now)) {
+            Verdict::Unknown => self.judge_unknown_task(name, status),
+            verdict => verdict,
         }
     }
 
     /// Starts again as a new framework after a teardown, which has killed all tasks.
     fn lose_framework(&mut self, error: String, now: Time) {
-        let lost = TaskStatus {
-            state: TaskState::TaskLost.into(),
-            message: Some(error.clone()),
-            ..TaskStatus::default()
-        };
-        for id in Vec::from_iter(self.state.jobs.values().flat_map(Job::tasks).map(|task| task.id.clone())) {
-            self.update(TaskStatus { task_id: id.into(), ..lost.clone() }, now);
+        let instances = self.state.jobs.values().flat_map(|job| job.instances.values());
+        let tasks =
+            instances.flat_map(|it| it.tasks.iter().chain(it.missing.iter().map(|missing| &missing.task)));
+        let ids: Vec<_> = tasks.map(|task| task.id.clone()).collect();
+        for id in ids {
+            let status = TaskStatus {
+                task_id: id.into(),
+                state: TaskState::TaskLost.into(),
+                message: Some(error.clone()),
+                ..TaskStatus::default()
+            };
+            self.update(status, now);
         }
+        self.unclaimed.clear();
         self.state.identity.framework_id = None;
         self.subscription.close(error, now);
     }
 
-    /// Moves services off an agent shortly before its maintenance, unless their volumes are there.
+    /// Moves services off an agent shortly before its maintenance.
     fn evict(&mut self, offer: InverseOffer, now: Time) {
-        let inverse_offer_ids = vec![offer.id];
-        let accept_inverse_offers =
-            call::AcceptInverseOffers { inverse_offer_ids, filters: Some(INVERSE_OFFER_FILTER) };
-        self.step.call(Call::accept_inverse_offers(accept_inverse_offers));
-        let Some(agent) = offer.agent_id.filter(|_| is_imminent(&offer.unavailability, now)) else { return };
-        for job in self.state.jobs.values_mut().filter(|job| job.spec().kind == Kind::Service) {
-            for instance in job.instances.values_mut() {
-                for task in
-                    instance.tasks.iter_mut().filter(|it| it.agent == agent.value && it.volumes.is_empty())
-                {
-                    (task.is_evicted, instance.is_changed, job.due) = (true, true, now);
-                }
+        let accept = call::AcceptInverseOffers {
+            inverse_offer_ids: vec![offer.id],
+            filters: Some(INVERSE_OFFER_FILTER),
+        };
+        self.step.call(Call::accept_inverse_offers(accept));
+        if let Some(agent) = offer.agent_id
+            && is_imminent(&offer.unavailability, now)
+        {
+            for job in self.state.jobs.values_mut() {
+                job.evict(|id| id == agent.value, now);
             }
         }
     }
 
     /// Makes all decisions that are due. Its cost is proportional to the affected jobs, so batch the events.
     pub fn advance(&mut self, now: Time) -> Output {
-        let (mut step, mut entry) = (Step { now, due: Time::MAX, ..take(&mut self.step) }, Entry::default());
+        self.claim_tasks(now);
+        let mut step = Step { now, due: Time::MAX, ..take(&mut self.step) };
+        step.is_log_verified = self.verification == Verification::Done;
         self.connect(&mut step);
-        step.is_subscribed = self.subscription.is_up;
-        self.reconcile(&mut step);
-        self.known_agents.extend(self.offers.iter().map(|offer| offer.agent_id.clone()));
-        let offers = take(&mut self.offers).into_iter().filter(|_| step.is_subscribed);
-        let mut offers = Offers::new(offers, self.known_agents.len(), self.framework.principal.clone(), now);
-        let mut due = step.due;
-        self.state.jobs.retain(|name, job| {
-            if job.due <= now || !job.demand.is_empty() && !offers.is_empty() {
-                step.due = Time::MAX;
-                job.advance(&mut step);
-                job.place(&mut offers, &mut self.state.identity.launches, &mut step);
-                job.due = step.due;
-                entry.add_changes(name, job);
-            }
-            due = due.min(job.due);
-            let is_removed = job.header.goal == Goal::Remove && job.tasks().next().is_none();
-            entry.0.extend(is_removed.then(|| Record::Removed(name.clone())));
-            !is_removed
-        });
-        let mut demand = BTreeMap::new();
-        for (role, since) in self.state.jobs.values().flat_map(|job| &job.demand) {
-            demand.entry(role).and_modify(|latest: &mut Time| *latest = *since.max(latest)).or_insert(*since);
-        }
-        self.subscription.announce(&demand, &mut step);
+        step.is_subscribed = self.subscription.is_up();
+        self.watch_contact(&mut step);
+        self.reconciliation.advance(&self.state, &mut step);
+
+        let mut offers = self.take_offers(&step);
+        let mut entry = Entry::default();
+        self.advance_jobs(&mut offers, &mut entry, &mut step);
+        self.remove_purged_jobs(&mut entry, now);
+        self.announce_demand(&mut step);
         offers.respond(&mut step);
+        if step.needs_agents {
+            self.inventory.want(Scope::Agents);
+        }
+        // Without jobs, a master that is absent or unreachable is of no concern.
+        if self.inventory.unavailability().is_none() || self.state.live_jobs().next().is_some() {
+            self.inventory.request(&mut step);
+        }
+
         if !entry.is_empty() || !step.effects.is_empty() {
             entry.0.push(Record::Identity(self.state.identity.clone()));
         }
-        Output { entry, effects: step.effects, due }
+        Output { entry, effects: step.effects, due: step.due }
     }
 
-    /// Returns an entry that replaces all entries up to that of the latest [`advance`](Self::advance).
-    pub fn snapshot(&self) -> Entry {
-        self.state.snapshot()
+    fn take_offers(&mut self, step: &Step) -> Offers {
+        let offers = if step.is_subscribed { take(&mut self.offers) } else { Vec::new() };
+        self.offers.clear();
+        self.offered_agents.extend(offers.iter().map(|offer| offer.agent_id.clone()));
+        Offers::new(offers, self.offered_agents.len(), step.now)
+    }
+
+    fn advance_jobs(&mut self, offers: &mut Offers, entry: &mut Entry, step: &mut Step) {
+        let mut placement = Placement {
+            offers,
+            inventory: &self.inventory,
+            launches: &mut self.state.identity.launches,
+            principal: self.framework.principal.as_deref(),
+        };
+        let mut earliest = step.due;
+        let mut jobs: Vec<_> = self.state.jobs.iter_mut().filter(|(_, job)| !job.header.is_purged).collect();
+        // A job that has stopped a task to make room comes first, or another could take that room.
+        jobs.sort_by_key(|(_, job)| !job.has_made_room);
+        for (name, job) in jobs {
+            let may_use_offers = !job.demand.is_empty() && !placement.offers.is_empty();
+            if job.due <= step.now || may_use_offers {
+                step.due = Time::MAX;
+                step.needs_agents |= !job.complete_addresses(placement.inventory);
+                job.advance(step);
+                job.hold_room(&mut placement, step.now);
+                job.place(&mut placement, step);
+                job.make_room(&mut placement, step);
+                job.due = step.due;
+                entry.add_changes(name, job);
+            }
+            earliest = earliest.min(job.due);
+        }
+        step.due = earliest;
+    }
+
+    /// Removes the purged jobs whose tasks have ended, except for the locations of their volumes.
+    fn remove_purged_jobs(&mut self, entry: &mut Entry, now: Time) {
+        let mut forgotten = Vec::new();
+        let mut has_purged = false;
+        for (name, job) in self.state.jobs.iter_mut().filter(|(_, job)| job.is_ready_for_removal()) {
+            job.purge(now);
+            has_purged = true;
+            if job.instances.is_empty() {
+                forgotten.push(name.clone());
+            } else {
+                entry.add_changes(name, job);
+            }
+        }
+        if has_purged {
+            let remembered =
+                self.state.jobs.iter().filter(|(_, job)| job.header.is_purged && !job.instances.is_empty());
+            let mut by_age: Vec<_> =
+                remembered.map(|(name, job)| (job.header.scheduled_until, name)).collect();
+            by_age.sort_unstable();
+            let surplus = by_age.len().saturating_sub(PURGED_JOBS_MAX);
+            forgotten.extend(by_age.into_iter().take(surplus).map(|(_, name)| name.clone()));
+        }
+        for name in forgotten {
+            self.state.jobs.remove(&name);
+            entry.0.push(Record::Removed(name));
+        }
+    }
+
+    fn announce_demand(&mut self, step: &mut Step) {
+        let mut demand = BTreeMap::new();
+        for (role, since) in self.state.live_jobs().flat_map(|job| &job.demand) {
+            let latest = demand.entry(role).or_insert(*since);
+            *latest = *since.max(latest);
+        }
+        self.subscription.announce(&demand, step);
     }
 
     fn connect(&mut self, step: &mut Step) {
-        let versions = self.state.jobs.values().flat_map(|job| job.header.versions_in_use());
-        if let Some(roles) = self.subscription.next_request(&versions.map(|it| &it.spec.role).collect(), step)
-        {
+        if !step.is_log_verified {
+            return;
+        }
+        let versions = self.state.live_jobs().flat_map(|job| job.header.versions_in_use());
+        let wanted = versions.map(|version| &version.spec.role).collect();
+        if let Some(roles) = self.subscription.next_request(&wanted, step.now) {
             let id = self.state.identity.framework_id.clone().map(Into::into);
             step.effects.push(Effect::Connect(Box::new(FrameworkInfo {
                 id,
@@ -259,21 +370,55 @@ impl Scheduler {
                 ..self.framework.clone()
             })));
         }
+        self.subscription.set_timers(step);
     }
 
-    /// Asks for the known tasks, to find lost ones, and for all tasks, to find those that were given up.
-    fn reconcile(&mut self, step: &mut Step) {
-        if !step.is_subscribed || !step.has_reached(self.reconcile_at) {
-            return;
-        }
-        self.reconcile_at = step.now + RECONCILIATION_INTERVAL;
-        step.due = step.due.min(self.reconcile_at);
-        let named = |task: &Task| call::reconcile::Task {
-            task_id: task.id.as_str().into(),
-            agent_id: Some(task.agent.as_str().into()),
+    fn watch_contact(&mut self, step: &mut Step) {
+        let needs_master = self.state.live_jobs().next().is_some();
+        let is_waiting = needs_master && (!step.is_log_verified || self.subscription.is_subscribing());
+        self.contact = match self.contact {
+            _ if !is_waiting => Contact::Fine,
+            Contact::Fine => Contact::Interrupted { since: step.now },
+            Contact::Interrupted { since } if since + DISCONNECTION_GRACE <= step.now => {
+                let cause = self.disconnection_cause();
+                step.warn(format!("no contact with the master, so no task is started or replaced: {cause}"));
+                Contact::Lost { since }
+            }
+            unchanged => unchanged,
         };
-        for tasks in [self.state.jobs.values().flat_map(Job::tasks).map(named).collect(), Vec::new()] {
-            step.call(Call::reconcile(call::Reconcile { tasks }));
+        if let Contact::Interrupted { since } = self.contact {
+            step.wake_at(since + DISCONNECTION_GRACE);
         }
+    }
+
+    pub(crate) fn disconnection_cause(&self) -> &str {
+        self.subscription.error().or(self.inventory.unavailability()).unwrap_or("it has not responded")
+    }
+
+    /// Returns since when the master has not responded, if that is longer than its failover takes.
+    pub fn disconnected_since(&self) -> Option<Time> {
+        match self.contact {
+            Contact::Lost { since } => Some(since),
+            Contact::Fine | Contact::Interrupted { .. } => None,
+        }
+    }
+
+    /// Returns an entry that replaces all entries up to that of the latest [`advance`](Self::advance).
+    pub fn snapshot(&self) -> Entry {
+        self.state.snapshot(self.state.identity.clone())
+    }
+
+    /// Returns a snapshot whose reader assumes that the cluster has moved on since.
+    ///
+    /// # Errors
+    ///
+    /// Fails unless the caller may change every job, because it contains their secrets.
+    pub fn backup(&self, allowed: crate::Permission<'_>) -> Result<Entry, crate::Error> {
+        let mut specs =
+            self.state.live_jobs().flat_map(|job: &Job| job.header.versions()).map(|version| &version.spec);
+        if let Some(denied) = specs.find(|spec| !allowed(spec)) {
+            return Err(crate::Error::Forbidden { subject: "all jobs".to_owned(), access: denied.access() });
+        }
+        Ok(self.state.snapshot(Identity { is_backup: true, ..self.state.identity.clone() }))
     }
 }

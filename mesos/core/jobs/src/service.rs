@@ -1,165 +1,251 @@
 //! Keeps a service at its count, and replaces outdated tasks.
+//!
+//! A healthy task is stopped here only if another one has taken its place, or the count no longer includes it.
+//! `room` has the one other case.
 
 use std::sync::Arc;
 use std::time::Duration;
 
-use crate::instance::{Instance, Key, Outcome, Task};
-use crate::job::{Job, RolloutState};
-use crate::scheduler::Step;
+use stout::Time;
+
+use crate::instance::{Instance, Key, Wait};
+use crate::job::Job;
+use crate::rollout::RolloutState;
 use crate::spec::Spec;
+use crate::step::Step;
+use crate::task::Task;
 
-/// How long a replacement waits for spare resources before the old task makes room for it.
-const SURGE_TIMEOUT: Duration = Duration::from_secs(5);
+/// How long a task must be healthy for earlier failures to be forgotten.
+const RECOVERY_TIME: Duration = Duration::from_secs(60);
 
-/// The limits of one pass over the instances.
-struct Pass<'a> {
-    spec: &'a Spec,
+/// A new version succeeds when its tasks have been healthy for this multiple of `healthy_for`, so that one which
+/// crashes soon after its start does not. The extension ends at [`OBSERVATION_MAX`].
+const OBSERVATION_FACTOR: u32 = 4;
+const OBSERVATION_MAX: Duration = Duration::from_secs(10);
+
+/// The number of consecutive failures from which an instance counts as unhealthy between its crashes.
+const CRASH_LOOP_FAILURES: u32 = 2;
+
+/// How far an instance is from running the current version.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Stage {
+    /// Its current task has been healthy for `healthy_for`.
+    Ready,
+    /// It has a current task that is not ready.
+    Starting,
+    /// It has a healthy outdated task, and its update has not begun.
+    Queued,
+    /// It has a healthy outdated task, and waits to start the new one.
+    Updating,
+    /// It has neither a healthy task nor a current one.
+    Down,
+}
+
+/// The next step for one instance.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Decision {
+    /// Start no task.
+    Keep,
+    /// Begin the update, which uses up one of the `parallel` slots.
+    BeginUpdate,
+    /// Start a task of the current version, beside the old one if there is any.
+    Start,
+    /// The new task is ready: stop the old one.
+    Retire,
+}
+
+/// The facts that hold during one pass over the instances.
+struct Pass {
+    spec: Arc<Spec>,
     revision: u64,
+    now: Time,
+    is_subscribed: bool,
+    /// Whether the rollout of a version that has never worked has failed, so that healthy tasks stay.
     is_halted: bool,
-    /// How many more instances may start an update.
-    slots: u32,
-    /// How many more instances may become unavailable.
-    spare: u32,
+    /// How long all tasks must be healthy for the rollout to succeed.
+    observation: Duration,
 }
 
-impl Spec {
-    fn parallel(&self) -> u32 {
-        self.update.parallel.unwrap_or(self.count.div_ceil(4))
-    }
-
-    fn min_healthy(&self) -> u32 {
-        let is_exclusive = self.is_stateful()
-            || self.placement.max_per_agent.is_some()
-            || self.ports.values().any(|port| *port != 0);
-        let default = self.count.saturating_sub(self.parallel()).max((!is_exclusive).into());
-        self.update.min_healthy.unwrap_or(default).min(self.count.saturating_sub(self.is_stateful().into()))
-    }
-}
-
-impl Pass<'_> {
-    fn has_current(&self, instance: &Instance) -> bool {
-        instance.tasks.iter().any(|task| task.is_current(self.revision))
-    }
-
-    fn is_ready(&self, instance: &Instance, step: &mut Step) -> bool {
-        let mut healthy =
-            instance.tasks.iter().filter(|task| task.is_current(self.revision) && task.is_healthy());
-        healthy.any(|task| step.has_reached(task.since + self.spec.update.healthy_for.0))
-    }
-
-    /// Returns whether an instance serves with an outdated task, and its update has not started.
-    fn is_queued(&self, instance: &Instance) -> bool {
-        instance.is_healthy()
-            && !self.has_current(instance)
-            && instance.pending_since.or(instance.retry_at).is_none()
-    }
-
-    fn advance(&mut self, instance: &mut Instance, step: &mut Step) {
-        let is_halted =
-            self.is_halted && instance.tasks.iter().any(|task| task.is_healthy() && !task.is_evicted);
-        let needs_task =
-            !self.has_current(instance) && !is_halted && (!self.is_queued(instance) || take(&mut self.slots));
-        let needs_room = needs_task
-            && instance.is_healthy()
-            && (self.spec.is_stateful()
-                || step.has_reached(instance.pending_since.unwrap_or(step.now) + SURGE_TIMEOUT));
-        let is_replaced = self.is_ready(instance, step) || needs_room && take(&mut self.spare);
-        let is_obsolete =
-            |task: &Task| !task.is_current(self.revision) && (is_replaced || !task.is_healthy());
-        instance.stop(is_obsolete, self.spec.update.drain_delay.0, step);
-        // An update that supersedes another can leave two outdated tasks. The older one is the proven one.
-        let mut outdated =
-            instance.tasks.iter().filter(|task| task.is_healthy() && !task.is_current(self.revision));
-        if let Some(surplus) = outdated.nth(1).map(|task| task.id.clone()) {
-            instance.stop(|task| task.id == surplus, self.spec.update.drain_delay.0, step);
+impl Pass {
+    fn new(job: &Job, step: &Step) -> Self {
+        let healthy_for = job.spec().update.healthy_for.0;
+        let is_stable = job.header.is_revision_stable();
+        let extended = (healthy_for * OBSERVATION_FACTOR).min(OBSERVATION_MAX).max(healthy_for);
+        Self {
+            spec: Arc::clone(job.spec()),
+            revision: job.header.current.revision,
+            now: step.now,
+            is_subscribed: step.is_subscribed,
+            is_halted: job.header.rollout.state == RolloutState::Failed && !is_stable,
+            observation: match job.repair {
+                Some(time) => time.max(extended),
+                None if is_stable => healthy_for,
+                None => extended,
+            },
         }
-        instance.request_task(needs_task && (!self.spec.is_stateful() || instance.tasks.is_empty()), step);
     }
-}
 
-fn take(budget: &mut u32) -> bool {
-    budget.checked_sub(1).map(|rest| *budget = rest).is_some()
+    fn has_current_task_that_served(&self, instance: &Instance, time: Duration) -> bool {
+        let has_served = |task: &Task| task.is_current(self.revision) && task.has_served_for(time, self.now);
+        self.is_subscribed && instance.tasks.iter().any(has_served)
+    }
+
+    fn stage(&self, instance: &Instance) -> Stage {
+        if self.has_current_task_that_served(instance, self.spec.update.healthy_for.0) {
+            Stage::Ready
+        } else if instance.tasks.iter().any(|task| task.is_current(self.revision)) {
+            Stage::Starting
+        } else if !instance.is_healthy() {
+            Stage::Down
+        } else if instance.wait == Wait::Nothing {
+            Stage::Queued
+        } else {
+            Stage::Updating
+        }
+    }
+
+    fn decide(&self, instance: &Instance, free_slots: u32) -> Decision {
+        let may_stay = instance.tasks.iter().any(|task| task.is_healthy() && !task.is_evicted);
+        match self.stage(instance) {
+            Stage::Ready => Decision::Retire,
+            Stage::Starting => Decision::Keep,
+            Stage::Down => Decision::Start,
+            Stage::Queued | Stage::Updating if self.is_halted && may_stay => Decision::Keep,
+            Stage::Updating => Decision::Start,
+            Stage::Queued if free_slots > 0 => Decision::BeginUpdate,
+            Stage::Queued => Decision::Keep,
+        }
+    }
+
+    fn perform(&self, decision: Decision, instance: &mut Instance, step: &mut Step) {
+        let is_outdated = |task: &Task| !task.is_current(self.revision);
+        instance.stop(|task| is_outdated(task) && !task.is_healthy(), step);
+        if self.is_subscribed {
+            instance.stop_duplicates(is_outdated, step);
+            instance.stop_duplicates(|task| task.is_current(self.revision), step);
+        }
+        match decision {
+            Decision::Keep => instance.wait = Wait::Nothing,
+            Decision::BeginUpdate | Decision::Start => instance.request_task(step),
+            Decision::Retire => {
+                instance.stop(is_outdated, step);
+                instance.wait = Wait::Nothing;
+            }
+        }
+    }
+
+    /// Returns whether an instance has a task that makes the tasks of a removed instance unnecessary.
+    fn is_covered(&self, instance: &Instance) -> bool {
+        let healthy_for = self.spec.update.healthy_for.0;
+        self.is_subscribed && instance.tasks.iter().any(|task| task.has_served_for(healthy_for, self.now))
+    }
+
+    fn set_timers(&self, instance: &Instance, step: &mut Step) {
+        for task in instance.tasks.iter().filter(|task| task.is_healthy()) {
+            step.wake_at(task.since + self.spec.update.healthy_for.0);
+            step.wake_at(task.since + self.observation);
+        }
+    }
 }
 
 impl Job {
     pub(crate) fn advance_service(&mut self, step: &mut Step) {
-        let (spec, count) = (Arc::clone(self.spec()), self.count());
-        self.add_instances(0, count);
-        let is_halted = self.header.rollout.state == RolloutState::Failed;
-        let mut pass =
-            Pass { spec: &spec, revision: self.header.current.revision, is_halted, slots: 0, spare: 0 };
-        let (mut healthy, mut ready, mut queued) = (0, 0, 0);
-        for (_, instance) in self.instances.range(..Key::permanent(count)) {
-            healthy += u32::from(instance.is_healthy());
-            ready += u32::from(pass.is_ready(instance, step));
-            queued += u32::from(pass.is_queued(instance));
+        self.add_instances(0, self.count());
+        let pass = Pass::new(self, step);
+        let ready = self.count_in_stage(&pass, Stage::Ready);
+        self.supervise_rollout(ready, step);
+
+        // A rollback has another version.
+        let pass = Pass::new(self, step);
+        self.update_instances(&pass, step);
+        let stand_ins = self.scale_down(&pass, step);
+        for instance in self.instances.values_mut() {
+            instance.kill_drained(pass.spec.update.drain_delay.0, step);
+            pass.set_timers(instance, step);
         }
-        if let Some(error) = self.rollout_error(ready, step) {
-            self.fail_rollout(error, step);
-            return self.advance_service(step);
-        }
-        pass.slots = spec.parallel().saturating_sub(count - ready - queued);
-        // Without a master there are no offers, which is no reason to make room.
-        pass.spare = if step.is_subscribed { healthy.saturating_sub(spec.min_healthy()) } else { 0 };
-        for (key, instance) in &mut self.instances {
-            if key.index < count {
-                pass.advance(instance, step);
-            } else {
-                instance.stop(|_| true, spec.update.drain_delay.0, step);
-                instance.request_task(false, step);
-            }
-        }
-        self.remove_instances(|key| key.index >= spec.count);
-        if ready == count && self.tasks().count() == count as usize {
+        self.remove_instances(|key| key.index >= pass.spec.count);
+        self.forget_old_failures(&pass, step);
+        if self.is_rolled_out(&pass, &stand_ins) {
             self.finish_rollout(step);
         }
     }
 
-    fn rollout_error(&mut self, ready: u32, step: &mut Step) -> Option<String> {
-        let (rollout, update) = (&self.header.rollout, self.spec().update);
-        if !rollout.state.is_active() || ready == self.count() {
-            return None;
-        }
-        if ready > self.progress.0 {
-            self.progress = (ready, step.now);
-        }
-        let has_given_up = || self.instances.values().any(|it| it.outcome == Some(Outcome::Failed));
-        let problem = if rollout.state == RolloutState::InProgress
-            && (rollout.failures >= update.max_failures || has_given_up())
-        {
-            "has too many failed tasks".to_owned()
-        } else if step.has_reached(self.progress.1 + update.timeout.0) {
-            format!("made no progress for {}", stout::duration::format(update.timeout.0))
-        } else {
-            return None;
-        };
-        let cause = self.last_failure().or(self.shortage.as_deref()).map(|it| format!(": {it}"));
-        Some(format!("version {} {problem}{}", self.header.current.number, cause.unwrap_or_default()))
+    fn count_in_stage(&self, pass: &Pass, stage: Stage) -> u32 {
+        self.wanted_instances().filter(|instance| pass.stage(instance) == stage).count() as u32
     }
 
-    fn fail_rollout(&mut self, error: String, step: &mut Step) {
-        let current = &self.header.current;
-        let may_roll_back = current.spec.update.auto_rollback && !current.is_stable;
-        let Some(stable) =
-            self.header.last_stable().filter(|it| may_roll_back && it.revision != current.revision)
-        else {
-            return self.set_rollout(RolloutState::Failed, Some(error), step);
-        };
-        self.header.switch_to(stable.clone());
-        self.progress = (0, step.now);
-        self.instances.values_mut().for_each(Instance::forget_failures);
-        self.set_rollout(RolloutState::RollingBack, Some(error), step);
+    fn update_instances(&mut self, pass: &Pass, step: &mut Step) {
+        let count = self.count();
+        let settled = self.count_in_stage(pass, Stage::Ready) + self.count_in_stage(pass, Stage::Queued);
+        let mut free_slots = pass.spec.parallel().saturating_sub(count - settled);
+        for (_, instance) in self.instances.range_mut(..Key::permanent(count)) {
+            let decision = pass.decide(instance, free_slots);
+            if decision == Decision::BeginUpdate {
+                free_slots -= 1;
+            }
+            pass.perform(decision, instance, step);
+        }
     }
 
-    fn finish_rollout(&mut self, step: &mut Step) {
-        match self.header.rollout.state {
-            RolloutState::InProgress | RolloutState::Failed => {
-                self.set_rollout(RolloutState::Succeeded, None, step)
+    /// Stops the instances beyond the count. For each remaining instance that is not healthy, one healthy instance
+    /// keeps running as its stand-in. Returns those.
+    fn scale_down(&mut self, pass: &Pass, step: &mut Step) -> Vec<Key> {
+        let uncovered = self.wanted_instances().filter(|instance| !pass.is_covered(instance)).count();
+        let first_surplus = Key::permanent(self.count());
+        let mut stand_ins = Vec::new();
+        for (key, instance) in self.instances.range_mut(first_surplus..) {
+            if stand_ins.len() < uncovered && instance.is_healthy() {
+                instance.stop(|task| !task.is_healthy(), step);
+                instance.wait = Wait::Nothing;
+                stand_ins.push(*key);
+            } else {
+                instance.stop_all(step);
             }
-            RolloutState::RollingBack => {
-                self.set_rollout(RolloutState::RolledBack, self.header.rollout.error.clone(), step)
-            }
-            RolloutState::Succeeded | RolloutState::RolledBack => {}
         }
+        stand_ins
+    }
+
+    fn forget_old_failures(&mut self, pass: &Pass, step: &mut Step) {
+        for instance in self.instances.values_mut() {
+            if instance.failures == 0 && !self.header.current.is_unproven {
+                continue;
+            }
+            if pass.has_current_task_that_served(instance, RECOVERY_TIME) {
+                instance.is_changed |= instance.failures > 0;
+                instance.failures = 0;
+                self.is_changed |= std::mem::take(&mut self.header.current.is_unproven);
+            }
+            for task in instance.tasks.iter().filter(|task| task.is_healthy()) {
+                step.wake_at(task.since + RECOVERY_TIME);
+            }
+        }
+    }
+
+    /// Returns whether exactly the wanted number of instances runs the current version, and has done so for long
+    /// enough.
+    fn is_rolled_out(&self, pass: &Pass, stand_ins: &[Key]) -> bool {
+        let has_succeeded =
+            |instance: &&Instance| pass.has_current_task_that_served(instance, pass.observation);
+        let mut succeeded = self.wanted_instances().filter(has_succeeded).count();
+        // An instance with a volume has other data, so it cannot do another's work.
+        if !pass.spec.is_stateful() {
+            succeeded +=
+                stand_ins.iter().filter_map(|key| self.instances.get(key)).filter(has_succeeded).count();
+        }
+        succeeded == self.count() as usize && self.tasks().all(|task| task.is_current(pass.revision))
+    }
+
+    /// Returns how long a task must stay healthy to outlast those that keep crashing.
+    pub(crate) fn repair_observation(&self) -> Duration {
+        let crashing = self.wanted_instances().filter(|instance| instance.failures >= CRASH_LOOP_FAILURES);
+        let longest = crashing.map(|instance| instance.last_uptime).max().unwrap_or_default();
+        (longest + longest / 2).min(RECOVERY_TIME)
+    }
+
+    /// Returns whether a service lacks healthy instances, or has one that keeps crashing.
+    pub(crate) fn is_degraded(&self) -> bool {
+        let healthy = self.instances.values().filter(|instance| instance.is_healthy()).count();
+        let is_crashing = |instance: &Instance| instance.failures >= CRASH_LOOP_FAILURES;
+        healthy < self.count() as usize || self.wanted_instances().any(is_crashing)
     }
 }

@@ -1,10 +1,12 @@
-//! The job file.
+//! The job file. The log stores definitions in a form of its own; see `stored`.
 
 mod diff;
 mod parse;
 mod schedule;
 mod units;
 mod validate;
+mod volume;
+mod warnings;
 
 use std::collections::BTreeMap;
 
@@ -14,6 +16,7 @@ pub use schedule::{Missed, Overlap, Schedule};
 use serde::{Deserialize, Serialize};
 use units::any_case;
 pub use units::{Interval, Size};
+pub use volume::{Source, Volume};
 
 /// The maximum size of a job file.
 pub const FILE_BYTES_MAX: usize = 256 << 10;
@@ -31,6 +34,9 @@ pub struct Spec {
     pub kind: Kind,
     /// The number of instances.
     pub count: u32,
+    /// Whether applying the file keeps the count of an existing job.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub keep_count: bool,
     /// A shell command.
     pub command: Option<String>,
     /// A program and its arguments, as an alternative to `command`.
@@ -77,6 +83,7 @@ impl Default for Spec {
             name: String::new(),
             kind: Kind::Service,
             count: 1,
+            keep_count: false,
             command: None,
             args: Vec::new(),
             image: None,
@@ -101,20 +108,81 @@ impl Default for Spec {
 }
 
 impl Spec {
+    /// Returns the definition without the settings that do not affect a running task.
+    pub(crate) fn task_settings(&self) -> Self {
+        Self {
+            count: 1,
+            restart: Restart::default(),
+            update: Update::default(),
+            schedule: None,
+            ..self.clone()
+        }
+    }
+
     /// Returns whether a task of one definition is also a valid task of the other.
     pub(crate) fn has_same_tasks(&self, other: &Self) -> bool {
-        let Self { count, restart, update, .. } = *self;
-        *self == Self { count, restart, update, schedule: self.schedule.clone(), ..other.clone() }
+        self.task_settings() == other.task_settings()
     }
 
     /// Returns the volumes that are resources of one agent.
     pub(crate) fn persistent_volumes(&self) -> impl Iterator<Item = &Volume> {
-        self.volumes.iter().filter(|volume| volume.host_path.is_none())
+        self.volumes.iter().filter(|volume| volume.is_persistent())
     }
 
-    pub(crate) fn is_stateful(&self) -> bool {
+    /// Returns the volumes that the server creates.
+    pub(crate) fn local_volumes(&self) -> impl Iterator<Item = &Volume> {
+        self.volumes.iter().filter(|volume| volume.is_local())
+    }
+
+    /// Returns the persistence IDs of an instance's volumes.
+    pub(crate) fn volume_ids(&self, index: u32) -> Vec<String> {
+        self.persistent_volumes().map(|volume| volume.persistence_id(&self.name, index)).collect()
+    }
+
+    /// Returns whether the instances have persistent volumes, which tie them to an agent.
+    pub fn is_stateful(&self) -> bool {
         self.persistent_volumes().next().is_some()
     }
+
+    pub(crate) fn has_local_volumes(&self) -> bool {
+        self.local_volumes().next().is_some()
+    }
+
+    /// Returns the number of instances that an update replaces at a time.
+    pub(crate) fn parallel(&self) -> u32 {
+        self.update.parallel.unwrap_or(self.count.div_ceil(4))
+    }
+
+    /// Returns the number of healthy instances below which an update stops no task.
+    pub fn min_healthy(&self) -> u32 {
+        let has_fixed_port = self.ports.values().any(|port| *port != 0);
+        let may_need_old_place =
+            self.is_stateful() || has_fixed_port || self.placement.max_per_agent.is_some();
+        let least = if may_need_old_place { 0 } else { 1 };
+        let most = if self.is_stateful() { self.count.saturating_sub(1) } else { self.count };
+        let default = self.count.saturating_sub(self.parallel()).max(least);
+        self.update.min_healthy.unwrap_or(default).min(most)
+    }
+
+    /// Returns what a client must be authorized for.
+    pub fn access(&self) -> Access {
+        Access {
+            user: self.user.clone().unwrap_or_default(),
+            role: self.role.clone(),
+            creates_volumes: self.has_local_volumes(),
+        }
+    }
+}
+
+/// The parts of a definition on which its authorization depends.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Access {
+    /// The user that tasks run as.
+    pub user: String,
+    /// The role whose resources they use.
+    pub role: String,
+    /// Whether the job has local volumes.
+    pub creates_volumes: bool,
 }
 
 /// The kind of a job.
@@ -183,32 +251,6 @@ pub struct Secret {
     pub key: Option<String>,
 }
 
-/// An entry of `volumes`.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields, expecting = "a table")]
-pub struct Volume {
-    /// The path in the container.
-    pub path: String,
-    /// The size of a local volume that is created for each instance.
-    pub size: Option<Size>,
-    /// The name of an existing volume, in which `{instance}` stands for the index.
-    pub name: Option<String>,
-    /// A directory of the agent.
-    pub host_path: Option<String>,
-    /// Whether it is mounted read-only.
-    #[serde(default)]
-    pub read_only: bool,
-}
-
-impl Volume {
-    pub(crate) fn persistence_id(&self, job: &str, index: u32) -> String {
-        match &self.name {
-            Some(name) => name.replace("{instance}", &index.to_string()),
-            None => format!("{job}.{index}.{}", self.path.trim_matches('/').replace('/', ".")),
-        }
-    }
-}
-
 /// The `health` table.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields, expecting = "a table")]
@@ -231,8 +273,15 @@ pub struct Health {
 
 impl Default for Health {
     fn default() -> Self {
-        let [interval, timeout, grace_period] = [2, 5, 30].map(Interval::seconds);
-        Self { port: None, path: None, command: None, interval, timeout, grace_period, failures: 3 }
+        Self {
+            port: None,
+            path: None,
+            command: None,
+            interval: Interval::seconds(2),
+            timeout: Interval::seconds(5),
+            grace_period: Interval::seconds(30),
+            failures: 3,
+        }
     }
 }
 
@@ -258,11 +307,19 @@ pub struct Restart {
     pub delay: Interval,
     /// The longest delay.
     pub max_delay: Interval,
+    /// How long to wait for a task on an unreachable agent before it is replaced.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub unreachable_delay: Option<Interval>,
 }
 
 impl Default for Restart {
     fn default() -> Self {
-        Self { retries: None, delay: Interval::seconds(1), max_delay: Interval::seconds(60) }
+        Self {
+            retries: None,
+            delay: Interval::seconds(1),
+            max_delay: Interval::seconds(60),
+            unreachable_delay: None,
+        }
     }
 }
 
@@ -288,14 +345,13 @@ pub struct Update {
 
 impl Default for Update {
     fn default() -> Self {
-        let [healthy_for, drain_delay, timeout] = [3, 5, 300].map(Interval::seconds);
         Self {
             parallel: None,
             min_healthy: None,
-            healthy_for,
-            drain_delay,
+            healthy_for: Interval::seconds(3),
+            drain_delay: Interval::seconds(5),
             max_failures: 3,
-            timeout,
+            timeout: Interval::seconds(300),
             auto_rollback: true,
         }
     }

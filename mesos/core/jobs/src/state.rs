@@ -4,8 +4,9 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
+use crate::header::Header;
 use crate::instance::{Instance, Key};
-use crate::job::{Header, Job};
+use crate::job::Job;
 
 /// All jobs, as the log describes them.
 #[derive(Debug, Default)]
@@ -19,6 +20,16 @@ pub(crate) struct Identity {
     pub(crate) framework_id: Option<String>,
     /// The number of tasks launched so far, which makes their IDs unique.
     pub(crate) launches: u64,
+    /// Tasks with serial numbers up to this one may have been launched by entries that the log has lost.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) inherited_until: u64,
+    /// Whether this is a backup, which the cluster has outlived.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) is_backup: bool,
+}
+
+fn is_default<T: Default + PartialEq>(value: &T) -> bool {
+    *value == T::default()
 }
 
 /// An atomic change of the [`State`]. It is stored as JSON, and an unknown record is an error.
@@ -30,7 +41,7 @@ pub(crate) enum Record {
     /// Starts a snapshot.
     Reset,
     Identity(Identity),
-    Job(String, Header),
+    Job(String, Box<Header>),
     Instances(String, Vec<(Key, Option<Instance>)>),
     Removed(String),
 }
@@ -49,13 +60,14 @@ impl Entry {
     /// Adds the parts of a job that differ from the log.
     pub(crate) fn add_changes(&mut self, name: &str, job: &mut Job) {
         if std::mem::take(&mut job.is_changed) {
-            self.0.push(Record::Job(name.to_owned(), job.header.clone()));
+            self.0.push(Record::Job(name.to_owned(), Box::new(job.header.clone())));
         }
-        let changed = job
-            .instances
-            .iter_mut()
-            .filter_map(|(key, it)| std::mem::take(&mut it.is_changed).then(|| (*key, Some(it.clone()))));
-        let instances: Vec<_> = job.removed.drain(..).map(|key| (key, None)).chain(changed).collect();
+        let mut instances: Vec<_> = job.removed.drain(..).map(|key| (key, None)).collect();
+        for (key, instance) in &mut job.instances {
+            if std::mem::take(&mut instance.is_changed) {
+                instances.push((*key, Some(instance.clone())));
+            }
+        }
         if !instances.is_empty() {
             self.0.push(Record::Instances(name.to_owned(), instances));
         }
@@ -73,25 +85,42 @@ impl State {
             match record {
                 Record::Reset => *self = Self::default(),
                 Record::Identity(identity) => self.identity = identity,
-                Record::Job(name, header) => self.jobs.entry(name).or_default().header = header,
+                Record::Job(name, header) => self.jobs.entry(name).or_default().header = *header,
                 Record::Instances(name, changed) => {
                     let instances = &mut self.jobs.entry(name).or_default().instances;
                     for (key, instance) in changed {
-                        instances.remove(&key);
-                        instances.extend(instance.map(|it| (key, it)));
+                        match instance {
+                            Some(instance) => instances.insert(key, instance),
+                            None => instances.remove(&key),
+                        };
                     }
                 }
-                Record::Removed(name) => drop(self.jobs.remove(&name)),
+                Record::Removed(name) => {
+                    self.jobs.remove(&name);
+                }
             }
         }
         Ok(())
     }
 
-    pub(crate) fn snapshot(&self) -> Entry {
-        let jobs = self.jobs.iter().flat_map(|(name, job)| {
-            let instances = job.instances.iter().map(|(key, it)| (*key, Some(it.clone()))).collect();
-            [Record::Job(name.clone(), job.header.clone()), Record::Instances(name.clone(), instances)]
-        });
-        Entry([Record::Reset, Record::Identity(self.identity.clone())].into_iter().chain(jobs).collect())
+    /// Returns a job unless it has been purged.
+    pub(crate) fn job(&self, name: &str) -> Option<&Job> {
+        self.jobs.get(name).filter(|job| !job.header.is_purged)
+    }
+
+    /// Returns the jobs that have not been purged.
+    pub(crate) fn live_jobs(&self) -> impl Iterator<Item = &Job> {
+        self.jobs.values().filter(|job| !job.header.is_purged)
+    }
+
+    pub(crate) fn snapshot(&self, identity: Identity) -> Entry {
+        let mut records = vec![Record::Reset, Record::Identity(identity)];
+        for (name, job) in &self.jobs {
+            let instances =
+                job.instances.iter().map(|(key, instance)| (*key, Some(instance.clone()))).collect();
+            records.push(Record::Job(name.clone(), Box::new(job.header.clone())));
+            records.push(Record::Instances(name.clone(), instances));
+        }
+        Entry(records)
     }
 }

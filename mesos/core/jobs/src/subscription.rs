@@ -10,49 +10,102 @@ use mesos_api::v1::scheduler::Call;
 use mesos_api::v1::scheduler::call::{Revive, Suppress};
 use stout::Time;
 
-use crate::scheduler::Step;
+use crate::step::Step;
 
 const RETRY_DELAY: Duration = Duration::from_secs(1);
 const REJECTED_ROLE_DELAY: Duration = Duration::from_secs(60);
 
 #[derive(Debug, Default)]
 pub(crate) struct Subscription {
-    pub(crate) is_up: bool,
-    /// The roles of the open connection.
-    requested: Option<BTreeSet<String>>,
+    link: Link,
     /// The roles that the master last accepted.
     accepted: BTreeSet<String>,
-    /// The error for each rejected role, and when to try it again.
-    rejected: BTreeMap<String, (String, Time)>,
+    rejected: BTreeMap<String, Rejection>,
+    /// Whether new roles are added one at a time.
     is_probing: bool,
-    retry_at: Time,
+    /// Why the link is not up.
     error: Option<String>,
-    /// The demand for which each role was last revived, or `None` if it is suppressed.
-    announced: BTreeMap<String, Option<Time>>,
+    announced: BTreeMap<String, Announcement>,
+}
+
+/// The state of the connection to the master.
+#[derive(Debug)]
+enum Link {
+    Closed {
+        retry_at: Time,
+    },
+    /// The connection tries to subscribe, and follows the leading master by itself.
+    Subscribing {
+        roles: BTreeSet<String>,
+    },
+    Up {
+        roles: BTreeSet<String>,
+    },
+}
+
+impl Default for Link {
+    fn default() -> Self {
+        Self::Closed { retry_at: Time::default() }
+    }
+}
+
+#[derive(Debug)]
+struct Rejection {
+    error: String,
+    retry_at: Time,
+}
+
+/// The latest call about a role's offers.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Announcement {
+    Suppressed,
+    /// Revived for the demand of this time.
+    Revived(Time),
 }
 
 impl Subscription {
+    pub(crate) fn is_up(&self) -> bool {
+        matches!(self.link, Link::Up { .. })
+    }
+
+    pub(crate) fn is_subscribing(&self) -> bool {
+        matches!(self.link, Link::Subscribing { .. })
+    }
+
+    fn requested_roles(&self) -> BTreeSet<String> {
+        match &self.link {
+            Link::Closed { .. } => BTreeSet::new(),
+            Link::Subscribing { roles } | Link::Up { roles } => roles.clone(),
+        }
+    }
+
     pub(crate) fn subscribed(&mut self) {
-        (self.is_up, self.error) = (true, None);
-        self.accepted = self.requested.clone().unwrap_or_default();
+        self.accepted = self.requested_roles();
+        self.link = Link::Up { roles: self.accepted.clone() };
+        self.error = None;
         self.announced.clear();
     }
 
     pub(crate) fn disconnected(&mut self, error: String) {
-        (self.is_up, self.error) = (false, Some(error));
+        if self.is_up() {
+            self.link = Link::Subscribing { roles: self.requested_roles() };
+        }
+        self.error = Some(error);
     }
 
     /// Gives up the connection, and opens another one soon.
     pub(crate) fn close(&mut self, error: String, now: Time) {
-        (self.requested, self.retry_at) = (None, now + RETRY_DELAY);
-        self.disconnected(error);
+        self.link = Link::Closed { retry_at: now + RETRY_DELAY };
+        self.error = Some(error);
     }
 
     pub(crate) fn rejected(&mut self, error: String, now: Time) {
-        let requested = self.requested.take().unwrap_or_default();
-        match Vec::from_iter(requested.difference(&self.accepted))[..] {
+        let new_roles: Vec<_> = self.requested_roles().difference(&self.accepted).cloned().collect();
+        match &new_roles[..] {
             [] => self.accepted.clear(),
-            [role] => drop(self.rejected.insert(role.clone(), (error, now + REJECTED_ROLE_DELAY))),
+            [role] => {
+                self.rejected.insert(role.clone(), Rejection { error, retry_at: now + REJECTED_ROLE_DELAY });
+            }
             _ => self.is_probing = true,
         }
         self.close("subscribing again".to_owned(), now);
@@ -65,49 +118,67 @@ impl Subscription {
     /// Returns why a role cannot receive offers.
     pub(crate) fn problem(&self, role: &str) -> Option<String> {
         match self.rejected.get(role) {
-            Some((error, _)) => {
+            Some(Rejection { error, .. }) => {
                 Some(format!("the master rejected the job server's principal or this role: {error}"))
             }
-            None => self.error.as_ref().map(|error| format!("not connected to the master: {error}")),
+            None => self.error().map(|error| format!("not connected to the master: {error}")),
         }
     }
 
+    pub(crate) fn error(&self) -> Option<&str> {
+        self.error.as_deref()
+    }
+
     /// Returns the roles for a new connection, if one is needed.
-    pub(crate) fn next_request(
-        &mut self,
-        wanted: &BTreeSet<&String>,
-        step: &mut Step,
-    ) -> Option<Vec<String>> {
-        self.rejected.retain(|_, (_, until)| !step.has_reached(*until));
+    pub(crate) fn next_request(&mut self, wanted: &BTreeSet<&String>, now: Time) -> Option<Vec<String>> {
+        self.rejected.retain(|_, rejection| now < rejection.retry_at);
         let usable = wanted.iter().copied().filter(|role| !self.rejected.contains_key(*role));
-        let (known, new): (Vec<_>, Vec<_>) = usable.partition(|role| self.accepted.contains(*role));
-        let is_needed = match self.requested {
-            Some(_) => self.is_up && !new.is_empty(),
-            None => known.len() + new.len() > 0 && step.has_reached(self.retry_at),
+        let (known, mut new): (Vec<_>, Vec<_>) = usable.partition(|role| self.accepted.contains(*role));
+        let is_needed = match self.link {
+            Link::Closed { retry_at } => retry_at <= now && known.len() + new.len() > 0,
+            Link::Subscribing { .. } => false,
+            Link::Up { .. } => !new.is_empty(),
         };
         if !is_needed {
             return None;
         }
-        let added = new.into_iter().take(if self.is_probing { 1 } else { usize::MAX });
-        self.is_up = false;
-        Some(
-            self.requested
-                .insert(known.into_iter().chain(added).cloned().collect())
-                .iter()
-                .cloned()
-                .collect(),
-        )
+        if self.is_probing {
+            new.truncate(1);
+        }
+        let roles: BTreeSet<_> = known.into_iter().chain(new).cloned().collect();
+        self.link = Link::Subscribing { roles: roles.clone() };
+        Some(roles.into_iter().collect())
+    }
+
+    pub(crate) fn set_timers(&self, step: &mut Step) {
+        if let Link::Closed { retry_at } = self.link {
+            step.wake_at(retry_at);
+        }
+        for rejection in self.rejected.values() {
+            step.wake_at(rejection.retry_at);
+        }
+    }
+
+    /// Makes the next announcement revive every role that has demand.
+    pub(crate) fn revive_again(&mut self) {
+        self.announced.retain(|_, announcement| *announcement == Announcement::Suppressed);
     }
 
     /// Suppresses idle roles, and revives those with new demand, which also clears their filters.
     pub(crate) fn announce(&mut self, demand: &BTreeMap<&String, Time>, step: &mut Step) {
-        for role in self.accepted.iter().filter(|_| self.is_up) {
-            let (latest, roles) = (demand.get(role).copied(), vec![role.clone()]);
-            match (self.announced.insert(role.clone(), latest), latest) {
-                (Some(None), None) => {}
-                (_, None) => step.call(Call::suppress(Suppress { roles })),
-                (before, _) if before.flatten() < latest => step.call(Call::revive(Revive { roles })),
-                _ => {}
+        if !self.is_up() {
+            return;
+        }
+        for role in &self.accepted {
+            let wanted =
+                demand.get(role).map_or(Announcement::Suppressed, |time| Announcement::Revived(*time));
+            let previous = self.announced.insert(role.clone(), wanted);
+            let roles = vec![role.clone()];
+            match (previous, wanted) {
+                (Some(Announcement::Suppressed), Announcement::Suppressed) => {}
+                (Some(Announcement::Revived(before)), Announcement::Revived(latest)) if latest <= before => {}
+                (_, Announcement::Suppressed) => step.call(Call::suppress(Suppress { roles })),
+                (_, Announcement::Revived(_)) => step.call(Call::revive(Revive { roles })),
             }
         }
     }

@@ -1,142 +1,251 @@
 //! The effect of a status update on a job.
 
-use std::time::Duration;
-
 use mesos_api::v1::task_status::Reason;
 use mesos_api::v1::{TaskState, TaskStatus};
 use stout::{Backoff, Time};
 
-use crate::instance::{Exit, Key, Outcome, Phase, Task};
-use crate::job::{Job, RolloutState};
-use crate::spec::Kind;
+use crate::instance::{Exit, Key, Outcome, Wait};
+use crate::job::Job;
+use crate::rollout::{FailedTask, RolloutState};
+use crate::task::{Phase, Presence, Task};
 
-/// How long a service's task must be healthy for earlier failures to be forgotten.
-const RECOVERY_TIME: Duration = Duration::from_secs(60);
 const MESSAGE_BYTES_MAX: usize = 400;
 
-/// Returns whether a task may be running on a reachable agent. An unreachable task is given up, and killed if
-/// it returns.
-pub(crate) fn is_live(status: &TaskStatus) -> bool {
-    use TaskState::{TaskKilling, TaskRunning, TaskStaging, TaskStarting};
-    matches!(status.state(), TaskStaging | TaskStarting | TaskRunning | TaskKilling)
+/// What a job wants of a task about which it has received a status.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Verdict {
+    /// Nothing: the task may keep running, or has ended.
+    Accept,
+    Kill,
+    /// The job does not know the task.
+    Unknown,
 }
 
-enum Cause {
-    /// The task never started, so another attempt cannot repeat its work.
+/// Why a task ended.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Cause {
+    /// It never reached its agent, so another attempt cannot repeat its work.
     NotStarted,
+    /// Its agent could not start it.
+    LaunchFailed,
     /// Its agent was lost or drained, or an operator killed it.
     External,
-    /// It ended by itself, or failed its health check.
-    Own,
+    /// It exited with 0.
+    Finished,
+    /// It exited with an error, was invalid, or failed its health check.
+    Failed,
 }
 
-fn cause(task: &Task, status: &TaskStatus) -> Cause {
-    match status.state() {
-        TaskState::TaskDropped if task.phase == Phase::Staging => Cause::NotStarted,
-        // An agent keeps a task until its updates are acknowledged, so this one never received the launch.
-        TaskState::TaskGone if task.phase == Phase::Staging && status.reason() == Reason::Reconciliation => {
-            Cause::NotStarted
+impl Cause {
+    fn of(task: &Task, status: &TaskStatus) -> Self {
+        let is_staging = task.phase == Phase::Staging;
+        let reason = status.reason.map(|_| status.reason());
+        match (status.state(), reason) {
+            (TaskState::TaskKilled, _) if status.healthy == Some(false) => Self::Failed,
+            (TaskState::TaskKilled, _) => Self::External,
+            (
+                _,
+                Some(
+                    Reason::ContainerLaunchFailed
+                    | Reason::ContainerUpdateFailed
+                    | Reason::ExecutorRegistrationTimeout,
+                ),
+            ) if is_staging => Self::LaunchFailed,
+            (TaskState::TaskDropped, _) if is_staging => Self::NotStarted,
+            // An agent keeps a task until its updates are acknowledged, so this one never received the launch.
+            (TaskState::TaskGone, Some(Reason::Reconciliation)) if is_staging => Self::NotStarted,
+            (TaskState::TaskFinished, _) => Self::Finished,
+            (TaskState::TaskFailed | TaskState::TaskError, _) => Self::Failed,
+            _ => Self::External,
         }
-        TaskState::TaskFinished | TaskState::TaskFailed | TaskState::TaskError => Cause::Own,
-        TaskState::TaskKilled if status.healthy == Some(false) => Cause::Own,
-        _ => Cause::External,
     }
 }
 
-fn describe(status: &TaskStatus) -> String {
+fn truncated(message: &str) -> &str {
+    &message[..message.floor_char_boundary(MESSAGE_BYTES_MAX)]
+}
+
+/// Returns how a task ended.
+pub(crate) fn describe(task: &Task, status: &TaskStatus) -> String {
     let message = match (status.state(), status.healthy, status.reason()) {
-        (TaskState::TaskKilled, Some(false), _) => "the health check failed",
-        (_, _, Reason::MaxCompletionTimeReached) => "the timeout expired",
-        (_, _, Reason::AgentDraining) => "the agent was drained",
-        _ => status.message(),
+        (TaskState::TaskKilled, Some(false), _) => {
+            format!("the health check failed: {}", task.health_error.as_deref().unwrap_or_default())
+        }
+        (_, _, Reason::MaxCompletionTimeReached) => "the timeout expired".to_owned(),
+        (_, _, Reason::AgentDraining) => "the agent was drained".to_owned(),
+        _ => truncated(status.message()).to_owned(),
     };
-    let text = format!(
-        "{}: {}",
-        status.state().as_str_name(),
-        &message[..message.floor_char_boundary(MESSAGE_BYTES_MAX)]
-    );
+    let text = format!("{}: {message}", status.state().as_str_name());
     text.trim_end_matches([':', ' ']).to_owned()
 }
 
 impl Job {
-    /// Applies a status update, and returns whether the task should keep running.
-    pub(crate) fn update(&mut self, key: Key, status: &TaskStatus, now: Time) -> bool {
-        let is_service = self.spec().kind == Kind::Service;
-        let Some(instance) = self.instances.get_mut(&key) else { return false };
+    pub(crate) fn update(&mut self, key: Key, status: &TaskStatus, now: Time) -> Verdict {
+        if let Some(verdict) = self.update_missing_task(key, status, now) {
+            return verdict;
+        }
+        let Some(instance) = self.instances.get_mut(&key) else { return Verdict::Unknown };
         let Some(position) = instance.tasks.iter().position(|task| task.id == status.task_id.value) else {
-            return false;
+            return Verdict::Unknown;
         };
+        match Presence::of(status) {
+            Presence::Live => return self.update_live_task(key, position, status, now),
+            Presence::Missing => {
+                let task = instance.tasks.remove(position);
+                self.lose_task(key, task, status, now);
+            }
+            Presence::Terminated => {
+                let task = instance.tasks.remove(position);
+                self.record_exit(key, &task, describe(&task, status), now);
+                self.apply_restart_policy(key, &task, Cause::of(&task, status), now);
+            }
+        }
+        Verdict::Accept
+    }
+
+    fn update_live_task(&mut self, key: Key, position: usize, status: &TaskStatus, now: Time) -> Verdict {
+        let Some(instance) = self.instances.get_mut(&key) else { return Verdict::Unknown };
         let task = &mut instance.tasks[position];
-        if is_service
-            && task.is_healthy()
-            && task.since + RECOVERY_TIME <= now
-            && task.revision == self.header.current.revision
-        {
-            instance.failures = 0;
+        if task.unconfirmed_since.take().is_some() {
+            self.due = now;
         }
-        if !is_live(status) {
-            let task = instance.tasks.remove(position);
-            self.end_task(key, &task, status, now);
-            return false;
+        if status.reason() == Reason::TaskHealthCheckStatusUpdated {
+            task.health_error = status.message.as_deref().map(|message| truncated(message).to_owned());
         }
-        let phase = match (status.state(), status.healthy) {
-            _ if task.is_stopping() => {
-                return task.phase == Phase::Draining || status.state() == TaskState::TaskKilling;
-            }
-            (TaskState::TaskKilling, _) | (_, Some(false)) => Phase::Unhealthy,
-            (TaskState::TaskRunning, healthy) if healthy.is_some() || !task.has_health_check => {
-                Phase::Healthy
-            }
-            (TaskState::TaskStarting | TaskState::TaskRunning, _) if task.phase == Phase::Staging => {
-                Phase::Starting
-            }
-            _ => task.phase,
-        };
+        if task.phase == Phase::Killing && status.state() != TaskState::TaskKilling {
+            // The first request may have been lost.
+            return Verdict::Kill;
+        }
+        let phase = task.phase_after(status);
         if phase != task.phase {
-            (task.phase, task.since, instance.is_changed, self.due) = (phase, now, true, now);
-            let volumes = task.volumes.clone();
-            self.record_volumes(key.index, volumes);
-        }
-        true
-    }
-
-    fn record_volumes(&mut self, index: u32, volumes: Vec<String>) {
-        if let Some(instance) = self.instances.get_mut(&Key::permanent(index))
-            && let Some(pin) = &mut instance.pin
-        {
-            pin.used.extend(volumes);
+            task.enter(phase, now);
             instance.is_changed = true;
+            self.due = now;
+            let task = task.clone();
+            self.record_start(key, &task);
+        }
+        Verdict::Accept
+    }
+
+    /// Records what follows from a task's start on its agent.
+    fn record_start(&mut self, key: Key, task: &Task) {
+        self.launch_failures.record_success(&task.agent);
+        if self.has_pulled_image(task) {
+            self.pulled_on.insert(task.agent.clone());
+        }
+        if let Some(owner) = self.instances.get_mut(&Key::permanent(key.index))
+            && let Some(pin) = &mut owner.pin
+        {
+            pin.used.extend(task.volumes.iter().cloned());
+            owner.is_changed = true;
         }
     }
 
-    fn end_task(&mut self, key: Key, task: &Task, status: &TaskStatus, now: Time) {
+    pub(crate) fn record_exit(&mut self, key: Key, task: &Task, message: String, now: Time) {
         let Some(instance) = self.instances.get_mut(&key) else { return };
-        let version = self.header.version_for(key.run);
-        let (restart, is_service) = (version.spec.restart, version.spec.kind == Kind::Service);
-        (instance.is_changed, self.due) = (true, now);
+        instance.is_changed = true;
+        instance.renew_request();
+        self.due = now;
+        // The end of a replaced task must not hide that of a failed one.
         if !task.is_stopping() || instance.tasks.is_empty() {
-            instance.last_exit = Some(Exit { task: task.id.clone(), message: describe(status) });
+            instance.last_exit =
+                Some(Exit { task: task.id.clone(), agent: Some(task.agent.clone()), message });
         }
-        match cause(task, status) {
-            _ if !task.is_current(version.revision) => {}
-            Cause::NotStarted => instance.retry_at = Some(now + restart.delay.0),
-            Cause::External if is_service => {}
-            _ if !is_service && status.state() == TaskState::TaskFinished => {
-                (instance.outcome, instance.failures) = (Some(Outcome::Succeeded), 0);
+    }
+
+    /// Decides whether and when an instance gets another task after one has ended.
+    pub(crate) fn apply_restart_policy(&mut self, key: Key, task: &Task, cause: Cause, now: Time) {
+        if !task.is_current(self.header.version_for(key.run).revision) {
+            return;
+        }
+        match cause {
+            Cause::NotStarted => self.delay_next_task(key, 1, now),
+            Cause::LaunchFailed => self.handle_launch_failure(key, task, now),
+            Cause::External if self.is_service() => {}
+            Cause::Finished if !self.is_service() => {
+                let Some(instance) = self.instances.get_mut(&key) else { return };
+                instance.outcome = Some(Outcome::Succeeded);
+                instance.failures = 0;
             }
-            Cause::External | Cause::Own => {
-                instance.failures = instance.failures.saturating_add(1);
-                if instance.failures <= restart.retries.unwrap_or(if is_service { u32::MAX } else { 0 }) {
-                    instance.retry_at =
-                        Some(now + Backoff::new(restart.delay.0, restart.max_delay.0).nth(instance.failures));
-                } else {
-                    instance.outcome = Some(Outcome::Failed);
+            Cause::External | Cause::Finished | Cause::Failed => {
+                if let Some(instance) = self.instances.get_mut(&key).filter(|_| task.is_healthy()) {
+                    instance.last_uptime = now.checked_duration_since(task.since).unwrap_or_default();
                 }
-                if self.header.rollout.state == RolloutState::InProgress {
-                    self.header.rollout.failures += 1;
-                    self.is_changed = true;
-                }
+                self.note_failed_task(key, task, cause);
+                self.count_failure(key, now);
             }
+        }
+    }
+
+    fn handle_launch_failure(&mut self, key: Key, task: &Task, now: Time) {
+        self.launch_failures.record(&task.agent, now);
+        self.note_failed_task(key, task, Cause::LaunchFailed);
+        let has_no_alternative = task.is_last_resort || self.launch_failures.are_widespread();
+        // A run must end, but a service whose version starts elsewhere waits for its agent to recover.
+        let waits_for_agent = self.is_service() && self.has_started_revision(task.revision);
+        if has_no_alternative && !waits_for_agent {
+            self.count_failure(key, now);
+        } else {
+            self.delay_next_task(key, self.launch_failures.count(&task.agent), now);
+        }
+    }
+
+    fn has_started_revision(&self, revision: u64) -> bool {
+        let has_started = |task: &Task| task.revision == revision && task.phase != Phase::Staging;
+        self.header.is_revision_stable() || self.tasks().any(has_started)
+    }
+
+    fn note_failed_task(&mut self, key: Key, task: &Task, cause: Cause) {
+        let exit = self.instances.get(&key).and_then(|instance| instance.last_exit.as_ref());
+        let is_awaited = self.is_service() || self.awaited_run() == Some(key.run);
+        if self.header.rollout.state == RolloutState::InProgress && is_awaited {
+            self.header.rollout.failed_task = Some(FailedTask {
+                instance: key.index,
+                task_id: task.id.clone(),
+                has_started: cause != Cause::LaunchFailed && task.phase != Phase::Staging,
+                message: exit.map(|exit| exit.message.clone()).unwrap_or_default(),
+            });
+            self.is_changed = true;
+        }
+    }
+
+    /// Counts a failure against the instance's retries, the rollout and the version.
+    fn count_failure(&mut self, key: Key, now: Time) {
+        let default_retries = if self.is_service() { u32::MAX } else { 0 };
+        let retries = self.header.version_for(key.run).spec.restart.retries.unwrap_or(default_retries);
+        let Some(instance) = self.instances.get_mut(&key) else { return };
+        instance.failures = instance.failures.saturating_add(1);
+        let failures = instance.failures;
+        if failures > retries {
+            instance.outcome = Some(Outcome::Failed);
+        } else {
+            self.delay_next_task(key, failures, now);
+        }
+        if self.header.rollout.state == RolloutState::InProgress {
+            self.header.rollout.failures += 1;
+            self.is_changed = true;
+        }
+        if self.is_service() && failures >= self.spec().update.max_failures {
+            self.revoke_unproven_version();
+        }
+    }
+
+    /// Keeps a version that crashes soon after each start from being the target of a rollback.
+    fn revoke_unproven_version(&mut self) {
+        let current = &self.header.current;
+        let has_fallback =
+            self.header.last_stable().is_some_and(|stable| stable.revision != current.revision);
+        if current.is_stable && current.is_unproven && has_fallback {
+            self.header.current.is_stable = false;
+            self.is_changed = true;
+        }
+    }
+
+    fn delay_next_task(&mut self, key: Key, attempt: u32, now: Time) {
+        let restart = self.header.version_for(key.run).spec.restart;
+        let delay = Backoff::new(restart.delay.0, restart.max_delay.0).nth(attempt);
+        if let Some(instance) = self.instances.get_mut(&key) {
+            instance.wait = Wait::Backoff { until: now + delay };
         }
     }
 }

@@ -1,12 +1,15 @@
-//! The responses of the HTTP API.
+//! The responses of the HTTP API. A field with a default is missing in the responses of older servers.
 
+mod instances;
 mod render;
 
 use std::collections::BTreeMap;
+use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-use crate::job::{Rollout, Run};
+use crate::rollout::Rollout;
+use crate::run::Run;
 use crate::spec::{Difference, Kind, Spec};
 
 /// A job in a list.
@@ -16,8 +19,8 @@ pub struct Summary {
     pub name: String,
     /// Its kind.
     pub kind: Kind,
-    /// `deploying`, `running`, `degraded`, `rolling_back`, `scheduled`, `succeeded`, `failed`, `stopping` or `stopped`.
-    pub state: String,
+    /// Its overall state.
+    pub state: JobState,
     /// The current version.
     pub version: u64,
     /// The number of instances that should run.
@@ -30,6 +33,99 @@ pub struct Summary {
     pub rollout: Rollout,
     /// The time of the next run, in seconds since the epoch.
     pub next_run: Option<i64>,
+    /// The number of instances that wait for an offer.
+    #[serde(default)]
+    pub pending: usize,
+    /// The run that most recently succeeded or failed.
+    #[serde(default)]
+    pub last_result: Option<Run>,
+    /// When a run last succeeded, in seconds since the epoch.
+    #[serde(default)]
+    pub last_success: Option<i64>,
+}
+
+/// The overall state of a job.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum JobState {
+    /// A service's rollout is in progress.
+    Deploying,
+    /// All instances of a service are healthy, or a run is active.
+    Running,
+    /// A service lacks healthy instances, or has one that keeps crashing.
+    Degraded,
+    /// An earlier version is being restored.
+    RollingBack,
+    /// It waits for its next run.
+    Scheduled,
+    /// A batch job's run has succeeded.
+    Succeeded,
+    /// Its rollout or its latest run has failed.
+    Failed,
+    /// Its tasks are being stopped.
+    Stopping,
+    /// It has been stopped.
+    Stopped,
+    /// The server cannot follow its tasks.
+    #[serde(other)]
+    Unknown,
+}
+
+/// The state of an instance or of one of its tasks.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum InstanceState {
+    /// It waits for an offer.
+    Pending,
+    /// It waits for its restart delay.
+    Backoff,
+    /// The agent prepares the container.
+    Staging,
+    /// The task is not healthy yet.
+    Starting,
+    /// The task is healthy.
+    Running,
+    /// The task fails its health check.
+    Unhealthy,
+    /// It waits for the task's agent to return.
+    Unreachable,
+    /// The task is removed from discovery.
+    Draining,
+    /// The task is being killed.
+    Stopping,
+    /// It has no task and needs none.
+    Stopped,
+    /// Its task has exited with 0.
+    Succeeded,
+    /// It has used up its retries.
+    Failed,
+    /// A state of a newer server.
+    #[default]
+    #[serde(other)]
+    Unknown,
+}
+
+impl fmt::Display for JobState {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.serialize(f)
+    }
+}
+
+impl fmt::Display for InstanceState {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.serialize(f)
+    }
+}
+
+/// The state of the server itself.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ServerStatus {
+    /// The framework of the tasks.
+    pub framework_id: Option<String>,
+    /// Why the server has had no contact with the master for a while.
+    pub disconnected: Option<String>,
+    /// The number of running tasks of each job that the log lacks. Applying the job adopts them.
+    pub unclaimed: BTreeMap<String, usize>,
 }
 
 /// The details of a job.
@@ -43,6 +139,9 @@ pub struct Status {
     pub versions: Vec<u64>,
     /// The framework of the tasks.
     pub framework_id: Option<String>,
+    /// The `HOST:PORT` of the leading master.
+    #[serde(default)]
+    pub master: Option<String>,
     /// Why the server cannot follow the tasks, in which case their states may be outdated.
     pub warning: Option<String>,
     /// The recent runs, oldest first.
@@ -58,11 +157,13 @@ pub struct InstanceStatus {
     pub index: u32,
     /// The run, or 0 for a service.
     pub run: u64,
-    /// `pending`, `backoff`, `staging`, `starting`, `running`, `unhealthy`, `draining`, `stopping`, `stopped`,
-    /// `succeeded` or `failed`.
-    pub state: String,
+    /// Its state.
+    pub state: InstanceState,
     /// Why it is not running.
     pub reason: Option<String>,
+    /// The part of the reason that is no normal step of a start. It does not change with time.
+    #[serde(default)]
+    pub problem: Option<String>,
     /// The version that it runs or will run.
     pub version: u64,
     /// The number of consecutive failures.
@@ -71,6 +172,12 @@ pub struct InstanceStatus {
     pub task_id: Option<String>,
     /// The instance's last terminated task.
     pub previous_task_id: Option<String>,
+    /// The agent of that task.
+    #[serde(default)]
+    pub previous_agent_id: Option<String>,
+    /// How that task ended.
+    #[serde(default)]
+    pub previous_exit: Option<String>,
     /// The task's agent.
     pub agent_id: Option<String>,
     /// That agent's hostname.
@@ -109,6 +216,15 @@ pub struct Plan {
     pub replace: u32,
     /// The number of instances to remove.
     pub stop: u32,
+    /// The resulting number of instances.
+    #[serde(default)]
+    pub count: Option<u32>,
+    /// The user that tasks would run as.
+    #[serde(default)]
+    pub user: Option<String>,
+    /// Likely mistakes in the file.
+    #[serde(default)]
+    pub warnings: Vec<String>,
 }
 
 /// Formats seconds since the epoch in the time zone of a job's schedule.

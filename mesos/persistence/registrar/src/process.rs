@@ -57,7 +57,8 @@ impl Process for RegistrarProcess {
 
     fn initialize(&mut self, cx: &mut Context<Self>) {
         self.metrics = Metrics::register(cx.node());
-        let route = Route::new("registry").help("Returns the stored registry as JSON.");
+        let route = Route::new("registry")
+            .help("Returns the stored registry as JSON, or with format=stored as the bytes in the log.");
         let route = cx.node().in_pages_realm(route);
         cx.route_with(route, |process, _cx, request| process.show(&request));
     }
@@ -226,6 +227,16 @@ impl RegistrarProcess {
     }
 
     fn show(&self, request: &Request) -> Response {
+        match request.query.get("format") {
+            None => {}
+            Some("stored") if matches!(self.phase, Phase::Idle(_) | Phase::Storing(..)) => {
+                return Response::ok().with_body("application/x-protobuf", self.stored.clone());
+            }
+            Some("stored") => {
+                return Response::service_unavailable("this master has not recovered the registry");
+            }
+            Some(_) => return Response::bad_request("the only format is 'stored'"),
+        }
         match Registry::decode(&self.stored) {
             Ok(registry) => {
                 let json = mesos_api::json::v0::to_vec(&registry.to_proto());

@@ -30,7 +30,8 @@ pub(crate) const STATUS: &str = "Examples:
 
 pub(crate) const LOGS: &str = "Examples:
   mesos job logs web
-  mesos job logs web --instance 2 --stderr --follow";
+  mesos job logs web --instance 2 --stderr --follow
+  mesos job logs backup --run 12";
 
 pub(crate) const ENDPOINTS: &str = "Examples:
   mesos job endpoints web --port http
@@ -40,7 +41,8 @@ pub(crate) const SCALE: &str = "Examples:
   mesos job scale web 5";
 
 pub(crate) const RESTART: &str = "Examples:
-  mesos job restart web";
+  mesos job restart web
+  mesos job restart web --pull";
 
 pub(crate) const ROLLBACK: &str = "Examples:
   mesos job rollback web
@@ -52,3 +54,8 @@ pub(crate) const STOP: &str = "Examples:
 
 pub(crate) const RELEASE: &str = "Examples:
   mesos job release db 2";
+
+pub(crate) const PIN: &str = "Examples:
+  mesos job pin db 2 agent7.example
+
+The instance's volumes on any other agent then count as released.";

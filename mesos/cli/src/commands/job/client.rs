@@ -6,25 +6,32 @@ use anyhow::{Context, Result, anyhow};
 use libprocess::http::{HeaderMap, Method, StatusCode};
 use mesos_daemon::requests::encode;
 use mesos_job_server::DEFAULT_PORT;
-use mesos_jobs::view::Status;
+use mesos_jobs::ErrorCode;
+use mesos_jobs::view::{InstanceStatus, Status};
 use serde::de::DeserializeOwned;
 use tokio::time::{sleep, timeout};
 
 use crate::api::{Api, NotFound, RequestError, retry_without_leader};
-use crate::args::job::Server;
+use crate::args::Master;
+use crate::args::job::{Addresses, File, Server};
 
 const ROLE: &str = "job server";
 /// How long to wait for a server when there is another candidate.
 const SEARCH_TIMEOUT: Duration = Duration::from_secs(5);
 const PROBE_INTERVAL: Duration = Duration::from_millis(200);
 
-pub(super) struct Client {
+pub(crate) struct Client {
     servers: Vec<Api>,
     pub(super) timeout: Duration,
 }
 
 impl Client {
-    pub(super) async fn new(Server { server, master, .. }: &Server) -> Result<Self> {
+    pub(crate) async fn new(server: &Server) -> Result<Self> {
+        Self::at(&server.addresses, &server.master).await
+    }
+
+    /// Returns a client for the given servers or, if there are none, for the one on the master's host.
+    pub(super) async fn at(Addresses { server }: &Addresses, master: &Master) -> Result<Self> {
         let api = |address| Api::new(ROLE, "", address, master.timeout).with_credentials(&master.login);
         let mut servers: Vec<_> = server.iter().cloned().map(api).collect();
         if servers.is_empty() {
@@ -40,6 +47,15 @@ impl Client {
         self.get(&format!("jobs/{}", encode(job))).await
     }
 
+    pub(super) async fn run(&self, job: &str, number: u64) -> Result<Vec<InstanceStatus>> {
+        self.get(&format!("jobs/{}/runs/{number}", encode(job))).await
+    }
+
+    /// Returns the job log as one entry.
+    pub(crate) async fn backup(&self) -> Result<Vec<u8>> {
+        Ok(self.request(Method::POST, "backup", "").await?.into())
+    }
+
     pub(super) async fn get<T: DeserializeOwned>(&self, path: &str) -> Result<T> {
         decode(&self.request(Method::GET, path, "").await?)
     }
@@ -52,7 +68,7 @@ impl Client {
         let path = format!("/jobs/v1/{path}");
         let response = retry_without_leader(ROLE, self.timeout, || self.try_each(&method, &path, body)).await;
         let response = response.map_err(|error| match (error.downcast_ref(), error.downcast_ref()) {
-            (Some(NotFound { text, .. }), _) if text.starts_with("there is no job") => {
+            (Some(not_found @ NotFound { text, .. }), _) if is_about_job(not_found) => {
                 NoJob(text.clone()).into()
             }
             (_, Some(RequestError::Unreachable(_))) => {
@@ -89,6 +105,19 @@ impl Client {
             }
         }
         Err(failure)
+    }
+}
+
+/// Returns the path for a request that carries a job file.
+pub(super) fn file_path(action: &str, args: &File) -> String {
+    if args.change_volumes { format!("{action}?change_volumes=true") } else { action.to_owned() }
+}
+
+fn is_about_job(error: &NotFound) -> bool {
+    match &error.code {
+        Some(code) => code == ErrorCode::JobNotFound.as_str(),
+        // An older server has no codes, and sends a body only for a job.
+        None => !error.text.is_empty(),
     }
 }
 

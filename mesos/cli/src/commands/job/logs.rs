@@ -1,82 +1,143 @@
 //! `mesos job logs`, which reads the sandbox with the operator's own permissions.
 
-use std::collections::BTreeSet;
-use std::time::Duration;
+mod follow;
 
-use anyhow::{Context, Result};
+use anyhow::{Context, Result, bail, ensure};
+use mesos_jobs::view::{InstanceStatus, Status};
+use mesos_jobs::{Run, RunState};
 use serde_json::json;
-use tokio::time::sleep;
 
 use super::client::Client;
-use crate::args::SandboxArgs;
+use crate::api::{Api, NotFound};
 use crate::args::job::Logs;
-use crate::commands::files::{follow, last_lines_of, print_tail};
+use crate::args::{Master, SandboxArgs};
+use crate::commands::files::{last_lines_of, print_tail};
 use crate::os::Interrupts;
-use crate::output::{line, note, plain};
+use crate::output::{line, plain};
 use crate::sandbox::Sandbox;
 
-const POLL_INTERVAL: Duration = Duration::from_secs(1);
+/// A task of the job, and what is known about the place of its sandbox.
+#[derive(Clone, Debug)]
+struct TaskRef {
+    id: String,
+    agent: Option<String>,
+    framework: Option<String>,
+    /// How it ended, if that is known.
+    exit: Option<String>,
+}
+
+impl TaskRef {
+    fn current(row: &InstanceStatus, status: &Status) -> Option<Self> {
+        Some(Self {
+            id: row.task_id.clone()?,
+            agent: row.agent_id.clone(),
+            exit: None,
+            framework: status.framework_id.clone(),
+        })
+    }
+
+    fn previous(row: &InstanceStatus, status: &Status) -> Option<Self> {
+        let agent = row.previous_agent_id.clone();
+        Some(Self {
+            id: row.previous_task_id.clone()?,
+            agent,
+            exit: row.previous_exit.clone(),
+            framework: status.framework_id.clone(),
+        })
+    }
+
+    async fn sandbox(&self, master: &Master) -> Result<Sandbox> {
+        // The master forgets terminated tasks, but their agents keep the sandboxes.
+        if let (Some(agent), Some(framework)) = (&self.agent, &self.framework) {
+            let api = Api::master(master).await?;
+            let executor = self.id.as_str().into();
+            return Sandbox::of(&api, &agent.as_str().into(), &framework.as_str().into(), &executor).await;
+        }
+        let place =
+            SandboxArgs { master: master.clone(), framework: self.framework.clone(), task: self.id.clone() };
+        Sandbox::find(&place).await
+    }
+}
+
+fn file_name(args: &Logs) -> &'static str {
+    if args.stderr { "stderr" } else { "stdout" }
+}
 
 pub(super) async fn logs(args: Logs) -> Result<()> {
     let client = Client::new(&args.job.server).await?;
-    let place = find_task(&client, &args).await?;
-    let file = if args.stderr { "stderr" } else { "stdout" };
-    if args.follow && !args.previous {
+    let status = client.status(&args.job.name).await?;
+    if args.follow && !args.previous && args.task.is_none() {
         let mut interrupts = Interrupts::listen()?;
         return tokio::select! {
             () = interrupts.next() => Ok(()),
-            result = follow_instance(&client, &args, place, file) => result,
+            result = follow::follow_instance(&client, &args, status) => result,
         };
+    }
+    let task = select_task(&client, &args, &status).await?;
+    let file = file_name(&args);
+    let sandbox = task.sandbox(&args.job.server.master).await?;
+    if let Err(error) = sandbox.read(file, u64::MAX >> 1).await
+        && error.is::<NotFound>()
+    {
+        let ending = task.exit.as_ref().map(|exit| format!("; it ended with {exit}")).unwrap_or_default();
+        bail!(plain(&format!(
+            "task {} has no {file}: it has not started, or its sandbox is removed{ending}",
+            task.id
+        )));
     }
     if !args.job.server.json {
-        return print_tail(Sandbox::find(&place), file, args.lines, args.follow).await;
+        return print_tail(async { Ok(sandbox) }, file, args.lines, args.follow).await;
     }
-    let sandbox = Sandbox::find(&place).await?;
     let (start, end) = last_lines_of(&sandbox, file, args.lines).await?;
     let (text, _) = sandbox.read_ahead(file, start, end - start).await?;
-    line(&json!({ "task_id": place.task, file: String::from_utf8_lossy(&text) }).to_string())
+    line(&json!({ "task_id": task.id, file: String::from_utf8_lossy(&text) }).to_string())
 }
 
-async fn find_task(client: &Client, args: &Logs) -> Result<SandboxArgs> {
-    let status = client.status(&args.job.name).await?;
-    let rows = status
-        .instances
-        .into_iter()
-        .filter(|it| it.index == args.instance && args.run.is_none_or(|run| run == it.run));
-    let task = rows.rev().find_map(|it| it.task_id.filter(|_| !args.previous).or(it.previous_task_id));
-    let task = task.with_context(|| {
-        format!(
-            "instance {} does not exist or has not started such a task; see 'mesos job status'",
-            args.instance
-        )
-    })?;
-    Ok(SandboxArgs { master: args.job.server.master.clone(), framework: status.framework_id, task })
-}
-
-/// Follows a task's file, and then that of each task that replaces it.
-async fn follow_instance(client: &Client, args: &Logs, mut place: SandboxArgs, file: &str) -> Result<()> {
-    let (mut lines, mut seen) = (args.lines, BTreeSet::from([place.task.clone()]));
-    loop {
-        place = tokio::select! {
-            result = follow(Sandbox::find(&place), file, lines) => return result,
-            next = replacement(client, args, &place.task, file) => next,
-        };
-        note(&plain(&format!("following task {}", place.task)));
-        // A rollback returns to a task whose output is already printed.
-        lines = if seen.insert(place.task.clone()) { usize::MAX } else { args.lines };
-    }
-}
-
-/// Waits until the instance has another task whose file is readable.
-async fn replacement(client: &Client, args: &Logs, current: &str, file: &str) -> SandboxArgs {
-    loop {
-        sleep(POLL_INTERVAL).await;
-        if let Ok(next) = find_task(client, args).await
-            && next.task != current
-            && let Ok(sandbox) = Sandbox::find(&next).await
-            && last_lines_of(&sandbox, file, 0).await.is_ok()
-        {
-            return next;
+/// Returns the rows of the requested instance, oldest first.
+async fn rows(client: &Client, args: &Logs, status: &Status) -> Result<Vec<InstanceStatus>> {
+    let mut rows = status.instances.clone();
+    if let Some(number) = args.run {
+        let run = listed_run(status, number)?;
+        rows.retain(|row| row.run == number);
+        if rows.is_empty() && !run.is_active() {
+            rows = client.run(&args.job.name, number).await?;
         }
     }
+    rows.retain(|row| row.index == args.instance);
+    Ok(rows)
+}
+
+fn listed_run(status: &Status, number: u64) -> Result<&Run> {
+    let name = &status.summary.name;
+    let run = status.runs.iter().find(|run| run.number == number);
+    let run =
+        run.with_context(|| format!("job {name} lists no run {number}; see 'mesos job status {name}'"))?;
+    if matches!(run.state, RunState::Skipped | RunState::Missed) {
+        bail!("run {number} was {}, so it has no output", run.state);
+    }
+    Ok(run)
+}
+
+async fn select_task(client: &Client, args: &Logs, status: &Status) -> Result<TaskRef> {
+    let name = &args.job.name;
+    if let Some(id) = &args.task {
+        ensure!(id.split('.').next() == Some(name), "'{id}' is not a task of job {name}");
+        let rows = status.instances.iter();
+        let mut known =
+            rows.flat_map(|row| [TaskRef::current(row, status), TaskRef::previous(row, status)]).flatten();
+        let unlisted =
+            TaskRef { id: id.clone(), agent: None, exit: None, framework: status.framework_id.clone() };
+        return Ok(known.find(|task| task.id == *id).unwrap_or(unlisted));
+    }
+    let latest = |row: &InstanceStatus| {
+        let current = if args.previous { None } else { TaskRef::current(row, status) };
+        current.or_else(|| TaskRef::previous(row, status))
+    };
+    let task = rows(client, args, status).await?.iter().rev().find_map(latest);
+    task.with_context(|| {
+        format!(
+            "instance {} does not exist or has not started such a task; see 'mesos job status {name}'",
+            args.instance
+        )
+    })
 }

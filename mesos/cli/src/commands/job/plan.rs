@@ -1,79 +1,111 @@
-//! `mesos job plan`. A framework sees only offers, so the capacity comes from the operator API.
+//! `mesos job plan`.
+
+mod fit;
+
+use std::time::Duration;
 
 use anyhow::{Result, bail};
-use mesos_api::ext::v1 as ext;
-use mesos_api::v1::master::Call;
+use mesos_jobs::Spec;
 use mesos_jobs::spec::{Difference, Kind};
 use mesos_jobs::view::{Plan, format_time};
-use mesos_jobs::{Capacity, Spec};
-use mesos_resources::roles::is_strict_subrole;
 use serde_json::{Value, json};
 use stout::Time;
+use tokio::time::timeout;
 
-use super::client::Client;
+use super::client::{Client, file_path};
 use crate::api::Api;
+use crate::args::Master;
 use crate::args::job::File;
-use crate::output::{line, plain};
+use crate::output::{line, note, plain};
+use fit::Fit;
+
+/// The number of a schedule's next times that are shown.
+const NEXT_RUNS: usize = 3;
+const SUPPORT_CHECK_TIMEOUT: Duration = Duration::from_secs(5);
 
 pub(super) async fn plan(args: &File) -> Result<()> {
-    let (text, spec) = super::file::read(&args.file)?;
-    let plan: Plan = Client::new(&args.server).await?.post("plan", &text).await?;
+    let (text, mut spec) = super::file::read(&args.file)?;
+    let client = Client::new(&args.server).await?;
+    let plan: Plan = client.post(&file_path("plan", args), &text).await?;
+    spec.count = plan.count.unwrap_or(spec.count);
+    spec.user = plan.user.clone().or(spec.user);
+    let framework = match plan.version {
+        Some(_) => client.status(&spec.name).await.ok().and_then(|status| status.framework_id),
+        None => None,
+    };
     let master = Api::master(&args.server.master).await?;
-    let agents = master.call_master(Call::get_agents()).await?.get_agents.unwrap_or_default().agents;
-    let (mut total, free) = (Capacity::total(&spec, &agents), Capacity::free(&spec, &agents));
-    limit_by_quota(&master, &spec, &mut total).await;
-    // The instances of a run can take turns.
-    let fits = total.instances >= if spec.kind == Kind::Service { spec.count } else { 1 };
+    let fit = Fit::of(&master, &spec, framework.as_deref()).await?;
+    let obstacle = fit.obstacle(&spec, plan.version.is_some());
+    let now = Time::from(std::time::SystemTime::now()).as_secs();
+    let next_runs: Vec<_> =
+        spec.schedule.iter().flat_map(|schedule| schedule.upcoming(now).take(NEXT_RUNS)).collect();
+    for warning in &plan.warnings {
+        note(&plain(&format!("warning: {warning}")));
+    }
     if args.server.json {
-        line(
-            &json!({ "plan": plan, "fits": fits, "total_capacity": total, "free_capacity": free })
-                .to_string(),
-        )?;
+        let report = json!({
+            "plan": plan,
+            "fits": obstacle.is_none(),
+            "total_capacity": fit.total,
+            "free_capacity": fit.free,
+            "not_checked": fit.unchecked,
+            "next_runs": next_runs,
+        });
+        line(&report.to_string())?;
     } else {
-        describe(&plan, &spec).iter().try_for_each(|text| line(&plain(text)))?;
-        match &free.shortage {
-            _ if !fits => {}
-            Some(shortage) if free.instances < plan.start => line(&plain(&format!(
-                "it fits, but there is capacity for only {} more now: {shortage}",
-                free.instances
-            )))?,
-            Some(_) if free.instances == 0 && plan.replace > 0 && spec.kind == Kind::Service => {
-                line("it fits only if old tasks stop first, which update.min_healthy must allow")?;
-            }
-            _ => line("it fits")?,
+        let mut lines = describe(&plan, &spec, &next_runs);
+        if obstacle.is_none() {
+            lines.push(verdict(&plan, &spec, &fit));
+            lines.extend(fit.unchecked.iter().map(|item| format!("not checked: whether {item}")));
+        }
+        for text in lines {
+            line(&plain(&text))?;
         }
     }
-    if !fits {
-        let shortage = plain(&total.shortage.unwrap_or_default());
-        bail!(
-            "the job can never fit on these agents, which have capacity for {} of {} instances: {shortage}",
-            total.instances,
-            spec.count
-        );
-    }
-    Ok(())
-}
-
-async fn limit_by_quota(master: &Api, spec: &Spec, capacity: &mut Capacity) {
-    let call = ext::Call::get_quota();
-    // Apache Mesos does not have this call.
-    let quotas =
-        master.call_extension(&call).await.ok().and_then(|it| it.get_quota).unwrap_or_default().quota_configs;
-    for quota in quotas.iter().filter(|it| it.role == spec.role || is_strict_subrole(&spec.role, &it.role)) {
-        for (name, amount) in spec.resources.amounts().into_iter().filter(|(_, amount)| *amount > 0.0) {
-            let allowed =
-                quota.limits.iter().find(|it| it.name == name).map(|it| (it.value / amount + 1e-9) as u32);
-            if let Some(instances) = allowed.filter(|allowed| *allowed < capacity.instances) {
-                *capacity = Capacity {
-                    instances,
-                    shortage: Some(format!("the quota of role '{}' limits {name}", quota.role)),
-                };
-            }
-        }
+    match obstacle {
+        Some(obstacle) => bail!(plain(&obstacle)),
+        None => Ok(()),
     }
 }
 
-fn describe(plan: &Plan, spec: &Spec) -> Vec<String> {
+/// Fails if no agent can run the new version of a running service. The job server does not know what agents support,
+/// and might stop a task to make room for it.
+pub(super) async fn refuse_unsupported_update(client: &Client, master: &Master, spec: &Spec) -> Result<()> {
+    if spec.kind != Kind::Service || !fit::needs_feature(spec) {
+        return Ok(());
+    }
+    let is_running = client.status(&spec.name).await.is_ok_and(|status| status.summary.healthy > 0);
+    if !is_running {
+        return Ok(());
+    }
+    // An operator without access to the master can still apply files.
+    match timeout(SUPPORT_CHECK_TIMEOUT, fit::general_lack(master, spec)).await {
+        Ok(Some(lack)) => bail!("the job is unchanged, because no agent can run this version: {lack}"),
+        Ok(None) | Err(_) => Ok(()),
+    }
+}
+
+fn verdict(plan: &Plan, spec: &Spec, fit: &Fit) -> String {
+    let replaces_tasks = plan.replace > 0 && spec.kind == Kind::Service;
+    match (&fit.free.shortage, &fit.after_update.shortage) {
+        (Some(shortage), _) if fit.free.instances < plan.start && !spec.is_stateful() => {
+            format!("it fits, but there is capacity for only {} more now: {shortage}", fit.free.instances)
+        }
+        (_, Some(shortage)) if replaces_tasks || plan.start > 0 => {
+            let instances = fit.after_update.instances;
+            format!(
+                "it fits, but there is capacity for only {instances} of {} instances now: {shortage}",
+                spec.count
+            )
+        }
+        (Some(_), _) if replaces_tasks && fit.free.instances == 0 => {
+            "it fits only if old tasks stop first, which update.min_healthy must allow".to_owned()
+        }
+        _ => "it fits the agents' resources and attributes".to_owned(),
+    }
+}
+
+fn describe(plan: &Plan, spec: &Spec, next_runs: &[i64]) -> Vec<String> {
     let mut lines = vec![match plan.version {
         None => format!("create job {}", spec.name),
         Some(version) if plan.differences.is_empty() => {
@@ -81,19 +113,19 @@ fn describe(plan: &Plan, spec: &Spec) -> Vec<String> {
         }
         Some(version) => format!("update job {} from version {version}", spec.name),
     }];
-    lines.extend(plan.differences.iter().map(|Difference { field, old, new }| {
-        match (old, new, plan.version) {
+    for Difference { field, old, new } in &plan.differences {
+        lines.push(match (old, new, plan.version) {
             (Value::Null, ..) | (.., None) => format!("  + {field} = {new}"),
             (_, Value::Null, _) => format!("  - {field} = {old}"),
             _ => format!("  ~ {field} = {old} -> {new}"),
-        }
-    }));
-    let now = Time::from(std::time::SystemTime::now()).as_secs();
-    lines.push(match spec.schedule.as_ref().and_then(|schedule| schedule.next(now)) {
-        Some(next) => format!("next run: {}", format_time(next, spec)),
-        None => {
-            format!("instances: {} to start, {} to replace, {} to stop", plan.start, plan.replace, plan.stop)
-        }
-    });
+        });
+    }
+    lines.extend(next_runs.iter().map(|time| format!("next run: {}", format_time(*time, spec))));
+    if next_runs.is_empty() {
+        lines.push(format!(
+            "instances: {} to start, {} to replace, {} to stop",
+            plan.start, plan.replace, plan.stop
+        ));
+    }
     lines
 }

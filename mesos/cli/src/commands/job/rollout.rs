@@ -4,100 +4,171 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Result, bail};
 use mesos_daemon::requests::encode;
-use mesos_jobs::view::Status;
-use mesos_jobs::{Rollout, RolloutState};
+use mesos_jobs::view::{JobState, Status};
+use mesos_jobs::{Rollout, RolloutState, RunState};
 use serde_json::{Value, json};
 
-use super::client::{Client, NoJob};
+use super::client::{Client, NoJob, file_path};
 use super::status::headline;
+use crate::api::Api;
 use crate::args::job::{File, Named, Server, Waited};
+use crate::commands::agent_name;
 use crate::output::{line, note, plain};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
 
+/// A change to an existing job.
+pub(super) enum Action {
+    Scale { count: u32 },
+    Restart { pull: bool },
+    Rollback { version: Option<u64>, change_volumes: bool },
+    Stop { purge: bool },
+    Release { instance: u32 },
+    Pin { instance: u32, agent: String },
+}
+
+impl Action {
+    /// Returns its name and arguments in the API. An option that is not used is left out, because an older server
+    /// would reject it.
+    fn request(&self) -> (&'static str, Value) {
+        match self {
+            Self::Scale { count } => ("scale", json!({ "count": count })),
+            Self::Restart { pull: false } => ("restart", json!({})),
+            Self::Restart { pull: true } => ("restart", json!({ "pull": true })),
+            Self::Rollback { version, change_volumes: false } => ("rollback", json!({ "version": version })),
+            Self::Rollback { version, change_volumes: true } => {
+                ("rollback", json!({ "version": version, "change_volumes": true }))
+            }
+            Self::Stop { purge } => ("stop", json!({ "purge": purge })),
+            Self::Release { instance } => ("release", json!({ "instance": instance })),
+            Self::Pin { instance, agent } => ("pin", json!({ "instance": instance, "agent": agent })),
+        }
+    }
+}
+
+/// A change that has been sent.
 struct Submission<'a> {
     server: &'a Server,
     job: &'a str,
     detach: bool,
+    /// Whether the job disappears when the change is complete.
     removes: bool,
 }
 
 pub(super) async fn apply(Waited { what, detach }: &Waited<File>) -> Result<()> {
     let (text, spec) = super::file::read(&what.file)?;
-    Submission { server: &what.server, job: &spec.name, detach: *detach, removes: false }
-        .send("apply", &text)
+    for warning in spec.warnings() {
+        note(&plain(&format!("warning: {warning}")));
+    }
+    let client = Client::new(&what.server).await?;
+    super::plan::refuse_unsupported_update(&client, &what.server.master, &spec).await?;
+    let rollout = client.post(&file_path("apply", what), &text).await?;
+    let submission = Submission { server: &what.server, job: &spec.name, detach: *detach, removes: false };
+    submission.follow(&client, rollout).await
+}
+
+pub(super) async fn pin(job: &Waited<Named>, instance: u32, agent: &str) -> Result<()> {
+    let master = Api::master(&job.what.server.master).await?;
+    let agents = agent_name::agents(&master).await?;
+    let id = agent_name::find(agent, &agents)?;
+    if !agents.iter().any(|known| known.agent_info.id.as_ref() == Some(&id)) {
+        bail!("'{}' matches no registered agent; see 'mesos agents'", plain(agent));
+    }
+    change(job, Action::Pin { instance, agent: id.value }).await
+}
+
+pub(super) async fn change(Waited { what, detach }: &Waited<Named>, action: Action) -> Result<()> {
+    let client = Client::new(&what.server).await?;
+    let (name, arguments) = action.request();
+    let rollout = client.post(&format!("jobs/{}/{name}", encode(&what.name)), &arguments.to_string()).await?;
+    if matches!(action, Action::Restart { pull: false })
+        && let Ok(status) = client.status(&what.name).await
+        && let Some(image) = &status.spec.image
+    {
+        note(&plain(&format!(
+            "agents use their cached copy of image {image}; --pull makes them pull it again"
+        )));
+    }
+    let removes = matches!(action, Action::Stop { purge: true });
+    Submission { server: &what.server, job: &what.name, detach: *detach, removes }
+        .follow(&client, rollout)
         .await
 }
 
-pub(super) async fn change(
-    Waited { what, detach }: &Waited<Named>,
-    action: &str,
-    arguments: Value,
-) -> Result<()> {
-    let submission = Submission {
-        server: &what.server,
-        job: &what.name,
-        detach: *detach,
-        removes: arguments["purge"] == true,
-    };
-    submission.send(&format!("jobs/{}/{action}", encode(&what.name)), &arguments.to_string()).await
-}
-
 impl Submission<'_> {
-    async fn send(&self, path: &str, body: &str) -> Result<()> {
-        let client = Client::new(self.server).await?;
-        let rollout: Rollout = client.post(path, body).await?;
+    async fn follow(&self, client: &Client, rollout: Rollout) -> Result<()> {
         if !rollout.state.is_active() {
             note("the job is unchanged");
         }
         if self.detach {
             return self.report(&json!(rollout), &format!("{}: the change is stored", self.job));
         }
-        let status = match self.wait(&client, rollout.id).await {
+        let status = match self.wait(client, rollout.id).await {
             Err(error) if self.removes && error.is::<NoJob>() => {
-                return self.report(
-                    &json!({ "name": self.job, "state": "removed" }),
-                    &format!("{}: removed", self.job),
-                );
+                let removed = json!({ "name": self.job, "state": "removed" });
+                return self.report(&removed, &format!("{}: removed", self.job));
             }
             status => status?,
         };
         self.report(&json!(status.summary), &headline(&status))?;
-        let error = plain(status.summary.rollout.error.as_deref().unwrap_or_default());
-        if status.summary.rollout.failures > 0 && !error.is_empty() {
-            note(&format!(
-                "for a failed task's output, run 'mesos job logs {} --previous --stderr'",
-                self.job
-            ));
-        }
-        match status.summary.rollout.state {
-            RolloutState::Succeeded => Ok(()),
-            RolloutState::RolledBack => {
-                bail!("rolled back to version {}, because {error}", status.summary.version)
+        self.judge(&status)
+    }
+
+    /// Turns the end of a rollout into the command's result.
+    fn judge(&self, status: &Status) -> Result<()> {
+        let job = self.job;
+        let rollout = &status.summary.rollout;
+        if rollout.state == RolloutState::Succeeded {
+            if let Some(run) = status.summary.last_result.filter(|run| run.state == RunState::Failed)
+                && status.summary.state == JobState::Failed
+            {
+                let number = run.number;
+                note(&format!(
+                    "warning: run {number} has failed; 'mesos job restart {job}' tries the current version"
+                ));
             }
-            _ => bail!("job {} failed: {error}", self.job),
+            return Ok(());
         }
+        if let Some(failed) = rollout.failed_task.as_ref().filter(|failed| failed.has_started) {
+            let command = format!("mesos job logs {job} --task {} --stderr", plain(&failed.task_id));
+            note(&format!("for the output of the failed task, run '{command}'"));
+        }
+        let error = plain(rollout.error.as_deref().unwrap_or_default());
+        if rollout.state == RolloutState::RolledBack {
+            bail!("rolled back to version {}, because {error}", status.summary.version);
+        }
+        bail!("job {job} failed: {error}")
     }
 
     fn report(&self, json: &Value, text: &str) -> Result<()> {
         if self.server.json { line(&json.to_string()) } else { line(text) }
     }
 
-    /// Prints the progress until the rollout ends. It outlasts a failover of the server.
+    /// Prints the progress until the rollout ends. It outlasts a failover of the server or the master.
     async fn wait(&self, client: &Client, rollout: u64) -> Result<Status> {
-        let (mut printed, mut last_contact) = (Vec::new(), Instant::now());
+        let mut printed = Vec::new();
+        let mut last_contact = Instant::now();
         loop {
             let began = Instant::now();
             match client.status(self.job).await {
                 Ok(status) if status.summary.rollout.id != rollout => {
                     bail!("a later change has superseded this one")
                 }
-                Ok(status) if !status.summary.rollout.state.is_active() => return Ok(status),
-                Ok(status) => {
+                Ok(status) if status.summary.rollout.state.is_active() => {
                     let lines = progress(&status);
-                    lines.iter().filter(|text| !printed.contains(*text)).for_each(|text| note(text));
-                    (printed, last_contact) = (lines, Instant::now());
+                    for text in lines.iter().filter(|text| !printed.contains(*text)) {
+                        note(text);
+                    }
+                    printed = lines;
+                    last_contact = Instant::now();
                 }
+                Ok(status) => match doubt(&status) {
+                    None => return Ok(status),
+                    Some(cause) if last_contact.elapsed() > client.timeout => {
+                        bail!("the change is stored, but the state of the tasks is unknown: {}", plain(cause))
+                    }
+                    Some(_) => {}
+                },
                 Err(error) if error.is::<NoJob>() || last_contact.elapsed() > client.timeout => {
                     return Err(error.context("the change is stored, but its progress is unknown"));
                 }
@@ -109,14 +180,20 @@ impl Submission<'_> {
     }
 }
 
-/// Returns the headline, and the first problem apart from the usual wait for an offer.
+/// Returns why a job that should be running may not be, although its rollout has succeeded.
+fn doubt(status: &Status) -> Option<&str> {
+    let has_ended = matches!(status.summary.state, JobState::Stopped | JobState::Succeeded);
+    let has_succeeded = status.summary.rollout.state == RolloutState::Succeeded;
+    status.warning.as_deref().filter(|_| has_succeeded && !has_ended)
+}
+
+/// Returns the headline, and the first problem.
 fn progress(status: &Status) -> Vec<String> {
-    let problem = status.instances.iter().find_map(|it| match (&*it.state, it.reason.as_deref()?) {
-        ("backoff", reason) => Some(format!("  instance {}: {}", it.index, reason.split_once(" after ")?.1)),
-        ("pending", reason) if !reason.starts_with("waiting for an offer") => {
-            Some(format!("  instance {}: {reason}", it.index))
-        }
-        _ => None,
+    let latest_run = status.runs.last().map_or(0, |run| run.number);
+    let problem = status.instances.iter().filter(|row| row.run == latest_run).find_map(|row| {
+        let problem = row.problem.as_deref()?;
+        Some(plain(&format!("  instance {}: {problem}", row.index)))
     });
-    [headline(status)].into_iter().chain(problem.as_deref().map(plain)).collect()
+    let warning = status.warning.as_ref().map(|warning| plain(&format!("  {warning}")));
+    [headline(status)].into_iter().chain(problem.or(warning)).collect()
 }

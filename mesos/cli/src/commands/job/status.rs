@@ -3,13 +3,14 @@
 use anyhow::Result;
 use mesos_daemon::requests::encode;
 use mesos_jobs::spec::Kind;
-use mesos_jobs::view::{Endpoint, InstanceStatus, Status, Summary, format_time};
+use mesos_jobs::view::{Endpoint, InstanceState, InstanceStatus, ServerStatus, Status, Summary, format_time};
+use mesos_jobs::{Run, RunState};
 use serde::Serialize;
 use serde_json::{Value, json};
 
 use super::client::Client;
 use crate::args::job::{Endpoints, Named, Server};
-use crate::output::{line, plain, print, table};
+use crate::output::{line, note, plain, print, table};
 
 /// Returns the name that an enum's value has in JSON.
 fn keyword(value: impl Serialize) -> String {
@@ -17,7 +18,12 @@ fn keyword(value: impl Serialize) -> String {
 }
 
 pub(super) async fn list(args: &Server) -> Result<Vec<u8>> {
-    let jobs: Vec<Summary> = Client::new(args).await?.get("jobs").await?;
+    let client = Client::new(args).await?;
+    let jobs: Vec<Summary> = client.get("jobs").await?;
+    // An older server does not have this route.
+    if let Ok(server) = client.get("server").await {
+        warn_about(&server);
+    }
     if args.json {
         return Ok(format!("{}\n", json!(jobs)).into());
     }
@@ -25,12 +31,24 @@ pub(super) async fn list(args: &Server) -> Result<Vec<u8>> {
         [
             plain(&job.name),
             keyword(job.kind),
-            plain(&job.state),
+            job.state.to_string(),
             job.version.to_string(),
             format!("{}/{}", job.healthy, job.count),
         ]
     };
     Ok(table(["NAME", "KIND", "STATE", "VERSION", "RUNNING"], &Vec::from_iter(jobs.iter().map(row))).into())
+}
+
+fn warn_about(server: &ServerStatus) {
+    if let Some(cause) = &server.disconnected {
+        note(&plain(&format!("warning: the job server is not connected to the master: {cause}")));
+    }
+    for (job, tasks) in &server.unclaimed {
+        note(&plain(&format!(
+            "warning: job {job} is not in the server's log, but {tasks} of its tasks are running; apply its file to \
+             adopt them"
+        )));
+    }
 }
 
 pub(super) fn headline(Status { summary, spec, .. }: &Status) -> String {
@@ -41,7 +59,7 @@ pub(super) fn headline(Status { summary, spec, .. }: &Status) -> String {
         (Kind::Service, _) => format!(", {healthy} of {count} healthy, {done} up to date"),
         _ => format!(", {done} of {count} succeeded"),
     };
-    plain(&format!("{name}: {}, version {version}{details}", state.replace('_', " ")))
+    plain(&format!("{name}: {}, version {version}{details}", state.to_string().replace('_', " ")))
 }
 
 pub(super) async fn status(args: &Named) -> Result<Vec<u8>> {
@@ -49,32 +67,49 @@ pub(super) async fn status(args: &Named) -> Result<Vec<u8>> {
     if args.server.json {
         return Ok(format!("{}\n", json!(status)).into());
     }
-    let mut text = format!(
-        "{}\nstored versions: {}\n",
-        headline(&status),
-        Vec::from_iter(status.versions.iter().map(u64::to_string)).join(", ")
-    );
-    text.extend(status.summary.rollout.error.iter().map(|error| format!("last error: {}\n", plain(error))));
-    text.extend(status.warning.iter().map(|warning| format!("warning: {}\n", plain(warning))));
+    let versions: Vec<_> = status.versions.iter().map(u64::to_string).collect();
+    let mut lines = vec![headline(&status), format!("stored versions: {}", versions.join(", "))];
+    if let Some(error) = &status.summary.rollout.error {
+        lines.push(format!("last error: {}", plain(error)));
+    }
+    if let Some(run) = status.summary.last_result.filter(|run| run.state == RunState::Failed) {
+        lines.push(plain(&failed_run(&status, run.number)));
+    }
+    if let Some(time) = status.summary.last_success {
+        lines.push(format!("last success: {}", format_time(time, &status.spec)));
+    }
+    if let Some(warning) = &status.warning {
+        lines.push(format!("warning: {}", plain(warning)));
+    }
+    let mut text = lines.join("\n") + "\n";
     if !status.runs.is_empty() {
-        let rows = status.runs.iter().map(|run| {
-            [
-                run.number.to_string(),
-                format_time(run.time, &status.spec),
-                run.version.to_string(),
-                keyword(run.state),
-            ]
-        });
-        text.extend(["\n", &table(["RUN", "TIME", "VERSION", "STATE"], &Vec::from_iter(rows))]);
+        let rows: Vec<_> = status.runs.iter().map(|run| run_row(run, &status)).collect();
+        text.extend(["\n", &table(["RUN", "TIME", "VERSION", "STATE"], &rows)]);
     }
     if !status.instances.is_empty() {
-        let rows = Vec::from_iter(status.instances.iter().map(instance_row));
+        let rows: Vec<_> = status.instances.iter().map(instance_row).collect();
         text.extend([
             "\n",
             &table(["INSTANCE", "STATE", "VERSION", "TASK", "HOST", "PORTS", "REASON"], &rows),
         ]);
     }
     Ok(text.into())
+}
+
+fn failed_run(status: &Status, run: u64) -> String {
+    let failed = status.instances.iter().find(|row| row.run == run && row.state == InstanceState::Failed);
+    let instance = failed.map_or(0, |row| row.index);
+    let name = &status.summary.name;
+    format!("run {run} has failed; see 'mesos job logs {name} --run {run} --instance {instance} --stderr'")
+}
+
+fn run_row(run: &Run, status: &Status) -> [String; 4] {
+    [
+        run.number.to_string(),
+        format_time(run.time, &status.spec),
+        run.version.to_string(),
+        run.state.to_string(),
+    ]
 }
 
 fn instance_row(it: &InstanceStatus) -> [String; 7] {
@@ -87,7 +122,7 @@ fn instance_row(it: &InstanceStatus) -> [String; 7] {
     let task = it.task_id.clone().or(it.previous_task_id.clone());
     [
         Some(instance),
-        Some(it.state.clone()),
+        Some(it.state.to_string()),
         Some(it.version.to_string()),
         task,
         it.hostname.clone(),
@@ -104,8 +139,8 @@ pub(super) async fn endpoints(args: &Endpoints) -> Result<()> {
         ("format", args.prometheus.then_some("prometheus")),
     ];
     let query = parameters.into_iter().filter_map(|(name, value)| Some(format!("{name}={}", encode(value?))));
-    let (client, path) =
-        (Client::new(&args.server).await?, format!("endpoints?{}", Vec::from_iter(query).join("&")));
+    let path = format!("endpoints?{}", Vec::from_iter(query).join("&"));
+    let client = Client::new(&args.server).await?;
     if args.prometheus || args.server.json {
         return line(&client.get::<Value>(&path).await?.to_string());
     }

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use anyhow::bail;
+use anyhow::{Context, bail};
 use mesos_api::ContentType;
 use mesos_api::v1::master::Call;
 use mesos_api::v1::master::call::{DeactivateAgent, DrainAgent, ReactivateAgent};
@@ -15,44 +15,107 @@ use crate::api::Api;
 use crate::args::List;
 use crate::args::maintenance::{Agents, Drain};
 use crate::commands::agent_name::{agents, find};
+use crate::commands::job::{Affected, Shortfall};
 use crate::commands::list;
-use crate::output::print;
+use crate::output::{note, print};
 
 /// Interval at which `--wait` polls the master for the drain state.
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
 
 pub(super) async fn drain(args: Drain) -> anyhow::Result<()> {
+    let (master, drained) = resolve(&args.what).await?;
+    if args.migrate {
+        migrate_jobs(&master, &drained, &args).await?;
+    } else if !args.force {
+        protect_jobs(&master, &drained, &args).await?;
+    }
     let max_grace_period = args.grace_period.map(|it| DurationInfo { nanoseconds: nanoseconds(it) });
     let mark_gone = args.gone.then_some(true);
-    let (master, drained) =
-        each(&args.what, |agent_id| Call::drain_agent(DrainAgent { agent_id, max_grace_period, mark_gone }))
-            .await?;
+    send(&master, &drained, |agent_id| {
+        Call::drain_agent(DrainAgent { agent_id, max_grace_period, mark_gone })
+    })
+    .await?;
     while args.wait && !are_drained(&agents(&master).await?, &drained, args.gone)? {
         tokio::time::sleep(POLL_INTERVAL).await;
     }
     show(args.what).await
 }
 
+async fn affected_jobs(master: &Api, agents: &[AgentId], args: &Drain) -> anyhow::Result<Option<Affected>> {
+    Affected::find(master, &args.job_servers, &args.what.master, agents).await
+}
+
+/// Fails if killing the agents' tasks would break a limit that a job file sets.
+async fn protect_jobs(master: &Api, agents: &[AgentId], args: &Drain) -> anyhow::Result<()> {
+    match affected_jobs(master, agents, args).await {
+        Ok(None) => Ok(()),
+        Ok(Some(affected)) => {
+            check(&affected.shortfalls(), "use --migrate to move the tasks first, or --force")
+        }
+        Err(error) => {
+            // An agent must be drainable while the job server is down.
+            note(&format!("warning: cannot check the effect on jobs: {error:#}"));
+            Ok(())
+        }
+    }
+}
+
+async fn migrate_jobs(master: &Api, agents: &[AgentId], args: &Drain) -> anyhow::Result<()> {
+    const PINNED: &str = "instances with volumes cannot move: drain fewer agents, or use --force";
+    if let Some(affected) = affected_jobs(master, agents, args).await?.filter(|_| !args.force) {
+        check(&affected.shortfalls_of_pinned_jobs(), PINNED)?;
+    }
+    send(master, agents, |agent_id| Call::deactivate_agent(DeactivateAgent { agent_id })).await?;
+    // More tasks may have been launched until now.
+    let migrated = async {
+        match affected_jobs(master, agents, args).await? {
+            Some(mut affected) => affected.migrate(args.migrate_timeout).await,
+            None => Ok(()),
+        }
+    };
+    migrated.await.context(
+        "the agents are deactivated but not drained; repeat the command, or run 'mesos maintenance reactivate'",
+    )
+}
+
+/// Fails for a limit that a job file sets, and warns about other interruptions.
+fn check(shortfalls: &[Shortfall], advice: &str) -> anyhow::Result<()> {
+    let explicit: Vec<_> = shortfalls.iter().filter(|it| it.is_explicit).map(|it| it.text.as_str()).collect();
+    if !explicit.is_empty() {
+        bail!("nothing was drained, because {}; {advice}", explicit.join(", and "));
+    }
+    for shortfall in shortfalls {
+        note(&format!("warning: {}", shortfall.text));
+    }
+    Ok(())
+}
+
 pub(super) async fn deactivate(args: Agents) -> anyhow::Result<()> {
-    each(&args, |agent_id| Call::deactivate_agent(DeactivateAgent { agent_id })).await?;
+    let (master, selected) = resolve(&args).await?;
+    send(&master, &selected, |agent_id| Call::deactivate_agent(DeactivateAgent { agent_id })).await?;
     show(args).await
 }
 
 pub(super) async fn reactivate(args: Agents) -> anyhow::Result<()> {
-    each(&args, |agent_id| Call::reactivate_agent(ReactivateAgent { agent_id })).await?;
+    let (master, selected) = resolve(&args).await?;
+    send(&master, &selected, |agent_id| Call::reactivate_agent(ReactivateAgent { agent_id })).await?;
     show(args).await
 }
 
-/// Sends a call for each agent. Returns the master client and the resolved agent IDs.
-async fn each(args: &Agents, call: impl Fn(AgentId) -> Call) -> anyhow::Result<(Api, Vec<AgentId>)> {
+/// Returns the master client and the IDs of the named agents.
+async fn resolve(args: &Agents) -> anyhow::Result<(Api, Vec<AgentId>)> {
     let master = Api::master(&args.master).await?;
     let known = agents(&master).await?;
-    let selected: Vec<AgentId> =
-        args.agents.iter().map(|name| find(name, &known)).collect::<Result<_, _>>()?;
-    for id in &selected {
+    let selected = args.agents.iter().map(|name| find(name, &known)).collect::<Result<_, _>>()?;
+    Ok((master, selected))
+}
+
+/// Sends a call for each agent.
+async fn send(master: &Api, agents: &[AgentId], call: impl Fn(AgentId) -> Call) -> anyhow::Result<()> {
+    for id in agents {
         master.raw(&call(id.clone()), ContentType::Protobuf).await?;
     }
-    Ok((master, selected))
+    Ok(())
 }
 
 /// Prints the current list of all agents.

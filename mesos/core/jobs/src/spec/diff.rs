@@ -21,26 +21,33 @@ pub struct Difference {
 impl Spec {
     pub(crate) fn redacted(&self) -> Self {
         let mut spec = self.clone();
-        spec.secrets
-            .values_mut()
-            .flat_map(|secret| &mut secret.value)
-            .for_each(|value| "***".clone_into(value));
-        spec.uris.iter_mut().for_each(|uri| *uri = mesos_api::redact::uri(uri).into_owned());
+        for secret in spec.secrets.values_mut() {
+            if let Some(value) = &mut secret.value {
+                "***".clone_into(value);
+            }
+        }
+        for uri in &mut spec.uris {
+            *uri = mesos_api::redact::uri(uri).into_owned();
+        }
         spec
     }
 
     pub(crate) fn differences(&self, new: &Self) -> Vec<Difference> {
-        let [old, new, old_shown, new_shown] =
-            [self, new, &self.redacted(), &new.redacted()].map(|spec| leaves(&json!(spec)));
+        let old_values = leaves(&json!(self));
+        let new_values = leaves(&json!(new));
+        let old_shown = leaves(&json!(self.redacted()));
+        let new_shown = leaves(&json!(new.redacted()));
         let get = |leaves: &Leaves, field: &str| leaves.get(field).cloned().unwrap_or_default();
-        let fields: BTreeSet<_> =
-            old.keys().chain(new.keys()).filter(|it| get(&old, it) != get(&new, it)).collect();
-        let difference = |field: &String| Difference {
-            field: field.clone(),
-            old: get(&old_shown, field),
-            new: get(&new_shown, field),
-        };
-        fields.into_iter().map(difference).collect()
+        let fields: BTreeSet<_> = old_values.keys().chain(new_values.keys()).collect();
+        fields
+            .into_iter()
+            .filter(|field| get(&old_values, field) != get(&new_values, field))
+            .map(|field| Difference {
+                field: field.clone(),
+                old: get(&old_shown, field),
+                new: get(&new_shown, field),
+            })
+            .collect()
     }
 }
 
@@ -48,7 +55,8 @@ type Leaves = BTreeMap<String, Value>;
 
 /// Returns the scalar values of a document by path.
 pub(super) fn leaves(document: &Value) -> Leaves {
-    let (mut leaves, mut open) = (Leaves::new(), vec![(String::new(), document)]);
+    let mut leaves = Leaves::new();
+    let mut open = vec![(String::new(), document)];
     while let Some((path, value)) = open.pop() {
         match value {
             Value::Object(fields) => {
@@ -57,7 +65,9 @@ pub(super) fn leaves(document: &Value) -> Leaves {
             Value::Array(items) => {
                 open.extend(items.iter().zip(0..).map(|(it, index)| (format!("{path}[{index}]"), it)))
             }
-            scalar => drop(leaves.insert(path.trim_start_matches('.').to_owned(), scalar.clone())),
+            scalar => {
+                leaves.insert(path.trim_start_matches('.').to_owned(), scalar.clone());
+            }
         }
     }
     leaves

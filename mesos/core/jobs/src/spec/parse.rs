@@ -38,15 +38,16 @@ impl Spec {
             serde_json::from_str::<Value>(text).map_err(|error| syntax(error.line(), message(&error)))?;
             from_json(text)
         } else {
-            from_toml(
-                &toml::from_str(text)
-                    .map_err(|error| syntax(toml_line(text, &error), error.message().to_owned()))?,
-            )
+            let document = toml::from_str(text)
+                .map_err(|error| syntax(toml_line(text, &error), error.message().to_owned()))?;
+            from_toml(&document)
         };
-        spec.map_err(|(field, problem)| {
-            // serde quotes a value of the wrong type.
-            let hidden = problem.rsplit_once(", expected ").filter(|_| field.starts_with("secrets"));
-            let problem = hidden.map(|(_, expected)| format!("expected {expected}")).unwrap_or(problem);
+        spec.map_err(|Problem { field, text: problem }| {
+            let problem = match problem.rsplit_once(", expected ") {
+                // serde quotes a value of the wrong type, which may be the secret.
+                Some((_, expected)) if field.starts_with("secrets") => format!("expected {expected}"),
+                _ => problem,
+            };
             FileError { line: line_of(text, &field), field, problem }
         })
     }
@@ -65,12 +66,19 @@ fn from_toml(document: &Value) -> Result<Spec, Problem> {
 }
 
 fn from_json(text: &str) -> Result<Spec, Problem> {
-    let mut spec: Spec = serde_path_to_error::deserialize(&mut serde_json::Deserializer::from_str(text))
-        .map_err(|error| (error.path().to_string().trim_matches('.').to_owned(), message(error.inner())))?;
+    let parsed = serde_path_to_error::deserialize(&mut serde_json::Deserializer::from_str(text));
+    let mut spec: Spec = parsed.map_err(|error| Problem {
+        field: error.path().to_string().trim_matches('.').to_owned(),
+        text: message(error.inner()),
+    })?;
     // A shell does not accept the line endings of a file that was saved on Windows.
-    let commands = spec.command.iter_mut().chain(spec.health.iter_mut().flat_map(|it| &mut it.command));
-    commands.for_each(|command| *command = command.replace("\r\n", "\n"));
-    spec.validate().map(|()| spec)
+    let health_command = spec.health.as_mut().and_then(|health| health.command.as_mut());
+    for command in spec.command.iter_mut().chain(health_command) {
+        *command = command.replace("\r\n", "\n");
+    }
+    spec.validate()?;
+    spec.validate_shell_variables()?;
+    Ok(spec)
 }
 
 /// Returns serde's message without its position and Rust types, and with a suggestion for an unknown name.

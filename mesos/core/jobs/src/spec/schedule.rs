@@ -1,6 +1,7 @@
 //! Cron schedules. Times are seconds since the epoch.
 
 use croner::Cron;
+use croner::errors::CronError;
 use croner::parser::{CronParser, FixedTimeRule, Year};
 use jiff::tz::TimeZone;
 use jiff::{Timestamp, ZonedDateTime};
@@ -51,10 +52,23 @@ pub enum Missed {
 }
 
 impl Schedule {
-    pub(super) fn pattern(&self) -> Result<Cron, String> {
-        let parser = CronParser::builder().year(Year::Disallowed).sloppy_ranges(true);
-        let parser = parser.fixed_time_rule(FixedTimeRule::NoWildcard).build();
-        parser.parse(&self.cron).map_err(|error| error.to_string())
+    pub(super) fn pattern(&self) -> Result<Cron, CronError> {
+        CronParser::builder()
+            .year(Year::Disallowed)
+            .sloppy_ranges(true)
+            .fixed_time_rule(FixedTimeRule::NoWildcard)
+            .dom_and_dow(self.has_starred_day_field())
+            .build()
+            .parse(&self.cron)
+    }
+
+    /// In crontab(5), a day must match both day fields if one starts with `*`, and otherwise either of them.
+    fn has_starred_day_field(&self) -> bool {
+        let fields: Vec<_> = self.cron.split_whitespace().collect();
+        match fields[..] {
+            [.., day, _month, weekday] => day.starts_with('*') || weekday.starts_with('*'),
+            _ => false,
+        }
     }
 
     pub(super) fn zoned(&self, time: i64) -> Option<ZonedDateTime> {
@@ -66,6 +80,11 @@ impl Schedule {
     pub fn next(&self, time: i64) -> Option<i64> {
         let found = self.pattern().ok()?.find_next_occurrence(&self.zoned(time)?, false).ok()?;
         Some(found.timestamp().as_second())
+    }
+
+    /// Returns the occurrences after `time`.
+    pub fn upcoming(&self, time: i64) -> impl Iterator<Item = i64> {
+        std::iter::successors(self.next(time), |previous| self.next(*previous))
     }
 
     /// Returns the last occurrence up to `time`.

@@ -5,18 +5,30 @@ use std::collections::BTreeSet;
 use serde_json::json;
 
 use super::diff::leaves;
-use super::{Health, INSTANCES_MAX, Kind, Schedule, Spec, Update, Volume};
+use super::{Health, INSTANCES_MAX, Kind, Schedule, Source, Spec, Update, Volume};
 
 /// The maximum length of a name, and the maximum number of ports or volumes.
 const LENGTH_MAX: usize = 63;
 const NAME: &str = "expected a letter or digit, then up to 62 letters, digits, '-' and '_'";
 const POSITIVE: &str = "must be greater than 0";
 
-/// A field's path, and what is wrong with it.
-pub(crate) type Problem = (String, String);
+/// An invalid field.
+#[derive(Debug)]
+pub(crate) struct Problem {
+    /// The field's path.
+    pub(crate) field: String,
+    /// What is wrong with it.
+    pub(crate) text: String,
+}
 
-pub(super) fn require(holds: bool, field: &str, problem: &str) -> Result<(), Problem> {
-    if holds { Ok(()) } else { Err((field.to_owned(), problem.to_owned())) }
+pub(super) fn require(holds: bool, field: &str, text: &str) -> Result<(), Problem> {
+    if holds { Ok(()) } else { Err(Problem { field: field.to_owned(), text: text.to_owned() }) }
+}
+
+/// Returns whether every shell passes a variable with this name on to programs.
+fn is_shell_variable(name: &str) -> bool {
+    let starts_with_digit = name.starts_with(|first: char| first.is_ascii_digit());
+    !starts_with_digit && name.chars().all(|it| it.is_ascii_alphanumeric() || it == '_')
 }
 
 fn is_name(text: &str) -> bool {
@@ -34,18 +46,38 @@ impl Spec {
         require(runs_something, "command", "is required without 'args' or 'image'")?;
         require(self.command.is_none() || self.args.is_empty(), "args", "cannot be combined with 'command'")?;
         mesos_resources::validate::role(&self.role)
-            .map_err(|error| ("role".to_owned(), error.to_string()))?;
+            .map_err(|error| Problem { field: "role".to_owned(), text: error.to_string() })?;
         self.validate_texts()?;
         self.validate_resources()?;
         self.validate_environment()?;
         require(self.volumes.len() <= LENGTH_MAX, "volumes", "has more than 63 entries")?;
-        self.volumes
-            .iter()
-            .enumerate()
-            .try_for_each(|(index, volume)| self.validate_volume(index, volume))?;
-        self.health.iter().try_for_each(|health| self.validate_health(health))?;
-        self.schedule.iter().try_for_each(validate_schedule)?;
-        self.validate_policies()
+        for (index, volume) in self.volumes.iter().enumerate() {
+            self.validate_volume(index, volume)?;
+        }
+        if let Some(health) = &self.health {
+            self.validate_health(health)?;
+        }
+        if let Some(schedule) = &self.schedule {
+            validate_schedule(schedule)?;
+        }
+        self.validate_policies()?;
+        self.validate_update()
+    }
+
+    /// Rejects variables that `command` would not receive. Stored jobs may have them, so only files are checked.
+    pub(super) fn validate_shell_variables(&self) -> Result<(), Problem> {
+        const DROPPED: &str = "a shell drops variables whose names are not letters, digits and '_': rename it, or \
+                               start the program with 'args' instead of 'command'";
+        if self.command.is_none() {
+            return Ok(());
+        }
+        for name in self.env.keys() {
+            require(is_shell_variable(name), &format!("env.{name}"), DROPPED)?;
+        }
+        for name in self.secrets.keys() {
+            require(is_shell_variable(name), &format!("secrets.{name}"), DROPPED)?;
+        }
+        Ok(())
     }
 
     fn validate_texts(&self) -> Result<(), Problem> {
@@ -77,7 +109,8 @@ impl Spec {
 
     fn validate_environment(&self) -> Result<(), Problem> {
         require(self.ports.len() <= LENGTH_MAX, "ports", "has more than 63 entries")?;
-        let (mut variables, mut numbers) = (BTreeSet::new(), BTreeSet::new());
+        let mut variables = BTreeSet::new();
+        let mut numbers = BTreeSet::new();
         let mut define = |field: &str, name: String| {
             require(!name.is_empty() && !name.contains(['=', '\0']), field, "is not a valid variable name")?;
             require(!name.starts_with("MESOS_JOB_"), field, "the prefix MESOS_JOB_ is reserved")?;
@@ -104,37 +137,37 @@ impl Spec {
 
     fn validate_volume(&self, index: usize, volume: &Volume) -> Result<(), Problem> {
         let check = |holds, key, problem| require(holds, &format!("volumes[{index}]{key}"), problem);
-        let Volume { path, size, name, host_path, .. } = volume;
-        let sources = [size.is_some(), name.is_some(), host_path.is_some()];
-        check(
-            sources.iter().filter(|it| **it).count() == 1,
-            "",
-            "requires one of 'size', 'name' and 'host_path'",
-        )?;
+        let path = &volume.path;
         let is_plain = |part: &str| {
             !["", ".", ".."].contains(&part) && !part.contains(|it: char| it.is_control() || it == '\\')
         };
+        let is_valid_path = path.len() <= 128 && path.trim_matches('/').split('/').all(is_plain);
+        check(is_valid_path, ".path", "expected up to 128 bytes without '.' or '..'")?;
+        let is_in_image = self.image.is_some() && volume.has_absolute_path();
         check(
-            path.len() <= 128 && path.trim_matches('/').split('/').all(is_plain),
+            !volume.is_persistent() || is_in_image || !path.contains('/'),
             ".path",
-            "expected up to 128 bytes without '.' or '..'",
+            "expected the name of a directory in the sandbox, without '/', or with an image an absolute path",
         )?;
+        let is_duplicate = self.volumes.iter().take(index).any(|other| other.conflicts_with(volume));
+        check(!is_duplicate, "", "has the path or name of another volume")?;
+        match &volume.source {
+            Source::HostPath { path } => check(path.starts_with('/'), ".host_path", "must be absolute")?,
+            Source::Local { size, id } => {
+                check(size.0 > 0, ".size", POSITIVE)?;
+                let is_id = |id: &String| id.len() <= 128 && is_plain(id) && !id.contains('/');
+                check(id.as_ref().is_none_or(is_id), ".id", "expected up to 128 bytes without '/'")?;
+            }
+            Source::Named { name } => {
+                let is_distinct = self.count <= 1 || name.contains("{instance}");
+                check(is_distinct, ".name", "must contain '{instance}' if count is greater than 1")?;
+            }
+        }
         check(
-            host_path.is_some() || !path.contains('/'),
-            ".path",
-            "expected the name of a directory in the sandbox, without '/'",
-        )?;
-        let is_same = |other: &Volume| other.path == *path || name.is_some() && other.name == *name;
-        check(!self.volumes.iter().take(index).any(is_same), "", "has the path or name of another volume")?;
-        check(host_path.as_ref().is_none_or(|it| it.starts_with('/')), ".host_path", "must be absolute")?;
-        check(size.is_none_or(|it| it.0 > 0), ".size", POSITIVE)?;
-        check(
-            host_path.is_some() || self.role != "*",
+            !volume.is_persistent() || self.role != "*",
             "",
             "requires the job to have a 'role' other than '*'",
-        )?;
-        let is_distinct = self.count <= 1 || name.as_ref().is_none_or(|it| it.contains("{instance}"));
-        check(is_distinct, ".name", "must contain '{instance}' if count is greater than 1")
+        )
     }
 
     fn validate_health(&self, health: &Health) -> Result<(), Problem> {
@@ -158,8 +191,9 @@ impl Spec {
     }
 
     fn validate_policies(&self) -> Result<(), Problem> {
-        let (update, is_service, is_scheduled) =
-            (self.update, self.kind == Kind::Service, self.kind == Kind::Scheduled);
+        let is_service = self.kind == Kind::Service;
+        let is_scheduled = self.kind == Kind::Scheduled;
+        require(self.kind != Kind::Batch || !self.keep_count, "keep_count", "does not apply to a batch job")?;
         require(is_scheduled || self.schedule.is_none(), "schedule", r#"requires kind = "scheduled""#)?;
         require(!is_scheduled || self.schedule.is_some(), "kind", "requires a 'schedule' table")?;
         require(is_service || self.count > 0, "count", POSITIVE)?;
@@ -170,8 +204,16 @@ impl Spec {
             self.restart.delay <= self.restart.max_delay,
             "restart.delay",
             "must be at most restart.max_delay, which defaults to 1m",
+        )
+    }
+
+    fn validate_update(&self) -> Result<(), Problem> {
+        let update = self.update;
+        require(
+            self.kind == Kind::Service || update == Update::default(),
+            "update",
+            "applies only to a service",
         )?;
-        require(is_service || update == Update::default(), "update", "applies only to a service")?;
         require(update.parallel != Some(0), "update.parallel", POSITIVE)?;
         require(update.max_failures > 0, "update.max_failures", POSITIVE)?;
         require(
@@ -179,7 +221,10 @@ impl Spec {
             "update.timeout",
             "must be longer than update.healthy_for",
         )?;
-        let Some(minimum) = update.min_healthy.filter(|_| self.count > 0) else { return Ok(()) };
+        let Some(minimum) = update.min_healthy else { return Ok(()) };
+        if self.count == 0 || self.keep_count {
+            return Ok(());
+        }
         require(minimum <= self.count, "update.min_healthy", "must be at most count")?;
         require(
             minimum < self.count || !self.is_stateful(),
@@ -190,15 +235,14 @@ impl Spec {
 }
 
 fn validate_schedule(schedule: &Schedule) -> Result<(), Problem> {
-    schedule.pattern().map_err(|problem| {
-        (
-            "schedule.cron".to_owned(),
-            format!(
-                "{} (expected minute 0-59, hour 0-23, day 1-31, month 1-12, weekday 0-7)",
-                problem.trim_end_matches('.')
-            ),
-        )
-    })?;
+    if let Err(error) = schedule.pattern() {
+        let error = error.to_string();
+        let text = format!(
+            "{} (expected minute 0-59, hour 0-23, day 1-31, month 1-12, weekday 0-7)",
+            error.trim_end_matches('.')
+        );
+        return Err(Problem { field: "schedule.cron".to_owned(), text });
+    }
     require(
         schedule.zoned(0).is_some(),
         "schedule.time_zone",

@@ -2,17 +2,22 @@
 
 use stout::Time;
 
-use super::{Endpoint, InstanceStatus, Status, Summary};
-use crate::change::{Error, Permission};
-use crate::instance::{Instance, Key, Outcome, Phase, Task};
-use crate::job::{Goal, Job, RolloutState, Run};
+use super::{Endpoint, InstanceStatus, JobState, ServerStatus, Status, Summary};
+use crate::admission::Permission;
+use crate::error::Error;
+use crate::header::Goal;
+use crate::instance::{Key, Outcome};
+use crate::job::Job;
+use crate::rollout::RolloutState;
+use crate::run::{Run, RunState};
 use crate::scheduler::Scheduler;
-use crate::spec::Kind;
+use crate::spec::{Kind, Spec};
+use crate::task::Task;
 
 impl Scheduler {
     /// Returns the visible jobs in the order of their names.
     pub fn list(&self, visible: Permission<'_>) -> Vec<Summary> {
-        self.state.jobs.values().filter(|job| visible(job.spec())).map(Job::summary).collect()
+        self.state.live_jobs().filter(|job| visible(job.spec())).map(|job| self.summary(job)).collect()
     }
 
     /// Returns the details of a job.
@@ -24,16 +29,56 @@ impl Scheduler {
         let job = self.visible(name, visible)?;
         let mut versions: Vec<_> = job.header.versions().map(|version| version.number).collect();
         versions.sort_unstable();
-        let listed = job.instances.iter().filter(|(key, _)| key.run > 0 || job.spec().kind == Kind::Service);
+        let hidden_runs: Vec<_> = job.older_runs().map(|run| run.number).collect();
+        let is_shown = |key: &Key| job.is_service() || key.run > 0 && !hidden_runs.contains(&key.run);
+        let shown = job.instances.iter().filter(|(key, _)| is_shown(key));
         Ok(Status {
-            summary: job.summary(),
+            summary: self.summary(job),
             spec: job.spec().redacted(),
             versions,
-            warning: self.subscription.problem(&job.spec().role),
+            warning: self.problem(&job.spec().role),
             framework_id: self.state.identity.framework_id.clone(),
+            master: self.master.clone(),
             runs: job.header.runs.clone(),
-            instances: listed.flat_map(|(key, instance)| self.rows(job, *key, instance, now)).collect(),
+            instances: shown.flat_map(|(key, instance)| self.rows(job, *key, instance, now)).collect(),
         })
+    }
+
+    /// Returns the instances of a listed run.
+    ///
+    /// # Errors
+    ///
+    /// Fails if no such job is visible, or it does not list the run.
+    pub fn run(
+        &self,
+        name: &str,
+        number: u64,
+        visible: Permission<'_>,
+        now: Time,
+    ) -> Result<Vec<InstanceStatus>, Error> {
+        let job = self.visible(name, visible)?;
+        let run = job
+            .header
+            .run(number)
+            .ok_or_else(|| Error::Invalid(format!("job '{name}' lists no run {number}")))?;
+        let instances = job.instances.range(run.keys());
+        Ok(instances.flat_map(|(key, instance)| self.rows(job, *key, instance, now)).collect())
+    }
+
+    /// Returns the state of the server.
+    pub fn server_status(&self, visible: Permission<'_>) -> ServerStatus {
+        let mut status = ServerStatus {
+            framework_id: self.state.identity.framework_id.clone(),
+            disconnected: self.disconnected_since().map(|_| self.disconnection_cause().to_owned()),
+            ..ServerStatus::default()
+        };
+        for found in self.unclaimed.values().flat_map(|tasks| tasks.values()).filter(|found| found.is_live())
+        {
+            if visible(&Spec { name: found.job.clone(), user: found.user.clone(), ..Spec::default() }) {
+                *status.unclaimed.entry(found.job.clone()).or_default() += 1;
+            }
+        }
+        status
     }
 
     /// Returns the healthy endpoints of one job or of all, optionally only those of one named port.
@@ -48,171 +93,113 @@ impl Scheduler {
         visible: Permission<'_>,
     ) -> Result<Vec<Endpoint>, Error> {
         let Some(name) = name else {
-            return Ok(self
-                .state
-                .jobs
-                .values()
-                .filter(|job| visible(job.spec()))
-                .flat_map(|job| job.endpoints(port))
-                .collect());
+            let jobs = self.state.live_jobs().filter(|job| visible(job.spec()));
+            return Ok(jobs.flat_map(|job| job.endpoints(port)).collect());
         };
         let job = self.visible(name, visible)?;
-        match port.filter(|port| job.header.versions_in_use().all(|it| !it.spec.ports.contains_key(*port))) {
-            Some(port) => Err(Error::Invalid(format!("job '{name}' has no port '{}'", port.escape_debug()))),
-            None => Ok(job.endpoints(port)),
+        if let Some(port) = port
+            && !job.header.versions_in_use().any(|version| version.spec.ports.contains_key(port))
+        {
+            return Err(Error::Invalid(format!("job '{name}' has no port '{}'", port.escape_debug())));
         }
+        Ok(job.endpoints(port))
     }
 
     fn visible(&self, name: &str, visible: Permission<'_>) -> Result<&Job, Error> {
-        self.state
-            .jobs
-            .get(name)
-            .filter(|job| visible(job.spec()))
-            .ok_or_else(|| Error::NotFound(name.to_owned()))
+        self.state.job(name).filter(|job| visible(job.spec())).ok_or_else(|| Error::NotFound(name.to_owned()))
     }
 
-    fn rows(&self, job: &Job, key: Key, instance: &Instance, now: Time) -> Vec<InstanceStatus> {
-        let (version, exit) = (job.header.version_for(key.run), instance.last_exit.as_ref());
-        let row = |state: &str, reason| InstanceStatus {
-            index: key.index,
-            run: key.run,
-            state: state.to_owned(),
-            reason,
-            version: version.number,
-            failures: instance.failures,
-            previous_task_id: exit.map(|it| it.task.clone()),
-            ..InstanceStatus::default()
-        };
-        let tasks = instance.tasks.iter().map(|task| {
-            let (state, reason) = describe(task);
-            InstanceStatus {
-                version: if task.revision == version.revision { version.number } else { task.revision },
-                task_id: Some(task.id.clone()),
-                agent_id: Some(task.agent.clone()),
-                hostname: Some(task.hostname.clone()),
-                ports: task.ports.clone(),
-                ..row(state, reason.map(str::to_owned))
-            }
-        });
-        let message = exit.map_or("", |it| &it.message);
-        let own = match (instance.outcome, instance.retry_at) {
-            (Some(Outcome::Succeeded), _) => Some(row("succeeded", None)),
-            (Some(Outcome::Failed), _) => {
-                Some(row("failed", Some(format!("no retries left after {message}"))))
-            }
-            (_, Some(at)) => Some(row(
-                "backoff",
-                Some(format!("retrying in {}s after {message}", (at.max(now) - now).as_secs() + 1)),
-            )),
-            _ if instance.pending_since.is_some() && instance.is_healthy() && job.shortage.is_some() => {
-                Some(row(
-                    "pending",
-                    Some(format!(
-                        "{}; the old task stops first only if update.min_healthy allows it",
-                        self.obstacle(job, key)
-                    )),
-                ))
-            }
-            _ if instance.pending_since.is_some() => Some(row("pending", Some(self.obstacle(job, key)))),
-            _ => instance.tasks.is_empty().then(|| row("stopped", None)),
-        };
-        tasks.chain(own).collect()
+    /// Returns why the server cannot follow the tasks of a role.
+    pub(super) fn problem(&self, role: &str) -> Option<String> {
+        let is_cut_off = self.disconnected_since().is_some()
+            || !self.subscription.is_up() && self.inventory.unavailability().is_some();
+        let cut_off = || format!("not connected to the master: {}", self.disconnection_cause());
+        self.subscription.problem(role).or_else(|| is_cut_off.then(cut_off))
     }
 
-    /// Returns why a pending instance has no task.
-    fn obstacle(&self, job: &Job, key: Key) -> String {
-        let spec = &job.header.version_for(key.run).spec;
-        let volume = spec.persistent_volumes().find_map(|volume| {
-            let place = if volume.name.is_some() {
-                format!("in role '{}'", spec.role)
-            } else {
-                format!("on {}", job.pin(key.index)?.hostname)
-            };
-            let shortage = job.shortage.as_ref().map(|it| format!("; {it}")).unwrap_or_default();
-            Some(format!(
-                "waiting for volume '{}' {place}{shortage}",
-                volume.persistence_id(&spec.name, key.index)
-            ))
-        });
-        let known = self.subscription.problem(&spec.role).or(volume).or_else(|| job.shortage.clone());
-        known.unwrap_or_else(|| {
-            format!("waiting for an offer to role '{}'; see 'mesos explain role'", spec.role)
-        })
-    }
-}
-
-fn describe(task: &Task) -> (&'static str, Option<&'static str>) {
-    match task.phase {
-        Phase::Staging => ("staging", Some("the agent is preparing the container")),
-        Phase::Starting => {
-            ("starting", task.has_health_check.then_some("the health check has not passed yet"))
+    fn summary(&self, job: &Job) -> Summary {
+        let header = &job.header;
+        let is_unobserved = self.disconnected_since().is_some() && header.goal == Goal::Run;
+        let has_ended = job.spec().kind == Kind::Batch && !header.rollout.state.is_active();
+        Summary {
+            name: job.spec().name.clone(),
+            kind: job.spec().kind,
+            state: if is_unobserved && !has_ended { JobState::Unknown } else { job.state() },
+            version: header.current.number,
+            count: job.count(),
+            healthy: job.instances.values().filter(|instance| instance.is_healthy()).count(),
+            done: job.done().min(job.count() as usize),
+            rollout: header.rollout.clone(),
+            next_run: job.next_run(),
+            pending: job.instances.values().filter(|instance| instance.pending_since().is_some()).count(),
+            last_result: job.last_result(),
+            last_success: header.last_success,
         }
-        Phase::Healthy => ("running", None),
-        Phase::Unhealthy => ("unhealthy", Some("the health check is failing, or the task is being killed")),
-        Phase::Draining => ("draining", Some("removed from discovery")),
-        Phase::Killing => ("stopping", Some("waiting for the task to exit")),
     }
 }
 
 impl Job {
-    fn summary(&self) -> Summary {
-        let (header, kind) = (&self.header, self.spec().kind);
-        let healthy = self.instances.values().filter(|instance| instance.is_healthy()).count();
-        let done = match header.runs.last() {
-            Some(run) => self
-                .instances
-                .range(run.keys())
-                .filter(|(_, it)| it.outcome == Some(Outcome::Succeeded))
-                .count(),
-            None => self
-                .tasks()
-                .filter(|task| task.is_healthy() && task.revision == header.current.revision)
-                .count(),
-        };
-        let state = match (kind, header.rollout.state) {
-            (_, RolloutState::InProgress) if header.goal != Goal::Run => "stopping",
-            _ if header.goal != Goal::Run => "stopped",
-            _ if header.runs.iter().any(Run::is_active) => "running",
-            (_, RolloutState::Failed) => "failed",
-            (Kind::Batch, _) => "succeeded",
-            (Kind::Scheduled, _) => "scheduled",
-            (_, RolloutState::InProgress) => "deploying",
-            (_, RolloutState::RollingBack) => "rolling_back",
-            _ if healthy < self.count() as usize => "degraded",
-            _ => "running",
-        };
-        Summary {
-            name: self.spec().name.clone(),
-            kind,
-            state: state.to_owned(),
-            version: header.current.number,
-            count: self.count(),
-            healthy,
-            done: done.min(self.count() as usize),
-            rollout: header.rollout.clone(),
-            next_run: self.next_run(),
+    fn state(&self) -> JobState {
+        let header = &self.header;
+        if header.goal != Goal::Run {
+            return if header.rollout.state.is_active() { JobState::Stopping } else { JobState::Stopped };
+        }
+        match (self.spec().kind, header.rollout.state) {
+            _ if header.runs.iter().any(Run::is_active) => JobState::Running,
+            (Kind::Scheduled, _) if self.has_failed_last_run() => JobState::Failed,
+            (Kind::Scheduled, _) => JobState::Scheduled,
+            (_, RolloutState::Failed) => JobState::Failed,
+            (Kind::Batch, _) => JobState::Succeeded,
+            (Kind::Service, RolloutState::InProgress) => JobState::Deploying,
+            (Kind::Service, RolloutState::RollingBack) => JobState::RollingBack,
+            (Kind::Service, _) if self.is_degraded() => JobState::Degraded,
+            (Kind::Service, _) => JobState::Running,
+        }
+    }
+
+    fn last_result(&self) -> Option<Run> {
+        // An older server does not record it.
+        let has_result = |run: &&Run| matches!(run.state, RunState::Succeeded | RunState::Failed);
+        self.header.last_result.or_else(|| self.header.runs.iter().rfind(has_result).copied())
+    }
+
+    fn has_failed_last_run(&self) -> bool {
+        self.last_result().is_some_and(|run| run.state == RunState::Failed)
+    }
+
+    fn done(&self) -> usize {
+        match self.header.runs.last() {
+            Some(run) => {
+                let outcomes = self.instances.range(run.keys()).map(|(_, instance)| instance.outcome);
+                outcomes.filter(|outcome| *outcome == Some(Outcome::Succeeded)).count()
+            }
+            None => {
+                let revision = self.header.current.revision;
+                self.tasks().filter(|task| task.is_healthy() && task.revision == revision).count()
+            }
         }
     }
 
     fn endpoints(&self, port: Option<&str>) -> Vec<Endpoint> {
-        let tasks = self
-            .instances
-            .iter()
-            .flat_map(|(key, instance)| instance.tasks.iter().map(|task| (key.index, task)));
-        let endpoints = tasks.filter(|(_, task)| task.is_healthy()).flat_map(|(instance, task)| {
-            let host =
-                if task.address.contains(':') { format!("[{}]", task.address) } else { task.address.clone() };
-            task.ports.iter().filter(|(name, _)| port.is_none_or(|port| port == *name)).map(
-                move |(name, number)| Endpoint {
+        let mut endpoints = Vec::new();
+        for (key, instance) in &self.instances {
+            for task in instance.tasks.iter().filter(|task| task.is_healthy() && !task.address.is_empty()) {
+                let ports = task.ports.iter().filter(|(name, _)| port.is_none_or(|port| port == *name));
+                endpoints.extend(ports.map(|(name, number)| Endpoint {
                     job: self.spec().name.clone(),
-                    instance,
+                    instance: key.index,
                     port: name.clone(),
-                    address: format!("{host}:{number}"),
+                    address: socket_address(task, *number),
                     hostname: task.hostname.clone(),
                     task_id: task.id.clone(),
-                },
-            )
-        });
-        endpoints.collect()
+                }));
+            }
+        }
+        endpoints
     }
+}
+
+fn socket_address(task: &Task, port: u16) -> String {
+    let is_ipv6 = task.address.contains(':');
+    if is_ipv6 { format!("[{}]:{port}", task.address) } else { format!("{}:{port}", task.address) }
 }

@@ -1,7 +1,7 @@
 //! Job files.
 
 use mesos_jobs::view::format_time;
-use mesos_jobs::{Change, Error, Spec};
+use mesos_jobs::{Change, Error, Spec, Volumes};
 
 use crate::harness::{Harness, spec};
 
@@ -26,6 +26,12 @@ fn error_names_the_line_and_field() {
         (
             "[[volumes]]\npath = 'a'\nhost_path = '/a'\n[[volumes]]\npath = '../b'\nsize = 1",
             "line 7: volumes[1].path:",
+        ),
+        ("env.'cluster.name' = 'a'", "line 3: env.cluster.name: a shell drops variables"),
+        ("volumes = [{ path = 'a' }]", "line 3: volumes[0]: requires one of"),
+        (
+            "role = 'r'\nvolumes = [{ path = '/a', size = 1 }]",
+            "line 4: volumes[0].path: expected the name of",
         ),
         ("update.min_healthy = 2", "line 3: update.min_healthy: must be at most count"),
         ("schedule.cron = '0 0 30 2 *'", "line 3: schedule.cron: matches no date"),
@@ -85,7 +91,7 @@ fn plan_and_status_show_no_secret() {
     harness.apply("command = 'a'; secrets.KEY.value = 'hidden1'; uris = ['https://me:hidden@host/a']");
     let plan = harness
         .scheduler
-        .plan(&spec("command = 'a'; count = 3; secrets.KEY.value = 'hidden2'"), &|_| true)
+        .plan(&spec("command = 'a'; count = 3; secrets.KEY.value = 'hidden2'"), Volumes::MustStay, &|_| true)
         .unwrap();
     assert_eq!(
         Vec::from_iter(plan.differences.iter().map(|it| &it.field)),
@@ -100,12 +106,33 @@ fn change_requires_permission_for_the_old_and_the_new_definition() {
     let mut harness = Harness::new(&["a"]);
     let deny = |harness: &mut Harness, change| {
         let outcome =
-            harness.scheduler.change("job", change, &|it| it.user.as_deref() != Some("root"), harness.now);
-        assert_eq!(outcome.unwrap_err(), Error::Forbidden("a stored version of job 'job'".to_owned()));
+            harness.scheduler.change("job", change, &|it| it.user.as_deref() != Some("root"), harness.now());
+        let error = outcome.unwrap_err();
+        assert!(matches!(error, Error::Forbidden { .. }));
+        assert_eq!(error.to_string(), "not authorized to manage a stored version of job 'job'");
     };
-    harness.apply("command = 'a'; user = 'root'").run(10);
-    deny(&mut harness, Change::Apply(spec("command = 'a'").into()));
+    harness.apply("command = 'a'; user = 'root'").run(12);
+    deny(&mut harness, Change::apply(spec("command = 'a'")));
     deny(&mut harness, Change::Stop { purge: false });
-    harness.apply("command = 'a'").run(10);
-    deny(&mut harness, Change::Rollback { version: None });
+    harness.apply("command = 'a'").run(12);
+    deny(&mut harness, Change::Rollback { version: None, volumes: Volumes::MustStay });
+}
+
+#[test]
+fn day_fields_follow_crontab() {
+    // 2026-03-01 is a Sunday.
+    const MARCH_FIRST: i64 = 1_772_323_200;
+    for (cron, expected) in [
+        ("0 0 */2 * MON", ["03-09", "03-23", "04-13"]),
+        ("0 0 0 */2 * MON", ["03-09", "03-23", "04-13"]),
+        ("0 0 13 * */5", ["03-13", "09-13", "11-13"]),
+        ("0 0 1-31/2 * MON", ["03-02", "03-03", "03-05"]),
+        ("0 0 * * MON", ["03-02", "03-09", "03-16"]),
+        ("0 0 4 * *", ["03-04", "04-04", "05-04"]),
+    ] {
+        let job = spec(&format!("command = 'a'; kind = 'scheduled'; schedule.cron = '{cron}'"));
+        let times = job.schedule.as_ref().unwrap().upcoming(MARCH_FIRST).take(3);
+        let days: Vec<_> = times.map(|time| format_time(time, &job)[5..10].to_owned()).collect();
+        assert_eq!(days, expected, "{cron}");
+    }
 }

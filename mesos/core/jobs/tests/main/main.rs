@@ -2,7 +2,11 @@
 
 mod file;
 mod harness;
+mod healthy_tasks;
 mod placement;
+mod recovery;
 mod runs;
 mod services;
+mod simulation;
 mod stored;
+mod volumes;

@@ -1,9 +1,8 @@
 //! The choice of agents.
 
-use mesos_api::v1::TaskState;
 use mesos_jobs::Change;
 
-use crate::harness::Harness;
+use crate::harness::{Condition, Harness};
 
 #[test]
 fn instances_follow_the_placement_or_say_why_they_wait() {
@@ -18,28 +17,17 @@ fn instances_follow_the_placement_or_say_why_they_wait() {
     ] {
         let mut harness = Harness::new(&["a1", "a2", "b1"]);
         harness.apply(&format!("command = 'one'; count = 4; {line}")).run(3);
-        assert_eq!((&*harness.placement(), &*harness.reason()), (agents, reason), "{line}");
+        assert_eq!(harness.placement(), agents, "{line}");
+        assert_eq!(harness.reason(), reason, "{line}");
     }
 }
 
 #[test]
-fn instance_waits_for_its_volume_until_it_is_released() {
+fn reason_counts_agents_that_are_offered_at_different_times() {
     let mut harness = Harness::new(&["a", "b"]);
-    harness
-        .apply("command = 'one'; role = 'db'; count = 2; volumes = [{ path = 'data', size = 10 }]")
-        .run(10);
-    let volumes = harness.agents.clone();
-    harness.change(Change::Stop { purge: false }).run(10);
-    harness.change(Change::Restart {}).run(10);
-    assert_eq!((&*harness.placement(), &harness.agents), ("a b", &volumes));
-
-    harness.agents.remove("a");
-    harness.report("job.0.3", TaskState::TaskUnreachable);
-    harness.run(1);
-    harness.fail_over(0).run(100);
-    assert_eq!((&*harness.placement(), &*harness.reason()), ("b", "waiting for volume 'job.0.data' on a"));
-    harness.change(Change::Release { instance: 0 }).run(3);
-    assert_eq!(harness.placement(), "b b");
+    harness.set("b", Condition::Deactivated).apply("command = 'one'; resources.cpus = 1").run(5);
+    harness.set("b", Condition::Normal).run(1);
+    assert_eq!(harness.reason(), "not enough cpus on 2 agents");
 }
 
 #[test]
@@ -47,32 +35,8 @@ fn instance_waits_briefly_for_an_agent_that_is_offered_elsewhere() {
     for (seconds, expected) in [(1, "a b"), (3, "a a")] {
         let mut harness = Harness::new(&["a", "b"]);
         harness.apply("command = 'one'").run(1);
-        let absent = harness.agents.pop_last();
-        harness.change(Change::Scale { count: 2 }).run(seconds);
-        harness.agents.extend(absent);
-        harness.run(1);
+        harness.set("b", Condition::Deactivated).change(Change::Scale { count: 2 }).run(seconds);
+        harness.set("b", Condition::Normal).run(1);
         assert_eq!(harness.placement(), expected);
     }
-}
-
-#[test]
-fn instance_never_returns_to_a_released_volume() {
-    let mut harness = Harness::new(&["a", "a+"]);
-    let spare = harness.agents.pop_last();
-    harness
-        .apply("command = 'one'; role = 'db'; count = 2; volumes = [{ path = 'data', size = 10 }]")
-        .run(10);
-    harness.change(Change::Stop { purge: false }).run(10);
-    harness.change(Change::Release { instance: 0 }).run(10);
-    harness.fail_over(0).change(Change::Restart {}).run(10);
-    assert_eq!(harness.placement(), "a");
-    assert!(harness.reason().contains("the released volume still exists"), "{}", harness.reason());
-
-    harness.agents.extend(spare);
-    harness.run(3);
-    assert_eq!(harness.placement(), "a+ a");
-    harness.agents.pop_last();
-    harness.report("job.0.4", TaskState::TaskUnreachable);
-    harness.run(100);
-    assert_eq!(harness.placement(), "a");
 }

@@ -1,10 +1,10 @@
 //! Batch and scheduled jobs.
 
-use mesos_api::v1::TaskState;
-use mesos_jobs::Change;
 use mesos_jobs::RunState::{self, Canceled, Failed, Missed, Queued, Running, Skipped, Succeeded};
+use mesos_jobs::view::JobState;
+use mesos_jobs::{Change, RolloutState};
 
-use crate::harness::Harness;
+use crate::harness::{Condition, Harness};
 
 fn states(harness: &Harness) -> Vec<RunState> {
     harness.status().runs.iter().map(|run| run.state).collect()
@@ -18,7 +18,7 @@ fn batch_job_retries_each_instance() {
             .apply(&format!("kind = 'batch'; command = '{command}'; count = 6; restart.retries = 2"))
             .run(20);
         harness.fail_over(0).run(20);
-        assert_eq!((harness.launches.len(), states(&harness)), (launches, vec![state]));
+        assert_eq!((harness.launches().len(), states(&harness)), (launches, vec![state]));
     }
 }
 
@@ -28,7 +28,7 @@ fn successful_batch_job_runs_again_only_on_restart() {
     for _ in 0..2 {
         harness.apply("kind = 'batch'; command = 'finish'").run(5);
     }
-    harness.change(Change::Restart {}).run(5);
+    harness.change(Change::Restart { pull: false }).run(5);
     assert_eq!(states(&harness), [Succeeded; 2]);
 }
 
@@ -36,9 +36,8 @@ fn successful_batch_job_runs_again_only_on_restart() {
 fn lost_task_is_not_repeated_without_retries() {
     let mut harness = Harness::new(&["a"]);
     harness.apply("kind = 'batch'; command = 'long'").run(5);
-    harness.report("job.0.1.run-1", TaskState::TaskUnreachable);
-    harness.run(5);
-    assert_eq!((harness.launches.len(), states(&harness)), (1, vec![Failed]));
+    harness.set("a", Condition::Unreachable).run(5);
+    assert_eq!((harness.launches().len(), states(&harness)), (1, vec![Failed]));
 }
 
 #[test]
@@ -51,7 +50,7 @@ fn overlap_policy_decides_about_a_run_that_is_due() {
     ] {
         let mut harness = Harness::new(&["a"]);
         harness.apply(&format!("kind = 'scheduled'; command = 'long'; schedule = {{ cron = '* * * * *', overlap = '{policy}' }}")).run(200);
-        assert_eq!((&states(&harness)[..], harness.tasks.len()), (&expected[..], tasks), "{policy}");
+        assert_eq!((&states(&harness)[..], harness.tasks().len()), (&expected[..], tasks), "{policy}");
     }
 }
 
@@ -71,5 +70,34 @@ fn history_of_runs_is_bounded() {
     let mut harness = Harness::new(&["a"]);
     harness.apply("kind = 'scheduled'; command = 'finish'; schedule.cron = '* * * * * *'").run(101);
     let status = harness.fail_over(0).status();
-    assert_eq!((harness.launches.len(), status.runs.len(), status.instances.len()), (100, 20, 3));
+    assert_eq!((harness.launches().len(), status.runs.len(), status.instances.len()), (100, 20, 3));
+}
+
+#[test]
+fn every_listed_run_keeps_its_tasks() {
+    let mut harness = Harness::new(&["a"]);
+    harness.apply("kind = 'scheduled'; command = 'finish'; schedule.cron = '* * * * * *'").run(40);
+    for run in harness.fail_over(0).status().runs {
+        let rows = harness.scheduler.run("job", run.number, &|_| true, harness.now()).unwrap();
+        assert_eq!(rows[0].previous_task_id, Some(format!("job.0.{0}.run-{0}", run.number)));
+        assert_eq!(rows[0].previous_agent_id.as_deref(), Some("a"));
+    }
+}
+
+#[test]
+fn restart_of_a_schedule_has_the_result_of_its_run() {
+    for (command, rollout, state) in [
+        ("work", RolloutState::Succeeded, JobState::Scheduled),
+        ("crash", RolloutState::Failed, JobState::Failed),
+    ] {
+        let mut harness = Harness::new(&["a"]);
+        harness.apply(&format!("kind = 'scheduled'; command = '{command}'; schedule.cron = '@daily'")).run(2);
+        harness.change(Change::Restart { pull: false }).run(2);
+        assert_eq!(harness.summary().rollout.state, RolloutState::InProgress);
+        harness.run(10);
+        let summary = harness.fail_over(0).summary();
+        assert_eq!(summary.rollout.state, rollout);
+        assert_eq!(summary.state, state);
+        assert_eq!(summary.last_success, (command == "work").then_some(8));
+    }
 }

@@ -10,13 +10,13 @@ use connection::{Driver, Handle};
 use libprocess::{Node, Upid};
 use libprocess_test::{Boot, NodeId, Simulation, find, sweep};
 use mesos_api::v1::{FrameworkInfo, TaskInfo};
-use mesos_job_server::{Connector, Parts, Server};
+use mesos_job_server::{Connector, InventoryReader, Parts, Server};
 use mesos_jobs::spec::Kind;
-use mesos_jobs::view::Status;
-use mesos_jobs::{Change, Spec};
+use mesos_jobs::view::{JobState, Status};
+use mesos_jobs::{Change, InventoryError, Spec};
 use parking_lot::Mutex;
 
-use crate::cluster::{Cluster, Shape, start_log};
+use crate::cluster::{Cluster, Running, Shape, start_log};
 use crate::election::{ENSEMBLE, Election, Ensemble, MASTER_SESSION, OTHER_SESSION};
 use crate::faults;
 use crate::ledger::SharedLedger;
@@ -55,8 +55,9 @@ fn add_servers(sim: &mut Simulation, cluster: &mut Cluster, history: &SharedHist
                     ..FrameworkInfo::default()
                 },
                 log: start_log(boot, replicas, quorum),
-                contender: election.clone(),
-                detector: election,
+                election: mesos_job_server::Election { contender: election.clone(), detector: election },
+                rejoin: None,
+                inventory: inventory(boot, running.clone()),
                 connector: connector(boot, masters, ledger.clone(), history.clone()),
             };
             let server = Server::start_with(&boot.node, parts);
@@ -92,6 +93,25 @@ fn connector(boot: &Boot, election: Election, ledger: SharedLedger, history: Sha
     })
 }
 
+/// Reads the inventory directly from a master that has agents, in place of the HTTP request.
+fn inventory(boot: &Boot, running: Arc<Mutex<Running>>) -> InventoryReader {
+    let node = boot.node.clone();
+    Box::new(move |_| {
+        let snapshots: Vec<_> = running.lock().masters.values().map(|it| it.master.snapshot()).collect();
+        let clock = node.clock().clone();
+        node.run(async move {
+            for snapshot in snapshots {
+                if let Some(Ok(state)) = clock.timeout(Duration::from_secs(1), snapshot).await
+                    && !state.agents.is_empty()
+                {
+                    return Ok(state.inventory(&|_| true, &|_| true));
+                }
+            }
+            Err(InventoryError::Unavailable("no master has agents".to_owned()))
+        })
+    })
+}
+
 async fn keep_changing(node: Node, server: Server, history: SharedHistory) {
     while node.clock().sleep(Duration::from_secs(3)).await.is_ok() && !history.lock().is_closed {
         let Ok(jobs) = server.read(|jobs, _| Ok(jobs.list(&|_| true))).await else { continue };
@@ -107,7 +127,7 @@ async fn keep_changing(node: Node, server: Server, history: SharedHistory) {
             ),
             3 if api.is_none() => "name = 'api'\ncommand = 'serve'\ncount = 2".to_owned(),
             // Without a health check, it would pass as healthy while a partition delays its failure.
-            3 if api.is_some_and(|it| it.state == "running") => {
+            3 if api.is_some_and(|it| it.state == JobState::Running) => {
                 "name = 'api'\ncommand = 'fail'\ncount = 2\nhealth.command = 'fail'".to_owned()
             }
             _ => format!("name = 'idle-{number}'\ncommand = 'serve'\ncount = 0"),
@@ -115,7 +135,7 @@ async fn keep_changing(node: Node, server: Server, history: SharedHistory) {
         let spec = Arc::new(
             Spec::parse(&format!("{definition}\nresources.cpus = 1\nenv.CHANGE = '{number}'")).unwrap(),
         );
-        let outcome = server.change(spec.name.clone(), Change::Apply(spec.clone()), |_| true).await;
+        let outcome = server.change(spec.name.clone(), Change::apply(spec.clone()), |_| true).await;
         // A broken version is meant to be rolled back.
         if outcome.is_ok() && spec.command.as_deref() != Some("fail") {
             history.lock().acknowledged.insert(spec.name.clone(), number);

@@ -6,7 +6,7 @@ use mesos_daemon::monitoring::METRICS;
 pub(super) fn page() -> String {
     let mut page = String::from(
         "# Monitoring\n\n\
-         Every master and agent exports metrics at two endpoints. Both require permission to read `/metrics/snapshot`.\n\n\
+         Every daemon exports metrics at two endpoints. Both require permission to read `/metrics/snapshot`.\n\n\
          * `/metrics/snapshot` returns JSON with the metric names and units of Mesos. With `?timeout=DURATION`, metrics that take\n\
          \x20 longer to collect are omitted.\n\
          * `/metrics` returns the Prometheus text format (OpenMetrics if the `Accept` header requests it), with labels, base units\n\
@@ -14,12 +14,12 @@ pub(super) fn page() -> String {
          Both are rate limited to two requests per second; further requests wait. To change the limit, set the environment variable\n\
          `LIBPROCESS_METRICS_SNAPSHOT_ENDPOINT_RATE_LIMIT`, for example to `10/1secs`.\n\n\
          ## Prometheus and Grafana\n\n\
-         Add the masters and agents to the Prometheus configuration:\n\n\
+         Add the masters, agents and job servers to the Prometheus configuration:\n\n\
          ```yaml\n\
          scrape_configs:\n\
          - job_name: mesos\n\
          \x20 static_configs:\n\
-         \x20 - targets: ['master1:5050', 'master2:5050', 'agent1:5051']\n\
+         \x20 - targets: ['master1:5050', 'master2:5050', 'agent1:5051', 'master1:5052']\n\
          ```\n\n\
          A dashboard and alerting rules are included. Tests check that both query only metrics that exist.\n\n\
          * [dashboard.json](monitoring/dashboard.json) is a Grafana dashboard. Import it with *Dashboards*, *New*, *Import*.\n\
@@ -32,7 +32,7 @@ pub(super) fn page() -> String {
          | `/metrics/snapshot` | `/metrics` | Description |\n\
          |---|---|---|\n",
     );
-    for row in METRICS.iter().filter(|row| !row.name.is_empty()) {
+    for row in METRICS.iter().chain(&mesos_job_server::METRICS).filter(|row| !row.name.is_empty()) {
         page += &format!("| `{}` | `{}` | {} |\n", row.metric, row.name, row.help);
     }
     page

@@ -2,18 +2,18 @@
 
 import { poll } from '../api.js';
 import { h, show } from '../dom.js';
-import { exact } from '../format.js';
 import { ask, card, facts, heading, id, link, loading, problem } from '../parts.js';
 import { Table } from '../table.js';
-import { isOnMaster, progress, request, stateBadge } from './jobs/common.js';
+import { isOnMaster, progress, request, stateBadge, zonedTime } from './jobs/common.js';
 
 /**
  * @typedef {import('./jobs/common.js').Summary} Summary
  * @typedef {{index: number, run: number, state: string, version: number, reason: ?string, task_id: ?string,
- *   previous_task_id: ?string, hostname: ?string, ports: Record<string, number>}} Instance
+ *   agent_id: ?string, previous_agent_id: ?string, previous_task_id: ?string, hostname: ?string, ports: Record<string, number>}} Instance
  * @typedef {{command: ?string, args: string[], image: ?string, user: string, role: string,
  *   resources: {cpus: number, mem: string}, schedule: ?{cron: string, time_zone: ?string}}} Spec
- * @typedef {{summary: Summary, spec: Spec, framework_id: string, instances: Instance[],
+ * @typedef {{summary: Summary, spec: Spec, framework_id: string, master: ?string, warning: ?string,
+ *   versions: number[], instances: Instance[],
  *   runs: {number: number, time: number, state: string}[]}} Status
  */
 
@@ -25,8 +25,9 @@ export default function page(body, { arguments: [name], signal }) {
   /** @type {(more: object) => Element} */
   const title = (more) => heading(name, /** @type {object} */ ({ path: [['Jobs', '#/jobs']], ...more }));
   const top = h('div', { class: 'column' }, title({}), loading());
-  let framework = '';
-  const table = instanceTable((task) => (isOnMaster ? h('a', { href: link.task(framework, task) }, task) : task), signal);
+  /** @type {?Status} */
+  let latest = null;
+  const table = instanceTable(() => latest, signal);
   show(body, top, table.element);
 
   /** @type {(action: string, content: object) => Promise<void>} */
@@ -37,9 +38,13 @@ export default function page(body, { arguments: [name], signal }) {
   /** @type {(status: Status) => void} */
   const draw = (status) => {
     const { state, rollout } = status.summary;
-    framework = status.framework_id;
-    show(top, title({ note: stateBadge(state), actions: actions(status.summary, send) }),
-      rollout.error && problem({ message: rollout.error }, 'The last change failed'), details(status));
+    latest = status;
+    const failed = rollout.error && rollout.failed_task?.task_id;
+    show(top, title({ note: stateBadge(state), actions: actions(status, send) }),
+      status.warning && problem({ message: status.warning }, 'The states of the tasks may be outdated'),
+      rollout.error && problem({ message: rollout.error }, 'The last change failed'),
+      failed && h('p', {}, 'Failed task, with its output: ', masterLink(status, link.task(status.framework_id, failed), failed)),
+      details(status));
     table.set(status.instances);
   };
   /** @type {(error: Error) => void} */
@@ -50,14 +55,44 @@ export default function page(body, { arguments: [name], signal }) {
   const refresh = poll(1000, () => request(path, { signal }), draw, fail, signal);
 }
 
-/** @type {(taskCell: (task: string) => unknown, signal: AbortSignal) => Table} */
-function instanceTable(taskCell, signal) {
+/**
+ * Links to a page of the master's web UI, or returns only the text if the master is unknown.
+ * @type {(status: Status, page: string, text: string) => unknown}
+ */
+function masterLink({ master }, page, text) {
+  if (isOnMaster) return h('a', { href: page }, text);
+  return master ? h('a', { href: `${location.protocol}//${master}/${page}` }, text) : text;
+}
+
+/** @type {(status: ?Status, instance: Instance) => unknown} */
+function taskCell(status, instance) {
+  const task = instance.task_id ?? instance.previous_task_id;
+  return status && task && masterLink(status, link.task(status.framework_id, task), task);
+}
+
+/**
+ * Links to the files on the agent, which outlast the master's record of the task.
+ * @type {(status: ?Status, instance: Instance) => unknown}
+ */
+function logsCell(status, instance) {
+  const task = instance.task_id ?? instance.previous_task_id;
+  const agent = instance.task_id ? instance.agent_id : instance.previous_agent_id;
+  if (!status || !task || !agent) return null;
+  const sandbox = `/framework/${status.framework_id}/executor/${task}/latest`;
+  /** @type {(name: string) => unknown} */
+  const file = (name) => masterLink(status, `#/agents/${encodeURIComponent(agent)}/log?path=${encodeURIComponent(`${sandbox}/${name}`)}`, name);
+  return [file('stdout'), ' ', file('stderr')];
+}
+
+/** @type {(status: () => ?Status, signal: AbortSignal) => Table} */
+function instanceTable(status, signal) {
   /** @type {{name: string, title: string, low?: number, wide?: boolean, by?: (it: Instance) => unknown, cell: (it: Instance) => unknown}[]} */
   const columns = [
     { name: 'index', title: 'Instance', by: (it) => it.index - it.run * 1e6, cell: (it) => (it.run ? `${it.index} (run ${it.run})` : it.index) },
     { name: 'state', title: 'State', by: (it) => it.state, cell: (it) => stateBadge(it.state) },
     { name: 'version', title: 'Version', low: 1, by: (it) => it.version, cell: (it) => it.version },
-    { name: 'task', title: 'Task', low: 2, cell: (it) => (it.task_id ?? it.previous_task_id) && taskCell(String(it.task_id ?? it.previous_task_id)) },
+    { name: 'task', title: 'Task', low: 2, cell: (it) => taskCell(status(), it) },
+    { name: 'logs', title: 'Logs', low: 2, cell: (it) => logsCell(status(), it) },
     { name: 'host', title: 'Host', low: 1, by: (it) => it.hostname ?? '', cell: (it) => it.hostname },
     { name: 'ports', title: 'Ports', low: 1, cell: (it) => Object.entries(it.ports).map((port) => port.join('=')).join(', ') },
     { name: 'reason', title: 'Reason', wide: true, cell: (it) => h('span', { title: it.reason }, it.reason) },
@@ -70,28 +105,30 @@ function instanceTable(taskCell, signal) {
 /** @type {(status: Status) => Element} */
 function details({ summary, spec, runs }) {
   const command = spec.command ?? spec.args.join(' ');
+  const zone = spec.schedule ? spec.schedule.time_zone ?? 'UTC' : undefined;
   return h('div', { class: 'cards two' },
     card('Status', facts([
       ['Version', summary.version],
       ['Running', `${summary.healthy} of ${summary.count}`],
       ['Rollout', summary.kind === 'service' && summary.rollout.state.replace('_', ' ')],
       ['Progress', progress(summary)],
-      ['Next run', summary.next_run && exact(summary.next_run)],
-      ...runs.slice(-RUNS_SHOWN).reverse().map((run) => [`Run ${run.number}`, [stateBadge(run.state), ` ${exact(run.time)}`]]),
+      ['Next run', summary.next_run && zonedTime(summary.next_run, zone)],
+      ['Last success', summary.last_success && zonedTime(summary.last_success, zone)],
+      ...runs.slice(-RUNS_SHOWN).reverse().map((run) => [`Run ${run.number}`, [stateBadge(run.state), ` ${zonedTime(run.time, zone)}`]]),
     ])),
     card('Definition', facts([
       ['Kind', summary.kind],
       ['Command', command && id(command)],
       ['Image', spec.image],
-      ['Schedule', spec.schedule && `${spec.schedule.cron} (${spec.schedule.time_zone ?? 'UTC'})`],
+      ['Schedule', spec.schedule && `${spec.schedule.cron} (${zone})`],
       ['Resources', `${spec.resources.cpus} CPUs, ${spec.resources.mem}`],
       ['User', spec.user],
       ['Role', spec.role],
     ])));
 }
 
-/** @type {(job: Summary, send: (action: string, content: object) => Promise<void>) => unknown[]} */
-function actions({ name, kind, count, state }, send) {
+/** @type {(status: Status, send: (action: string, content: object) => Promise<void>) => unknown[]} */
+function actions({ summary: { name, kind, count, state }, versions }, send) {
   /** @type {(action: string, text: string, more?: object) => Element} */
   const button = (action, text, more = {}) => {
     const danger = action === 'Stop';
@@ -99,11 +136,15 @@ function actions({ name, kind, count, state }, send) {
     return h('button', { type: 'button', class: danger && 'danger', onclick: () => ask(dialog) }, `${action}…`);
   };
   return [
-    kind !== 'batch' && button('Scale', 'The next job file that you apply sets the count again.', {
+    kind !== 'batch' && button('Scale', 'The next job file that you apply sets the count again, unless it has keep_count.', {
       fields: [{ label: 'Instances', name: 'count', type: 'number', min: 0, required: true, value: count }],
       run: (/** @type {{count: string}} */ form) => send('scale', { count: Number(form.count) }),
     }),
     button('Restart', kind === 'service' ? 'A rolling update will replace all tasks.' : 'Active runs will be canceled, and a new run will start.'),
+    versions.length > 1 && button('Roll back', `The settings of an earlier version will be applied. Stored versions: ${versions.join(', ')}.`, {
+      fields: [{ label: 'Version', name: 'version', type: 'number', min: 1, hint: 'Leave empty for the last one that succeeded.' }],
+      run: (/** @type {{version: string}} */ form) => send('rollback', { version: form.version ? Number(form.version) : null }),
+    }),
     state !== 'stopped' && button('Stop', 'Its tasks will be killed. Restart starts it again.'),
   ];
 }

@@ -2,10 +2,9 @@
 
 import { call, poll } from '../api.js';
 import { h, show } from '../dom.js';
-import { exact } from '../format.js';
 import { heading, notice, problem } from '../parts.js';
 import { filter, matches, Table } from '../table.js';
-import { isOnMaster, progress, request, stateBadge } from './jobs/common.js';
+import { isOnMaster, progress, request, stateBadge, zonedTime } from './jobs/common.js';
 
 /** @typedef {import('./jobs/common.js').Summary} Summary */
 /** @typedef {{name: string, webui_url?: string, principal?: string, labels?: {labels?: {key: string}[]}}} Framework */
@@ -20,7 +19,7 @@ const COLUMNS = [
   { name: 'state', title: 'State', by: (job) => job.state, cell: (job) => stateBadge(job.state) },
   { name: 'running', title: 'Running', by: (job) => job.healthy, cell: (job) => `${job.healthy} of ${job.count}` },
   { name: 'version', title: 'Version', low: 2, cell: (job) => job.version },
-  { name: 'progress', title: 'Progress', low: 1, cell: (job) => (job.next_run ? `Next run: ${exact(job.next_run)}` : progress(job)) },
+  { name: 'progress', title: 'Progress', low: 1, cell: (job) => (job.next_run ? `Next run: ${zonedTime(job.next_run)}` : progress(job)) },
 ];
 
 /** @type {(body: HTMLElement, place: {signal: AbortSignal}) => void} */

@@ -15,7 +15,8 @@ import { badge } from '../../format.js';
  * @property {number} healthy
  * @property {number} done
  * @property {?number} next_run
- * @property {{state: string, error: ?string}} rollout
+ * @property {{state: string, error: ?string, failed_task?: ?{task_id: string}}} rollout
+ * @property {?number} last_success
  */
 
 /** Whether the page is part of the master's web UI. */
@@ -27,7 +28,7 @@ const ROOT = location.pathname.replace(/(master\/?|jobs)?$/, '');
 const TONES = {
   running: 'good', scheduled: 'done', succeeded: 'done', failed: 'bad', unhealthy: 'bad',
   deploying: 'wait', pending: 'wait', queued: 'wait', staging: 'wait', starting: 'wait',
-  backoff: 'warn', degraded: 'warn', missed: 'warn', rolling_back: 'warn',
+  backoff: 'warn', degraded: 'warn', missed: 'warn', rolling_back: 'warn', unknown: 'warn', unreachable: 'warn',
 };
 
 /**
@@ -52,4 +53,21 @@ export const stateBadge = (state) => badge(state.replace('_', ' '), TONES[state]
 export function progress({ kind, done, count }) {
   const text = `${done} of ${count} ${kind === 'service' ? 'up to date' : 'succeeded'}`;
   return h('span', { class: 'used' }, meter(done, count, { label: 'Progress', text }), h('small', {}, text));
+}
+
+/**
+ * Formats a time with the name of its zone, which is the browser's unless one is given.
+ * @param {number} seconds
+ * @param {string} [zone]
+ * @returns {string}
+ */
+export function zonedTime(seconds, zone) {
+  const date = new Date(seconds * 1000);
+  const timeZone = zone?.trim() ?? Intl.DateTimeFormat().resolvedOptions().timeZone;
+  try {
+    return `${date.toLocaleString('sv', { timeZone })} ${timeZone}`;
+  } catch {
+    // The browser does not know the zone.
+    return `${date.toLocaleString('sv', { timeZone: 'UTC' })} UTC`;
+  }
 }

@@ -1,0 +1,106 @@
+//! `mesos backup save`.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+use std::time::SystemTime;
+
+use anyhow::{Context, Result, anyhow, ensure};
+use libprocess::Node;
+use mesos_api::ContentType;
+use mesos_log::{Log, Network, Options};
+use mesos_state::{LogStorage, State};
+use serde_json::json;
+
+use super::{FORMAT, MANIFEST, Manifest, entry_bytes};
+use crate::api::Api;
+use crate::args::Master;
+use crate::args::backup::{Part, Save};
+use crate::args::job::Server;
+use crate::commands::job::Client;
+use crate::output::line;
+
+/// The variable in which masters store the registry.
+const REGISTRY_VARIABLE: &str = "registry";
+
+pub(super) async fn save(args: &Save) -> Result<()> {
+    let target = &args.directory;
+    ensure!(!target.exists(), "{} exists; a backup needs a new directory", target.display());
+    let parts = args.only.map_or(vec![Part::Registry, Part::Jobs], |part| vec![part]);
+    let mut contents = Vec::new();
+    for &part in &parts {
+        let read = match part {
+            Part::Registry => read_registry(&args.server.master).await,
+            Part::Jobs => read_jobs(&args.server).await,
+        };
+        let hint = if args.only.is_none() && part == Part::Jobs { " (--only registry skips it)" } else { "" };
+        contents.push(read.with_context(|| format!("cannot copy {}{hint}", part.describe()))?);
+    }
+
+    // A backup that was interrupted must not look complete.
+    let parent = target.parent().filter(|parent| !parent.as_os_str().is_empty()).unwrap_or(Path::new("."));
+    let cannot_create = || format!("cannot create {}", target.display());
+    stout::fs::create_dir_durable(parent).with_context(cannot_create)?;
+    let staging =
+        tempfile::Builder::new().prefix(".backup-").tempdir_in(parent).with_context(cannot_create)?;
+    mesos_os::set_mode(staging.path(), 0o700).with_context(cannot_create)?;
+    let mut logs = BTreeMap::new();
+    for (part, content) in parts.iter().zip(contents) {
+        let log = staging.path().join(part.directory());
+        write_log(&log, *part, content).await.with_context(|| format!("cannot write {}", part.describe()))?;
+        logs.insert(part.directory().to_owned(), entry_bytes(&log)?);
+    }
+    let created = httpdate::fmt_http_date(SystemTime::now());
+    let manifest = Manifest { format: FORMAT, created, version: env!("CARGO_PKG_VERSION").to_owned(), logs };
+    stout::fs::write_atomic(&staging.path().join(MANIFEST), format!("{:#}\n", json!(manifest)).as_bytes())?;
+    std::fs::rename(staging.path(), target).with_context(cannot_create)?;
+    stout::fs::sync_dir(parent).with_context(cannot_create)?;
+
+    if args.server.json {
+        return line(&json!(manifest).to_string());
+    }
+    let saved: Vec<_> = parts.iter().map(|part| part.describe()).collect();
+    line(&format!("saved {} to {}", saved.join(" and "), target.display()))
+}
+
+async fn read_registry(master: &Master) -> Result<Vec<u8>> {
+    let leader = Api::master(master).await?.leader().await?;
+    let response = leader.get("/registrar(1)/registry?format=stored").await?;
+    let is_stored_form = response.header("content-type") == Some(ContentType::Protobuf.name());
+    ensure!(
+        is_stored_form,
+        "the master is too old for a backup while it runs; copy its log directory instead"
+    );
+    leader.read(response).await
+}
+
+async fn read_jobs(server: &Server) -> Result<Vec<u8>> {
+    let entry = Client::new(server).await?.backup().await?;
+    mesos_jobs::State::default().replay(&entry).context("this command is older than the job server")?;
+    Ok(entry)
+}
+
+/// Creates a replica whose only content is `content`.
+async fn write_log(directory: &Path, part: Part, content: Vec<u8>) -> Result<()> {
+    let node = Node::builder().bind(([127, 0, 0, 1], 0).into()).start().await?;
+    let log = Log::start(&node, directory, Network::default(), Options::default());
+    let written = match part {
+        Part::Registry => store_registry(&node, &log, content).await,
+        Part::Jobs => append(&log, content).await,
+    };
+    let stopped = log.stop().await;
+    node.shutdown().await;
+    written?;
+    Ok(stopped?)
+}
+
+async fn store_registry(node: &Node, log: &Log, registry: Vec<u8>) -> Result<()> {
+    let state = State::new(LogStorage::new(node, log));
+    let variable = state.fetch(REGISTRY_VARIABLE).await?;
+    state.store(variable.with(registry)).await?.map(drop).ok_or_else(|| anyhow!("the log has another writer"))
+}
+
+async fn append(log: &Log, entry: Vec<u8>) -> Result<()> {
+    let writer = log.writer();
+    while writer.start().await?.is_none() {}
+    writer.append(entry).await?.map(drop).ok_or_else(|| anyhow!("the log has another writer"))
+}

@@ -1,0 +1,175 @@
+//! The part of `mesos maintenance drain` that concerns jobs: what the drain would do to them, and moving them first.
+
+use std::collections::BTreeSet;
+use std::time::{Duration, Instant};
+
+use anyhow::{Context, Result, bail};
+use mesos_api::v1::AgentId;
+use mesos_api::v1::master::Call;
+use mesos_daemon::requests::encode;
+use mesos_jobs::spec::Kind;
+use mesos_jobs::view::{InstanceState, InstanceStatus, Status, Summary};
+use mesos_jobs::{FRAMEWORK_LABEL, Rollout};
+use serde_json::json;
+
+use super::client::{Client, NoJob};
+use crate::api::Api;
+use crate::args::Master;
+use crate::args::job::Addresses;
+use crate::output::{note, plain};
+
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
+
+/// The jobs that have tasks on the agents of a drain.
+pub(crate) struct Affected {
+    client: Client,
+    agents: Vec<String>,
+    jobs: Vec<Status>,
+}
+
+/// A service that a drain would interrupt.
+pub(crate) struct Shortfall {
+    pub(crate) text: String,
+    /// Whether it would go below a `min_healthy` that its file sets.
+    pub(crate) is_explicit: bool,
+}
+
+impl Affected {
+    /// Returns `None` if no job has a task on the agents, without contacting a job server.
+    pub(crate) async fn find(
+        master: &Api,
+        servers: &Addresses,
+        login: &Master,
+        agents: &[AgentId],
+    ) -> Result<Option<Self>> {
+        let frameworks =
+            master.call_master(Call::get_frameworks()).await?.get_frameworks.unwrap_or_default().frameworks;
+        let infos = frameworks.into_iter().map(|framework| framework.framework_info);
+        let job_servers: BTreeSet<_> = infos
+            .filter(|info| {
+                info.labels.iter().flat_map(|it| &it.labels).any(|label| label.key == FRAMEWORK_LABEL)
+            })
+            .filter_map(|info| info.id)
+            .collect();
+        if job_servers.is_empty() {
+            return Ok(None);
+        }
+        let mut tasks = master.call_master(Call::get_tasks()).await?.get_tasks.unwrap_or_default().tasks;
+        tasks.retain(|task| job_servers.contains(&task.framework_id) && agents.contains(&task.agent_id));
+        if tasks.is_empty() {
+            return Ok(None);
+        }
+        let client = Client::at(servers, login).await?;
+        let names: BTreeSet<_> =
+            tasks.iter().filter_map(|task| task.task_id.value.split('.').next()).collect();
+        let mut jobs = Vec::new();
+        for name in names {
+            match client.status(name).await {
+                Ok(status) => jobs.push(status),
+                Err(error) if error.is::<NoJob>() => {
+                    note(&plain(&format!(
+                        "warning: this job server does not show job {name}, so it is not protected"
+                    )));
+                }
+                Err(error) => return Err(error),
+            }
+        }
+        Ok(Some(Self { client, agents: agents.iter().map(|id| id.value.clone()).collect(), jobs }))
+    }
+
+    fn is_drained(&self, row: &InstanceStatus) -> bool {
+        row.task_id.is_some() && row.agent_id.as_ref().is_some_and(|id| self.agents.contains(id))
+    }
+
+    /// Returns the services that killing the agents' tasks now would interrupt.
+    pub(crate) fn shortfalls(&self) -> Vec<Shortfall> {
+        self.jobs.iter().filter_map(|job| self.shortfall(job)).collect()
+    }
+
+    /// Returns those of the shortfalls that a migration cannot prevent.
+    pub(crate) fn shortfalls_of_pinned_jobs(&self) -> Vec<Shortfall> {
+        self.jobs.iter().filter(|job| job.spec.is_stateful()).filter_map(|job| self.shortfall(job)).collect()
+    }
+
+    fn shortfall(&self, job: &Status) -> Option<Shortfall> {
+        let healthy = || job.instances.iter().filter(|row| row.state == InstanceState::Running);
+        let left: BTreeSet<_> = healthy().filter(|row| !self.is_drained(row)).map(|row| row.index).collect();
+        let minimum = job.spec.min_healthy().min(job.summary.count);
+        let loses_task = healthy().any(|row| self.is_drained(row));
+        if job.spec.kind != Kind::Service || !loses_task {
+            return None;
+        }
+        let Summary { name, count, .. } = &job.summary;
+        let is_below_minimum = left.len() < minimum as usize;
+        let is_explicit = is_below_minimum && job.spec.update.min_healthy.is_some();
+        let consequence = if is_explicit {
+            format!(", but its min_healthy is {minimum}")
+        } else if job.spec.is_stateful() {
+            " until the agent of its volume is reactivated".to_owned()
+        } else if is_below_minimum || left.is_empty() {
+            "; --migrate moves its tasks first".to_owned()
+        } else {
+            return None;
+        };
+        let text = format!("job {name} would have {} of {count} instances healthy{consequence}", left.len());
+        Some(Shortfall { text: plain(&text), is_explicit })
+    }
+
+    /// Moves the services without volumes off the agents, which must be deactivated, and waits for their batch tasks.
+    pub(crate) async fn migrate(&mut self, limit: Duration) -> Result<()> {
+        let began = Instant::now();
+        let mut printed = BTreeSet::new();
+        loop {
+            let mut remaining = Vec::new();
+            for job in &self.jobs {
+                if let Some(text) = self.move_job(job).await? {
+                    remaining.push(text);
+                }
+            }
+            if remaining.is_empty() {
+                return Ok(());
+            }
+            if began.elapsed() >= limit {
+                bail!("timed out after {}: {}", stout::duration::format(limit), remaining.join("; "));
+            }
+            for text in remaining {
+                if printed.insert(text.clone()) {
+                    note(&text);
+                }
+            }
+            tokio::time::sleep(POLL_INTERVAL).await;
+            self.refresh().await?;
+        }
+    }
+
+    /// Requests a job's move, and describes what is left to wait for.
+    async fn move_job(&self, job: &Status) -> Result<Option<String>> {
+        let name = &job.summary.name;
+        let left = job.instances.iter().filter(|row| self.is_drained(row)).count();
+        let is_service = job.spec.kind == Kind::Service;
+        if left == 0 || is_service && job.spec.is_stateful() {
+            return Ok(None);
+        }
+        if !is_service {
+            return Ok(Some(plain(&format!("job {name}: waiting for {left} of its tasks to end"))));
+        }
+        // The request is idempotent, and repeating it covers a task that was launched just before the deactivation.
+        let body = json!({ "agents": self.agents }).to_string();
+        let requested = self.client.post::<Rollout>(&format!("jobs/{}/migrate", encode(name)), &body).await;
+        requested.with_context(|| plain(&format!("cannot move job {name} (an older job server cannot)")))?;
+        let problem = job.instances.iter().find_map(|row| row.problem.as_deref());
+        let problem = problem.map(|problem| format!(" ({problem})")).unwrap_or_default();
+        Ok(Some(plain(&format!("job {name}: moving {left} of its tasks{problem}"))))
+    }
+
+    async fn refresh(&mut self) -> Result<()> {
+        for job in std::mem::take(&mut self.jobs) {
+            match self.client.status(&job.summary.name).await {
+                Ok(status) => self.jobs.push(status),
+                Err(error) if error.is::<NoJob>() => {}
+                Err(error) => return Err(error),
+            }
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,64 @@
+//! Commands that could stop a service or lose its data.
+
+use super::{SERVICE, running, write};
+use crate::harness::{Cluster, Shell};
+
+#[test]
+fn drain_respects_min_healthy_and_can_move_the_tasks_first() {
+    let cluster = Cluster::local(2);
+    let shell = Shell::of(&cluster);
+    write(&shell, "web", &[SERVICE, "count = 2", "update.min_healthy = 2"]);
+    shell.output("job apply web.toml");
+    let agent = running(&shell, "web", "agent_id").remove(0);
+    shell.fails(
+        &format!("maintenance drain {agent}"),
+        "instances healthy, but its min_healthy is 2; use --migrate",
+    );
+
+    shell.output(&format!("maintenance drain {agent} --migrate --wait"));
+    let agents = running(&shell, "web", "agent_id");
+    assert_eq!(agents.len(), 2);
+    assert!(!agents.contains(&agent));
+
+    let tasks = running(&shell, "web", "task_id");
+    let last = format!("maintenance drain {} --migrate --migrate-timeout 1secs", agents[0]);
+    shell.fails(&last, "deactivated but not drained");
+    assert_eq!(running(&shell, "web", "task_id"), tasks);
+}
+
+#[test]
+fn update_that_no_agent_supports_is_refused() {
+    let cluster = Cluster::separate(1, &[], &[]);
+    let shell = Shell::of(&cluster);
+    let port = mesos_testing::free_port();
+    let _server = super::serve(&shell, port, "");
+    let apply = format!("job apply web.toml --server 127.0.0.1:{port}");
+    write(&shell, "web", &[SERVICE]);
+    shell.output(&apply);
+    write(&shell, "web", &[SERVICE, "image = 'app'"]);
+    shell.fails(&apply, "no agent can run this version: no image support");
+}
+
+#[test]
+fn changed_volume_path_needs_the_old_id_or_the_flag() {
+    let cluster = Cluster::local(1);
+    let shell = Shell::of(&cluster);
+    let write_job = |volume: &str| {
+        let command = "command = 'cd d* && echo row >> rows && wc -l < rows'";
+        write(
+            &shell,
+            "db",
+            &[command, "kind = 'batch'", "role = 'db'", &format!("volumes = [{{ {volume}, size = 8 }}]")],
+        );
+    };
+    write_job("path = 'data'");
+    shell.output("job apply db.toml");
+    write_job("path = 'db'");
+    shell.fails("job apply db.toml", "set id = \"data\"");
+    write_job("path = 'db', id = 'data'");
+    shell.output("job apply db.toml");
+    assert_eq!(shell.output("job logs db --follow"), "2\n");
+    write_job("path = 'db'");
+    shell.output("job apply db.toml --change-volumes");
+    assert_eq!(shell.output("job logs db"), "1\n");
+}

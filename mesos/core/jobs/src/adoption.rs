@@ -1,0 +1,371 @@
+//! Adds inherited tasks, their runs and their volumes to a job. `recovery` finds them.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use mesos_api::v1::{self, TaskStatus};
+use stout::Time;
+
+use crate::change::Volumes;
+use crate::header::Goal;
+use crate::instance::{Exit, InheritedVolumes, Key, Outcome};
+use crate::inventory::Inventory;
+use crate::job::Job;
+use crate::launch::{DEFINITION_LABEL, RUN_TIME_LABEL, fingerprint};
+use crate::run::{Run, RunState};
+use crate::spec::Kind;
+use crate::step::Step;
+use crate::task::{Presence, Task, TaskName};
+use crate::volumes::{Home, home};
+
+/// Run numbers continue at a multiple of this after a restore, and skip at least as many for runs started by hand.
+const RUN_NUMBER_GAP: u64 = 1000;
+/// The number of a schedule's times that are counted one by one.
+const COUNTED_TIMES_MAX: usize = 1000;
+
+/// A task of this framework as the master describes it.
+#[derive(Clone, Debug)]
+pub(crate) struct Found {
+    pub(crate) job: String,
+    pub(crate) key: Key,
+    pub(crate) serial: u64,
+    pub(crate) user: Option<String>,
+    /// Its revision and group are not known yet.
+    pub(crate) task: Task,
+    pub(crate) status: TaskStatus,
+    volume_role: Option<String>,
+    fingerprint: Option<String>,
+    run_time: Option<i64>,
+}
+
+impl Found {
+    pub(crate) fn new(info: v1::Task, inventory: &Inventory) -> Option<Self> {
+        let name = TaskName::parse(&info.task_id.value)?;
+        let label = |key: &str| {
+            let mut labels = info.labels.iter().flat_map(|labels| &labels.labels);
+            labels.find(|label| label.key == key)?.value.clone()
+        };
+        let agent = &info.agent_id.value;
+        let mut task = Task {
+            id: info.task_id.value.clone(),
+            agent: agent.clone(),
+            hostname: inventory.hostname(agent).to_owned(),
+            address: inventory.agent(agent).map(|agent| agent.address.clone()).unwrap_or_default(),
+            ports: ports(&info),
+            has_health_check: info.health_check.is_some(),
+            ..Task::default()
+        };
+        let mut volume_role = None;
+        for resource in &info.resources {
+            match (resource.disk.as_ref().and_then(|disk| disk.persistence.as_ref()), resource.scalar) {
+                (Some(volume), _) => {
+                    task.volumes.push(volume.id.clone());
+                    volume_role =
+                        resource.reservations.last().map(|reservation| reservation.role().to_owned());
+                }
+                (None, Some(scalar)) => {
+                    *task.amounts.entry(resource.name.clone()).or_default() += scalar.value
+                }
+                (None, None) => {}
+            }
+        }
+        let latest = info.statuses.last().cloned().unwrap_or_default();
+        Some(Self {
+            job: name.job.to_owned(),
+            key: name.key,
+            serial: name.serial,
+            user: info.user.clone(),
+            task,
+            status: TaskStatus { task_id: info.task_id.clone(), state: info.state, ..latest },
+            volume_role,
+            fingerprint: label(DEFINITION_LABEL),
+            run_time: label(RUN_TIME_LABEL).and_then(|time| time.parse().ok()),
+        })
+    }
+
+    /// Returns its local volumes, unless it has none, or it has terminated and they are destroyed.
+    pub(crate) fn local_volumes(&self, inventory: &Inventory) -> Option<InheritedVolumes> {
+        let prefix = format!("{}.{}.", self.job, self.key.index);
+        let role = self.volume_role.clone()?;
+        let ids: Vec<_> =
+            self.task.volumes.iter().filter_map(|id| id.strip_prefix(&prefix)).map(str::to_owned).collect();
+        let is_terminated = Presence::of(&self.status) == Presence::Terminated;
+        let are_destroyed = is_terminated
+            && inventory.agent(&self.task.agent).is_some()
+            && !inventory.has_volume_with_prefix(&role, &prefix);
+        (!ids.is_empty() && !are_destroyed).then_some(InheritedVolumes { role, ids })
+    }
+
+    pub(crate) fn is_live(&self) -> bool {
+        Presence::of(&self.status) == Presence::Live
+    }
+}
+
+fn ports(info: &v1::Task) -> BTreeMap<String, u16> {
+    let ports = info.discovery.iter().flat_map(|discovery| &discovery.ports).flat_map(|ports| &ports.ports);
+    ports.filter_map(|port| Some((port.name.clone()?, u16::try_from(port.number).ok()?))).collect()
+}
+
+impl Job {
+    pub(crate) fn knows_task(&self, key: Key, id: &str) -> bool {
+        let Some(instance) = self.instances.get(&key) else { return false };
+        let missing = instance.missing.iter().map(|missing| &missing.task);
+        instance.tasks.iter().chain(missing).any(|task| task.id == id)
+    }
+
+    /// Takes over tasks, which must be in the order of their launch.
+    pub(crate) fn adopt(&mut self, tasks: Vec<Found>, inventory: &Inventory, step: &mut Step) {
+        self.due = step.now;
+        let mut revisions = BTreeMap::new();
+        for version in self.header.versions() {
+            if let Some(fingerprint) = fingerprint(&version.spec) {
+                revisions.insert(fingerprint, version.revision);
+            }
+        }
+        if !self.is_service() {
+            self.adopt_runs(&tasks, &revisions, step.now);
+        }
+        for mut found in tasks {
+            if self.knows_task(found.key, &found.task.id) {
+                self.update(found.key, &found.status, step.now);
+                continue;
+            }
+            if !self.adopt_volumes(&found, inventory) || !self.has_place_for(&found) {
+                if found.is_live() {
+                    step.kill(found.task.id.as_str().into(), Some(found.task.agent.as_str().into()));
+                }
+                continue;
+            }
+            found.task.revision = match found.key.run {
+                0 => found.fingerprint.as_ref().and_then(|it| revisions.get(it)).copied().unwrap_or(0),
+                run => self.header.version_for(run).revision,
+            };
+            let group =
+                inventory.agent(&found.task.agent).and_then(|agent| agent.attributes.group(self.spec()).ok());
+            found.task.group = group.unwrap_or_default().to_owned();
+            self.adopt_task(found, step);
+        }
+        self.drop_doubtful_pins(inventory, |_| true);
+    }
+
+    /// Fills in the addresses of tasks whose agents were unreachable when they were adopted. Returns whether all are
+    /// known.
+    pub(crate) fn complete_addresses(&mut self, inventory: &Inventory) -> bool {
+        let mut is_complete = true;
+        for instance in self.instances.values_mut() {
+            for task in instance.tasks.iter_mut().filter(|task| task.address.is_empty()) {
+                let Some(agent) = inventory.agent(&task.agent) else {
+                    is_complete = false;
+                    continue;
+                };
+                task.hostname.clone_from(&agent.hostname);
+                task.address.clone_from(&agent.address);
+                if let Some(pin) = instance.pin.as_mut().filter(|pin| pin.agent == task.agent) {
+                    pin.hostname.clone_from(&agent.hostname);
+                }
+                instance.is_changed = true;
+            }
+        }
+        is_complete
+    }
+
+    /// Returns whether the job has a service's instance or a run for a task.
+    fn has_place_for(&self, found: &Found) -> bool {
+        let Key { run, index } = found.key;
+        if self.is_service() {
+            return run == 0 && Presence::of(&found.status) != Presence::Terminated;
+        }
+        let is_same_run = |run: &Run| found.run_time.is_none_or(|time| time == run.time);
+        self.header.run(run).is_some_and(|run| run.is_active() && index < run.count && is_same_run(run))
+    }
+
+    fn adopt_task(&mut self, found: Found, step: &mut Step) {
+        let is_live = found.is_live();
+        let Found { key, mut task, status, .. } = found;
+        task.enter(task.phase_after(&status), step.now);
+        task.unconfirmed_since = Some(step.now);
+        if is_live {
+            step.log(format!("adopted task {}", task.id));
+        }
+        let instance = self.instances.entry(key).or_default();
+        // A later task of the instance decides its outcome.
+        instance.outcome = None;
+        instance.tasks.push(task);
+        instance.is_changed = true;
+        if !is_live {
+            self.update(key, &status, step.now);
+        }
+    }
+
+    /// Ties an instance to the agent of its latest task with local volumes. Returns `false` if the task uses data that
+    /// the instance has left behind.
+    fn adopt_volumes(&mut self, found: &Found, inventory: &Inventory) -> bool {
+        let Found { key, task, .. } = found;
+        let Some(volumes) = found.local_volumes(inventory) else { return true };
+        let pin = self.pin(key.index);
+        let is_elsewhere = pin.is_none_or(|pin| pin.agent != task.agent);
+        let is_released = self.released(key.index).is_some_and(|released| released.contains(&task.hostname));
+        if is_elsewhere && (is_released || self.has_newer_task(found)) {
+            return false;
+        }
+        let previous = pin.filter(|pin| is_elsewhere && pin.hostname != task.hostname);
+        let previous_host = previous.map(|pin| pin.hostname.clone());
+        let inherited = (self.volumes == Volumes::MustStay).then_some(volumes);
+        let pin = self.pin_to(key.index, &task.agent, &task.hostname);
+        pin.inherited = inherited;
+        // The volumes of a terminated task may have been destroyed since.
+        if Presence::of(&found.status) != Presence::Terminated {
+            pin.used.extend(task.volumes.iter().cloned());
+        }
+        if let Some(hostname) = previous_host {
+            // The instance has moved, so a lost entry has released the earlier volumes.
+            self.release_host(key.index, hostname);
+        }
+        true
+    }
+
+    fn has_newer_task(&self, found: &Found) -> bool {
+        let Some(instance) = self.instances.get(&found.key) else { return false };
+        let live = instance.tasks.iter().map(|task| &task.id);
+        let mut ids = live.chain(instance.last_exit.as_ref().map(|exit| &exit.task));
+        ids.any(|id| TaskName::parse(id).is_some_and(|name| name.serial > found.serial))
+    }
+
+    /// Adds the runs that still have tasks, and keeps the times and numbers of all others from being used again.
+    fn adopt_runs(&mut self, tasks: &[Found], revisions: &BTreeMap<String, u64>, now: Time) {
+        let latest_number = tasks.iter().map(|found| found.key.run).max().unwrap_or(0);
+        let latest_time = tasks.iter().filter_map(|found| found.run_time).max().unwrap_or(0);
+        let is_found =
+            |run: &Run| tasks.iter().any(|it| it.key.run == run.number && it.run_time == Some(run.time));
+        let mut unstarted = self.take_unstarted_runs(|run| !is_found(run));
+        self.header.skipped_run_numbers = self.header.skipped_run_numbers.max(latest_number);
+        self.header.scheduled_until = self.header.scheduled_until.max(latest_time);
+        for found in tasks.iter().filter(|found| found.is_live() && found.key.run > 0) {
+            if self.header.run(found.key.run).is_some() || self.header.goal != Goal::Run {
+                continue;
+            }
+            let revision = found.fingerprint.as_ref().and_then(|it| revisions.get(it));
+            let is_current = revision == Some(&self.header.current.revision);
+            if is_current && self.spec().kind == Kind::Batch {
+                // The file was applied again, and its run is already under way.
+                unstarted.clear();
+            }
+            let of_run = tasks.iter().filter(|other| other.key.run == found.key.run);
+            let launched = of_run.map(|other| other.key.index + 1).max().unwrap_or(0);
+            self.header.runs.push(Run {
+                number: found.key.run,
+                version: self.header.current.number,
+                count: if is_current { launched.max(self.spec().count) } else { launched },
+                time: found.run_time.unwrap_or(now.as_secs()),
+                state: RunState::Running,
+            });
+        }
+        self.header.runs.sort_by_key(|run| run.number);
+        self.add_runs_again(unstarted);
+        self.is_changed = true;
+    }
+
+    /// Removes the selected active runs that have launched nothing, so that they can get other numbers.
+    fn take_unstarted_runs(&mut self, is_selected: impl Fn(&Run) -> bool) -> Vec<Run> {
+        let is_unstarted = |run: &&Run| {
+            let mut instances = self.instances.range(run.keys());
+            run.is_active()
+                && instances.all(|(_, instance)| instance.tasks.is_empty() && instance.last_exit.is_none())
+        };
+        let taken: Vec<Run> =
+            self.header.runs.iter().filter(is_unstarted).copied().filter(is_selected).collect();
+        self.header.runs.retain(|run| !taken.contains(run));
+        self.remove_instances(|key| taken.iter().any(|run| run.number == key.run));
+        taken
+    }
+
+    fn add_runs_again(&mut self, runs: Vec<Run>) {
+        for run in runs {
+            let number = self.header.next_run_number();
+            if self.header.awaited_run == Some(run.number) {
+                self.header.awaited_run = Some(number);
+            }
+            self.header.runs.push(Run { number, state: RunState::Queued, ..run });
+        }
+    }
+
+    /// Gives up the scheduled times and run numbers that lost entries may have used.
+    pub(crate) fn skip_lost_runs(&mut self, taken_over: Time, now: Time) {
+        let has_earlier_run = self.header.runs.iter().any(|run| run.time < taken_over.as_secs());
+        let is_restored = has_earlier_run || self.header.scheduled_until < taken_over.as_secs();
+        if self.is_service() || !is_restored {
+            return;
+        }
+        let requested = self.take_unstarted_runs(|run| run.time >= taken_over.as_secs());
+        let bound = self.header.next_run_number() + self.count_times_until(now) + RUN_NUMBER_GAP;
+        self.header.skipped_run_numbers = bound.next_multiple_of(RUN_NUMBER_GAP);
+        self.header.scheduled_until = self.header.scheduled_until.max(now.as_secs());
+        self.add_runs_again(requested);
+        self.is_changed = true;
+    }
+
+    /// Returns at least the number of scheduled times that the log has not handled.
+    fn count_times_until(&self, now: Time) -> u64 {
+        let Some(schedule) = &self.spec().schedule else { return 0 };
+        let from = self.header.scheduled_until;
+        let counted =
+            schedule.upcoming(from).take_while(|time| *time <= now.as_secs()).take(COUNTED_TIMES_MAX).count();
+        if counted < COUNTED_TIMES_MAX { counted as u64 } else { now.as_secs().abs_diff(from) }
+    }
+
+    /// Drops what an outdated log says and the master has not confirmed. `listed` has the IDs of the master's tasks.
+    pub(crate) fn distrust_log(
+        &mut self,
+        listed: &BTreeSet<String>,
+        inventory: &Inventory,
+        taken_over: Time,
+    ) {
+        let exists = |task: &Task| listed.contains(&task.id) || inventory.agent(&task.agent).is_none();
+        let runs = self.header.runs.clone();
+        for run in runs.iter().filter(|run| run.is_active() && run.time < taken_over.as_secs()) {
+            self.end_forgotten_run(run, exists);
+        }
+        self.drop_doubtful_pins(inventory, exists);
+    }
+
+    /// Makes an instance wait for the operator if several agents have its volumes, and neither a task nor a release
+    /// shows which are current.
+    fn drop_doubtful_pins(&mut self, inventory: &Inventory, exists: impl Fn(&Task) -> bool) {
+        let mut doubtful = Vec::new();
+        for (key, instance) in &self.instances {
+            let Some(pin) = &instance.pin else { continue };
+            let Home::Ambiguous(hostnames) = home(inventory, self.spec(), key.index) else { continue };
+            let is_explained =
+                |hostname: &String| *hostname == pin.hostname || instance.released.contains(hostname);
+            let is_in_use = instance.tasks.iter().any(&exists);
+            if !is_in_use && !hostnames.iter().all(is_explained) {
+                doubtful.push(*key);
+            }
+        }
+        for key in doubtful {
+            let Some(instance) = self.instances.get_mut(&key) else { continue };
+            instance.pin = None;
+            instance.released.clear();
+            instance.is_changed = true;
+        }
+    }
+
+    /// Keeps a run that may have ended in a lost entry from doing its work again.
+    fn end_forgotten_run(&mut self, run: &Run, exists: impl Fn(&Task) -> bool) {
+        for (_, instance) in self.instances.range_mut(run.keys()) {
+            if let Some(task) = instance.tasks.extract_if(.., |task| !exists(task)).last() {
+                let message = "the result is unknown, because the log was restored".to_owned();
+                instance.last_exit = Some(Exit { task: task.id, agent: Some(task.agent), message });
+                instance.outcome = Some(Outcome::Failed);
+                instance.is_changed = true;
+            }
+        }
+        let ended =
+            self.instances.range(run.keys()).filter(|(_, instance)| instance.outcome.is_some()).count();
+        if !self.has_tasks(run) && ended < run.count as usize {
+            for stored in self.header.runs.iter_mut().filter(|stored| stored.number == run.number) {
+                stored.state = RunState::Canceled;
+            }
+            self.is_changed = true;
+        }
+    }
+}

@@ -1,0 +1,135 @@
+//! The stored part of a job, apart from its instances.
+
+use std::sync::Arc;
+
+use serde::{Deserialize, Serialize};
+
+use crate::rollout::Rollout;
+use crate::run::Run;
+use crate::spec::Spec;
+
+/// The number of earlier versions that are kept, besides those in use.
+const HISTORY_MAX: usize = 10;
+
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub(crate) struct Header {
+    pub(crate) current: Version,
+    /// The other versions, oldest first.
+    pub(crate) history: Vec<Version>,
+    pub(crate) goal: Goal,
+    pub(crate) rollout: Rollout,
+    /// Oldest first.
+    pub(crate) runs: Vec<Run>,
+    /// The time in seconds up to which the schedule has been handled.
+    pub(crate) scheduled_until: i64,
+    /// Why the rollout is restoring an earlier version.
+    #[serde(default)]
+    pub(crate) rollback_cause: Option<String>,
+    /// The run whose result is the result of the rollout.
+    #[serde(default)]
+    pub(crate) awaited_run: Option<u64>,
+    /// Numbers up to this one may have been used by runs that the log has lost.
+    #[serde(default)]
+    pub(crate) skipped_run_numbers: u64,
+    /// The run that most recently succeeded or failed.
+    #[serde(default)]
+    pub(crate) last_result: Option<Run>,
+    /// When a run last succeeded, in seconds since the epoch.
+    #[serde(default)]
+    pub(crate) last_success: Option<i64>,
+    #[serde(default)]
+    pub(crate) pull: Option<Pull>,
+    /// Whether the job is removed, and only the locations of its volumes remain.
+    #[serde(default)]
+    pub(crate) is_purged: bool,
+}
+
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub(crate) struct Version {
+    pub(crate) number: u64,
+    /// The number of the version that introduced its tasks. Tasks of other revisions get replaced.
+    pub(crate) revision: u64,
+    /// Whether a rollout of it has succeeded.
+    pub(crate) is_stable: bool,
+    /// Whether no task of this revision has been healthy for long yet. Repeated crashes then revoke `is_stable`.
+    #[serde(default)]
+    pub(crate) is_unproven: bool,
+    /// The encoded size of the definition.
+    pub(crate) bytes: usize,
+    #[serde(with = "crate::stored")]
+    pub(crate) spec: Arc<Spec>,
+}
+
+/// The variants are part of the stored format.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) enum Goal {
+    Run,
+    #[default]
+    Stop,
+    Remove,
+}
+
+/// An operator's request that agents pull an image again.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(crate) struct Pull {
+    pub(crate) image: String,
+    /// The first revision whose tasks have the pulled image.
+    pub(crate) revision: u64,
+}
+
+impl Header {
+    pub(crate) fn versions(&self) -> impl DoubleEndedIterator<Item = &Version> {
+        self.history.iter().chain([&self.current])
+    }
+
+    /// Returns a definition of the tasks of a revision, unless it is forgotten.
+    pub(crate) fn spec_of(&self, revision: u64) -> Option<&Arc<Spec>> {
+        self.versions().find(|version| version.revision == revision).map(|version| &version.spec)
+    }
+
+    pub(crate) fn run(&self, number: u64) -> Option<&Run> {
+        self.runs.iter().find(|run| run.number == number)
+    }
+
+    /// Returns the version for the new tasks of a run, or of a service.
+    pub(crate) fn version_for(&self, run: u64) -> &Version {
+        let Some(run) = self.run(run) else { return &self.current };
+        self.history.iter().find(|version| version.number == run.version).unwrap_or(&self.current)
+    }
+
+    pub(crate) fn last_stable(&self) -> Option<&Version> {
+        self.history.iter().rfind(|version| version.is_stable)
+    }
+
+    /// Returns whether the current tasks have already succeeded in a rollout.
+    pub(crate) fn is_revision_stable(&self) -> bool {
+        self.versions().any(|version| version.is_stable && version.revision == self.current.revision)
+    }
+
+    /// Returns the current version, those of active runs, and the one that a failure would restore.
+    pub(crate) fn versions_in_use(&self) -> impl Iterator<Item = &Version> {
+        let active_runs = self.runs.iter().filter(|run| run.is_active());
+        let of_runs = active_runs.map(|run| self.version_for(run.number));
+        let fallback = if self.current.is_stable { None } else { self.last_stable() };
+        of_runs.chain([&self.current]).chain(fallback)
+    }
+
+    pub(crate) fn next_version_number(&self) -> u64 {
+        self.versions().map(|version| version.number).max().unwrap_or(0) + 1
+    }
+
+    pub(crate) fn next_run_number(&self) -> u64 {
+        let last = self.runs.last().map_or(0, |run| run.number);
+        last.max(self.skipped_run_numbers) + 1
+    }
+
+    pub(crate) fn switch_to(&mut self, version: Version) {
+        let previous = std::mem::replace(&mut self.current, version);
+        self.history.push(previous);
+        self.history.retain(|version| version.number != 0 && version.number != self.current.number);
+        self.history.sort_by_key(|version| version.number);
+        let recent = self.history.iter().rev().take(HISTORY_MAX);
+        let kept: Vec<_> = recent.chain(self.versions_in_use()).map(|version| version.number).collect();
+        self.history.retain(|version| kept.contains(&version.number));
+    }
+}

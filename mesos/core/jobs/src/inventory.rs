@@ -1,0 +1,232 @@
+//! What the master knows beyond its offers: all agents with their volumes, and the framework's tasks.
+//!
+//! Offers show only what is free at the moment. A decision that can harm, such as creating a volume or stopping a
+//! task, also needs to know what exists.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use mesos_api::v1::master::response::GetAgents;
+use mesos_api::v1::master::response::get_agents::Agent;
+use stout::Time;
+
+use crate::fit::Attributes;
+use crate::scheduler::Effect;
+use crate::step::Step;
+
+/// The least time between two requests.
+const REQUEST_INTERVAL: Duration = Duration::from_millis(250);
+const RETRY_DELAY: Duration = Duration::from_secs(1);
+/// The age at which an instance that still waits asks for the agents again.
+const AGE_MAX: Duration = Duration::from_secs(30);
+
+/// The parts of the inventory to request.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Scope {
+    /// The agents.
+    Agents,
+    /// Also the frameworks with this server's name and principal, and their tasks.
+    Everything,
+}
+
+/// Why the master has not returned an inventory.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum InventoryError {
+    /// No leading master has responded. Another attempt may succeed.
+    #[error("{0}")]
+    Unavailable(String),
+    /// The master lacks the call, or denies it.
+    #[error("{0}")]
+    Unsupported(String),
+}
+
+/// A request that has been sent.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Sent {
+    pub(crate) scope: Scope,
+    pub(crate) at: Time,
+}
+
+#[derive(Debug)]
+pub(crate) struct KnownAgent {
+    pub(crate) hostname: String,
+    pub(crate) address: String,
+    /// Whether it accepts new tasks.
+    pub(crate) is_active: bool,
+    pub(crate) attributes: Attributes,
+}
+
+/// A persistent volume on an agent. The order of the fields allows a search by role and ID.
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct KnownVolume {
+    role: String,
+    id: String,
+    agent: String,
+}
+
+#[derive(Debug, Default)]
+pub(crate) struct Inventory {
+    wanted: Option<Scope>,
+    in_flight: Option<Sent>,
+    next_request_at: Time,
+    /// The failure of the latest request.
+    error: Option<InventoryError>,
+    /// When the agents were requested.
+    read_at: Option<Time>,
+    agents: BTreeMap<String, KnownAgent>,
+    volumes: BTreeSet<KnownVolume>,
+    /// Whether a new master still waits for agents of its registry.
+    has_absent_agents: bool,
+    /// Whether volumes may exist that the log has lost.
+    is_log_incomplete: bool,
+}
+
+impl Inventory {
+    pub(crate) fn want(&mut self, scope: Scope) {
+        let is_requested = self.in_flight.is_some_and(|sent| sent.scope >= scope);
+        if !is_requested {
+            self.wanted = self.wanted.max(Some(scope));
+        }
+    }
+
+    /// Sends the wanted request, unless another is in flight or was too recent.
+    pub(crate) fn request(&mut self, step: &mut Step) {
+        let Some(scope) = self.wanted.filter(|_| self.in_flight.is_none()) else { return };
+        if step.now < self.next_request_at {
+            return step.wake_at(self.next_request_at);
+        }
+        self.wanted = None;
+        self.in_flight = Some(Sent { scope, at: step.now });
+        self.next_request_at = step.now + REQUEST_INTERVAL;
+        step.effects.push(Effect::ReadInventory(scope));
+    }
+
+    /// Returns the request to which a response belongs.
+    pub(crate) fn take_request(&mut self) -> Option<Sent> {
+        self.in_flight.take()
+    }
+
+    pub(crate) fn retry_later(&mut self, scope: Scope, now: Time) {
+        self.want(scope);
+        self.next_request_at = now + RETRY_DELAY;
+    }
+
+    pub(crate) fn record_error(&mut self, error: InventoryError) {
+        self.error = Some(error);
+    }
+
+    pub(crate) fn record_agents(&mut self, response: GetAgents, requested_at: Time) {
+        self.error = None;
+        self.read_at = Some(requested_at);
+        self.has_absent_agents = !response.recovered_agents.is_empty();
+        self.agents.clear();
+        self.volumes.clear();
+        for agent in response.agents {
+            self.add_agent(agent);
+        }
+    }
+
+    fn add_agent(&mut self, agent: Agent) {
+        let info = &agent.agent_info;
+        let id = info.id.clone().unwrap_or_default().value;
+        for resource in &agent.total_resources {
+            let persistence = resource.disk.as_ref().and_then(|disk| disk.persistence.as_ref());
+            if let (Some(volume), Some(reservation)) = (persistence, resource.reservations.last()) {
+                let role = reservation.role().to_owned();
+                self.volumes.insert(KnownVolume { role, id: volume.id.clone(), agent: id.clone() });
+            }
+        }
+        let known = KnownAgent {
+            hostname: info.hostname.clone(),
+            address: ip_of_pid(agent.pid()).unwrap_or(&info.hostname).to_owned(),
+            is_active: agent.active && !agent.deactivated(),
+            attributes: Attributes::new(&info.hostname, info.domain.as_ref(), &info.attributes),
+        };
+        self.agents.insert(id, known);
+    }
+
+    pub(crate) fn mark_log_incomplete(&mut self) {
+        self.is_log_incomplete = true;
+    }
+
+    /// Makes the next decision ask again, because the master may have changed.
+    pub(crate) fn forget_error(&mut self) {
+        self.error = None;
+    }
+
+    pub(crate) fn unavailability(&self) -> Option<&str> {
+        match &self.error {
+            Some(InventoryError::Unavailable(cause)) => Some(cause),
+            Some(InventoryError::Unsupported(_)) | None => None,
+        }
+    }
+
+    pub(crate) fn is_unsupported(&self) -> bool {
+        matches!(self.error, Some(InventoryError::Unsupported(_)))
+    }
+
+    /// Returns whether the agents were read recently and after `since`, or cannot be read at all.
+    pub(crate) fn is_current(&self, since: Time, now: Time) -> bool {
+        let is_recent =
+            self.read_at.is_some_and(|read_at| read_at >= since) && !self.is_older_than(AGE_MAX, now);
+        is_recent || self.is_unsupported()
+    }
+
+    pub(crate) fn is_older_than(&self, age: Duration, now: Time) -> bool {
+        self.read_at.is_none_or(|read_at| read_at + age <= now)
+    }
+
+    pub(crate) fn wake_at_expiry(&self, step: &mut Step) {
+        if let Some(read_at) = self.read_at {
+            step.wake_at(read_at + AGE_MAX);
+        }
+    }
+
+    pub(crate) fn has_absent_agents(&self) -> bool {
+        self.has_absent_agents
+    }
+
+    pub(crate) fn may_lack_inherited_volumes(&self) -> bool {
+        self.is_log_incomplete && self.has_absent_agents
+    }
+
+    pub(crate) fn agent(&self, id: &str) -> Option<&KnownAgent> {
+        self.agents.get(id)
+    }
+
+    /// Returns an agent's hostname, or its ID if it is not registered.
+    pub(crate) fn hostname<'a>(&'a self, id: &'a str) -> &'a str {
+        self.agent(id).map_or(id, |agent| &agent.hostname)
+    }
+
+    /// Returns the agents that have a volume with this prefix in any role, if the log may have lost it.
+    pub(crate) fn agents_with_inherited_volumes(&self, prefix: &str) -> Vec<&str> {
+        if !self.is_log_incomplete {
+            return Vec::new();
+        }
+        self.volumes
+            .iter()
+            .filter(|volume| volume.id.starts_with(prefix))
+            .map(|volume| volume.agent.as_str())
+            .collect()
+    }
+
+    pub(crate) fn has_volume_with_prefix(&self, role: &str, prefix: &str) -> bool {
+        self.volumes_with_prefix(role, prefix).next().is_some()
+    }
+
+    /// Returns the ID and the agent of each of a role's volumes whose ID starts with `prefix`.
+    pub(crate) fn volumes_with_prefix(&self, role: &str, prefix: &str) -> impl Iterator<Item = (&str, &str)> {
+        let first = KnownVolume { role: role.to_owned(), id: prefix.to_owned(), agent: String::new() };
+        let matching =
+            self.volumes.range(first..).take_while(move |it| it.role == role && it.id.starts_with(prefix));
+        matching.map(|volume| (volume.id.as_str(), volume.agent.as_str()))
+    }
+}
+
+/// Returns the IP address in `ID@IP:PORT`.
+fn ip_of_pid(pid: &str) -> Option<&str> {
+    let (_, address) = pid.rsplit_once('@')?;
+    let (ip, _) = address.rsplit_once(':')?;
+    Some(ip.trim_matches(['[', ']']))
+}

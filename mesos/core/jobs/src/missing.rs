@@ -1,0 +1,128 @@
+//! Tasks on agents that the master cannot reach. Such a task may still be running, and may return.
+
+use std::time::Duration;
+
+use mesos_api::v1::{TaskState, TaskStatus};
+use stout::Time;
+
+use crate::instance::{Key, MissingTask, Outcome, Wait};
+use crate::job::Job;
+use crate::run::Run;
+use crate::step::Step;
+use crate::task::{Presence, Task};
+use crate::update::{Cause, Verdict, describe};
+
+/// How long an agent may take to register with a new master before its tasks count as unreachable. It equals the
+/// time after which a master with default flags gives up an agent. A new master itself waits ten minutes.
+const REREGISTRATION_TIMEOUT: Duration = Duration::from_secs(75);
+
+/// The number of missing tasks that an instance remembers. Older ones are killed if they return.
+const MISSING_TASKS_MAX: usize = 4;
+
+impl Job {
+    /// Records that a task's agent is unreachable or unknown.
+    pub(crate) fn lose_task(&mut self, key: Key, mut task: Task, status: &TaskStatus, now: Time) {
+        self.record_exit(key, &task, describe(&task, status), now);
+        if task.is_stopping() {
+            return;
+        }
+        let restart = self.header.version_for(key.run).spec.restart;
+        let mut delay = restart.unreachable_delay.map_or(Duration::ZERO, |delay| delay.0);
+        if status.state() == TaskState::TaskUnknown {
+            // A master that has lost its registry knows no agent until it registers again.
+            delay = delay.max(REREGISTRATION_TIMEOUT);
+        }
+        let Some(instance) = self.instances.get_mut(&key) else { return };
+        task.since = now;
+        if instance.missing.len() == MISSING_TASKS_MAX {
+            instance.missing.remove(0);
+        }
+        instance.missing.push(MissingTask { task, replace_after: Some(delay) });
+    }
+
+    /// Treats the tasks about which a new master has been silent for too long as unreachable.
+    pub(crate) fn expire_unconfirmed_tasks(&mut self, step: &mut Step) {
+        if !step.is_subscribed {
+            return;
+        }
+        let mut expired = Vec::new();
+        for (key, instance) in &self.instances {
+            for task in &instance.tasks {
+                let Some(since) = task.unconfirmed_since else { continue };
+                let deadline = since + REREGISTRATION_TIMEOUT;
+                if deadline <= step.now {
+                    expired.push((*key, task.id.clone()));
+                }
+                step.wake_at(deadline);
+            }
+        }
+        for (key, id) in expired {
+            let status = TaskStatus {
+                task_id: id.into(),
+                state: TaskState::TaskUnreachable.into(),
+                message: Some("its agent has not registered with the leading master".to_owned()),
+                ..TaskStatus::default()
+            };
+            self.update(key, &status, step.now);
+        }
+    }
+
+    /// Stops waiting for the missing tasks whose delay has passed, so that they get replaced.
+    pub(crate) fn give_up_missing_tasks(&mut self, step: &mut Step) {
+        let mut given_up = Vec::new();
+        for (key, instance) in &mut self.instances {
+            for missing in &mut instance.missing {
+                let Some(delay) = missing.replace_after else { continue };
+                let deadline = missing.task.since + delay;
+                if deadline <= step.now {
+                    missing.replace_after = None;
+                    instance.is_changed = true;
+                    given_up.push((*key, missing.task.clone()));
+                }
+                step.wake_at(deadline);
+            }
+        }
+        for (key, task) in given_up {
+            self.apply_restart_policy(key, &task, Cause::External, step.now);
+        }
+    }
+
+    /// Handles a status if its task is missing. Returns `None` if the status must be handled as that of a live task,
+    /// which the task may have just become again.
+    pub(crate) fn update_missing_task(
+        &mut self,
+        key: Key,
+        status: &TaskStatus,
+        now: Time,
+    ) -> Option<Verdict> {
+        let is_wanted = self.is_service() || self.header.run(key.run).is_some_and(Run::is_active);
+        let is_service = self.is_service();
+        let instance = self.instances.get_mut(&key)?;
+        let position = instance.missing.iter().position(|missing| missing.task.id == status.task_id.value)?;
+        let presence = Presence::of(status);
+        if presence == Presence::Missing {
+            return Some(Verdict::Accept);
+        }
+        let MissingTask { mut task, replace_after } = instance.missing.remove(position);
+        instance.is_changed = true;
+        self.due = now;
+        let is_superseded = instance.is_serving() || instance.outcome == Some(Outcome::Succeeded);
+        if presence == Presence::Live && (is_superseded || !is_wanted) {
+            return Some(Verdict::Kill);
+        }
+        let was_given_up = replace_after.is_none();
+        let has_succeeded = !is_service && is_wanted && status.state() == TaskState::TaskFinished;
+        if presence == Presence::Terminated && was_given_up && !has_succeeded {
+            // Its end has been counted.
+            return Some(Verdict::Accept);
+        }
+        if was_given_up && !is_service {
+            instance.failures = instance.failures.saturating_sub(1);
+            instance.outcome = None;
+            instance.wait = Wait::Nothing;
+        }
+        task.since = now;
+        instance.tasks.insert(0, task);
+        None
+    }
+}

@@ -1,0 +1,156 @@
+//! The choice among the offered agents, for one version of a job.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::fit::{Claim, Request};
+use crate::header::Version;
+use crate::job::Job;
+use crate::offers::Offers;
+use crate::shortage::{Misfit, Shortage};
+
+/// The agents that an instance may use.
+#[derive(Debug)]
+pub(crate) enum Target {
+    /// The offer at this position, which has the instance's volumes or must get them.
+    Required(usize),
+    /// Any offer except those at these positions, which have volumes that the instance has released.
+    AnyExcept(BTreeSet<usize>),
+}
+
+/// Whether an instance may wait for a better agent that is not offered at the moment.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Urgency {
+    MayWait,
+    Overdue,
+}
+
+/// A suitable agent. The order of the fields is the order of preference.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+struct Candidate {
+    /// The job's consecutive launch failures on the agent.
+    failures: u32,
+    /// The job's current tasks there.
+    current: u32,
+    /// All of its tasks there.
+    total: u32,
+    /// The position in [`Offers`].
+    position: usize,
+}
+
+/// The candidates that share a value of the `spread` attribute.
+#[derive(Default)]
+struct Group {
+    /// The job's current tasks in the group.
+    current: u32,
+    candidates: BTreeSet<Candidate>,
+}
+
+#[derive(Default)]
+pub(super) struct Search {
+    groups: Vec<Group>,
+    /// The positions of the agents that only instances with a volume there may use.
+    in_maintenance: BTreeSet<usize>,
+    /// Whether some known agents are not offered.
+    is_partial: bool,
+}
+
+impl Search {
+    pub(super) fn new(job: &Job, version: &Version, offers: &Offers, shortage: &mut Shortage) -> Self {
+        if offers.is_empty() {
+            return Self::default();
+        }
+        let mut groups = BTreeMap::<&str, Group>::new();
+        let mut loads = BTreeMap::<&str, Candidate>::new();
+        for task in job.tasks() {
+            let load = loads.entry(&task.agent).or_default();
+            load.total += 1;
+            if task.is_current(version.revision) {
+                load.current += 1;
+                groups.entry(&task.group).or_default().current += 1;
+            }
+        }
+        let mut in_maintenance = BTreeSet::new();
+        for (position, offered) in offers.to_role(&version.spec.role) {
+            let group = match offered.attributes.group(&version.spec) {
+                Ok(group) => group,
+                Err(misfit) => {
+                    shortage.add(&offered.agent, misfit);
+                    continue;
+                }
+            };
+            if offered.has_maintenance {
+                in_maintenance.insert(position);
+                shortage.add(&offered.agent, Misfit::Maintenance);
+            } else {
+                shortage.remove(&offered.agent);
+            }
+            let load = loads.get(&*offered.agent).copied().unwrap_or_default();
+            let candidate =
+                Candidate { failures: job.launch_failures.count(&offered.agent), position, ..load };
+            groups.entry(group).or_default().candidates.insert(candidate);
+        }
+        let is_partial = offers.are_partial(&version.spec.role);
+        Self { groups: groups.into_values().collect(), in_maintenance, is_partial }
+    }
+
+    /// Returns the least loaded agent of the least loaded group, and that group's index. Agents on which launches
+    /// fail come last.
+    fn best(&self, target: &Target) -> Option<(usize, Candidate)> {
+        let is_allowed = |candidate: &&Candidate| match target {
+            Target::Required(position) => candidate.position == *position,
+            Target::AnyExcept(stale) => {
+                !stale.contains(&candidate.position) && !self.in_maintenance.contains(&candidate.position)
+            }
+        };
+        let best_of_groups = self.groups.iter().enumerate().filter_map(|(index, group)| {
+            let candidate = group.candidates.iter().find(is_allowed)?;
+            Some((index, *candidate))
+        });
+        best_of_groups
+            .min_by_key(|(index, candidate)| (candidate.failures, self.groups[*index].current, *candidate))
+    }
+
+    /// Claims resources on the best agent that has them, and returns its position.
+    pub(super) fn claim(
+        &mut self,
+        offers: &mut Offers,
+        request: &Request<'_>,
+        target: &Target,
+        urgency: Urgency,
+        shortage: &mut Shortage,
+    ) -> Option<(usize, Claim)> {
+        let is_required = matches!(target, Target::Required(_));
+        loop {
+            let (index, candidate) = self.best(target)?;
+            let is_ideal = candidate.current == 0 && candidate.failures == 0;
+            if !is_ideal && !is_required && self.is_partial && urgency == Urgency::MayWait {
+                return None;
+            }
+            let offered = &mut offers.agents[candidate.position];
+            let claimed = match request.spec.placement.max_per_agent {
+                Some(limit) if candidate.total >= limit => Err(Misfit::AgentLimit),
+                _ => offered.available.claim(request),
+            };
+            let group = &mut self.groups[index];
+            match claimed {
+                Ok(claim) => {
+                    let loaded =
+                        Candidate { current: candidate.current + 1, total: candidate.total + 1, ..candidate };
+                    group.candidates.remove(&candidate);
+                    group.candidates.insert(loaded);
+                    group.current += 1;
+                    return Some((candidate.position, claim));
+                }
+                // A missing volume does not rule out the agent for other instances.
+                Err(misfit) if is_required => {
+                    shortage.add(&offered.agent, misfit);
+                    return None;
+                }
+                Err(misfit) => {
+                    shortage.add(&offered.agent, misfit);
+                    group.candidates.remove(&candidate);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,215 @@
+//! Finds out whether the cluster is ahead of the log, which was lost or restored from a backup.
+//!
+//! A leader reads the master's inventory before it subscribes. Without a framework ID, it looks there for its
+//! predecessor's framework. A task with a higher serial number than the log's latest shows that entries are missing.
+//! The tasks of such entries are *inherited*: they are never killed for being unknown, and `adoption` adds them to
+//! their jobs.
+
+use std::time::Duration;
+
+use mesos_api::v1::master::response::get_frameworks::Framework;
+use mesos_api::v1::master::response::{GetState, GetTasks};
+use mesos_api::v1::{self, FrameworkInfo, TaskState, TaskStatus};
+use stout::Time;
+
+use crate::adoption::Found;
+use crate::inventory::{InventoryError, Scope};
+use crate::scheduler::Scheduler;
+use crate::task::{Presence, TaskName};
+use crate::update::Verdict;
+
+/// The label of the frameworks that are job servers.
+pub const FRAMEWORK_LABEL: &str = "mesos.jobs";
+
+/// How long after a takeover the search waits for the agents of a new master, which learns of tasks and frameworks
+/// only from them.
+const ABSENT_AGENTS_WAIT: Duration = Duration::from_secs(15);
+
+/// More serial numbers than a server uses in a second. A time multiplied by this exceeds those of all earlier tasks.
+const SERIALS_PER_SECOND: u64 = 1000;
+
+/// How far the comparison of the log with the master's inventory is.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Verification {
+    /// The leader must not subscribe or start runs.
+    Pending,
+    Done,
+}
+
+impl Scheduler {
+    pub(crate) fn verify_log(&mut self) {
+        self.verification = Verification::Pending;
+        self.inventory.want(Scope::Everything);
+    }
+
+    pub(crate) fn receive_inventory(&mut self, response: Result<Box<GetState>, InventoryError>, now: Time) {
+        let Some(sent) = self.inventory.take_request() else { return };
+        match response {
+            Ok(state) => {
+                let GetState { get_agents, get_frameworks, get_tasks, .. } = *state;
+                self.inventory.record_agents(get_agents.unwrap_or_default(), sent.at);
+                if sent.scope == Scope::Everything {
+                    let frameworks = get_frameworks.unwrap_or_default().frameworks;
+                    self.compare_with_master(&frameworks, get_tasks.unwrap_or_default(), now);
+                }
+            }
+            Err(error @ InventoryError::Unavailable(_)) => {
+                self.inventory.record_error(error);
+                return self.inventory.retry_later(sent.scope, now);
+            }
+            Err(error @ InventoryError::Unsupported(_)) => {
+                if self.verification != Verification::Done {
+                    self.step.warn(format!(
+                        "cannot read the master's inventory, so tasks and volumes that the log lacks are not found: \
+                         {error}"
+                    ));
+                    self.compare_with_master(&[], GetTasks::default(), now);
+                }
+                self.inventory.record_error(error);
+            }
+        }
+        // Offers may have been declined for lack of it.
+        self.subscription.revive_again();
+        for job in self.state.jobs.values_mut() {
+            job.due = now;
+        }
+    }
+
+    fn compare_with_master(&mut self, frameworks: &[Framework], tasks: GetTasks, now: Time) {
+        if self.should_wait_for_agents(now) {
+            return self.inventory.retry_later(Scope::Everything, now);
+        }
+        let tasks: Vec<_> =
+            [tasks.pending_tasks, tasks.tasks, tasks.unreachable_tasks, tasks.completed_tasks]
+                .into_iter()
+                .flatten()
+                .collect();
+        let mut is_behind = self.state.identity.is_backup;
+        let predecessor = match self.state.identity.framework_id {
+            None => self.predecessor(frameworks, &tasks),
+            Some(_) => None,
+        };
+        if let Some(id) = predecessor {
+            self.step.warn(format!("the log has no framework: taking over framework {id} and its tasks"));
+            self.state.identity.framework_id = Some(id);
+            is_behind = true;
+        }
+        let framework_id = self.state.identity.framework_id.as_ref();
+        let own = tasks.into_iter().filter(|task| Some(&task.framework_id.value) == framework_id);
+        let found: Vec<_> = own.filter_map(|task| Found::new(task, &self.inventory)).collect();
+        let logged_until = self.state.identity.launches;
+        let latest = found.iter().map(|task| task.serial).max().unwrap_or(0);
+        if is_behind || latest > logged_until {
+            self.skip_lost_entries(latest, now);
+            let taken_over = self.taken_over_at;
+            for job in self.state.jobs.values_mut().filter(|job| !job.header.is_purged) {
+                job.skip_lost_runs(taken_over, now);
+            }
+            let listed = found.iter().map(|found| found.task.id.clone()).collect();
+            self.collect_unclaimed(found, logged_until);
+            self.claim_tasks(now);
+            for job in self.state.jobs.values_mut().filter(|job| !job.header.is_purged) {
+                job.distrust_log(&listed, &self.inventory, taken_over);
+            }
+        } else {
+            self.collect_unclaimed(found, logged_until);
+        }
+        self.verification = Verification::Done;
+    }
+
+    fn should_wait_for_agents(&self, now: Time) -> bool {
+        let identity = &self.state.identity;
+        let may_be_behind = identity.framework_id.is_none() || identity.is_backup;
+        let is_early =
+            self.verification == Verification::Pending && now < self.taken_over_at + ABSENT_AGENTS_WAIT;
+        may_be_behind && is_early && self.inventory.has_absent_agents()
+    }
+
+    /// Returns the ID of the abandoned job server with this name and principal. Of several, it returns the one with
+    /// the most tasks.
+    fn predecessor(&mut self, frameworks: &[Framework], tasks: &[v1::Task]) -> Option<String> {
+        let own = &self.framework;
+        let is_job_server = |info: &FrameworkInfo| {
+            info.labels.iter().flat_map(|labels| &labels.labels).any(|label| label.key == FRAMEWORK_LABEL)
+        };
+        let namesakes = frameworks.iter().filter(|Framework { framework_info: info, .. }| {
+            info.name == own.name && info.principal == own.principal && is_job_server(info)
+        });
+        // A master may not notice the loss of a machine. No other live server can have this one's address.
+        let (abandoned, alive): (Vec<_>, Vec<_>) = namesakes.partition(|framework| {
+            !framework.connected
+                || own.webui_url.is_some() && framework.framework_info.webui_url == own.webui_url
+        });
+        let live_tasks = |id: &&v1::FrameworkId| {
+            tasks.iter().filter(|task| task.framework_id == **id && !task.state().is_terminal()).count()
+        };
+        let found = abandoned.iter().filter_map(|it| it.framework_info.id.as_ref()).max_by_key(live_tasks);
+        if found.is_none() && !alive.is_empty() {
+            self.step.warn(format!(
+                "another job server named '{}' is connected to the master; give each its own --framework_name",
+                own.name
+            ));
+        }
+        found.map(|id| id.value.clone())
+    }
+
+    /// Continues with serial numbers that no lost entry can have used.
+    fn skip_lost_entries(&mut self, latest_serial: u64, now: Time) {
+        let identity = &mut self.state.identity;
+        let by_time = u64::try_from(now.as_secs()).unwrap_or(0).saturating_mul(SERIALS_PER_SECOND);
+        identity.launches = identity.launches.max(latest_serial).max(by_time);
+        identity.inherited_until = identity.launches;
+        identity.is_backup = false;
+        self.inventory.mark_log_incomplete();
+        self.step.warn("the cluster is ahead of the log: adopting the tasks that the log lacks".to_owned());
+    }
+
+    /// Sorts the inherited tasks by job. A terminated task that the log has seen end is of no interest to its job.
+    fn collect_unclaimed(&mut self, found: Vec<Found>, logged_until: u64) {
+        self.unclaimed.clear();
+        for task in found.into_iter().filter(|task| task.serial <= self.state.identity.inherited_until) {
+            let is_news = match self.state.job(&task.job) {
+                None => true,
+                Some(job) if job.knows_task(task.key, &task.task.id) => !task.is_live(),
+                Some(_) => task.serial > logged_until || task.is_live(),
+            };
+            if is_news {
+                self.unclaimed.entry(task.job.clone()).or_default().insert(task.serial, task);
+            }
+        }
+    }
+
+    /// Hands the inherited tasks to the jobs that exist.
+    pub(crate) fn claim_tasks(&mut self, now: Time) {
+        let claimed: Vec<_> =
+            self.unclaimed.extract_if(.., |name, _| self.state.job(name).is_some()).collect();
+        for (name, tasks) in claimed {
+            let Some(job) = self.state.jobs.get_mut(&name) else { continue };
+            self.step.now = now;
+            job.adopt(tasks.into_values().collect(), &self.inventory, &mut self.step);
+            self.reconciliation.restart(now);
+        }
+    }
+
+    /// Decides about a task that no job knows.
+    pub(crate) fn judge_unknown_task(&mut self, name: TaskName<'_>, status: &TaskStatus) -> Verdict {
+        if let Some(found) = self.unclaimed.get_mut(name.job).and_then(|tasks| tasks.get_mut(&name.serial)) {
+            found.status = status.clone();
+            return Verdict::Accept;
+        }
+        if Presence::of(status) != Presence::Live || status.state() == TaskState::TaskKilling {
+            return Verdict::Accept;
+        }
+        let identity = &self.state.identity;
+        let was_given_up = identity.inherited_until < name.serial && name.serial <= identity.launches;
+        let cannot_be_adopted = self.inventory.is_unsupported() && self.state.job(name.job).is_some();
+        if was_given_up || cannot_be_adopted {
+            return Verdict::Kill;
+        }
+        // Its agent was absent when the inventory was read.
+        if !self.inventory.is_unsupported() {
+            self.inventory.want(Scope::Everything);
+        }
+        Verdict::Accept
+    }
+}

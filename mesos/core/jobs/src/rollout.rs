@@ -1,0 +1,230 @@
+//! The progress and outcome of a change to a job.
+
+use serde::{Deserialize, Serialize};
+use stout::Time;
+
+use crate::header::Goal;
+use crate::instance::{Key, Outcome};
+use crate::job::Job;
+use crate::step::Step;
+
+/// The progress of the latest change to a job.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Rollout {
+    /// Increases with each change.
+    pub id: u64,
+    /// How far it is.
+    pub state: RolloutState,
+    /// The number of new tasks that failed.
+    pub failures: u32,
+    /// Why it failed.
+    pub error: Option<String>,
+    /// The last of its tasks that failed.
+    #[serde(default)]
+    pub failed_task: Option<FailedTask>,
+}
+
+/// A task whose output may explain a failure.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct FailedTask {
+    /// The index of its instance.
+    pub instance: u32,
+    /// Its ID.
+    pub task_id: String,
+    /// Whether its command was started, so that it can have output.
+    pub has_started: bool,
+    /// How it ended.
+    pub message: String,
+}
+
+impl FailedTask {
+    pub(crate) fn describe(&self) -> String {
+        format!("{} (instance {}, task {})", self.message, self.instance, self.task_id)
+    }
+}
+
+/// The state of a [`Rollout`]. The variants are part of the stored format.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum RolloutState {
+    /// Tasks are being started or stopped.
+    #[default]
+    InProgress,
+    /// The change is complete.
+    Succeeded,
+    /// It failed. Tasks are still replaced only if the current version has worked before.
+    Failed,
+    /// It failed, and the last stable version is being restored.
+    RollingBack,
+    /// That version has been restored.
+    RolledBack,
+}
+
+impl RolloutState {
+    /// Returns whether the outcome is still open.
+    pub fn is_active(self) -> bool {
+        matches!(self, Self::InProgress | Self::RollingBack)
+    }
+}
+
+/// The highest number of ready instances in a rollout, and when it was reached.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Progress {
+    ready: u32,
+    since: Time,
+}
+
+impl Progress {
+    pub(crate) fn new(now: Time) -> Self {
+        Self { ready: 0, since: now }
+    }
+}
+
+/// Why the rollout of a service fails.
+#[derive(Clone, Copy, Debug)]
+enum Failure {
+    TooManyFailedTasks,
+    NoProgress,
+}
+
+impl Job {
+    pub(crate) fn begin_rollout(&mut self, goal: Goal, now: Time) {
+        let header = &mut self.header;
+        if header.goal != goal {
+            header.scheduled_until = header.scheduled_until.max(now.as_secs());
+        }
+        header.goal = goal;
+        header.rollout = Rollout { id: header.rollout.id + 1, ..Rollout::default() };
+        header.rollback_cause = None;
+        header.awaited_run = None;
+        self.is_changed = true;
+        self.due = now;
+        self.repair = None;
+        self.launch_failures.clear();
+        self.start_over(now);
+    }
+
+    /// Forgets the obstacles and failures of the previous definition.
+    fn start_over(&mut self, now: Time) {
+        self.progress = Progress::new(now);
+        self.shortage.clear();
+        let is_service = self.is_service();
+        for instance in self.instances.values_mut() {
+            instance.renew_request();
+            if is_service {
+                instance.forget_failures();
+            }
+        }
+    }
+
+    pub(crate) fn set_rollout(&mut self, state: RolloutState, error: Option<String>, step: &mut Step) {
+        let header = &mut self.header;
+        if header.rollout.state == state {
+            return;
+        }
+        let cause = error.as_ref().map(|error| format!(": {error:?}")).unwrap_or_default();
+        step.log(format!(
+            "rollout {} of job '{}': {state:?}{cause}",
+            header.rollout.id, header.current.spec.name
+        ));
+        if state == RolloutState::Succeeded && header.goal == Goal::Run && header.current.spec.count > 0 {
+            header.current.is_stable = true;
+        }
+        header.rollout.state = state;
+        header.rollout.error = error;
+        self.is_changed = true;
+    }
+
+    /// Fails or rolls back a service's rollout if too many tasks have failed, or none gets ready.
+    pub(crate) fn supervise_rollout(&mut self, ready: u32, step: &mut Step) {
+        if !self.header.rollout.state.is_active() {
+            return;
+        }
+        if ready > self.progress.ready {
+            self.progress = Progress { ready, since: step.now };
+        }
+        let deadline = self.progress.since + self.spec().update.timeout.0;
+        let is_complete = ready >= self.count();
+        if self.has_too_many_failures() {
+            self.fail_rollout(Failure::TooManyFailedTasks, step);
+        } else if !is_complete && deadline <= step.now {
+            self.fail_rollout(Failure::NoProgress, step);
+        } else {
+            step.wake_at(deadline);
+        }
+    }
+
+    fn has_too_many_failures(&self) -> bool {
+        let rollout = &self.header.rollout;
+        let has_given_up =
+            || self.wanted_instances().any(|instance| instance.outcome == Some(Outcome::Failed));
+        rollout.state == RolloutState::InProgress
+            && (rollout.failures >= self.spec().update.max_failures || has_given_up())
+    }
+
+    fn fail_rollout(&mut self, failure: Failure, step: &mut Step) {
+        let error = self.describe_failure(failure, step);
+        if let Some(cause) = &self.header.rollback_cause {
+            let error = format!("{cause}; the rollback continues, but {error}");
+            return self.set_rollout(RolloutState::Failed, Some(error), step);
+        }
+        let current = &self.header.current;
+        let may_roll_back = current.spec.update.auto_rollback && !current.is_stable;
+        match self.header.last_stable() {
+            Some(stable) if may_roll_back && stable.revision != current.revision => {
+                self.header.switch_to(stable.clone());
+                self.header.rollback_cause = Some(error.clone());
+                self.start_over(step.now);
+                self.set_rollout(RolloutState::RollingBack, Some(error), step);
+                step.repeat();
+            }
+            _ => self.set_rollout(RolloutState::Failed, Some(error), step),
+        }
+    }
+
+    fn describe_failure(&self, failure: Failure, step: &Step) -> String {
+        let failed_task = self.header.rollout.failed_task.as_ref().map(FailedTask::describe);
+        let (problem, cause) = match failure {
+            Failure::TooManyFailedTasks => ("has too many failed tasks".to_owned(), failed_task),
+            Failure::NoProgress => {
+                let timeout = stout::duration::format(self.spec().update.timeout.0);
+                let disconnected = (!step.is_subscribed).then(|| "not connected to the master".to_owned());
+                let cause = disconnected
+                    .or_else(|| {
+                        (0..self.count()).find_map(|index| self.inherited_conflict(index, self.spec()))
+                    })
+                    .or_else(|| self.shortage.describe())
+                    .or(failed_task);
+                (format!("made no progress for {timeout}"), cause.or_else(|| self.first_unready_instance()))
+            }
+        };
+        let number = self.header.current.number;
+        match cause {
+            Some(cause) => format!("version {number} {problem}: {cause}"),
+            None => format!("version {number} {problem}"),
+        }
+    }
+
+    fn first_unready_instance(&self) -> Option<String> {
+        let revision = self.header.current.revision;
+        let mut wanted = self.instances.range(..Key::permanent(self.count()));
+        let (key, _) = wanted.find(|(_, instance)| {
+            !instance.tasks.iter().any(|task| task.is_healthy() && task.is_current(revision))
+        })?;
+        Some(format!("instance {} is not healthy; see 'mesos job status {}'", key.index, self.spec().name))
+    }
+
+    /// Ends a service's rollout, whose instances all run the current version. A failed one can still get here.
+    pub(crate) fn finish_rollout(&mut self, step: &mut Step) {
+        match (self.header.rollout.state, self.header.rollback_cause.clone()) {
+            (RolloutState::Succeeded | RolloutState::RolledBack, _) => {}
+            (_, Some(cause)) => self.set_rollout(RolloutState::RolledBack, Some(cause), step),
+            (RolloutState::RollingBack, None) => {
+                self.set_rollout(RolloutState::RolledBack, self.header.rollout.error.clone(), step);
+            }
+            (RolloutState::InProgress | RolloutState::Failed, None) => {
+                self.set_rollout(RolloutState::Succeeded, None, step);
+            }
+        }
+    }
+}

@@ -1,0 +1,161 @@
+//! A task of an instance.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use mesos_api::v1::{TaskState, TaskStatus};
+use serde::{Deserialize, Serialize};
+use stout::Time;
+
+use crate::instance::Key;
+use crate::step::Step;
+
+/// The parts of a task's ID: `JOB.INDEX.SERIAL`, followed by `.run-NUMBER` unless it is a service's.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct TaskName<'a> {
+    pub(crate) job: &'a str,
+    pub(crate) key: Key,
+    /// Increases with each launch of any job.
+    pub(crate) serial: u64,
+}
+
+impl<'a> TaskName<'a> {
+    pub(crate) fn parse(id: &'a str) -> Option<Self> {
+        let mut parts = id.split('.');
+        let job = parts.next()?;
+        let index = parts.next()?.parse().ok()?;
+        let serial = parts.next()?.parse().ok()?;
+        let run = match parts.next() {
+            Some(run) => run.strip_prefix("run-")?.parse().ok()?,
+            None => 0,
+        };
+        Some(Self { job, key: Key { run, index }, serial })
+    }
+
+    pub(crate) fn id(self) -> String {
+        let Self { job, key, serial } = self;
+        match key {
+            Key { run: 0, index } => format!("{job}.{index}.{serial}"),
+            Key { run, index } => format!("{job}.{index}.{serial}.run-{run}"),
+        }
+    }
+}
+
+/// Times are not stored, because the next leader has another clock.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub(crate) struct Task {
+    pub(crate) id: String,
+    pub(crate) agent: String,
+    pub(crate) hostname: String,
+    /// The agent's IP address.
+    pub(crate) address: String,
+    /// The agent's value of the attribute in `placement.spread`.
+    pub(crate) group: String,
+    pub(crate) ports: BTreeMap<String, u16>,
+    /// The persistence IDs of its volumes.
+    pub(crate) volumes: Vec<String>,
+    /// Its scalar resources by name, without the volumes.
+    #[serde(default)]
+    pub(crate) amounts: BTreeMap<String, f64>,
+    /// The revision of its definition, or 0 if it was adopted with an unknown one.
+    pub(crate) revision: u64,
+    pub(crate) has_health_check: bool,
+    /// Whether it must move to another agent.
+    pub(crate) is_evicted: bool,
+    pub(crate) phase: Phase,
+    /// When it entered the phase, or when this leader took over.
+    #[serde(skip)]
+    pub(crate) since: Time,
+    /// When the master was asked for its state, if there is no response yet.
+    #[serde(skip)]
+    pub(crate) unconfirmed_since: Option<Time>,
+    /// Why its latest health check failed.
+    #[serde(skip)]
+    pub(crate) health_error: Option<String>,
+    /// Whether launches had already failed on its agent, and no other agent had room.
+    #[serde(skip)]
+    pub(crate) is_last_resort: bool,
+}
+
+/// The variants are part of the stored format.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) enum Phase {
+    #[default]
+    Staging,
+    Starting,
+    Healthy,
+    Unhealthy,
+    /// Removed from discovery, but still serving its clients.
+    Draining,
+    Killing,
+}
+
+/// What a status says about the existence of its task.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Presence {
+    /// It may be running on a reachable agent.
+    Live,
+    /// The master cannot reach its agent, or does not know the agent. The task may return.
+    Missing,
+    Terminated,
+}
+
+impl Presence {
+    pub(crate) fn of(status: &TaskStatus) -> Self {
+        use TaskState::{TaskKilling, TaskRunning, TaskStaging, TaskStarting, TaskUnknown, TaskUnreachable};
+        match status.state() {
+            TaskStaging | TaskStarting | TaskRunning | TaskKilling => Self::Live,
+            TaskUnreachable | TaskUnknown => Self::Missing,
+            _ => Self::Terminated,
+        }
+    }
+}
+
+impl Task {
+    pub(crate) fn is_healthy(&self) -> bool {
+        self.phase == Phase::Healthy
+    }
+
+    /// Returns whether the current master has confirmed that it is healthy. Only such a task can justify stopping
+    /// another.
+    pub(crate) fn is_serving(&self) -> bool {
+        self.is_healthy() && self.unconfirmed_since.is_none()
+    }
+
+    pub(crate) fn has_served_for(&self, time: Duration, now: Time) -> bool {
+        self.is_serving() && self.since + time <= now
+    }
+
+    pub(crate) fn is_stopping(&self) -> bool {
+        matches!(self.phase, Phase::Draining | Phase::Killing)
+    }
+
+    /// Returns whether it needs no replacement.
+    pub(crate) fn is_current(&self, revision: u64) -> bool {
+        self.revision == revision && !self.is_evicted && !self.is_stopping()
+    }
+
+    /// Returns the phase that the status of a live task implies.
+    pub(crate) fn phase_after(&self, status: &TaskStatus) -> Phase {
+        match (status.state(), status.healthy) {
+            _ if self.is_stopping() => self.phase,
+            (TaskState::TaskKilling, _) | (_, Some(false)) => Phase::Unhealthy,
+            (TaskState::TaskRunning, Some(true)) => Phase::Healthy,
+            (TaskState::TaskRunning, None) if !self.has_health_check => Phase::Healthy,
+            (TaskState::TaskStarting | TaskState::TaskRunning, _) if self.phase == Phase::Staging => {
+                Phase::Starting
+            }
+            _ => self.phase,
+        }
+    }
+
+    pub(crate) fn enter(&mut self, phase: Phase, now: Time) {
+        self.phase = phase;
+        self.since = now;
+    }
+
+    pub(crate) fn kill(&mut self, step: &mut Step) {
+        self.enter(Phase::Killing, step.now);
+        step.kill(self.id.as_str().into(), Some(self.agent.as_str().into()));
+    }
+}

@@ -1,0 +1,199 @@
+//! Keeps each instance with its data: where its volumes are, and when it may get new ones.
+
+use std::collections::BTreeSet;
+
+use stout::Time;
+
+use crate::change::Volumes;
+use crate::instance::{Key, Pin};
+use crate::inventory::Inventory;
+use crate::job::Job;
+use crate::offers::{Offered, Offers};
+use crate::placement::{Placement, Target};
+use crate::spec::Spec;
+use crate::step::Step;
+
+/// Where the local volumes of an instance are, if the log does not say.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Home {
+    /// It has none yet.
+    Nowhere,
+    Agent(String),
+    /// Each of the agents with these hostnames has them.
+    Ambiguous(Vec<String>),
+    /// The agents with these hostnames have volumes of this instance, but not those of the definition.
+    OtherVolumes(Vec<String>),
+    /// They may be on an agent that has not registered with the leading master yet.
+    PossiblyAbsent,
+}
+
+impl Job {
+    pub(crate) fn pin(&self, index: u32) -> Option<&Pin> {
+        self.instances.get(&Key::permanent(index))?.pin.as_ref()
+    }
+
+    /// Returns the hostnames on which an instance has released volumes, if there are any.
+    pub(crate) fn released(&self, index: u32) -> Option<&BTreeSet<String>> {
+        let released = &self.instances.get(&Key::permanent(index))?.released;
+        (!released.is_empty()).then_some(released)
+    }
+
+    /// Records the agent of an instance's local volumes, and returns the record.
+    pub(crate) fn pin_to(&mut self, index: u32, agent: &str, hostname: &str) -> &mut Pin {
+        let owner = self.instances.entry(Key::permanent(index)).or_default();
+        let used = owner.pin.take().map(|pin| pin.used).unwrap_or_default();
+        owner.is_changed = true;
+        owner.pin.insert(Pin {
+            agent: agent.to_owned(),
+            hostname: hostname.to_owned(),
+            used,
+            inherited: None,
+        })
+    }
+
+    /// Marks an instance's volumes on a host as stale.
+    pub(crate) fn release_host(&mut self, index: u32, hostname: String) {
+        let owner = self.instances.entry(Key::permanent(index)).or_default();
+        owner.released.insert(hostname);
+        owner.is_changed = true;
+    }
+
+    /// Returns the offers on which a pending instance may start, or `None` if it must wait for its volumes.
+    pub(crate) fn target(
+        &self,
+        key: Key,
+        spec: &Spec,
+        since: Time,
+        placement: &Placement<'_>,
+        step: &mut Step,
+    ) -> Option<Target> {
+        if self.inherited_conflict(key.index, spec).is_some() {
+            return None;
+        }
+        if !spec.is_stateful() {
+            return Some(Target::AnyExcept(BTreeSet::new()));
+        }
+        if self.has_task_with_volumes(key, spec) {
+            return None;
+        }
+        let Placement { offers, inventory, .. } = placement;
+        if !spec.has_local_volumes() {
+            return offer_of_named_volume(offers, spec, key.index).map(Target::Required);
+        }
+        if let Some(pin) = self.pin(key.index) {
+            return self.offer_of_pin(offers, spec, key.index, pin).map(Target::Required);
+        }
+        if self.released(key.index).is_some() {
+            // Every volume that exists is stale.
+            let stale =
+                offers.to_role(&spec.role).filter(|(_, offered)| has_local_volume(offered, spec, key.index));
+            return new_home(offers, spec, key.index, stale.map(|(position, _)| position).collect());
+        }
+        if !inventory.is_current(since, step.now) {
+            step.needs_agents = true;
+            return None;
+        }
+        match home(inventory, spec, key.index) {
+            Home::Agent(agent) => offers.position(&agent, &spec.role).map(Target::Required),
+            Home::OtherVolumes(_) if self.volumes == Volumes::MayChange => {
+                new_home(offers, spec, key.index, BTreeSet::new())
+            }
+            Home::Nowhere => {
+                // A master without an inventory shows existing volumes only in offers.
+                let mut offered = offers.to_role(&spec.role);
+                match offered.find(|(_, offered)| has_local_volume(offered, spec, key.index)) {
+                    Some((position, _)) => Some(Target::Required(position)),
+                    None => new_home(offers, spec, key.index, BTreeSet::new()),
+                }
+            }
+            Home::Ambiguous(_) | Home::OtherVolumes(_) | Home::PossiblyAbsent => {
+                inventory.wake_at_expiry(step);
+                None
+            }
+        }
+    }
+
+    /// Describes how a definition would lose the data that an instance had in entries that the log has lost.
+    pub(crate) fn inherited_conflict(&self, index: u32, spec: &Spec) -> Option<String> {
+        self.pin(index)?.inherited.as_ref()?.conflict(spec)
+    }
+
+    /// Records that the operator has accepted other volumes than the inherited ones.
+    pub(crate) fn forget_inherited_volumes(&mut self) {
+        for instance in self.instances.values_mut() {
+            if let Some(pin) = &mut instance.pin {
+                instance.is_changed |= pin.inherited.take().is_some();
+            }
+        }
+    }
+
+    /// Returns whether a task of the instance still has a volume that the next one needs.
+    pub(crate) fn has_task_with_volumes(&self, key: Key, spec: &Spec) -> bool {
+        let wanted = spec.volume_ids(key.index);
+        let tasks = self.instances.get(&key).into_iter().flat_map(|instance| &instance.tasks);
+        tasks.flat_map(|task| &task.volumes).any(|id| wanted.contains(id))
+    }
+
+    fn offer_of_pin(&self, offers: &Offers, spec: &Spec, index: u32, pin: &Pin) -> Option<usize> {
+        if let Some(position) = offers.position(&pin.agent, &spec.role) {
+            return Some(position);
+        }
+        // An agent keeps its volumes when it registers with a new ID. On a host with a released volume, the two
+        // cannot be told apart.
+        if self.released(index).is_some_and(|released| released.contains(&pin.hostname)) {
+            return None;
+        }
+        let is_same_host =
+            |offered: &Offered| offered.hostname == pin.hostname && has_local_volume(offered, spec, index);
+        offers.to_role(&spec.role).find(|(_, offered)| is_same_host(offered)).map(|(position, _)| position)
+    }
+}
+
+/// Looks up the local volumes of an instance without a pin.
+pub(crate) fn home(inventory: &Inventory, spec: &Spec, index: u32) -> Home {
+    let wanted: Vec<_> =
+        spec.local_volumes().map(|volume| volume.persistence_id(&spec.name, index)).collect();
+    let prefix = format!("{}.{index}.", spec.name);
+    let mut holders = BTreeSet::new();
+    let mut others = BTreeSet::new();
+    for (id, agent) in inventory.volumes_with_prefix(&spec.role, &prefix) {
+        if wanted.iter().any(|wanted| wanted == id) {
+            holders.insert(agent);
+        } else {
+            others.insert(agent);
+        }
+    }
+    others.extend(inventory.agents_with_inherited_volumes(&prefix));
+    let hostnames =
+        |agents: &BTreeSet<&str>| agents.iter().map(|id| inventory.hostname(id).to_owned()).collect();
+    match holders.first() {
+        Some(_) if holders.len() > 1 => Home::Ambiguous(hostnames(&holders)),
+        Some(agent) => Home::Agent((*agent).to_owned()),
+        None if !others.is_empty() => Home::OtherVolumes(hostnames(&others)),
+        None if inventory.may_lack_inherited_volumes() => Home::PossiblyAbsent,
+        None => Home::Nowhere,
+    }
+}
+
+/// Returns where an instance may create its local volumes: beside its named ones, if it has any.
+fn new_home(offers: &Offers, spec: &Spec, index: u32, stale: BTreeSet<usize>) -> Option<Target> {
+    if spec.persistent_volumes().all(|volume| volume.is_local()) {
+        return Some(Target::AnyExcept(stale));
+    }
+    offer_of_named_volume(offers, spec, index)
+        .filter(|position| !stale.contains(position))
+        .map(Target::Required)
+}
+
+fn offer_of_named_volume(offers: &Offers, spec: &Spec, index: u32) -> Option<usize> {
+    let named = spec.persistent_volumes().find(|volume| !volume.is_local())?;
+    let id = named.persistence_id(&spec.name, index);
+    offers
+        .to_role(&spec.role)
+        .find(|(_, offered)| offered.available.has_volume(&id))
+        .map(|(position, _)| position)
+}
+
+fn has_local_volume(offered: &Offered, spec: &Spec, index: u32) -> bool {
+    spec.local_volumes().any(|volume| offered.available.has_volume(&volume.persistence_id(&spec.name, index)))
+}

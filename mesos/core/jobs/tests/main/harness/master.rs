@@ -1,0 +1,452 @@
+//! The model of the master and its agents.
+//!
+//! A task's command selects its behavior: `fail` and `finish` end at once, `crash` and `work` do so after six seconds,
+//! `hang` never becomes healthy, and `unpullable` cannot be launched.
+
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::time::Duration;
+
+use mesos_api::v1::master::response::{
+    GetAgents, GetFrameworks, GetState, GetTasks, get_agents, get_frameworks,
+};
+use mesos_api::v1::scheduler::{Call, call};
+use mesos_api::v1::task_status::Reason;
+use mesos_api::v1::{
+    AgentInfo, Attribute, FrameworkInfo, Offer, Task, TaskInfo, TaskState, TaskStatus, resource, value,
+};
+use mesos_jobs::{Event, InventoryError};
+use mesos_resources::Resources;
+use stout::Time;
+
+const RUN_TIME: Duration = Duration::from_secs(6);
+const FILTER_TIME: Duration = Duration::from_secs(30);
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Condition {
+    #[default]
+    Normal,
+    /// It runs its tasks, and is not offered.
+    Deactivated,
+    /// Launches fail.
+    DiskFull,
+    /// It runs its tasks, and the master has given it up.
+    Unreachable,
+    /// It runs its tasks, and has not registered with a new master, which has it in its registry.
+    Absent,
+    /// It runs its tasks, and the master has lost its registry.
+    Unknown,
+}
+
+impl Condition {
+    pub(crate) fn is_registered(self) -> bool {
+        matches!(self, Self::Normal | Self::Deactivated | Self::DiskFull)
+    }
+}
+
+/// A call that is about to take effect.
+pub(crate) enum Observation {
+    Kill(String),
+    Launch(Box<TaskInfo>),
+}
+
+pub(crate) struct Running {
+    pub(crate) info: TaskInfo,
+    started: Time,
+}
+
+impl Running {
+    pub(crate) fn command(&self) -> &str {
+        self.info.command.as_ref().unwrap().value()
+    }
+
+    pub(crate) fn is_healthy(&self) -> bool {
+        self.command() != "hang"
+    }
+
+    fn state(&self) -> TaskState {
+        if self.is_healthy() { TaskState::TaskRunning } else { TaskState::TaskStarting }
+    }
+}
+
+#[derive(Default)]
+pub(crate) struct Model {
+    pub(crate) now: Time,
+    /// The total resources by name. The first letter of a name is the agent's zone, and the hostname is the name
+    /// without a trailing `+`.
+    pub(crate) agents: BTreeMap<String, Resources>,
+    conditions: BTreeMap<String, Condition>,
+    pub(crate) tasks: BTreeMap<String, Running>,
+    /// The terminated tasks that the master remembers.
+    completed: Vec<(TaskInfo, TaskState)>,
+    /// The final state and the time of every task that has ended.
+    pub(crate) ends: BTreeMap<String, (TaskState, Time)>,
+    pub(crate) launches: Vec<(i64, TaskInfo)>,
+    pub(crate) revived: BTreeSet<String>,
+    /// The declined resources by agent and role, and when they are offered again.
+    filters: BTreeMap<(String, String), (Resources, Time)>,
+    framework: Option<FrameworkInfo>,
+    pub(crate) frameworks_created: usize,
+    /// The framework of a connection that follows the master.
+    connection: Option<FrameworkInfo>,
+    pub(crate) is_subscribed: bool,
+    pub(crate) is_down: bool,
+    /// Whether the master lacks the inventory, like Apache Mesos.
+    pub(crate) lacks_inventory: bool,
+    /// The terminal updates that wait for a subscription or for their agent.
+    undelivered: Vec<TaskStatus>,
+    pub(crate) events: VecDeque<Event>,
+}
+
+impl Model {
+    pub(crate) fn new(agents: &[&str]) -> Self {
+        let resources = Resources::parse("cpus:0.4;mem:4096;disk:100;ports:[1000-1099]", "*").unwrap();
+        let agents = agents.iter().map(|name| (name.to_string(), resources.clone())).collect();
+        Self { now: Time::EPOCH, agents, ..Self::default() }
+    }
+
+    pub(crate) fn condition(&self, agent: &str) -> Condition {
+        self.conditions.get(agent).copied().unwrap_or_default()
+    }
+
+    /// Returns the tasks on registered agents.
+    pub(crate) fn visible_tasks(&self) -> impl Iterator<Item = &Running> {
+        self.tasks.values().filter(|task| self.condition(&task.info.agent_id.value).is_registered())
+    }
+
+    pub(crate) fn tasks_on(&self, agent: &str) -> Vec<String> {
+        let tasks = self.tasks.iter().filter(|(_, task)| task.info.agent_id.value == agent);
+        tasks.map(|(id, _)| id.clone()).collect()
+    }
+
+    pub(crate) fn set_condition(&mut self, agent: &str, condition: Condition) {
+        let before = self.conditions.insert(agent.to_owned(), condition).unwrap_or_default();
+        self.filters.retain(|(filtered, _), _| filtered != agent);
+        let has_returned =
+            condition.is_registered() && matches!(before, Condition::Unreachable | Condition::Unknown);
+        for id in self.tasks_on(agent) {
+            if condition == Condition::Unreachable {
+                self.send_status(&id, agent, TaskState::TaskUnreachable, None);
+            } else if has_returned {
+                self.send_status(&id, agent, self.tasks[&id].state(), None);
+            }
+        }
+    }
+
+    /// Elects a new master, which has forgotten the terminated tasks.
+    pub(crate) fn fail_over(&mut self) {
+        self.completed.clear();
+        self.is_subscribed = false;
+        self.events.push_back(Event::Disconnected("no master".to_owned()));
+    }
+
+    pub(super) fn disconnect_scheduler(&mut self) {
+        self.connection = None;
+        self.is_subscribed = false;
+        // Terminal updates are sent again until they are acknowledged.
+        for event in std::mem::take(&mut self.events) {
+            if let Event::Update(status) = event
+                && status.state().is_terminal()
+            {
+                self.undelivered.push(*status);
+            }
+        }
+    }
+
+    pub(super) fn connect(&mut self, framework: FrameworkInfo) {
+        self.is_subscribed = false;
+        self.connection = Some(framework);
+        self.subscribe();
+    }
+
+    fn subscribe(&mut self) {
+        let Some(mut framework) = self.connection.clone().filter(|_| !self.is_down && !self.is_subscribed)
+        else {
+            return;
+        };
+        if framework.roles.contains(&"denied".into()) {
+            self.connection = None;
+            return self.events.push_back(Event::Error("Not authorized".into()));
+        }
+        self.frameworks_created += usize::from(framework.id.is_none());
+        let id = framework.id.get_or_insert_with(|| "framework".into()).clone();
+        self.revived = framework.roles.iter().cloned().collect();
+        self.filters.clear();
+        self.framework = Some(framework.clone());
+        self.connection = Some(framework);
+        self.is_subscribed = true;
+        self.events.push_back(Event::Subscribed(id));
+    }
+
+    fn send_status(&mut self, task: &str, agent: &str, state: TaskState, reason: Option<Reason>) {
+        let status = TaskStatus {
+            task_id: task.into(),
+            agent_id: Some(agent.into()),
+            state: state.into(),
+            reason: reason.map(Into::into),
+            ..TaskStatus::default()
+        };
+        let is_from_agent = state.is_terminal() && reason != Some(Reason::Reconciliation);
+        if is_from_agent && (!self.is_subscribed || !self.condition(agent).is_registered()) {
+            self.undelivered.push(status);
+        } else if self.is_subscribed {
+            self.events.push_back(Event::Update(Box::new(status)));
+        }
+    }
+
+    pub(crate) fn end_task(&mut self, id: &str, state: TaskState, reason: Option<Reason>) {
+        let Some(Running { info, .. }) = self.tasks.remove(id) else { return };
+        self.ends.insert(id.to_owned(), (state, self.now));
+        self.send_status(id, &info.agent_id.value, state, reason);
+        self.completed.push((info, state));
+    }
+
+    /// Ends an agent's tasks without any update, as when its machine is destroyed.
+    pub(crate) fn destroy_tasks(&mut self, agent: &str) {
+        for id in self.tasks_on(agent) {
+            self.tasks.remove(&id);
+            self.ends.insert(id, (TaskState::TaskGone, self.now));
+        }
+    }
+
+    pub(super) fn run_tasks(&mut self) {
+        self.subscribe();
+        for status in std::mem::take(&mut self.undelivered) {
+            let agent = status.agent_id.clone().unwrap_or_default().value;
+            self.send_status(
+                &status.task_id.value,
+                &agent,
+                status.state(),
+                status.reason.map(|_| status.reason()),
+            );
+        }
+        let due = self.tasks.iter().filter(|(_, task)| task.started + RUN_TIME <= self.now);
+        let ends: Vec<_> = due
+            .filter_map(|(id, task)| match task.command() {
+                "crash" => Some((id.clone(), TaskState::TaskFailed)),
+                "work" => Some((id.clone(), TaskState::TaskFinished)),
+                _ => None,
+            })
+            .collect();
+        for (id, state) in ends {
+            self.end_task(&id, state, None);
+        }
+    }
+
+    fn free(&self, agent: &str, role: &str) -> Resources {
+        let tasks = self.tasks.values().filter(|task| task.info.agent_id.value == agent);
+        let used = Resources::from_protos(tasks.flat_map(|task| task.info.resources.clone())).unwrap();
+        (&self.agents[agent] - &used).reservable_to(role)
+    }
+
+    /// Offers each agent to one role. The roles take turns, and a full agent is not offered.
+    pub(super) fn offer(&mut self) {
+        let mut roles: Vec<_> = self.revived.iter().filter(|_| self.is_subscribed).collect();
+        let turn = self.now.as_secs() as usize % roles.len().max(1);
+        roles.rotate_left(turn);
+        let mut offers = Vec::new();
+        for agent in self.agents.keys() {
+            if !matches!(self.condition(agent), Condition::Normal | Condition::DiskFull) {
+                continue;
+            }
+            let is_wanted = |role: &&&String| {
+                let free = self.free(agent, role);
+                let filter = self.filters.get(&(agent.clone(), role.to_string()));
+                let is_filtered =
+                    filter.is_some_and(|(declined, until)| self.now < *until && declined.contains(&free));
+                !is_filtered && free.iter().any(|resource| resource.name().as_str() == "mem")
+            };
+            offers.extend(roles.iter().find(is_wanted).map(|role| Offer {
+                id: format!("{agent} {role}").into(),
+                agent_id: agent.as_str().into(),
+                hostname: hostname(agent),
+                attributes: attributes(agent),
+                resources: self.free(agent, role).to_protos(),
+                allocation_info: Some(resource::AllocationInfo { role: Some(role.to_string()) }),
+                ..Offer::default()
+            }));
+        }
+        if !offers.is_empty() {
+            self.events.push_back(Event::Offers(offers));
+        }
+    }
+
+    fn filter(&mut self, offer: &str) {
+        let (agent, role) = offer.split_once(' ').unwrap();
+        self.filters
+            .insert((agent.to_owned(), role.to_owned()), (self.free(agent, role), self.now + FILTER_TIME));
+    }
+
+    pub(super) fn observations(&self, call: &Call) -> Vec<Observation> {
+        let operations = call.accept.iter().flat_map(|accept| &accept.operations);
+        let tasks = operations.flat_map(|it| &it.launch).flat_map(|launch| &launch.task_infos);
+        let launches = tasks.map(|task| Observation::Launch(Box::new(task.clone())));
+        let kills = call.kill.iter().map(|kill| Observation::Kill(kill.task_id.value.clone()));
+        launches.chain(kills).filter(|_| self.is_subscribed).collect()
+    }
+
+    pub(super) fn call(&mut self, call: Call) {
+        if !self.is_subscribed {
+            return;
+        }
+        for role in call.revive.unwrap_or_default().roles {
+            self.filters.retain(|(_, filtered), _| *filtered != role);
+            self.revived.insert(role);
+        }
+        for role in call.suppress.unwrap_or_default().roles {
+            self.revived.remove(&role);
+        }
+        for offer in call.decline.unwrap_or_default().offer_ids {
+            self.filter(&offer.value);
+        }
+        if let Some(kill) = call.kill {
+            let agent = kill.agent_id.unwrap_or_default().value;
+            if self.condition(&agent).is_registered() {
+                self.end_task(&kill.task_id.value, TaskState::TaskKilled, None);
+            }
+        }
+        if let Some(reconcile) = call.reconcile {
+            self.reconcile(reconcile);
+        }
+        if let Some(accept) = call.accept {
+            self.accept(accept);
+        }
+    }
+
+    fn reconcile(&mut self, reconcile: call::Reconcile) {
+        let mut asked: Vec<_> =
+            reconcile.tasks.into_iter().map(|it| (it.task_id, it.agent_id.unwrap())).collect();
+        if asked.is_empty() {
+            asked.extend(self.visible_tasks().map(|it| (it.info.task_id.clone(), it.info.agent_id.clone())));
+        }
+        for (task, agent) in asked {
+            let is_unacknowledged = self.undelivered.iter().any(|status| status.task_id == task);
+            let state = match self.condition(&agent.value) {
+                Condition::Absent => continue,
+                Condition::Unreachable => TaskState::TaskUnreachable,
+                Condition::Unknown => TaskState::TaskUnknown,
+                _ if is_unacknowledged => continue,
+                _ => self.tasks.get(&task.value).map_or(TaskState::TaskGone, Running::state),
+            };
+            self.send_status(&task.value, &agent.value, state, Some(Reason::Reconciliation));
+        }
+    }
+
+    fn accept(&mut self, accept: call::Accept) {
+        let offer = &accept.offer_ids[0].value;
+        let (agent, _) = offer.split_once(' ').unwrap();
+        let mut tasks = Vec::new();
+        for operation in accept.operations {
+            let total = self.agents.get_mut(agent).unwrap();
+            for volume in operation.create.unwrap_or_default().volumes {
+                *total -= &Resources::parse(&format!("disk:{}", volume.scalar.unwrap().value), "*").unwrap();
+                *total += Resources::from_protos([volume]).unwrap();
+            }
+            tasks.extend(operation.launch.unwrap_or_default().task_infos);
+        }
+        for info in &tasks {
+            let id = info.task_id.value.clone();
+            assert!(!self.tasks.contains_key(&id) && !self.ends.contains_key(&id), "{id} was launched twice");
+            self.tasks.insert(id, Running { info: info.clone(), started: self.now });
+        }
+        self.filter(offer);
+        for info in tasks {
+            self.start(&info.task_id.value, agent);
+            self.launches.push((self.now.as_secs(), info));
+        }
+    }
+
+    fn start(&mut self, id: &str, agent: &str) {
+        let command = self.tasks[id].command().to_owned();
+        if command == "unpullable" || self.condition(agent) == Condition::DiskFull {
+            return self.end_task(id, TaskState::TaskFailed, Some(Reason::ContainerLaunchFailed));
+        }
+        self.send_status(id, agent, TaskState::TaskStarting, None);
+        match &*command {
+            "fail" => self.end_task(id, TaskState::TaskFailed, None),
+            "finish" => self.end_task(id, TaskState::TaskFinished, None),
+            _ => self.send_status(id, agent, self.tasks[id].state(), None),
+        }
+    }
+
+    pub(super) fn send_inventory(&mut self) {
+        let response = if self.is_down {
+            Err(InventoryError::Unavailable("no master".to_owned()))
+        } else if self.lacks_inventory {
+            Err(InventoryError::Unsupported("404".to_owned()))
+        } else {
+            Ok(Box::new(self.inventory()))
+        };
+        self.events.push_back(Event::Inventory(response));
+    }
+
+    fn inventory(&self) -> GetState {
+        let mut agents = GetAgents::default();
+        for (name, total) in &self.agents {
+            let id = Some(name.as_str().into());
+            let info = AgentInfo {
+                id,
+                hostname: hostname(name),
+                attributes: attributes(name),
+                ..AgentInfo::default()
+            };
+            match self.condition(name) {
+                Condition::Absent => agents.recovered_agents.push(info),
+                Condition::Unreachable | Condition::Unknown => {}
+                condition => agents.agents.push(get_agents::Agent {
+                    agent_info: info,
+                    active: condition != Condition::Deactivated,
+                    total_resources: total.to_protos(),
+                    ..Default::default()
+                }),
+            }
+        }
+        let mut tasks = GetTasks::default();
+        for task in self.tasks.values() {
+            match self.condition(&task.info.agent_id.value) {
+                Condition::Absent | Condition::Unknown => {}
+                Condition::Unreachable => {
+                    tasks.unreachable_tasks.push(listed(&task.info, TaskState::TaskUnreachable))
+                }
+                _ => tasks.tasks.push(listed(&task.info, task.state())),
+            }
+        }
+        tasks.completed_tasks.extend(self.completed.iter().map(|(info, state)| listed(info, *state)));
+        let framework = self.framework.clone().map(|framework_info| get_frameworks::Framework {
+            framework_info,
+            connected: self.is_subscribed,
+            ..Default::default()
+        });
+        let frameworks = GetFrameworks { frameworks: framework.into_iter().collect(), ..Default::default() };
+        GetState {
+            get_agents: Some(agents),
+            get_tasks: Some(tasks),
+            get_frameworks: Some(frameworks),
+            get_executors: None,
+        }
+    }
+}
+
+fn hostname(agent: &str) -> String {
+    agent.trim_end_matches('+').to_owned()
+}
+
+fn attributes(agent: &str) -> Vec<Attribute> {
+    vec![Attribute {
+        name: "zone".into(),
+        text: Some(value::Text { value: agent[..1].into() }),
+        ..Attribute::default()
+    }]
+}
+
+fn listed(info: &TaskInfo, state: TaskState) -> Task {
+    Task {
+        task_id: info.task_id.clone(),
+        framework_id: "framework".into(),
+        agent_id: info.agent_id.clone(),
+        state: state.into(),
+        resources: info.resources.clone(),
+        labels: info.labels.clone(),
+        discovery: info.discovery.clone(),
+        ..Task::default()
+    }
+}

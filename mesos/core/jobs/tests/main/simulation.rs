@@ -1,0 +1,123 @@
+//! Operators and faults on the model cluster, with the rules checked at every step.
+
+mod actions;
+mod rules;
+
+use std::panic::{AssertUnwindSafe, catch_unwind};
+
+use mesos_jobs::view::JobState;
+use rand::SeedableRng;
+use rand::rngs::Xoshiro256PlusPlus;
+
+use crate::harness::{Harness, Observation};
+use rules::Rules;
+
+const AGENTS: [&str; 4] = ["a1", "a2", "b1", "b2"];
+const ACTIONS: usize = 25;
+/// The number of failing seeds after which a sweep ends.
+const FAILURES_MAX: usize = 5;
+
+/// The jobs, and the part of each file that never changes.
+const JOBS: [(&str, &str); 4] = [
+    ("web", "role = 'r'; ports.http = 0; update.drain_delay = 0"),
+    ("front", "role = 'r'; ports.http = 1099; update.drain_delay = 0"),
+    ("db", "role = 'r'; update.drain_delay = 0"),
+    ("tick", "role = 'r'; kind = 'scheduled'; schedule.cron = '*/20 * * * * *'"),
+];
+
+struct Simulation {
+    harness: Harness,
+    rules: Rules,
+    random: Xoshiro256PlusPlus,
+    backup: Option<Vec<Vec<u8>>>,
+    /// What has happened, for the report of a failure.
+    history: Vec<String>,
+}
+
+impl Simulation {
+    fn run(&mut self, seconds: u64) {
+        for second in 0..seconds {
+            self.harness.tick(&mut |harness, observation| {
+                let now = harness.now().as_secs();
+                match &observation {
+                    Some(Observation::Kill(task)) => self.history.push(format!("{now:>5}:   kill {task}")),
+                    Some(Observation::Launch(task)) => {
+                        self.history
+                            .push(format!("{now:>5}:   launch {} on {}", task.task_id, task.agent_id));
+                    }
+                    None => {}
+                }
+                self.rules.check(harness, observation);
+            });
+            // A report can become wrong while the scheduler does nothing.
+            if second % 10 == 0 || !self.harness.cluster.is_subscribed {
+                self.rules.check(&self.harness, None);
+            }
+        }
+    }
+
+    fn survive(&mut self) {
+        self.apply_good_files();
+        self.run(30);
+        for _ in 0..ACTIONS {
+            self.act();
+        }
+        self.repair();
+        self.run(100);
+        self.select_volumes();
+        self.apply_good_files();
+        self.run(400);
+        for job in self.harness.scheduler.list(&|_| true).into_iter().filter(|job| job.name != "tick") {
+            let prefix = format!("{}.", job.name);
+            let tasks = self.harness.tasks().into_iter().filter(|task| task.starts_with(&prefix));
+            let status = self.harness.scheduler.status(&job.name, &|_| true, self.harness.now()).unwrap();
+            // Instances that have volumes on a full agent cannot all run.
+            let lacks_room = status
+                .instances
+                .iter()
+                .any(|it| it.reason.as_ref().is_some_and(|it| it.contains("not enough")));
+            let has_converged = job.state == JobState::Running && tasks.count() == job.count as usize;
+            assert!(has_converged || job.name == "db" && lacks_room, "no convergence: {status:#?}");
+        }
+    }
+}
+
+fn simulate(seeds: std::ops::Range<u64>) {
+    let chosen = std::env::var("MESOS_TEST_SEED").ok().map(|seed| seed.parse().unwrap());
+    let mut failed = Vec::new();
+    for seed in chosen.map_or(seeds, |seed| seed..seed + 1) {
+        let mut simulation = Simulation {
+            harness: Harness::new(&AGENTS),
+            rules: Rules::default(),
+            random: Xoshiro256PlusPlus::seed_from_u64(seed),
+            backup: None,
+            history: Vec::new(),
+        };
+        if catch_unwind(AssertUnwindSafe(|| simulation.survive())).is_err() {
+            eprintln!("MESOS_TEST_SEED={seed} fails at second {}", simulation.harness.now().as_secs());
+            if failed.is_empty() {
+                eprintln!("{}", simulation.history.join("\n"));
+            }
+            failed.push(seed);
+        }
+        if failed.len() == FAILURES_MAX {
+            break;
+        }
+    }
+    assert!(failed.is_empty(), "failing seeds: {failed:?}");
+}
+
+#[test]
+fn rules_hold_for_10_seeds() {
+    simulate(0..10);
+}
+
+#[test]
+#[ignore = "long: cargo test --release -p mesos-jobs --test main 10_000 -- --ignored"]
+fn rules_hold_for_10_000_seeds() {
+    std::thread::scope(|scope| {
+        for first in (0..10_000).step_by(2500) {
+            scope.spawn(move || simulate(first..first + 2500));
+        }
+    });
+}

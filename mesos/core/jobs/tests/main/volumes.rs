@@ -1,0 +1,136 @@
+//! An instance starts on the data that it had, unless the operator says otherwise.
+
+use std::collections::BTreeSet;
+
+use mesos_jobs::view::JobState;
+use mesos_jobs::{Change, Error, Volumes};
+
+use crate::harness::{Condition, Harness, spec};
+
+pub(crate) fn database(count: u32, volume: &str) -> String {
+    format!("command = 'one'; role = 'db'; count = {count}; volumes = [{{ {volume}, size = 10 }}]")
+}
+
+fn started(agents: &[&str], count: u32) -> Harness {
+    let mut harness = Harness::new(agents);
+    harness.apply(&database(count, "path = 'data'")).run(15);
+    assert_eq!(harness.state(), JobState::Running);
+    harness
+}
+
+/// Returns a cluster on which instance 0 has released a volume on `a`, and runs on `b`.
+pub(crate) fn moved() -> Harness {
+    let mut harness = started(&["a", "b"], 1);
+    harness.set("a", Condition::Unreachable).run(2);
+    harness.change(Change::Release { instance: 0 }).run(15);
+    harness.set("a", Condition::Normal).run(2);
+    assert_eq!(harness.placement(), "b");
+    harness
+}
+
+#[test]
+fn instance_waits_for_its_volume_until_it_is_released() {
+    let mut harness = started(&["a", "b"], 2);
+    let volumes = harness.volumes();
+    harness.change(Change::Stop { purge: false }).run(10);
+    harness.change(Change::Restart { pull: false }).run(10);
+    assert_eq!(harness.placement(), "a b");
+    assert_eq!(harness.volumes(), volumes);
+
+    harness.set("a", Condition::Unreachable).run(1);
+    harness.cluster.destroy_tasks("a");
+    harness.fail_over(0).run(100);
+    assert_eq!(harness.placement(), "b");
+    let reason = harness.reason();
+    assert!(
+        reason.starts_with("waiting for volume 'job.0.data' on a; the agent is drained, unreachable"),
+        "{reason}"
+    );
+    harness.change(Change::Release { instance: 0 }).run(3);
+    assert_eq!(harness.placement(), "b b");
+}
+
+#[test]
+fn instance_never_returns_to_a_released_volume() {
+    let mut harness = Harness::new(&["a", "a+"]);
+    harness.set("a+", Condition::Unknown).apply(&database(2, "path = 'data'")).run(15);
+    harness.change(Change::Stop { purge: false }).run(10);
+    harness.change(Change::Release { instance: 0 }).run(10);
+    harness.fail_over(0).change(Change::Restart { pull: false }).run(10);
+    assert_eq!(harness.placement(), "a");
+    assert!(harness.reason().contains("the released volume still exists"), "{}", harness.reason());
+
+    harness.set("a+", Condition::Normal).run(3);
+    assert_eq!(harness.placement(), "a+ a");
+    harness.set("a+", Condition::Unreachable).run(1);
+    harness.cluster.destroy_tasks("a+");
+    harness.run(100);
+    assert_eq!(harness.placement(), "a");
+}
+
+#[test]
+fn changed_path_is_rejected_unless_the_file_keeps_the_data_or_the_operator_allows_it() {
+    for is_purged in [false, true] {
+        let mut harness = started(&["a"], 1);
+        if is_purged {
+            harness.change(Change::Stop { purge: true }).run(10);
+        }
+        let renamed = spec(&database(1, "path = 'files'"));
+        let error = harness.try_change("job", Change::apply(renamed.clone())).unwrap_err();
+        assert!(matches!(&error, Error::VolumeChange(text) if text.contains("set id = \"data\"")), "{error}");
+
+        harness.apply(&database(1, "path = 'files', id = 'data'")).run(20);
+        assert_eq!(harness.state(), JobState::Running);
+        assert_eq!(harness.volumes(), BTreeSet::from(["a/job.0.data".to_owned()]));
+
+        harness.change(Change::Apply { spec: renamed.into(), volumes: Volumes::MayChange }).run(20);
+        assert_eq!(harness.volumes().len(), 2);
+        let rollback = Change::Rollback { version: None, volumes: Volumes::MustStay };
+        assert!(matches!(harness.try_change("job", rollback), Err(Error::VolumeChange(_))));
+    }
+}
+
+#[test]
+fn purged_job_finds_its_current_volume_again() {
+    let mut harness = moved();
+    harness.change(Change::Stop { purge: true }).run(10);
+    assert!(harness.fail_over(0).scheduler.list(&|_| true).is_empty());
+    harness.set("b", Condition::Unreachable).apply(&database(1, "path = 'data'")).run(30);
+    assert_eq!(harness.placement(), "");
+    harness.set("b", Condition::Normal).run(5);
+    assert_eq!(harness.placement(), "b");
+}
+
+#[test]
+fn purged_job_keeps_no_secret_and_gets_a_new_volume_if_the_old_one_was_destroyed() {
+    let mut harness = Harness::new(&["a"]);
+    let empty_agents = harness.cluster.agents.clone();
+    let file = format!("{}; secrets.KEY.value = 'sesame'", database(1, "path = 'data'"));
+    harness.apply(&file).run(15);
+    harness.change(Change::Stop { purge: true }).run(10);
+    assert!(!String::from_utf8(harness.scheduler.snapshot().encode()).unwrap().contains("sesame"));
+    harness.cluster.agents = empty_agents;
+    harness.apply(&file).run(15);
+    assert_eq!(harness.state(), JobState::Running);
+}
+
+#[test]
+fn absolute_path_in_an_image_is_mounted_from_the_volume_in_the_sandbox() {
+    let mut harness = Harness::new(&["a"]);
+    harness.apply(&format!("image = 'redis'; {}", database(1, "path = '/srv/data'"))).run(3);
+    let task = harness.launches()[0];
+    let in_sandbox = task.resources.iter().find_map(|it| it.disk.clone()?.volume).unwrap();
+    assert_eq!(in_sandbox.container_path, "srv.data");
+    let in_image = &task.container.as_ref().unwrap().volumes[0];
+    assert_eq!(in_image.container_path, "/srv/data");
+    assert_eq!(in_image.source.clone().unwrap().sandbox_path.unwrap().path, "srv.data");
+}
+
+#[test]
+fn relative_path_with_an_image_gets_a_warning() {
+    let warnings = |lines: &str, path: &str| spec(&format!("{lines}; {}", database(1, path))).warnings();
+    assert!(warnings("image = 'redis'", "path = 'data'")[0].contains("$MESOS_SANDBOX/data"));
+    assert!(warnings("image = 'redis'", "path = '/data'").is_empty());
+    assert!(warnings("image = 'redis'; env.DIR = '/mnt/mesos/sandbox/data'", "path = 'data'").is_empty());
+    assert!(warnings("user = 'db'", "path = 'data'").is_empty());
+}

@@ -1,0 +1,137 @@
+//! The server's metrics. Only the leader exports those of the jobs.
+
+use std::collections::BTreeMap;
+
+use libprocess::metrics::{Described, Gauge, Metrics};
+use mesos_jobs::RunState;
+use mesos_jobs::spec::Kind;
+use mesos_jobs::view::{JobState, Summary};
+
+const ELECTED: &str = "jobs/elected";
+const DISCONNECTED: &str = "jobs/master_disconnected";
+const LOG_UNREADABLE: &str = "jobs/log/unreadable";
+
+/// The Prometheus names and help texts of the job server's metrics.
+pub const METRICS: [Described; 13] = [
+    Described::gauge(ELECTED, "mesos_jobs_elected", "1 if this job server is the leader."),
+    Described::gauge(
+        DISCONNECTED,
+        "mesos_jobs_master_disconnected",
+        "1 if the leading job server has had no contact with a master for 15 seconds.",
+    ),
+    Described::gauge(
+        LOG_UNREADABLE,
+        "mesos_jobs_log_unreadable",
+        "1 if the job log has an entry of a newer version, so that this server cannot lead.",
+    ),
+    Described::gauge(
+        "jobs/log/recovered",
+        "mesos_jobs_log_recovered",
+        "1 once this job server's replica has recovered, 0 before.",
+    ),
+    Described::gauge(
+        "jobs/log/ensemble_size",
+        "mesos_jobs_log_replicas",
+        "Number of known replicas of the job log.",
+    ),
+    Described::gauge(
+        "jobs/log/last_position",
+        "mesos_jobs_log_last_position",
+        "Last position that this job server's replica has received.",
+    ),
+    Described::gauge(
+        "jobs/log/learned_position",
+        "mesos_jobs_log_learned_position",
+        "Position up to which this job server's replica has learned every entry.",
+    ),
+    Described::gauge(
+        "jobs/by_name/{mesos_job}/desired",
+        "mesos_job_instances_desired",
+        "Number of instances that a service should have.",
+    ),
+    Described::gauge(
+        "jobs/by_name/{mesos_job}/healthy",
+        "mesos_job_instances_healthy",
+        "Number of a service's instances that have a healthy task.",
+    ),
+    Described::gauge(
+        "jobs/by_name/{mesos_job}/pending",
+        "mesos_job_instances_pending",
+        "Number of a job's instances that wait for resources or volumes.",
+    ),
+    Described::gauge(
+        "jobs/by_name/{mesos_job}/degraded",
+        "mesos_job_degraded",
+        "1 if a service's state is degraded or failed, which includes an instance that keeps crashing.",
+    ),
+    Described::gauge(
+        "jobs/by_name/{mesos_job}/last_run_succeeded",
+        "mesos_job_last_run_succeeded",
+        "1 if the latest run with a result has succeeded, 0 if it has failed. Absent for a stopped job.",
+    ),
+    Described::gauge(
+        "jobs/by_name/{mesos_job}/last_success_secs",
+        "mesos_job_last_success_timestamp_seconds",
+        "Unix time at which a run last succeeded.",
+    ),
+];
+
+/// The registered gauges by name. Dropping one removes it.
+pub(crate) struct Gauges {
+    metrics: Metrics,
+    registered: BTreeMap<String, Gauge>,
+}
+
+/// The values of the metrics at one time.
+#[derive(Default)]
+pub(crate) struct Sample {
+    pub(crate) is_elected: bool,
+    pub(crate) is_disconnected: bool,
+    pub(crate) is_log_unreadable: bool,
+    pub(crate) jobs: Vec<Summary>,
+}
+
+impl Gauges {
+    pub(crate) fn new(metrics: Metrics) -> Self {
+        metrics.describe(&METRICS);
+        Self { metrics, registered: BTreeMap::new() }
+    }
+
+    pub(crate) fn publish(&mut self, sample: &Sample) {
+        let mut values = BTreeMap::from([
+            (ELECTED.to_owned(), f64::from(sample.is_elected)),
+            (DISCONNECTED.to_owned(), f64::from(sample.is_disconnected)),
+            (LOG_UNREADABLE.to_owned(), f64::from(sample.is_log_unreadable)),
+        ]);
+        for job in &sample.jobs {
+            for (metric, value) in values_of(job) {
+                values.insert(format!("jobs/by_name/{}/{metric}", job.name), value);
+            }
+        }
+        self.registered.retain(|name, _| values.contains_key(name));
+        for (name, value) in values {
+            if let Some(gauge) = self.registered.get(&name) {
+                gauge.set(value);
+            } else if let Ok(gauge) = self.metrics.gauge(&name) {
+                gauge.set(value);
+                self.registered.insert(name, gauge);
+            }
+        }
+    }
+}
+
+fn values_of(job: &Summary) -> Vec<(&'static str, f64)> {
+    let mut values = vec![("pending", job.pending as f64)];
+    if job.kind == Kind::Service {
+        values.push(("desired", job.count.into()));
+        values.push(("healthy", job.healthy as f64));
+        values.push(("degraded", matches!(job.state, JobState::Degraded | JobState::Failed).into()));
+    }
+    if let Some(run) = job.last_result.filter(|_| job.state != JobState::Stopped) {
+        values.push(("last_run_succeeded", (run.state == RunState::Succeeded).into()));
+    }
+    if let Some(time) = job.last_success {
+        values.push(("last_success_secs", time as f64));
+    }
+    values
+}
