@@ -338,13 +338,14 @@ impl Job {
                 |hostname: &String| *hostname == pin.hostname || instance.released.contains(hostname);
             let is_in_use = instance.tasks.iter().any(&exists);
             if !is_in_use && !hostnames.iter().all(is_explained) {
-                doubtful.push(*key);
+                doubtful.push((*key, hostnames));
             }
         }
-        for key in doubtful {
+        for (key, hostnames) in doubtful {
             let Some(instance) = self.instances.get_mut(&key) else { continue };
             instance.pin = None;
             instance.released.clear();
+            instance.ambiguous_on = hostnames;
             instance.is_changed = true;
         }
     }

@@ -15,7 +15,7 @@ use crate::rollout::{Rollout, RolloutState};
 use crate::run::RunState;
 use crate::scheduler::Scheduler;
 use crate::spec::{Kind, Spec};
-use crate::volumes::{Home, home};
+use crate::volumes::Home;
 
 /// A request to change a job.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -294,7 +294,7 @@ impl Job {
     }
 
     fn release(&mut self, index: u32, inventory: &Inventory, now: Time) -> Result<(), Error> {
-        let hostnames = match (self.pin(index), home(inventory, self.spec(), index)) {
+        let hostnames = match (self.pin(index), self.home(inventory, self.spec(), index)) {
             (Some(pin), _) => vec![pin.hostname.clone()],
             (None, Home::Ambiguous(hostnames) | Home::OtherVolumes(hostnames))
                 if self.released(index).is_none() =>
@@ -351,6 +351,7 @@ impl Job {
         for (_, instance) in self.instances.iter_mut().filter(|(key, _)| key.index == index) {
             instance.forget_missing_tasks();
             instance.pin = None;
+            instance.ambiguous_on.clear();
             instance.is_changed = true;
         }
         Ok(())

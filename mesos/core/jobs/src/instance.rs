@@ -39,6 +39,10 @@ pub(crate) struct Instance {
     /// The hostnames of the agents whose volumes this instance has released. Their data is stale.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub(crate) released: BTreeSet<String>,
+    /// The hostnames of the agents that all had this instance's volumes, until the operator selects one. The doubt
+    /// remains if some of them become absent.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) ambiguous_on: Vec<String>,
     #[serde(skip)]
     pub(crate) wait: Wait,
     /// How long its last task was healthy before it failed.
@@ -141,7 +145,7 @@ impl Instance {
     }
 
     pub(crate) fn remembers_volumes(&self) -> bool {
-        self.pin.is_some() || !self.released.is_empty()
+        self.pin.is_some() || !self.released.is_empty() || !self.ambiguous_on.is_empty()
     }
 
     /// Starts to stop the selected tasks. One that may have clients first leaves discovery.

@@ -150,7 +150,8 @@ impl Job {
                 pin.used.clear();
             }
             let released = std::mem::take(&mut instance.released);
-            *instance = Instance { pin, released, is_changed: true, ..Instance::default() };
+            let ambiguous_on = std::mem::take(&mut instance.ambiguous_on);
+            *instance = Instance { pin, released, ambiguous_on, is_changed: true, ..Instance::default() };
         }
     }
 }

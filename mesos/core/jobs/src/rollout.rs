@@ -144,10 +144,12 @@ impl Job {
             self.progress = Progress { ready, since: step.now };
         }
         let deadline = self.progress.since + self.spec().update.timeout.0;
-        let is_complete = ready >= self.count();
+        // Tasks that are healthy need only time, so they do not count as a lack of progress.
+        let is_stuck =
+            || ready < self.count() && (!step.is_subscribed || self.first_unready_instance().is_some());
         if self.has_too_many_failures() {
             self.fail_rollout(Failure::TooManyFailedTasks, step);
-        } else if !is_complete && deadline <= step.now {
+        } else if deadline <= step.now && is_stuck() {
             self.fail_rollout(Failure::NoProgress, step);
         } else {
             step.wake_at(deadline);

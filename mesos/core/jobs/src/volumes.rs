@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use stout::Time;
 
 use crate::change::Volumes;
-use crate::instance::{Key, Pin};
+use crate::instance::{Instance, Key, Pin};
 use crate::inventory::Inventory;
 use crate::job::Job;
 use crate::offers::{Offered, Offers};
@@ -41,6 +41,7 @@ impl Job {
     /// Records the agent of an instance's local volumes, and returns the record.
     pub(crate) fn pin_to(&mut self, index: u32, agent: &str, hostname: &str) -> &mut Pin {
         let owner = self.instances.entry(Key::permanent(index)).or_default();
+        owner.ambiguous_on.clear();
         let used = owner.pin.take().map(|pin| pin.used).unwrap_or_default();
         owner.is_changed = true;
         owner.pin.insert(Pin {
@@ -93,7 +94,7 @@ impl Job {
             step.needs_agents = true;
             return None;
         }
-        match home(inventory, spec, key.index) {
+        match self.home(inventory, spec, key.index) {
             Home::Agent(agent) => offers.position(&agent, &spec.role).map(Target::Required),
             Home::OtherVolumes(_) if self.volumes == Volumes::MayChange => {
                 new_home(offers, spec, key.index, BTreeSet::new())
@@ -110,6 +111,38 @@ impl Job {
                 inventory.wake_at_expiry(step);
                 None
             }
+        }
+    }
+
+    /// Returns where the local volumes of an instance without a pin are.
+    pub(crate) fn home(&self, inventory: &Inventory, spec: &Spec, index: u32) -> Home {
+        match self.instances.get(&Key::permanent(index)) {
+            Some(owner) if !owner.ambiguous_on.is_empty() => Home::Ambiguous(owner.ambiguous_on.clone()),
+            _ => home(inventory, spec, index),
+        }
+    }
+
+    /// Remembers the pending instances whose volumes exist on several agents.
+    pub(crate) fn record_ambiguous_volumes(&mut self, inventory: &Inventory, now: Time) {
+        if !self.spec().has_local_volumes() {
+            return;
+        }
+        let mut found = Vec::new();
+        for (key, instance) in &self.instances {
+            let is_current = instance.pending_since().is_some_and(|since| inventory.is_current(since, now));
+            let is_known =
+                self.instances.get(&Key::permanent(key.index)).is_some_and(Instance::remembers_volumes);
+            if is_current
+                && !is_known
+                && let Home::Ambiguous(hostnames) = home(inventory, self.spec(), key.index)
+            {
+                found.push((key.index, hostnames));
+            }
+        }
+        for (index, hostnames) in found {
+            let owner = self.instances.entry(Key::permanent(index)).or_default();
+            owner.ambiguous_on = hostnames;
+            owner.is_changed = true;
         }
     }
 
@@ -149,7 +182,7 @@ impl Job {
     }
 }
 
-/// Looks up the local volumes of an instance without a pin.
+/// Looks up the local volumes of an instance in the inventory.
 pub(crate) fn home(inventory: &Inventory, spec: &Spec, index: u32) -> Home {
     let wanted: Vec<_> =
         spec.local_volumes().map(|volume| volume.persistence_id(&spec.name, index)).collect();

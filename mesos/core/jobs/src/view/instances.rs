@@ -11,7 +11,7 @@ use crate::scheduler::Scheduler;
 use crate::shortage::Misfit;
 use crate::spec::Spec;
 use crate::task::{Phase, Task};
-use crate::volumes::{Home, home};
+use crate::volumes::Home;
 
 /// How long it can take until a working agent is offered.
 const OFFER_DELAY_MAX: Duration = Duration::from_secs(5);
@@ -161,7 +161,7 @@ impl Scheduler {
         if job.released(index).is_some() {
             return None;
         }
-        match home(&self.inventory, spec, index) {
+        match job.home(&self.inventory, spec, index) {
             Home::Nowhere => None,
             Home::Agent(agent) => Some(waiting_for(&agent, self.inventory.hostname(&agent))),
             Home::Ambiguous(hostnames) => Some(format!(

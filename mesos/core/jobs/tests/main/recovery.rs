@@ -110,7 +110,9 @@ fn instance_with_two_volumes_and_no_task_waits_for_the_operator() {
     harness.cluster.fail_over();
     harness.restore(Vec::new()).apply(&database(1, "path = 'data'")).run(60);
     assert!(harness.reason().contains("exists on a and b; select the current one"), "{}", harness.reason());
-    harness.change(Change::Pin { instance: 0, agent: "b".to_owned() }).run(15);
+    harness.set("b", Condition::Unreachable).fail_over(0).run(60);
+    assert!(harness.tasks().is_empty());
+    harness.set("b", Condition::Normal).change(Change::Pin { instance: 0, agent: "b".to_owned() }).run(15);
     assert_eq!(harness.placement(), "b");
     assert_eq!(harness.state(), JobState::Running);
 }

@@ -58,6 +58,7 @@ impl Rules {
     }
 
     pub(super) fn allow_stop_of_job(&mut self, harness: &Harness, job: &str) {
+        self.first_reports.retain(|task, _| instance_of(task).0 != job);
         self.doomed.extend(harness.tasks().into_iter().filter(|task| instance_of(task).0 == job));
     }
 
