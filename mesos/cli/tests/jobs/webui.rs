@@ -48,7 +48,7 @@ fn operator_scales_kills_restarts_rolls_back_and_stops() {
     browser.open(&format!("http://{master}/jobs#/jobs/web"));
     browser.until(&format!("return {log_link} !== undefined"));
     browser.run(&format!("{log_link}.click()"));
-    shows(&browser, "Starting task");
+    shows(&browser, "Started task web.");
     browser.open(&format!("http://{master}/jobs#/jobs/web"));
     shows(&browser, "web.0.3");
     confirm(&browser, "Restart", "");

@@ -308,7 +308,7 @@ impl Scheduler {
                 step.due = Time::MAX;
                 step.needs_agents |= !job.complete_addresses(placement.inventory);
                 job.advance(step);
-                job.record_ambiguous_volumes(placement.inventory, step.now);
+                job.record_found_volumes(placement.inventory, step.now);
                 job.hold_room(&mut placement, step.now);
                 job.place(&mut placement, step);
                 job.make_room(&mut placement, step);

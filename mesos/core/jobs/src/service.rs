@@ -197,7 +197,10 @@ impl Job {
             if stand_ins.len() < uncovered && instance.is_healthy() {
                 instance.stop(|task| !task.is_healthy(), step);
                 instance.wait = Wait::Nothing;
-                stand_ins.push(*key);
+                // An unconfirmed task stays, but may be dead, so it does not replace another stand-in.
+                if instance.is_serving() {
+                    stand_ins.push(*key);
+                }
             } else {
                 instance.stop_all(step);
             }

@@ -122,8 +122,8 @@ impl Job {
         }
     }
 
-    /// Remembers the pending instances whose volumes exist on several agents.
-    pub(crate) fn record_ambiguous_volumes(&mut self, inventory: &Inventory, now: Time) {
+    /// Stores where the inventory shows the volumes of pending instances, because their agents may be absent later.
+    pub(crate) fn record_found_volumes(&mut self, inventory: &Inventory, now: Time) {
         if !self.spec().has_local_volumes() {
             return;
         }
@@ -132,17 +132,22 @@ impl Job {
             let is_current = instance.pending_since().is_some_and(|since| inventory.is_current(since, now));
             let is_known =
                 self.instances.get(&Key::permanent(key.index)).is_some_and(Instance::remembers_volumes);
-            if is_current
-                && !is_known
-                && let Home::Ambiguous(hostnames) = home(inventory, self.spec(), key.index)
-            {
-                found.push((key.index, hostnames));
+            if is_current && !is_known {
+                found.push((key.index, home(inventory, self.spec(), key.index)));
             }
         }
-        for (index, hostnames) in found {
-            let owner = self.instances.entry(Key::permanent(index)).or_default();
-            owner.ambiguous_on = hostnames;
-            owner.is_changed = true;
+        for (index, home) in found {
+            match home {
+                Home::Agent(agent) => {
+                    self.pin_to(index, &agent, inventory.hostname(&agent));
+                }
+                Home::Ambiguous(hostnames) => {
+                    let owner = self.instances.entry(Key::permanent(index)).or_default();
+                    owner.ambiguous_on = hostnames;
+                    owner.is_changed = true;
+                }
+                Home::Nowhere | Home::OtherVolumes(_) | Home::PossiblyAbsent => {}
+            }
         }
     }
 

@@ -42,7 +42,7 @@ pub(super) fn restore(args: &Restore) -> Result<()> {
 
 fn read_manifest(backup: &Path) -> Result<Manifest> {
     let not_a_backup = || format!("{} is not a directory from 'mesos backup save'", backup.display());
-    let text = stout::fs::read_text(&backup.join(MANIFEST), MANIFEST_BYTES_MAX).with_context(not_a_backup)?;
+    let text = stout::fs::read_text(backup.join(MANIFEST), MANIFEST_BYTES_MAX).with_context(not_a_backup)?;
     let manifest: Manifest = serde_json::from_str(&text).with_context(not_a_backup)?;
     ensure!(
         manifest.format == FORMAT,

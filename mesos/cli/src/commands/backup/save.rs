@@ -51,7 +51,7 @@ pub(super) async fn save(args: &Save) -> Result<()> {
     }
     let created = httpdate::fmt_http_date(SystemTime::now());
     let manifest = Manifest { format: FORMAT, created, version: env!("CARGO_PKG_VERSION").to_owned(), logs };
-    stout::fs::write_atomic(&staging.path().join(MANIFEST), format!("{:#}\n", json!(manifest)).as_bytes())?;
+    stout::fs::write_atomic(staging.path().join(MANIFEST), format!("{:#}\n", json!(manifest)).as_bytes())?;
     std::fs::rename(staging.path(), target).with_context(cannot_create)?;
     stout::fs::sync_dir(parent).with_context(cannot_create)?;
 

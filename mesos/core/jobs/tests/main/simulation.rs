@@ -113,6 +113,13 @@ fn rules_hold_for_10_seeds() {
 }
 
 #[test]
+fn rules_hold_for_seeds_that_found_faults() {
+    for seed in [577, 2503, 3043, 3707, 4096, 7774] {
+        simulate(seed..seed + 1);
+    }
+}
+
+#[test]
 #[ignore = "long: cargo test --release -p mesos-jobs --test main 10_000 -- --ignored"]
 fn rules_hold_for_10_000_seeds() {
     std::thread::scope(|scope| {
