@@ -53,9 +53,11 @@ fn operator_scales_kills_restarts_rolls_back_and_stops() {
     shows(&browser, "web.0.3");
     confirm(&browser, "Restart", "");
     shows(&browser, "web.1.5");
-    shows(&browser, "2 of 2 up to date");
+    write(&shell, "web", &["command = 'exec sleep 2000'", "update.healthy_for = '100ms'"]);
+    shell.output("job apply web.toml");
+    shows(&browser, "exec sleep 2000");
     confirm(&browser, "Roll back", "1");
-    shows(&browser, "Version\n3");
+    shows(&browser, COMMAND);
     confirm(&browser, "Stop", "");
     shows(&browser, "stopped");
     assert_eq!(browser.console_errors(), [""; 0]);

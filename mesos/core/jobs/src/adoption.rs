@@ -124,12 +124,20 @@ impl Job {
         if !self.is_service() {
             self.adopt_runs(&tasks, &revisions, step.now);
         }
+        let mut latest_hosts = BTreeMap::new();
+        for found in tasks.iter().filter(|found| found.local_volumes(inventory).is_some()) {
+            latest_hosts.insert(found.key.index, found.task.hostname.clone());
+        }
         for mut found in tasks {
             if self.knows_task(found.key, &found.task.id) {
                 self.update(found.key, &found.status, step.now);
                 continue;
             }
-            if !self.adopt_volumes(&found, inventory) || !self.has_place_for(&found) {
+            let keeps_data = self.adopt_volumes(&found, inventory);
+            // A later task has used volumes elsewhere, so those of this one were released.
+            let is_left_behind = !found.task.volumes.is_empty()
+                && latest_hosts.get(&found.key.index).is_some_and(|host| *host != found.task.hostname);
+            if !keeps_data || is_left_behind || !self.has_place_for(&found) {
                 if found.is_live() {
                     step.kill(found.task.id.as_str().into(), Some(found.task.agent.as_str().into()));
                 }

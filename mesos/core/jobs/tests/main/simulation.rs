@@ -114,7 +114,7 @@ fn rules_hold_for_10_seeds() {
 
 #[test]
 fn rules_hold_for_seeds_that_found_faults() {
-    for seed in [577, 2503, 3043, 3707, 4096, 7774] {
+    for seed in [577, 2503, 3043, 3707, 4096, 4964, 7774] {
         simulate(seed..seed + 1);
     }
 }
