@@ -109,7 +109,11 @@ impl Rules {
         let others = others.map(|task| instance_of(&task.info.task_id.value));
         let healthy: BTreeSet<_> = others.filter(|(name, _)| *name == job).map(|(_, index)| index).collect();
         let left = healthy.len() as u32;
-        if healthy.contains(&index) {
+        // The scheduler may not have received the failure of a replacement that has just ended.
+        let has_just_failed = |(other, end): (&String, &(TaskState, Time))| {
+            *end == (TaskState::TaskFailed, harness.now()) && instance_of(other) == (job.clone(), index)
+        };
+        if healthy.contains(&index) || harness.cluster.ends.iter().any(has_just_failed) {
             return;
         }
         if index >= summary.count {
