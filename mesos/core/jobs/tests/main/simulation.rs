@@ -66,6 +66,8 @@ impl Simulation {
         self.run(100);
         self.select_volumes();
         self.apply_good_files();
+        // A job that was purged finds its volumes only now.
+        self.select_volumes();
         self.run(400);
         for job in self.harness.scheduler.list(&|_| true).into_iter().filter(|job| job.name != "tick") {
             let prefix = format!("{}.", job.name);
@@ -114,7 +116,7 @@ fn rules_hold_for_10_seeds() {
 
 #[test]
 fn rules_hold_for_seeds_that_found_faults() {
-    for seed in [577, 2503, 3043, 3707, 4096, 4964, 7774] {
+    for seed in [577, 2355, 2503, 3043, 3707, 4096, 4964, 7774] {
         simulate(seed..seed + 1);
     }
 }
