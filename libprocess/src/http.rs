@@ -88,14 +88,14 @@ pub(crate) mod unix;
 
 pub use accept::{accepts, accepts_encoding, accepts_in};
 pub use authentication::principal::Principal;
-pub use authentication::{Authentication, Authenticator, CombinedAuthenticator};
+pub use authentication::{Authentication, Authenticator, CombinedAuthenticator, Validity};
 #[cfg(feature = "tls")]
 #[cfg_attr(docsrs, doc(cfg(feature = "tls")))]
 pub use authentication::{BasicAuthenticator, basic_authorization, basic_credentials};
 pub use body::Body;
 pub use body::event_stream::{Event, Events, events};
 pub use body::parts::Parts;
-pub use body::pipe::{PipeError, Reader, Writer, pipe};
+pub use body::pipe::{AbortHandle, PipeError, Reader, Writer, pipe};
 pub use body::reader::{BodyError, BodyReader};
 pub use client::{Client, ClientBuilder, ClientError, ClientResponse, Connection};
 pub use files::files;

@@ -1,6 +1,7 @@
 //! Routing of request paths to the handlers of a process.
 
 mod endpoint;
+mod expiry;
 mod guard;
 mod request_queue;
 mod tree;

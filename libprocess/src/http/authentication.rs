@@ -5,12 +5,14 @@ mod basic;
 mod combined;
 pub(super) mod principal;
 
+use std::time::Duration;
+
 #[cfg(feature = "tls")]
 pub use basic::{BasicAuthenticator, basic_authorization, basic_credentials};
 pub use combined::CombinedAuthenticator;
 use futures::future::BoxFuture;
 
-use super::{Principal, Request, Response};
+use super::{Principal, Request, Response, StatusCode, header};
 use crate::Failure;
 
 /// Authenticates HTTP requests.
@@ -58,7 +60,16 @@ pub trait Authenticator: Send + Sync + 'static {
     /// Returns an error if the credentials cannot be checked. The server then responds with 500 and the error
     /// message.
     fn authenticate<'a>(&'a self, request: &'a Request) -> BoxFuture<'a, Result<Authentication, Failure>>;
+
+    /// If this authenticator accepts the request's credentials now, returns a test of whether they are still valid.
+    /// The node repeats the test every two seconds while it responds, and aborts the response once the test fails.
+    fn validity(&self, _request: &Request) -> Option<Validity> {
+        None
+    }
 }
+
+/// A test of whether credentials are still valid. It must not block.
+pub type Validity = Box<dyn Fn() -> bool + Send + Sync>;
 
 /// The result of authenticating a request with an [`Authenticator`].
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -71,6 +82,17 @@ pub enum Authentication {
     Unauthorized(Vec<String>),
     /// The credentials are recognized but access is denied. The server responds with 403 and this reason.
     Forbidden(String),
+    /// Like [`Unauthorized`](Self::Unauthorized), but the server responds only after a delay, which slows down
+    /// guessing. Other requests do not wait for it.
+    Delayed {
+        /// The challenges.
+        challenges: Vec<String>,
+        /// The delay.
+        delay: Duration,
+    },
+    /// The client has failed too often, and its credentials were not checked. The server responds with 429, and
+    /// asks the client to retry after this time.
+    Throttled(Duration),
 }
 
 impl Authentication {
@@ -83,8 +105,13 @@ impl Authentication {
     pub(crate) fn into_principal(self) -> Result<Principal, Response> {
         match self {
             Self::Authenticated(principal) => Ok(principal),
-            Self::Unauthorized(challenges) => Err(Response::unauthorized(challenges)),
+            Self::Unauthorized(challenges) | Self::Delayed { challenges, .. } => {
+                Err(Response::unauthorized(challenges))
+            }
             Self::Forbidden(reason) => Err(Response::forbidden(reason)),
+            Self::Throttled(wait) => Err(Response::new(StatusCode::TOO_MANY_REQUESTS)
+                .with_header(header::RETRY_AFTER, wait.as_secs().max(1).to_string())
+                .with_text("too many failed logins; try again later")),
         }
     }
 }

@@ -30,6 +30,11 @@ pub trait AccessPolicy: fmt::Debug + Send + Sync + 'static {
         None
     }
 
+    /// Returns the certificate with which the latest accepted message from a node arrived.
+    fn certificate(&self, _node: SocketAddr) -> Option<Arc<Certificate>> {
+        None
+    }
+
     /// Returns a response for a request that must not be routed. The body has not been read.
     fn intercept(&self, _request: &Request) -> Option<Response> {
         None
@@ -100,6 +105,8 @@ pub struct Certificate {
     pub organizational_unit: Option<String>,
     /// The serial number in uppercase hexadecimal.
     pub serial: String,
+    /// The subject's first `serialNumber`.
+    pub subject_serial: Option<String>,
     /// The DNS names among the subject alternative names.
     pub hostnames: Vec<String>,
     /// The IP addresses among the subject alternative names.

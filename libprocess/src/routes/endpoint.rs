@@ -9,7 +9,8 @@ use futures::future::BoxFuture;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tracing::warn;
 
-use super::{Guard, Handler, RequestQueue, Ticket};
+use super::guard::Refusal;
+use super::{Guard, Handler, RequestQueue, Ticket, expiry};
 use crate::Clock;
 use crate::http::{Body, BodyPolicy, Params, Reply, Request, Response, Route};
 
@@ -85,13 +86,23 @@ impl Endpoint {
         clock: Clock,
         mut request: Box<Request>,
     ) -> Response {
-        if let Err(refused) = guard.check(&clock, &mut request).await {
-            return refused;
-        }
+        let validity = match guard.check(&clock, &mut request).await {
+            Ok(validity) => validity,
+            Err(Refusal { response, delay }) => {
+                drop(ticket);
+                if !delay.is_zero() {
+                    let _ = clock.sleep(delay).await;
+                }
+                return response;
+            }
+        };
         ticket.wait().await;
         let reply = self.handle(request);
         drop(ticket);
-        reply.response().await
+        match validity {
+            Some(validity) => expiry::respond_while_valid(reply, validity, clock).await,
+            None => reply.response().await,
+        }
     }
 
     fn handle(&self, request: Box<Request>) -> Reply {

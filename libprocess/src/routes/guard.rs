@@ -8,7 +8,7 @@ use futures::future::BoxFuture;
 use tracing::warn;
 
 use crate::Clock;
-use crate::http::{Authenticator, Request, Response};
+use crate::http::{Authentication, Authenticator, Request, Response, Validity};
 
 /// The timeout for authentication, and again for authorization. Later requests are queued behind these
 /// checks.
@@ -25,23 +25,48 @@ pub(crate) struct Guard {
     pub(crate) authorization: Option<Authorization>,
 }
 
+/// The response to a request that fails its checks.
+pub(super) struct Refusal {
+    pub(super) response: Response,
+    /// How long to wait before sending it.
+    pub(super) delay: Duration,
+}
+
+impl From<Response> for Refusal {
+    fn from(response: Response) -> Self {
+        Self { response, delay: Duration::ZERO }
+    }
+}
+
 impl Guard {
     /// Returns whether there are no checks to run.
     pub(super) fn is_none(&self) -> bool {
         self.authenticator.is_none() && self.authorization.is_none()
     }
 
-    /// Authenticates and then authorizes a request.
+    /// Authenticates and then authorizes a request. Returns the test of its credentials, if there is one.
     ///
     /// # Errors
     ///
     /// Returns the error response if the request is rejected.
-    pub(super) async fn check(&self, clock: &Clock, request: &mut Request) -> Result<(), Response> {
+    pub(super) async fn check(
+        &self,
+        clock: &Clock,
+        request: &mut Request,
+    ) -> Result<Option<Validity>, Refusal> {
+        let mut validity = None;
         if let Some(authenticator) = &self.authenticator {
+            // Asked before and after, because the credentials may be added or removed in between.
+            validity = authenticator.validity(request);
             let asked = authenticator.authenticate(request);
             let found = clock.timeout(CHECK_TIMEOUT, asked).await.ok_or_else(|| timed_out(request))?;
             let found = found.map_err(|failure| Response::internal_server_error(failure.to_string()))?;
-            request.principal = Some(found.into_principal()?);
+            let delay = match found {
+                Authentication::Delayed { delay, .. } => delay,
+                _ => Duration::ZERO,
+            };
+            request.principal = Some(found.into_principal().map_err(|response| Refusal { response, delay })?);
+            validity = validity.or_else(|| authenticator.validity(request));
         }
         if let Some(authorization) = &self.authorization {
             clock
@@ -49,7 +74,7 @@ impl Guard {
                 .await
                 .unwrap_or_else(|| Err(timed_out(request)))?;
         }
-        Ok(())
+        Ok(validity)
     }
 }
 

@@ -28,6 +28,7 @@ impl Certificate {
         Self {
             common_name: field(Nid::COMMONNAME),
             organizational_unit: field(Nid::ORGANIZATIONALUNITNAME),
+            subject_serial: field(Nid::SERIALNUMBER),
             serial: serial.map(|it| it.to_string()).unwrap_or_default(),
             hostnames: names.iter().flatten().filter_map(|it| it.dnsname()).map(str::to_owned).collect(),
             addresses: names.iter().flatten().filter_map(|it| address(it.ipaddress()?)).collect(),

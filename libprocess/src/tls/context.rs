@@ -5,10 +5,12 @@ use std::path::Path;
 use openssl::error::ErrorStack;
 use openssl::pkey::PKey;
 use openssl::ssl::{
-    SslAcceptor, SslConnector, SslContextBuilder, SslMethod, SslOptions, SslVerifyMode, SslVersion,
+    SslAcceptor, SslConnector, SslContextBuilder, SslMethod, SslMode, SslOptions, SslSessionCacheMode,
+    SslVerifyMode, SslVersion,
 };
 use openssl::x509::X509;
 use openssl::x509::store::X509StoreBuilder;
+use openssl::x509::verify::X509VerifyFlags;
 
 use super::{Revoked, Settings, TlsError};
 
@@ -26,6 +28,11 @@ pub(super) fn acceptor(settings: &Settings, revoked: Revoked) -> Result<SslAccep
     builder.set_verify_callback(verify, revoked.verifier());
     // OpenSSL requires a session id context when client certificates are used.
     builder.set_session_id_context(b"libprocess").map_err(openssl_error)?;
+    if !settings.session_resumption {
+        builder.set_session_cache_mode(SslSessionCacheMode::OFF);
+        builder.set_options(SslOptions::NO_TICKET);
+        builder.set_num_tickets(0).map_err(openssl_error)?;
+    }
     Ok(builder.build())
 }
 
@@ -47,6 +54,12 @@ fn common(builder: &mut SslContextBuilder, settings: &Settings) -> Result<(), Tl
         builder.set_groups_list(curves).map_err(|error| setting("ECDH_CURVES", curves, &error))?;
     }
     builder.set_verify_depth(settings.verification_depth);
+    if settings.partial_chain {
+        builder.verify_param_mut().set_flags(X509VerifyFlags::PARTIAL_CHAIN).map_err(openssl_error)?;
+    }
+    if !settings.auto_chain {
+        builder.set_mode(SslMode::NO_AUTO_CHAIN);
+    }
     match (&settings.ca_file, &settings.ca_dir) {
         (None, None) => {
             builder.set_default_verify_paths().map_err(openssl_error)?;

@@ -3,14 +3,18 @@
 use std::collections::HashSet;
 use std::sync::Arc;
 
+use openssl::hash::MessageDigest;
 use openssl::ssl::SslRef;
-use openssl::x509::{X509Ref, X509StoreContextRef};
+use openssl::x509::{X509Ref, X509StoreContextRef, X509VerifyResult};
 
 use super::context::file_error;
 use super::{CHECK_INTERVAL, Settings, Tls, TlsError};
 use crate::http::Certificate;
 
-/// Serial numbers in uppercase hexadecimal, without leading zeros.
+/// OpenSSL's `X509_V_ERR_CERT_REVOKED`, which makes it send the alert "certificate revoked".
+const CERTIFICATE_REVOKED: i32 = 23;
+
+/// Serial numbers and fingerprints in uppercase hexadecimal, without leading zeros.
 #[derive(Clone, Default)]
 pub(super) struct Revoked(Arc<HashSet<String>>);
 
@@ -32,14 +36,44 @@ impl Revoked {
         Ok(Self(Arc::new(serials.collect::<Result<_, _>>()?)))
     }
 
-    fn contains(&self, certificate: Option<&X509Ref>) -> bool {
-        certificate.is_some_and(|it| self.0.contains(Certificate::of(it).serial.trim_start_matches('0')))
+    fn lists(&self, number: &str) -> bool {
+        self.0.contains(&number.trim_start_matches('0').to_ascii_uppercase())
+    }
+
+    /// Returns whether the certificate at a depth of its chain is revoked. The peer's own has the depth 0.
+    fn contains(&self, certificate: &X509Ref, depth: usize) -> bool {
+        if self.0.is_empty() {
+            return false;
+        }
+        if depth == 0 {
+            let identity = Certificate::of(certificate);
+            if self.lists(&identity.serial)
+                || identity.subject_serial.is_some_and(|serial| self.lists(&serial))
+            {
+                return true;
+            }
+        }
+        let Ok(fingerprint) = certificate.digest(MessageDigest::sha256()) else { return false };
+        self.lists(&fingerprint.iter().map(|byte| format!("{byte:02X}")).collect::<String>())
     }
 
     /// Returns a verification callback for OpenSSL.
     pub(super) fn verifier(self) -> impl Fn(bool, &mut X509StoreContextRef) -> bool {
-        move |is_valid, chain| is_valid && !(chain.error_depth() == 0 && self.contains(chain.current_cert()))
+        move |is_valid, chain| {
+            let depth = chain.error_depth() as usize;
+            if is_valid && chain.current_cert().is_some_and(|certificate| self.contains(certificate, depth)) {
+                chain.set_error(revoked_error());
+                return false;
+            }
+            is_valid
+        }
     }
+}
+
+#[allow(unsafe_code)]
+fn revoked_error() -> X509VerifyResult {
+    // SAFETY: the argument is one of OpenSSL's verification errors, which is all that `from_raw` requires.
+    unsafe { X509VerifyResult::from_raw(CERTIFICATE_REVOKED) }
 }
 
 impl Tls {
@@ -56,12 +90,17 @@ impl Tls {
     /// is replaced, so that it can reconnect before the old one is revoked.
     pub(crate) fn outdated<'a>(&'a self, ssl: &SslRef) -> impl Future<Output = ()> + use<'a> {
         let renews = self.settings().revoked_file.is_some() && !ssl.is_server();
-        let (peer, own) = (ssl.peer_certificate(), ssl.certificate().map(X509Ref::to_owned));
+        let own = ssl.certificate().map(X509Ref::to_owned);
+        // A resumed session has no verified chain.
+        let chain: Vec<_> = match ssl.verified_chain() {
+            Some(chain) => chain.iter().map(X509Ref::to_owned).collect(),
+            None => ssl.peer_certificate().into_iter().collect(),
+        };
         async move {
             loop {
                 let reloaded = self.inner.reloaded.notified();
                 if self.with_current(|current| {
-                    current.revoked.contains(peer.as_deref())
+                    chain.iter().enumerate().any(|(depth, peer)| current.revoked.contains(peer, depth))
                         || renews && current.connector.context().certificate() != own.as_deref()
                 }) {
                     return;

@@ -28,7 +28,9 @@ pub struct Settings {
     /// `CA_FILE`: the trusted CA certificates, in PEM format.
     pub ca_file: Option<PathBuf>,
     /// `REVOKED_FILE`: the serial numbers of revoked peer certificates, one per line in hexadecimal. A node also
-    /// closes established connections with such peers. Apache Mesos does not have this variable.
+    /// closes established connections with such peers. A number also revokes the certificates that have it as the
+    /// `serialNumber` of their subject, and a SHA-256 fingerprint revokes every chain that contains that
+    /// certificate. Apache Mesos does not have this variable.
     pub revoked_file: Option<PathBuf>,
     /// `CIPHERS`: the cipher list for TLS 1.2 and earlier, in OpenSSL syntax.
     pub ciphers: Option<String>,
@@ -42,6 +44,13 @@ pub struct Settings {
     pub tls_1_2: bool,
     /// `ENABLE_TLS_V1_3`: enable TLS 1.3. Apache Mesos does not have this variable.
     pub tls_1_3: bool,
+    /// `PARTIAL_CHAIN`: trust each certificate in `CA_FILE` even if it is not a root, without trusting its issuer.
+    /// Apache Mesos does not have this variable.
+    pub partial_chain: bool,
+    /// Complete the chain of `CERT_FILE` with trusted certificates. Without this, peers have less to parse.
+    pub auto_chain: bool,
+    /// Let clients resume sessions. A server without this does less work in each full handshake.
+    pub session_resumption: bool,
 }
 
 impl Default for Settings {
@@ -63,6 +72,9 @@ impl Default for Settings {
             tls_1_1: false,
             tls_1_2: true,
             tls_1_3: true,
+            partial_chain: false,
+            auto_chain: true,
+            session_resumption: true,
         }
     }
 }
@@ -132,6 +144,8 @@ impl Settings {
             tls_1_1: variables.flag("ENABLE_TLS_V1_1", false)?,
             tls_1_2: variables.flag("ENABLE_TLS_V1_2", true)?,
             tls_1_3: variables.flag("ENABLE_TLS_V1_3", true)?,
+            partial_chain: variables.flag("PARTIAL_CHAIN", false)?,
+            ..Self::default()
         };
         for (name, file) in [("KEY_FILE", &settings.key_file), ("CERT_FILE", &settings.cert_file)] {
             if file.is_none() {

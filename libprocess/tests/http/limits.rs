@@ -303,3 +303,23 @@ async fn large_bodies_wait_for_the_budget_and_small_ones_do_not() {
         assert_eq!(server.raw().await.ask(long).await.0.code(), 202);
     }
 }
+
+#[tokio::test]
+async fn idle_timeout_closes_only_a_connection_without_a_response_or_a_message() {
+    let idle_timeout = Some(Duration::from_secs(1));
+    let mut server = Server::with(limits(|limits| limits.idle_timeout = idle_timeout)).await;
+    let (mut stream, writer) = server.open_stream().await;
+    let mut link = server.raw().await;
+    link.send("POST /master/m HTTP/1.1\r\nLibprocess-From: me@127.0.0.1:1\r\nContent-Length: 0\r\n\r\n")
+        .await;
+    server.delivered(1).await;
+
+    let mut used = server.raw().await;
+    used.assert_kept_open().await;
+    used.assert_closed().await;
+    server.raw().await.assert_closed().await;
+
+    link.assert_kept_open().await;
+    assert!(writer.write("late"));
+    assert_eq!(stream.chunk().await, b"late");
+}

@@ -1,12 +1,13 @@
 //! Authentication realms and disabled endpoints.
 
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use futures::future::{BoxFuture, FutureExt};
 use libprocess::http::{
     Authentication, Authenticator, BasicAuthenticator, CombinedAuthenticator, Limits, Principal, Request,
-    Response, Route,
+    Response, Route, Validity, pipe,
 };
 use libprocess::{Clock, Context, Failure, Node, Process, Time};
 use tokio::sync::{Semaphore, mpsc};
@@ -257,4 +258,68 @@ async fn builtin_endpoints_can_be_placed_in_a_realm() {
     assert_eq!(raw.get("/metrics//snapshot", ANN).await, (403, "not for ann".to_owned()));
     assert_eq!(raw.get("/metrics", ANN).await.0, 200);
     node.shutdown().await;
+}
+
+#[tokio::test]
+async fn failed_logins_can_be_delayed_or_throttled() {
+    let node = Node::builder().start().await.unwrap();
+    desk(&node).await;
+    node.set_authenticator("staff", Arc::new(Fixed(Ok(Authentication::Throttled(Duration::from_secs(3))))));
+    let mut raw = Raw::to(node.address()).await;
+    let (head, _) = raw.ask("GET /desk/staff HTTP/1.1\r\nHost: h\r\n\r\n").await;
+    assert_eq!((head.code().as_u16(), head.header("retry-after")), (429, Some("3")));
+
+    let delay = Duration::from_millis(200);
+    let delayed = Authentication::Delayed { challenges: vec!["Grim".to_owned()], delay };
+    node.set_authenticator("staff", Arc::new(Fixed(Ok(delayed))));
+    let started = std::time::Instant::now();
+    assert_eq!(raw.get("/desk/staff", NONE).await.0, 401);
+    assert!(started.elapsed() >= delay);
+}
+
+/// Accepts every request, with credentials that are valid while the flag is set.
+struct Revocable(Arc<AtomicBool>);
+
+impl Authenticator for Revocable {
+    fn scheme(&self) -> String {
+        "Revocable".to_owned()
+    }
+
+    fn authenticate<'a>(&'a self, _request: &'a Request) -> BoxFuture<'a, Result<Authentication, Failure>> {
+        std::future::ready(Ok(Authentication::Authenticated(Principal::new("ann")))).boxed()
+    }
+
+    fn validity(&self, _request: &Request) -> Option<Validity> {
+        let is_valid = Arc::clone(&self.0);
+        Some(Box::new(move || is_valid.load(Ordering::SeqCst)))
+    }
+}
+
+/// Responds with streams, and keeps them open.
+#[derive(Default)]
+struct Feed(Vec<libprocess::http::Writer>);
+
+impl Process for Feed {
+    fn initialize(&mut self, cx: &mut Context<Self>) {
+        cx.route_in("staff", "events", "Streams events.", |feed, _cx, _request: Request| {
+            let (writer, reader) = pipe(1024);
+            assert!(writer.write("first"));
+            feed.0.push(writer);
+            Response::stream("text/plain", reader)
+        });
+    }
+}
+
+#[tokio::test]
+async fn stream_is_aborted_when_its_credentials_become_invalid() {
+    let node = Node::builder().start().await.unwrap();
+    let is_valid = Arc::new(AtomicBool::new(true));
+    node.set_authenticator("staff", Arc::new(Revocable(Arc::clone(&is_valid))));
+    node.spawn_as("feed", Feed::default()).unwrap().ask(|_, _| ()).await.unwrap();
+    let mut raw = Raw::to(node.address()).await;
+    raw.send("GET /feed/events HTTP/1.1\r\nHost: h\r\n\r\n").await;
+    assert_eq!(raw.head().await.status, "200 OK");
+    assert_eq!(raw.chunk().await, b"first");
+    is_valid.store(false, Ordering::SeqCst);
+    raw.assert_closed().await;
 }

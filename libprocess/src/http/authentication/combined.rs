@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use futures::future::{BoxFuture, FutureExt};
 
-use super::{Authentication, Authenticator};
+use super::{Authentication, Authenticator, Validity};
 use crate::Failure;
 use crate::http::Request;
 
@@ -68,6 +68,10 @@ impl Authenticator for CombinedAuthenticator {
 
     fn authenticate<'a>(&'a self, request: &'a Request) -> BoxFuture<'a, Result<Authentication, Failure>> {
         self.ask(request).boxed()
+    }
+
+    fn validity(&self, request: &Request) -> Option<Validity> {
+        self.authenticators.iter().find_map(|authenticator| authenticator.validity(request))
     }
 }
 

@@ -91,6 +91,17 @@ impl Shared {
         self.gone.notify_waiters();
         self.drained.notify_waiters();
     }
+
+    async fn closed(self: Arc<Self>) {
+        loop {
+            let mut gone = std::pin::pin!(self.gone.notified());
+            gone.as_mut().enable();
+            if !matches!(self.state.lock().end, End::Open) {
+                return;
+            }
+            gone.await;
+        }
+    }
 }
 
 /// The writing half of a [`pipe`].
@@ -157,17 +168,7 @@ impl Writer {
     /// Waits until the pipe no longer accepts writes, because it was closed, it failed, or the reader was
     /// dropped. The future does not borrow the writer.
     pub fn closed(&self) -> impl Future<Output = ()> + Send + 'static {
-        let shared = Arc::clone(&self.shared);
-        async move {
-            loop {
-                let mut gone = std::pin::pin!(shared.gone.notified());
-                gone.as_mut().enable();
-                if !matches!(shared.state.lock().end, End::Open) {
-                    return;
-                }
-                gone.await;
-            }
-        }
+        Arc::clone(&self.shared).closed()
     }
 
     /// Returns whether all written chunks have been read, or the pipe no longer accepts writes.
@@ -253,6 +254,11 @@ impl Reader {
         }
     }
 
+    /// Returns a handle that can abort the stream after the reader has been handed to a connection.
+    pub fn abort_handle(&self) -> AbortHandle {
+        AbortHandle(Arc::clone(&self.shared))
+    }
+
     /// Holds `permit` until the reader is dropped.
     pub(crate) fn keep(&mut self, permit: OwnedSemaphorePermit) {
         self._permit = Some(permit);
@@ -276,6 +282,27 @@ impl Drop for Reader {
 impl fmt::Debug for Reader {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         formatter.debug_struct("Reader").finish_non_exhaustive()
+    }
+}
+
+/// A handle that can fail a [`pipe`]. Dropping it has no effect.
+pub struct AbortHandle(Arc<Shared>);
+
+impl AbortHandle {
+    /// Fails the pipe, like [`Writer::fail`].
+    pub fn abort(&self, reason: impl Into<String>) {
+        self.0.end(End::Failed(PipeError(reason.into())));
+    }
+
+    /// Waits until the pipe no longer accepts writes, like [`Writer::closed`].
+    pub fn closed(&self) -> impl Future<Output = ()> + Send + 'static {
+        Arc::clone(&self.0).closed()
+    }
+}
+
+impl fmt::Debug for AbortHandle {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.debug_struct("AbortHandle").finish_non_exhaustive()
     }
 }
 

@@ -59,7 +59,17 @@ pub(in crate::http) fn serve_connection<T: Transport + 'static>(
     let certificate = transport.certificate().map(Arc::new);
     let peer = Peer::new(transport, &server.limits);
     let position = server.delivery_order.position(&peer, address.ip());
-    serve(Arc::new(Receiver { server, peer, address, position, certificate }), stopped)
+    let idle = server.limits.idle_timeout.map(|_| peer.clone());
+    let receiver = Arc::new(Receiver { server, peer, address, position, certificate });
+    async move {
+        let timed_out =
+            poll_fn(|context| idle.as_ref().map_or(Poll::Pending, |peer| peer.poll_idle(context)));
+        tokio::select! {
+            biased;
+            () = serve(receiver, stopped) => {}
+            () = timed_out => debug!(peer = %address, "closing an idle connection"),
+        }
+    }
 }
 
 async fn serve(receiver: Arc<Receiver>, mut stopped: watch::Receiver<bool>) {

@@ -20,7 +20,7 @@ pub const HEAD_BYTES_MAX: usize = 64 << 10;
 
 /// The limits and timeouts of a server. Start from the default and override individual fields.
 ///
-/// There is no idle timeout, because links between processes, and scheduler connections between calls, are
+/// By default there is no idle timeout, because links between processes, and scheduler connections between calls, are
 /// idle for long periods. Idle connections are instead bounded by [`connections_max`](Self::connections_max),
 /// and TCP keepalive detects dead ones.
 #[derive(Clone, Debug)]
@@ -64,6 +64,10 @@ pub struct Limits {
     pub shutdown_wait_max: Duration,
     /// The idle time before TCP starts to send keepalive probes.
     pub tcp_keepalive: Duration,
+    /// The time after which a connection without a request in progress is closed. This does not apply to a
+    /// connection that has carried a message, to one with a client certificate before its first request, or after
+    /// a handler has responded with `Connection: keep-alive`.
+    pub idle_timeout: Option<Duration>,
     /// Whether to reject messages that do not come from the IP address in their sender's PID.
     pub require_peer_address_ip_match: bool,
 }
@@ -84,6 +88,7 @@ impl Default for Limits {
             half_closed_wait_max: Duration::from_secs(30),
             shutdown_wait_max: Duration::from_secs(1),
             tcp_keepalive: KEEPALIVE_TIME,
+            idle_timeout: None,
             require_peer_address_ip_match: false,
         }
     }

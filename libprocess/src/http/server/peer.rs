@@ -5,6 +5,7 @@
 //! out a trickling head without timing out idle connections, and read all messages from a node that closes
 //! without reading the responses.
 
+mod idle;
 mod upgrade;
 
 use std::cell::RefCell;
@@ -27,6 +28,7 @@ use tokio::time::{Instant, Sleep, sleep_until};
 use crate::http::Certificate;
 use crate::http::Limits;
 use crate::http::body::pipe::{PipeError, Watch};
+use idle::IdlePolicy;
 use upgrade::Upgrade;
 pub(in crate::http) use upgrade::Upgraded;
 
@@ -157,13 +159,14 @@ struct State {
     /// Whether `head_timer` has expired.
     head_is_late: bool,
     write_timer: Deadline,
+    idle: IdlePolicy,
     /// Present once the connection speaks another protocol.
     upgrade: Option<Box<Upgrade>>,
 }
 
 /// The phase of the request cycle on a connection.
 pub(in crate::http) enum Phase {
-    /// No request is in progress. This phase has no timeout.
+    /// No request is in progress.
     Idle,
     /// Part of a request head has arrived.
     Head,
@@ -193,6 +196,7 @@ impl Peer {
 
     pub(in crate::http) fn new(transport: impl Transport + 'static, limits: &Limits) -> Self {
         Self(Arc::new(Mutex::new(State {
+            idle: IdlePolicy::new(limits.idle_timeout, &transport),
             transport: Box::new(transport),
             ahead: BytesMut::new(),
             read_bytes: 0,
@@ -240,6 +244,7 @@ impl Peer {
         let mut state = self.0.lock();
         state.phase = Phase::Exchange;
         state.head_timer.stop();
+        state.idle.begin_request();
         Exchange(self.clone())
     }
 

@@ -91,6 +91,9 @@ enum Step {
 
 impl Receiver {
     pub(in crate::http) fn check_message(&self, from: &Upid, name: &str, token: Option<&str>) -> Verdict {
+        if self.server.limits.idle_timeout.is_some() {
+            self.peer.keep_open();
+        }
         let origin = MessageOrigin { from, name, token, certificate: self.certificate.as_deref() };
         self.server.service.check_message(&origin)
     }

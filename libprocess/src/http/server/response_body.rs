@@ -62,6 +62,9 @@ pub(in crate::http) fn finish(
     if body.is_end_stream() {
         headers.remove(CONTENT_TYPE);
     }
+    if headers.get(CONNECTION).is_some_and(|value| value == "keep-alive") {
+        exchange.peer().keep_open();
+    }
     if close {
         headers.insert(CONNECTION, HeaderValue::from_static("close"));
     }
