@@ -2,6 +2,7 @@
 
 mod client;
 mod helper;
+mod redirects;
 mod retry;
 
 use std::sync::Arc;

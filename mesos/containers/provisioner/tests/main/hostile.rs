@@ -26,6 +26,7 @@ fixture::tests![
     manifest_that_exhausts_memory_kills_only_the_puller,
     expired_token_is_replaced,
     redirect_target_cannot_request_a_token,
+    credentials_follow_no_redirect_within_another_origin,
     configuration_with_a_digest_mismatch_is_rejected,
     manifest_with_a_digest_mismatch_is_rejected,
     layer_with_a_digest_mismatch_is_rejected,
@@ -330,6 +331,29 @@ fn redirect_target_cannot_request_a_token() {
         path => send(stream, "307 Temporary Redirect", &format!("Location: http://{other}{path}\r\n"), b""),
     });
     check(address, |_| (), Err("the registry denied access"));
+}
+
+fn credentials_follow_no_redirect_within_another_origin() {
+    let fake = Fake::of(&file("f", 10));
+    let layer = fake.layer.clone();
+    let store = serve(move |request, stream| match request.path.as_str() {
+        _ if request.head.contains("authorization:") => {
+            send(stream, "400 Bad Request", "", b"got credentials")
+        }
+        "/first" => send(stream, "302 Found", "Location: /second\r\n", b""),
+        _ => ok(stream, &layer),
+    });
+    let address = serve(move |request, stream| {
+        if request.path.starts_with("/token") {
+            ok(stream, br#"{"token":"sesame"}"#);
+        } else if request.head.contains("authorization: bearer sesame") {
+            let location = format!("Location: http://{store}/first\r\n");
+            fake.respond(request, stream, |stream| send(stream, "307 Temporary Redirect", &location, b""));
+        } else {
+            challenge(stream);
+        }
+    });
+    check(address, |_| (), Ok(()));
 }
 
 fn configuration_with_a_digest_mismatch_is_rejected() {

@@ -15,7 +15,7 @@ use reqwest::{Certificate, RequestBuilder, Response, StatusCode, Url};
 use serde_json::Value;
 use tokio::time::{sleep, timeout};
 
-use super::{helper, retry};
+use super::{helper, redirects, retry};
 use crate::pull::sanitize;
 
 const USER_AGENT: &str = concat!("mesos/", env!("CARGO_PKG_VERSION"));
@@ -103,7 +103,7 @@ impl Client {
         let host = if endpoint.host == DOCKER_HUB { "registry-1.docker.io" } else { &endpoint.host };
         let base = Url::parse(&format!("{scheme}://{host}/v2/"))?;
         let http = reqwest::Client::builder().user_agent(USER_AGENT).tls_certs_merge(certificates(endpoint)?);
-        let http = http.build().map_err(HttpError)?;
+        let http = http.redirect(reqwest::redirect::Policy::none()).build().map_err(HttpError)?;
         let token = login.clone().filter(|login| matches!(login, Login::Token(_)));
         let has_token = token.is_some();
         let client = Self {
@@ -115,7 +115,8 @@ impl Client {
             authorization: Mutex::new(token),
         };
         if !has_token {
-            client.handle_challenge(&client.send(client.http.get(client.base.clone()), None).await?).await?;
+            let response = client.send(client.http.get(client.base.clone()), None).await?;
+            client.handle_challenge(&response).await?;
         }
         Ok(client)
     }
@@ -135,12 +136,8 @@ impl Client {
             self.send(request, authorization.as_ref()).await
         };
         let mut response = attempt().await?;
-        // The token may have expired. A redirect target, such as a CDN, must not be able to request the
-        // credentials.
-        if response.status() == StatusCode::UNAUTHORIZED
-            && response.url().origin() == self.base.origin()
-            && self.handle_challenge(&response).await?
-        {
+        // The token may have expired.
+        if response.status() == StatusCode::UNAUTHORIZED && self.handle_challenge(&response).await? {
             response = attempt().await?;
         }
         match response.status() {
@@ -155,6 +152,10 @@ impl Client {
     /// Obtains the authorization that a response's challenge requires. Returns whether there is a new one to
     /// try.
     async fn handle_challenge(&self, response: &Response) -> Result<bool, RegistryError> {
+        // A redirect target, such as a CDN, must not be able to request the credentials.
+        if response.url().origin() != self.base.origin() {
+            return Ok(false);
+        }
         let headers = response.headers().get_all(WWW_AUTHENTICATE);
         let bearer = headers.iter().find_map(|header| TokenService::parse(header.to_str().ok()?));
         let authorization = match (bearer, &self.login) {
@@ -226,10 +227,7 @@ impl Client {
         let mut attempts = 0;
         loop {
             let copy = request.try_clone();
-            let response = self.in_time(request.send()).await?;
-            // A redirect target's URL can contain a signature.
-            let response =
-                response.map_err(|error| RegistryError::Connection(HttpError(error.without_url())))?;
+            let response = self.in_time(redirects::follow(&self.http, request)).await??;
             attempts += 1;
             let retry_after = response.headers().get(RETRY_AFTER).and_then(|value| value.to_str().ok());
             let delay = retry::delay(response.status(), retry_after, attempts, SystemTime::now());
