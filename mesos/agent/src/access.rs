@@ -71,6 +71,7 @@ pub(crate) fn guard(
     let guards = HttpAuthenticators {
         credentials,
         key,
+        oidc: mesos_daemon::security::oidc::authenticator(&flags.access)?,
         is_secure: flags.access.is_secure(),
         modules: modules.authenticators.clone(),
     };

@@ -1,24 +1,30 @@
-//! Applies hooks and secret resolvers to containers before launch.
+//! Prepares the container of an executor for its launch.
 
 use mesos_api::v1::environment::{Variable, variable};
 use mesos_api::v1::{ContainerId, ExecutorInfo, FrameworkInfo};
 use mesos_containerizer_api::ContainerConfig;
 
+use crate::launcher::Launcher;
 use crate::process::Setup;
 
 /// The environment variable that holds an executor's authentication token.
 const TOKEN: &str = "MESOS_EXECUTOR_AUTHENTICATION_TOKEN";
 
 impl Setup {
-    /// Adds the hooks' environment variables and the authentication token to an executor, then resolves its
-    /// secrets.
+    /// Checks an executor's user, adds the hooks' environment variables and the authentication token, then
+    /// resolves its secrets.
     pub(crate) async fn extend_executor(
         &self,
         config: &mut ContainerConfig,
         container: &ContainerId,
         executor: &ExecutorInfo,
         framework: &FrameworkInfo,
+        launcher: &Launcher,
     ) -> Result<(), Box<dyn std::error::Error + Send + Sync>> {
+        // The task was authorized, but a hook may have changed it since.
+        if let Some(user) = config.user.as_deref().filter(|_| self.flags.access.is_secure()) {
+            launcher.check_user(self, user).await?;
+        }
         self.host_files.add_to(config);
         if !self.extensions.hooks.is_empty() {
             let added = self.extensions.hooks.decorate_executor(executor, framework).await?;
@@ -27,16 +33,8 @@ impl Setup {
         if let Some(token) = self.identity.token(container, executor)? {
             config.environment.insert(TOKEN.to_owned(), token);
         }
-        Ok(self.resolve_secrets(config).await?)
-    }
-
-    /// Replaces secret references with their values. Without a secret resolver the references remain, and
-    /// isolators reject them.
-    pub(crate) async fn resolve_secrets(&self, config: &mut ContainerConfig) -> Result<(), String> {
-        match &self.extensions.secrets {
-            Some(secrets) => secrets.resolve(&mut config.command, config.container.as_mut()).await,
-            None => Ok(()),
-        }
+        let user = config.user.clone();
+        Ok(launcher.prepare(self, config, user).await?)
     }
 }
 

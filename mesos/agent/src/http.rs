@@ -20,6 +20,7 @@ use libprocess::http::{Reply, Request, Response, Route};
 use libprocess::{Context, Pid};
 use mesos_access::Action;
 use mesos_api::media::RECORDIO;
+use mesos_daemon::flags::NetworkFlags;
 use mesos_daemon::logging::levels;
 use mesos_daemon::requests;
 
@@ -33,21 +34,16 @@ const INPUT_IDLE_TIMEOUT: Duration = Duration::from_secs(30 * 24 * 3600);
 pub(crate) type ErrorResponse = Response;
 
 /// Installs all routes.
-pub(crate) fn install(cx: &mut Context<AgentProcess>) {
-    route(
-        cx,
-        EXECUTOR,
-        "/api/v1/executor",
-        "Handles calls to the v1 executor API (POST).",
-        executor_api::call,
-    );
-    route(
-        cx,
-        READWRITE,
-        "/api/v1/resource_provider",
-        "Handles calls to the v1 resource provider API (POST).",
-        provider_call,
-    );
+pub(crate) fn install(cx: &mut Context<AgentProcess>, network: Arc<NetworkFlags>) {
+    let help = "Handles calls to the v1 executor API (POST).";
+    let flags = Arc::clone(&network);
+    route(cx, EXECUTOR, "/api/v1/executor", help, move |agent, request| {
+        keeping_connection(Arc::clone(&flags), executor_api::call(agent, request))
+    });
+    let help = "Handles calls to the v1 resource provider API (POST).";
+    route(cx, READWRITE, "/api/v1/resource_provider", help, move |agent, request| {
+        keeping_connection(Arc::clone(&network), provider_call(agent, request))
+    });
     let operators = Route::new("/api/v1")
         .help("Handles calls to the v1 operator API (POST).")
         .realm(READWRITE)
@@ -114,6 +110,13 @@ async fn log_levels(agent: Pid<AgentProcess>, request: Request) -> Result<Respon
 }
 
 /// Passes a call to the resource provider manager if the client is authorized to modify resource providers.
+async fn keeping_connection(
+    network: Arc<NetworkFlags>,
+    call: impl Future<Output = Result<Response, ErrorResponse>>,
+) -> Result<Response, ErrorResponse> {
+    Ok(network.keep_connection(call.await?))
+}
+
 async fn provider_call(agent: Pid<AgentProcess>, request: Request) -> Result<Response, ErrorResponse> {
     // Local providers authenticate with a token, or not at all if authentication is disabled.
     let principal = request.principal.as_ref();

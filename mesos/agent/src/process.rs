@@ -33,6 +33,7 @@ use crate::os::LocalVolumes;
 use crate::os::Provisioner;
 use crate::registration::Confirmed;
 use crate::runs::RunJob;
+use crate::secret_store::SecretStore;
 use crate::task_status::Annotation;
 use crate::updates::{UpdateEvent, Updates};
 use crate::volumes::StorageLayouts;
@@ -67,6 +68,8 @@ pub(crate) struct Setup {
     pub(crate) profiles: DiskProfiles,
     /// Modules such as hooks, the secret resolver and the resource estimator.
     pub(crate) extensions: Extensions,
+    /// The resolver of secrets under the secure profile, unless a module is one.
+    pub(crate) secret_store: Option<Arc<SecretStore>>,
     pub(crate) host_files: HostFiles,
 }
 
@@ -159,7 +162,7 @@ impl Process for AgentProcess {
 
     fn initialize(&mut self, cx: &mut Context<Self>) {
         crate::v0::install(cx);
-        crate::http::install(cx);
+        crate::http::install(cx, Arc::new(self.setup.flags.network.clone()));
         self.start_manager(cx);
         self.start_external_volumes(cx);
         self.start_oversubscription(cx);

@@ -15,6 +15,7 @@ use stout::error::chain;
 use tracing::error;
 
 use crate::disk;
+use crate::launcher::Launcher;
 use crate::process::AgentProcess;
 use crate::volumes::{devices, volumes};
 
@@ -156,6 +157,7 @@ impl AgentProcess {
         let (containerizer, id) = (self.containerizer.clone(), run.container.clone());
         let published = self.publish(cx.node(), &config.resources);
         let owner = self.workload.executor_in(&id.value);
+        let launcher = Launcher::new(&self.workload, owner, None);
         let owner = owner.map(|(framework, executor)| (framework.info.clone(), executor.info.clone()));
         let setup = Arc::clone(&self.setup);
         let job = async move {
@@ -172,7 +174,8 @@ impl AgentProcess {
                 Err(error) => return Some(Err(LaunchError::Container(chain(&error)))),
             }
             if let Some((framework, executor)) = owner
-                && let Err(error) = setup.extend_executor(&mut config, &id, &executor, &framework).await
+                && let Err(error) =
+                    setup.extend_executor(&mut config, &id, &executor, &framework, &launcher).await
             {
                 return Some(Err(LaunchError::Container(chain(&*error))));
             }

@@ -3,7 +3,7 @@
 use libprocess::NodeBuilder;
 use mesos_auth::{Bundle, Role};
 use mesos_coordination::MasterAddress;
-use mesos_daemon::security::{DaemonNode, Profile};
+use mesos_daemon::security::{DaemonNode, Profile, is_true};
 use stout::flags::Presets;
 
 use crate::{AgentFlags, access};
@@ -56,7 +56,7 @@ impl AgentFlags {
             "switch_user",
             "use_image_user",
         ]);
-        if profile.flags.get("http_executor_domain_sockets").is_some_and(|value| value != "true") {
+        if profile.flags.get("http_executor_domain_sockets").is_some_and(|value| !is_true(&value)) {
             return Err("--profile=secure requires --http_executor_domain_sockets, because executors have no TLS settings".to_owned());
         }
         // The agent's own environment may contain secrets.

@@ -13,6 +13,7 @@ use mesos_containerizer_api::{Containerizer, Helper, Logs};
 use mesos_coordination::{LeaderCallback, MasterDetector};
 use mesos_daemon::files::{Access, Files};
 use mesos_daemon::logging::{self, Verbosity};
+use mesos_daemon::security::sync::Synchronizer;
 use mesos_daemon::{access, endpoint};
 use mesos_modules::{Catalogue, Extensions, OtherFlags};
 use mesos_workload::compatible::Policy;
@@ -28,6 +29,7 @@ use crate::flags::AgentFlags;
 use crate::gc::{GarbageCollector, GcOptions};
 use crate::process::{AGENT_ID_PREFIX, AgentProcess, Registration, Setup};
 use crate::recovery::{self, Recovery};
+use crate::secret_store::SecretStore;
 use crate::updates::Updates;
 use crate::{external_volumes, logger, os, providers};
 
@@ -144,7 +146,11 @@ pub(crate) async fn spawn(
             invalid("domain_socket_location")(format!("cannot listen on {}: {error}", path.display()))
         })?;
     }
+    if let Some(synchronizer) = Synchronizer::start(node, &flags.access, mesos_auth::Role::Agent)? {
+        synchronizer.follow(Arc::clone(&detector));
+    }
     let setup = Setup {
+        secret_store: flags.access.is_secure().then(|| SecretStore::new(node, &*detector)),
         host_files,
         flags,
         authorizer,

@@ -22,10 +22,14 @@ impl Address {
         &self.authority
     }
 
-    /// Returns the target of a redirect. A location without a scheme inherits the scheme of this address.
+    /// Returns the target of a redirect. A location without a scheme inherits the scheme of this address. A
+    /// redirect must not turn TLS off, because the credentials follow it.
     pub(crate) fn redirected(&self, location: &str) -> Option<Self> {
         let to =
             url::Url::parse(&self.url("/")).ok()?.join(location).ok().filter(|_| location.contains("//"))?;
+        if self.scheme == "https" && to.scheme() != "https" {
+            return None;
+        }
         format!("{}://{}:{}", to.scheme(), to.host_str()?, to.port_or_known_default()?).parse().ok()
     }
 

@@ -20,6 +20,7 @@ use crate::address::Address;
 use crate::args::{Login, Master};
 use crate::leader::Leader;
 use crate::leader::usable_redirect;
+use crate::output::plain;
 
 /// Maximum size of a response body.
 const RESPONSE_BYTES_MAX: usize = 1 << 30;
@@ -85,10 +86,7 @@ impl std::error::Error for RequestError {}
 #[derive(Clone)]
 pub(crate) struct Api {
     client: Client,
-    /// The `Authorization` header, if credentials were given.
-    authorization: Option<header::HeaderValue>,
-    /// Whether the credentials have a principal but no secret.
-    lacks_secret: bool,
+    login: Login,
     address: Address,
     /// The kind of daemon and the flag that selects it, for error messages.
     role: &'static str,
@@ -106,7 +104,7 @@ impl Api {
                 Self::new(MASTER, " (--master)", address, master.timeout).with_credentials(&master.login),
             )
         };
-        if matches!(master.master, Leader::At(_)) {
+        if !matches!(master.master, Leader::Elected(_)) {
             return find().await;
         }
         retry_without_leader(MASTER, master.timeout, || async {
@@ -126,8 +124,7 @@ impl Api {
     ) -> Self {
         Self {
             client: Client::builder().tls_from_environment().build(),
-            authorization: None,
-            lacks_secret: false,
+            login: Login::default(),
             address,
             role,
             flag,
@@ -137,10 +134,7 @@ impl Api {
 
     /// Returns this client with the credentials from `login`.
     pub(crate) fn with_credentials(self, login: &Login) -> Self {
-        let credential = login.credential();
-        let lacks_secret = credential.as_ref().is_some_and(|one| one.secret.is_empty());
-        let authorization = credential.map(|one| basic_authorization(&one.principal, &one.secret));
-        Self { authorization, lacks_secret, ..self }
+        Self { login: login.clone(), ..self }
     }
 
     /// Creates a client for an agent listed by this master.
@@ -215,8 +209,17 @@ impl Api {
 
     /// Sends a call to the storage API of a master or agent.
     pub(crate) async fn call_storage(&self, call: &ext::StorageCall) -> anyhow::Result<ext::StorageResponse> {
+        self.call_at("/api/ext/v1/storage", call).await
+    }
+
+    /// Sends a call to the master's secret store.
+    pub(crate) async fn call_secrets(&self, call: &ext::SecretCall) -> anyhow::Result<ext::SecretResponse> {
+        self.leader().await?.identified().call_at("/api/ext/v1/secrets", call).await
+    }
+
+    async fn call_at<R: Message>(&self, path: &str, call: &impl Message) -> anyhow::Result<R> {
         self.require_master().await?;
-        let body = self.raw_at("/api/ext/v1/storage", call, ContentType::Protobuf).await;
+        let body = self.raw_at(path, call, ContentType::Protobuf).await;
         let body = body.map_err(|error| match error.downcast_ref() {
             Some(NotFound { daemon, text, .. }) if !text.is_empty() => {
                 anyhow::anyhow!("{daemon} returned {}: {text}", StatusCode::NOT_FOUND)
@@ -327,7 +330,7 @@ impl Api {
         headers.insert(header::CONTENT_TYPE, header::HeaderValue::from_static(RECORDIO));
         let protobuf = header::HeaderValue::from_static(ContentType::Protobuf.name());
         headers.insert("message-content-type", protobuf);
-        headers.extend(self.authorization_header());
+        headers.extend(self.authorization_header()?);
         let url = self.address.url("/api/v1");
         match self.client.request(Method::POST, &url, headers, Body::Stream(records)).await {
             Ok(response) => self.check_status(response).await.map(drop),
@@ -365,7 +368,7 @@ impl Api {
         mut headers: HeaderMap,
         body: Vec<u8>,
     ) -> anyhow::Result<ClientResponse> {
-        headers.extend(self.authorization_header());
+        headers.extend(self.authorization_header()?);
         let url = self.address.url(path);
         match timeout(self.response_timeout, self.client.request(method, &url, headers, body)).await {
             Ok(Ok(response)) => Ok(response),
@@ -385,8 +388,12 @@ impl Api {
         }
     }
 
-    fn authorization_header(&self) -> Option<(header::HeaderName, header::HeaderValue)> {
-        self.authorization.clone().map(|value| (header::AUTHORIZATION, value))
+    fn authorization_header(&self) -> anyhow::Result<Option<(header::HeaderName, header::HeaderValue)>> {
+        let value = match self.login.token() {
+            Some(token) => Some(token.authorization().map_err(anyhow::Error::msg)?),
+            None => self.login.credential().map(|it| basic_authorization(&it.principal, &it.secret)),
+        };
+        Ok(value.map(|value| (header::AUTHORIZATION, value)))
     }
 
     /// Converts an unsuccessful HTTP status into an error.
@@ -402,8 +409,18 @@ impl Api {
             bail!(NotFound { daemon: self.name(), text, code });
         }
         if status == StatusCode::UNAUTHORIZED {
-            let problem = match self.authorization {
-                Some(_) if self.lacks_secret => "requires a secret: pass --secret or set MESOS_SECRET",
+            if self.login.token().is_some() {
+                let reason = token_problem(&response).unwrap_or("it has no --oidc_issuer");
+                bail!(RequestError::Unauthorized(format!(
+                    "{} rejected the token: {}",
+                    self.name(),
+                    plain(reason)
+                )));
+            }
+            let problem = match self.login.credential() {
+                Some(credential) if credential.secret.is_empty() => {
+                    "requires a secret: pass --secret or set MESOS_SECRET"
+                }
                 Some(_) => "rejected the credentials: check --principal and --secret",
                 None => "requires authentication: pass credentials with --principal and --secret",
             };
@@ -460,6 +477,12 @@ impl Api {
         let request = self.client.request(Method::GET, url, HeaderMap::new(), "");
         Some(timeout(self.response_timeout, request).await.ok()?.ok()?.status)
     }
+}
+
+/// Returns the reason in the challenge of a `Bearer` authenticator.
+fn token_problem(response: &ClientResponse) -> Option<&str> {
+    let mut challenges = response.headers.get_all(header::WWW_AUTHENTICATE).iter();
+    challenges.find_map(|value| value.to_str().ok()?.split_once("error_description=\"")?.1.split('"').next())
 }
 
 /// Repeats `attempt` for up to `limit` while it fails with [`RequestError::NoLeader`].

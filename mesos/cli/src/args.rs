@@ -16,6 +16,7 @@ pub(crate) mod operations;
 mod program;
 mod quota;
 mod run;
+pub(crate) mod secrets;
 pub(crate) mod security;
 pub(crate) mod volumes;
 mod weights;
@@ -104,6 +105,9 @@ pub(crate) enum Command {
     /// Create certificates and credentials, and check a cluster's security
     #[command(subcommand, after_help = examples::security::ALL)]
     Security(security::Security),
+    /// Store secrets for the tasks of a role
+    #[command(subcommand, after_help = examples::security::SECRETS)]
+    Secrets(secrets::Secrets),
     /// Check this machine and the cluster for problems, and print how to fix them
     #[command(after_help = examples::DOCTOR)]
     Doctor(Doctor),
@@ -173,7 +177,7 @@ pub(crate) struct RawArgs {
 /// Options for connecting to a master.
 #[derive(Clone, Debug, ClapArgs)]
 pub(crate) struct Master {
-    /// Address of any master (requests are redirected to the leader), or a ZooKeeper URL:
+    /// Address of any master (requests are redirected to the leader), several separated by commas, or a ZooKeeper URL:
     /// zk://HOST:PORT,HOST:PORT/PATH
     #[arg(long, env = "MESOS_MASTER", default_value = DEFAULT_MASTER, value_name = "HOST:PORT")]
     #[arg(hide_env_values = true)]

@@ -23,6 +23,7 @@ mod operations;
 mod ps;
 mod quota;
 mod run;
+mod secrets;
 mod security;
 mod status;
 mod version;
@@ -78,6 +79,7 @@ pub(crate) async fn perform(command: Command, directory: &mut Option<Temporary>)
         Command::Weights(Weights::Set(args)) => weights::set(args).await?,
         Command::Maintenance(command) => maintenance::maintenance(command).await?,
         Command::Security(command) => return security::security(command).await,
+        Command::Secrets(command) => secrets::secrets(command).await?,
         Command::Doctor(args) => return doctor::doctor(args).await,
         Command::Containers(command) => return containers::containers(command).await,
         Command::Images(Images::List(args)) => images::list(args).await?,

@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 use clap::{Arg, Command};
 use libprocess::tls::{self, Settings};
 use serde::Deserialize;
+use stout::flags::Presets;
 
 use crate::address::Address;
 use crate::leader::Leader;
@@ -25,6 +26,10 @@ pub(crate) struct Config {
     principal: Option<String>,
     /// Default for `MESOS_SECRET`.
     secret: Option<String>,
+    /// Default for `MESOS_TOKEN_FILE`, relative to the configuration file.
+    token_file: Option<PathBuf>,
+    /// A team's role: the default of tasks, jobs, volumes and secrets.
+    pub(crate) role: Option<String>,
     /// The user that tasks on an existing cluster run as.
     pub(crate) user: Option<String>,
     /// Enables TLS. The paths are relative to the configuration file.
@@ -54,11 +59,44 @@ impl Config {
     fn read(path: &Path, must_exist: bool) -> Result<Self, String> {
         match std::fs::read_to_string(path) {
             Ok(text) => Self::parse(&text)
-                .and_then(|config| config.enable_tls(path).map(|()| config))
+                .and_then(|config| config.enable_tls(path).map(|()| config.relative_to(path)))
                 .map_err(|problem| format!("{}: {problem}", path.display())),
             Err(error) if error.kind() == ErrorKind::NotFound && !must_exist => Ok(Self::default()),
             Err(error) => Err(format!("cannot read {}: {error}", path.display())),
         }
+    }
+
+    fn relative_to(mut self, path: &Path) -> Self {
+        let path = mesos_os::canonicalize(path).unwrap_or_else(|_| path.to_owned());
+        for file in [&mut self.token_file, &mut self.ca_file, &mut self.cert_file].into_iter().flatten() {
+            *file = path.parent().unwrap_or(&path).join(&*file);
+        }
+        self
+    }
+
+    /// Returns the files of the client's certificate and of its CAs.
+    pub(crate) fn certificate(&self) -> Option<(&Path, &Path)> {
+        self.cert_file.as_deref().zip(self.ca_file.as_deref())
+    }
+
+    /// Sets the flags of `mesos execute` that were not given.
+    pub(crate) fn presets(flags: &mut Presets<'_>) -> Result<(), String> {
+        let config = Self::load()?;
+        // The secret belongs to the file's principal.
+        let is_own = flags.get("principal").is_none_or(|principal| Some(principal) == config.principal);
+        let token_file = config.token_file.map(|path| path.to_string_lossy().into_owned());
+        for (name, value) in [
+            ("master", config.master),
+            ("principal", config.principal),
+            ("secret", config.secret.filter(|_| is_own)),
+            ("token_file", token_file),
+            ("role", config.role),
+        ] {
+            if let (None, Some(value)) = (flags.get(name), value) {
+                flags.replace(name, value);
+            }
+        }
+        Ok(())
     }
 
     fn enable_tls(&self, path: &Path) -> Result<(), String> {
@@ -74,6 +112,8 @@ impl Config {
         [settings.ca_file, settings.cert_file, settings.key_file, settings.revoked_file] =
             files.map(|file| Some(path.parent()?.join(file.as_ref()?)));
         settings.verify_cert = true;
+        // The cluster's CA may be an intermediate one of an organization.
+        settings.partial_chain = true;
         tls::set_client_default(settings);
         Ok(())
     }
@@ -104,6 +144,11 @@ impl Config {
                 Some("MESOS_JOB_SERVER") => self.job_server.clone(),
                 Some("MESOS_PRINCIPAL") => self.principal.clone(),
                 Some("MESOS_SECRET") => self.secret.clone(),
+                Some("MESOS_TOKEN_FILE") => {
+                    self.token_file.as_ref().map(|it| it.to_string_lossy().into_owned())
+                }
+                // A filter has no default, and so keeps listing all roles.
+                _ if arg.get_id() == "role" && !arg.get_default_values().is_empty() => self.role.clone(),
                 _ => None,
             };
             match value {

@@ -1,6 +1,5 @@
 //! Commands that use Mesos-style flags instead of clap: `master`, `agent`, `local` and `execute`.
 
-use std::convert::identity;
 use std::future::Future;
 use std::net::SocketAddr;
 use std::process::ExitCode;
@@ -16,6 +15,7 @@ use stout::flags::Presets;
 use stout::flags::{Flags, IgnoredFlag, Parsed, Parser};
 
 use crate::commands::{LocalFlags, execute, local};
+use crate::config::Config;
 use crate::os::{self, Interrupts};
 use crate::output::{self, note};
 
@@ -61,7 +61,9 @@ pub(crate) fn dispatch(arguments: &[String]) -> Option<ExitCode> {
                 local(flags, &mut directory)
             }))
         }
-        "execute" => Some(with_flags("mesos execute", EXECUTE, rest, identity, execute)),
+        "execute" => {
+            Some(with_flags("mesos execute", EXECUTE, rest, |it| it.presets(Config::presets), execute))
+        }
         _ => None,
     }
 }

@@ -10,14 +10,17 @@ use libprocess::{Node, Upid};
 use mesos_coordination::{LEADER_HEADER, MasterAddress, ZooKeeperUrl};
 
 use crate::address::Address;
+use crate::api::Api;
 
 /// How long to wait for the resolution of a leader's hostname.
 const RESOLVE_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// A master at a fixed address, or the leader elected through ZooKeeper.
+/// A master at a fixed address, any of several, or the leader elected through ZooKeeper.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Leader {
     At(Address),
+    /// At least two addresses.
+    AnyOf(Vec<Address>),
     Elected(ZooKeeperUrl),
 }
 
@@ -26,6 +29,7 @@ impl Leader {
     pub(crate) async fn address(&self, response_timeout: Duration) -> anyhow::Result<Address> {
         let url = match self {
             Self::At(address) => return Ok(address.clone()),
+            Self::AnyOf(all) => return Ok(first_healthy(all, response_timeout).await),
             Self::Elected(url) => url,
         };
         let node = Node::builder().start().await.context("cannot listen on the loopback address")?;
@@ -38,9 +42,31 @@ impl Leader {
     pub(crate) fn for_scheduler(&self) -> String {
         match self {
             Self::At(address) => address.url(""),
+            Self::AnyOf(all) => Vec::from_iter(all.iter().map(|address| address.url(""))).join(","),
             Self::Elected(url) => url.with_password(),
         }
     }
+
+    /// Returns the addresses that were given.
+    pub(crate) fn named(&self) -> &[Address] {
+        match self {
+            Self::At(address) => std::slice::from_ref(address),
+            Self::AnyOf(all) => all,
+            Self::Elected(_) => &[],
+        }
+    }
+}
+
+/// Returns the master that responds first. If none does, returns the first, whose request then shows the cause.
+async fn first_healthy(all: &[Address], timeout: Duration) -> Address {
+    let probes = all.iter().map(|address| {
+        Box::pin(async move {
+            let status =
+                Api::new("master", "", address.clone(), timeout).probe(&address.url("/master/health")).await;
+            status.filter(|status| status.is_success()).map(|_| address).ok_or(())
+        })
+    });
+    futures::future::select_ok(probes).await.map_or(&all[0], |(address, _)| address).clone()
 }
 
 /// Returns the target of a master's redirect, which has the leader's hostname. If that name does not lead to
@@ -66,7 +92,12 @@ impl FromStr for Leader {
 
     fn from_str(text: &str) -> Result<Self, String> {
         if !["zk://", "file://"].iter().any(|scheme| text.starts_with(scheme)) {
-            return text.parse().map(Self::At);
+            return match text.contains(',') {
+                true => {
+                    text.split(',').map(|it| it.trim().parse()).collect::<Result<_, _>>().map(Self::AnyOf)
+                }
+                false => text.parse().map(Self::At),
+            };
         }
         match text.parse().map_err(|error: mesos_coordination::AddressError| error.to_string())? {
             MasterAddress::Standalone(address) => address.parse().map(Self::At),
@@ -79,6 +110,7 @@ impl fmt::Display for Leader {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::At(address) => address.fmt(f),
+            Self::AnyOf(all) => f.write_str(&Vec::from_iter(all.iter().map(Address::to_string)).join(",")),
             Self::Elected(url) => url.fmt(f),
         }
     }

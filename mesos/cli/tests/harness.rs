@@ -37,5 +37,5 @@ pub(crate) use tasks::{
     resources, task_id,
 };
 pub(crate) use terminal::Terminal;
-pub(crate) use wait::{TIMEOUT, until};
+pub(crate) use wait::{TIMEOUT, until, until_within};
 pub(crate) use weights::{set_weight, weighted_roles};

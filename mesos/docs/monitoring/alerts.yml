@@ -111,6 +111,29 @@ groups:
       summary: Sandboxes at {{ $labels.instance }} are deleted after {{ $value | humanizeDuration }}
       description: The --work_dir disk is so full that sandboxes are garbage collected in less than a day.
 
+  - alert: MesosCertificateOverdue
+    expr: mesos_security_certificate_overdue == 1
+    for: 10m
+    labels: {severity: warning}
+    annotations:
+      summary: The certificate of {{ $labels.instance }} or its CA expires soon
+      description: Run 'mesos security check'.
+
+  - alert: MesosSecurityPolicyBehind
+    expr: mesos_security_policy_revision < on (job) group_left max by (job) (mesos_security_policy_revision)
+    for: 10m
+    labels: {severity: warning}
+    annotations:
+      summary: "{{ $labels.instance }} lacks the latest revocations and ACLs"
+      description: Run 'mesos security check'.
+
+  - alert: MesosFailedLogins
+    expr: increase(mesos_security_failed_logins_total[10m]) > 100
+    labels: {severity: warning}
+    annotations:
+      summary: "{{ $labels.instance }} has refused more than 100 logins in ten minutes"
+      description: A client is guessing passwords, or has an outdated one.
+
   - alert: MesosJobServerWithoutLeader
     expr: max by (job) (mesos_jobs_elected) == 0
     for: 2m

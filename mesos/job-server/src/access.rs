@@ -1,6 +1,7 @@
 //! Authentication and authorization. Clients get only the users and roles that they could use at the master.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use libprocess::Node;
 use libprocess::http::{Request, Response};
@@ -8,6 +9,7 @@ use mesos_access::{Action, Object};
 use mesos_api::v1::FrameworkInfo;
 use mesos_auth::{Approvers, Authorizer, Role, subject_of};
 use mesos_daemon::access::{self, AccessError, HttpAuthenticators, RealmConfig};
+use mesos_daemon::security::sync::Synchronizer;
 use mesos_jobs::spec::Access;
 use mesos_jobs::{Error, ErrorCode, Spec};
 
@@ -16,6 +18,8 @@ use crate::{Flags, Rejection};
 
 pub(crate) const READONLY: &str = "mesos-jobs-readonly";
 pub(crate) const READWRITE: &str = "mesos-jobs-readwrite";
+
+const RESOLVE_INTERVAL: Duration = Duration::from_secs(5);
 
 pub(crate) const VIEW: &[Action] = &[Action::ViewTask];
 pub(crate) const CHANGE: &[Action] =
@@ -38,12 +42,38 @@ pub(crate) fn realms(Flags { access, .. }: &Flags) -> Vec<RealmConfig<'_>> {
 pub(crate) fn guard(node: &Node, flags: &Flags) -> Result<Arc<dyn Authorizer>, AccessError> {
     mesos_daemon::security::check_node(node, &flags.access, Role::Framework)?;
     let credentials = access::credentials("credentials", flags.credentials.as_deref())?;
+    let oidc = mesos_daemon::security::oidc::authenticator(&flags.access)?;
     let authenticators =
-        HttpAuthenticators { credentials, is_secure: flags.access.is_secure(), ..Default::default() };
+        HttpAuthenticators { credentials, oidc, is_secure: flags.access.is_secure(), ..Default::default() };
     for realm in realms(flags) {
         authenticators.guard(node, realm)?;
     }
-    access::authorizer(&flags.access, "acls", "local", None)
+    let authorizer = access::authorizer(&flags.access, "acls", "local", None)?;
+    // The metrics name the jobs of all teams.
+    if flags.access.is_secure() {
+        mesos_daemon::endpoint::guard_metrics(node, &authorizer);
+    }
+    Ok(authorizer)
+}
+
+/// Keeps the security directory current, if the secure profile is selected.
+pub(crate) fn synchronize(node: &Node, flags: &Flags) -> Result<(), AccessError> {
+    let Some(synchronizer) = Synchronizer::start(node, &flags.access, Role::Framework)? else {
+        return Ok(());
+    };
+    let (own, master, session_timeout) = (node.clone(), flags.master.clone(), flags.zk_session_timeout);
+    node.run_io(async move {
+        loop {
+            // The master's name may not resolve yet.
+            if let Ok(detector) = mesos_coordination::detector(&own, &master, session_timeout).await {
+                return synchronizer.follow(detector);
+            }
+            if own.clock().sleep(RESOLVE_INTERVAL).await.is_err() {
+                return;
+            }
+        }
+    });
+    Ok(())
 }
 
 pub(crate) async fn approvers(

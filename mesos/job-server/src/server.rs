@@ -70,6 +70,7 @@ impl Server {
     /// Fails if a flag or file is invalid, or the node already has a job server.
     pub fn start(node: &Node, flags: &Flags) -> Result<Self, Failure> {
         let authorizer = access::guard(node, flags)?;
+        access::synchronize(node, flags)?;
         let server = Self::start_with(node, flags.parts(node)?);
         node.spawn_as(api::ID, Api { server: server.clone(), authorizer, flags: Arc::new(flags.clone()) })?;
         Ok(server)

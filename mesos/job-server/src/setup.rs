@@ -11,7 +11,7 @@ use mesos_coordination::{
     Group, MasterAddress, StandaloneContender, StandaloneDetector, ZooKeeperContender, ZooKeeperDetector,
     ZooKeeperUrl,
 };
-use mesos_daemon::security::{DaemonNode, Profile};
+use mesos_daemon::security::{DaemonNode, Profile, is_true};
 use mesos_jobs::FRAMEWORK_LABEL;
 use mesos_log::{Log, Network};
 use mesos_scheduler::Config;
@@ -47,13 +47,15 @@ impl Flags {
         if flags.get("default_user").is_some_and(|user| user.trim().is_empty()) {
             return Err("--default_user must not be empty".to_owned());
         }
-        if flags.get("credential").is_some() && flags.get("authenticate_http_readwrite").is_none() {
-            return Err(
-                "--credential requires --authenticate_http_readwrite, or anyone could run tasks with it"
-                    .to_owned(),
-            );
+        if flags.get("authenticate_http_readwrite").is_some_and(|value| is_true(&value)) {
+            return Ok(());
         }
-        Ok(())
+        let source = match flags.get("credential") {
+            Some(_) => "--credential",
+            None if flags.get("profile").is_some_and(|profile| profile == "secure") => "--profile=secure",
+            None => return Ok(()),
+        };
+        Err(format!("{source} requires --authenticate_http_readwrite, or anyone could run tasks with it"))
     }
 
     /// Returns the builder of a node for a server with these flags.

@@ -77,6 +77,7 @@ pub(crate) fn guard(
     let guards = HttpAuthenticators {
         credentials: credentials.clone(),
         key: None,
+        oidc: security::oidc::authenticator(&flags.access)?,
         is_secure: flags.access.is_secure(),
         modules: modules.access.authenticators.clone(),
     };

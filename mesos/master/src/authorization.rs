@@ -5,7 +5,7 @@ use std::future::Future;
 use mesos_access::{Action, Object, Subject};
 use mesos_api::v1::{ExecutorInfo, FrameworkInfo, Operation, Resource, TaskInfo};
 use mesos_auth::{Approvers, Authorizer};
-use mesos_cluster::Task;
+use mesos_cluster::{Framework, Task};
 use mesos_resources::format::HasResources;
 use std::sync::Arc;
 use tracing::warn;
@@ -62,6 +62,24 @@ impl Visibility {
     /// Returns whether the framework is visible.
     pub(crate) fn framework(&self, framework: &Arc<FrameworkInfo>) -> bool {
         self.0.allow(Action::ViewFramework, || Object::any().with_framework(Arc::clone(framework)))
+    }
+
+    /// Returns whether the framework is visible only because of its principal, as a job server is to teams.
+    pub(crate) fn is_shared(&self, framework: &Arc<FrameworkInfo>) -> bool {
+        self.0.views_only_by_principal(framework)
+    }
+
+    /// Removes what belongs to other roles from a shared framework.
+    pub(crate) fn restrict(&self, framework: &Arc<Framework>) -> Arc<Framework> {
+        match self.is_shared(&framework.info) {
+            true => Arc::new(framework.restricted(&|role| self.role(role))),
+            false => Arc::clone(framework),
+        }
+    }
+
+    /// Returns whether the client may see less now than it did `earlier`.
+    pub(crate) fn may_be_less_than(&self, earlier: &Self) -> bool {
+        self.0.may_allow_less_than(&earlier.0)
     }
 
     /// Returns whether the task is visible.

@@ -2,6 +2,7 @@
 
 pub(crate) mod changes;
 pub(crate) mod connectivity;
+pub(crate) mod job_servers;
 pub(crate) mod roles;
 
 use std::sync::Arc;
@@ -97,7 +98,7 @@ async fn uncached_response(
 ) -> Result<Response, Rejection> {
     let ReadRequest { view, visibility, tag } = ReadRequest::admit(&master, &request, None).await?;
     let renderer = view.identity.renderer.clone();
-    let work = move || match document(&request, &view, &visibility) {
+    let work = move || match document(&request, &view.restricted(&visibility), &visibility) {
         Ok(json) => tagged(Response::jsonp(json, request.query.get("jsonp")), tag),
         Err(problem) => Response::bad_request(problem),
     };

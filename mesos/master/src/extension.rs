@@ -5,6 +5,7 @@ pub(crate) mod explanation;
 mod history;
 pub(crate) mod inventory;
 mod offers;
+pub(crate) mod secrets;
 pub(crate) mod storage;
 mod tasks;
 

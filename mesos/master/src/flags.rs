@@ -202,6 +202,10 @@ stout::flags! {
             /// Allow frameworks to run as root.
             root_submissions: bool = true,
 
+            /// Comma-separated principals of the job servers that the web UI links to. With --profile=secure, it
+            /// defaults to those that were created with --job-server.
+            job_server_principals: Option<String>,
+
             /// Maximum number of completed frameworks to keep in memory.
             max_completed_frameworks: usize = 50,
 

@@ -9,11 +9,13 @@ use libprocess::http::Client;
 use libprocess::{Future, FutureError, Node, NodeBuilder, Pid, Promise, Upid};
 use mesos_access::{Action, Object};
 use mesos_api::v1::{Address, MasterInfo, master_info};
+use mesos_auth::Role;
 use mesos_cluster::{Cluster, Snapshot};
 use mesos_coordination::MasterContender;
 use mesos_daemon::access::AccessError;
 use mesos_daemon::files::Access;
 use mesos_daemon::logging::{Verbosity, log_file_path};
+use mesos_daemon::security::sync::Synchronizer;
 use mesos_daemon::version::MESOS_VERSION;
 use mesos_modules::ModuleError;
 use mesos_registry::MASTER_CAPABILITIES;
@@ -108,6 +110,10 @@ impl Master {
             let access = Access { action: Action::AccessMesosLog, object: Object::any() };
             files.attach("/master/log", log, Some(access));
         }
+        let synchronizer = Synchronizer::start(node, &flags.access, Role::Master)?;
+        if let Some(synchronizer) = &synchronizer {
+            synchronizer.follow(Arc::clone(&election.detector));
+        }
         let pid = Upid::new(MASTER_ID, node.address());
         let info = describe(node, &pid, &flags, id);
         let renderer = StateRenderer::start(node, render_cache_bytes_max);
@@ -156,6 +162,7 @@ impl Master {
                 info: info.clone(),
                 start_time: node.now(),
                 role_whitelist: flags.role_whitelist(),
+                security: synchronizer.map(|synchronizer| Arc::clone(synchronizer.directory())),
                 renderer: renderer.clone(),
                 flags,
             }),

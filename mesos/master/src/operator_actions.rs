@@ -103,6 +103,10 @@ fn describe(action: &OperatorAction) -> (&'static str, String) {
         Action::KillTask(kill) => {
             ("KILL_TASK", format!("task {} of framework {}", kill.task_id, kill.framework_id))
         }
+        Action::SetSecret(secret) => {
+            ("SET_SECRET", format!("role {}: {}", secret.info.role, secret.info.name))
+        }
+        Action::RemoveSecret((role, name)) => ("REMOVE_SECRET", format!("role {role}: {name}")),
         Action::ReleaseVolumeOwner(id) => ("RELEASE_OWNER", format!("volume owner {id}")),
     }
 }

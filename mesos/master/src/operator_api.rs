@@ -16,8 +16,11 @@ use libprocess::http::{Request, Response};
 use mesos_api::media::ContentType;
 use mesos_api::v1::master::Call;
 use mesos_api::v1::master::call::Type;
+use mesos_auth::Approvers;
+use mesos_daemon::security::permission;
 pub(crate) use state::{Part, response, subscribed};
 
+use crate::authorization::{VIEW, Visibility};
 use crate::gate::{self, Rejection};
 use crate::process::MasterProcess;
 use crate::view::View;
@@ -93,5 +96,18 @@ async fn dispatch(incoming: Incoming, call: Call) -> Result<Response, Rejection>
 async fn subscribe(incoming: Incoming) -> Result<Response, Rejection> {
     let visibility = gate::visibility(&incoming.master, &incoming.request).await?;
     let content_type = incoming.content_type;
-    gate::ask(&incoming.master, move |master, _cx| master.subscribe_operator(content_type, visibility)).await
+    let granted = visibility.clone();
+    let subscribed = gate::ask(&incoming.master, move |master, _cx| {
+        (master.subscribe_operator(content_type, visibility), Arc::clone(&master.authorizer))
+    });
+    let (response, authorizer) = subscribed.await?;
+    // Only the secure profile's ACLs change while the master runs.
+    if incoming.view.identity.flags.access.is_secure() {
+        let subject = gate::subject(&incoming.request);
+        permission::watch(incoming.master.node(), &response, move || {
+            let (now, granted) = (Approvers::ask(&*authorizer, &subject, VIEW), granted.clone());
+            async move { !now.await.is_ok_and(|now| Visibility::new(now).may_be_less_than(&granted)) }
+        });
+    }
+    Ok(response)
 }

@@ -170,7 +170,9 @@ impl StateRenderer {
             let cache = cached.map(|cached| Arc::clone(&cached.cache)).unwrap_or_default();
             let write = move || {
                 let RenderRequest { kind, compressed, view, visibility } = request;
-                background::run(|| kind.build(&view, &visibility).write(&cache, compressed))
+                background::run(|| {
+                    kind.build(&view.restricted(&visibility), &visibility).write(&cache, compressed)
+                })
             };
             cx.run_blocking(write, move |renderer, cx, rendered| {
                 renderer.running_renders -= 1;

@@ -78,8 +78,15 @@ impl Decoder {
         master.tell(move |master, cx| {
             master.decoders.in_flight -= 1;
             master.decoders.dispatch(cx);
-            master.renew_connection(cx, &from);
             let hostname = report.as_ref().ok().map(|report| report.hostname().to_owned());
+            // The agent is not shut down, which would kill its tasks.
+            if hostname
+                .as_ref()
+                .is_some_and(|it| crate::security::check_hostname(cx.node(), &from, it).is_err())
+            {
+                return;
+            }
+            master.renew_connection(cx, &from);
             master.handle_agent_registration(cx, &from, hostname, |peer, principal| Input::ReregisterAgent {
                 peer,
                 principal,

@@ -6,10 +6,11 @@ use libprocess::http::{Reply, Request, Response, Route};
 use libprocess::{Context, Pid};
 use mesos_daemon::logging::levels;
 use mesos_daemon::requests;
+use mesos_daemon::security::secrets::RESOLVE_ROUTE;
 
 use crate::access::{READONLY, READWRITE, SCHEDULER};
-use crate::endpoints::{changes, connectivity};
-use crate::extension::explanation;
+use crate::endpoints::{changes, connectivity, job_servers};
+use crate::extension::{explanation, secrets};
 use crate::gate::Rejection;
 use crate::process::MasterProcess;
 use crate::{endpoints, extension, operator_api, scheduler_api, webui};
@@ -44,6 +45,9 @@ pub(crate) fn install(cx: &mut Context<MasterProcess>) {
         "Handles calls about the owners of CSI volumes (POST).",
         extension::storage::call,
     );
+    add(cx, READWRITE, &["api/ext/v1/secrets"], "Handles calls to the secret store (POST).", secrets::call);
+    add(cx, OPEN, &[RESOLVE_ROUTE], "Gives an agent a task's secret (POST).", secrets::resolve);
+    add(cx, READONLY, &["job-servers"], "Returns the job servers as JSON.", job_servers::list);
     add(
         cx,
         SCHEDULER,

@@ -1,14 +1,18 @@
 //! The v1 scheduler API.
 
+use std::sync::Arc;
+
 use libprocess::Future;
 use libprocess::http::{Request, Response};
 use libprocess::{Context, Pid};
+use mesos_access::{Action, Object, Subject};
 use mesos_api::ext::v1::{SchedulerResponse, scheduler_response};
 use mesos_api::media::ContentType;
 use mesos_api::v1::OperationStatus;
 use mesos_api::v1::scheduler::{Call, call};
 use mesos_cluster::OperatorError;
-use mesos_cluster::{FrameworkState, Input, SchedulerPeer, Subscribe, validation};
+use mesos_cluster::{ConnectionId, FrameworkState, Input, SchedulerPeer, Subscribe, validation};
+use mesos_daemon::security::permission;
 use mesos_daemon::stream::EventStream;
 use tracing::warn;
 use uuid::Uuid;
@@ -29,12 +33,29 @@ pub(crate) async fn call(master: Pid<MasterProcess>, request: Request) -> Result
     let outcome = gate::ask(&master, move |master, cx| {
         gate::check_admission(&master.view(), &request)?;
         gate::require_post(&request)?;
-        master.handle_scheduler_call(cx, &request, call?)
-    })
-    .await??;
-    match outcome {
-        Outcome::Ready(response) => Ok(response),
-        Outcome::Pending(done) => operator_actions::outcome(done).await.map(|()| Response::ok()),
+        master
+            .handle_scheduler_call(cx, &request, call?)
+            .map(|outcome| (outcome, Arc::clone(&master.identity)))
+    });
+    let (outcome, identity) = outcome.await??;
+    let response = match outcome {
+        Outcome::Ready(response) => response,
+        Outcome::Pending(done) => operator_actions::outcome(done).await.map(|()| Response::ok())?,
+    };
+    Ok(identity.flags.network.keep_connection(response))
+}
+
+/// Returns whether the framework on a connection may still use its roles.
+async fn may_stay_subscribed(master: Pid<MasterProcess>, connection: ConnectionId) -> bool {
+    let asked = master.ask(move |master, _cx| {
+        let info = &master.cluster.state().framework(master.cluster.framework_of(connection)?)?.info;
+        let subject = Subject::maybe_named(info.principal.clone());
+        let object = Object::any().with_framework(Arc::clone(info));
+        Some(master.authorizer.authorize(&subject, Action::RegisterFramework, object))
+    });
+    match asked.await {
+        Ok(Some(allowed)) => allowed.await.unwrap_or(true),
+        _ => true,
     }
 }
 
@@ -111,6 +132,10 @@ impl MasterProcess {
                 master.peers.forget_released(|it| master.cluster.is_registering(it));
             }
         });
+        if self.identity.flags.access.is_secure() {
+            let master = cx.pid();
+            permission::watch(cx.node(), &response, move || may_stay_subscribed(master.clone(), connection));
+        }
         let peer = SchedulerPeer::Http(connection);
         self.step(
             cx,

@@ -1,9 +1,10 @@
 //! The master's part of the secure profile.
 
-use libprocess::NodeBuilder;
+use libprocess::{Node, NodeBuilder, Upid};
 use mesos_auth::{Bundle, Role};
-use mesos_daemon::security::{DaemonNode, Profile};
+use mesos_daemon::security::{DaemonNode, Profile, covers};
 use stout::flags::Presets;
+use tracing::warn;
 
 use crate::{Flags, access};
 
@@ -39,4 +40,14 @@ impl Flags {
         };
         node.builder().map(access::prepare)
     }
+}
+
+/// Checks that an agent with a certificate registers under one of its names, because tasks are placed by hostname.
+pub(crate) fn check_hostname(node: &Node, agent: &Upid, hostname: &str) -> Result<(), String> {
+    let certificate = node.access_policy().and_then(|policy| policy.certificate(agent.address()));
+    if certificate.is_none_or(|certificate| covers(&certificate, hostname)) {
+        return Ok(());
+    }
+    warn!(%agent, hostname, "rejecting an agent whose certificate lacks its hostname");
+    Err(format!("The agent's certificate is not for the hostname '{hostname}'"))
 }

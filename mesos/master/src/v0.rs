@@ -20,6 +20,7 @@ use tracing::{info, warn};
 use crate::metrics::Received;
 use crate::peers::UNKNOWN_CONNECTION;
 use crate::process::MasterProcess;
+use crate::security;
 
 /// Installs the handlers for all messages that the master accepts.
 pub(crate) fn install(cx: &mut Context<MasterProcess>) {
@@ -67,6 +68,9 @@ pub(crate) fn install(cx: &mut Context<MasterProcess>) {
     on(cx, |master, cx, from, message: AuthenticateMessage| master.authenticate(cx, from, &message));
 
     on(cx, |master, cx, from, message: RegisterSlaveMessage| {
+        if let Err(message) = security::check_hostname(cx.node(), from, &message.slave.hostname) {
+            return cx.send(from, &ShutdownMessage { message: Some(message) });
+        }
         // The model would give a connected agent's ID to a new agent on a rebooted machine. The old connection
         // reveals that case, by breaking.
         if master.connected_hostname(from).is_none() {

@@ -5,10 +5,12 @@ use std::sync::Arc;
 
 use libprocess::Pid;
 use mesos_api::v1::MasterInfo;
-use mesos_cluster::Snapshot;
+use mesos_cluster::{Framework, Snapshot};
+use mesos_daemon::security::sync::Directory;
 use stout::Time;
 use tokio::sync::OnceCell;
 
+use crate::authorization::Visibility;
 use crate::flags::Flags;
 use crate::metrics::Totals;
 use crate::renderer::StateRenderer;
@@ -24,6 +26,8 @@ pub(crate) struct Identity {
     pub(crate) flags: Flags,
     /// The roles that frameworks may use, or `None` if any role is allowed.
     pub(crate) role_whitelist: Option<BTreeSet<String>>,
+    /// The security directory, under the secure profile.
+    pub(crate) security: Option<Arc<Directory>>,
     /// The actor that renders read responses.
     pub(crate) renderer: Pid<StateRenderer>,
 }
@@ -55,6 +59,26 @@ impl View {
         snapshot: Arc<Snapshot>,
     ) -> Self {
         Self { identity, version, leader, elected_time, snapshot, totals: OnceCell::new() }
+    }
+
+    /// Returns the view in which each shared framework is [restricted](Visibility::restrict).
+    pub(crate) fn restricted(self: &Arc<Self>, visibility: &Visibility) -> Arc<Self> {
+        let mut all = self.snapshot.frameworks.values().chain(self.snapshot.completed_frameworks.values());
+        if visibility.every_role() || !all.any(|framework| visibility.is_shared(&framework.info)) {
+            return Arc::clone(self);
+        }
+        let restrict = |framework: &Arc<Framework>| visibility.restrict(framework);
+        let mut snapshot = Snapshot::clone(&self.snapshot);
+        snapshot.frameworks = snapshot.frameworks.iter().map(|(id, it)| (id.clone(), restrict(it))).collect();
+        snapshot.completed_frameworks = snapshot.completed_frameworks.filter_map(|it| Some(restrict(it)));
+        let identity = Arc::clone(&self.identity);
+        Arc::new(Self::new(
+            identity,
+            self.version,
+            self.leader.clone(),
+            self.elected_time,
+            Arc::new(snapshot),
+        ))
     }
 
     /// Returns whether the registry has been recovered.

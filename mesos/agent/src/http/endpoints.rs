@@ -4,6 +4,7 @@ use libprocess::Pid;
 use libprocess::http::{Method, Request, Response};
 use mesos_access::{Action, Object};
 use mesos_api::json::v0;
+use mesos_api::v1::ContainerId;
 use mesos_containerizer_api::{ContainerState, ContainerSummary};
 use mesos_workload::paths::container_text;
 use serde_json::{Map, Value, json};
@@ -162,10 +163,26 @@ pub(super) async fn statistics(
     let wait = common::ask(&agent, |agent, cx| agent.statistics_wait(cx.now())).await?;
     // If the clock has shut down, skip the rate limit.
     let _ = agent.node().clock().sleep(wait).await;
+    // In Mesos, the permission for the endpoint covers all containers.
+    let approvers = match view.setup.flags.access.is_secure() {
+        true => Some(common::approvers(&view, &request, &[Action::ViewContainer]).await?),
+        false => None,
+    };
+    let is_visible = |id: &ContainerId| {
+        let object = || match view.owner(id) {
+            Some((framework, it)) => {
+                Object::any().with_executor(it.info.clone()).with_framework(framework.info.clone())
+            }
+            None => Object::any(),
+        };
+        approvers.as_ref().is_none_or(|approvers| approvers.allow(Action::ViewContainer, object))
+    };
     let mut all = Vec::new();
     for executor in usage(&view.workload, &*view.containerizer).await.executors {
         // Omit executors that have terminated or not yet started.
-        let Some(statistics) = executor.statistics else { continue };
+        let Some(statistics) = executor.statistics.filter(|_| is_visible(&executor.container_id)) else {
+            continue;
+        };
         let info = executor.executor_info;
         all.push(json!({
             "executor_id": info.executor_id.value,

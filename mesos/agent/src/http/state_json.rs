@@ -124,7 +124,7 @@ struct FrameworkJson<'a> {
 
 impl Serialize for FrameworkJson<'_> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let info = &self.framework.info;
+        let info = &self.visibility.framework_info(self.framework);
         let mut map = serializer.serialize_map(None)?;
         map.serialize_entry("id", &self.framework.id().value)?;
         map.serialize_entry("name", &info.name)?;

@@ -9,6 +9,8 @@ use mesos_api::ContentType;
 use mesos_api::ext::v1::storage_call::Type;
 use mesos_api::ext::v1::storage_volume::User;
 use mesos_api::ext::v1::{AgentStorage, StorageCall, StorageProvider, StorageResponse, StorageVolume};
+use mesos_api::v1::Resource;
+use mesos_api::v1::resource::ReservationInfo;
 use mesos_daemon::media;
 use mesos_daemon::requests::Audit;
 use mesos_resource_provider::storage::{RequestError, StorageApi};
@@ -109,8 +111,8 @@ async fn change(view: &View, request: &Request, call: StorageCall) -> Result<Sto
             "Storage provider '{name}' is not ready: {reason}"
         )));
     }
-    for (action, value) in permissions(&call, &status)? {
-        if !common::approvers(view, request, &[action]).await?.allow(action, || Object::of_value(value)) {
+    for (action, object) in permissions(&call, &status)? {
+        if !common::approvers(view, request, &[action]).await?.allow(action, || object) {
             return Err(Response::forbidden(format!("Not authorized for {}", action.name())));
         }
     }
@@ -144,11 +146,11 @@ fn not_found(text: String) -> ErrorResponse {
     Response::not_found().with_text(text)
 }
 
-/// Returns the actions that a call must be authorized for, each with the role or principal that is its object.
-fn permissions<'a>(
-    call: &'a StorageCall,
-    provider: &'a StorageProvider,
-) -> Result<Vec<(Action, &'a str)>, ErrorResponse> {
+/// Returns the actions that a call must be authorized for, each with its object.
+fn permissions(
+    call: &StorageCall,
+    provider: &StorageProvider,
+) -> Result<Vec<(Action, Object)>, ErrorResponse> {
     let missing =
         || invalid(&format!("Expecting '{}' to be present", call.r#type().as_str_name().to_lowercase()));
     let volume = |id: &str| {
@@ -159,12 +161,19 @@ fn permissions<'a>(
         let found = provider.snapshots.iter().find(|snapshot| snapshot.name == name);
         found.map(|it| it.source.as_ref()).ok_or_else(|| not_found(format!("Snapshot '{name}' not found")))
     };
-    let role = |volume: &'a StorageVolume| volume.role.as_deref().unwrap_or("*");
+    let role = |volume: &StorageVolume| Object::of_value(volume.role.as_deref().unwrap_or("*"));
+    // Either the volume's creator or its role can decide.
+    let creator = |volume: &StorageVolume| {
+        let reservation = ReservationInfo { role: volume.role.clone(), ..ReservationInfo::default() };
+        let disk =
+            Resource { name: "disk".to_owned(), reservations: vec![reservation], ..Resource::default() };
+        Object::of_value(volume.principal()).with_resource(disk)
+    };
     Ok(match call.r#type() {
         Type::CreateVolume => {
             let create = call.create_volume.as_ref().ok_or_else(missing)?;
-            let own =
-                [Action::ReserveResources, Action::CreateVolume].map(|action| (action, create.role.as_str()));
+            let own = [Action::ReserveResources, Action::CreateVolume]
+                .map(|it| (it, Object::of_value(&*create.role)));
             // A copy exposes the data of the snapshot's role.
             let copied = create.snapshot.as_deref().map(source).transpose()?.flatten();
             own.into_iter().chain(copied.map(|volume| (Action::CreateVolume, role(volume)))).collect()
@@ -177,10 +186,7 @@ fn permissions<'a>(
         }
         Type::DestroyVolume => match volume(&call.destroy_volume.as_ref().ok_or_else(missing)?.volume_id)? {
             named if named.name.is_some() => {
-                vec![
-                    (Action::DestroyVolume, named.principal()),
-                    (Action::UnreserveResources, named.principal()),
-                ]
+                vec![(Action::DestroyVolume, creator(named)), (Action::UnreserveResources, creator(named))]
             }
             unnamed => vec![(Action::DestroyRawDisk, role(unnamed))],
         },
@@ -192,7 +198,7 @@ fn permissions<'a>(
         }
         _ => {
             let source = source(&call.destroy_snapshot.as_ref().ok_or_else(missing)?.name)?;
-            vec![(Action::DestroyVolume, source.map_or("", StorageVolume::principal))]
+            vec![(Action::DestroyVolume, source.map_or_else(|| Object::of_value(""), creator))]
         }
     })
 }

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use libprocess::{Context, Upid};
 use mesos_access::{Action, Object};
-use mesos_api::v1::{ContainerId, Operation, Task, TaskInfo};
+use mesos_api::v1::{ContainerId, FrameworkInfo, Operation, Task, TaskInfo};
 use mesos_auth::Approvers;
 use mesos_containerizer_api::Containerizer;
 use mesos_coordination::Leader;
@@ -61,6 +61,15 @@ pub(super) struct Visibility(pub(super) Approvers);
 impl Visibility {
     pub(super) fn framework(&self, framework: &Framework) -> bool {
         self.0.allow(Action::ViewFramework, || Object::any().with_framework(framework.info.clone()))
+    }
+
+    /// Returns a framework's info, without the roles of others if it is shared with them.
+    pub(super) fn framework_info(&self, framework: &Framework) -> FrameworkInfo {
+        let mut info = framework.info.clone();
+        if self.0.views_only_by_principal(&info) {
+            info.roles.retain(|role| self.role(role));
+        }
+        info
     }
 
     pub(super) fn executor(&self, executor: &Executor, framework: &Framework) -> bool {

@@ -1,9 +1,10 @@
 //! Credentials for authenticating with masters and agents.
 
 use std::fmt;
+use std::path::PathBuf;
 
 use clap::Args;
-use mesos_scheduler::Credential;
+use mesos_scheduler::{Credential, Token};
 
 /// Authentication options.
 #[derive(Clone, Default, Args)]
@@ -20,11 +21,27 @@ pub(crate) struct Login {
         hide_default_value = true
     )]
     secret: Option<String>,
+    /// Bearer token from the cluster's OIDC provider, used instead of the secret. Prefer the environment variable
+    #[arg(long, env = "MESOS_TOKEN", value_name = "TOKEN", hide_env_values = true)]
+    token: Option<String>,
+    /// File with such a token, which is read for each request
+    #[arg(long, env = "MESOS_TOKEN_FILE", value_name = "FILE", hide_env_values = true)]
+    token_file: Option<PathBuf>,
 }
 
 impl Login {
     pub(crate) fn new(principal: Option<String>, secret: Option<String>) -> Self {
-        Self { principal, secret }
+        Self { principal, secret, ..Self::default() }
+    }
+
+    pub(crate) fn with_token(self, token: Option<String>, token_file: Option<PathBuf>) -> Self {
+        Self { token, token_file, ..self }
+    }
+
+    /// Returns the bearer token, if one was given.
+    pub(crate) fn token(&self) -> Option<Token> {
+        let text = self.token.clone().filter(|text| !text.is_empty());
+        text.map(Token::Text).or_else(|| self.token_file.clone().map(Token::File))
     }
 
     /// Returns the credential, or `None` if no principal was given.

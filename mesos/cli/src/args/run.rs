@@ -38,7 +38,8 @@ pub(crate) struct Run {
     /// User to run the command as. Defaults to the user in the configuration file, or the current user
     #[arg(long)]
     pub(crate) user: Option<String>,
-    /// Role to request resources for. Defaults to the role of the volumes, or to '*' without --volume
+    /// Role to request resources for. Defaults to the role of the volumes, or else to the one in the
+    /// configuration file or '*'
     #[arg(long)]
     pub(crate) role: Option<String>,
     /// Volume to attach at a path relative to the sandbox, read-only with ':ro'; can be repeated
@@ -76,6 +77,9 @@ impl Run {
             let from_environment = std::env::var("MESOS_MASTER").ok();
             let master = from_environment.as_deref().or(config.master()).unwrap_or(DEFAULT_MASTER);
             self.master = Some(master.parse().map_err(|problem| format!("MESOS_MASTER: {problem}"))?);
+        }
+        if self.master.is_some() && self.volumes.is_empty() {
+            self.role = self.role.take().or_else(|| config.role.clone());
         }
         self.default_user = config.user.clone().filter(|_| self.master.is_some());
         if self.master.is_none() && (std::env::var_os("MESOS_MASTER").is_some() || config.master().is_some())

@@ -1,6 +1,7 @@
 //! Arguments of `mesos security`.
 
 use std::path::PathBuf;
+use std::time::Duration;
 
 use clap::builder::{NonEmptyStringValueParser, PossibleValuesParser, TypedValueParser};
 use clap::{Args, Subcommand, value_parser};
@@ -8,9 +9,10 @@ use mesos_access::Action;
 use mesos_auth::Role;
 use mesos_daemon::security::DEFAULT_DIRECTORY;
 
-use super::List;
 use super::examples::security as examples;
+use super::{List, Master};
 use crate::address::Address;
+use crate::leader::Leader;
 
 /// Subcommands of `mesos security`.
 #[derive(Debug, Subcommand)]
@@ -33,7 +35,7 @@ pub(crate) enum Security {
         /// Nodes or principals, each as NAME or ROLE/NAME. Defaults to all
         names: Vec<String>,
         #[command(flatten)]
-        directory: Directory,
+        change: Change,
     },
     /// Revoke a node's or principal's certificates, secret and permissions
     #[command(after_help = examples::REMOVE)]
@@ -41,7 +43,48 @@ pub(crate) enum Security {
         /// Name of the node or principal, or ROLE/NAME
         name: String,
         #[command(flatten)]
+        change: Change,
+    },
+    /// Create a team: a role, a Unix user, and permissions for only those
+    #[command(after_help = examples::ADD_TEAM)]
+    AddTeam(AddTeam),
+    /// Take a team's permissions away from its members
+    #[command(after_help = examples::REMOVE_TEAM)]
+    RemoveTeam {
+        /// Name of the team
+        name: String,
+        #[command(flatten)]
+        change: Change,
+    },
+    /// Add principals to a team
+    #[command(after_help = examples::JOIN)]
+    Join(Membership),
+    /// Remove principals from a team
+    #[command(after_help = examples::LEAVE)]
+    Leave(Membership),
+    /// List the teams and their members
+    #[command(after_help = examples::TEAMS)]
+    Teams {
+        #[command(flatten)]
         directory: Directory,
+        /// Print JSON
+        #[arg(long)]
+        json: bool,
+    },
+    /// Let the masters renew the certificates of all daemons
+    #[command(after_help = examples::DELEGATE)]
+    Delegate(Delegate),
+    /// Replace the certificate authority in three steps, without stopping tasks
+    #[command(subcommand, after_help = examples::REPLACE_CA)]
+    ReplaceCa(ReplaceCa),
+    /// Send the revocations, ACLs and credentials to the masters, which pass them to all daemons
+    #[command(after_help = examples::PUBLISH)]
+    Publish {
+        #[command(flatten)]
+        directory: Directory,
+        /// Masters or ZooKeeper URL. Defaults to the masters in the directory, on port 5050
+        #[arg(long, env = "MESOS_MASTER", value_name = "HOST:PORT", hide_env_values = true)]
+        master: Option<Leader>,
     },
     /// List the nodes and principals, and when their certificates expire
     #[command(after_help = examples::LIST)]
@@ -54,7 +97,7 @@ pub(crate) enum Security {
     },
     /// Validate acls.json and copy it to each node's subdirectory
     #[command(after_help = examples::SYNC)]
-    Sync(Directory),
+    Sync(Change),
     /// Report the weaknesses of a running cluster and how to fix them
     #[command(after_help = examples::CHECK)]
     Check(Check),
@@ -67,6 +110,15 @@ pub(crate) enum Security {
 pub(crate) struct Check {
     #[command(flatten)]
     pub(crate) list: List,
+    #[command(flatten)]
+    pub(crate) job_servers: JobServers,
+    /// Directory of the certificate authority, to find changes that no daemon has yet
+    #[arg(long, env = "MESOS_SECURITY_DIR", hide_env_values = true)]
+    pub(crate) dir: Option<PathBuf>,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct JobServers {
     /// Job servers to check as well, separated by commas
     #[arg(
         long,
@@ -76,6 +128,115 @@ pub(crate) struct Check {
         hide_env_values = true
     )]
     pub(crate) job_server: Vec<Address>,
+}
+
+/// The options of a command that changes what daemons must know.
+#[derive(Debug, Args)]
+pub(crate) struct Change {
+    #[command(flatten)]
+    pub(crate) directory: Directory,
+    #[command(flatten)]
+    pub(crate) publication: Publication,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct Publication {
+    /// Masters or ZooKeeper URL to send the change to
+    #[arg(long, env = "MESOS_MASTER", value_name = "HOST:PORT", hide_env_values = true)]
+    pub(crate) master: Option<Leader>,
+    /// Only change the directory, until 'mesos security publish'
+    #[arg(long)]
+    pub(crate) no_publish: bool,
+}
+
+/// An organization's own CA.
+#[derive(Debug, Args)]
+pub(crate) struct OwnCa {
+    /// Certificate of an existing CA to use, in PEM format. Defaults to a new, self-signed one
+    #[arg(long, value_name = "FILE", requires = "ca_key")]
+    pub(crate) ca_cert: Option<PathBuf>,
+    /// Unencrypted private key of that CA, in PEM format
+    #[arg(long, value_name = "FILE", requires = "ca_cert")]
+    pub(crate) ca_key: Option<PathBuf>,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct AddTeam {
+    /// Name of the team and of its role
+    pub(crate) name: String,
+    /// Unix user that its tasks run as. Defaults to the team's name
+    #[arg(long)]
+    pub(crate) user: Option<String>,
+    /// Principal that joins it; can be repeated. A new name becomes an operator with only this team's permissions
+    #[arg(long = "member", value_name = "NAME")]
+    pub(crate) members: Vec<String>,
+    #[command(flatten)]
+    pub(crate) issuer: Issuer,
+    #[command(flatten)]
+    pub(crate) publication: Publication,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct Membership {
+    /// Name of the team
+    pub(crate) team: String,
+    /// Operators, frameworks, or users of the OIDC provider as oidc:NAME
+    #[arg(required = true, value_name = "PRINCIPAL")]
+    pub(crate) principals: Vec<String>,
+    #[command(flatten)]
+    pub(crate) change: Change,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct Delegate {
+    /// Validity of renewed certificates. A daemon that is down for half of it needs new files
+    #[arg(long, default_value = "30days", value_name = "DURATION", value_parser = validity)]
+    pub(crate) valid_for: Duration,
+    /// Stop the renewals
+    #[arg(long, conflicts_with = "valid_for")]
+    pub(crate) off: bool,
+    #[command(flatten)]
+    pub(crate) change: Change,
+}
+
+/// The steps of `mesos security replace-ca`.
+#[derive(Debug, Subcommand)]
+pub(crate) enum ReplaceCa {
+    /// Make all members trust a new CA as well
+    #[command(after_help = examples::REPLACE_CA)]
+    Start {
+        #[command(flatten)]
+        ca: OwnCa,
+        #[command(flatten)]
+        change: Change,
+    },
+    /// Issue all certificates from the new CA, once all daemons trust it
+    #[command(after_help = examples::REPLACE_CA)]
+    Switch {
+        #[command(flatten)]
+        issuer: Issuer,
+        #[command(flatten)]
+        step: Step,
+    },
+    /// Revoke the old CA, once no daemon uses it
+    #[command(after_help = examples::REPLACE_CA)]
+    Finish {
+        #[command(flatten)]
+        directory: Directory,
+        #[command(flatten)]
+        step: Step,
+    },
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct Step {
+    #[command(flatten)]
+    pub(crate) master: Master,
+    #[command(flatten)]
+    pub(crate) job_servers: JobServers,
+    /// Proceed although a daemon is not ready. It then needs its directory copied again
+    #[arg(long)]
+    pub(crate) force: bool,
 }
 
 #[derive(Debug, Args)]
@@ -108,6 +269,8 @@ pub(crate) struct Init {
     /// User that the operator may run tasks as; can be repeated
     #[arg(long = "user", default_value = "nobody", value_name = "USER", value_parser = NonEmptyStringValueParser::new())]
     pub(crate) users: Vec<String>,
+    #[command(flatten)]
+    pub(crate) ca: OwnCa,
     #[command(flatten)]
     pub(crate) issuer: Issuer,
 }
@@ -146,8 +309,13 @@ pub(crate) struct AddPrincipal {
     /// Allow an operator only to view the cluster
     #[arg(long, conflicts_with = "users")]
     pub(crate) read_only: bool,
+    /// Give it only the permissions of this team
+    #[arg(long, conflicts_with_all = ["users", "roles", "read_only", "job_server"])]
+    pub(crate) team: Option<String>,
     #[command(flatten)]
     pub(crate) issuer: Issuer,
+    #[command(flatten)]
+    pub(crate) publication: Publication,
 }
 
 #[derive(Debug, Args)]
@@ -162,6 +330,8 @@ pub(crate) struct Rotate {
     pub(crate) jwt_key: bool,
     #[command(flatten)]
     pub(crate) issuer: Issuer,
+    #[command(flatten)]
+    pub(crate) publication: Publication,
 }
 
 #[derive(Debug, Args)]
@@ -196,6 +366,12 @@ fn action(text: &str) -> Result<Action, String> {
         Some(nearest) => format!("unknown action: did you mean '{nearest}'?"),
         None => "expected the name of an ACL, such as run_tasks".to_owned(),
     })
+}
+
+fn validity(text: &str) -> Result<Duration, String> {
+    let allowed = Duration::from_secs(10)..=Duration::from_secs(365 * 24 * 3600);
+    let validity = stout::duration::parse(text).map_err(|error| error.to_string())?;
+    allowed.contains(&validity).then_some(validity).ok_or_else(|| "expected 10secs to 365days".to_owned())
 }
 
 fn role(text: &str) -> Result<String, String> {

@@ -64,6 +64,7 @@ pub(crate) async fn execute(flags: ExecuteFlags) -> anyhow::Result<ExitCode> {
     if let (Some(principal), Some(secret)) = (flags.principal.clone(), flags.secret.clone()) {
         config.credential = Some(Credential { principal, secret });
     }
+    config.token = login(&flags).token();
     config.content_type = match flags.content_type.as_str() {
         "json" => ContentType::Json,
         _ => ContentType::Protobuf,
@@ -96,8 +97,13 @@ fn master(flags: &ExecuteFlags) -> anyhow::Result<Master> {
     Ok(Master {
         master: flags.master.parse().map_err(anyhow::Error::msg)?,
         timeout: flags.timeout,
-        login: Login::new(flags.principal.clone(), flags.secret.clone()),
+        login: login(flags),
     })
+}
+
+fn login(flags: &ExecuteFlags) -> Login {
+    Login::new(flags.principal.clone(), flags.secret.clone())
+        .with_token(flags.token.clone(), flags.token_file.clone())
 }
 
 fn info(flags: &ExecuteFlags) -> anyhow::Result<FrameworkInfo> {
@@ -106,7 +112,8 @@ fn info(flags: &ExecuteFlags) -> anyhow::Result<FrameworkInfo> {
     let mut info =
         framework("mesos-execute instance", &flags.role, &user.unwrap_or_else(mesos_os::user_name));
     info.checkpoint = Some(flags.checkpoint);
-    info.principal.clone_from(&flags.principal);
+    // A token names its own principal.
+    info.principal = flags.principal.clone().filter(|_| login(flags).token().is_none());
     for name in flags.framework_capabilities.iter().flat_map(|names| names.split(',')) {
         let kind = capability::Type::from_str_name(name.trim())
             .with_context(|| format!("--framework_capabilities: unknown capability '{name}'"))?;

@@ -140,6 +140,7 @@ async fn follow(
     let mut config = Config::new(leader.for_scheduler(), info);
     config.answer_wait_max = args.timeout;
     config.credential = args.login.credential();
+    config.token = args.login.token();
     let running = mesos_scheduler::start(&node, config, launcher);
     let mut follower = Follower {
         progress,

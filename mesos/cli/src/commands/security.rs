@@ -1,8 +1,11 @@
 //! `mesos security`.
 
+mod authority;
 mod can;
 pub(super) mod check;
 mod members;
+mod publish;
+mod teams;
 
 use std::process::ExitCode;
 
@@ -17,12 +20,26 @@ pub(super) async fn security(command: Security) -> anyhow::Result<ExitCode> {
         Security::Can(args) => return can::can(&args).await.map(status),
         Security::Init(args) => members::init(args)?,
         Security::AddNode(args) => members::add_node(&args)?,
-        Security::AddPrincipal(args) => members::add_principal(args)?,
-        Security::Rotate(args) => members::rotate(&args)?,
-        Security::Revoke { names, directory } => members::revoke(&directory.dir, &names)?,
-        Security::Remove { name, directory } => members::remove(&directory.dir, &name)?,
+        Security::AddPrincipal(args) => members::add_principal(args).await?,
+        Security::Rotate(args) => members::rotate(&args).await?,
+        Security::Revoke { names, change } => {
+            publish::change(&change, |it| members::revoke(it, &names)).await?
+        }
+        Security::Remove { name, change } => {
+            publish::change(&change, |it| members::remove(it, &name)).await?
+        }
         Security::List { directory, json } => members::list(&Authority::open(&directory.dir)?, json)?,
-        Security::Sync(directory) => members::save(&Authority::open(&directory.dir)?)?,
+        Security::Sync(change) => publish::change(&change, |_| Ok(())).await?,
+        Security::Publish { directory, master } => publish::publish(&directory.dir, master.as_ref()).await?,
+        Security::AddTeam(args) => teams::add(&args).await?,
+        Security::RemoveTeam { name, change } => {
+            publish::change(&change, |it| Ok(it.remove_team(&name)?)).await?
+        }
+        Security::Join(args) => teams::update(&args, Authority::join).await?,
+        Security::Leave(args) => teams::update(&args, Authority::leave).await?,
+        Security::Teams { directory, json } => teams::list(&Authority::open(&directory.dir)?, json)?,
+        Security::Delegate(args) => authority::delegate(&args).await?,
+        Security::ReplaceCa(step) => authority::replace(step).await?,
     }
     Ok(ExitCode::SUCCESS)
 }

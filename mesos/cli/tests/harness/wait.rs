@@ -11,8 +11,14 @@ pub(crate) const POLL_INTERVAL: Duration = Duration::from_millis(10);
 
 /// Polls `condition` until it returns a value.
 #[track_caller]
-pub(crate) fn until<T>(what: &str, mut condition: impl FnMut() -> Option<T>) -> T {
-    let deadline = Instant::now() + TIMEOUT;
+pub(crate) fn until<T>(what: &str, condition: impl FnMut() -> Option<T>) -> T {
+    until_within(TIMEOUT, what, condition)
+}
+
+/// Like [`until`], with another timeout.
+#[track_caller]
+pub(crate) fn until_within<T>(timeout: Duration, what: &str, mut condition: impl FnMut() -> Option<T>) -> T {
+    let deadline = Instant::now() + timeout;
     loop {
         if let Some(value) = condition() {
             return value;

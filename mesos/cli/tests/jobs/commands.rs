@@ -127,6 +127,21 @@ fn security_check_reports_an_open_job_server() {
     );
     shell.fails(&format!("security check --job-server {}", cluster.master()), "is not a job server");
     shell.fails("job serve --ip=127.0.0.1 --port=0 --work_dir=w --credentials=absent", "absent");
+    for off in ["", " --no-authenticate_http_readwrite", " --authenticate_http_readwrite=false"] {
+        let refused = shell.exits(&format!("job serve --port=0 --work_dir=w --credential=absent{off}"), 2);
+        assert!(
+            refused.stderr.contains("--credential requires --authenticate_http_readwrite"),
+            "{refused:?}"
+        );
+    }
+}
+
+#[test]
+fn security_check_accepts_the_job_server_of_a_local_cluster() {
+    let cluster = Cluster::local(1);
+    let report =
+        Shell::of(&cluster).exits(&format!("security check --json --job-server {}", cluster.master()), 1);
+    assert!(report.stdout.contains(r#""id":"tls""#), "{report:?}");
 }
 
 #[test]

@@ -25,19 +25,62 @@ pub(super) struct Secure {
     pub(super) agents: Vec<Node>,
     pub(super) masters: Vec<Node>,
     pub(super) scratch: Scratch,
+    /// Whether each daemon gets a copy of its directory, as it does on another machine.
+    pub(super) copies: bool,
 }
 
 impl Secure {
     /// Runs `mesos security init`. Returns `None` without root.
     pub(super) fn init(arguments: &str) -> Option<Self> {
+        let secure = Self::empty()?;
+        secure.succeed(&format!("security init {arguments}"), &[]);
+        Some(secure)
+    }
+
+    /// Returns `None` without root.
+    pub(super) fn empty() -> Option<Self> {
         if !nix::unistd::geteuid().is_root() {
             skip("the secure profile requires root");
             return None;
         }
-        let secure = Self { agents: Vec::new(), masters: Vec::new(), scratch: Scratch::new() };
+        let secure = Self { agents: Vec::new(), masters: Vec::new(), scratch: Scratch::new(), copies: false };
         mesos_os::set_mode(secure.scratch.path(), 0o755).unwrap();
-        secure.succeed(&format!("security init {arguments}"), &[]);
         Some(secure)
+    }
+
+    /// Returns the directory of a daemon. A copy is made only once.
+    pub(super) fn directory(&self, kind: &str, ip: &str) -> String {
+        if !self.copies {
+            return "security".to_owned();
+        }
+        let original =
+            if kind == "job serve" { "frameworks/jobs".to_owned() } else { format!("{kind}s/{ip}") };
+        let copy = format!("copy-of-{}", original.replace('/', "-"));
+        if !self.scratch.path().join(&copy).exists() {
+            self.shell(&format!("cp -a security/{original} {copy}"));
+        }
+        copy
+    }
+
+    /// Runs a script that must succeed, and returns its output.
+    #[track_caller]
+    pub(super) fn shell(&self, script: &str) -> String {
+        let finished = finish(Command::new("sh").current_dir(self.scratch.path()).args(["-ec", script]));
+        assert_eq!(finished.code, Some(0), "{script}: {finished:?}");
+        finished.stdout
+    }
+
+    /// Kills the only master, and starts another on its port and registry.
+    pub(super) fn fail_over(&mut self) {
+        let mut old = self.masters.remove(0);
+        old.daemon.kill();
+        let (ip, port) = old.address.split_once(':').unwrap();
+        self.masters.push(self.node_at(
+            "master",
+            ip,
+            port.parse().unwrap(),
+            &["--allocation_interval=100ms"],
+        ));
     }
 
     /// Starts one master and one agent.
@@ -48,10 +91,14 @@ impl Secure {
     }
 
     pub(super) fn node(&self, kind: &str, ip: &str, flags: &[&str]) -> Node {
-        let (port, mut command) = (free_port(), mesos(&self.scratch));
+        self.node_at(kind, ip, free_port(), flags)
+    }
+
+    fn node_at(&self, kind: &str, ip: &str, port: u16, flags: &[&str]) -> Node {
+        let mut command = mesos(&self.scratch);
         command.args(kind.split(' ')).args([
             "--profile=secure",
-            "--security_dir=security",
+            &format!("--security_dir={}", self.directory(kind, ip)),
             "--ip",
             ip,
             "--port",
@@ -112,6 +159,13 @@ impl Secure {
         command
     }
 
+    /// Like [`command`](Self::command), for another operator.
+    pub(super) fn command_of(&self, operator: &str, words: &str, more: &[&str]) -> Command {
+        let mut command = self.command(words, more);
+        command.env("MESOS_CONFIG", format!("security/operators/{operator}/config.toml"));
+        command
+    }
+
     pub(super) fn run(&self, words: &str, more: &[&str]) -> Finished {
         finish(&mut self.command(words, more))
     }
@@ -150,6 +204,7 @@ impl Secure {
         let mut settings = Settings::default();
         (settings.cert_file, settings.key_file) = (copy("cert.pem"), copy("key.pem"));
         (settings.ca_file, settings.verify_cert) = (Some(self.scratch.join("security/ca.pem").into()), true);
+        settings.partial_chain = true;
         Client {
             http: http::Client::builder().tls(&Tls::new(settings).unwrap()).build(),
             headers: HeaderMap::new(),
@@ -165,8 +220,8 @@ impl Secure {
 
 #[derive(Clone)]
 pub(super) struct Client {
-    http: http::Client,
-    headers: HeaderMap,
+    pub(super) http: http::Client,
+    pub(super) headers: HeaderMap,
 }
 
 impl Client {
@@ -177,7 +232,7 @@ impl Client {
     }
 
     /// Returns the status and body, or the status 0 if the connection fails.
-    fn request(&self, method: Method, node: &Node, path: &str, body: &str) -> (u16, String) {
+    pub(super) fn request(&self, method: Method, node: &Node, path: &str, body: &str) -> (u16, String) {
         let url = format!("https://{}{path}", node.address);
         RUNTIME
             .block_on(async {

@@ -69,6 +69,7 @@ fn calls(path: &str) -> Vec<&'static str> {
         "/slave(1)/api/v1/executor" => names(v1::executor::call::Type::as_str_name),
         "/slave(1)/api/v1/resource_provider" => names(v1::resource_provider::call::Type::as_str_name),
         "/slave(1)/api/ext/v1" => names(ext::agent_call::Type::as_str_name),
+        "/master/api/ext/v1/secrets" => names(ext::secret_call::Type::as_str_name),
         _ if path.ends_with("/api/ext/v1/storage") => names(ext::storage_call::Type::as_str_name),
         _ => vec![""],
     }

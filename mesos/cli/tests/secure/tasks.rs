@@ -66,8 +66,11 @@ fn task_cannot_request_more_privileges() {
 }
 
 #[test]
-fn command_runs_as_the_user_of_its_image() {
-    let (Some(mut secure), Some(image)) = (Secure::init(""), TestImage::new()) else { return };
+fn command_runs_as_the_user_of_its_image_if_that_is_allowed() {
+    let (Some(mut secure), Some(image)) = (Secure::init("--user nobody --user 1234:1235"), TestImage::new())
+    else {
+        return;
+    };
     image.set_user("1234:1235");
     image.save(&secure.scratch.path().join("app:1.tar"), "app:1");
     let [archives, store] = ["", "store"].map(|name| secure.scratch.join(name));

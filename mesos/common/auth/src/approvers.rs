@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use libprocess::{Future, FutureError};
 use mesos_access::{Action, Object, Subject};
+use mesos_api::v1::FrameworkInfo;
 
 use crate::{Approver, Authorizer};
 
@@ -47,6 +48,17 @@ impl Approvers {
         approver.approves_all() || approver.approved(&object())
     }
 
+    /// Returns whether a framework may be viewed only because of its principal. Such a framework is shared with
+    /// others, whose roles must not be shown.
+    #[must_use]
+    pub fn views_only_by_principal(&self, framework: &FrameworkInfo) -> bool {
+        let views = |principal: Option<String>| {
+            let framework = || FrameworkInfo { principal, ..framework.clone() };
+            self.allow(Action::ViewFramework, || Object::any().with_framework(framework()))
+        };
+        !views(None) && views(framework.principal.clone())
+    }
+
     /// Returns whether both sets are known to allow the same things: for each action, both approve everything
     /// or share the same approver. Returns `false` when in doubt.
     #[must_use]
@@ -57,6 +69,15 @@ impl Approvers {
                 let same = Arc::ptr_eq(one, other) || (one.approves_all() && other.approves_all());
                 action == other_action && same
             })
+    }
+
+    /// Returns whether these approvers may allow less than `earlier` ones for the same subject and actions. Returns
+    /// `false` if the authorizer cannot tell.
+    #[must_use]
+    pub fn may_allow_less_than(&self, earlier: &Self) -> bool {
+        self.approvers.values().zip(earlier.approvers.values()).any(|(now, before)| {
+            !now.approves_all() && (before.approves_all() || now.fingerprint() != before.fingerprint())
+        })
     }
 
     #[deprecated(note = "use `is_equivalent_to`")]

@@ -4,9 +4,10 @@
 //! `masters`, `agents`, `operators` and `frameworks`. Only its owner can read any of it.
 
 mod acls;
-mod certificates;
-mod files;
+pub(crate) mod files;
+mod issuers;
 mod member;
+mod teams;
 
 use std::collections::BTreeSet;
 use std::fs::{self, File};
@@ -14,24 +15,30 @@ use std::io::{self, Error};
 use std::path::{Path, PathBuf};
 
 pub use acls::Grants;
-use certificates::KeyPair;
 pub use files::read_json;
 use files::{create_directory, read, write, write_json};
+use issuers::Issuers;
+pub use issuers::{Ca, Replacement};
+use libprocess::tls::Settings;
 pub use member::Member;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
+pub use teams::Team;
+use teams::Teams;
 
-use crate::{Bundle, Role, crypto};
+use crate::{Bundle, Policy, Role, SignedPolicy, crypto};
 
 const CA_KEY: &str = "ca.key";
 const MEMBERS: &str = "members.json";
+const CLIENT_CONFIG: &str = "config.toml";
 
 /// An open, locked directory. [`save`](Self::save) makes its changes visible to the daemons' bundles.
 #[derive(Debug)]
 pub struct Authority {
     directory: PathBuf,
-    ca: KeyPair,
+    issuers: Issuers,
     state: State,
+    teams: Teams,
     acls: Value,
     _lock: File,
 }
@@ -59,11 +66,20 @@ impl Authority {
     ///
     /// Fails if the directory is not empty or cannot be written.
     pub fn create(directory: &Path) -> io::Result<Self> {
+        Self::create_with(directory, &Ca::generate()?)
+    }
+
+    /// Like [`create`](Self::create), with the given CA.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the directory is not empty or cannot be written.
+    pub fn create_with(directory: &Path, ca: &Ca) -> io::Result<Self> {
         if fs::read_dir(directory).is_ok_and(|mut entries| entries.next().is_some()) {
             return Err(Error::other(format!("{} is not empty", directory.display())));
         }
         create_directory(directory)?;
-        KeyPair::authority()?.write(&directory.join(Bundle::CA), &directory.join(CA_KEY))?;
+        ca.0.write(&directory.join(Bundle::CA), &directory.join(CA_KEY))?;
         write(&directory.join(Bundle::ZOOKEEPER), format!("mesos:{}", crypto::random_secret()?))?;
         write_json(&directory.join(Bundle::ACLS), &acls::strict())?;
         write_json(&directory.join(MEMBERS), &State::default())?;
@@ -76,15 +92,37 @@ impl Authority {
     ///
     /// Fails if a file is missing or invalid.
     pub fn open(directory: &Path) -> io::Result<Self> {
-        let ca = KeyPair::read(&directory.join(Bundle::CA), &directory.join(CA_KEY)).map_err(|error| {
+        let unexpected = |error: Error| {
             Error::other(format!("{error}; expected the directory that 'mesos security init' created"))
-        })?;
+        };
+        read(&directory.join(CA_KEY)).map_err(unexpected)?;
         let lock = File::open(directory.join(CA_KEY))?;
         lock.lock()?;
-        let (state, acls) = (read_json(&directory.join(MEMBERS))?, read_json(&directory.join(Bundle::ACLS))?);
+        let acls = read_json(&directory.join(Bundle::ACLS))?;
         mesos_access::Acls::from_json(&acls)
             .map_err(|error| Error::other(format!("{}: {error}", Bundle::ACLS)))?;
-        Ok(Self { directory: std::path::absolute(directory)?, ca, state, acls, _lock: lock })
+        Ok(Self {
+            directory: std::path::absolute(directory)?,
+            issuers: Issuers::read(directory).map_err(unexpected)?,
+            state: read_json(&directory.join(MEMBERS))?,
+            teams: Teams::read(directory)?,
+            acls,
+            _lock: lock,
+        })
+    }
+
+    /// Returns the authority's absolute path.
+    pub fn directory(&self) -> &Path {
+        &self.directory
+    }
+
+    /// Returns the TLS settings of a client that trusts only this authority, and has no certificate.
+    pub fn client_settings(&self) -> Settings {
+        let mut settings = Settings::default();
+        settings.ca_file = Some(self.directory.join(Bundle::CA));
+        settings.verify_cert = true;
+        settings.partial_chain = true;
+        settings
     }
 
     /// Returns the members in the order in which they were added.
@@ -103,28 +141,71 @@ impl Authority {
     ///
     /// Fails if the name is taken or a file cannot be written.
     pub fn add(&mut self, member: Member, grants: &Grants, days: u32) -> io::Result<PathBuf> {
-        if let Some(other) = self.members().iter().find(|other| other.conflicts_with(&member)) {
+        let bundle = self.create_bundle(&member, grants.users.first().map(String::as_str), None)?;
+        acls::grant(&mut self.acls, &member, grants);
+        self.enroll(member, days)?;
+        Ok(bundle)
+    }
+
+    /// Like [`add`](Self::add), for an operator or a framework that has only the permissions of a team.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the name is taken, the team does not exist or a file cannot be written.
+    pub fn add_to_team(&mut self, member: Member, team: &str, days: u32) -> io::Result<PathBuf> {
+        let user = self.team(team)?.user.clone();
+        let bundle = self.create_bundle(&member, Some(&user), Some(team))?;
+        let name = member.name.clone();
+        self.enroll(member, days)?;
+        self.join(team, &name)?;
+        Ok(bundle)
+    }
+
+    /// Creates a new member's directory with its settings. `user` and `role` are the defaults of its commands.
+    fn create_bundle(&self, member: &Member, user: Option<&str>, role: Option<&str>) -> io::Result<PathBuf> {
+        if let Some(other) = self.members().iter().find(|other| other.conflicts_with(member)) {
             return Err(Error::other(format!("the {} '{}' already exists", other.role, other.name)));
         }
-        let bundle = self.bundle(&member);
+        let bundle = self.bundle(member);
         create_directory(&Bundle::parent(&self.directory, member.role))?;
         create_directory(&bundle)?;
-        let master = self.members().iter().find(|it| it.role == Role::Master);
         match member.role {
             Role::Master => {
                 write(&bundle.join(Bundle::ZOOKEEPER), read(&self.directory.join(Bundle::ZOOKEEPER))?)?
             }
-            Role::Operator => write(&bundle.join("config.toml"), member.client_config(master, grants))?,
+            Role::Operator => {
+                write(&bundle.join(CLIENT_CONFIG), member.client_config(self.members(), user, role))?
+            }
             Role::Framework => write(&bundle.join("env"), member::environment(&bundle))?,
             Role::Agent => {}
         }
         if member.serves_operators {
             write(&bundle.join(Bundle::ZOOKEEPER), format!("{}:{}", member.name, crypto::random_secret()?))?;
         }
-        acls::grant(&mut self.acls, &member, grants);
+        Ok(bundle)
+    }
+
+    fn enroll(&mut self, member: Member, days: u32) -> io::Result<()> {
+        let masters = member::master_setting(self.members());
         self.state.members.push(member);
         self.rotate(self.members().len() - 1, Rotation { secret: true, jwt_key: true }, days)?;
-        Ok(bundle)
+        self.update_client_configs(masters)
+    }
+
+    /// Names the current masters in each operator's configuration that still has the line `old`.
+    fn update_client_configs(&self, old: Option<String>) -> io::Result<()> {
+        let Some((old, new)) =
+            old.zip(member::master_setting(self.members())).filter(|(old, new)| old != new)
+        else {
+            return Ok(());
+        };
+        for member in self.members().iter().filter(|member| member.role == Role::Operator) {
+            let path = self.bundle(member).join(CLIENT_CONFIG);
+            if let Some(rest) = read(&path).unwrap_or_default().strip_prefix(&old) {
+                write(&path, format!("{new}{rest}"))?;
+            }
+        }
+        Ok(())
     }
 
     /// Issues a new key and certificate to the member at an index of [`members`](Self::members).
@@ -136,7 +217,7 @@ impl Authority {
         let bundle = self.bundle(&self.state.members[index]);
         let member = &mut self.state.members[index];
         create_directory(&bundle)?;
-        let issued = self.ca.issue(member, days)?;
+        let issued = self.issuers.current.issue(member, days)?;
         issued.write(&bundle.join(Bundle::CERTIFICATE), &bundle.join(Bundle::KEY))?;
         member.serials.push(issued.serial()?);
         member.expires = issued.expiry();
@@ -169,12 +250,15 @@ impl Authority {
     ///
     /// Fails if the bundle cannot be deleted.
     pub fn remove(&mut self, index: usize) -> io::Result<()> {
+        let masters = member::master_setting(self.members());
         let member = self.state.members.remove(index);
         if !member.role.is_daemon() {
             acls::revoke(&mut self.acls, &member.name);
+            self.teams.remove_principal(&member.name);
         }
         let bundle = self.bundle(&member);
         self.state.revoked.extend(member.serials);
+        self.update_client_configs(masters)?;
         stout::fs::remove_dir(bundle)
     }
 
@@ -186,20 +270,63 @@ impl Authority {
     pub fn save(&self) -> io::Result<()> {
         write_json(&self.directory.join(MEMBERS), &self.state)?;
         write_json(&self.directory.join(Bundle::ACLS), &self.acls)?;
-        let ca = read(&self.directory.join(Bundle::CA))?;
-        let revoked: String = self.state.revoked.iter().flat_map(|serial| [serial, "\n"]).collect();
-        let credentials =
-            json!({ "credentials": Vec::from_iter(self.members().iter().filter_map(Member::credential)) });
+        self.teams.write(&self.directory)?;
+        self.issuers.write(&self.directory)?;
+        self.create_masters_key()?;
+        let (policy, signed) = self.policy()?;
+        write_json(&self.directory.join(Bundle::POLICY), &signed)?;
         for member in self.members() {
             let bundle = self.bundle(member);
             create_directory(&bundle)?;
-            write(&bundle.join(Bundle::CA), &ca)?;
-            write(&bundle.join(Bundle::REVOKED), &revoked)?;
+            if member.role == Role::Master {
+                write(&bundle.join(Bundle::MASTERS_KEY), read(&self.directory.join(Bundle::MASTERS_KEY))?)?;
+            }
             if member.role.is_daemon() || member.serves_operators {
-                write_json(&bundle.join(Bundle::ACLS), &self.acls)?;
-                write_json(&bundle.join(Bundle::CREDENTIALS), &credentials)?;
+                policy.write_all(&signed, &bundle)?;
+            } else {
+                policy.write_trust(&bundle)?;
             }
         }
         Ok(())
+    }
+
+    /// Returns the ACLs that daemons get: those of `acls.json`, followed by the entries of the teams.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the ACLs are invalid.
+    pub fn effective_acls(&self) -> io::Result<Value> {
+        self.teams.extend(&self.acls, self.members())
+    }
+
+    /// Returns the last policy if nothing has changed, and otherwise the next revision.
+    fn policy(&self) -> io::Result<(Policy, SignedPolicy)> {
+        let credentials = Vec::from_iter(self.members().iter().filter_map(Member::credential));
+        let job_servers = self.members().iter().filter(|member| member.serves_operators);
+        let mut policy = Policy {
+            revision: 0,
+            job_servers: job_servers.map(|member| member.name.clone()).collect(),
+            authorities: self.issuers.trusted_pem()?,
+            revoked: self.state.revoked.iter().cloned().collect(),
+            acls: self.effective_acls()?,
+            credentials: json!({ "credentials": credentials }),
+            delegation: self.issuers.delegation.clone(),
+        };
+        if let Some(signed) = SignedPolicy::read(&self.directory)? {
+            let last = signed.contents()?;
+            policy.revision = last.revision;
+            if policy == last {
+                return Ok((policy, signed));
+            }
+        }
+        policy.revision += 1;
+        let signed = policy.sign(self.issuers.trusted())?;
+        Ok((policy, signed))
+    }
+
+    /// A directory of an earlier release has no such key.
+    fn create_masters_key(&self) -> io::Result<()> {
+        let path = self.directory.join(Bundle::MASTERS_KEY);
+        if path.exists() { Ok(()) } else { write(&path, crypto::random_secret()? + "\n") }
     }
 }

@@ -33,6 +33,11 @@ pub trait Approver: Send + Sync + 'static {
     fn approves_all(&self) -> bool {
         false
     }
+
+    /// Returns a hash of the approver's rules, if it can tell. A stream ends when that of its client changes.
+    fn fingerprint(&self) -> Option<u64> {
+        None
+    }
 }
 
 /// Converts a request's principal to an authorization subject.

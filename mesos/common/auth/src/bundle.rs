@@ -21,6 +21,9 @@ impl Bundle {
     pub(crate) const CERTIFICATE: &str = "cert.pem";
     pub(crate) const KEY: &str = "key.pem";
     pub(crate) const REVOKED: &str = "revoked.txt";
+    pub(crate) const MASTERS_KEY: &str = "masters.key";
+    /// The file with a daemon's [policy](crate::SignedPolicy).
+    pub const POLICY: &str = "policy.json";
     /// The file with a daemon's ACLs.
     pub const ACLS: &str = "acls.json";
     /// The file with the hashed secrets of a daemon's clients.
@@ -80,6 +83,15 @@ impl Bundle {
         })
     }
 
+    /// Reads the member's certificate again, which may have been replaced since the bundle was opened.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the file is unreadable or invalid.
+    pub fn current_certificate(&self) -> std::io::Result<Certificate> {
+        Certificate::read(&self.directory.join(Self::CERTIFICATE)).map_err(std::io::Error::other)
+    }
+
     /// Returns the directory of an authority that holds the bundles of a role.
     pub(crate) fn parent(authority: &Path, role: Role) -> PathBuf {
         authority.join(format!("{role}s"))
@@ -98,6 +110,11 @@ impl Bundle {
             [Self::CA, Self::CERTIFICATE, Self::KEY, Self::REVOKED]
                 .map(|name| Some(self.directory.join(name)));
         (settings.verify_cert, settings.verify_ip_address) = (true, true);
+        // An organization's root also issues certificates to others.
+        settings.partial_chain = true;
+        // Peers have the CA, and daemons keep their connections open.
+        settings.auto_chain = false;
+        settings.session_resumption = false;
         settings
     }
 }

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::fmt;
+use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::Arc;
 
 use libprocess::Future;
@@ -59,6 +60,12 @@ impl Approver for ObjectApprover {
 
     fn approves_all(&self) -> bool {
         ObjectApprover::approves_all(self)
+    }
+
+    fn fingerprint(&self) -> Option<u64> {
+        let mut hasher = DefaultHasher::new();
+        self.hash(&mut hasher);
+        Some(hasher.finish())
     }
 }
 

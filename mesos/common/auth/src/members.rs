@@ -4,7 +4,9 @@ use std::sync::Arc;
 
 use futures::future::{BoxFuture, FutureExt, ready};
 use libprocess::Failure;
-use libprocess::http::{Authentication, Authenticator, Method, Principal, Request, basic_credentials};
+use libprocess::http::{
+    Authentication, Authenticator, Method, Principal, Request, Validity, basic_credentials,
+};
 
 use crate::{Credentials, Reloading, Role};
 
@@ -26,8 +28,11 @@ pub struct MemberAuthenticator {
 
 impl MemberAuthenticator {
     fn identify(&self, request: &Request) -> Option<(Option<Role>, String)> {
-        let certified =
-            request.certificate.as_deref().filter(|_| self.accepts_certificates).and_then(Role::of);
+        // A client that sends a token must not get the permissions of its certificate instead.
+        let scheme = request.header("authorization").and_then(|value| value.split_whitespace().next());
+        let accepts_certificate =
+            self.accepts_certificates && !scheme.is_some_and(|it| it.eq_ignore_ascii_case("bearer"));
+        let certified = request.certificate.as_deref().filter(|_| accepts_certificate).and_then(Role::of);
         // Clients that have a principal but no secret send an empty one.
         if let Some((principal, secret)) = basic_credentials(request)
             && !(secret.is_empty() && certified.is_some_and(|(_, name)| name == principal))
@@ -58,5 +63,13 @@ impl Authenticator for MemberAuthenticator {
             Some((_, principal)) => Authentication::Authenticated(Principal::new(principal)),
         };
         ready(Ok(outcome)).boxed()
+    }
+
+    /// A revocation closes the connections of a certificate, so only secrets need a test.
+    fn validity(&self, request: &Request) -> Option<Validity> {
+        let (principal, secret) = basic_credentials(request)?;
+        let credentials = Arc::clone(&self.credentials);
+        let is_valid = move || credentials.get().verify_secret(&principal, &secret).is_some();
+        is_valid().then(|| Box::new(is_valid) as Validity)
     }
 }

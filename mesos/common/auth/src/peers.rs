@@ -65,7 +65,7 @@ impl PeerPolicy {
         let Some(certificates) = &self.certificates else {
             return Ok(self.dialback.check(own, origin.from, origin.token));
         };
-        let (role, principal) = certificates.check(origin)?;
+        let (role, certificate) = certificates.check(origin)?;
         let token =
             origin.token.ok_or("the secure profile rejects peers that do not authenticate messages")?;
         // Frameworks of different principals can share a host, so the certificate's address is not enough.
@@ -76,12 +76,15 @@ impl PeerPolicy {
         };
         Ok(match verdict {
             Verdict::Accept => {
-                certificates.remember(node, principal);
+                certificates.remember(node, certificate);
                 Verdict::Accept
             }
             Verdict::Pending(confirmed) => {
-                let (certificates, principal) = (Arc::clone(certificates), principal.to_owned());
-                Verdict::Pending(confirmed.map_ok(move |()| certificates.remember(node, &principal)).boxed())
+                let certificates = Arc::clone(certificates);
+                let certificate = certificate.clone();
+                Verdict::Pending(
+                    confirmed.map_ok(move |()| certificates.remember(node, &certificate)).boxed(),
+                )
             }
             rejected => rejected,
         })
@@ -110,7 +113,11 @@ impl AccessPolicy for PeerPolicy {
     }
 
     fn principal(&self, node: SocketAddr) -> Option<String> {
-        self.certificates.as_ref()?.principal(node)
+        self.certificate(node)?.common_name.clone()
+    }
+
+    fn certificate(&self, node: SocketAddr) -> Option<Arc<Certificate>> {
+        self.certificates.as_ref()?.of(node)
     }
 
     fn intercept(&self, request: &Request) -> Option<Response> {

@@ -13,7 +13,7 @@ use mesos_auth::{Bundle, MemberAuthenticator, Reloading, Role};
 
 use crate::flags::AccessFlags;
 use crate::requests::Logged;
-use crate::security;
+use crate::security::{self, logins::Throttled};
 
 /// Name of the built-in authenticator.
 const BASIC: &str = "basic";
@@ -57,6 +57,9 @@ pub enum AccessError {
         /// The name of the built-in implementation.
         built_in: &'static str,
     },
+    /// The OIDC provider's address or keys are invalid.
+    #[error("invalid flag --oidc_issuer or --oidc_jwks: {0}")]
+    Oidc(String),
     /// The secure profile cannot be set up.
     #[error("--profile=secure: {0}")]
     Profile(String),
@@ -69,6 +72,8 @@ pub struct HttpAuthenticators {
     pub credentials: Option<Arc<Reloading<Credentials>>>,
     /// The key for verifying JWT bearer tokens.
     pub key: Option<Arc<Reloading<JwtAuthenticator>>>,
+    /// The authenticator for the tokens of an OIDC provider.
+    pub oidc: Option<Arc<dyn Authenticator>>,
     /// Whether the secure profile is selected, so that certificates authenticate too.
     pub is_secure: bool,
     /// Authenticator modules by name.
@@ -122,15 +127,21 @@ impl HttpAuthenticators {
                 }
             }
         }
+        authenticators.extend(self.oidc.clone());
         if let Some(key) = &self.key {
             authenticators.push(JwtAuthenticator::for_realm(Arc::clone(key), realm));
         }
         if authenticators.is_empty() {
             return Err(AccessError::MissingCredentials { flag, needs });
         }
-        node.set_authenticator(realm, Arc::new(Logged(CombinedAuthenticator::new(authenticators))));
+        node.set_authenticator(realm, combine(authenticators));
         Ok(())
     }
+}
+
+/// Returns an authenticator that tries several, and logs and throttles their failures.
+pub(crate) fn combine(authenticators: Vec<Arc<dyn Authenticator>>) -> Arc<dyn Authenticator> {
+    Arc::new(Logged(Throttled::new(CombinedAuthenticator::new(authenticators))))
 }
 
 /// Creates the authenticator that issues and verifies a realm's tokens.

@@ -2,6 +2,7 @@
 
 use std::net::IpAddr;
 use std::path::PathBuf;
+use std::time::Duration;
 
 use mesos_access::Acls;
 use serde::Deserialize;
@@ -73,6 +74,11 @@ stout::flags! {
             #[flag(check(|json| disabled_endpoints(json.as_ref()).map(drop)))]
             firewall_rules: Option<serde_json::Value>,
 
+            /// Time after which an idle HTTP connection is closed, except those of agents, schedulers and
+            /// executors. If unset, there is no limit; --profile=secure sets 2mins.
+            #[flag(check(idle_timeout))]
+            http_idle_timeout: Option<Duration>,
+
             /// Hostname to advertise to peers. If unset, it is looked up from the IP address.
             #[flag(check(hostname))]
             hostname: Option<String>,
@@ -119,6 +125,18 @@ stout::flags! {
             /// is accepted if any of them accepts it.
             http_authenticators: String = String::from("basic"),
 
+            /// Issuer URL of an OpenID Connect provider whose bearer tokens authenticate operators.
+            oidc_issuer: Option<String>,
+
+            /// Audience that the provider's tokens must have, which is usually the cluster's client ID.
+            oidc_audience: Option<String>,
+
+            /// Claim that names a token's user. The principal is oidc: followed by its value.
+            oidc_principal_claim: String = String::from("sub"),
+
+            /// URL or path of the provider's keys (JWKS). Defaults to the URL in its discovery document.
+            oidc_jwks: Option<String>,
+
             /// Access control lists (ACLs) for authorization, as JSON in the Apache Mesos format. If unset,
             /// all actions are allowed, except with --profile=secure.
             #[flag(file, check(acls))]
@@ -158,6 +176,13 @@ pub(crate) fn disabled_endpoints(rules: Option<&serde_json::Value>) -> Result<Ve
 fn hostname(name: &Option<String>) -> Result<(), String> {
     match name.as_ref().is_some_and(|name| name.is_empty() || name.contains(char::is_whitespace)) {
         true => Err("a hostname must not be empty or contain whitespace".to_owned()),
+        false => Ok(()),
+    }
+}
+
+fn idle_timeout(timeout: &Option<Duration>) -> Result<(), String> {
+    match timeout.is_some_and(|timeout| timeout < Duration::from_secs(1)) {
+        true => Err("the minimum is 1secs".to_owned()),
         false => Ok(()),
     }
 }

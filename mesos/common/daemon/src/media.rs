@@ -32,7 +32,8 @@ api_calls!(
     v1::resource_provider::Call,
     ext::v1::Call,
     ext::v1::AgentCall,
-    ext::v1::StorageCall
+    ext::v1::StorageCall,
+    ext::v1::SecretCall
 );
 
 /// Rejects a call whose type was dropped when it was decoded from `body`.

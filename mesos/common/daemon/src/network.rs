@@ -3,7 +3,7 @@
 use std::net::{IpAddr, Ipv4Addr, SocketAddr, ToSocketAddrs, UdpSocket};
 use std::time::Duration;
 
-use libprocess::http::Limits;
+use libprocess::http::{Limits, Response};
 use libprocess::tls::{Settings, Tls, TlsError};
 use libprocess::{Node, NodeBuilder};
 use tracing::info;
@@ -77,6 +77,7 @@ impl NetworkFlags {
         let ip = self.listen_ip()?;
         let mut limits = Limits::default();
         limits.require_peer_address_ip_match = ip_match(std::env::var(IP_MATCH).ok())?;
+        limits.idle_timeout = self.http_idle_timeout;
         let disabled = disabled_endpoints(self.firewall_rules.as_ref()).map_err(NetworkError::Firewall)?;
         let mut node = Node::builder()
             .runtime_shutdown_timeout(RUNTIME_SHUTDOWN_TIMEOUT)
@@ -96,6 +97,16 @@ impl NetworkFlags {
             node = node.hostname(hostname);
         }
         Ok(node)
+    }
+
+    /// Exempts the connection of a successful call from `--http_idle_timeout`. The clients of Mesos end their
+    /// subscription when the connection for their calls closes.
+    #[must_use]
+    pub fn keep_connection(&self, response: Response) -> Response {
+        match self.http_idle_timeout {
+            Some(_) if response.status.is_success() => response.with_header("connection", "keep-alive"),
+            _ => response,
+        }
     }
 
     /// Returns the address to advertise to a `peer` on another machine, if the flags select none and this

@@ -7,7 +7,9 @@ use std::time::Instant;
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use libprocess::Failure;
-use libprocess::http::{Authentication, Authenticator, Method, Reply, Request, Response, StatusCode};
+use libprocess::http::{
+    Authentication, Authenticator, Method, Reply, Request, Response, StatusCode, Validity,
+};
 use tracing::{Level, info};
 
 /// The log target of request lines.
@@ -114,6 +116,7 @@ impl<A: Authenticator> Authenticator for Logged<A> {
             let status = match found {
                 Ok(Authentication::Authenticated(_)) => return,
                 Ok(Authentication::Forbidden(_)) => StatusCode::FORBIDDEN,
+                Ok(Authentication::Throttled(_)) => StatusCode::TOO_MANY_REQUESTS,
                 Ok(_) => StatusCode::UNAUTHORIZED,
                 Err(_) => StatusCode::INTERNAL_SERVER_ERROR,
             };
@@ -122,6 +125,10 @@ impl<A: Authenticator> Authenticator for Logged<A> {
             }
         };
         self.0.authenticate(request).inspect(log).boxed()
+    }
+
+    fn validity(&self, request: &Request) -> Option<Validity> {
+        self.0.validity(request)
     }
 }
 

@@ -1,28 +1,32 @@
 //! The secure profile, and the access policy of a daemon's node.
 
 pub mod findings;
+pub(crate) mod logins;
+pub mod oidc;
+pub mod permission;
 mod policy;
 mod profile;
+pub mod secrets;
+pub mod sync;
 
 use std::io;
 use std::path::Path;
 use std::sync::Arc;
 
-use libprocess::http::{Authenticator, CombinedAuthenticator};
+use libprocess::http::{Authenticator, Certificate, Client, CombinedAuthenticator, Request};
 use libprocess::tls::Tls;
 use libprocess::{Node, NodeBuilder};
 use mesos_api::{json, redact};
 use mesos_auth::authority::read_json;
 use mesos_auth::{Bundle, MemberAuthenticator, PeerPolicy, Role};
 use policy::{DaemonPolicy, DefaultAuthenticators};
-pub use profile::Profile;
+pub use profile::{Profile, is_true};
 use serde_json::{Map, Value};
 use stout::flags::Flags;
 
 use crate::access::{self, AccessError, RealmConfig};
 use crate::flags::{AccessFlags, NetworkFlags};
 use crate::network::tls_from_environment;
-use crate::requests::Logged;
 
 /// The default of `--security_dir`.
 pub const DEFAULT_DIRECTORY: &str = "/etc/mesos/security";
@@ -73,10 +77,13 @@ impl DaemonNode<'_> {
             .http_credentials
             .filter(|_| self.access.is_secure() && self.access.authenticate_http_readonly);
         let Some(credentials) = access::credentials("security_dir", path)? else { return Ok(None) };
-        let of_roles = |roles: &'static [Role]| -> Arc<dyn Authenticator> {
+        let oidc = oidc::authenticator(self.access)?;
+        let of_roles = |roles: &'static [Role]| {
             let credentials = Arc::clone(&credentials);
             let realm = REALM.to_owned();
-            Arc::new(Logged(MemberAuthenticator { realm, credentials, accepts_certificates: true, roles }))
+            let members: Arc<dyn Authenticator> =
+                Arc::new(MemberAuthenticator { realm, credentials, accepts_certificates: true, roles });
+            access::combine(std::iter::once(members).chain(oidc.clone()).collect())
         };
         let leader = of_roles(&[Role::Operator, Role::Framework, Role::Agent]);
         // Schedulers use a master's public routes to find the leader.
@@ -107,7 +114,8 @@ pub fn transport(bundle: Option<&Path>, role: Role) -> io::Result<(Option<Tls>, 
 ///
 /// # Errors
 ///
-/// Fails if the node was not built for the profile, or its certificate does not cover its address.
+/// Fails if the node was not built for the profile, or its certificate does not cover its address or, on an
+/// agent, its hostname.
 pub fn check_node(node: &Node, access: &AccessFlags, role: Role) -> Result<(), AccessError> {
     if !access.is_secure() {
         return Ok(());
@@ -119,11 +127,15 @@ pub fn check_node(node: &Node, access: &AccessFlags, role: Role) -> Result<(), A
     }
     let (bundle, ip) =
         (Bundle::open(&access.security_dir, role).map_err(AccessError::Profile)?, node.address().ip());
-    if bundle.certificate.addresses.contains(&ip) {
+    let (what, value, flag) = if !bundle.certificate.addresses.contains(&ip) {
+        ("address", ip.to_string(), "--ip")
+    } else if role == Role::Agent && !covers(&bundle.certificate, node.hostname()) {
+        ("hostname", node.hostname().to_owned(), "--hostname")
+    } else {
         return Ok(());
-    }
+    };
     Err(AccessError::Profile(format!(
-        "the {role}'s address is {ip}, but its certificate is for {}; set --ip, or run 'mesos security add-node'",
+        "the {role}'s {what} is {value}, but its certificate is for {}; set {flag}, or run 'mesos security add-node'",
         Vec::from_iter(bundle.hosts()).join(", ")
     )))
 }
@@ -144,4 +156,25 @@ pub fn effective_flags(flags: &impl Flags) -> Map<String, Value> {
         *text = json::to_string(&redact::container(&container));
     }
     all
+}
+
+/// Returns whether a certificate is for a hostname or an IP address.
+#[must_use]
+pub fn covers(certificate: &Certificate, host: &str) -> bool {
+    certificate.hostnames.iter().any(|name| name.eq_ignore_ascii_case(host.trim_end_matches('.')))
+        || host.parse().is_ok_and(|ip| certificate.addresses.contains(&ip))
+}
+
+/// Returns an HTTP client with a node's certificate, for requests to masters.
+#[must_use]
+pub fn client_of(node: &Node) -> Client {
+    let Some(tls) = node.tls() else { return Client::new() };
+    let masters = node.access_policy().and_then(|policy| policy.trusted_servers());
+    Client::builder().tls(tls).trust_servers(masters).build()
+}
+
+/// Returns the token in a request's `Authorization` header.
+fn bearer_token(request: &Request) -> Option<&str> {
+    let (scheme, token) = request.header("authorization")?.trim().split_once(char::is_whitespace)?;
+    scheme.eq_ignore_ascii_case("bearer").then(|| token.trim_start())
 }

@@ -188,20 +188,22 @@ impl Remote {
 
 impl Client {
     async fn get_info(&self) -> CallResult<GetInfoResponse> {
-        self.call(STARTUP_TIMEOUT, path!(Module, GetInfo), GetInfoRequest {}).await
+        self.call(STARTUP_TIMEOUT, path!(Module, GetInfo), Request::new(GetInfoRequest {})).await
     }
 
     /// Calls a method, and repeats the call until the deadline whenever the connection breaks. That can happen
     /// several times for one crash, because a dying process still accepts connections. If the module itself
     /// responds with `UNAVAILABLE`, the call is repeated once.
-    async fn call<Q, A>(&self, deadline: Duration, path: &'static str, request: Q) -> CallResult<A>
+    async fn call<Q, A>(&self, deadline: Duration, path: &'static str, request: Request<Q>) -> CallResult<A>
     where
         Q: prost::Message + Clone + 'static,
         A: prost::Message + Default + 'static,
     {
+        let (metadata, _, request) = request.into_parts();
+        let metadata = &metadata;
         let once = |request, deadline| async move {
-            let result =
-                self.runtime.call(&self.channel, path, request, CallOptions::default().deadline(deadline));
+            let options = CallOptions::default().deadline(deadline).metadata(metadata.clone());
+            let result = self.runtime.call(&self.channel, path, request, options);
             result.await.unwrap_or_else(|error| Err(Status::internal(error.to_string())))
         };
         let (started, mut remaining, mut was_refused) = (self.clock.now(), deadline, false);
@@ -236,7 +238,7 @@ macro_rules! forward_calls {
         #[tonic::async_trait]
         impl $service for Remote {
             $(async fn $method(&self, request: Request<$request>) -> CallResult<Response<$response>> {
-                let response = self.client.call(self.client.deadline, path!($service, $name), request.into_inner());
+                let response = self.client.call(self.client.deadline, path!($service, $name), request);
                 response.await.map(Response::new)
             })*
         }

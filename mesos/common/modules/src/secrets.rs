@@ -4,10 +4,9 @@ use std::fmt;
 use std::sync::Arc;
 
 use mesos_api::v1::{CommandInfo, ContainerInfo, Image, Secret, secret, volume};
-use tonic::Request;
 
-use crate::SecretResolver;
 use crate::wire::ResolveSecretRequest;
+use crate::{Requester, SecretResolver};
 
 /// Replaces secret references with their values.
 #[derive(Clone)]
@@ -33,15 +32,34 @@ impl Secrets {
         command: &mut CommandInfo,
         container: Option<&mut ContainerInfo>,
     ) -> Result<(), String> {
+        self.resolve_for(&Requester::default(), command, container).await
+    }
+
+    /// Like [`resolve`](Self::resolve), and tells the resolver who asks.
+    ///
+    /// # Errors
+    ///
+    /// See [`resolve`](Self::resolve).
+    pub async fn resolve_for(
+        &self,
+        requester: &Requester,
+        command: &mut CommandInfo,
+        container: Option<&mut ContainerInfo>,
+    ) -> Result<(), String> {
         for secret in secrets(command, container) {
             if secret.r#type() != secret::Type::Reference {
                 continue;
             }
             let name = secret.reference.as_ref().map(|reference| reference.name.clone()).unwrap_or_default();
             let request = ResolveSecretRequest { secret: Some(secret.clone()) };
-            let response = self.resolver.resolve_secret(Request::new(request)).await.map_err(|status| {
-                format!("module '{}' failed to resolve secret '{name}': {}", self.module, status.message())
-            })?;
+            let response =
+                self.resolver.resolve_secret(requester.request(request)).await.map_err(|status| {
+                    format!(
+                        "module '{}' failed to resolve secret '{name}': {}",
+                        self.module,
+                        status.message()
+                    )
+                })?;
             let data = response.into_inner().value;
             *secret = Secret {
                 r#type: Some(secret::Type::Value.into()),
@@ -93,6 +111,7 @@ mod tests {
     use tonic::{Response, Status};
 
     use super::*;
+    use crate::Request;
     use crate::wire::ResolveSecretResponse;
 
     struct Vault;

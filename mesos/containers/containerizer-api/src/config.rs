@@ -1,7 +1,9 @@
 //! The configuration of a container.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
 use std::path::PathBuf;
+use std::sync::Arc;
 
 use mesos_api::v1;
 use mesos_images::RuntimeConfig;
@@ -88,6 +90,24 @@ pub struct ContainerConfig {
     pub stand_in: Option<String>,
     /// Whether the restrictions on capabilities, system calls, host paths and the image's user are lifted.
     pub privileged: bool,
+    /// The users that the image's `USER` may select. `None` allows all.
+    pub image_users: Option<UserPolicy>,
+}
+
+/// Decides whether a process may run as a user, given as a name of the host, as `UID` or as `UID:GID`.
+#[derive(Clone)]
+pub struct UserPolicy(pub Arc<dyn Fn(&str) -> bool + Send + Sync>);
+
+impl fmt::Debug for UserPolicy {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("UserPolicy").finish_non_exhaustive()
+    }
+}
+
+impl PartialEq for UserPolicy {
+    fn eq(&self, other: &Self) -> bool {
+        Arc::ptr_eq(&self.0, &other.0)
+    }
 }
 
 impl ContainerConfig {

@@ -63,6 +63,12 @@ pub trait Containerizer: Send + Sync + 'static {
     /// Returns all live containers, parents before their children.
     fn containers(&self) -> Future<Vec<ContainerSummary>>;
 
+    /// Returns one of the [`containers`](Self::containers).
+    fn container(&self, id: &v1::ContainerId) -> Future<Option<ContainerSummary>> {
+        let id = id.clone();
+        self.containers().then(move |all| all.into_iter().find(|container| container.container_id == id))
+    }
+
     /// Returns the pending termination of a live container that has exceeded a limit, such as its memory
     /// limit. An executor may notice that its task was killed before the agent knows why.
     fn limitation(&self, id: &v1::ContainerId) -> Future<Option<Termination>>;

@@ -23,7 +23,7 @@ mod window_size;
 pub use attachment::{
     AttachError, Attachment, Connecting, Connection, ContainerInput, ContainerOutput, Output, Switchboard,
 };
-pub use config::{ContainerClass, ContainerConfig, Helper, Volume};
+pub use config::{ContainerClass, ContainerConfig, Helper, UserPolicy, Volume};
 pub use containerizer::{ContainerSummary, Containerizer};
 pub use csi_volumes::{CsiVolumes, CsiVolumesHandle};
 pub use error::ContainerError;

@@ -99,6 +99,10 @@ impl Containerizer for ComposingContainerizer {
         self.0.ask_future(|p, _| p.mesos.containers())
     }
 
+    fn container(&self, id: &ContainerId) -> Future<Option<ContainerSummary>> {
+        self.call_for(id, |p, _, id| p.mesos.container(id))
+    }
+
     fn limitation(&self, id: &ContainerId) -> Future<Option<Termination>> {
         self.call_for(id, |p, _, id| p.mesos.limitation(id))
     }

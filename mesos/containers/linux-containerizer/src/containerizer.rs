@@ -65,6 +65,11 @@ impl Containerizer for MesosContainerizer {
         self.pid.ask(|p, cx| p.containers(cx.now()))
     }
 
+    fn container(&self, id: &v1::ContainerId) -> Future<Option<ContainerSummary>> {
+        let id = id.clone();
+        self.pid.ask(move |p, cx| p.container(&id, cx.now()))
+    }
+
     fn limitation(&self, id: &v1::ContainerId) -> Future<Option<Termination>> {
         let id = id.clone();
         self.pid.ask(move |p, cx| p.limitation(cx, &id)).and_then(|limitation| limitation)

@@ -468,17 +468,25 @@ impl ContainerizerProcess {
     }
 
     pub(crate) fn containers(&self, now: Time) -> Vec<ContainerSummary> {
-        let summary = |(id, container): (&Id, &Container)| ContainerSummary {
-            container_id: id.to_wire(),
-            directory: container.record.directory.clone(),
-            user: container.record.user.clone(),
-            class: container.record.class(),
-            standalone: container.record.standalone,
-            stand_in: container.record.stand_in,
-            log_directory: container.log_directory.clone(),
-            states: container.timeline.spent(now),
-        };
-        self.containers.iter().map(summary).collect()
+        self.containers.iter().map(|(id, container)| summary(id, container, now)).collect()
+    }
+
+    pub(crate) fn container(&self, id: &v1::ContainerId, now: Time) -> Option<ContainerSummary> {
+        let (id, container) = self.containers.get_key_value(&Id::new(id).ok()?)?;
+        Some(summary(id, container, now))
+    }
+}
+
+fn summary(id: &Id, container: &Container, now: Time) -> ContainerSummary {
+    ContainerSummary {
+        container_id: id.to_wire(),
+        directory: container.record.directory.clone(),
+        user: container.record.user.clone(),
+        class: container.record.class(),
+        standalone: container.record.standalone,
+        stand_in: container.record.stand_in,
+        log_directory: container.log_directory.clone(),
+        states: container.timeline.spent(now),
     }
 }
 

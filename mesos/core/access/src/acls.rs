@@ -53,7 +53,7 @@ struct Acl {
 }
 
 /// The principals or objects that an entry matches.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Hash)]
 pub(crate) enum Entity {
     /// Matches everything and allows it.
     Any,
@@ -112,12 +112,14 @@ impl Acls {
                 acls.permissive = value.as_bool().ok_or_else(wrong)?;
                 continue;
             }
-            let mut rules = Action::ALL.iter().flat_map(|action| action.rules());
+            let mut rules = Action::ALL
+                .iter()
+                .flat_map(|action| action.rules().iter().copied().chain(action.alternative_rule()));
             let rule = rules.find(|rule| rule.field == name);
             let rule = rule.ok_or_else(|| InvalidAcls::new(name, "is not a known access control list"))?;
             let entries = value.as_array().ok_or_else(|| InvalidAcls::new(name, "must be an array"))?;
             let entries = entries.iter().enumerate();
-            let list = entries.map(|(index, entry)| Acl::read(rule, &format!("{name}[{index}]"), entry));
+            let list = entries.map(|(index, entry)| Acl::read(&rule, &format!("{name}[{index}]"), entry));
             acls.lists.insert(rule.field, list.collect::<Result<_, _>>()?);
         }
         Ok(acls)
@@ -133,7 +135,14 @@ impl Acls {
             Some(policy) => policy,
             None => {
                 let principal = subject.principal.as_deref();
-                Policy::Lists(action.rules().iter().map(|rule| self.list(principal, *rule)).collect())
+                let lists = action.rules().iter().map(|rule| self.list(principal, *rule)).collect();
+                let alternative = action
+                    .alternative_rule()
+                    .map(|rule| List { default: false, ..self.list(principal, rule) });
+                match alternative.filter(|list| !list.entries.is_empty()) {
+                    Some(alternative) => Policy::Either(lists, alternative),
+                    None => Policy::Lists(lists),
+                }
             }
         };
         ObjectApprover { policy }
@@ -181,6 +190,12 @@ impl Acls {
             Decision { list: rule.field, entry, allowed: list.allows(object) }
         };
         self.governing(action).into_iter().flat_map(Action::rules).map(decide).collect()
+    }
+
+    /// Returns whether a list has any entries.
+    #[must_use]
+    pub fn has_entries(&self, rule: &Rule) -> bool {
+        self.lists.get(rule.field).is_some_and(|entries| !entries.is_empty())
     }
 }
 

@@ -4,7 +4,7 @@ use std::fmt;
 use std::str::FromStr;
 
 /// An access control list that governs an action.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Rule {
     /// The name of the list, such as `register_frameworks`.
     pub field: &'static str,
@@ -194,6 +194,19 @@ actions! {
 }
 
 impl Action {
+    /// Returns a list that can allow the action where its own lists do not. It allows nothing by default. Apache
+    /// Mesos has no such lists.
+    #[must_use]
+    pub fn alternative_rule(self) -> Option<Rule> {
+        let (field, objects) = match self {
+            Self::UnreserveResources => ("unreserve_resources_of_roles", "roles"),
+            Self::DestroyVolume => ("destroy_volumes_of_roles", "roles"),
+            Self::ViewFramework => ("view_frameworks_of_principals", "framework_principals"),
+            _ => return None,
+        };
+        Some(Rule { field, objects })
+    }
+
     /// Returns the wire number.
     #[must_use]
     pub fn number(self) -> i32 {

@@ -3,18 +3,20 @@
 use mesos_resources::roles;
 
 use crate::acls::Entity;
-use crate::{Action, Object, Rule, Subject};
+use crate::{Action, Object, Rule, Subject, users};
 
 /// Decides on which objects a subject may perform an action, according to the [`Acls`](crate::Acls).
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Hash)]
 pub struct ObjectApprover {
     pub(crate) policy: Policy,
 }
 
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Hash)]
 pub(crate) enum Policy {
     /// Every list must allow the object.
     Lists(Vec<List>),
+    /// Every list must allow the object, unless the action's alternative list does.
+    Either(Vec<List>, List),
     /// Implicit authorization of an executor: it may act on the containers nested under its own.
     Within(String),
     /// Implicit authorization of a resource provider: it may act on containers whose ID starts with its
@@ -24,7 +26,7 @@ pub(crate) enum Policy {
 }
 
 /// The entries of one access control list that match a subject.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Hash)]
 pub(crate) struct List {
     pub(crate) rule: Rule,
     /// The objects of each entry, and whether its principals are allowed (not `NONE`).
@@ -40,6 +42,9 @@ impl ObjectApprover {
         let container = object.container.as_deref();
         match &self.policy {
             Policy::Lists(lists) => lists.iter().all(|list| list.approves(object)),
+            Policy::Either(lists, alternative) => {
+                lists.iter().all(|list| list.approves(object)) || alternative.approves_alternatively(object)
+            }
             Policy::Within(root) => container.is_some_and(|id| {
                 let mut id = id;
                 while let Some(parent) = &id.parent {
@@ -55,7 +60,7 @@ impl ObjectApprover {
     /// Returns whether the action is known to be allowed on every object.
     #[must_use]
     pub fn approves_all(&self) -> bool {
-        matches!(&self.policy, Policy::Lists(lists) if lists.iter().all(List::approves_all))
+        matches!(&self.policy, Policy::Lists(lists) | Policy::Either(lists, _) if lists.iter().all(List::approves_all))
     }
 }
 
@@ -102,15 +107,24 @@ impl List {
                 // Attaching to an existing container runs no command, so there is no user to check.
                 object.command.as_ref().is_none_or(|command| allows(command.user.as_deref()))
             }
-            "users" if self.rule.field == "run_tasks" => {
-                allows(user_of(object)) && other_users(object).all(allows)
-            }
-            "users" => allows(user_of(object)),
+            "users" if self.rule.field == "run_tasks" => users::of_launch(object).all(allows),
+            "users" => allows(users::of_object(object)),
             "framework_principals" | "reserver_principals" | "creator_principals" | "paths" => {
                 allows(object.value.as_deref())
             }
             _ => allows(None),
         }
+    }
+
+    /// Decides by a resource's role or a framework's principal.
+    fn approves_alternatively(&self, object: &Object) -> bool {
+        let name = match self.rule.objects {
+            "roles" => {
+                object.resource.as_ref().and_then(|resource| resource.reservations.last()?.role.as_deref())
+            }
+            _ => object.framework.as_ref().and_then(|framework| framework.principal.as_deref()),
+        };
+        name.is_some() && self.allows(name)
     }
 
     /// Returns whether the list allows `name`. `None` is an unknown object.
@@ -146,31 +160,6 @@ fn role_matches(pattern: &str, role: &str) -> bool {
         Some(above) => role.starts_with(above),
         None => role == pattern,
     }
-}
-
-/// Returns the user that the object runs, or will run, as.
-fn user_of(object: &Object) -> Option<&str> {
-    let task = object.task.as_ref().and_then(|task| task.user.as_deref());
-    let command = || object.task_info.as_ref()?.command.as_ref()?.user.as_deref();
-    task.or_else(command).or_else(|| executor_user(object))
-}
-
-/// Returns the user that the executor runs, or will run, as. The task's executor takes precedence.
-fn executor_user(object: &Object) -> Option<&str> {
-    let of_task = || object.task_info.as_ref()?.executor.as_ref()?.command.as_ref()?.user.as_deref();
-    let executor = || object.executor.as_ref()?.command.as_ref()?.user.as_deref();
-    let framework = || object.framework.as_ref().map(|framework| framework.user.as_str());
-    of_task().or_else(executor).or_else(framework)
-}
-
-/// Returns the other users that launching a task involves: those of its custom executor and of its checks.
-fn other_users(object: &Object) -> impl Iterator<Item = Option<&str>> {
-    let task = object.task_info.as_ref();
-    let executor = task.and_then(|task| task.executor.as_ref()?.command.as_ref());
-    let check = task.and_then(|task| task.check.as_ref()?.command.as_ref()?.command.user.as_deref());
-    let health_check = task.and_then(|task| task.health_check.as_ref()?.command.as_ref()?.user.as_deref());
-    let checks = check.into_iter().chain(health_check).map(Some);
-    executor.map(|_| executor_user(object)).into_iter().chain(checks)
 }
 
 #[cfg(test)]
@@ -285,7 +274,7 @@ mod tests {
         let command = |user: &str| Some(CommandInfo { user: Some(user.into()), ..Default::default() });
         let framework = FrameworkInfo { user: "framework".into(), ..Default::default() };
         let executor = ExecutorInfo { command: command("executor"), ..Default::default() };
-        let of = |object: Object| user_of(&object).map(str::to_owned);
+        let of = |object: Object| users::of_object(&object).map(str::to_owned);
         let object = Object::any().with_framework(framework);
         assert_eq!(of(object.clone()).as_deref(), Some("framework"));
         let object = object.with_executor(executor.clone());
@@ -313,7 +302,7 @@ mod tests {
         };
         assert!(approved(Some(command(Some("web")))));
         assert!(!approved(Some(command(Some("root")))) && !approved(Some(command(None))));
-        assert!(approved(None), "the user of the default executor is not checked");
+        assert!(!approved(None), "the default executor runs as the framework's user");
     }
 
     #[test]
@@ -387,5 +376,36 @@ mod tests {
         assert!(!approved(&provider, Action::LaunchStandaloneContainer, id("q-1", None)));
         assert!(!approved(&bearer("cid_prefix", ""), Action::LaunchStandaloneContainer, id("q-1", None)));
         assert!(!Acls::default().approver(&executor, Action::ViewFlags).approved(&Object::any()));
+    }
+
+    #[test]
+    fn alternative_list_allows_only_what_it_names() {
+        let entry = |objects: &str, name: &str| json!([{ "principals": { "values": ["ann"] }, objects: { "values": [name] } }]);
+        let acls = json!({
+            "permissive": false,
+            "destroy_volumes_of_roles": entry("roles", "web"),
+            "view_frameworks_of_principals": entry("framework_principals", "jobs"),
+        });
+        let volume = |role: &str| {
+            let resource = json!({ "name": "disk", "type": "SCALAR", "reservations": [{ "role": role }] });
+            let resource: mesos_api::v1::Resource = mesos_api::json::from_value(&resource).unwrap();
+            Object::of_value("web").with_resource(resource)
+        };
+        let framework = |principal: &str| {
+            Object::any()
+                .with_framework(FrameworkInfo { principal: Some(principal.into()), ..Default::default() })
+        };
+        for (principal, action, object, expected) in [
+            ("ann", Action::DestroyVolume, volume("web"), true),
+            ("ann", Action::DestroyVolume, volume("data"), false),
+            ("ann", Action::DestroyVolume, Object::of_value("web"), false),
+            ("ann", Action::UnreserveResources, volume("web"), false),
+            ("bob", Action::DestroyVolume, volume("web"), false),
+            ("ann", Action::ViewFramework, framework("jobs"), true),
+            ("ann", Action::ViewFramework, framework("bob"), false),
+        ] {
+            let approver = approver(acls.clone(), &Subject::named(principal), action);
+            assert_eq!(approver.approved(&object), expected, "{principal} {action} {object:?}");
+        }
     }
 }

@@ -21,6 +21,7 @@ mod action;
 mod approver;
 mod object;
 mod subject;
+pub mod users;
 
 pub use acls::{Acls, Decision, ENDPOINT_PATHS, InvalidAcls};
 pub use action::{Action, Rule, UnknownAction};

@@ -15,6 +15,7 @@ use crate::connection::{ConnectionId, Token};
 use crate::counters::Counters;
 use crate::effect::Effect;
 use crate::frameworks::framework::Framework;
+use crate::frameworks::owners::Owners;
 use crate::input::{FromAgent, Input, Timer};
 use crate::operator::drain::Draining;
 use crate::options::Options;
@@ -63,6 +64,7 @@ pub struct Cluster {
     /// Whether those frameworks still have time to resubscribe.
     pub(crate) awaits_frameworks: bool,
     pub(crate) volume_claims: ClaimIndex,
+    pub(crate) owners: Owners,
 }
 
 impl Cluster {
@@ -90,6 +92,7 @@ impl Cluster {
             awaited_operations: BTreeMap::new(),
             awaits_frameworks: true,
             volume_claims: ClaimIndex::default(),
+            owners: Owners::default(),
             options,
         }
     }
@@ -132,6 +135,7 @@ impl Cluster {
             Input::Due(timer) => self.due(timer, cx),
             Input::Operator { request, subject, action } => self.operator(request, subject, action, cx),
         }
+        self.release_subscriptions(cx);
         self.advance_drains(cx);
     }
 

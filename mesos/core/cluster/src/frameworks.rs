@@ -5,6 +5,8 @@ pub(crate) mod disconnect;
 pub(crate) mod event;
 pub(crate) mod framework;
 mod inventory;
+pub(crate) mod owners;
+mod restriction;
 pub(crate) mod subscribe;
 pub(crate) mod teardown;
 pub(crate) mod update;

@@ -4,14 +4,14 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use mesos_access::Subject;
-use mesos_api::ext::v1::{ClaimVolumesMessage, QuotaConfig};
+use mesos_api::ext::v1::{ClaimVolumesMessage, QuotaConfig, StoredSecret};
 use mesos_api::internal;
 use mesos_api::v1::offer::operation::{GrowVolume, ShrinkVolume};
 use mesos_api::v1::quota::QuotaInfo;
 use mesos_api::v1::{
     AgentId, DrainConfig, FrameworkId, OfferId, Resource, WeightInfo, maintenance, scheduler,
 };
-use mesos_registry::Registry;
+use mesos_registry::{Registry, SecretKey};
 
 use crate::agents::report::AgentReport;
 use crate::connection::{AgentPeer, ConnectionId, RequestId, SchedulerPeer, Token};
@@ -301,4 +301,8 @@ pub enum OperatorAction {
     ReleaseVolumeOwner(String),
     /// Kills a task as if its framework had asked for it.
     KillTask(mesos_api::ext::v1::call::KillTask),
+    /// Creates or replaces a secret, which is already encrypted.
+    SetSecret(Arc<StoredSecret>),
+    /// Removes a secret.
+    RemoveSecret(SecretKey),
 }

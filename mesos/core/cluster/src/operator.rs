@@ -6,4 +6,5 @@ pub(crate) mod maintenance;
 pub(crate) mod observation;
 pub(crate) mod quota;
 pub(crate) mod resources;
+mod secrets;
 pub(crate) mod view;

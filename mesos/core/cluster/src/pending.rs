@@ -87,6 +87,8 @@ pub(crate) enum Write {
     },
     /// Claims were released, at an operator's request or because their agent is gone.
     VolumeRelease(Option<RequestId>),
+    FrameworkOwners,
+    Secret(RequestId),
 }
 
 /// The work to resume when the allocator responds.
@@ -186,6 +188,8 @@ impl Cluster {
             // The registry never rejects these operations.
             Write::VolumeClaims { agent, response } => self.volume_claims_stored(&agent, response, cx),
             Write::VolumeRelease(request) => request.into_iter().for_each(|it| self.reply(it, Ok(()), cx)),
+            Write::FrameworkOwners => {}
+            Write::Secret(request) => self.reply(request, Ok(()), cx),
         }
     }
 

@@ -4,13 +4,13 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use imbl::OrdMap;
-use mesos_api::ext::v1::VolumeOwner;
+use mesos_api::ext::v1::{StoredSecret, VolumeOwner};
 use mesos_api::v1::OperationState;
 use mesos_api::v1::offer::operation;
 use mesos_api::v1::{
     AgentId, AgentInfo, FrameworkId, InverseOffer, MachineInfo, OfferId, TaskState, maintenance,
 };
-use mesos_registry::RoleQuota;
+use mesos_registry::{RoleQuota, SecretKey};
 use stout::Time;
 
 use crate::agents::agent::{Agent, Machine};
@@ -55,6 +55,8 @@ pub struct Snapshot {
     pub weights: OrdMap<String, f64>,
     /// The owners of CSI volumes, by ID.
     pub volume_owners: OrdMap<String, Arc<VolumeOwner>>,
+    /// The encrypted secrets, by role and name.
+    pub secrets: OrdMap<SecretKey, Arc<StoredSecret>>,
     /// The number of tasks on registered agents in each state.
     pub tasks_by_state: TaskStates,
     /// The number of operations that have ended, by type and state.
@@ -110,6 +112,7 @@ impl Snapshot {
             quotas: OrdMap::new(),
             weights: OrdMap::new(),
             volume_owners: OrdMap::new(),
+            secrets: OrdMap::new(),
             tasks_by_state: TaskStates::default(),
             terminal_operations: OrdMap::new(),
         }

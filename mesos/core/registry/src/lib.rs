@@ -1,8 +1,9 @@
 //! The master's registry and the operations on it.
 //!
 //! The registry is the master state that must survive a failover: admitted, unreachable and gone agents,
-//! quotas, weights, maintenance and volume owners. [`Registry`] holds the state and [`Operation`] lists the
-//! possible changes. This crate is independent of how the registry is stored.
+//! quotas, weights, maintenance, secrets, and the owners of frameworks and volumes. [`Registry`] holds the
+//! state and [`Operation`] lists the possible changes.
+//! This crate is independent of how the registry is stored.
 //!
 //! ```
 //! use mesos_api::v1::{AgentId, AgentInfo};
@@ -26,8 +27,8 @@
 //!
 //! - `registry` holds the contents and their encoding; `agent_list` holds the lists of unreachable and gone
 //!   agents.
-//! - `operation` defines the operations; `agents`, `deactivated`, `maintenance`, `quota`, `volume_owners`
-//!   and `weights` implement them.
+//! - `operation` defines the operations; `agents`, `deactivated`, `maintenance`, `quota`, `tenants`,
+//!   `volume_owners` and `weights` implement them.
 
 #![forbid(unsafe_code)]
 
@@ -39,6 +40,7 @@ mod maintenance;
 mod operation;
 mod quota;
 mod registry;
+mod tenants;
 #[cfg(test)]
 mod tests;
 mod volume_owners;
@@ -49,3 +51,4 @@ pub use quota::RoleQuota;
 pub use quota::from_mesos_config;
 pub use registry::MASTER_CAPABILITIES;
 pub use registry::Registry;
+pub use tenants::{SecretKey, secret_key};

@@ -2,12 +2,12 @@
 
 use std::sync::Arc;
 
-use mesos_api::ext::v1::VolumeOwner;
+use mesos_api::ext::v1::{FrameworkOwner, StoredSecret, VolumeOwner};
 use mesos_api::v1::maintenance::Schedule;
-use mesos_api::v1::{AgentId, AgentInfo, DrainInfo, MachineId, MasterInfo, WeightInfo};
+use mesos_api::v1::{AgentId, AgentInfo, DrainInfo, FrameworkId, MachineId, MasterInfo, WeightInfo};
 use stout::Time;
 
-use crate::{Registry, RoleQuota};
+use crate::{Registry, RoleQuota, SecretKey};
 
 /// One change to the registry.
 #[derive(Clone, Debug, PartialEq)]
@@ -70,6 +70,14 @@ pub enum Operation {
     StopMaintenance(Vec<MachineId>),
     /// Replaces the given owners of CSI volumes. One that has no claims and is not creating volumes is removed.
     UpdateVolumeOwners(Vec<Arc<VolumeOwner>>),
+    /// Records the principal that a framework belongs to.
+    SetFrameworkOwner(FrameworkOwner),
+    /// Forgets the owners of frameworks.
+    RemoveFrameworkOwners(Vec<FrameworkId>),
+    /// Creates or replaces a secret.
+    SetSecret(Arc<StoredSecret>),
+    /// Removes a secret.
+    RemoveSecret(SecretKey),
 }
 
 /// The reason an operation cannot be applied to the registry.
@@ -123,6 +131,10 @@ impl Registry {
             Operation::StartMaintenance(machines) => Ok(self.start_maintenance(&machines)),
             Operation::StopMaintenance(machines) => Ok(self.stop_maintenance(&machines)),
             Operation::UpdateVolumeOwners(owners) => Ok(self.update_volume_owners(owners)),
+            Operation::SetFrameworkOwner(owner) => Ok(self.tenants.set_owner(owner)),
+            Operation::RemoveFrameworkOwners(frameworks) => Ok(self.tenants.remove_owners(&frameworks)),
+            Operation::SetSecret(secret) => Ok(self.tenants.set_secret(secret)),
+            Operation::RemoveSecret(key) => Ok(self.tenants.remove_secret(&key)),
         }
     }
 }

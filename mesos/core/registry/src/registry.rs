@@ -17,10 +17,11 @@ use stout::{Time, WireMessage};
 use crate::admitted::Admitted;
 use crate::agent_list::AgentList;
 use crate::deactivated::take_deactivated;
+use crate::tenants::Tenants;
 use crate::volume_owners::StoredOwner;
 
-/// The field numbers of [`ext::Registry`] and [`ext::RegistryVolumeOwners`].
-const EXTENSION_FIELDS: RangeInclusive<u32> = 50_001..=50_003;
+/// The field numbers of [`ext::Registry`], [`ext::RegistryVolumeOwners`] and [`ext::RegistryTenants`].
+const EXTENSION_FIELDS: RangeInclusive<u32> = 50_001..=50_005;
 
 /// The capabilities of this master, and therefore those that a registry may require.
 pub const MASTER_CAPABILITIES: [Capability; 3] =
@@ -42,6 +43,7 @@ pub struct Registry {
     pub(crate) gone: AgentList,
     /// The owners of CSI volumes, by ID.
     pub(crate) volume_owners: BTreeMap<String, StoredOwner>,
+    pub(crate) tenants: Tenants,
 }
 
 impl Registry {
@@ -75,6 +77,7 @@ impl Registry {
             extension: ext::Registry { deactivated_agents, ..ext::Registry::default() },
             unknown: Vec::new(),
             volume_owners: BTreeMap::new(),
+            tenants: Tenants::default(),
             unreachable: unreachable.slaves.into_iter().map(|agent| (agent.id, agent.timestamp)).collect(),
             gone: gone.slaves.into_iter().map(|agent| (agent.id, agent.timestamp)).collect(),
         })
@@ -93,6 +96,7 @@ impl Registry {
         }
         let owners: ext::RegistryVolumeOwners = protobuf::decode(bytes).map_err(|error| error.to_string())?;
         registry.update_volume_owners(owners.volume_owners.into_iter().map(Arc::new));
+        registry.tenants = Tenants::decode(bytes)?;
         registry.unknown = protobuf::unknown_fields(bytes, |number| {
             (1..=11).contains(&number) || EXTENSION_FIELDS.contains(&number)
         });
@@ -110,6 +114,7 @@ impl Registry {
         bytes.extend(self.lost().encode_wire());
         bytes.extend(protobuf::encode(&self.extension));
         self.volume_owners.values().for_each(|owner| bytes.extend_from_slice(&owner.bytes));
+        bytes.extend(self.tenants.encode());
         bytes.extend(&self.unknown);
         bytes
     }

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use mesos_access::users;
 use mesos_api::internal::ResourceVersionUuid;
 use mesos_api::v1::{
     ContainerId, ExecutorId, ExecutorInfo, FrameworkId, FrameworkInfo, Labels, Resource, ResourceProviderId,
@@ -376,8 +377,8 @@ impl Workload {
     fn launch_executor(&mut self, framework: &FrameworkId, launch: PendingLaunch, out: &mut Vec<Effect>) {
         let Some(found) = self.framework(framework) else { return };
         let checkpoint = found.checkpoint();
-        let command_user = launch.executor.command.as_ref().and_then(|command| command.user.clone());
-        let user = self.options.switch_user.then(|| command_user.unwrap_or_else(|| found.info.user.clone()));
+        let user =
+            self.options.switch_user.then(|| users::of_executor(&launch.executor, &found.info).to_owned());
         let container = ContainerId { value: self.ids.uuid().to_string(), parent: None };
         let run_key = RunKey {
             framework: framework.clone(),

@@ -61,7 +61,7 @@ pub const LAYERS: [&[&str]; 13] = [
 ];
 
 /// Permitted dependencies within a layer, each with its reason.
-pub const SAME_LAYER: [(&str, &str, &str); 7] = [
+pub const SAME_LAYER: [(&str, &str, &str); 8] = [
     ("mesos-cluster", "mesos-registry", "the effects of the master's model use the registry's types"),
     ("mesos-cluster", "mesos-allocation", "they also use the allocator's types, to avoid duplicating them"),
     (
@@ -71,6 +71,7 @@ pub const SAME_LAYER: [(&str, &str, &str); 7] = [
     ),
     ("stout", "libprocess-stout", "it is a re-export"),
     ("mesos-workload", "mesos-updates", "the agent's model holds the status update streams of its tasks"),
+    ("mesos-workload", "mesos-access", "an executor runs as the user that was authorized"),
     ("mesos-modules", "mesos-auth", "a module can act as the authorizer"),
     (
         "mesos-resource-provider",

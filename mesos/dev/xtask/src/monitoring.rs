@@ -19,7 +19,12 @@ const TARGET_LABELS: [&str; 2] = ["instance", "job"];
 /// Returns the labels of each Prometheus metric, according to the metrics table.
 fn labels() -> BTreeMap<String, BTreeSet<&'static str>> {
     let mut names = BTreeMap::from([("up".to_owned(), BTreeSet::from(TARGET_LABELS))]);
-    for row in METRICS.iter().chain(&mesos_job_server::METRICS).filter(|row| !row.name.is_empty()) {
+    for row in METRICS
+        .iter()
+        .chain(&mesos_job_server::METRICS)
+        .chain(&mesos_daemon::security::sync::METRICS)
+        .filter(|row| !row.name.is_empty())
+    {
         let (name, fixed) = row.name.split_once('{').unwrap_or((row.name, ""));
         let fixed = fixed.split(',').filter_map(|label| Some(label.split_once('=')?.0));
         let parts = row.metric.split('{').skip(1).filter_map(|part| Some(part.split_once('}')?.0));

@@ -22,7 +22,18 @@ pub(crate) fn is_visible(observation: &Observation, visibility: &Visibility) -> 
 
 /// Returns the event for a change, omitting resources that the subscriber may not view.
 pub(crate) fn event(observation: &Observation, visibility: &Visibility) -> Event {
-    let mut event = observation.to_event();
+    let mut event = match observation {
+        Observation::FrameworkAdded(it) => Observation::FrameworkAdded(visibility.restrict(it)).to_event(),
+        Observation::FrameworkUpdated(it) => {
+            Observation::FrameworkUpdated(visibility.restrict(it)).to_event()
+        }
+        _ => observation.to_event(),
+    };
+    if let (Observation::FrameworkRemoved(info), Some(removed)) = (observation, &mut event.framework_removed)
+        && visibility.is_shared(info)
+    {
+        removed.framework_info.roles.retain(|role| visibility.role(role));
+    }
     if let Some(added) = &mut event.agent_added {
         state::hide_resources(&mut added.agent, visibility);
     }

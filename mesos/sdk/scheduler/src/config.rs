@@ -7,6 +7,8 @@ use mesos_api::v1::FrameworkInfo;
 use mesos_api::v1::scheduler::OfferConstraints;
 use mesos_auth::Credential;
 
+use crate::Token;
+
 /// The configuration of a framework and its connection to the master.
 #[derive(Debug, Clone)]
 #[non_exhaustive]
@@ -16,9 +18,10 @@ pub struct Config {
     /// * `host:port`, optionally prefixed with `http://` or `https://`. Without a scheme, the
     ///   `LIBPROCESS_SSL_*` variables determine whether TLS is used. A master that is not the leader
     ///   redirects the framework to the leader.
+    /// * Several of those, separated by commas, which are tried in turn.
     /// * `zk://host:port,host:port/path`, optionally with `user:password@` before the hosts, to detect the
     ///   leader through ZooKeeper at startup and after each failover.
-    /// * `file:///path`, a file that contains one of the above.
+    /// * `file:///path`, a file that contains one address or a ZooKeeper URL.
     pub master: String,
     /// The framework's description. If it has an ID, this scheduler takes over the existing framework with
     /// that ID (failover).
@@ -26,6 +29,8 @@ pub struct Config {
     /// The credential for authenticating with the master. Its principal is also the framework's, unless the
     /// framework sets its own.
     pub credential: Option<Credential>,
+    /// A bearer token, which is sent instead of the credential.
+    pub token: Option<Token>,
     /// The roles for which offers are initially suppressed.
     pub suppressed_roles: Vec<String>,
     /// The agents to receive offers from, by role.
@@ -59,6 +64,7 @@ impl Config {
             master: master.into(),
             framework,
             credential: None,
+            token: None,
             suppressed_roles: Vec::new(),
             offer_constraints: None,
             content_type: ContentType::Protobuf,

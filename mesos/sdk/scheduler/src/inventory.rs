@@ -8,8 +8,8 @@ use mesos_api::ContentType;
 use mesos_api::v1::master::response::GetState;
 use mesos_coordination::{LEADER_HEADER, MasterAddress};
 
-use crate::subscription::{describe, leader, origin, resolved};
-use crate::{Config, Credential};
+use crate::Config;
+use crate::subscription::{addresses, authorization, describe, leader, origin, resolved};
 
 const PATH: &str = "/master/api/ext/v1/scheduler/inventory";
 const LEADER_TIMEOUT: Duration = Duration::from_secs(5);
@@ -53,8 +53,9 @@ pub fn read(node: &Node, config: &Config, scope: Scope) -> Future<Result<GetStat
     let trusted_servers = node.access_policy().and_then(|policy| policy.trusted_servers());
     let mut headers = HeaderMap::new();
     headers.insert(header::ACCEPT, header::HeaderValue::from_static(ContentType::Protobuf.name()));
-    if let Some(Credential { principal, secret }) = &config.credential {
-        headers.insert(header::AUTHORIZATION, http::basic_authorization(principal, secret));
+    match authorization(config.token.as_ref(), config.credential.as_ref()) {
+        Ok(value) => headers.extend(value.map(|value| (header::AUTHORIZATION, value))),
+        Err(problem) => return Future::ready(Err(Error::Unavailable(problem))),
     }
     let mut query = url::form_urlencoded::Serializer::new(String::new());
     if scope == Scope::AgentsAndTasks {
@@ -69,9 +70,16 @@ pub fn read(node: &Node, config: &Config, scope: Scope) -> Future<Result<GetStat
     let own = node.clone();
     let master = config.master.clone();
     node.run(async move {
-        let master = locate(&own, &master).await?;
-        let timed_out = Error::Unavailable(format!("{} has not responded", origin(&master)));
-        tokio::time::timeout(RESPONSE_TIMEOUT, reader.read(master)).await.unwrap_or(Err(timed_out))
+        let mut outcome = Err(Error::Unavailable("no master is configured".to_owned()));
+        for master in addresses(&locate(&own, &master).await?) {
+            let timed_out = Error::Unavailable(format!("{} has not responded", origin(&master)));
+            outcome =
+                tokio::time::timeout(RESPONSE_TIMEOUT, reader.read(master)).await.unwrap_or(Err(timed_out));
+            if !matches!(outcome, Err(Error::Unavailable(_))) {
+                break;
+            }
+        }
+        outcome
     })
 }
 

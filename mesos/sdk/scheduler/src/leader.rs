@@ -6,13 +6,16 @@ use tracing::info;
 
 use crate::Scheduler;
 use crate::process::{Link, SchedulerProcess, driver};
+use crate::subscription::addresses;
 
 impl<S: Scheduler> SchedulerProcess<S> {
     /// Subscribes to the configured master or, with ZooKeeper, to each elected leader.
     pub(crate) fn find_master(&mut self, cx: &mut Context<Self>) {
         let master = &self.config.master;
         if !["zk://", "file://"].iter().any(|scheme| master.trim_start().starts_with(scheme)) {
-            return self.switch_master(cx, Some(master.clone()));
+            self.other_masters = addresses(master).collect();
+            let first = self.other_masters.pop_front();
+            return self.switch_master(cx, first);
         }
         match master.parse() {
             Ok(MasterAddress::Standalone(address)) => self.switch_master(cx, Some(address)),

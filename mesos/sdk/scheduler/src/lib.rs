@@ -39,9 +39,11 @@ mod process;
 pub mod raw;
 mod scheduler;
 mod subscription;
+mod token;
 
 pub use config::Config;
 pub use driver::{Driver, Running};
 pub use mesos_auth::Credential;
 pub use process::start;
 pub use scheduler::Scheduler;
+pub use token::Token;

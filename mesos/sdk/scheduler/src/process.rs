@@ -1,5 +1,6 @@
 //! The actor that keeps a framework subscribed.
 
+use std::collections::VecDeque;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -22,7 +23,7 @@ const HEARTBEATS_MISSED_MAX: u32 = 5;
 
 /// Starts a framework on `node`. It runs until it is stopped, torn down, or rejected by the master.
 pub fn start<S: Scheduler>(node: &Node, mut config: Config, scheduler: S) -> Running {
-    if let Some(credential) = &config.credential {
+    if let (Some(credential), None) = (&config.credential, &config.token) {
         config.framework.principal.get_or_insert_with(|| credential.principal.clone());
     }
     let ended = Promise::new();
@@ -31,6 +32,7 @@ pub fn start<S: Scheduler>(node: &Node, mut config: Config, scheduler: S) -> Run
     let pid = node.spawn(SchedulerProcess {
         backoff: Backoff::new(config.retry_wait_min, config.retry_wait_max),
         fallback_master: None,
+        other_masters: VecDeque::new(),
         master: None,
         config,
         scheduler,
@@ -56,6 +58,8 @@ pub(crate) struct SchedulerProcess<S> {
     pub(crate) config: Config,
     /// The configured or detected master, used as the fallback after a failed redirect.
     pub(crate) fallback_master: Option<String>,
+    /// The configured masters that take turns as the fallback.
+    pub(crate) other_masters: VecDeque<String>,
     /// The presumed leading master.
     pub(crate) master: Option<String>,
     pub(crate) scheduler: S,
@@ -106,6 +110,7 @@ impl<S: Scheduler> SchedulerProcess<S> {
         subscription::Client {
             http: self.client.clone(),
             credential: self.config.credential.clone(),
+            token: self.config.token.clone(),
             content_type: self.config.content_type,
             response_timeout: self.config.answer_wait_max,
         }
@@ -155,6 +160,9 @@ impl<S: Scheduler> SchedulerProcess<S> {
                 info!(master, reason, "failed to subscribe; retrying");
                 self.scheduler.unavailable(&driver(&cx.pid()), reason);
                 // The leader from a redirect may be gone, so fall back to the original master.
+                if let Some(next) = self.other_masters.pop_front() {
+                    self.other_masters.extend(self.fallback_master.replace(next));
+                }
                 self.master.clone_from(&self.fallback_master);
                 self.retry(cx);
             }

@@ -58,7 +58,8 @@ pub struct Connection {
 type Leader = watch::Sender<Result<Option<String>, String>>;
 
 impl Connection {
-    /// Starts connecting. `master` has the same forms as [`Config::master`](crate::Config::master).
+    /// Starts connecting. `master` has the same forms as [`Config::master`](crate::Config::master), except for
+    /// a list.
     pub fn open(
         node: &Node,
         master: &str,
@@ -72,6 +73,7 @@ impl Connection {
         let client = Client {
             http,
             credential,
+            token: None,
             content_type: ContentType::Protobuf,
             response_timeout: RESPONSE_TIMEOUT,
         };

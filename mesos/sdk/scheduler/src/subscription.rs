@@ -12,6 +12,8 @@ use mesos_coordination::LEADER_HEADER;
 use stout::error::root_cause;
 use tokio::sync::mpsc;
 
+use crate::Token;
+
 /// The reason that a subscription attempt failed.
 pub(crate) enum SubscribeError {
     /// The master redirected to this leader.
@@ -34,6 +36,7 @@ pub(crate) struct Redirect {
 pub(crate) struct Client {
     pub(crate) http: http::Client,
     pub(crate) credential: Option<Credential>,
+    pub(crate) token: Option<Token>,
     pub(crate) content_type: ContentType,
     pub(crate) response_timeout: Duration,
 }
@@ -62,16 +65,34 @@ fn url(master: &str) -> String {
     format!("{}/master/api/v1/scheduler", origin(master))
 }
 
+/// Returns the value of the `Authorization` header, if there is one.
+pub(crate) fn authorization(
+    token: Option<&Token>,
+    credential: Option<&Credential>,
+) -> Result<Option<header::HeaderValue>, String> {
+    match token {
+        Some(token) => token.authorization().map(Some),
+        None => Ok(credential.map(|it| http::basic_authorization(&it.principal, &it.secret))),
+    }
+}
+
+/// Splits a list of masters.
+pub(crate) fn addresses(list: &str) -> impl Iterator<Item = String> {
+    list.split(',').map(|address| address.trim().to_owned())
+}
+
 impl Client {
-    fn endpoint(&self, master: &str) -> Endpoint {
+    fn endpoint(&self, master: &str) -> Result<Endpoint, String> {
         let endpoint = Endpoint::new(self.http.clone(), url(master), self.content_type)
             .with_timeout(self.response_timeout);
-        let Some(Credential { principal, secret }) = &self.credential else { return endpoint };
-        endpoint.with_header(header::AUTHORIZATION, http::basic_authorization(principal, secret))
+        Ok(match authorization(self.token.as_ref(), self.credential.as_ref())? {
+            Some(value) => endpoint.with_header(header::AUTHORIZATION, value),
+            None => endpoint,
+        })
     }
 
     pub(crate) async fn subscribe(&self, master: &str, call: &Call) -> Result<Events, SubscribeError> {
-        let endpoint = self.endpoint(master);
+        let endpoint = self.endpoint(master).map_err(SubscribeError::Unavailable)?;
         let response =
             endpoint.post(call).await.map_err(|error| SubscribeError::Unavailable(describe(&error)))?;
         let status = response.status;
@@ -88,9 +109,10 @@ impl Client {
         }
         let text = format!("{} responded with {}", origin(master), endpoint.rejection(response).await);
         match status {
-            StatusCode::TEMPORARY_REDIRECT | StatusCode::NOT_FOUND | StatusCode::SERVICE_UNAVAILABLE => {
-                Err(SubscribeError::Unavailable(text))
-            }
+            StatusCode::TEMPORARY_REDIRECT
+            | StatusCode::NOT_FOUND
+            | StatusCode::TOO_MANY_REQUESTS
+            | StatusCode::SERVICE_UNAVAILABLE => Err(SubscribeError::Unavailable(text)),
             _ => Err(SubscribeError::Refused(text)),
         }
     }
@@ -112,7 +134,7 @@ impl Client {
     }
 
     pub(crate) async fn call(&self, master: &str, stream_id: &str, call: &Call) -> Result<(), String> {
-        let endpoint = self.endpoint(master).with_header(STREAM_ID, stream_id);
+        let endpoint = self.endpoint(master)?.with_header(STREAM_ID, stream_id);
         let response = endpoint.post(call).await.map_err(|error| describe(&error))?;
         // The response to RECONCILE_OPERATIONS is also delivered as events.
         let finished = endpoint.finish(response, &[StatusCode::ACCEPTED, StatusCode::OK]).await;
@@ -121,10 +143,12 @@ impl Client {
 }
 
 /// Resolves a redirect location such as `//host:port/master/api/v1/scheduler` against a master, and returns
-/// its origin.
+/// its origin. A redirect must not turn TLS off, because the credential follows it.
 pub(crate) fn leader(master: &str, location: &str) -> Option<String> {
     let leader = url::Url::parse(master).ok()?.join(location).ok()?;
-    (location.contains("//") && leader.origin().is_tuple()).then(|| leader.origin().ascii_serialization())
+    let loses_tls = master.starts_with("https:") && leader.scheme() != "https";
+    (location.contains("//") && leader.origin().is_tuple() && !loses_tls)
+        .then(|| leader.origin().ascii_serialization())
 }
 
 /// Formats an error with its root cause.

@@ -15,13 +15,16 @@ use mesos_containerizer_api::{
     AttachError, Attachment, ContainerClass, ContainerConfig, ContainerError, ContainerInput,
     ContainerOutput, Containerizer, Output, WindowSize,
 };
+use mesos_daemon::security::permission;
 use mesos_daemon::stream::EventStream;
 use mesos_daemon::streaming::Records;
 use stout::error::chain;
 use tokio::sync::oneshot;
 use tracing::{info, warn};
 
-use super::nested::{authorize, config, container_of, launched, not_found};
+use super::nested::{
+    authorize, authorize_launch, config, container_of, launched, not_found, permission_test, prepare,
+};
 use super::{Incoming, common};
 use crate::http::ErrorResponse;
 
@@ -53,13 +56,21 @@ fn attach_error_response(error: AttachError) -> ErrorResponse {
 /// Handles `ATTACH_CONTAINER_OUTPUT`: streams the container's output from now on.
 pub(super) async fn output(incoming: Incoming, call: Call) -> Result<Response, ErrorResponse> {
     let id = container_of(&call)?;
-    authorize(&incoming, Action::AttachContainerOutput, &id, None).await?;
+    authorize(&incoming, Action::AttachContainerOutput, &id).await?;
     let output = attachment(&incoming, &id).await?.output().await.map_err(attach_error_response)?;
     let relay = Relay::of(&incoming);
     let (stream, response) = relay.open();
     // The task exits when the stream closes.
     let _running = incoming.agent.node().run(relay.run(output, stream));
-    Ok(incoming.media.response.label(response))
+    Ok(watched(&incoming, &id, response))
+}
+
+/// Returns a response with a container's output, which ends if the client may not attach any more.
+fn watched(incoming: &Incoming, id: &ContainerId, response: Response) -> Response {
+    if let Some(test) = permission_test(incoming, Action::AttachContainerOutput, id) {
+        permission::watch(incoming.agent.node(), &response, test);
+    }
+    incoming.media.response.label(response)
 }
 
 /// Handles `LAUNCH_NESTED_CONTAINER_SESSION`: launches a container that is destroyed when the response stream
@@ -68,21 +79,24 @@ pub(super) async fn session(incoming: Incoming, call: Call) -> Result<Response, 
     let id = container_of(&call)?;
     let launch = call.launch_nested_container_session.unwrap_or_default();
     let command = launch.command.unwrap_or_default();
-    authorize(&incoming, Action::LaunchNestedContainerSession, &id, Some(&command)).await?;
-    authorize(&incoming, Action::AttachContainerOutput, &id, None).await?;
+    authorize_launch(&incoming, Action::LaunchNestedContainerSession, &id, &command).await?;
+    authorize(&incoming, Action::AttachContainerOutput, &id).await?;
     let mut config = ContainerConfig {
         session: true,
         class: ContainerClass::Debug,
         ..config(&incoming, &id, command, launch.container)
     };
-    incoming.view.setup.resolve_secrets(&mut config).await.map_err(Response::bad_request)?;
+    prepare(&incoming, &id, &mut config).await?;
     let (sender, receiver) = oneshot::channel();
-    let session =
-        Session { containerizer: Arc::clone(&incoming.view.containerizer), id, relay: Relay::of(&incoming) };
+    let session = Session {
+        containerizer: Arc::clone(&incoming.view.containerizer),
+        id: id.clone(),
+        relay: Relay::of(&incoming),
+    };
     // Run in a separate task, because the client may disconnect at any time, even during the launch.
     let _running = incoming.agent.node().run(session.run(config, sender));
     let response = receiver.await.map_err(|_| common::failed(&FutureError::Abandoned))??;
-    Ok(incoming.media.response.label(response))
+    Ok(watched(&incoming, &id, response))
 }
 
 /// A nested container session in progress.
@@ -199,9 +213,15 @@ pub(super) async fn input(
         return Err(Response::bad_request("Expecting 'attach_container_input.type' to be CONTAINER_ID"));
     }
     let id = container_of(&call)?;
-    authorize(&incoming, Action::AttachContainerInput, &id, None).await?;
+    authorize(&incoming, Action::AttachContainerInput, &id).await?;
     let mut input = attachment(&incoming, &id).await?.input().await.map_err(attach_error_response)?;
-    let written = write_all(&mut input, records).await;
+    let written = match permission_test(&incoming, Action::AttachContainerInput, &id) {
+        None => write_all(&mut input, records).await,
+        Some(test) => tokio::select! {
+            written = write_all(&mut input, records) => written,
+            () = permission::lost(incoming.agent.node().clock().clone(), test) => Err(Response::forbidden(permission::REASON)),
+        },
+    };
     if written.is_err() {
         // Release the input so that the next client can attach.
         let leave = async { input.finish().await.is_ok() && input.response().await.is_ok() };

@@ -1,12 +1,16 @@
 //! Calls that manage executor, nested and standalone containers. The streaming calls are in `attach`.
 
+use std::sync::Arc;
+
+use futures::FutureExt;
+use futures::future::BoxFuture;
 use libprocess::FutureError;
 use libprocess::http::Response;
-use mesos_access::{Action, Object, Subject};
+use mesos_access::{Action, Object};
 use mesos_api::v1::agent::call::{GetContainers, Type};
 use mesos_api::v1::agent::response::{self, WaitContainer, WaitNestedContainer};
 use mesos_api::v1::agent::{Call, Response as Message};
-use mesos_api::v1::{CommandInfo, ContainerId, ContainerInfo, Resource, TaskInfo, TaskResourceLimitation};
+use mesos_api::v1::{CommandInfo, ContainerId, ContainerInfo, Resource, TaskResourceLimitation};
 use mesos_containerizer_api::{ContainerConfig, ContainerError, Launched, Signal, Termination};
 use mesos_resources::ResourceLimits;
 use mesos_resources::Resources;
@@ -15,7 +19,9 @@ use stout::error::chain;
 
 use super::{Incoming, validation};
 use crate::http::containers::{self, ContainerFilter};
+use crate::http::view::View;
 use crate::http::{ErrorResponse, common};
+use crate::launcher::Launcher;
 use crate::security::DEFAULT_USER;
 
 /// An operation on a nested or standalone container.
@@ -48,63 +54,100 @@ pub(super) fn container_of(call: &Call) -> Result<ContainerId, ErrorResponse> {
     id.cloned().ok_or_else(|| Response::bad_request("Expecting 'container_id' to be present"))
 }
 
+fn object(incoming: &Incoming, id: &ContainerId, command: Option<&CommandInfo>) -> Object {
+    let mut object = Object::any().with_container(id.clone());
+    if let Some((framework, executor)) = incoming.view.owner(id) {
+        object = object.with_executor(executor.info.clone()).with_framework(framework.info.clone());
+    }
+    match command {
+        Some(command) => object.with_command(command.clone()),
+        None => object,
+    }
+}
+
 pub(super) async fn authorize(
+    incoming: &Incoming,
+    action: Action,
+    id: &ContainerId,
+) -> Result<(), ErrorResponse> {
+    authorize_object(incoming, action, id, None).await
+}
+
+async fn authorize_object(
     incoming: &Incoming,
     action: Action,
     id: &ContainerId,
     command: Option<&CommandInfo>,
 ) -> Result<(), ErrorResponse> {
     let approvers = common::approvers(&incoming.view, &incoming.request, &[action]).await?;
-    let object = || {
-        let mut object = Object::any().with_container(id.clone());
-        if let Some((framework, executor)) = incoming.view.owner(id) {
-            object = object.with_executor(executor.info.clone()).with_framework(framework.info.clone());
-        }
-        match command {
-            Some(command) => object.with_command(command.clone()),
-            None => object,
-        }
-    };
-    if !approvers.allow(action, object) {
-        return Err(Response::forbidden(""));
-    }
-    match command {
-        // A command without a user runs as the user of the parent container.
-        Some(command) if command.user.is_some() && !common::subject(&incoming.request).claims.is_empty() => {
-            may_run(incoming, id, command).await
-        }
-        Some(command) if command.user.is_some() && incoming.view.setup.flags.access.is_secure() => {
-            check_user(incoming, &common::subject(&incoming.request), Object::any(), command).await
-        }
-        _ => Ok(()),
+    match approvers.allow(action, || object(incoming, id, command)) {
+        true => Ok(()),
+        false => Err(Response::forbidden("")),
     }
 }
 
-/// Checks that the executor's framework is authorized to run tasks as the command's user.
-async fn may_run(incoming: &Incoming, id: &ContainerId, command: &CommandInfo) -> Result<(), ErrorResponse> {
-    // A container without an executor is launched for a resource provider.
-    let Some((framework, _)) = incoming.view.owner(id) else { return Ok(()) };
-    let subject = Subject::maybe_named(framework.info.principal.as_deref());
-    check_user(incoming, &subject, Object::any().with_framework(framework.info.clone()), command).await
-}
-
-async fn check_user(
+/// Authorizes a launch for the user that its command names, or else inherits.
+pub(super) async fn authorize_launch(
     incoming: &Incoming,
-    subject: &Subject,
-    object: Object,
+    action: Action,
+    id: &ContainerId,
     command: &CommandInfo,
 ) -> Result<(), ErrorResponse> {
-    let task = TaskInfo { command: Some(command.clone()), ..TaskInfo::default() };
-    match incoming
-        .view
-        .setup
-        .authorizer
-        .authorize(subject, Action::RunTask, object.with_task_info(task))
-        .await
-    {
-        Ok(true) => Ok(()),
-        _ => Err(Response::forbidden(format!("Not authorized to run as user '{}'", command.user()))),
+    let mut command = command.clone();
+    if let (None, Some(parent)) = (&command.user, &id.parent) {
+        command.user = user_of(&incoming.view, parent).await?;
     }
+    authorize_object(incoming, action, id, Some(&command)).await
+}
+
+/// Returns a repeatable test of an operator's permission for a stream, if the ACLs can change.
+pub(super) fn permission_test(
+    incoming: &Incoming,
+    action: Action,
+    id: &ContainerId,
+) -> Option<impl Fn() -> BoxFuture<'static, bool> + Send + use<>> {
+    let subject = common::subject(&incoming.request);
+    if subject.principal.is_none() || !incoming.view.setup.flags.access.is_secure() {
+        return None;
+    }
+    let (authorizer, object) = (Arc::clone(&incoming.view.setup.authorizer), object(incoming, id, None));
+    Some(move || {
+        let allowed = authorizer.authorize(&subject, action, object.clone());
+        async move { allowed.await.unwrap_or(true) }.boxed()
+    })
+}
+
+/// Authorizes the user that a container will have, and resolves its secrets.
+pub(super) async fn prepare(
+    incoming: &Incoming,
+    id: &ContainerId,
+    config: &mut ContainerConfig,
+) -> Result<(), ErrorResponse> {
+    let (view, subject) = (&incoming.view, common::subject(&incoming.request));
+    let owner = view.owner(id);
+    let has_token = !subject.claims.is_empty();
+    let launcher = Launcher::new(&view.workload, owner, (!has_token || owner.is_none()).then_some(subject));
+    let user = match (&config.user, &id.parent) {
+        (None, Some(parent)) => user_of(view, parent).await?,
+        (user, _) => user.clone(),
+    };
+    let checked = match has_token {
+        // The user of the parent was authorized for the same framework. A resource provider has no framework.
+        true => config.command.user.as_deref().filter(|_| owner.is_some()),
+        false => {
+            config.command.user.as_deref().or(user.as_deref()).filter(|_| view.setup.flags.access.is_secure())
+        }
+    };
+    if let Some(user) = checked {
+        launcher.check_user(&view.setup, user).await.map_err(Response::forbidden)?;
+    }
+    launcher.prepare(&view.setup, config, user).await.map_err(Response::bad_request)
+}
+
+/// Returns the user that a container passes on to those nested in it, or `None` if it does not exist.
+async fn user_of(view: &View, id: &ContainerId) -> Result<Option<String>, ErrorResponse> {
+    let found = view.containerizer.container(id).await.map_err(|error| common::failed(&error))?;
+    Ok(found.map(|container| container.user.unwrap_or_else(mesos_os::user_name)))
 }
 
 pub(super) fn not_found(id: &ContainerId) -> ErrorResponse {
@@ -135,11 +178,11 @@ pub(super) async fn launch(incoming: Incoming, call: Call) -> Result<Response, E
     let id = container_of(&call)?;
     let limits = call.launch_container.as_ref().map_or(Ok(ResourceLimits::default()), limits);
     let LaunchRequest { command, container, resources } = launch_request(call);
-    authorize(&incoming, ContainerOperation::Launch.action(&id), &id, Some(&command)).await?;
+    authorize_launch(&incoming, ContainerOperation::Launch.action(&id), &id, &command).await?;
     check_resources(&id, &resources).map_err(Response::bad_request)?;
     let limits = limits.map_err(Response::bad_request)?.into();
     let mut config = ContainerConfig { resources, limits, ..config(&incoming, &id, command, container) };
-    incoming.view.setup.resolve_secrets(&mut config).await.map_err(Response::bad_request)?;
+    prepare(&incoming, &id, &mut config).await?;
     if launched(incoming.view.containerizer.launch(&id, config).await)? {
         return Ok(Response::ok());
     }
@@ -197,7 +240,7 @@ fn check_resources(id: &ContainerId, resources: &[Resource]) -> Result<(), Strin
 
 pub(super) async fn wait(incoming: Incoming, call: Call) -> Result<Response, ErrorResponse> {
     let id = container_of(&call)?;
-    authorize(&incoming, ContainerOperation::Wait.action(&id), &id, None).await?;
+    authorize(&incoming, ContainerOperation::Wait.action(&id), &id).await?;
     let termination = incoming.view.containerizer.wait(&id).await.map_err(|error| common::failed(&error))?;
     let termination = termination.ok_or_else(|| not_found(&id))?;
     Ok(incoming.respond(&wait_response(call.r#type(), termination)))
@@ -218,7 +261,7 @@ fn wait_response(kind: Type, termination: Termination) -> Message {
 
 pub(super) async fn kill(incoming: Incoming, call: Call) -> Result<Response, ErrorResponse> {
     let id = container_of(&call)?;
-    authorize(&incoming, ContainerOperation::Kill.action(&id), &id, None).await?;
+    authorize(&incoming, ContainerOperation::Kill.action(&id), &id).await?;
     let nested = call.kill_nested_container.and_then(|kill| kill.signal);
     let number = nested.or(call.kill_container.and_then(|kill| kill.signal));
     let signal = number.map_or(Some(Signal::SIGKILL), Signal::new);
@@ -235,7 +278,7 @@ pub(super) async fn kill(incoming: Incoming, call: Call) -> Result<Response, Err
 
 pub(super) async fn remove(incoming: Incoming, call: Call) -> Result<Response, ErrorResponse> {
     let id = container_of(&call)?;
-    authorize(&incoming, ContainerOperation::Remove.action(&id), &id, None).await?;
+    authorize(&incoming, ContainerOperation::Remove.action(&id), &id).await?;
     match incoming.view.containerizer.remove(&id).await {
         Ok(()) => Ok(Response::ok()),
         Err(error) => match ContainerError::of(&error) {

@@ -51,7 +51,7 @@ pub(super) fn of_operations(view: &View, visibility: &Visibility) -> Message {
 
 fn frameworks(view: &View, visibility: &Visibility) -> GetFrameworks {
     let shown = |framework: &Framework| response::get_frameworks::Framework {
-        framework_info: framework.info.clone(),
+        framework_info: visibility.framework_info(framework),
     };
     let visible = |framework: &&std::sync::Arc<Framework>| visibility.framework(framework);
     let (now, then) = (view.workload.frameworks().values(), view.workload.completed_frameworks().iter());

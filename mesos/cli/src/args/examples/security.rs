@@ -16,6 +16,7 @@ pub(crate) const ADD_NODE: &str = "Examples:
 
 pub(crate) const ADD_PRINCIPAL: &str = "Examples:
   mesos security add-principal operator prometheus --read-only
+  mesos security add-principal operator bob --team web
   mesos security add-principal framework spark --user spark --host 10.0.0.20";
 
 pub(crate) const ROTATE: &str = "Examples:
@@ -50,3 +51,52 @@ pub(crate) const CAN: &str = "Examples:
   mesos security can ann VIEW_FLAGS --acls acls.json
 
 Exit status: 0 if the action is allowed, 1 otherwise.";
+
+pub(crate) const ADD_TEAM: &str = "Examples:
+  mesos security add-team web --member ann --member oidc:bob@example.com
+  mesos security add-team data --user spark
+
+The team's Unix user must exist on each agent.";
+
+pub(crate) const REMOVE_TEAM: &str = "Examples:
+  mesos security remove-team web
+
+Its jobs, volumes and secrets stay. Remove them first.";
+
+pub(crate) const JOIN: &str = "Examples:
+  mesos security join web ann oidc:bob@example.com";
+
+pub(crate) const LEAVE: &str = "Examples:
+  mesos security leave web ann";
+
+pub(crate) const TEAMS: &str = "Examples:
+  mesos security teams";
+
+pub(crate) const PUBLISH: &str = "Examples:
+  mesos security publish
+  mesos security publish --master m1.example:5050";
+
+pub(crate) const DELEGATE: &str = "Examples:
+  mesos security delegate                              certificates last 30 days, and are renewed after 15
+  mesos security delegate --off";
+
+pub(crate) const REPLACE_CA: &str = "Examples:
+  mesos security replace-ca start                      then give operators and frameworks their ca.pem
+  mesos security replace-ca switch                     then give them their new certificates
+  mesos security replace-ca finish";
+
+pub(crate) const SECRETS: &str = "Examples:
+  mesos secrets set db-password < password.txt
+  mesos secrets list
+
+In a job file: secrets.DB_PASSWORD = { reference = \"db-password\" }";
+
+pub(crate) const SET_SECRET: &str = "Examples:
+  mesos secrets set db-password < password.txt
+  mesos secrets set tls/key --role web --file key.pem";
+
+pub(crate) const LIST_SECRETS: &str = "Examples:
+  mesos secrets list --role web";
+
+pub(crate) const REMOVE_SECRET: &str = "Examples:
+  mesos secrets remove db-password";

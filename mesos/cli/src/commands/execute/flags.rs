@@ -11,7 +11,8 @@ stout::flags! {
     pub(crate) struct ExecuteFlags {
         "Cluster" {
             /// Address of a master (host:port), or the ZooKeeper URL used for leader election
-            /// (zk://host:port,host:port/path).
+            /// (zk://host:port,host:port/path). The configuration file provides defaults for this flag, the role and
+            /// the credentials.
             #[flag(required, check(|text: &String| text.parse::<Leader>().map(drop)))]
             master: String,
 
@@ -31,6 +32,13 @@ stout::flags! {
             /// Secret of the principal, if the master requires authentication. Prefer the MESOS_SECRET
             /// environment variable, which other users on this machine cannot see.
             secret: Option<String>,
+
+            /// Bearer token from the cluster's OIDC provider, used instead of the secret. Prefer the MESOS_TOKEN
+            /// environment variable.
+            token: Option<String>,
+
+            /// File with such a token, which is read for each request.
+            token_file: Option<std::path::PathBuf>,
 
             /// Comma-separated framework capabilities to enable in addition to the default ones.
             framework_capabilities: Option<String>,

@@ -6,9 +6,10 @@ use std::path::Path;
 use anyhow::{Context, Result, anyhow};
 use mesos_jobs::Spec;
 use mesos_jobs::spec::FILE_BYTES_MAX;
-use serde_json::{Value, json};
+use serde_json::{Map, Value, json};
 
 use crate::args::job::{Init, Template};
+use crate::config::Config;
 use crate::output::{line, multiline};
 
 pub(super) fn init(args: &Init) -> Result<()> {
@@ -35,7 +36,28 @@ pub(super) fn read(path: &Path) -> Result<(String, Spec)> {
     } else {
         stout::fs::read_text(path, FILE_BYTES_MAX as u64)?
     };
-    let spec =
-        Spec::parse(&text).map_err(|error| anyhow!(multiline(&format!("{}: {error}", path.display()))))?;
+    let parse = |text: &str| {
+        Spec::parse(text).map_err(|error| anyhow!(multiline(&format!("{}: {error}", path.display()))))
+    };
+    let spec = parse(&text)?;
+    if let Some(text) = with_team_defaults(&text, &Config::load().map_err(anyhow::Error::msg)?)? {
+        return parse(&text).map(|spec| (text, spec));
+    }
     Ok((text, spec))
+}
+
+/// Returns a valid job file with the role and user of a team's member, where it has none.
+fn with_team_defaults(text: &str, config: &Config) -> Result<Option<String>> {
+    let Some(role) = &config.role else { return Ok(None) };
+    let text = text.trim_start_matches('\u{feff}');
+    let mut job: Map<String, Value> = match serde_json::from_str(text) {
+        Ok(job) => job,
+        Err(_) => toml::from_str(text)?,
+    };
+    for (key, default) in [("role", Some(role)), ("user", config.user.as_ref())] {
+        if let Some(default) = default.filter(|_| job.get(key).is_none_or(Value::is_null)) {
+            job.insert(key.to_owned(), json!(default));
+        }
+    }
+    Ok(Some(Value::Object(job).to_string()))
 }

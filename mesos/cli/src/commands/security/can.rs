@@ -2,10 +2,11 @@
 
 use anyhow::{Context, Error, Result, bail};
 use mesos_access::Decision;
+use mesos_auth::Role;
 use mesos_daemon::access::read_acls;
 use serde_json::json;
 
-use super::check::examine;
+use super::check::examine_as;
 use crate::api::Api;
 use crate::args::security::Can;
 use crate::output::line;
@@ -20,7 +21,10 @@ pub(super) async fn can(args: &Can) -> Result<bool> {
         Some(path) => read_acls(path).map_err(Error::msg)?,
         None => {
             let leader = Api::master(&args.list.master).await?.leader().await?;
-            examine(&leader).await?.acls().context("the master does not report its ACLs: use --acls")?
+            examine_as(Role::Master, &leader)
+                .await?
+                .acls()
+                .context("the master does not report its ACLs: use --acls")?
         }
     };
     let decisions = acls.explain(&args.subject, args.action, args.object.as_deref());
@@ -28,6 +32,9 @@ pub(super) async fn can(args: &Can) -> Result<bool> {
     let mut reasons: Vec<_> = decisions.iter().map(reason).collect();
     if reasons.is_empty() {
         reasons.push("this list is omitted, and then allows everything".to_owned());
+    }
+    if let Some(rule) = args.action.alternative_rule().filter(|rule| !allowed && acls.has_entries(rule)) {
+        reasons.push(format!("{} can still allow it, by its '{}'", rule.field, rule.objects));
     }
     match args.list.json {
         true => line(&json!({ "allowed": allowed, "reasons": reasons }).to_string())?,

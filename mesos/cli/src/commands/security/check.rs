@@ -1,19 +1,28 @@
-//! `mesos security check`: examines the leading master, its agents and the named job servers.
+//! `mesos security check`: examines the masters, their agents and the named job servers.
 
 use std::collections::BTreeMap;
+use std::path::Path;
+use std::time::Duration;
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Context, Result, bail};
 use futures::StreamExt;
 use libprocess::http::{Method, StatusCode};
+use mesos_api::v1::agent;
 use mesos_api::v1::master::Call;
-use mesos_auth::{DIALBACK_PATH, Role};
+use mesos_auth::{CertificateStatus, DIALBACK_PATH, Role, SignedPolicy};
 use mesos_daemon::security::findings::{Daemon, Finding};
-use serde_json::{Value, json};
+use mesos_daemon::security::sync::{STATUS_PATH, Status, Version};
+use serde_json::{Map, Value, json};
 
-use crate::api::Api;
-use crate::args::security::Check;
+use crate::address::Address;
+use crate::api::{Api, NotFound, RequestError};
+use crate::args::Master;
+use crate::args::security::{Check, JobServers};
+use crate::config::Config;
 use crate::output::{line, note, plain};
 
+/// Enough for a policy to get from one daemon to the leader, and from there to the others.
+const PROPAGATION_TIME: Duration = Duration::from_secs(5);
 const JOB_SERVER: &str = "job server";
 const CONCURRENCY: usize = 32;
 /// The number of daemons that the text output names for each finding.
@@ -25,23 +34,84 @@ const UNCHECKED: Finding = Finding {
     fix: "make it reachable, and use a principal that may view its flags",
 };
 
-pub(super) async fn examine(api: &Api) -> Result<Daemon> {
-    let response: Option<Value> = serde_json::from_slice(&api.endpoint(Method::GET, "/flags").await?).ok();
-    let flags = response.and_then(|it| it.get("flags")?.as_object().cloned());
+const BEHIND: Finding = Finding {
+    id: "behind",
+    problem: "the daemon lacks the latest revocations, ACLs or credentials",
+    fix: "run 'mesos security publish', and make sure that the daemon can write to its --security_dir",
+};
+
+const OWN_EXPIRY: Finding = Finding {
+    id: "own-expiry",
+    problem: "your own certificate or its CA expires within 30 days",
+    fix: "run 'mesos security rotate NAME', and copy the directory",
+};
+
+/// Reads a daemon's settings. Fails if one that should be a job server is something else.
+pub(crate) async fn examine_as(role: Role, api: &Api) -> Result<Daemon> {
+    let flags = flags(role, api).await?;
+    let is_secure = flags.get("profile").is_some_and(|profile| profile == "secure");
+    let plaintext = api.url("/health").replacen("https:", "http:", 1);
+    let directory = async { status(api).await.ok() };
     Ok(Daemon {
-        flags: flags.context("the response of /flags is invalid")?,
-        accepts_plaintext: api.probe(&api.url("/health").replacen("https:", "http:", 1)).await
-            == Some(StatusCode::OK),
+        flags,
+        accepts_plaintext: api.probe(&plaintext).await == Some(StatusCode::OK),
         authenticates_peers: api.probe(&api.url(DIALBACK_PATH)).await == Some(StatusCode::FORBIDDEN),
+        // An earlier release has no status.
+        directory: if is_secure { directory.await } else { None },
     })
 }
 
-/// Like [`examine`], but fails if a daemon that should be a job server is something else.
-pub(crate) async fn examine_as(role: Role, api: &Api) -> Result<Daemon> {
-    let daemon = examine(api).await?;
-    let is_job_server = daemon.flags.contains_key("framework_name");
-    ensure!(role != Role::Framework || is_job_server, "{} is not a job server", api.url(""));
-    Ok(daemon)
+async fn flags(role: Role, api: &Api) -> Result<Map<String, Value>> {
+    // A job server can share the port of a master.
+    let path = if role == Role::Framework { "/jobs/flags" } else { "/flags" };
+    let body = match api.identified().endpoint(Method::GET, path).await {
+        Ok(body) => body,
+        Err(error) if role == Role::Framework && error.is::<NotFound>() => {
+            bail!("{} is not a job server", api.url(""))
+        }
+        // Without --authenticate_http_readonly, that request has no principal.
+        Err(error) if error.is::<RequestError>() || role == Role::Framework => return Err(error),
+        Err(error) => return flags_by_call(role, api).await.ok_or(error),
+    };
+    let response: Option<Value> = serde_json::from_slice(&body).ok();
+    response.and_then(|it| it.get("flags")?.as_object().cloned()).context("the response of /flags is invalid")
+}
+
+async fn flags_by_call(role: Role, api: &Api) -> Option<Map<String, Value>> {
+    let flags = match role {
+        Role::Master => api.call_master(Call::get_flags()).await.ok()?.get_flags?.flags,
+        _ => api.call_agent(&agent::Call::get_flags()).await.ok()?.get_flags?.flags,
+    };
+    Some(flags.into_iter().map(|flag| (flag.name, flag.value.unwrap_or_default().into())).collect())
+}
+
+async fn status(api: &Api) -> Result<Status> {
+    Ok(serde_json::from_slice(&api.endpoint(Method::GET, STATUS_PATH).await?)?)
+}
+
+/// Returns the leader, the other named masters, the agents and the named job servers.
+async fn daemons(args: &Master, job_servers: &JobServers) -> Result<Vec<(Role, Api)>> {
+    let leader = Api::master(args).await?.leader().await?;
+    let client = |role, flag, address: &Address| {
+        Api::new(role, flag, address.clone(), args.timeout).with_credentials(&args.login)
+    };
+    let masters = args.master.named().iter().filter(|address| address.url("") != leader.url(""));
+    let mut daemons = vec![(Role::Master, leader.clone())];
+    daemons.extend(masters.map(|address| (Role::Master, client("master", " (--master)", address))));
+    for agent in leader.call_master(Call::get_agents()).await?.get_agents.unwrap_or_default().agents {
+        daemons.push((Role::Agent, leader.agent(&agent)?));
+    }
+    daemons.extend(
+        job_servers.job_server.iter().map(|it| (Role::Framework, client(JOB_SERVER, " (--job-server)", it))),
+    );
+    Ok(daemons)
+}
+
+/// Returns the status of each daemon that responds.
+pub(super) async fn statuses(master: &Master, job_servers: &JobServers) -> Result<Vec<(Role, Status)>> {
+    let all = futures::stream::iter(daemons(master, job_servers).await?);
+    let all = all.map(|(role, api)| async move { Some((role, status(&api).await.ok()?)) });
+    Ok(all.buffered(CONCURRENCY).collect::<Vec<_>>().await.into_iter().flatten().collect())
 }
 
 /// Returns the name of the daemons that have this role.
@@ -53,30 +123,69 @@ pub(crate) fn daemon_kind(role: Role) -> &'static str {
     }
 }
 
-/// Returns a daemon's name and findings.
-async fn findings((role, api): (Role, Api)) -> (String, Vec<Finding>) {
-    let examined = examine_as(role, &api).await.inspect_err(|error| note(&format!("warning: {error:#}")));
-    let name = format!("{} {}", daemon_kind(role), api.url(""));
-    (name, examined.map_or(vec![UNCHECKED], |daemon| daemon.findings(role)))
+/// What is known about one daemon.
+struct Report {
+    name: String,
+    api: Api,
+    findings: Vec<Finding>,
+    status: Option<Status>,
+}
+
+async fn report((role, api): (Role, Api)) -> Report {
+    let examined =
+        examine_as(role, &api).await.inspect_err(|error| note(&format!("warning: {error:#}"))).ok();
+    Report {
+        name: format!("{} {}", daemon_kind(role), api.url("")),
+        findings: examined.as_ref().map_or(vec![UNCHECKED], |daemon| daemon.findings(role)),
+        status: examined.and_then(|daemon| daemon.directory),
+        api,
+    }
+}
+
+/// Adds a finding for each daemon that lacks the latest policy, after allowing it time to get a new one.
+async fn find_behind(reports: &mut [Report], authority: Option<&Path>) -> Result<()> {
+    let signed = authority.map(SignedPolicy::read).transpose()?.flatten();
+    let issued =
+        signed.map(|it| anyhow::Ok(Version { revision: it.contents()?.revision, digest: it.digest() }));
+    let known = reports.iter().filter_map(|report| Some(report.status.as_ref()?.policy.clone()));
+    let Some(latest) = known.chain(issued.transpose()?).max_by_key(|it| it.revision) else { return Ok(()) };
+    let is_behind = |status: &Status| status.policy != latest && status.policy.revision <= latest.revision;
+    let behind: Vec<_> =
+        reports.iter_mut().filter(|report| report.status.as_ref().is_some_and(is_behind)).collect();
+    if !behind.is_empty() {
+        tokio::time::sleep(PROPAGATION_TIME).await;
+    }
+    let checks: Vec<_> = behind.iter().map(|report| status(&report.api)).collect();
+    let statuses: Vec<_> = futures::stream::iter(checks).buffered(CONCURRENCY).collect().await;
+    for (report, status) in behind.into_iter().zip(statuses) {
+        report.status = status.ok().or(report.status.take());
+        report.findings.extend(report.status.as_ref().is_some_and(is_behind).then_some(BEHIND));
+    }
+    Ok(())
+}
+
+fn is_own_certificate_overdue() -> bool {
+    let config = Config::load().unwrap_or_default();
+    config
+        .certificate()
+        .is_some_and(|(own, cas)| CertificateStatus::read(own, cas, None).is_ok_and(|it| it.is_overdue()))
 }
 
 /// Prints the findings, and returns whether there are none.
-pub(super) async fn check(Check { list: args, job_server }: &Check) -> Result<bool> {
-    let master = Api::master(&args.master).await?;
-    let leader = master.leader().await?;
-    let mut daemons = vec![(Role::Master, leader.clone())];
-    daemons.extend((master.url("") != leader.url("")).then_some((Role::Master, master)));
-    for agent in leader.call_master(Call::get_agents()).await?.get_agents.unwrap_or_default().agents {
-        daemons.push((Role::Agent, leader.agent(&agent)?));
-    }
-    for address in job_server {
-        let api = Api::new(JOB_SERVER, " (--job-server)", address.clone(), args.master.timeout);
-        daemons.push((Role::Framework, api.with_credentials(&args.master.login)));
-    }
-    let checked: Vec<_> = futures::stream::iter(daemons).map(findings).buffered(CONCURRENCY).collect().await;
+pub(super) async fn check(Check { list: args, job_servers, dir }: &Check) -> Result<bool> {
+    let daemons = futures::stream::iter(daemons(&args.master, job_servers).await?);
+    let mut checked: Vec<_> = daemons.map(report).buffered(CONCURRENCY).collect().await;
+    find_behind(&mut checked, dir.as_deref()).await?;
     let mut all = BTreeMap::<Finding, Vec<&str>>::new();
-    for (name, findings) in &checked {
+    for Report { name, findings, status, .. } in &checked {
         findings.iter().for_each(|finding| all.entry(*finding).or_default().push(name));
+        if let Some(error) = status.as_ref().and_then(|it| it.error.as_ref()).filter(|_| !findings.is_empty())
+        {
+            note(&plain(&format!("warning: {name} cannot update its security directory: {error}")));
+        }
+    }
+    if is_own_certificate_overdue() {
+        all.insert(OWN_EXPIRY, vec!["this client"]);
     }
     if args.json {
         let findings = all.iter().map(

@@ -1,17 +1,15 @@
 //! The commands that change the directory of a certificate authority.
 
 use std::collections::BTreeSet;
-use std::path::Path;
 
 use anyhow::{Error, Result, bail, ensure};
 use mesos_auth::Role;
 use mesos_auth::authority::{Authority, Grants, Member, Rotation};
 use serde_json::{Value, json};
 
-use crate::args::security::{AddNode, AddPrincipal, Init, Issuer, Rotate};
+use super::publish;
+use crate::args::security::{AddNode, AddPrincipal, Init, Rotate};
 use crate::output::{line, note, plain, print, table};
-
-const UPDATED: &str = "updated the subdirectories; copy them to any other machines that use them";
 
 /// Returns the hosts under which this machine reaches itself.
 fn this_machine() -> String {
@@ -39,7 +37,7 @@ pub(super) fn init(mut args: Init) -> Result<()> {
             member.name
         );
     }
-    let mut authority = Authority::create(&args.issuer.directory.dir)?;
+    let mut authority = Authority::create_with(&args.issuer.directory.dir, &args.ca.load()?)?;
     let (grants, mut config) = (Grants { users: args.users, ..Grants::default() }, Default::default());
     for member in members {
         config = authority.add(member, &grants, args.issuer.days)?.join("config.toml");
@@ -51,10 +49,14 @@ pub(super) fn init(mut args: Init) -> Result<()> {
 }
 
 pub(super) fn add_node(args: &AddNode) -> Result<()> {
-    add(&args.issuer, Member::node(args.kind, &args.hosts), &Grants::default())
+    let mut authority = Authority::open(&args.issuer.directory.dir)?;
+    let member = Member::node(args.kind, &args.hosts).map_err(Error::msg)?;
+    let bundle = authority.add(member, &Grants::default(), args.issuer.days)?;
+    authority.save()?;
+    line(&bundle.display().to_string())
 }
 
-pub(super) fn add_principal(args: AddPrincipal) -> Result<()> {
+pub(super) async fn add_principal(args: AddPrincipal) -> Result<()> {
     match args.kind {
         Role::Framework => ensure!(!args.read_only, "--read-only applies only to an operator"),
         _ => ensure!(
@@ -62,23 +64,20 @@ pub(super) fn add_principal(args: AddPrincipal) -> Result<()> {
             "--role and --host apply only to a framework"
         ),
     }
-    let mut member = Member::principal(args.kind, &args.name, args.host.as_deref());
-    member.iter_mut().for_each(|member| member.serves_operators = args.job_server);
+    let mut authority = Authority::open(&args.issuer.directory.dir)?;
+    let mut member = Member::principal(args.kind, &args.name, args.host.as_deref()).map_err(Error::msg)?;
+    member.serves_operators = args.job_server;
     let roles = if args.roles.is_empty() { vec!["*".to_owned(), args.name] } else { args.roles };
-    add(&args.issuer, member, &Grants { users: args.users, roles, read_only: args.read_only })?;
-    note(UPDATED);
-    Ok(())
-}
-
-/// Adds a member and prints its directory.
-fn add(issuer: &Issuer, member: Result<Member, String>, grants: &Grants) -> Result<()> {
-    let mut authority = Authority::open(&issuer.directory.dir)?;
-    let bundle = authority.add(member.map_err(Error::msg)?, grants, issuer.days)?;
-    authority.save()?;
+    let grants = Grants { users: args.users, roles, read_only: args.read_only };
+    let bundle = match &args.team {
+        Some(team) => authority.add_to_team(member, team, args.issuer.days)?,
+        None => authority.add(member, &grants, args.issuer.days)?,
+    };
+    publish::save(&authority, args.publication.target()).await?;
     line(&bundle.display().to_string())
 }
 
-pub(super) fn rotate(args: &Rotate) -> Result<()> {
+pub(super) async fn rotate(args: &Rotate) -> Result<()> {
     let mut authority = Authority::open(&args.issuer.directory.dir)?;
     let selected = select(&authority, &args.names)?;
     let rotation = Rotation { secret: args.secrets, jwt_key: args.jwt_key };
@@ -87,14 +86,14 @@ pub(super) fn rotate(args: &Rotate) -> Result<()> {
         rotated.map(|()| note(&format!("rotated {}", full_name(&authority.members()[index]))))
     });
     // Record the certificates that were issued before a failure.
-    save(&authority)?;
+    publish::save(&authority, args.publication.target()).await?;
+    note("copy the new certificates to the machines that use them");
     note("the old certificates stay valid until you run 'mesos security revoke'");
     Ok(rotated?)
 }
 
-pub(super) fn revoke(directory: &Path, names: &[String]) -> Result<()> {
-    let mut authority = Authority::open(directory)?;
-    for index in select(&authority, names)? {
+pub(super) fn revoke(authority: &mut Authority, names: &[String]) -> Result<()> {
+    for index in select(authority, names)? {
         let name = full_name(&authority.members()[index]);
         note(&match authority.revoke_earlier(index) {
             0 => format!(
@@ -103,7 +102,7 @@ pub(super) fn revoke(directory: &Path, names: &[String]) -> Result<()> {
             count => format!("{name}: earlier certificates revoked: {count}"),
         });
     }
-    save(&authority)
+    Ok(())
 }
 
 /// Returns the indices of the named members, or of all if none is named.
@@ -114,9 +113,8 @@ fn select(authority: &Authority, names: &[String]) -> Result<BTreeSet<usize>> {
     names.iter().map(|name| find(authority, name)).collect()
 }
 
-pub(super) fn remove(directory: &Path, name: &str) -> Result<()> {
-    let mut authority = Authority::open(directory)?;
-    let index = find(&authority, name)?;
+pub(super) fn remove(authority: &mut Authority, name: &str) -> Result<()> {
+    let index = find(authority, name)?;
     note(&format!("removing {}", full_name(&authority.members()[index])));
     authority.remove(index)?;
     for role in [Role::Master, Role::Operator] {
@@ -124,7 +122,7 @@ pub(super) fn remove(directory: &Path, name: &str) -> Result<()> {
             note(&format!("warning: no {role} is left"));
         }
     }
-    save(&authority)
+    Ok(())
 }
 
 fn full_name(member: &Member) -> String {
@@ -141,21 +139,20 @@ fn find(authority: &Authority, name: &str) -> Result<usize> {
     }
 }
 
-pub(super) fn save(authority: &Authority) -> Result<()> {
-    authority.save()?;
-    note(UPDATED);
-    Ok(())
-}
-
 pub(super) fn list(authority: &Authority, as_json: bool) -> Result<()> {
     let members = authority.members().iter().map(|it| (it, authority.bundle(it).display().to_string()));
+    let is_renewed = |it: &Member| {
+        authority.delegated_validity().is_some() && (it.role.is_daemon() || it.serves_operators)
+    };
     if as_json {
         let objects = members.map(|(it, path)| {
-            json!({ "role": it.role, "name": it.name, "hosts": it.hosts, "expires": it.expires, "directory": path })
+            json!({ "role": it.role, "name": it.name, "hosts": it.hosts, "expires": it.expires, "renewed": is_renewed(it), "directory": path })
         });
         return line(&Value::from_iter(objects).to_string());
     }
+    let expiry =
+        |it: &Member| if is_renewed(it) { "renewed automatically".to_owned() } else { it.expires.clone() };
     let rows: Vec<_> =
-        members.map(|(it, path)| [it.role.to_string(), it.name.clone(), it.expires.clone(), path]).collect();
+        members.map(|(it, path)| [it.role.to_string(), it.name.clone(), expiry(it), path]).collect();
     print(table(["ROLE", "NAME", "EXPIRES", "DIRECTORY"], &rows).as_bytes())
 }

@@ -64,12 +64,16 @@ pub(super) fn grant(acls: &mut Value, member: &Member, grants: &Grants) {
     for &action in Action::ALL {
         for rule in action.rules() {
             let Some(objects) = objects(member, grants, action, rule) else { continue };
-            let entry = json!({ "principals": { "values": [member.name] }, rule.objects: objects });
-            match &mut acls[rule.field] {
-                Value::Array(entries) => entries.push(entry),
-                omitted => *omitted = json!([entry]),
-            }
+            append(acls, rule, std::slice::from_ref(&member.name), objects);
         }
+    }
+}
+
+pub(super) fn append(acls: &mut Value, rule: &Rule, principals: &[String], objects: Value) {
+    let entry = json!({ "principals": { "values": principals }, rule.objects: objects });
+    match &mut acls[rule.field] {
+        Value::Array(entries) => entries.push(entry),
+        omitted => *omitted = json!([entry]),
     }
 }
 

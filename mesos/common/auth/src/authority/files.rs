@@ -12,13 +12,13 @@ fn failed(action: &str, path: &Path) -> impl FnOnce(Error) -> Error {
     move |error| Error::new(error.kind(), format!("failed to {action} {}: {error}", path.display()))
 }
 
-pub(super) fn create_directory(path: &Path) -> io::Result<()> {
+pub(crate) fn create_directory(path: &Path) -> io::Result<()> {
     std::fs::create_dir_all(path)
         .and_then(|()| mesos_os::set_mode(path, 0o700))
         .map_err(failed("create", path))
 }
 
-pub(super) fn read(path: &Path) -> io::Result<String> {
+pub(crate) fn read(path: &Path) -> io::Result<String> {
     stout::fs::read_text(path, FILE_BYTES_MAX)
 }
 
@@ -32,13 +32,18 @@ pub fn read_json<T: DeserializeOwned>(path: &Path) -> io::Result<T> {
 }
 
 /// Replaces a file atomically, unless it already has these contents.
-pub(super) fn write(path: &Path, contents: impl AsRef<[u8]>) -> io::Result<()> {
+pub(crate) fn write(path: &Path, contents: impl AsRef<[u8]>) -> io::Result<()> {
     if std::fs::read(path).is_ok_and(|old| old == contents.as_ref()) {
         return Ok(());
     }
     stout::fs::write_atomic(path, contents.as_ref())
 }
 
-pub(super) fn write_json(path: &Path, value: &impl Serialize) -> io::Result<()> {
+pub(crate) fn write_json(path: &Path, value: &impl Serialize) -> io::Result<()> {
     write(path, serde_json::to_string_pretty(value)? + "\n")
+}
+
+/// Reads a file that a directory of an earlier release lacks.
+pub(crate) fn read_json_or_default<T: DeserializeOwned + Default>(path: &Path) -> io::Result<T> {
+    if path.exists() { read_json(path) } else { Ok(T::default()) }
 }

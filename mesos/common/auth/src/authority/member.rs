@@ -6,12 +6,10 @@ use std::path::Path;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
-use super::Grants;
+use crate::certificates::COMMON_NAME_MAX;
 use crate::credentials::Entry;
 use crate::{Bundle, Role};
 
-/// The maximum length of a certificate's common name (RFC 5280).
-pub(super) const COMMON_NAME_MAX: usize = 64;
 const HOSTNAME_MAX: usize = 253;
 
 /// A holder of a certificate.
@@ -88,22 +86,27 @@ impl Member {
     }
 
     /// Returns the configuration file of the `mesos` command.
-    pub(super) fn client_config(&self, master: Option<&Self>, grants: &Grants) -> String {
-        let master = master.map(Self::master_address);
+    pub(super) fn client_config(&self, members: &[Self], user: Option<&str>, role: Option<&str>) -> String {
         let settings = [
-            ("master", master.as_deref()),
-            ("principal", Some(&self.name)),
-            ("user", grants.users.first().map(String::as_str)),
+            ("principal", Some(self.name.as_str())),
+            ("user", user),
+            ("role", role),
             ("ca_file", Some(Bundle::CA)),
             ("cert_file", Some(Bundle::CERTIFICATE)),
             ("key_file", Some(Bundle::KEY)),
             ("revoked_file", Some(Bundle::REVOKED)),
         ];
-        settings
-            .into_iter()
-            .filter_map(|(name, value)| Some(format!("{name} = {}\n", json!(value?))))
-            .collect()
+        let lines =
+            settings.into_iter().filter_map(|(name, value)| Some(format!("{name} = {}\n", json!(value?))));
+        master_setting(members).into_iter().chain(lines).collect()
     }
+}
+
+/// Returns the line of a configuration file that names all masters.
+pub(super) fn master_setting(members: &[Member]) -> Option<String> {
+    let masters = members.iter().filter(|member| member.role == Role::Master);
+    let addresses: Vec<_> = masters.map(Member::master_address).collect();
+    (!addresses.is_empty()).then(|| format!("master = {}\n", json!(addresses.join(","))))
 }
 
 /// Returns a shell script that configures the scheduler library and `libmesos.so`.
@@ -112,7 +115,7 @@ pub(super) fn environment(bundle: &Path) -> String {
     let mut script = format!(
         "# Change this path if you move the directory.\nexport MESOS_FRAMEWORK_SECURITY_DIR='{directory}'\n"
     );
-    for name in ["ENABLED", "VERIFY_CERT", "VERIFY_IPADD"] {
+    for name in ["ENABLED", "VERIFY_CERT", "VERIFY_IPADD", "PARTIAL_CHAIN"] {
         script += &format!("export LIBPROCESS_SSL_{name}=true\n");
     }
     for (name, file) in [
@@ -126,7 +129,7 @@ pub(super) fn environment(bundle: &Path) -> String {
     script
 }
 
-fn is_name(text: &str, length_max: usize, punctuation: &str) -> bool {
+pub(super) fn is_name(text: &str, length_max: usize, punctuation: &str) -> bool {
     text.len() <= length_max
         && text.starts_with(|first: char| first.is_ascii_alphanumeric())
         && text.chars().all(|it| it.is_ascii_alphanumeric() || punctuation.contains(it))

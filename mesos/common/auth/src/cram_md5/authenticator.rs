@@ -1,6 +1,7 @@
 //! The server side of CRAM-MD5.
 
 use std::fmt::Write as _;
+use std::hash::{BuildHasher, RandomState};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -10,14 +11,20 @@ use mesos_api::internal::{
     AuthenticationMechanismsMessage, AuthenticationStartMessage, AuthenticationStepMessage,
 };
 use openssl::error::ErrorStack;
+use parking_lot::Mutex;
+use tracing::warn;
 
 use super::{MECHANISM, Verifier};
+use crate::LoginThrottle;
 
-/// Authenticates processes by principal and secret.
+const LOGGED_BYTES_MAX: usize = 256;
+
+/// Authenticates processes by principal and secret. Repeated failures from one address are throttled.
 #[derive(Clone, Debug)]
 pub struct CramMd5Authenticator {
     verifier: Arc<dyn Verifier>,
     timeout: Duration,
+    throttle: Arc<Mutex<LoginThrottle>>,
 }
 
 impl CramMd5Authenticator {
@@ -25,7 +32,7 @@ impl CramMd5Authenticator {
     /// finish.
     #[must_use]
     pub fn new(verifier: Arc<dyn Verifier>, timeout: Duration) -> Self {
-        Self { verifier, timeout }
+        Self { verifier, timeout, throttle: Arc::default() }
     }
 
     /// Authenticates the sender of an `AuthenticateMessage`. Resolves to the principal, or to `None` if the
@@ -83,6 +90,10 @@ impl Process for Session {
     }
 }
 
+fn now(cx: &Context<Session>) -> Duration {
+    Duration::try_from_secs_f64(cx.now().as_secs_f64()).unwrap_or_default()
+}
+
 impl Session {
     fn start(&mut self, cx: &mut Context<Self>, from: &Upid, message: &AuthenticationStartMessage) {
         if *from != self.client {
@@ -112,10 +123,25 @@ impl Session {
         };
         let response = std::str::from_utf8(&message.data).ok().and_then(|text| text.rsplit_once(' '));
         let Some((principal, digest)) = response else { return self.conclude(cx, None) };
-        let (valid, principal) =
-            (self.authenticator.verifier.verify(principal, &challenge, digest), principal.to_owned());
+        // A response does not show whether its secret was tried before.
+        let guess = RandomState::new().hash_one(digest);
+        let address = self.client.address().ip();
+        if self.authenticator.throttle.lock().wait(address, guess, now(cx)).is_some() {
+            return self.reject(cx, "Too many failed logins; try again later");
+        }
+        let valid = self.authenticator.verifier.verify(principal, &challenge, digest);
+        let principal = principal.to_owned();
         cx.spawn(valid, move |session, cx, valid| match valid {
-            Ok(valid) => session.conclude(cx, valid.then_some(principal)),
+            Ok(true) => session.conclude(cx, Some(principal)),
+            Ok(false) => {
+                let principal = &principal[..principal.floor_char_boundary(LOGGED_BYTES_MAX)];
+                warn!(principal, peer = %session.client, "failed login");
+                let delay = session.authenticator.throttle.lock().fail(address, guess, now(cx));
+                match delay.is_zero() {
+                    true => session.conclude(cx, None),
+                    false => drop(cx.delay(delay, |session, cx| session.conclude(cx, None))),
+                }
+            }
             Err(error) => {
                 // Send an error rather than a failure: clients retry after an error, but give up after a
                 // failure.

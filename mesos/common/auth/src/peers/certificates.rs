@@ -3,8 +3,9 @@
 use std::collections::HashMap;
 use std::io;
 use std::net::SocketAddr;
+use std::sync::Arc;
 
-use libprocess::http::MessageOrigin;
+use libprocess::http::{Certificate, MessageOrigin};
 use parking_lot::RwLock;
 
 use super::PEERS_MAX;
@@ -14,25 +15,28 @@ use crate::{Bundle, Role};
 pub(super) struct Certificates {
     own_role: Role,
     own_principal: String,
-    principals: RwLock<Principals>,
+    senders: RwLock<Senders>,
 }
 
-/// Two generations, so that making room keeps the principals of messages that are still queued.
+/// Two generations, so that making room keeps the certificates of messages that are still queued.
 #[derive(Debug, Default)]
-struct Principals {
-    recent: HashMap<SocketAddr, String>,
-    older: HashMap<SocketAddr, String>,
+struct Senders {
+    recent: HashMap<SocketAddr, Arc<Certificate>>,
+    older: HashMap<SocketAddr, Arc<Certificate>>,
 }
 
 impl Certificates {
     pub(super) fn new(bundle: &Bundle) -> io::Result<Self> {
         let (own_role, principal) =
             Role::of(&bundle.certificate).ok_or(io::Error::other("the certificate has no role"))?;
-        Ok(Self { own_role, own_principal: principal.to_owned(), principals: RwLock::default() })
+        Ok(Self { own_role, own_principal: principal.to_owned(), senders: RwLock::default() })
     }
 
-    /// Returns the sender's role and principal if it may send this message.
-    pub(super) fn check<'a>(&self, origin: &MessageOrigin<'a>) -> Result<(Role, &'a str), &'static str> {
+    /// Returns the sender's role and certificate if it may send this message.
+    pub(super) fn check<'a>(
+        &self,
+        origin: &MessageOrigin<'a>,
+    ) -> Result<(Role, &'a Certificate), &'static str> {
         let certificate = origin.certificate.ok_or("a message requires a client certificate")?;
         let allowed = Role::of(certificate).filter(|(role, _)| role.may_send(self.own_role, origin.name));
         let (role, principal) = allowed.ok_or("the certificate's role may not send this message")?;
@@ -42,22 +46,22 @@ impl Certificates {
         if (role, self.own_role) == (Role::Framework, Role::Framework) && principal != self.own_principal {
             return Err("the certificate belongs to another framework");
         }
-        Ok((role, principal))
+        Ok((role, certificate))
     }
 
-    pub(super) fn remember(&self, node: SocketAddr, principal: &str) {
-        if self.principals.read().recent.get(&node).is_some_and(|known| known == principal) {
+    pub(super) fn remember(&self, node: SocketAddr, certificate: &Certificate) {
+        if self.senders.read().recent.get(&node).is_some_and(|known| **known == *certificate) {
             return;
         }
-        let mut principals = self.principals.write();
-        if principals.recent.len() >= PEERS_MAX {
-            principals.older = std::mem::take(&mut principals.recent);
+        let mut senders = self.senders.write();
+        if senders.recent.len() >= PEERS_MAX {
+            senders.older = std::mem::take(&mut senders.recent);
         }
-        principals.recent.insert(node, principal.to_owned());
+        senders.recent.insert(node, Arc::new(certificate.clone()));
     }
 
-    pub(super) fn principal(&self, node: SocketAddr) -> Option<String> {
-        let principals = self.principals.read();
-        principals.recent.get(&node).or(principals.older.get(&node)).cloned()
+    pub(super) fn of(&self, node: SocketAddr) -> Option<Arc<Certificate>> {
+        let senders = self.senders.read();
+        senders.recent.get(&node).or(senders.older.get(&node)).cloned()
     }
 }

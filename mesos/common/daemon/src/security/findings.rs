@@ -9,6 +9,8 @@ use serde_json::{Map, Value};
 use stout::flags::Flags;
 use tracing::warn;
 
+use super::sync::Status;
+
 const PROFILE: &str = "use --profile=secure";
 
 /// One weakness.
@@ -31,6 +33,8 @@ pub struct Daemon {
     pub accepts_plaintext: bool,
     /// Whether it rejects messages with a forged sender.
     pub authenticates_peers: bool,
+    /// The state of its security directory, under the secure profile.
+    pub directory: Option<Status>,
 }
 
 /// A condition for being safe, then the fields of a [`Finding`].
@@ -75,6 +79,12 @@ const COMMON: &[Check] = &[
         "acls-file",
         "acls.json is invalid, so the previous ACLs apply and a restart will fail",
         "run 'mesos security sync' and copy the daemon's directory again",
+    ),
+    (
+        |it| it.directory.as_ref().is_none_or(|status| !status.certificate.is_overdue()),
+        "expiry",
+        "the certificate or its CA expires soon, and the daemon then loses its connections",
+        "run 'mesos security delegate', or 'mesos security rotate' and copy the directory; for the CA, see 'replace-ca'",
     ),
     (
         |it| it.flags.contains_key("profile") && !it.lists("allowed_hosts", "*"),
@@ -245,6 +255,7 @@ pub fn log(node: &Node, flags: &impl Flags, role: Role) {
         authenticates_peers: node
             .access_policy()
             .is_some_and(|policy| policy.token(node.address()).is_some()),
+        directory: None,
     };
     let is_local = daemon.text("ip").parse::<std::net::IpAddr>().is_ok_and(|ip| ip.is_loopback());
     for Finding { id, problem, fix } in daemon.findings(role) {

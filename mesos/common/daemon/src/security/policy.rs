@@ -9,6 +9,7 @@ use libprocess::http::{
 };
 use mesos_auth::PeerPolicy;
 
+use super::{bearer_token, oidc, secrets, sync};
 use crate::flags::AccessFlags;
 
 /// The only paths that accept an executor's or provider's token under the secure profile.
@@ -28,6 +29,7 @@ pub(super) struct DaemonPolicy {
     hosts: Option<Vec<String>>,
     allows_jsonp: bool,
     restricts_tokens: bool,
+    has_oidc: bool,
 }
 
 impl DaemonPolicy {
@@ -45,7 +47,15 @@ impl DaemonPolicy {
             allows_jsonp: flags.allow_jsonp,
             // A module may have tokens of its own.
             restricts_tokens: flags.is_secure() && flags.http_authenticators == "basic",
+            has_oidc: flags.oidc_issuer.is_some(),
         }
+    }
+
+    fn misuses_token(&self, request: &Request) -> bool {
+        let Some(token) = bearer_token(request) else { return false };
+        let path = request.path.strip_prefix("/slave(1)").unwrap_or(&request.path);
+        let is_of_operator = self.has_oidc && oidc::header_of(token).is_some();
+        !is_of_operator && !TOKEN_PATHS.contains(&path)
     }
 
     fn allows_host(&self, request: &Request) -> bool {
@@ -63,12 +73,6 @@ fn name_of(host: &str) -> &str {
     host.split(':').next().unwrap_or(host).trim_end_matches('.')
 }
 
-fn misuses_token(request: &Request) -> bool {
-    let scheme = request.header("authorization").and_then(|value| value.split_whitespace().next());
-    let path = request.path.strip_prefix("/slave(1)").unwrap_or(&request.path);
-    scheme.is_some_and(|it| it.eq_ignore_ascii_case("bearer")) && !TOKEN_PATHS.contains(&path)
-}
-
 impl AccessPolicy for DaemonPolicy {
     fn token(&self, to: SocketAddr) -> Option<String> {
         self.peers.as_ref()?.token(to)
@@ -82,12 +86,16 @@ impl AccessPolicy for DaemonPolicy {
         self.peers.as_ref()?.principal(node)
     }
 
+    fn certificate(&self, node: SocketAddr) -> Option<Arc<Certificate>> {
+        self.peers.as_ref()?.certificate(node)
+    }
+
     fn intercept(&self, request: &Request) -> Option<Response> {
         let reason = if !self.allows_host(request) {
             "The name in the 'Host' header is not in --allowed_hosts"
         } else if !self.allows_jsonp && request.query.get("jsonp").is_some() {
             "The 'jsonp' parameter is disabled; see --allow_jsonp"
-        } else if self.restricts_tokens && misuses_token(request) {
+        } else if self.restricts_tokens && self.misuses_token(request) {
             "A token is not valid for this endpoint"
         } else {
             return self.peers.as_ref()?.intercept(request);
@@ -99,6 +107,10 @@ impl AccessPolicy for DaemonPolicy {
         let authenticators = self.authenticators.as_ref()?;
         match path.trim_start_matches('/') {
             "health" => None,
+            // The CA's signature is the credential, so that this works when an operator's has expired.
+            sync::PUBLISH_ROUTE => None,
+            // These are for daemons, and their handlers check the client's certificate.
+            sync::POLICY_ROUTE | sync::CERTIFICATE_ROUTE | secrets::RESOLVE_ROUTE => None,
             mesos_coordination::LEADER_ROUTE => Some(Arc::clone(&authenticators.leader)),
             _ => Some(Arc::clone(&authenticators.others)),
         }

@@ -31,7 +31,7 @@ impl<'a, 'b> Profile<'a, 'b> {
                 .filter(|it| it != super::DEFAULT_DIRECTORY)
                 .map_or(Ok(None), |_| Err(format!("--security_dir requires {SOURCE}")));
         }
-        if flags.get("authenticate_peers").is_some_and(|value| value != "true") {
+        if flags.get("authenticate_peers").is_some_and(|value| !is_true(&value)) {
             return Err(format!("{SOURCE} always authenticates peers: remove --authenticate_peers"));
         }
         let ip = flags.get("advertise_ip").or(flags.get("ip")).filter(|ip| ip != "0.0.0.0" && ip != "::");
@@ -43,6 +43,9 @@ impl<'a, 'b> Profile<'a, 'b> {
         profile.set_identity(ip);
         profile.enable(&["authenticate_http_readonly", "authenticate_http_readwrite"]);
         profile.set("allow_jsonp", "false");
+        if profile.flags.get("http_idle_timeout").is_none() {
+            profile.flags.replace("http_idle_timeout", "2mins");
+        }
         profile.set("http_authenticators", "basic");
         if profile.flags.get("acls").is_some() {
             profile.flags.warn(format!("flag '--acls' overrides the ACLs of {SOURCE}"));
@@ -105,4 +108,10 @@ impl<'a, 'b> Profile<'a, 'b> {
     pub fn file(&self, name: &str) -> String {
         self.bundle.directory.join(name).to_string_lossy().into_owned()
     }
+}
+
+/// Returns whether the text of a boolean flag enables it.
+#[must_use]
+pub fn is_true(text: &str) -> bool {
+    matches!(text, "true" | "1")
 }

@@ -11,6 +11,7 @@ use crate::agents::agent::Machine;
 use crate::agents::unreachable::UnreachableCause;
 use crate::cluster::Cluster;
 use crate::effect::Effect;
+use crate::frameworks::owners::Owners;
 use crate::input::Timer;
 use crate::operator::drain::Deactivation;
 use crate::operator::quota::for_allocator;
@@ -33,6 +34,8 @@ impl Cluster {
             self.state.deactivated_agents.insert(agent.agent_id.clone(), deactivation);
         }
         registry.volume_owners().for_each(|owner| self.set_volume_owner(owner));
+        self.owners = Owners::recover(&registry, cx.now);
+        self.state.secrets = registry.secrets().clone().into_iter().collect();
         let registry = registry.to_upgraded_proto();
         for agent in registry.slaves.unwrap_or_default().slaves {
             let info = agent.info;

@@ -28,6 +28,7 @@ fn expired(agents: &OrdMap<AgentId, Time>, now: Time, age_max: Duration, count_m
 impl Cluster {
     pub(crate) fn registry_gc(&mut self, cx: &mut Step<'_>) {
         cx.after(self.options.registry_gc_interval, Timer::RegistryGc);
+        self.prune_owners(cx);
         let (age, count) = (self.options.registry_max_agent_age, self.options.registry_max_agent_count);
         let unreachable = expired(&self.state.unreachable_agents, cx.now, age, count);
         let gone = expired(&self.state.gone_agents, cx.now, age, count);

@@ -24,6 +24,7 @@ const REMINDER_INTERVAL: Duration = Duration::from_secs(60);
 impl Cluster {
     pub(crate) fn scheduler_disconnected(&mut self, connection: ConnectionId, cx: &mut Step<'_>) {
         self.subscribing.remove(&connection);
+        self.owners.disconnect(connection);
         let Some(id) = self.schedulers.get(&connection).cloned() else { return };
         let Some(framework) = self.framework(&id) else { return };
         let Some(peer) = framework.state.peer().cloned() else { return };

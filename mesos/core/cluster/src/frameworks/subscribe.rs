@@ -109,6 +109,9 @@ impl Cluster {
         }
         match id_of(info).cloned() {
             None => self.subscribe_new(subscribe, cx),
+            Some(id) if subscribe.principal.is_some() && self.awaits_owner(&id) => {
+                self.hold_subscription(id, subscribe, cx);
+            }
             Some(id) => self.resubscribe(&id, subscribe, cx),
         }
     }
@@ -131,6 +134,7 @@ impl Cluster {
         let id = self.new_framework_id();
         let info = FrameworkInfo { id: Some(id.clone()), ..call.framework_info };
         cx.info(format!("subscribing framework '{}' as {id}", info.name));
+        self.set_owner(&id, subscribe.principal, cx);
         let state = FrameworkState::Active(subscribe.peer);
         let mut framework = Framework::new(id.clone(), info, state, cx.now, &self.options);
         framework.offer_constraints = call.offer_constraints.map(Arc::new);
@@ -162,8 +166,10 @@ impl Cluster {
             return;
         }
         let Subscribe { peer, subscribe, force, principal } = subscribe;
-        let owner = self.framework(id).and_then(|framework| framework.info.principal.as_ref());
-        if owner.is_some_and(|owner| principal.as_ref().is_some_and(|principal| principal != owner)) {
+        if self
+            .owner_of(id)
+            .is_some_and(|owner| principal.as_ref().is_some_and(|principal| principal != owner))
+        {
             // Do not reveal the owning principal to the scheduler.
             cx.warn(format!(
                 "rejecting subscription of {id} from {connection}: the framework belongs to another \
@@ -172,6 +178,7 @@ impl Cluster {
             self.reject_subscription(connection, "Changing framework's principal is not allowed", cx);
             return;
         }
+        self.set_owner(id, principal, cx);
         let info = subscribe.framework_info;
         let suppressed: BTreeSet<String> = subscribe.suppressed_roles.into_iter().collect();
         if !self.state.frameworks.contains_key(id) {

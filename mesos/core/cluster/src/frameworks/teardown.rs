@@ -20,6 +20,7 @@ impl Cluster {
     pub(crate) fn remove_framework(&mut self, id: &FrameworkId, cx: &mut Step<'_>) {
         let Some(framework) = self.framework(id) else { return };
         cx.info(format!("removing framework {id} ({})", framework.info.name));
+        self.release_owner(id, cx);
         self.deactivate(id, false, cx);
         self.remove_framework_offers(id, false, cx);
         self.abort_framework_acceptances(id, cx);

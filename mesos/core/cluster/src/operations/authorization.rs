@@ -62,7 +62,8 @@ fn requests(action: Action, resources: &[Resource]) -> Vec<(Action, Object)> {
             // Only one reservation can be pushed at a time, and the earlier ones are already authorized.
             _ => Some(reservation_role(resource)),
         };
-        if let Some(name) = name.filter(|name| names.insert(name.clone())) {
+        // The role can decide too.
+        if let Some(name) = name.filter(|name| names.insert((name.clone(), reservation_role(resource)))) {
             auth_requests.push((action, Object::of_value(name).with_resource(resource.clone())));
         }
     }

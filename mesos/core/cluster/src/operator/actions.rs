@@ -9,6 +9,7 @@ use mesos_api::v1::{AgentId, FrameworkId, MachineId, TaskState};
 use mesos_registry::Operation;
 use stout::Time;
 
+use super::secrets;
 use crate::agents::removal::Departure;
 use crate::agents::transition::Transition;
 use crate::cluster::Cluster;
@@ -93,6 +94,8 @@ impl Cluster {
                 vec![(Action::TeardownFramework, object)]
             }
             OperatorAction::KillTask(kill) => vec![(Action::KillTask, self.check_kill(kill)?)],
+            OperatorAction::SetSecret(secret) => secrets::check(&secret.info.role, &secret.info.name)?,
+            OperatorAction::RemoveSecret((role, name)) => secrets::check(role, name)?,
             OperatorAction::MarkAgentGone(_) | OperatorAction::ReleaseVolumeOwner(_) => {
                 vec![(Action::MarkAgentGone, Object::any())]
             }
@@ -175,6 +178,8 @@ impl Cluster {
             OperatorAction::StartMaintenance(machines) => self.start_maintenance(request, machines, cx),
             OperatorAction::StopMaintenance(machines) => self.stop_maintenance(request, machines, cx),
             OperatorAction::ReleaseVolumeOwner(id) => self.release_volume_owner(request, &id, cx),
+            OperatorAction::SetSecret(secret) => self.set_secret(request, secret, cx),
+            OperatorAction::RemoveSecret(key) => self.remove_secret(request, key, cx),
             // These are authorized separately, as operator operations.
             OperatorAction::Reserve { .. }
             | OperatorAction::Unreserve { .. }

@@ -20,6 +20,24 @@ impl<K: Ord + Clone, V: Clone> History<K, V> {
         Self { by_age: OrdMap::new(), newest: OrdMap::new(), next: 0, capacity }
     }
 
+    /// Returns a copy with only the values that pass a test.
+    #[must_use]
+    pub fn filtered(&self, keep: impl Fn(&V) -> bool) -> Self {
+        self.filter_map(|value| keep(value).then(|| value.clone()))
+    }
+
+    /// Returns a copy in which each value is replaced or dropped.
+    #[must_use]
+    pub fn filter_map(&self, replace: impl Fn(&V) -> Option<V>) -> Self {
+        let mut copy = Self::new(self.capacity);
+        for (key, value) in self.iter() {
+            if let Some(value) = replace(value) {
+                copy.push(key.clone(), value);
+            }
+        }
+        copy
+    }
+
     /// Adds an entry, evicting the oldest if the capacity is exceeded. A key may have several entries, of
     /// which [`get`](Self::get) returns the newest.
     pub fn push(&mut self, key: K, value: V) {

@@ -26,4 +26,5 @@ mod status_updates;
 mod storage;
 mod storage_invariants;
 mod subscription;
+mod tenants;
 mod volume_owners;

@@ -1,5 +1,6 @@
 use std::sync::Arc;
 
+use mesos_access::users;
 use mesos_api::internal::status_update_record;
 use mesos_api::v1::{AgentId, ContainerId, FrameworkId, TaskState};
 use mesos_resources::{Resources, apply_checkpointed};
@@ -203,15 +204,12 @@ impl Workload {
             out.push(Effect::Log(format!("resources of executor '{id}' cannot be recovered: {error}")));
             info.resources.clear();
         }
-        let command_user = info.command.as_ref().and_then(|command| command.user.clone());
+        let user = self.options.switch_user.then(|| users::of_executor(&info, &framework_info).to_owned());
         let mut executor = Executor {
             framework_id: framework.clone(),
             container_id: ContainerId { value: run.id.clone(), parent: None },
             directory: self.layout.run(run_id(&run.id)),
-            user: self
-                .options
-                .switch_user
-                .then(|| command_user.unwrap_or_else(|| framework_info.user.clone())),
+            user,
             checkpoint: true,
             for_command_task: found.for_command_task,
             state: ExecutorState::Registering,

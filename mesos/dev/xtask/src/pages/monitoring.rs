@@ -32,7 +32,8 @@ pub(super) fn page() -> String {
          | `/metrics/snapshot` | `/metrics` | Description |\n\
          |---|---|---|\n",
     );
-    for row in METRICS.iter().chain(&mesos_job_server::METRICS).filter(|row| !row.name.is_empty()) {
+    let rows = METRICS.iter().chain(&mesos_job_server::METRICS).chain(&mesos_daemon::security::sync::METRICS);
+    for row in rows.filter(|row| !row.name.is_empty()) {
         page += &format!("| `{}` | `{}` | {} |\n", row.metric, row.name, row.help);
     }
     page

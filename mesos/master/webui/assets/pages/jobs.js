@@ -1,13 +1,13 @@
 // The list of jobs. A master without an embedded job server links to the registered ones.
 
-import { call, poll } from '../api.js';
+import { get, poll } from '../api.js';
 import { h, show } from '../dom.js';
 import { heading, notice, problem } from '../parts.js';
 import { filter, matches, Table } from '../table.js';
 import { isOnMaster, progress, request, stateBadge, zonedTime } from './jobs/common.js';
 
 /** @typedef {import('./jobs/common.js').Summary} Summary */
-/** @typedef {{name: string, webui_url?: string, principal?: string, labels?: {labels?: {key: string}[]}}} Framework */
+/** @typedef {{name: string, principal: string | null, url: string | null, verified: boolean}} Server */
 
 /** @type {(job: Summary) => string} */
 const link = (job) => `#/jobs/${job.name}`;
@@ -44,9 +44,17 @@ export default function page(body, { signal }) {
 
 /** @type {(signal: AbortSignal) => Promise<Element[]>} */
 async function servers(signal) {
-  /** @type {{frameworks?: {framework_info: Framework}[]}} */
-  const { frameworks = [] } = await call('GET_FRAMEWORKS', {}, signal);
-  const found = frameworks.map((it) => it.framework_info).filter((it) => it.labels?.labels?.some(({ key }) => key === 'mesos.jobs'));
+  /** @type {{job_servers: Server[]}} */
+  const { job_servers: found } = await get('job-servers', {}, signal);
   if (found.length === 0) return [notice('No job server has jobs on this cluster. Start one with ', h('code', {}, 'mesos job serve'), '.')];
-  return found.map((it) => notice(`Jobs of framework ${it.name}`, it.principal && ` (principal ${it.principal})`, ': ', h('a', { href: it.webui_url }, it.webui_url)));
+  return found.map((it) => notice(`Jobs of framework ${it.name}`, it.principal && ` (principal ${it.principal})`, ': ', ...destination(it)));
+}
+
+/**
+ * Any framework can claim to be a job server, and its page would ask for a password.
+ * @type {(server: Server) => unknown[]}
+ */
+function destination({ url, verified }) {
+  if (verified && url && /^https?:/i.test(url)) return [h('a', { href: url }, url)];
+  return ['its address is not shown, because its principal is not in the master\'s ', h('code', {}, '--job_server_principals'), '.'];
 }

@@ -45,10 +45,7 @@ pub(super) async fn list(
     members: &Members,
     args: &Doctor,
 ) -> Vec<Target> {
-    let named_master = match master {
-        Leader::At(address) => Some(address),
-        Leader::Elected(_) => None,
-    };
+    let named_master = master.named().first();
     let known = leader.map(|leader| &leader.reached_at).or(named_master);
     let advertised = advertised(leader, members);
     let mut ips: Vec<IpAddr> = advertised.iter().map(|(_, _, address)| address.ip()).collect();

@@ -38,8 +38,8 @@ impl Members {
     ) -> anyhow::Result<Self> {
         let url = match master {
             Leader::Elected(url) => Some(url.clone()),
-            Leader::At(named) => {
-                let address = leader.map_or(named, |leader| &leader.reached_at);
+            Leader::At(_) | Leader::AnyOf(_) => {
+                let address = leader.map_or(&master.named()[0], |leader| &leader.reached_at);
                 within(args.timeout, url_in_flags(&client("master", address, args))).await?
             }
         };

@@ -33,7 +33,8 @@ impl Isolator for Runtime {
         if let Some(target) = launch.debug_target()?.map(|spec| spec.into_workload_isolation())
             && let Some(image) = target.image
         {
-            info.image_user = target.image_user.filter(|_| launch.config.command.user.is_none());
+            let inherited = target.image_user.filter(|_| launch.config.command.user.is_none());
+            info.image_user = inherited.map(|ids| user::allowed(launch, ids)).transpose()?.flatten();
             info.image = Some(RuntimeConfig { working_dir: image.working_dir, ..RuntimeConfig::default() });
         }
         Ok(())

@@ -1,0 +1,75 @@
+//! Who launches a container: its users are authorized, and its secrets are resolved, for that principal.
+
+use std::sync::Arc;
+
+use mesos_access::{Action, Subject, users};
+use mesos_api::v1::FrameworkInfo;
+use mesos_containerizer_api::{ContainerConfig, UserPolicy};
+use mesos_modules::Requester;
+use mesos_workload::{Executor, Framework, Workload};
+
+use crate::process::Setup;
+
+/// The origin of a launch.
+#[derive(Clone, Debug)]
+pub(crate) struct Launcher {
+    subject: Subject,
+    /// The framework that owns the root container. A standalone container has none.
+    framework: Option<FrameworkInfo>,
+    role: Option<String>,
+    agent_id: String,
+}
+
+impl Launcher {
+    /// Describes a launch by an operator, or else by the owner's framework.
+    pub(crate) fn new(
+        workload: &Workload,
+        owner: Option<(&Framework, &Executor)>,
+        operator: Option<Subject>,
+    ) -> Self {
+        let framework = owner.map(|(framework, _)| framework.info.clone());
+        let of_framework = || Subject::maybe_named(framework.as_ref().and_then(|it| it.principal.clone()));
+        let role = owner.and_then(|(_, executor)| {
+            executor.allocated().iter().find_map(|resource| resource.allocation_role().map(str::to_owned))
+        });
+        let agent_id = workload.info().id.clone().unwrap_or_default().value;
+        Self { subject: operator.unwrap_or_else(of_framework), framework, role, agent_id }
+    }
+
+    /// Checks that the launcher may run processes as `user`.
+    pub(crate) async fn check_user(&self, setup: &Setup, user: &str) -> Result<(), String> {
+        let object = users::object(user, self.framework.as_ref());
+        match setup.authorizer.authorize(&self.subject, Action::RunTask, object).await {
+            Ok(true) => Ok(()),
+            _ => Err(format!("Not authorized to run as user '{user}'")),
+        }
+    }
+
+    /// Limits the image's `USER` to those that the launcher may use, and replaces secret references with their
+    /// values. Without a resolver the references remain, and isolators reject them.
+    pub(crate) async fn prepare(
+        &self,
+        setup: &Setup,
+        config: &mut ContainerConfig,
+        user: Option<String>,
+    ) -> Result<(), String> {
+        if setup.flags.use_image_user {
+            config.image_users = Some(self.user_policy(setup).await?);
+        }
+        let built_in = || setup.secret_store.as_ref().map(|store| store.resolver(&self.agent_id));
+        let Some(secrets) = setup.extensions.secrets.clone().or_else(built_in) else { return Ok(()) };
+        let mut requester = Requester::default();
+        requester.principal.clone_from(&self.subject.principal);
+        requester.role.clone_from(&self.role);
+        requester.user = Some(user.unwrap_or_else(mesos_os::user_name));
+        requester.framework_id = self.framework.as_ref().and_then(|it| it.id.clone()).map(|id| id.value);
+        secrets.resolve_for(&requester, &mut config.command, config.container.as_mut()).await
+    }
+
+    async fn user_policy(&self, setup: &Setup) -> Result<UserPolicy, String> {
+        let approver = setup.authorizer.approver(&self.subject, Action::RunTask).await;
+        let approver = approver.map_err(|error| format!("failed to authorize the image's user: {error}"))?;
+        let framework = self.framework.clone();
+        Ok(UserPolicy(Arc::new(move |user| approver.approved(&users::object(user, framework.as_ref())))))
+    }
+}

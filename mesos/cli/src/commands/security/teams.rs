@@ -1,0 +1,56 @@
+//! The commands that change teams.
+
+use std::io;
+
+use anyhow::{Error, Result};
+use mesos_auth::Role;
+use mesos_auth::authority::{Authority, Member};
+
+use super::publish;
+use crate::args::security::{AddTeam, Membership};
+use crate::output::{line, note, plain, print, table};
+
+pub(super) async fn add(args: &AddTeam) -> Result<()> {
+    let mut authority = Authority::open(&args.issuer.directory.dir)?;
+    let user = args.user.as_ref().unwrap_or(&args.name);
+    authority.add_team(&args.name, user)?;
+    // Nothing is written until all names are known to be valid.
+    let mut new: Vec<Member> = Vec::new();
+    for name in &args.members {
+        if name.contains(':') || authority.members().iter().any(|member| member.name == *name) {
+            authority.join(&args.name, name)?;
+        } else if new.iter().all(|member| member.name != *name) {
+            new.push(Member::principal(Role::Operator, name, None).map_err(Error::msg)?);
+        }
+    }
+    for member in new {
+        line(&authority.add_to_team(member, &args.name, args.issuer.days)?.display().to_string())?;
+    }
+    note(&format!(
+        "the team's tasks run in role '{}' as the user '{user}', who must exist on each agent",
+        args.name
+    ));
+    publish::save(&authority, args.publication.target()).await
+}
+
+/// Applies `edit` to the team and each principal.
+pub(super) async fn update(
+    args: &Membership,
+    edit: fn(&mut Authority, &str, &str) -> io::Result<()>,
+) -> Result<()> {
+    let edit_all = |authority: &mut Authority| {
+        Ok(args.principals.iter().try_for_each(|principal| edit(authority, &args.team, principal))?)
+    };
+    publish::change(&args.change, edit_all).await
+}
+
+pub(super) fn list(authority: &Authority, as_json: bool) -> Result<()> {
+    if as_json {
+        return line(&serde_json::to_string(authority.teams())?);
+    }
+    let rows = authority
+        .teams()
+        .iter()
+        .map(|team| [plain(&team.name), plain(&team.user), plain(&team.members.join(", "))]);
+    print(table(["TEAM", "USER", "MEMBERS"], &Vec::from_iter(rows)).as_bytes())
+}

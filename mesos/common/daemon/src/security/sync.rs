@@ -1,0 +1,209 @@
+//! Keeps a daemon's security directory current under the secure profile.
+//!
+//! Each daemon asks the leading master for the signed policy and for the renewal of its certificate. The one with
+//! the later policy passes it to the other, so a master that has missed a revocation learns it when it leads.
+
+mod directory;
+mod follower;
+mod routes;
+
+use std::net::SocketAddr;
+use std::sync::Arc;
+use std::time::Duration;
+
+pub use directory::Directory;
+use follower::Follower;
+use libprocess::metrics::{Counter, Described, PullGauge};
+use libprocess::{Context, Node, Pid, Process};
+use mesos_auth::{CertificateStatus, Role, SignedPolicy};
+use mesos_coordination::MasterDetector;
+use serde::{Deserialize, Serialize};
+
+use crate::access::AccessError;
+use crate::flags::AccessFlags;
+
+/// The path that accepts a [`SignedPolicy`] from an operator.
+pub const PUBLISH_PATH: &str = "/security/publish";
+/// The path that returns a [`Status`].
+pub const STATUS_PATH: &str = "/security/status";
+
+const ID: &str = "security";
+pub(super) const PUBLISH_ROUTE: &str = "publish";
+/// The route at which daemons compare policies.
+pub(super) const POLICY_ROUTE: &str = "policy";
+/// The route at which masters renew a daemon's certificate.
+pub(super) const CERTIFICATE_ROUTE: &str = "certificate";
+
+const BODY_BYTES_MAX: usize = 16 << 20;
+const INTERVAL_MIN: Duration = Duration::from_secs(2);
+const INTERVAL_MAX: Duration = Duration::from_secs(60);
+/// The rate at which the agents of a large cluster ask the leader.
+const REQUESTS_PER_SECOND: f64 = 200.0;
+
+const SECONDS_LEFT: &str = "security/certificate_remaining_secs";
+const OVERDUE: &str = "security/certificate_overdue";
+const REVISION: &str = "security/policy_revision";
+const FAILED_LOGINS: &str = "security/failed_logins";
+
+/// The descriptions of the metrics that every daemon has under the secure profile.
+pub const METRICS: [Described; 4] = [
+    Described::gauge(
+        SECONDS_LEFT,
+        "mesos_security_certificate_remaining_seconds",
+        "Time until the daemon's certificate or one of its CAs expires, in seconds.",
+    ),
+    Described::gauge(
+        OVERDUE,
+        "mesos_security_certificate_overdue",
+        "1 if the certificate or a CA expires within 30 days and is not renewed automatically, or its renewal is late.",
+    ),
+    Described::gauge(
+        REVISION,
+        "mesos_security_policy_revision",
+        "Revision of the daemon's revocations, ACLs and credentials.",
+    ),
+    Described::counter(FAILED_LOGINS, "mesos_security_failed_logins_total", "Number of failed HTTP logins."),
+];
+
+/// The state of a daemon's security directory.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct Status {
+    /// The principal in its certificate.
+    pub name: String,
+    /// Its policy.
+    pub policy: Version,
+    /// Its certificate.
+    pub certificate: CertificateStatus,
+    /// The reason that the last update failed.
+    pub error: Option<String>,
+}
+
+/// Identifies a policy. The default stands for a directory that has none.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Version {
+    /// Increases with each change.
+    pub revision: u64,
+    /// A hash of the contents.
+    pub digest: String,
+}
+
+/// The request and the response of [`POLICY_ROUTE`].
+#[derive(Debug, Serialize, Deserialize)]
+struct Comparison {
+    /// The sender's revision.
+    revision: u64,
+    /// The sender's policy, if the receiver is known to have an earlier one.
+    policy: Option<SignedPolicy>,
+    /// In a response, the time until the next request.
+    interval: Option<Duration>,
+}
+
+/// The request of [`CERTIFICATE_ROUTE`]. The response is the new chain.
+#[derive(Debug, Serialize, Deserialize)]
+struct Renewal {
+    public_key: String,
+}
+
+/// The actor that updates a daemon's directory. It ends with its node.
+#[derive(Clone, Debug)]
+pub struct Synchronizer {
+    pid: Pid<SyncProcess>,
+    directory: Arc<Directory>,
+}
+
+impl Synchronizer {
+    /// Starts the actor, if the secure profile is selected.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the directory is invalid, or the node already has such an actor.
+    pub fn start(node: &Node, flags: &AccessFlags, role: Role) -> Result<Option<Self>, AccessError> {
+        if !flags.is_secure() {
+            return Ok(None);
+        }
+        let directory = Arc::new(Directory::open(&flags.security_dir, role).map_err(AccessError::Profile)?);
+        let process = SyncProcess {
+            follower: Some(Follower::new(node, Arc::clone(&directory))),
+            directory: Arc::clone(&directory),
+            detector: None,
+            leader: None,
+            interval: INTERVAL_MIN,
+            _gauges: gauges(node, &directory),
+            failed_logins: node.metrics().counter(FAILED_LOGINS).ok().map(|counter| (counter, 0)),
+        };
+        let pid = node.spawn_as(ID, process).map_err(|error| AccessError::Profile(error.to_string()))?;
+        Ok(Some(Self { pid, directory }))
+    }
+
+    /// Gets updates from the leaders that a detector reports.
+    pub fn follow(&self, detector: Arc<dyn MasterDetector>) {
+        let pid = self.pid.clone();
+        detector.watch(Box::new(move |leader| {
+            let address = leader.ok().flatten().map(|leader| leader.pid.address());
+            pid.tell(move |process, _cx| process.leader = address);
+        }));
+        self.pid.tell(move |process, _cx| process.detector = Some(detector));
+    }
+
+    /// Returns the daemon's directory.
+    #[must_use]
+    pub fn directory(&self) -> &Arc<Directory> {
+        &self.directory
+    }
+}
+
+struct SyncProcess {
+    directory: Arc<Directory>,
+    /// `None` while an update is in progress.
+    follower: Option<Follower>,
+    /// Kept, because a detector stops when it is dropped.
+    detector: Option<Arc<dyn MasterDetector>>,
+    leader: Option<SocketAddr>,
+    interval: Duration,
+    _gauges: Vec<PullGauge>,
+    /// The metric, and the value that it has.
+    failed_logins: Option<(Counter, u64)>,
+}
+
+impl SyncProcess {
+    /// Updates run on a timer and not when the leader changes, so that they add no burst to a failover.
+    fn update(&mut self, cx: &mut Context<Self>) {
+        let Some(mut follower) = self.follower.take() else { return };
+        let leader = self.leader;
+        let update = async move {
+            let interval = follower.update(leader).await;
+            (follower, interval)
+        };
+        cx.spawn(update, |process, cx, (follower, interval)| {
+            process.follower = Some(follower);
+            process.interval = interval.unwrap_or(process.interval).clamp(INTERVAL_MIN, INTERVAL_MAX);
+            if let Some((counter, counted)) = &mut process.failed_logins {
+                let failures = super::logins::failures();
+                counter.add(failures - *counted);
+                *counted = failures;
+            }
+            cx.delay(process.interval, Self::update);
+        });
+    }
+}
+
+impl Process for SyncProcess {
+    fn initialize(&mut self, cx: &mut Context<Self>) {
+        routes::install(cx, &self.directory);
+        self.update(cx);
+    }
+}
+
+fn gauges(node: &Node, directory: &Arc<Directory>) -> Vec<PullGauge> {
+    node.metrics().describe(&METRICS);
+    let gauge = |name: &str, value: fn(Status) -> f64| {
+        let directory = Arc::clone(directory);
+        node.metrics().pull(name, move || value(directory.status())).ok()
+    };
+    let all = [
+        gauge(SECONDS_LEFT, |status| status.certificate.seconds_left() as f64),
+        gauge(OVERDUE, |status| f64::from(u8::from(status.certificate.is_overdue()))),
+        gauge(REVISION, |status| status.policy.revision as f64),
+    ];
+    all.into_iter().flatten().collect()
+}
