@@ -426,7 +426,10 @@ impl Api {
             };
             bail!(RequestError::Unauthorized(format!("{} {problem}", self.name())));
         }
-        let text = self.error_text(response).await?;
+        let mut text = self.error_text(response).await?;
+        if status == StatusCode::FORBIDDEN && text.is_empty() {
+            text = "the ACLs do not allow this for your principal, or its object does not exist".to_owned();
+        }
         let message =
             format!("{} returned {status}{}{text}", self.name(), if text.is_empty() { "" } else { ": " });
         let is_not_ready =

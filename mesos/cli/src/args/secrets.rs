@@ -15,7 +15,7 @@ pub(crate) enum Secrets {
     Set {
         #[command(flatten)]
         secret: Secret,
-        /// Store this file's exact contents. Otherwise standard input is read, without its final line ending
+        /// Store this file's exact contents. Otherwise standard input is read, without a byte order mark and its final line ending
         #[arg(long, value_name = "FILE")]
         file: Option<PathBuf>,
     },

@@ -97,7 +97,11 @@ async fn query_agents(args: &ListImages, call: &AgentCall) -> anyhow::Result<Res
             }
         }
     }
-    let all = if failures == 0 { Ok(()) } else { Err(anyhow!("{failures} agent(s) did not respond")) };
+    let all = if failures == 0 {
+        Ok(())
+    } else {
+        Err(anyhow!("{failures} agent(s) did not respond or refused the request"))
+    };
     Ok(Responses { responses, all })
 }
 

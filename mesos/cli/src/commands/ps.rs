@@ -57,7 +57,7 @@ pub(super) async fn ps(args: &List) -> anyhow::Result<Vec<u8>> {
                 "task_id": task.task_id.value,
                 "framework_id": task.framework_id.value,
                 "agent_id": task.agent_id.value,
-                "user": framework.map(|info| &info.user),
+                "user": task.user.as_ref().or(framework.map(|info| &info.user)),
                 "framework": framework.map(|info| &info.name),
                 "hostname": agent.map(|agent| &agent.agent_info.hostname),
                 "memory_bytes": memory,
@@ -70,7 +70,7 @@ pub(super) async fn ps(args: &List) -> anyhow::Result<Vec<u8>> {
         let (framework, agent, memory, time) = facts(task);
         let unknown = || "-".to_owned();
         [
-            framework.map_or_else(unknown, |info| plain(&info.user)),
+            task.user.as_ref().or(framework.map(|info| &info.user)).map_or_else(unknown, |user| plain(user)),
             framework.map_or_else(unknown, |info| plain(&info.name)),
             plain(&ids.get(&task.task_id.value)),
             agent.map_or_else(unknown, |agent| plain(&agent.agent_info.hostname)),

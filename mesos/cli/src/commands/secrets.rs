@@ -49,6 +49,9 @@ fn read(file: Option<&Path>) -> Result<Vec<u8>> {
     } else {
         input.read_to_end(&mut value)?;
     }
+    if let Some(rest) = value.strip_prefix("\u{feff}".as_bytes()) {
+        value = rest.to_vec();
+    }
     if value.pop_if(|byte| *byte == b'\n').is_some() {
         value.pop_if(|byte| *byte == b'\r');
     }
@@ -58,7 +61,10 @@ fn read(file: Option<&Path>) -> Result<Vec<u8>> {
 async fn change(kind: Type, secret: &Secret, value: Option<Vec<u8>>) -> Result<()> {
     let (role, name) = (Some(secret.role.clone()), Some(secret.name.clone()));
     let call = SecretCall { r#type: Some(kind.into()), role, name, value };
-    Api::master(&secret.master).await?.call_secrets(&call).await.map(drop)
+    let changed = Api::master(&secret.master).await?.call_secrets(&call).await;
+    changed
+        .map(drop)
+        .with_context(|| plain(&format!("failed to change the secrets of role '{}'", secret.role)))
 }
 
 async fn list(role: Option<String>, args: &List) -> Result<()> {

@@ -32,11 +32,9 @@ pub(super) async fn security(command: Security) -> anyhow::Result<ExitCode> {
         Security::Sync(change) => publish::change(&change, |_| Ok(())).await?,
         Security::Publish { directory, master } => publish::publish(&directory.dir, master.as_ref()).await?,
         Security::AddTeam(args) => teams::add(&args).await?,
-        Security::RemoveTeam { name, change } => {
-            publish::change(&change, |it| Ok(it.remove_team(&name)?)).await?
-        }
-        Security::Join(args) => teams::update(&args, Authority::join).await?,
-        Security::Leave(args) => teams::update(&args, Authority::leave).await?,
+        Security::RemoveTeam { name, change } => teams::remove(&name, &change).await?,
+        Security::Join(args) => teams::join(&args).await?,
+        Security::Leave(args) => teams::leave(&args).await?,
         Security::Teams { directory, json } => teams::list(&Authority::open(&directory.dir)?, json)?,
         Security::Delegate(args) => authority::delegate(&args).await?,
         Security::ReplaceCa(step) => authority::replace(step).await?,

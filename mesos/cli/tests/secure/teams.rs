@@ -67,7 +67,7 @@ impl Teams {
         self.succeed(member, &format!("secrets set {team}-key --file"), &[&value]);
         let job = format!(
             "name = '{team}-job'\ncommand = 'echo $KEY $(id -un) | tee data/file; exec sleep 1000'\nupdate.healthy_for = 0\n\
-             secrets.KEY = {{ reference = '{team}-key' }}\nvolumes = [{{ path = 'data', size = '10MB' }}]\nrole = '{team}'"
+             secrets.KEY = {{ reference = '{team}-key' }}\nvolumes = [{{ path = 'data', size = '10MB' }}]"
         );
         self.succeed(member, "job apply", &[&self.secure.scratch.file(&format!("{team}.toml"), &job)]);
         let user = if team == "web" { "daemon" } else { "games" };
@@ -175,6 +175,24 @@ fn member_gets_nothing_of_another_team_before_and_after_a_failover() {
     teams.succeed("ann", "volumes destroy web-disk", &[]);
     teams.succeed("ann", "secrets remove web-key", &[]);
     check_streams_end(&teams);
+    check_removal(&teams);
+}
+
+fn check_removal(teams: &Teams) {
+    let secure = &teams.secure;
+    secure.shell("cp -a security outdated");
+    secure.succeed("security remove-team zebra", &[]);
+    until("the removal", || {
+        (!teams.run("zoltan", "job list", &[]).stdout.contains("zebra-job")).then_some(())
+    });
+    teams.succeed("admin", "job stop zebra-job", &[]);
+    secure.fail("security add-team zebra --user man", &[], "would inherit its data");
+    secure.fail("security add-team horse --user games", &[], "would inherit its data");
+    secure.fail("security add-team horse --user nobody", &[], "default user");
+    secure.fail("security join web ann --dir outdated", &[], "an outdated copy");
+    let absent = format!("127.0.0.1:{}", mesos_testing::free_port());
+    secure.succeed("security join web ann --master", &[&absent]);
+    secure.fail("security leave web ann --master", &[&absent], "only the directory has this change");
 }
 
 /// Opens each kind of stream as a member, who then leaves the team.

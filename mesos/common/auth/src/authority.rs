@@ -29,6 +29,8 @@ use teams::Teams;
 use crate::{Bundle, Policy, Role, SignedPolicy, crypto};
 
 const CA_KEY: &str = "ca.key";
+/// A file of its own, because all others are replaced, and Windows lets nobody read a locked one.
+const LOCK: &str = "lock";
 const MEMBERS: &str = "members.json";
 const CLIENT_CONFIG: &str = "config.toml";
 
@@ -95,9 +97,8 @@ impl Authority {
         let unexpected = |error: Error| {
             Error::other(format!("{error}; expected the directory that 'mesos security init' created"))
         };
-        read(&directory.join(CA_KEY)).map_err(unexpected)?;
-        let lock = File::open(directory.join(CA_KEY))?;
-        lock.lock()?;
+        read(&directory.join(MEMBERS)).map_err(unexpected)?;
+        let lock = files::lock(&directory.join(LOCK))?;
         let acls = read_json(&directory.join(Bundle::ACLS))?;
         mesos_access::Acls::from_json(&acls)
             .map_err(|error| Error::other(format!("{}: {error}", Bundle::ACLS)))?;

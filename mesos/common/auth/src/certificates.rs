@@ -75,7 +75,8 @@ impl KeyPair {
     pub(crate) fn issue(&self, member: &Member, days: u32) -> io::Result<Self> {
         let key = new_key()?;
         let subject = name(member.role.name(), &member.name)?.build();
-        let builder = begin(&subject, &key, now() + i64::from(days) * DAY_SECONDS)?;
+        let end = (now() + i64::from(days) * DAY_SECONDS).min(seconds(self.certificate.not_after())?);
+        let builder = begin(&subject, &key, end)?;
         Ok(Self {
             certificate: self.finish_member(builder, &member.hosts)?,
             issuers: self.intermediates(),

@@ -31,6 +31,9 @@ impl Token {
             }
         };
         let token = text.trim();
+        if let (Self::File(path), "") = (self, token) {
+            return Err(format!("the token file {} is empty", path.display()));
+        }
         let is_valid = !token.is_empty() && token.bytes().all(|byte| byte.is_ascii_graphic());
         let value = HeaderValue::from_str(&format!("Bearer {token}")).ok().filter(|_| is_valid);
         let mut value = value.ok_or("the token must be one word of ASCII characters")?;

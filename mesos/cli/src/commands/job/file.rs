@@ -5,7 +5,7 @@ use std::path::Path;
 
 use anyhow::{Context, Result, anyhow};
 use mesos_jobs::Spec;
-use mesos_jobs::spec::FILE_BYTES_MAX;
+use mesos_jobs::spec::{FILE_BYTES_MAX, FileError};
 use serde_json::{Map, Value, json};
 
 use crate::args::job::{Init, Template};
@@ -36,28 +36,29 @@ pub(super) fn read(path: &Path) -> Result<(String, Spec)> {
     } else {
         stout::fs::read_text(path, FILE_BYTES_MAX as u64)?
     };
-    let parse = |text: &str| {
-        Spec::parse(text).map_err(|error| anyhow!(multiline(&format!("{}: {error}", path.display()))))
+    let invalid = |error: FileError| anyhow!(multiline(&format!("{}: {error}", path.display())));
+    let written = Spec::parse(&text);
+    let Some(completed) = with_team_defaults(&text, &Config::load().map_err(anyhow::Error::msg)?) else {
+        return Ok((text, written.map_err(invalid)?));
     };
-    let spec = parse(&text)?;
-    if let Some(text) = with_team_defaults(&text, &Config::load().map_err(anyhow::Error::msg)?)? {
-        return parse(&text).map(|spec| (text, spec));
+    // Only the file as it was written has useful line numbers, but its volumes may lack just the team's role.
+    match (written, Spec::parse(&completed)) {
+        (Err(error), _) if !error.field.starts_with("volumes") => Err(invalid(error)),
+        (Err(error), Err(other)) => Err(invalid(FileError { line: error.line, ..other })),
+        (_, spec) => Ok((completed, spec.map_err(invalid)?)),
     }
-    Ok((text, spec))
 }
 
-/// Returns a valid job file with the role and user of a team's member, where it has none.
-fn with_team_defaults(text: &str, config: &Config) -> Result<Option<String>> {
-    let Some(role) = &config.role else { return Ok(None) };
+/// Returns a job file with the role and user of a team's member, where it has none.
+fn with_team_defaults(text: &str, config: &Config) -> Option<String> {
+    let role = config.role.as_ref()?;
     let text = text.trim_start_matches('\u{feff}');
-    let mut job: Map<String, Value> = match serde_json::from_str(text) {
-        Ok(job) => job,
-        Err(_) => toml::from_str(text)?,
-    };
+    let mut job: Map<String, Value> =
+        serde_json::from_str(text).ok().or_else(|| toml::from_str(text).ok())?;
     for (key, default) in [("role", Some(role)), ("user", config.user.as_ref())] {
         if let Some(default) = default.filter(|_| job.get(key).is_none_or(Value::is_null)) {
             job.insert(key.to_owned(), json!(default));
         }
     }
-    Ok(Some(Value::Object(job).to_string()))
+    Some(Value::Object(job).to_string())
 }

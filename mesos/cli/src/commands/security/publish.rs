@@ -4,7 +4,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use anyhow::{Context, Result, bail, ensure};
-use libprocess::http::{Client, HeaderMap, Method};
+use libprocess::http::{Client, HeaderMap, Method, StatusCode};
 use mesos_auth::authority::Authority;
 use mesos_auth::{Role, SignedPolicy};
 use mesos_daemon::security::sync::PUBLISH_PATH;
@@ -25,6 +25,32 @@ pub(super) async fn change(args: &Change, edit: impl FnOnce(&mut Authority) -> R
     save(&authority, args.publication.target()).await
 }
 
+/// Like [`change`], for a change that takes permissions away, and so has failed unless the cluster has it.
+pub(super) async fn restrict(args: &Change, edit: impl FnOnce(&mut Authority) -> Result<()>) -> Result<()> {
+    let mut authority = Authority::open(&args.directory.dir)?;
+    edit(&mut authority)?;
+    let Some(master) = args.publication.target() else { return save(&authority, None).await };
+    authority.save()?;
+    send(&authority, Some(master))
+        .await
+        .context("only the directory has this change until 'mesos security publish'")
+}
+
+/// A master has a policy that this directory has not issued.
+#[derive(Debug)]
+struct StaleDirectory;
+
+impl std::fmt::Display for StaleDirectory {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str(
+            "the cluster has a later policy, so this directory is an outdated copy; do not copy its files, and repeat \
+             the change in the current directory",
+        )
+    }
+}
+
+impl std::error::Error for StaleDirectory {}
+
 impl Publication {
     pub(super) fn target(&self) -> Option<&Leader> {
         self.master.as_ref().filter(|_| !self.no_publish)
@@ -39,11 +65,14 @@ pub(super) async fn save(authority: &Authority, master: Option<&Leader>) -> Resu
         note(UPDATED);
         return Ok(());
     };
-    if let Err(error) = send(authority, Some(master)).await {
-        note(&format!("warning: the running cluster does not have this change: {error:#}"));
-        note(UPDATED);
+    match send(authority, Some(master)).await {
+        Err(error) if !error.is::<StaleDirectory>() => {
+            note(&format!("warning: the running cluster does not have this change: {error:#}"));
+            note(UPDATED);
+            Ok(())
+        }
+        outcome => outcome,
     }
-    Ok(())
 }
 
 /// Implements `mesos security publish`.
@@ -73,16 +102,19 @@ async fn send(authority: &Authority, master: Option<&Leader>) -> Result<()> {
     let body = serde_json::to_vec(&policy)?;
     let outcomes =
         futures::future::join_all(addresses.iter().map(|address| post(&client, address, body.clone()))).await;
+    if outcomes.iter().any(|outcome| outcome.as_ref().is_err_and(|error| error.is::<StaleDirectory>())) {
+        bail!(StaleDirectory);
+    }
     let problems = addresses.iter().zip(&outcomes);
     let problems: Vec<_> = problems
         .filter_map(|(address, outcome)| Some(format!("{address}: {}", outcome.as_ref().err()?.root_cause())))
         .collect();
     if problems.len() == addresses.len() {
-        bail!("{}", plain(&problems.join("; ")));
+        bail!("failed to send the policy to a master (--master): {}", plain(&problems.join("; ")));
     }
     problems.iter().for_each(|problem| note(&plain(&format!("warning: {problem}"))));
     note(&format!(
-        "published revision {}; 'mesos security check' reports a daemon that lacks it",
+        "published revision {}; to verify that all daemons have it, run 'mesos security check'",
         policy.contents()?.revision
     ));
     Ok(())
@@ -94,6 +126,7 @@ async fn post(client: &Client, address: &str, body: Vec<u8>) -> Result<()> {
         let response = client.request(Method::POST, &url, HeaderMap::new(), body).await?;
         let status = response.status;
         let text = response.bytes(RESPONSE_BYTES_MAX).await?;
+        ensure!(status != StatusCode::CONFLICT, StaleDirectory);
         ensure!(status.is_success(), "{status} {}", String::from_utf8_lossy(&text).trim());
         Ok(())
     };

@@ -1,13 +1,11 @@
 //! The commands that change teams.
 
-use std::io;
-
 use anyhow::{Error, Result};
 use mesos_auth::Role;
 use mesos_auth::authority::{Authority, Member};
 
 use super::publish;
-use crate::args::security::{AddTeam, Membership};
+use crate::args::security::{AddTeam, Change, Membership};
 use crate::output::{line, note, plain, print, table};
 
 pub(super) async fn add(args: &AddTeam) -> Result<()> {
@@ -33,15 +31,24 @@ pub(super) async fn add(args: &AddTeam) -> Result<()> {
     publish::save(&authority, args.publication.target()).await
 }
 
-/// Applies `edit` to the team and each principal.
-pub(super) async fn update(
-    args: &Membership,
-    edit: fn(&mut Authority, &str, &str) -> io::Result<()>,
-) -> Result<()> {
-    let edit_all = |authority: &mut Authority| {
-        Ok(args.principals.iter().try_for_each(|principal| edit(authority, &args.team, principal))?)
-    };
-    publish::change(&args.change, edit_all).await
+pub(super) async fn remove(name: &str, change: &Change) -> Result<()> {
+    publish::restrict(change, |authority| Ok(authority.remove_team(name)?)).await?;
+    note(
+        "its jobs, tasks, volumes and secrets still exist, and an operator with all permissions can remove them",
+    );
+    Ok(())
+}
+
+pub(super) async fn join(args: &Membership) -> Result<()> {
+    let join_all =
+        |it: &mut Authority| Ok(args.principals.iter().try_for_each(|name| it.join(&args.team, name))?);
+    publish::change(&args.change, join_all).await
+}
+
+pub(super) async fn leave(args: &Membership) -> Result<()> {
+    let leave_all =
+        |it: &mut Authority| Ok(args.principals.iter().try_for_each(|name| it.leave(&args.team, name))?);
+    publish::restrict(&args.change, leave_all).await
 }
 
 pub(super) fn list(authority: &Authority, as_json: bool) -> Result<()> {

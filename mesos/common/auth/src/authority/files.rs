@@ -47,3 +47,13 @@ pub(crate) fn write_json(path: &Path, value: &impl Serialize) -> io::Result<()> 
 pub(crate) fn read_json_or_default<T: DeserializeOwned + Default>(path: &Path) -> io::Result<T> {
     if path.exists() { read_json(path) } else { Ok(T::default()) }
 }
+
+/// Waits until no other process holds the file, which is created if necessary.
+pub(crate) fn lock(path: &Path) -> io::Result<std::fs::File> {
+    let locked = || {
+        let file = std::fs::File::options().write(true).create(true).truncate(false).open(path)?;
+        mesos_os::set_mode(path, 0o600)?;
+        file.lock().map(|()| file)
+    };
+    locked().map_err(failed("lock", path))
+}

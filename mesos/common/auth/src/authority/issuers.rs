@@ -209,6 +209,9 @@ impl Authority {
     ///
     /// Fails unless the new CA issues the certificates.
     pub fn finish_replacement(&mut self) -> io::Result<()> {
+        if self.issuers.other.is_none() {
+            return Err(Error::other("no replacement of the CA is in progress"));
+        }
         let Some((_, old)) = self.issuers.other.take_if(|(stage, _)| *stage == Replacement::Switched) else {
             return Err(Error::other("no new CA has issued the certificates yet"));
         };

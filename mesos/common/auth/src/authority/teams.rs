@@ -2,7 +2,7 @@
 //!
 //! The entries are not stored in the authority's `acls.json`. They are appended to the copy that daemons get.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 use std::io::{self, Error};
 use std::path::Path;
 
@@ -72,8 +72,8 @@ pub struct Team {
 #[serde(deny_unknown_fields)]
 pub(super) struct Teams {
     teams: Vec<Team>,
-    /// A job server that still has jobs in one of these roles could not subscribe without it.
-    removed: BTreeSet<String>,
+    /// The user of each removed team. Its jobs, files and secrets may still exist.
+    removed: BTreeMap<String, String>,
 }
 
 impl Teams {
@@ -109,7 +109,9 @@ impl Teams {
             team.grant(&mut acls, &job_servers);
             allow(&mut acls, Action::RunTask.rules(), &administrators, std::slice::from_ref(&team.user));
         }
-        for name in &self.removed {
+        for (name, user) in &self.removed {
+            allow(&mut acls, Action::RunTask.rules(), &administrators, std::slice::from_ref(user));
+            // A job server that still has jobs in these roles could not subscribe otherwise.
             allow(&mut acls, Action::RegisterFramework.rules(), &job_servers, &roles(name));
         }
         Ok(acls)
@@ -162,7 +164,7 @@ impl Authority {
     ///
     /// # Errors
     ///
-    /// Fails if a name is invalid or belongs to another team, or the user is root.
+    /// Fails if a name is invalid or belongs or belonged to another team, or the user is root or nobody.
     pub fn add_team(&mut self, name: &str, user: &str) -> io::Result<()> {
         for (kind, text) in [("team", name), ("user", user)] {
             if !is_name(text, NAME_MAX, "-_.") || text.bytes().all(|byte| byte.is_ascii_digit()) {
@@ -174,6 +176,19 @@ impl Authority {
         }
         if user == "root" {
             return Err(Error::other("a team cannot run as root, which can read the files of all teams"));
+        }
+        if user == "nobody" {
+            return Err(Error::other(
+                "a team cannot run as nobody, the default user of all other principals",
+            ));
+        }
+        if let Some((old, its_user)) =
+            self.teams.removed.iter().find(|(old, its)| (*old == name) != (*its == user))
+        {
+            return Err(Error::other(format!(
+                "the removed team '{old}' had the user '{its_user}', and this team would inherit its data; use both \
+                 of these names or neither"
+            )));
         }
         if let Some(other) = self.teams().iter().find(|team| team.name.eq_ignore_ascii_case(name)) {
             return Err(Error::other(format!("the team '{}' already exists", other.name)));
@@ -192,9 +207,9 @@ impl Authority {
     ///
     /// Fails if there is no such team.
     pub fn remove_team(&mut self, name: &str) -> io::Result<()> {
-        self.team(name)?;
+        let user = self.team(name)?.user.clone();
         self.teams.teams.retain(|team| team.name != name);
-        self.teams.removed.insert(name.to_owned());
+        self.teams.removed.insert(name.to_owned(), user);
         Ok(())
     }
 
