@@ -9,6 +9,7 @@
 //! time is compared with one thread that only decodes and stores the same bytes. A full run takes several
 //! minutes; select shapes, such as `2000x5x20`, for a shorter one.
 
+mod bare_tls;
 mod baseline;
 mod master;
 mod secure;

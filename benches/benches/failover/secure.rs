@@ -1,11 +1,13 @@
-//! Failover with and without the secure profile. The agents share one connection, so TLS handshakes are
-//! measured separately.
+//! Failover with and without the secure profile. Each agent has its own address, port, certificate and connections.
 
-use std::path::Path;
+use std::net::{Ipv4Addr, SocketAddr};
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use std::time::{Duration, Instant};
 
 use bars::Limit;
 use bench_support::agents::Agents;
+use futures::StreamExt;
 use libprocess::Node;
 use libprocess::http::{Client, HeaderMap, Method};
 use libprocess::tls::Tls;
@@ -15,11 +17,15 @@ use mesos_daemon::security::transport;
 use mesos_master::Flags;
 use stout::flags::{Parsed, Parser};
 
+use crate::bare_tls;
 use crate::master::{Master, new_directory};
 use crate::shape::Shape;
 
-pub(crate) const SHAPE: Shape = Shape::new(10_000, 5, 2);
+/// The agents' process needs three file descriptors for each.
+pub(crate) const SHAPE: Shape = Shape::new(5_000, 5, 2);
 const HOST: &str = "127.0.0.1";
+/// The number of agents that connect at once. Real ones spread over `--registration_backoff_factor`.
+const CONCURRENCY: usize = 100;
 
 /// Returns the profile's flags if a master's directory has a certificate authority.
 pub(crate) fn flags(directory: &Path) -> Option<Flags> {
@@ -31,57 +37,107 @@ pub(crate) fn flags(directory: &Path) -> Option<Flags> {
     }
 }
 
-async fn start_secure() -> std::io::Result<(Master, Node)> {
-    let directory = new_directory();
-    let mut authority = Authority::create(&directory.path().join("security"))?;
-    let mut add =
-        |member: Result<Member, String>| authority.add(member.expect("a valid name"), &Grants::default(), 1);
-    add(Member::node(Role::Master, HOST))?;
-    add(Member::principal(Role::Operator, "admin", None))?;
-    let bundle = add(Member::node(Role::Agent, HOST))?;
+/// Linux routes all of 127.0.0.0/8 to the loopback interface.
+fn address(agent: usize) -> Ipv4Addr {
+    Ipv4Addr::from_bits(
+        Ipv4Addr::new(127, 1, 0, 1).to_bits() + u32::try_from(agent).expect("too many agents"),
+    )
+}
+
+/// Creates an authority, and returns the directories of its master and its agents.
+fn issue(directory: &Path, agents: usize) -> std::io::Result<(PathBuf, Vec<PathBuf>)> {
+    let mut authority = Authority::create(&directory.join("security"))?;
+    let mut add = |role, hosts: &str| {
+        authority.add(Member::node(role, hosts).expect("a valid name"), &Grants::default(), 365)
+    };
+    let master = add(Role::Master, HOST)?;
+    let agents = (0..agents).map(|agent| add(Role::Agent, &format!("host-{agent},{}", address(agent))));
+    let agents = agents.collect::<Result<_, _>>()?;
     authority.save()?;
-    let (tls, policy) = transport(Some(&bundle), Role::Agent)?;
-    let node = Node::builder().tls(tls.expect("a bundle enables TLS")).access_policy(Arc::new(policy));
-    Ok((Master::start_with(directory, &[]), node.start().await?))
+    Ok((master, agents))
 }
 
-async fn seconds((mut master, node): (Master, Node), shape: Shape) -> f64 {
+fn start_secure_master(bundle: &Path) -> Master {
+    let directory = new_directory();
+    std::os::unix::fs::symlink(bundle, directory.path().join("security"))
+        .expect("failed to link the directory");
+    Master::start_with(directory, &[])
+}
+
+/// Returns the time until all agents have reregistered, and the master's CPU time. Without bundles, they use no TLS.
+async fn fail_over(mut master: Master, shape: Shape, bundles: &[PathBuf]) -> (Duration, Duration) {
     let pid = format!("master@{}", master.line()).parse().expect("invalid master address");
-    let elapsed = Agents::start(&node, &pid, shape.messages()).reregister().await;
-    node.shutdown().await;
-    elapsed.as_secs_f64()
+    let mut all = Vec::new();
+    for agent in 0..shape.agents {
+        let mut node = Node::builder().bind(SocketAddr::new(address(agent).into(), 0));
+        if let Some(bundle) = bundles.get(agent) {
+            let (tls, policy) = transport(Some(bundle), Role::Agent).expect("an invalid bundle");
+            node = node.tls(tls.expect("a bundle enables TLS")).access_policy(Arc::new(policy));
+        }
+        let node = node.start().await.expect("failed to start a node; raise the open file limit");
+        all.push((Agents::start(&node, &pid, std::iter::once(shape.message(agent))), node));
+    }
+    let before = master.cpu().await;
+    let started = Instant::now();
+    let reregistrations =
+        futures::stream::iter(&all).for_each_concurrent(CONCURRENCY, async |(agents, _)| {
+            agents.reregister().await;
+        });
+    reregistrations.await;
+    let elapsed = started.elapsed();
+    let cpu = master.cpu().await - before;
+    drop(master);
+    futures::future::join_all(all.iter().map(|(_, node)| node.shutdown())).await;
+    (elapsed, cpu)
 }
 
-/// Returns the master's CPU time in seconds for a new mutual TLS connection with one request.
-async fn handshake(mut master: Master, tls: &Tls, count: usize) -> f64 {
-    let url = format!("https://{}/health", master.line());
-    let before = master.cpu().await;
+/// Opens a connection for each of `count` requests.
+async fn connect(address: &str, tls: &Tls, count: usize) {
+    let url = format!("https://{address}/health");
     for _ in 0..count {
-        Client::builder()
-            .tls(tls)
-            .build()
-            .request(Method::GET, &url, HeaderMap::new(), "")
-            .await
-            .expect("no response");
+        let client = Client::builder().tls(tls).build();
+        client.request(Method::GET, &url, HeaderMap::new(), "").await.expect("no response");
     }
-    (master.cpu().await - before).as_secs_f64() / count as f64
+}
+
+/// Returns the CPU time in milliseconds for a mutual TLS connection with one request: the master's, and that of
+/// OpenSSL alone.
+async fn handshakes(master_bundle: &Path, agent_bundle: &Path, count: usize) -> (f64, f64) {
+    let tls = transport(Some(agent_bundle), Role::Agent)
+        .expect("an invalid bundle")
+        .0
+        .expect("a bundle enables TLS");
+    let mut master = start_secure_master(master_bundle);
+    let address = master.line();
+    let each = |cpu: Duration| cpu.as_secs_f64() * 1e3 / count as f64;
+    let (mut own, mut bare) = (Vec::new(), Vec::new());
+    for _ in 0..crate::ROUNDS {
+        let before = master.cpu().await;
+        connect(&address, &tls, count).await;
+        own.push(each(master.cpu().await - before));
+        let (address, server) = bare_tls::serve(master_bundle, count);
+        connect(&address.to_string(), &tls, count).await;
+        bare.push(each(server.join().expect("the server has failed")));
+    }
+    (bars::median(own), bars::median(bare))
 }
 
 pub(crate) async fn measure(shape: Shape) -> String {
-    let secure_cluster = async || start_secure().await.expect("failed to set up the profile");
-    let (mut default, mut secure) = (Vec::new(), Vec::new());
-    for _ in 0..crate::ROUNDS {
-        default.push(
-            seconds((Master::start(), Node::builder().start().await.expect("failed to start a node")), shape)
-                .await,
-        );
-        secure.push(seconds(secure_cluster().await, shape).await);
-    }
-    let (default, secure) = (bars::median(default), bars::median(secure));
-    let (master, node) = secure_cluster().await;
-    let handshake = handshake(master, node.tls().expect("a secure node"), shape.agents / 10).await * 1e3;
+    let directory = new_directory();
+    let (master, agents) = issue(directory.path(), shape.agents).expect("failed to set up the profile");
+    let (own, bare) = handshakes(&master, &agents[0], shape.agents / 5).await;
     println!(
-        "\n{shape}: {default:.2} s by default, {secure:.2} s with the secure profile, {handshake:.2} ms per handshake"
+        "\nCPU time of a handshake with one request: {own:.2} ms in the master, {bare:.2} ms in OpenSSL alone"
     );
-    Limit::AtMost(2.0).bar("failover/secure/times_the_default", secure / default)
+    for (name, master, bundles) in
+        [("default", Master::start(), &[][..]), ("secure", start_secure_master(&master), &agents)]
+    {
+        let (elapsed, cpu) = fail_over(master, shape, bundles).await;
+        println!(
+            "{shape}, {name} profile: {:.2} s, of which the master's CPU time is {:.2} s",
+            elapsed.as_secs_f64(),
+            cpu.as_secs_f64()
+        );
+    }
+    Limit::AtMost(1.5).bar("failover/secure/handshake_times_openssl", own / bare)
 }
