@@ -10,9 +10,14 @@ install_packages() {
 
 install_packages rustc-web cargo-web rust-web-src rust-web-clippy gcc-mingw-w64-x86-64-posix gcc make perl
 
-windows_cargo() {
+# Usage: cross_cargo TARGET DIRECTORY ARGUMENT...
+cross_cargo() {
     # cargo prefers the subcommands in its home directory, unless that is on PATH.
     env -u OPENSSL_NO_VENDOR PATH="/usr/bin:$PATH:${CARGO_HOME:-$HOME/.cargo}/bin" RUSTC=/usr/bin/rustc RUSTC_BOOTSTRAP=1 \
-        CARGO_UNSTABLE_BUILD_STD=std,panic_unwind CARGO_BUILD_TARGET=x86_64-pc-windows-gnu \
-        CARGO_TARGET_DIR="$PWD/target/windows" /usr/bin/cargo "$@"
+        CARGO_UNSTABLE_BUILD_STD=std,panic_unwind CARGO_BUILD_TARGET="$1" \
+        CARGO_TARGET_DIR="$PWD/target/$2" /usr/bin/cargo "${@:3}"
+}
+
+windows_cargo() {
+    cross_cargo x86_64-pc-windows-gnu windows "$@"
 }

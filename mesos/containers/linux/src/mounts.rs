@@ -57,6 +57,27 @@ pub fn virtual_file_system(kind: &str, target: &Path, options: &str) -> Result<(
         .map_err(KernelError::at("mount on", target))
 }
 
+/// Applies the `mount(8)` options `ro`, `nosuid`, `nodev` and `noexec` among `options` to the bind mount at `target`.
+///
+/// # Errors
+///
+/// Fails if `target` is not a mount point, or the caller is not root.
+pub fn restrict(target: &Path, options: &[String]) -> Result<(), KernelError> {
+    let flag = |option: &String| match option.as_str() {
+        "ro" => MsFlags::MS_RDONLY,
+        "nosuid" => MsFlags::MS_NOSUID,
+        "nodev" => MsFlags::MS_NODEV,
+        "noexec" => MsFlags::MS_NOEXEC,
+        _ => MsFlags::empty(),
+    };
+    let flags: MsFlags = options.iter().map(flag).collect();
+    if flags.is_empty() {
+        return Ok(());
+    }
+    mount(NONE, target, NONE, MsFlags::MS_BIND | MsFlags::MS_REMOUNT | flags, NONE)
+        .map_err(KernelError::at("restrict the mount on", target))
+}
+
 /// Stops mounts in this namespace from propagating to others. Mounts made outside still propagate in.
 ///
 /// # Errors

@@ -4,7 +4,7 @@ use std::io;
 
 use nix::errno::Errno;
 
-use crate::seccomp::names;
+use crate::seccomp::name_of;
 
 const OPTIONS: libc::c_int = libc::PTRACE_O_TRACESYSGOOD
     | libc::PTRACE_O_TRACECLONE
@@ -118,6 +118,6 @@ fn call(thread: libc::pid_t) -> Option<Call> {
     let mut info = Info::default();
     // SAFETY: the kernel writes at most the size passed, and any bit pattern is a valid `Info`.
     unsafe { libc::ptrace(GET_SYSCALL_INFO.into(), thread, size_of::<Info>(), &raw mut info) };
-    let name = (info.stop == ENTRY).then_some(info.number).and_then(names::name)?;
+    let name = (info.stop == ENTRY).then_some(info.number).and_then(name_of)?;
     Some(Call { thread: thread as u32, name, arguments: info.arguments })
 }

@@ -53,6 +53,10 @@ fn read(path: &Path, capabilities: Capabilities) -> Result<Profile, InvalidProfi
     let text = stout::fs::read_text(path, PROFILE_SIZE_MAX).map_err(|error| invalid(error.into()))?;
     let profile: Profile = serde_json::from_str(&text).map_err(|error| invalid(error.into()))?;
     profile.compile(capabilities).map_err(|error| invalid(error.into()))?;
+    let unknown = profile.unknown_calls();
+    if !unknown.is_empty() {
+        tracing::warn!(path = %path.display(), ?unknown, "the seccomp profile names system calls that are not known");
+    }
     Ok(profile)
 }
 

@@ -155,7 +155,7 @@ fn pid_1_keeps_its_privileges_and_limits_when_the_command_drops_its_own() {
 fn seccomp_profile_denies_system_calls() {
     let profile = tempfile::NamedTempFile::new().unwrap();
     let text = r#"{"defaultAction": "SCMP_ACT_ALLOW", "syscalls": [
-        {"names": ["mkdir", "mkdirat", "not_a_call"], "action": "SCMP_ACT_ERRNO", "errnoRet": 28},
+        {"names": ["mkdir", "mkdirat", "s390_sthyi"], "action": "SCMP_ACT_ERRNO", "errnoRet": 28},
         {"names": ["kill"], "action": "SCMP_ACT_ERRNO", "args": [{"index": 1, "value": 10, "op": "SCMP_CMP_EQ"}]}
     ]}"#;
     std::fs::write(profile.path(), text).unwrap();
