@@ -5,15 +5,15 @@ use std::fs::read_to_string;
 /// Returns the `system/...` gauges, omitting those that are unavailable on this machine.
 pub(super) fn gauges() -> impl Iterator<Item = (String, f64)> {
     let load = read_to_string("/proc/loadavg").unwrap_or_default();
-    let memory = read_to_string("/proc/meminfo").unwrap_or_default();
+    let [total, free] = memory();
     let [load_1min, load_5min, load_15min] = loads(&load);
     let gauges = [
         ("cpus_total", cpus()),
         ("load_1min", load_1min),
         ("load_5min", load_5min),
         ("load_15min", load_15min),
-        ("mem_total_bytes", memory_bytes(&memory, "MemTotal")),
-        ("mem_free_bytes", memory_bytes(&memory, "MemFree")),
+        ("mem_total_bytes", total),
+        ("mem_free_bytes", free),
     ];
     gauges.into_iter().filter_map(|(name, value)| Some((format!("system/{name}"), value?)))
 }
@@ -42,7 +42,25 @@ fn loads(text: &str) -> [Option<f64>; 3] {
     std::array::from_fn(|_| loads.next().flatten())
 }
 
+/// Returns the total and the free memory, in bytes.
+#[cfg(not(windows))]
+fn memory() -> [Option<f64>; 2] {
+    let text = read_to_string("/proc/meminfo").unwrap_or_default();
+    ["MemTotal", "MemFree"].map(|name| memory_bytes(&text, name))
+}
+
+#[cfg(windows)]
+#[allow(unsafe_code)]
+fn memory() -> [Option<f64>; 2] {
+    use windows_sys::Win32::System::SystemInformation::{GlobalMemoryStatusEx, MEMORYSTATUSEX};
+    let mut status = MEMORYSTATUSEX { dwLength: size_of::<MEMORYSTATUSEX>() as u32, ..Default::default() };
+    // SAFETY: `status` is valid for writing and states its size.
+    let succeeded = unsafe { GlobalMemoryStatusEx(&mut status) } != 0;
+    [status.ullTotalPhys, status.ullAvailPhys].map(|bytes| succeeded.then_some(bytes as f64))
+}
+
 /// Parses a line such as `MemFree:   123 kB`.
+#[cfg(any(not(windows), test))]
 fn memory_bytes(text: &str, name: &str) -> Option<f64> {
     let row = text.lines().find_map(|line| line.strip_prefix(name)?.strip_prefix(':'))?;
     let kilobytes: f64 = row.trim().trim_end_matches("kB").trim().parse().ok()?;

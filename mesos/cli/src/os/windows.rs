@@ -1,6 +1,7 @@
 //! Windows. The items are documented in `unix.rs` and its modules.
 
 pub(crate) mod inspection;
+mod installer;
 
 use std::fs::{File, TryLockError};
 use std::path::Path;
@@ -24,8 +25,8 @@ pub(crate) fn copy_owner(_model: &Path, _path: &Path) -> std::io::Result<()> {
 }
 
 pub(crate) const AGENT_ABOUT: &str = "Run an agent, which runs the tasks that frameworks launch on it. Ctrl-C stops the \
-     agent and kills its tasks. Ctrl-Break, in place of SIGUSR1, also removes it from the cluster. Add --service \
-     to the command line of a Windows service. Flags for features of Linux are rejected.";
+     agent and kills its tasks. Ctrl-Break, in place of SIGUSR1, also removes it from the cluster. \
+     'mesos agent service install FLAGS' sets it up as a Windows service, whose command line has --service. Flags for features of Linux are rejected.";
 
 const RESIZE_POLL_INTERVAL: Duration = Duration::from_millis(250);
 
@@ -34,6 +35,9 @@ pub(crate) type PublishBy = String;
 
 pub(crate) fn start(mut arguments: Vec<String>, run: fn(Vec<String>) -> ExitCode) -> ExitCode {
     let is_agent = arguments.get(1).is_some_and(|command| command == "agent");
+    if is_agent && arguments.get(2).is_some_and(|word| word == "service") {
+        return installer::main(&arguments[3..]);
+    }
     if !is_agent || arguments.extract_if(.., |argument| argument == "--service").count() == 0 {
         terminal::enable_escape_sequences();
         return run(arguments);

@@ -82,20 +82,21 @@ impl Item {
 
 fn source(uri: &str, frameworks_home: Option<&Path>) -> Result<Source, String> {
     let Some((scheme, rest)) = uri.split_once("://") else {
-        let path = Path::new(Style::NATIVE.local_path(uri.strip_prefix("file:").unwrap_or(uri)));
+        let path =
+            uri.strip_prefix("file:").map_or_else(|| Style::NATIVE.local_path(uri).into(), decoded_path);
         return match frameworks_home {
-            _ if path.has_root() => Ok(Source::Local(path.to_owned())),
+            _ if path.has_root() => Ok(Source::Local(path)),
             Some(home) if !home.as_os_str().is_empty() => Ok(Source::Local(home.join(path))),
             _ => Err("a relative path requires --frameworks_home".into()),
         };
     };
     match scheme.to_ascii_lowercase().as_str() {
         "file" => {
-            let path = Style::NATIVE.local_path(rest.strip_prefix("localhost").unwrap_or(rest));
-            if !Path::new(path).has_root() {
+            let path = decoded_path(rest.strip_prefix("localhost").unwrap_or(rest));
+            if !path.has_root() {
                 return Err("a file URI requires an absolute path".into());
             }
-            Ok(Source::Local(PathBuf::from(path)))
+            Ok(Source::Local(path))
         }
         scheme if SCHEMES.contains(&scheme) => match rest.split_once('/') {
             Some((authority, path)) if !authority.is_empty() && !path.is_empty() => {
@@ -106,6 +107,15 @@ fn source(uri: &str, frameworks_home: Option<&Path>) -> Result<Source, String> {
         // Exclude URIs that the client could parse as an option.
         _ if scheme.starts_with(|c: char| c.is_ascii_alphabetic()) => Ok(Source::Hadoop(uri.to_owned())),
         _ => Err(format!("invalid scheme '{scheme}'")),
+    }
+}
+
+/// Percent-decodes the path of a file URI, unless a file has that very name, which is what Mesos fetches.
+fn decoded_path(text: &str) -> PathBuf {
+    let literal = PathBuf::from(Style::NATIVE.local_path(text));
+    match percent_encoding::percent_decode_str(text).decode_utf8() {
+        Ok(decoded) if decoded != text && !literal.exists() => Style::NATIVE.local_path(&decoded).into(),
+        _ => literal,
     }
 }
 
@@ -178,12 +188,23 @@ mod tests {
         check("  /a/b", Ok((local("/a/b"), "b")));
         check("file:///a/b", Ok((local("/a/b"), "b")));
         check("file://localhost/a/b", Ok((local("/a/b"), "b")));
+        check("file:///a%20b/%C3%A9", Ok((local("/a b/é"), "%C3%A9")));
+        check("file:/a%20b/100%", Ok((local("/a b/100%"), "100%")));
+        check("/a%20b", Ok((local("/a%20b"), "a%20b")));
         check("b/c", Ok((local("/home/frameworks/b/c"), "c")));
         check("http://h:80/x/y.zip?a=/b#c", Ok((web("http://h:80/x/y.zip?a=/b#c"), "y.zip")));
         check("s3a://b/x/", Ok((Source::Hadoop("s3a://b/x/".into()), "x")));
         check("/a#b=c", Ok((local("/a#b=c"), "a#b=c")));
         check("https://h/x", Ok((web("https://h/x"), "x")));
         check("HTTP://h/x", Ok((web("HTTP://h/x"), "x")));
+    }
+
+    #[test]
+    fn file_whose_name_looks_percent_encoded_is_found() {
+        let directory = tempfile::tempdir().unwrap();
+        let path = directory.path().join("a%20b");
+        std::fs::write(&path, "").unwrap();
+        check(&format!("file://{}", path.display()), Ok((Source::Local(path), "a%20b")));
     }
 
     #[test]

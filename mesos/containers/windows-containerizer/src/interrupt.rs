@@ -5,7 +5,7 @@ use std::io;
 use std::process::{Command, ExitCode, Stdio};
 
 use mesos_containerizer_api::Helper;
-use mesos_windows::{Job, console};
+use mesos_windows::{Console, Job, console};
 
 /// The most process IDs that are passed to the helper. It needs only one that has a console.
 const PIDS_MAX: usize = 100;
@@ -17,7 +17,7 @@ pub(crate) async fn send(helper: &Helper, first: Option<u32>, job: &Job) -> io::
     let mut command = Command::new(&helper.program);
     command.args(&helper.arguments).args(pids.iter().take(PIDS_MAX).map(u32::to_string));
     command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::piped());
-    let output = mesos_windows::spawn(command, [])?.wait_with_output().await?;
+    let output = mesos_windows::spawn(command, Console::Detached, [])?.wait_with_output().await?;
     if output.status.success() {
         return Ok(());
     }

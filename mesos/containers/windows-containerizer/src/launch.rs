@@ -138,7 +138,8 @@ impl Launch {
         let spawned = spec.command().and_then(|mut command| {
             let stdin = if self.session.is_some() { Stdio::piped() } else { Stdio::null() };
             command.stdin(stdin).stdout(pipes.stdout).stderr(pipes.stderr);
-            mesos_windows::spawn(command, ancestors.iter().rev().map(|launch| &launch.job))
+            let jobs = ancestors.iter().rev().map(|launch| &launch.job);
+            mesos_windows::spawn(command, mesos_windows::Console::Own, jobs)
         });
         let child =
             spawned.map_err(|error| self.failed(format!("Failed to exec '{}': {error}", spec.program())))?;

@@ -8,8 +8,8 @@ use std::time::Duration;
 use windows_sys::Win32::System::Console::{
     AttachConsole, CONSOLE_SCREEN_BUFFER_INFO, CTRL_C_EVENT, ENABLE_ECHO_INPUT, ENABLE_LINE_INPUT,
     ENABLE_PROCESSED_INPUT, ENABLE_VIRTUAL_TERMINAL_INPUT, ENABLE_VIRTUAL_TERMINAL_PROCESSING, FreeConsole,
-    GenerateConsoleCtrlEvent, GetConsoleMode, GetConsoleScreenBufferInfo, SetConsoleCtrlHandler,
-    SetConsoleMode,
+    GenerateConsoleCtrlEvent, GetConsoleCP, GetConsoleMode, GetConsoleScreenBufferInfo,
+    SetConsoleCtrlHandler, SetConsoleMode,
 };
 
 use crate::check;
@@ -19,6 +19,24 @@ const DELIVERY_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Whether the sender has received its own copy.
 static DELIVERED: (Mutex<bool>, Condvar) = (Mutex::new(false), Condvar::new());
+
+/// Held while Ctrl-C is sent.
+static CONSOLE: Mutex<()> = Mutex::new(());
+
+/// Returns whether this process has a console.
+pub(crate) fn is_attached() -> bool {
+    // SAFETY: the call has no arguments.
+    unsafe { GetConsoleCP() != 0 }
+}
+
+/// Sends Ctrl-C to the other processes on this process's console. If it has none, this is [`interrupt`]. Blocks.
+pub fn interrupt_others(pids: &[u32]) -> io::Result<()> {
+    if !is_attached() {
+        return interrupt(pids).map(drop);
+    }
+    let _console = CONSOLE.lock();
+    broadcast()
+}
 
 /// Clears the attribute that makes this process and its future children ignore Ctrl-C.
 pub(crate) fn enable_interrupts() {
@@ -30,7 +48,6 @@ pub(crate) fn enable_interrupts() {
 ///
 /// Blocks. The caller loses its own console, because it has to attach to theirs.
 pub fn interrupt(pids: &[u32]) -> io::Result<bool> {
-    static CONSOLE: Mutex<()> = Mutex::new(());
     let _console = CONSOLE.lock();
     // SAFETY: the call has no arguments.
     let detach = || unsafe { FreeConsole() };

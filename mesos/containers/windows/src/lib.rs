@@ -17,7 +17,7 @@ use std::os::windows::ffi::OsStrExt;
 use std::os::windows::io::{FromRawHandle, OwnedHandle};
 
 pub use job::{Job, Usage};
-pub use process::{INTERRUPTED, KILLED, spawn};
+pub use process::{Console, INTERRUPTED, KILLED, spawn};
 use windows_sys::Win32::Foundation::{HANDLE, INVALID_HANDLE_VALUE};
 
 /// Converts the result of a call that returns zero on failure.

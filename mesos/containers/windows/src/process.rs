@@ -10,8 +10,8 @@ use windows_sys::Win32::System::Diagnostics::ToolHelp::{
 };
 use windows_sys::Win32::System::ProcessStatus::{K32GetProcessMemoryInfo, PROCESS_MEMORY_COUNTERS};
 use windows_sys::Win32::System::Threading::{
-    CREATE_NO_WINDOW, CREATE_SUSPENDED, OpenProcess, OpenThread, PROCESS_QUERY_LIMITED_INFORMATION,
-    ResumeThread, THREAD_SUSPEND_RESUME,
+    CREATE_NO_WINDOW, CREATE_SUSPENDED, DETACHED_PROCESS, OpenProcess, OpenThread,
+    PROCESS_QUERY_LIMITED_INFORMATION, ResumeThread, THREAD_SUSPEND_RESUME,
 };
 
 use crate::{Job, check, console, own};
@@ -22,17 +22,30 @@ pub const KILLED: u32 = 0xE04D_0009;
 /// The exit code of a process that does not handle Ctrl-C.
 pub const INTERRUPTED: u32 = STATUS_CONTROL_C_EXIT.cast_unsigned();
 
-/// Starts a process in nested jobs, outermost first. It runs no code before it is in all of them, and has a hidden
-/// console of its own, for [`console::interrupt`].
+/// The console of a new process. Ctrl-C goes to all processes on a console, but a service has memory for few consoles.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Console {
+    /// A hidden one, for [`console::interrupt`].
+    Own,
+    /// That of the caller, for [`console::interrupt_others`]. If the caller has none, a hidden one.
+    Shared,
+    /// None. A program that it starts would get a visible one.
+    Detached,
+}
+
+/// Starts a process in nested jobs, outermost first. It runs no code before it is in all of them.
 pub fn spawn<'a>(
     command: std::process::Command,
+    console: Console,
     jobs: impl IntoIterator<Item = &'a Job>,
 ) -> io::Result<Child> {
+    let flags = match console {
+        Console::Shared if console::is_attached() => 0,
+        Console::Own | Console::Shared => CREATE_NO_WINDOW,
+        Console::Detached => DETACHED_PROCESS,
+    };
     console::enable_interrupts();
-    let child = Command::from(command)
-        .creation_flags(CREATE_SUSPENDED | CREATE_NO_WINDOW)
-        .kill_on_drop(true)
-        .spawn()?;
+    let child = Command::from(command).creation_flags(CREATE_SUSPENDED | flags).kill_on_drop(true).spawn()?;
     let (handle, pid) = child.raw_handle().zip(child.id()).ok_or(io::ErrorKind::NotFound)?;
     jobs.into_iter().try_for_each(|job| job.assign(handle))?;
     resume(pid)?;

@@ -1,5 +1,7 @@
 //! Running this process as a Windows service.
 
+pub mod installation;
+
 use std::collections::VecDeque;
 use std::ffi::OsString;
 use std::io::{self, BufRead, BufReader};
@@ -14,7 +16,7 @@ use tokio::sync::Notify;
 use windows_service::service::{
     ServiceControl, ServiceControlAccept, ServiceExitCode, ServiceState, ServiceStatus, ServiceType,
 };
-use windows_service::service_control_handler::{self, ServiceControlHandlerResult};
+use windows_service::service_control_handler::{self, ServiceControlHandlerResult, ServiceStatusHandle};
 use windows_service::{define_windows_service, service_dispatcher};
 use windows_sys::Win32::System::Console::{STD_ERROR_HANDLE, SetStdHandle};
 use windows_sys::Win32::System::EventLog::{
@@ -30,10 +32,14 @@ const NAME: &str = "mesos";
 const TAIL_LINES: usize = 10;
 const LINE_LENGTH_MAX: usize = 2000;
 
+/// How long the service control manager is asked to wait for a stop.
+const STOP_DURATION: Duration = Duration::from_secs(60);
+
 /// The line that ends the captured standard error.
 const END: &str = "\0";
 
 static MAIN: OnceLock<Box<dyn Fn() -> ExitCode + Send + Sync>> = OnceLock::new();
+static CONTROL: OnceLock<ServiceStatusHandle> = OnceLock::new();
 static STOP: Notify = Notify::const_new();
 
 define_windows_service!(entry_point, service_main);
@@ -45,10 +51,14 @@ define_windows_service!(entry_point, service_main);
 /// Fails if the service control manager did not start this process.
 pub fn run(main: impl Fn() -> ExitCode + Send + Sync + 'static) -> io::Result<()> {
     MAIN.set(Box::new(main)).map_err(|_| io::ErrorKind::AlreadyExists)?;
-    service_dispatcher::start(NAME, entry_point).map_err(|error| match error {
+    service_dispatcher::start(NAME, entry_point).map_err(to_io)
+}
+
+fn to_io(error: windows_service::Error) -> io::Error {
+    match error {
         windows_service::Error::Winapi(error) => error,
         error => io::Error::other(error),
-    })
+    }
 }
 
 /// Waits until the service is stopped or the system shuts down. Never completes outside a service.
@@ -59,6 +69,7 @@ pub async fn stop_requested() {
 fn service_main(_arguments: Vec<OsString>) {
     let control = service_control_handler::register(NAME, |control| match control {
         ServiceControl::Stop | ServiceControl::Shutdown => {
+            set_state(ServiceState::StopPending, ServiceExitCode::NO_ERROR);
             STOP.notify_one();
             ServiceControlHandlerResult::NoError
         }
@@ -66,25 +77,37 @@ fn service_main(_arguments: Vec<OsString>) {
         _ => ServiceControlHandlerResult::NotImplemented,
     });
     let (Ok(control), Some(main)) = (control, MAIN.get()) else { return };
-    let mut status = ServiceStatus {
-        service_type: ServiceType::OWN_PROCESS,
-        current_state: ServiceState::Running,
-        controls_accepted: ServiceControlAccept::STOP | ServiceControlAccept::SHUTDOWN,
-        exit_code: ServiceExitCode::NO_ERROR,
-        checkpoint: 0,
-        wait_hint: Duration::ZERO,
-        process_id: None,
-    };
-    let _ = control.set_service_status(status.clone());
+    let _ = CONTROL.set(control);
+    set_state(ServiceState::Running, ServiceExitCode::NO_ERROR);
     let tail = capture_stderr();
-    if main() != ExitCode::SUCCESS {
-        status.exit_code = ServiceExitCode::ServiceSpecific(1);
-        eprintln!("\n{END}");
-        report(&tail.ok().and_then(|tail| tail.join().ok()).unwrap_or_default());
+    if main() == ExitCode::SUCCESS {
+        return set_state(ServiceState::Stopped, ServiceExitCode::NO_ERROR);
     }
-    status.current_state = ServiceState::Stopped;
-    status.controls_accepted = ServiceControlAccept::empty();
-    let _ = control.set_service_status(status);
+    eprintln!("\n{END}");
+    report(&tail.ok().and_then(|tail| tail.join().ok()).unwrap_or_default());
+    set_state(ServiceState::Stopped, ServiceExitCode::ServiceSpecific(1));
+}
+
+fn set_state(state: ServiceState, exit_code: ServiceExitCode) {
+    if let Some(control) = CONTROL.get() {
+        let _ = control.set_service_status(status(state, exit_code));
+    }
+}
+
+fn status(state: ServiceState, exit_code: ServiceExitCode) -> ServiceStatus {
+    let is_pending = state == ServiceState::StopPending;
+    ServiceStatus {
+        service_type: ServiceType::OWN_PROCESS,
+        current_state: state,
+        controls_accepted: match state {
+            ServiceState::Running => ServiceControlAccept::STOP | ServiceControlAccept::SHUTDOWN,
+            _ => ServiceControlAccept::empty(),
+        },
+        exit_code,
+        checkpoint: u32::from(is_pending),
+        wait_hint: if is_pending { STOP_DURATION } else { Duration::ZERO },
+        process_id: None,
+    }
 }
 
 /// Redirects standard error to a thread that returns the last lines before [`END`].

@@ -242,7 +242,7 @@ pub(super) fn rejected(name: &[u8], problem: &'static str) -> ArchiveError {
 
 /// Removes any existing file at `path`, without following symbolic links.
 fn remove_file(path: &Path) -> Result<(), ArchiveError> {
-    match fs::remove_file(path) {
+    match crate::os::remove_file(path) {
         Err(error) if error.kind() != io::ErrorKind::NotFound => Err(write_error(path)(error)),
         Ok(()) | Err(_) => Ok(()),
     }

@@ -57,6 +57,11 @@ pub(crate) fn fold_case(name: &[u8]) -> Vec<u8> {
     name.to_vec()
 }
 
+/// Removes a file so that its name can be used at once, even if the file is open.
+pub(crate) fn remove_file(path: &Path) -> io::Result<()> {
+    std::fs::remove_file(path)
+}
+
 pub(crate) fn create_fifo(path: &Path) -> io::Result<()> {
     Ok(mkfifo(path, Mode::S_IRUSR)?)
 }

@@ -82,6 +82,16 @@ pub(crate) fn fold_case(name: &[u8]) -> Vec<u8> {
     name.to_ascii_lowercase()
 }
 
+/// A deleted file may keep its name until it is closed, as the container's `stdout` would.
+pub(crate) fn remove_file(path: &Path) -> io::Result<()> {
+    let now = SystemTime::UNIX_EPOCH.elapsed().unwrap_or_default();
+    let aside = path.with_file_name(format!(".removed-{}", now.as_nanos()));
+    match path.symlink_metadata()?.is_file() && fs::rename(path, &aside).is_ok() {
+        true => fs::remove_file(aside),
+        false => fs::remove_file(path),
+    }
+}
+
 pub(crate) fn create_fifo(_: &Path) -> io::Result<()> {
     Err(io::Error::new(io::ErrorKind::Unsupported, "FIFOs are not supported on Windows"))
 }

@@ -4,6 +4,8 @@
 //! which rules out the standard test harness, so it has its own `main`.
 
 mod attach;
+#[path = "../../../containerizer-api/tests/contract/mod.rs"]
+mod contract;
 mod fixture;
 mod interrupted_launch;
 mod isolating;

@@ -10,6 +10,7 @@ use mesos_testing::SmallDisk;
 use crate::fixture::{self, Fixture, SANDBOX_AGE_MAX, exited, run, shell, until};
 
 fixture::tests![
+    contract_of_all_containerizers_holds,
     expired_sandboxes_are_removed_unless_their_containers_are_running,
     launch_waits_for_removal_of_the_previous_sandbox,
     removal_does_not_cross_mount_points,
@@ -19,6 +20,13 @@ fixture::tests![
 async fn launch(f: &Fixture, id: &ContainerId, script: &str) {
     let config = ContainerConfig { standalone: true, ..f.config(id, shell(script)) };
     f.containerizer.launch(id, config).await.unwrap();
+}
+
+fn contract_of_all_containerizers_holds() {
+    run(|f| async {
+        crate::contract::check(&*f.containerizer, &f.sandbox(&"root".into()), &shell("exec sleep 600")).await;
+        f
+    });
 }
 
 fn expired_sandboxes_are_removed_unless_their_containers_are_running() {

@@ -1,5 +1,7 @@
 mod caps;
 mod commands;
+#[path = "../../../containerizer-api/tests/contract/mod.rs"]
+mod contract;
 mod fixture;
 mod lifecycle;
 mod probe;
@@ -33,7 +35,7 @@ pub(crate) fn main() -> ExitCode {
         lifecycle::destroy_kills_descendants_and_nested_containers,
         lifecycle::exit_of_the_command_kills_its_orphans,
         lifecycle::sigterm_is_ctrl_c,
-        lifecycle::second_removal_waits_for_the_first,
+        lifecycle::contract_of_all_containerizers_holds,
         lifecycle::destroy_cancels_a_fetch,
         lifecycle::session_relays_input_and_output,
         lifecycle::unread_session_can_be_destroyed,

@@ -11,7 +11,7 @@ use mesos_api::v1::CommandInfo;
 use mesos_os::ExitStatus;
 pub use mesos_os::Signal;
 use mesos_windows::command::Spec;
-use mesos_windows::{Job, console};
+use mesos_windows::{Console, Job, console};
 
 use crate::command::{Streams, TOKEN};
 
@@ -60,7 +60,7 @@ impl Child {
         } else {
             Stdio::inherit()
         });
-        let mut process = mesos_windows::spawn(command, [&job]).map_err(failed)?;
+        let mut process = mesos_windows::spawn(command, Console::Shared, [&job]).map_err(failed)?;
         let child =
             Self { pid: process.id().unwrap_or_default(), job: Arc::new(job), signaled: Arc::default() };
         let tree = child.clone();
@@ -90,6 +90,6 @@ impl Child {
         }
         let mut pids = self.job.pids()?;
         pids.sort_by_key(|pid| *pid != self.pid);
-        console::interrupt(&pids).map(drop)
+        console::interrupt_others(&pids)
     }
 }

@@ -59,16 +59,9 @@ pub(super) async fn sigterm_is_ctrl_c() {
     assert!(!f.path("containers/b").exists());
 }
 
-pub(super) async fn second_removal_waits_for_the_first() {
-    let f = with_parent().await;
-    // As after a failed launch, the sandbox belongs to no known container.
-    for number in 0..500 {
-        std::fs::create_dir_all(f.path(&format!("containers/b/{number}"))).unwrap();
-    }
-    let first = f.jobs.remove(&id("a.b"));
-    f.jobs.remove(&id("a.b")).await.unwrap();
-    assert!(!f.path("containers/b").exists());
-    first.await.unwrap();
+pub(super) async fn contract_of_all_containerizers_holds() {
+    let f = Fixture::new().await;
+    super::contract::check(&*f.jobs, &f.path(""), &probe(&["serve", "0"])).await;
 }
 
 pub(super) async fn destroy_cancels_a_fetch() {
