@@ -466,9 +466,13 @@ stout::flags! {
             /// Duration of each perf sample.
             perf_duration: Duration = Duration::from_secs(10),
 
-            /// Comma-separated indexes of the GPUs that can be allocated to containers. Defaults to all GPUs
-            /// on the host. Requires the gpu/nvidia isolator.
+            /// Comma-separated GPUs that can be allocated to containers, each as its index in nvidia-smi or its
+            /// name in a CDI file. Defaults to all GPUs on the host. Requires the gpu/nvidia isolator.
             nvidia_gpu_devices: Option<String>,
+
+            /// Comma-separated directories of the Container Device Interface files that describe GPUs. A later
+            /// directory overrides an earlier one.
+            cdi_spec_dirs: String = String::from("/etc/cdi,/var/run/cdi"),
 
             /// Directory with the configuration files of the CNI networks that containers can join. Requires
             /// the network/cni isolator.

@@ -4,6 +4,8 @@ use std::path::Path;
 
 use mesos_resources::{ResourceError, Resources};
 
+use crate::flags::AgentFlags;
+
 /// The memory and disk reserved for the system, in MB, if the host has more than twice that amount.
 const RESERVED_MEM: u64 = 1024;
 const RESERVED_DISK: u64 = 5 * 1024;
@@ -25,6 +27,27 @@ pub(crate) fn resources(
     work_dir: &Path,
 ) -> Result<Resources, ResourceError> {
     complete(text.unwrap_or_default(), default_role, || Detected::detect(work_dir))
+}
+
+/// Returns the `gpus` of `--resources`, or `None` if it omits them.
+pub(crate) fn declared_gpus(flags: &AgentFlags) -> Result<Option<f64>, ResourceError> {
+    let text = flags.resources.as_deref().unwrap_or_default();
+    let gpus = Resources::parse(text, &flags.default_role)?.gpus();
+    Ok(gpus.or(is_given(text, "gpus").then_some(0.0)))
+}
+
+/// Returns the resources for the discovered GPUs, unless `--resources` has its own.
+pub(crate) fn discovered_gpus(flags: &AgentFlags, count: usize) -> Result<Resources, ResourceError> {
+    match declared_gpus(flags)? {
+        None => Resources::parse(&format!("gpus:{count}"), &flags.default_role),
+        Some(_) => Ok(Resources::default()),
+    }
+}
+
+/// Parsing drops resources that are set to zero or empty, but they must still not be detected.
+fn is_given(text: &str, name: &str) -> bool {
+    let mut rests = text.split([';', '"', '\n']).filter_map(|part| part.trim_start().strip_prefix(name));
+    rests.any(|rest| rest.is_empty() || rest.starts_with(['(', ':', ' ']))
 }
 
 /// The resources detected on the host.
@@ -51,15 +74,6 @@ fn complete(
     detected: impl FnOnce() -> Detected,
 ) -> Result<Resources, ResourceError> {
     let mut all = Resources::parse(text, default_role)?;
-    // Parsing drops resources that are set to zero or empty, but they must still not be detected.
-    let given = |name: &str| {
-        text.contains(name)
-            && text.split([';', '"', '\n']).any(|part| {
-                let part = part.trim_start();
-                part.strip_prefix(name)
-                    .is_some_and(|rest| rest.is_empty() || rest.starts_with(['(', ':', ' ']))
-            })
-    };
     let detected = detected();
     let usable = |total: Option<u64>, reserved: u64, default: u64| match total {
         Some(total) if total / 2 > reserved => total - reserved,
@@ -72,7 +86,7 @@ fn complete(
         ("disk", usable(detected.disk, RESERVED_DISK, DEFAULT_DISK).to_string()),
         ("ports", DEFAULT_PORTS.to_owned()),
     ] {
-        if !given(name) && all.named(name).is_empty() {
+        if !is_given(text, name) && all.named(name).is_empty() {
             all += Resources::parse(&format!("{name}:{value}"), default_role)?;
         }
     }

@@ -4,6 +4,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use libprocess::{Context, FutureError, Node};
+use mesos_api::v1::AgentInfo;
 use mesos_containerizer_api::Containerizer;
 use mesos_resources::Resources;
 use mesos_updates::{Stream, TaskKey};
@@ -42,10 +43,11 @@ pub(crate) enum RestoreError {
     Interrupted(#[from] FutureError),
 }
 
-/// Reads the checkpoints and restores the model and the containerizer from them.
+/// Reads the checkpoints and restores the model and the containerizer from them. `gpus` were discovered on the host.
 pub(crate) async fn recover(
     node: &Node,
     workload: &mut Workload,
+    gpus: Resources,
     containerizer: &dyn Containerizer,
     policy: Policy,
     strict: bool,
@@ -56,6 +58,7 @@ pub(crate) async fn recover(
         node.run_blocking(move || read(&StdDisk, &layout, boot_id().as_deref(), strict))
     };
     let found = found.await??;
+    add_gpus(workload, &gpus, found.agent.as_ref().and_then(|agent| agent.info.as_ref()));
     let truncate = found.truncate.clone();
     let in_order = found.written_atomically && found.errors == 0;
     let mut initial_effects = Vec::new();
@@ -87,6 +90,20 @@ pub(crate) async fn recover(
         Some((key, stream, file))
     });
     Ok(Recovery { initial_effects, streams: streams.collect(), changed: recovered.changed })
+}
+
+/// Adds discovered GPUs, unless the agent has run without any. They would change which frameworks get its offers.
+fn add_gpus(workload: &mut Workload, gpus: &Resources, earlier: Option<&AgentInfo>) {
+    if gpus.is_empty() {
+        return;
+    }
+    if earlier.is_none_or(|info| info.resources.iter().any(|resource| resource.name == "gpus")) {
+        return workload.add_configured(gpus);
+    }
+    warn!(
+        "not offering the discovered GPUs, because this agent has run without them; to offer them, add {gpus} to \
+         --resources, and restart it with --reconfiguration_policy=additive"
+    );
 }
 
 /// Updates the files on disk to match the recovered model.

@@ -16,6 +16,7 @@ use mesos_daemon::logging::{self, Verbosity};
 use mesos_daemon::security::sync::Synchronizer;
 use mesos_daemon::{access, endpoint};
 use mesos_modules::{Catalogue, Extensions, OtherFlags};
+use mesos_resources::Resources;
 use mesos_workload::compatible::Policy;
 use mesos_workload::{Program, Workload};
 use rand::rngs::Xoshiro256PlusPlus;
@@ -31,7 +32,7 @@ use crate::process::{AGENT_ID_PREFIX, AgentProcess, Registration, Setup};
 use crate::recovery::{self, Recovery};
 use crate::secret_store::SecretStore;
 use crate::updates::Updates;
-use crate::{external_volumes, logger, os, providers};
+use crate::{external_volumes, host_resources, logger, os, providers};
 
 /// Components and settings of an agent that do not come from its flags.
 #[derive(Clone, Default)]
@@ -95,6 +96,8 @@ pub(crate) async fn spawn(
     let identity = crate::access::guard(node, &flags, &extensions.access)?;
 
     let info = options::agent_info(node, &flags)?;
+    let gpus = os::HostGpus::find(node, &flags).await?;
+    let discovered = host_resources::discovered_gpus(&flags, gpus.count()).map_err(invalid("resources"))?;
     let external_volumes = external_volumes::load(node, &flags, &options.work_dir).await?;
     let (containerizer, provisioner) = match parts.containerizer {
         Some(containerizer) => (containerizer, None),
@@ -103,7 +106,8 @@ pub(crate) async fn spawn(
             let csi = external_volumes.as_ref().map(|volumes| external_volumes::for_isolator(node, volumes));
             let rotates = flags.container_logger.as_deref() == Some(Logs::LOGROTATE_MODULE);
             let logs = logger::logs(rotates, &catalogue).map_err(invalid("modules"))?;
-            os::start_containerizer(node, &flags, &info.resources, helper, logs, &extensions, csi).await?
+            os::start_containerizer(node, &flags, (&info.resources, gpus), helper, logs, &extensions, csi)
+                .await?
         }
     };
     let containerizer =
@@ -111,7 +115,7 @@ pub(crate) async fn spawn(
     let mut rng = Xoshiro256PlusPlus::from_seed(parts.seed.unwrap_or_else(rand::random));
     let mut workload = Workload::new(options, info, rng.random());
     let Recovery { initial_effects, streams, changed } =
-        recover(node, &flags, &mut workload, &*containerizer).await?;
+        recover(node, &flags, &mut workload, discovered, &*containerizer).await?;
 
     let authorizer = match parts.authorizer {
         Some(authorizer) => authorizer,
@@ -218,10 +222,11 @@ async fn recover(
     node: &Node,
     flags: &AgentFlags,
     workload: &mut Workload,
+    gpus: Resources,
     containerizer: &dyn Containerizer,
 ) -> Result<Recovery, StartError> {
     let policy: Policy = flags.reconfiguration_policy.parse().map_err(invalid("reconfiguration_policy"))?;
-    let recovery = recovery::recover(node, workload, containerizer, policy, flags.strict).await;
+    let recovery = recovery::recover(node, workload, gpus, containerizer, policy, flags.strict).await;
     let latest = workload.layout().latest_agent();
     recovery.map_err(|error| StartError::Recovery { reason: chain(&error), latest })
 }

@@ -15,6 +15,7 @@ mod docker;
 mod doctor;
 mod failover;
 mod fetcher;
+mod gpus;
 mod harness;
 mod hostile;
 mod jobs;

@@ -3,6 +3,7 @@
 mod apache;
 mod docker;
 mod executor_socket;
+mod gpus;
 mod images;
 mod isolation;
 mod local_volumes;
@@ -13,6 +14,7 @@ use std::sync::Arc;
 pub(crate) use apache::require_drained as check_host;
 pub(crate) use docker::compose as compose_with_docker;
 pub(crate) use executor_socket::serve as serve_executor_socket;
+pub(crate) use gpus::HostGpus;
 use libprocess::Node;
 pub(crate) use local_volumes::LocalVolumes;
 use mesos_api::v1::Resource;
@@ -55,7 +57,7 @@ pub(crate) fn boot_id() -> Option<String> {
 pub(crate) async fn start_containerizer(
     node: &Node,
     flags: &AgentFlags,
-    resources: &[Resource],
+    (resources, gpus): (&[Resource], HostGpus),
     helper: Helper,
     logs: Logs,
     extensions: &Extensions,
@@ -63,7 +65,7 @@ pub(crate) async fn start_containerizer(
 ) -> Result<(Arc<dyn Containerizer>, Option<Provisioner>), StartError> {
     let mut options = mesos_linux_containerizer::Options::new(&flags.runtime_dir);
     options.isolation =
-        isolation::isolation(node, flags, resources, &extensions.isolators, csi_volumes).await?;
+        isolation::isolation(node, flags, resources, gpus, &extensions.isolators, csi_volumes).await?;
     let provisioner = images::start(node, flags, &helper, &options.isolation).await?;
     options.provisioner = provisioner.clone();
     options.helper = helper;

@@ -22,11 +22,12 @@ pub(crate) const SWITCH_USER: bool = false;
 const UNSUPPORTED: &str = "not supported on Windows";
 
 /// The prefixes of the flags that must keep their defaults.
-const LINUX_FLAGS: [&str; 36] = [
+const LINUX_FLAGS: [&str; 37] = [
     "allow_unconfined_seccomp",
     "allowed_devices",
     "allowed_host_paths",
     "bounding_capabilities",
+    "cdi_",
     "cgroups_",
     "check_agent_port_range_only",
     "container_disk_",
@@ -89,10 +90,23 @@ pub(crate) async fn check_host(_: &Node, flags: &AgentFlags) -> Result<(), Start
     }
 }
 
+/// GPUs are not isolated.
+pub(crate) struct HostGpus;
+
+impl HostGpus {
+    pub(crate) async fn find(_: &Node, _: &AgentFlags) -> Result<Self, StartError> {
+        Ok(Self)
+    }
+
+    pub(crate) fn count(&self) -> usize {
+        0
+    }
+}
+
 pub(crate) async fn start_containerizer(
     node: &Node,
     flags: &AgentFlags,
-    _: &[Resource],
+    _: (&[Resource], HostGpus),
     helper: Helper,
     logs: Logs,
     extensions: &Extensions,

@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 use super::engine::{Engine, IMAGE};
 use super::{UNTIL_GO, cluster, expect_terminal, file, name, read, running, task};
 use crate::harness::{Cluster, Executor, Framework, executor_task, get, get_json, launch, mesos, until};
-use crate::rotation;
+use crate::{gpus, rotation};
 
 #[test]
 fn command_tasks_run_with_the_requested_configuration() {
@@ -213,4 +213,30 @@ fn executor_is_resized_and_its_exit_status_is_reported(
     until("the limits to decrease", || (limits() == [512 << 20, 64 << 20, 20_000]).then_some(()));
     fs::write(file(cluster, framework, &whose, "go"), "").unwrap();
     assert_eq!(framework.next_of("FAILURE")["status"], 4 << 8);
+}
+
+#[test]
+fn containers_of_both_types_draw_from_the_same_gpus_and_parameters_replace_limits() {
+    let Some(host) = gpus::Host::new() else { return };
+    let Some(engine) = Engine::start() else { return };
+    let spec = read(&host.0.join("cdi/nvidia.yaml"));
+    host.describe(spec.split("    hooks:").next().unwrap());
+    let [isolation, directories] = host.flags();
+    let isolation = isolation.replace("docker/runtime,", "");
+    let (mut cluster, other) = cluster(&engine.socket(), &[&isolation, &directories, "--cgroups_enable_cfs"]);
+    drop(other);
+    let mut framework = gpus::subscribe(&cluster);
+    let offer = framework.offer();
+    let script = "cd $MESOS_SANDBOX; echo /dev/nvidia* $GREETING $(cat /usr/lib/libcuda*) >part; busybox mv part out; exec sleep 1000";
+    let mut first = gpus::with_gpu(task("first", &offer, script));
+    first["container"]["docker"]["parameters"] = json!([{ "key": "cpus", "value": "1" }]);
+    framework.launch(&offer, &[first]);
+    assert_eq!(gpus::output(&cluster, "first"), "/dev/nvidia-uvm /dev/nvidia1 /dev/nvidiactl cdi driver\n");
+
+    cluster.agent_daemon(0).kill();
+    cluster.restart_agent(0);
+    let node = host.0.join("dev/nvidia1");
+    let script = format!("cat {node} 2>&1 | grep -o 'not permitted' >part; mv part out");
+    framework.run(|offer| gpus::with_gpu(crate::harness::command_task("second", offer, &script)));
+    assert_eq!(gpus::output(&cluster, "second"), "not permitted\n");
 }

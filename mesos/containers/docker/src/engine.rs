@@ -1,26 +1,26 @@
 //! Client for the Docker Engine API. Every call has a timeout. Requests and responses are untyped JSON.
 
 mod transport;
+mod version;
 
 use std::path::PathBuf;
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE;
 use futures::future::BoxFuture;
-use hyper::Method;
-use hyper::body::Bytes;
+use hyper::body::{Bytes, Incoming};
 use hyper::header::{CONNECTION, HeaderName, UPGRADE};
 use hyper::upgrade::Upgraded;
+use hyper::{Method, Response};
 use hyper_util::rt::TokioIo;
 use mesos_images::Login;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use self::transport::{Request, read, send};
-
-/// The oldest API version that supports one-shot container statistics (Docker 20.10).
-const API_VERSION_MIN: (u32, u32) = (1, 41);
+use self::transport::{Request, read};
+use self::version::ApiVersion;
 
 /// Upper limit on the timeout of nonessential calls.
 const NONESSENTIAL_TIMEOUT_MAX: Duration = Duration::from_secs(5);
@@ -78,6 +78,9 @@ type EngineResult<T> = Result<T, EngineError>;
 pub(crate) struct Engine {
     pub(crate) socket: PathBuf,
     pub(crate) timeout: Duration,
+    /// The negotiated version, which clones share.
+    #[serde(skip)]
+    version: Arc<Mutex<Option<ApiVersion>>>,
 }
 
 /// A container's output stream. Each frame has a stream number, three zero bytes, a big-endian `u32` length
@@ -85,6 +88,37 @@ pub(crate) struct Engine {
 pub(crate) type Attached = TokioIo<Upgraded>;
 
 impl Engine {
+    pub(crate) fn new(socket: PathBuf, timeout: Duration) -> Self {
+        Self { socket, timeout, version: Arc::default() }
+    }
+
+    fn negotiated(&self) -> std::sync::MutexGuard<'_, Option<ApiVersion>> {
+        self.version.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    async fn negotiate(&self) -> Result<ApiVersion, Cause> {
+        let response = transport::send(&self.socket, Request::new(Method::GET, "/version")).await?;
+        let version = ApiVersion::negotiate(&object(&read(response).await?)?)?;
+        *self.negotiated() = Some(version);
+        Ok(version)
+    }
+
+    /// Sends a request in the negotiated version. If the engine rejects it, it may have been replaced since.
+    async fn send(&self, request: Request) -> Result<Response<Incoming>, Cause> {
+        let known = *self.negotiated();
+        let version = match known {
+            Some(version) => version,
+            None => self.negotiate().await?,
+        };
+        match transport::send(&self.socket, request.clone().versioned(version)).await {
+            Err(rejected @ Cause::Rejected { code: 400, .. }) => match self.negotiate().await {
+                Ok(new) if new != version => transport::send(&self.socket, request.versioned(new)).await,
+                _ => Err(rejected),
+            },
+            outcome => outcome,
+        }
+    }
+
     /// Sends a request and passes the complete response body to `parse`.
     async fn call<T>(
         &self,
@@ -103,7 +137,7 @@ impl Engine {
         timeout: Duration,
         request: Request,
     ) -> BoxFuture<'_, EngineResult<Bytes>> {
-        Box::pin(within(timeout, operation, async { read(send(&self.socket, request).await?).await }))
+        Box::pin(within(timeout, operation, async { read(self.send(request).await?).await }))
     }
 
     /// Sends a request and discards the response body.
@@ -113,29 +147,18 @@ impl Engine {
 
     /// Checks that the engine is reachable and supports the minimum API version.
     pub(crate) async fn check_version(&self) -> EngineResult<()> {
-        let check = |body: &[u8]| {
-            let response = object(body)?;
-            let version = response["ApiVersion"].as_str().unwrap_or_default();
-            let numbers = version.split_once('.').and_then(|(a, b)| a.parse().ok().zip(b.parse().ok()));
-            if numbers < Some(API_VERSION_MIN) {
-                return Err(Cause::transport(format!(
-                    "found API version '{version}', but Docker 20.10 or later is required"
-                )));
-            }
-            Ok(())
-        };
-        self.call(
-            "report a supported version",
-            self.timeout.min(NONESSENTIAL_TIMEOUT_MAX),
-            Request::new(Method::GET, "/version"),
-            check,
-        )
-        .await
+        let timeout = self.timeout.min(NONESSENTIAL_TIMEOUT_MAX);
+        within(timeout, "report a supported version", Box::pin(self.negotiate())).await.map(drop)
     }
 
-    pub(crate) async fn has_image(&self, image: &str) -> EngineResult<bool> {
+    pub(crate) async fn info(&self) -> EngineResult<Value> {
+        self.call("report its features", self.timeout, Request::new(Method::GET, "/info"), object).await
+    }
+
+    /// Inspects an image. Returns `None` if the engine does not have it.
+    pub(crate) async fn image(&self, image: &str) -> EngineResult<Option<Value>> {
         let request = Request::new(Method::GET, format!("/images/{image}/json"));
-        Ok(found(self.call("look up the image", self.timeout, request, object).await)?.is_some())
+        found(self.call("look up the image", self.timeout, request, object).await)
     }
 
     pub(crate) async fn pull(
@@ -179,7 +202,7 @@ impl Engine {
             container(Method::POST, name, "/attach").header(CONNECTION, "Upgrade").header(UPGRADE, "tcp");
         let request = request.query("stream", true).query("stdout", true).query("stderr", true);
         let call = async {
-            let upgraded = hyper::upgrade::on(send(&self.socket, request).await?).await;
+            let upgraded = hyper::upgrade::on(self.send(request).await?).await;
             upgraded.map(TokioIo::new).map_err(Cause::transport)
         };
         within(self.timeout, "attach to the container", Box::pin(call)).await

@@ -2,6 +2,7 @@
 
 mod checks;
 mod container;
+mod gpus;
 mod image;
 mod output;
 mod process;

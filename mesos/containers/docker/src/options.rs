@@ -43,6 +43,8 @@ pub struct Options {
     /// Variables that executors inherit from the agent if that flag is unset. They describe the host, so
     /// containers do not receive them.
     pub inherited_environment: BTreeMap<String, String>,
+    /// Whether the containerizer assigns GPUs to proxy processes.
+    pub isolates_gpus: bool,
     /// Whether to reject non-Docker containers.
     pub docker_only: bool,
     /// The program that calls [`executor_main`](crate::executor_main).
@@ -51,6 +53,6 @@ pub struct Options {
 
 impl Options {
     pub(crate) fn engine(&self) -> Engine {
-        Engine { socket: self.socket.clone(), timeout: self.timeout }
+        Engine::new(self.socket.clone(), self.timeout)
     }
 }

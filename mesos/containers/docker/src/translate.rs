@@ -4,6 +4,7 @@
 //! for the framework that name the offending field.
 
 pub(crate) mod command;
+pub(crate) mod gpus;
 mod limits;
 mod network;
 mod parameters;
@@ -60,6 +61,9 @@ pub(crate) fn plan(id: &str, config: &ContainerConfig, options: &Options) -> Res
     let info = config.container.as_ref().ok_or("a ContainerInfo is required")?;
     let docker = info.docker.as_ref().ok_or("'docker' is required for a container of type DOCKER")?;
     reject_unsupported(info, config)?;
+    if !options.isolates_gpus && limits::sum(&config.resources, "gpus").is_some_and(|gpus| gpus > 0.0) {
+        return Err("gpus require --isolation=cgroups/devices,gpu/nvidia".to_owned());
+    }
     let image = ImageName::parse(&docker.image, &Source::default()).map_err(|error| error.to_string())?;
     let name = name(id);
     let mut body = json!({
@@ -72,6 +76,7 @@ pub(crate) fn plan(id: &str, config: &ContainerConfig, options: &Options) -> Res
     volumes::add(&mut body, info, config, &options.sandbox_directory)?;
     network::add(&mut body, info, docker, &config.resources)?;
     parameters::add(&mut body, &docker.parameters)?;
+    limits::yield_to(&mut body, &docker.parameters);
     network::add_default_dns(&mut body, docker.network(), &options.default_dns);
     // Set last, so that no parameter can hide the container from its agent.
     body["Labels"][OWNER_LABEL] = json!(options.work_dir.to_string_lossy());
@@ -98,7 +103,6 @@ pub(crate) fn plan(id: &str, config: &ContainerConfig, options: &Options) -> Res
 fn reject_unsupported(info: &ContainerInfo, config: &ContainerConfig) -> Result<(), String> {
     let linux = info.linux_info.as_ref().is_some_and(|linux| *linux != Default::default());
     let rlimits = info.rlimit_info.as_ref().is_some_and(|info| !info.rlimits.is_empty());
-    let gpus = limits::sum(&config.resources, "gpus").is_some_and(|gpus| gpus > 0.0);
     let mut disks = config.resources.iter().filter_map(|resource| resource.disk.as_ref()?.source.as_ref());
     let block = disks.any(|disk| disk.r#type() == disk_info::source::Type::Block);
     let mut sources = info.volumes.iter().filter_map(|volume| volume.source.as_ref());
@@ -109,7 +113,6 @@ fn reject_unsupported(info: &ContainerInfo, config: &ContainerConfig) -> Result<
         (linux, "'linux_info': use the parameters cap-add, cap-drop and pid"),
         (rlimits, "'rlimit_info': use the parameter ulimit"),
         (info.tty_info.is_some(), "'tty_info': use a container of type MESOS"),
-        (gpus, "gpus: use a container of type MESOS"),
     ];
     match unsupported.iter().find(|(asked, _)| *asked) {
         Some((_, what)) => Err(format!("Docker containers do not support {what}")),

@@ -23,6 +23,7 @@ mod confine;
 mod error;
 mod fetch;
 mod forwarder;
+mod hooks;
 mod hub;
 mod init;
 mod log;

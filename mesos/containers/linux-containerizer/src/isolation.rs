@@ -15,6 +15,7 @@ pub use options::{IsolationOptions, PortRange};
 use stout::error::chain;
 
 use crate::devices::DeviceOwners;
+use crate::isolator::gpu::Gpu;
 use crate::isolator::{
     BoxError, Creation, ISOLATORS, Isolator, Launch, LimitWatch, Subject, module, open_files,
     private_sandboxes, volume_groups,
@@ -53,7 +54,7 @@ struct Inner {
     names: Vec<&'static str>,
     launcher: Option<LinuxLauncher>,
     isolators: Vec<(&'static str, Box<dyn Isolator>)>,
-    proxy_isolators: [(&'static str, Box<dyn Isolator>); 1],
+    proxy_isolators: Vec<(&'static str, Box<dyn Isolator>)>,
     device_owners: DeviceOwners,
 }
 
@@ -88,9 +89,17 @@ impl Isolation {
         options.isolation = names.join(",");
         let launcher = launcher(&options).map_err(rejected("launcher"))?;
         let mut isolators = Vec::new();
+        let mut proxy_isolators: Vec<(_, Box<dyn Isolator>)> = vec![("stand-in", Box::new(ProxyIsolator))];
         for row in ISOLATORS.iter().filter(|row| names.contains(&row.name)) {
-            let Creation::Isolator(create) = row.creation else { continue };
-            let isolator = create(&options).map_err(|error| {
+            let created = match row.creation {
+                Creation::Isolator(create) => create(&options),
+                Creation::Gpu => Gpu::new(&options).map(|gpu| {
+                    proxy_isolators.push((row.name, Box::new(gpu.clone())));
+                    Box::new(gpu) as _
+                }),
+                Creation::Unsupported(_) | Creation::Ignored(_) => continue,
+            };
+            let isolator = created.map_err(|error| {
                 let reason = format!("'{}' cannot be used: {}", row.name, chain(&*error));
                 IsolationError { flag: "isolation", reason }
             })?;
@@ -108,7 +117,6 @@ impl Isolation {
         // It comes last, because earlier mounts may have their source in another sandbox.
         let private = private_sandboxes::create(&options);
         isolators.extend(private.map_err(rejected("private_sandboxes"))?.map(|it| ("private sandboxes", it)));
-        let proxy_isolators = [("stand-in", Box::new(ProxyIsolator) as _)];
         let device_owners = DeviceOwners::new(&options.work_dir);
         Ok(Self(Arc::new(Inner { names, launcher, isolators, proxy_isolators, device_owners })))
     }
@@ -162,11 +170,13 @@ impl Isolation {
     /// Recovers containers after an agent restart and destroys the cgroups of unknown ones.
     pub(crate) fn recover(&self, subjects: &[Subject], timeout: Duration) -> Vec<String> {
         let mut problems = Vec::new();
-        let isolated: Vec<_> = subjects.iter().filter(|subject| !subject.record.stand_in).cloned().collect();
-        for (name, isolator) in &self.0.isolators {
-            problems.extend(
-                isolator.recover(&isolated).err().map(|problem| format!("{name}: {}", chain(&*problem))),
-            );
+        let (proxies, isolated): (Vec<_>, Vec<_>) =
+            subjects.iter().cloned().partition(|it| it.record.stand_in);
+        for (isolators, subjects) in [(&self.0.isolators, isolated), (&self.0.proxy_isolators, proxies)] {
+            for (name, isolator) in isolators {
+                let recovered = isolator.recover(&subjects);
+                problems.extend(recovered.err().map(|problem| format!("{name}: {}", chain(&*problem))));
+            }
         }
         if let Some(launcher) = &self.0.launcher {
             let known: BTreeSet<_> = subjects.iter().map(|subject| subject.id.clone()).collect();

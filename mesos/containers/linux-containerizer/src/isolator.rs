@@ -5,7 +5,7 @@ mod container_map;
 mod disk;
 mod docker;
 mod filesystem;
-mod gpu;
+pub(crate) mod gpu;
 mod linux;
 pub(crate) mod module;
 mod namespaces;

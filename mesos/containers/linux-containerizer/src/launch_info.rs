@@ -5,12 +5,14 @@ use std::path::{Path, PathBuf};
 
 use mesos_linux::KernelError;
 use mesos_linux::capabilities::Capabilities;
-use mesos_linux::cgroups::{Cgroup, Version};
+use mesos_linux::cgroups::{Cgroup, DeviceRule, Version};
 use mesos_linux::namespaces::{Children, Namespace};
 use mesos_linux::process::Identity;
 use mesos_linux::seccomp::Filters;
 use mesos_provisioner::RuntimeConfig;
 use serde::{Deserialize, Serialize};
+
+use crate::gpus::Hook;
 
 /// The child cgroup that holds a container's processes in cgroups v2, where a cgroup that limits its children
 /// cannot contain processes.
@@ -39,6 +41,9 @@ pub(crate) struct LaunchInfo {
     /// Directories below which mounts still propagate to the host.
     #[serde(default)]
     pub(crate) shared: Vec<PathBuf>,
+    /// The programs that prepare the root filesystem for devices.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) hooks: Option<Hooks>,
     /// The root filesystem.
     pub(crate) rootfs: Option<PathBuf>,
     /// The sandbox path inside the container, if it differs from the host path.
@@ -191,7 +196,48 @@ pub(crate) enum Mount {
         staging: PathBuf,
     },
     /// A filesystem without a backing device.
-    Virtual { kind: String, to: RootedPath, options: String },
+    Virtual {
+        kind: String,
+        to: RootedPath,
+        options: String,
+    },
     /// Hides the contents of a directory, except for one sandbox below it.
-    Mask { directory: PathBuf, except: PathBuf },
+    Mask {
+        directory: PathBuf,
+        except: PathBuf,
+    },
+    /// A bind mount of an existing host path, with options of `mount(8)`.
+    HostFile {
+        from: PathBuf,
+        to: RootedPath,
+        options: Vec<String>,
+    },
+    Device(DeviceMount),
+}
+
+/// A new device node.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct DeviceMount {
+    pub(crate) to: RootedPath,
+    pub(crate) device: DeviceRule,
+    pub(crate) mode: u32,
+    /// The owner, who defaults to the identity of a command of `user`.
+    pub(crate) uid: Option<u32>,
+    pub(crate) gid: Option<u32>,
+    pub(crate) user: Option<String>,
+    /// A directory to use as a temporary mount point.
+    pub(crate) staging: PathBuf,
+}
+
+/// A container's hooks, and its state as the OCI runtime specification describes it.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Hooks {
+    pub(crate) id: String,
+    /// The directory of the container's `config.json`.
+    pub(crate) bundle: PathBuf,
+    pub(crate) hooks: Vec<Hook>,
+}
+
+impl Hooks {
+    pub(crate) const OCI_VERSION: &'static str = "1.0.2";
 }

@@ -32,7 +32,7 @@ const RESPONSE_SIZE_MAX: u64 = 128 * 1024;
 /// The executor's authentication token, which must not reach programs from its task's image.
 const EXECUTOR_TOKEN: &str = "MESOS_EXECUTOR_AUTHENTICATION_TOKEN";
 
-const DEFAULT_PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+pub(crate) const DEFAULT_PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
 /// Everything needed to start a container.
 pub(crate) struct Plan {

@@ -44,6 +44,7 @@
 mod apache;
 mod containerizer;
 mod devices;
+pub mod gpus;
 mod helper;
 mod images;
 mod isolation;
@@ -53,6 +54,7 @@ mod launcher;
 mod logger;
 mod options;
 mod process;
+mod program;
 mod proxy_process;
 mod runtime;
 mod sandbox;

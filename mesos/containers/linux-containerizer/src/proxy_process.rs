@@ -19,6 +19,7 @@ const INSTRUCTIONS: &str = "stand_in_instructions";
 const STATUS: &str = "stand_in_status";
 const PINNED: &str = "stand_in_pinned";
 const LIMITATION: &str = "stand_in_limitation";
+pub(crate) const GPUS: &str = "stand_in_gpus";
 
 /// A [proxy process](crate::ContainerConfig::stand_in)'s channel to the containerizer. It uses files, so that
 /// it works while the agent is down and status updates never wait for the external runtime.
@@ -38,6 +39,15 @@ impl ProxyProcess {
     /// Fails if the file cannot be read.
     pub fn instructions(&self) -> io::Result<String> {
         Ok(self.0.read(INSTRUCTIONS)?.unwrap_or_default())
+    }
+
+    /// Returns the container's GPUs, if it has any.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the file cannot be read.
+    pub fn gpus(&self) -> io::Result<Option<crate::gpus::Assignment>> {
+        self.0.read_json(GPUS)
     }
 
     /// Blocks updates of the container until the returned file is dropped. The agent updates a container

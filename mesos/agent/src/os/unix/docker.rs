@@ -43,6 +43,7 @@ pub(crate) async fn compose(
         limit_swap: flags.cgroups_limit_swap,
         executor_environment: workload.environment.clone(),
         inherited_environment: workload.inherited_environment.clone(),
+        isolates_gpus: super::gpus::are_isolated(flags),
         docker_only: !uses("mesos"),
         executor: executor.unwrap_or_else(installed),
     };

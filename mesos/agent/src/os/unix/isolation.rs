@@ -8,6 +8,7 @@ use mesos_linux_containerizer::{CsiVolumesHandle, Isolation, IsolationOptions, P
 use mesos_modules::{Extension, Isolator};
 use mesos_resources::Resources;
 
+use super::HostGpus;
 use crate::error::{StartError, invalid};
 use crate::flags::{AgentFlags, dns, message};
 
@@ -16,10 +17,11 @@ pub(crate) async fn isolation(
     node: &Node,
     flags: &AgentFlags,
     resources: &[Resource],
+    HostGpus(gpus): HostGpus,
     modules: &[Extension<dyn Isolator>],
     csi_volumes: Option<CsiVolumesHandle>,
 ) -> Result<Isolation, StartError> {
-    let mut options = IsolationOptions { csi_volumes, ..options(flags, resources)? };
+    let mut options = IsolationOptions { csi_volumes, gpus, ..options(flags, resources)? };
     let is_module = |name: &str| modules.iter().any(|module| module.module == name.trim());
     let others: Vec<&str> = flags.isolation.split(',').filter(|name| !is_module(name)).collect();
     options.isolation = others.join(",");
@@ -100,6 +102,7 @@ fn options(flags: &AgentFlags, resources: &[Resource]) -> Result<IsolationOption
         host_path_volume_force_creation: flags.host_path_volume_force_creation.clone(),
         seccomp_config_dir: flags.seccomp_config_dir.clone(),
         csi_volumes: None,
+        gpus: None,
     })
 }
 

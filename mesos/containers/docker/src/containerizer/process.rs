@@ -28,6 +28,7 @@ const SWEEP_CALLS_MAX: usize = 4;
 
 pub(super) struct DockerProcess {
     options: Options,
+    engine: Engine,
     /// Runs the proxy processes and all non-Docker containers.
     pub(super) mesos: Arc<dyn Containerizer>,
     /// Docker containers by ID. An entry is removed once the container's termination has been reported.
@@ -42,7 +43,7 @@ impl Process for DockerProcess {
 impl DockerProcess {
     pub(super) fn new(options: Options, mesos: Arc<dyn Containerizer>) -> Self {
         let leftovers = Leftovers::new(options.remove_delay, options.kill_orphans);
-        Self { options, mesos, live: BTreeMap::new(), leftovers }
+        Self { engine: options.engine(), options, mesos, live: BTreeMap::new(), leftovers }
     }
 
     fn get(&self, id: &ContainerId) -> Option<&Resizer> {
@@ -134,7 +135,7 @@ impl DockerProcess {
         }
         let (promise, stopped) = Promise::pair();
         let stop =
-            dispose(self.options.engine(), name(&id.value), CleanupAction::Stop, self.options.stop_timeout);
+            dispose(self.engine.clone(), name(&id.value), CleanupAction::Stop, self.options.stop_timeout);
         let work = async move {
             let ended = ended.await;
             // The agent is shutting down, so leave the container for the next agent to recover.
@@ -165,7 +166,7 @@ impl DockerProcess {
         let Some(resizer) = self.get(id) else { return self.mesos.update(id, resources, limits, volumes) };
         let grows = resizer.set_desired(Limits::new(&resources, limits, self.options.enable_cfs));
         let (resize, node, text) =
-            (resizer.apply(self.options.engine(), name(&id.value)), cx.node().clone(), id.to_string());
+            (resizer.apply(self.engine.clone(), name(&id.value)), cx.node().clone(), id.to_string());
         self.mesos.update(id, resources, limits, volumes).and_then(move |()| {
             let resized = node.run(async move {
                 let error = resize.await.err()?;
@@ -185,7 +186,7 @@ impl DockerProcess {
         if self.get(id).is_none() {
             return usage;
         }
-        let (engine, name) = (self.options.engine(), name(&id.value));
+        let (engine, name) = (self.engine.clone(), name(&id.value));
         cx.node().run(async move { engine.stats(&name).await }).and_then(|stats| match stats {
             Ok(stats) => usage.then(move |limits| responses::statistics(&stats, limits)),
             Err(error) => Future::failed(error),
@@ -194,7 +195,7 @@ impl DockerProcess {
 
     fn sweep(&mut self, cx: &mut Context<Self>) {
         let (engine, label) =
-            (self.options.engine(), format!("{OWNER_LABEL}={}", self.options.work_dir.display()));
+            (self.engine.clone(), format!("{OWNER_LABEL}={}", self.options.work_dir.display()));
         cx.spawn(async move { engine.list(label).await }, |p, cx, listed| match listed {
             Ok(listed) => p.clean_up(cx, listed.iter().filter_map(responses::listed).collect()),
             Err(error) => {
@@ -206,7 +207,7 @@ impl DockerProcess {
 
     fn clean_up(&mut self, cx: &mut Context<Self>, mut found: Vec<(String, bool)>) {
         found.retain(|(id, _)| !self.live.contains_key(id));
-        let (engine, grace) = (self.options.engine(), self.options.stop_timeout);
+        let (engine, grace) = (self.engine.clone(), self.options.stop_timeout);
         let actions = stream::iter(self.leftovers.decide(found, cx.now()));
         let work = actions.for_each_concurrent(SWEEP_CALLS_MAX, move |(id, action)| {
             info!(container = id, fate = ?action, "cleaning up leftover Docker container");

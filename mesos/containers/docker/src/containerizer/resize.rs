@@ -36,7 +36,7 @@ impl Resizer {
             let latest = update_lock.lock().await;
             let Some(inspected) = found(engine.inspect(&name).await)? else { return Ok(()) };
             let is_running = inspected["State"]["Running"] == true;
-            let change = latest.borrow().change(&inspected["HostConfig"]);
+            let change = latest.borrow().change(&inspected);
             match change {
                 Some(change) if is_running => engine.update(&name, change).await,
                 _ => Ok(()),

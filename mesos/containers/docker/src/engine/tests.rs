@@ -28,7 +28,9 @@ where
             tokio::spawn(then(stream));
         }
     });
-    (Engine { socket, timeout: Duration::from_secs(600) }, directory)
+    let engine = Engine::new(socket, Duration::from_secs(600));
+    *engine.negotiated() = Some(ApiVersion(1, 41));
+    (engine, directory)
 }
 
 fn responding(code: u16, body: &str) -> (Engine, TempDir) {
@@ -39,7 +41,8 @@ fn responding(code: u16, body: &str) -> (Engine, TempDir) {
 async fn causes(engine: &Engine) -> Vec<Cause> {
     let calls = [
         engine.check_version().boxed(),
-        engine.has_image("i").map_ok(drop).boxed(),
+        engine.image("i").map_ok(drop).boxed(),
+        engine.info().map_ok(drop).boxed(),
         engine.pull("i", None, engine.timeout).boxed(),
         engine.create("c", Default::default()).boxed(),
         engine.attach("c").map_ok(drop).boxed(),
@@ -110,6 +113,42 @@ async fn versions_are_compared_as_numbers() {
         let checked = responding(200, &json!({ "ApiVersion": version }).to_string()).0.check_version().await;
         assert_eq!(checked.is_ok(), usable, "{version}");
     }
+}
+
+#[tokio::test]
+async fn version_is_negotiated_once_and_again_after_the_engine_is_replaced() {
+    let directory = tempfile::tempdir().unwrap();
+    let engine = Engine::new(directory.path().join("socket"), Duration::from_secs(600));
+    let listener = UnixListener::bind(&engine.socket).unwrap();
+    let exchanges = [
+        ("GET /version ", 200, r#"{"ApiVersion":"1.43","MinAPIVersion":"1.12"}"#),
+        ("POST /v1.43/containers/c/start ", 204, ""),
+        ("POST /v1.43/containers/c/start ", 400, "client version 1.43 is too old"),
+        ("GET /version ", 200, r#"{"ApiVersion":"1.53","MinAPIVersion":"1.44"}"#),
+        ("POST /v1.51/containers/c/start ", 204, ""),
+        ("POST /v1.51/containers/c/start ", 400, "client version 1.51 is too old"),
+        ("GET /version ", 200, r#"{"ApiVersion":"1.100","MinAPIVersion":"1.60"}"#),
+        ("POST /v1.60/containers/c/start ", 204, ""),
+    ];
+    let serve = async {
+        for (expected, code, body) in exchanges {
+            let (mut stream, mut request) = (listener.accept().await.unwrap().0, [0; 4096]);
+            let length = stream.read(&mut request).await.unwrap();
+            assert!(
+                request.starts_with(expected.as_bytes()),
+                "{}",
+                String::from_utf8_lossy(&request[..length])
+            );
+            let response = format!("HTTP/1.1 {code} X\r\nContent-Length: {}\r\n\r\n{body}", body.len());
+            stream.write_all(response.as_bytes()).await.unwrap();
+        }
+    };
+    let calls = async {
+        for _ in 0..3 {
+            engine.start("c").await.unwrap();
+        }
+    };
+    tokio::join!(serve, calls);
 }
 
 #[tokio::test]

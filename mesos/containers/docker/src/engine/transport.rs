@@ -13,12 +13,12 @@ use tokio::io::AsyncReadExt;
 use tokio::net::UnixStream;
 use url::{Position, Url};
 
-use super::Cause;
+use super::{ApiVersion, Cause};
 
 /// Responses are read into memory. This is enough for a list of tens of thousands of containers.
 const RESPONSE_BYTES_MAX: u64 = 64 << 20;
 
-/// An engine request. The path has no API version, so the engine uses its latest.
+#[derive(Clone)]
 pub(super) struct Request {
     method: Method,
     path: String,
@@ -30,6 +30,10 @@ pub(super) struct Request {
 impl Request {
     pub(super) fn new(method: Method, path: impl Into<String>) -> Self {
         Self { method, path: path.into(), query: Vec::new(), headers: Vec::new(), body: Bytes::new() }
+    }
+
+    pub(super) fn versioned(self, version: ApiVersion) -> Self {
+        Self { path: format!("/v{version}{}", self.path), ..self }
     }
 
     pub(super) fn query(mut self, name: &'static str, value: impl ToString) -> Self {

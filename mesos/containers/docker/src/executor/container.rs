@@ -41,6 +41,9 @@ impl Container {
     ) -> Result<(Arc<Self>, Output), BoxError> {
         let (engine, name) = (plan.engine.clone(), plan.name.clone());
         prepare_host_paths(plan, &mut body, &stand_in)?;
+        if let Some(assignment) = stand_in.gpus()? {
+            super::gpus::add(plan, &mut body, assignment).await?;
+        }
         let has_terminal = body["Tty"] == true;
         // The engine would remove the container before its exit status can be read.
         let removes = body["HostConfig"].as_object_mut().and_then(|host| host.remove("AutoRemove"))

@@ -12,7 +12,7 @@ const CONFIG_SIZE_MAX: u64 = 1 << 20;
 /// Pulls the image if it is missing or a pull is forced. Dropping the future cancels the pull.
 pub(super) async fn ensure_present(plan: &Plan) -> Result<(), BoxError> {
     let image = plan.image.to_string();
-    if !plan.force_pull && plan.engine.has_image(&image).await? {
+    if !plan.force_pull && plan.engine.image(&image).await?.is_some() {
         return Ok(());
     }
     let login = fetched_login(plan)?.or_else(|| plan.login.clone());

@@ -129,6 +129,10 @@ pub(super) fn add(body: &mut Value, parameters: &[Parameter]) -> Result<(), Stri
     let network = last(&["net", "network"]).map(|parameter| parameter.value.as_str());
     let network = network.or(body["HostConfig"]["NetworkMode"].as_str()).unwrap_or_default().to_owned();
     for Parameter { key, value } in &parameters {
+        if key == "device" && values::is_cdi_name(value) {
+            super::gpus::request(body, std::slice::from_ref(value));
+            continue;
+        }
         let mut rows = KNOWN.iter().filter(|(name, ..)| name == key).peekable();
         if rows.peek().is_none() {
             return Err(format!(
@@ -143,10 +147,6 @@ pub(super) fn add(body: &mut Value, parameters: &[Parameter]) -> Result<(), Stri
                 format!("invalid value '{value}' for parameter '{key}': expected {expected}")
             })?;
         }
-    }
-    // The engine rejects a reservation above the limit.
-    if last(&["memory"]).is_some() && last(&["memory-reservation"]).is_none() {
-        body["HostConfig"]["MemoryReservation"] = Value::Null;
     }
     Ok(())
 }
@@ -262,6 +262,9 @@ mod tests {
                 binding("10.0.0.1", "90-99"),
             ),
             ("mount", r#"src=v,dst=/t,ro,"volume-opt=o=a=1,b""#, "/HostConfig/Mounts/0", mount),
+            ("device", "nvidia.com/gpu=0:1", "/HostConfig/DeviceRequests/0/Driver", json!("cdi")),
+            ("device", "a.b/c=all", "/HostConfig/DeviceRequests/0/DeviceIDs", json!(["a.b/c=all"])),
+            ("device", "/dev/a=b", "/HostConfig/Devices/0/PathOnHost", json!("/dev/a=b")),
             ("gpus", "all", "/HostConfig/DeviceRequests/0/Count", json!(-1)),
             ("gpus", r#""device=0,2""#, "/HostConfig/DeviceRequests/0/DeviceIDs", json!(["0", "2"])),
         ] {

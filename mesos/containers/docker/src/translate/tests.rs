@@ -214,14 +214,13 @@ fn host_variables_are_omitted_and_tasks_get_no_executor_variables() {
 #[test]
 fn hard_memory_limit_only_grows_and_swap_limit_follows() {
     let has = json!({ "CpuShares": 1024, "Memory": 64 << 20, "MemoryReservation": 64 << 20, "MemorySwap": 65 << 20 });
-    let has = serde_json::from_value(has).unwrap();
     for (cpus, mem, expected) in [
         (1.0, 64.0, Value::Null),
         (0.001, 1.0, json!({ "CpuShares": 2, "MemoryReservation": 32 << 20 })),
         (1.0, 90.0, json!({ "Memory": 90 << 20, "MemoryReservation": 90 << 20, "MemorySwap": 91 << 20 })),
     ] {
         let limits = Limits::new(&[scalar("cpus", cpus), scalar("mem", mem)], Default::default(), false);
-        assert_eq!(json!(limits.change(&has)), expected, "{cpus} {mem}");
+        assert_eq!(json!(limits.change(&json!({ "HostConfig": has }))), expected, "{cpus} {mem}");
     }
 }
 
@@ -273,5 +272,31 @@ fn executor_gets_the_agents_address_only_on_the_host_network() {
         config.environment = options.inherited_environment.clone();
         let variables = plan("c", &config, &options).unwrap().body["Env"].to_string();
         assert_eq!(variables.contains("LIBPROCESS_IP=10.0.0.1"), expected, "{variables}");
+    }
+}
+
+#[test]
+fn parameter_replaces_the_same_limit_at_the_launch_and_in_updates() {
+    let options = Options { enable_cfs: true, limit_swap: true, ..options() };
+    let larger = Limits::new(&[scalar("cpus", 2.0), scalar("mem", 512.0)], Default::default(), true);
+    for (key, value, expected, updated) in [
+        ("cpus", "1", json!({ "CpuQuota": null }), "CpuShares Memory MemoryReservation MemorySwap"),
+        ("cpu-period", "10000", json!({ "CpuQuota": 5000 }), "CpuShares Memory MemoryReservation MemorySwap"),
+        ("cpu-shares", "7", json!({ "CpuShares": 7 }), "CpuQuota Memory MemoryReservation MemorySwap"),
+        (
+            "memory",
+            "128m",
+            json!({ "MemorySwap": 128 << 20, "MemoryReservation": null }),
+            "CpuQuota CpuShares",
+        ),
+    ] {
+        let body = plan("c", &config(&parameter(key, value)), &options).unwrap().body;
+        for (field, value) in expected.as_object().unwrap() {
+            assert_eq!(body["HostConfig"][field], *value, "{key}: {field}");
+        }
+        let change = larger.change(&json!({ "Config": body, "HostConfig": body["HostConfig"] })).unwrap();
+        let mut fields: Vec<&str> = change.as_object().unwrap().keys().map(String::as_str).collect();
+        fields.sort_unstable();
+        assert_eq!(fields.join(" "), updated, "{key}");
     }
 }

@@ -1,8 +1,8 @@
 //! Applies the isolators' launch settings to a container's first process.
 
-use std::fs::{File, OpenOptions};
+use std::fs::{File, OpenOptions, Permissions};
 use std::io::{self, Write};
-use std::os::unix::fs::{OpenOptionsExt, fchown, symlink};
+use std::os::unix::fs::{OpenOptionsExt, PermissionsExt, chown, fchown, symlink};
 use std::path::Path;
 
 use mesos_linux::mounts::{self, Missing, PathHandle, Tree};
@@ -10,10 +10,11 @@ use mesos_linux::namespaces::{Namespace, with_mounts_of};
 use mesos_linux::process::Identity;
 use mesos_linux::{KernelError, cgroups, limits};
 use nix::fcntl::{OFlag, open};
-use nix::sys::stat::Mode;
+use nix::sys::stat::{Mode, SFlag, makedev, mknod};
 
 use super::HelperError;
-use crate::launch_info::{LaunchInfo, Mount, RootedPath};
+use super::hooks::PendingHooks;
+use crate::launch_info::{DeviceMount, LaunchInfo, Mount, RootedPath};
 use crate::sandbox;
 
 const SHARED_MEMORY: &str = "/dev/shm";
@@ -35,6 +36,7 @@ pub(super) fn join_cgroups(info: &LaunchInfo) -> Result<(), KernelError> {
 /// Enters the container's namespaces and sets up its mounts and root filesystem.
 pub(super) fn enter(info: &LaunchInfo) -> Result<(), KernelError> {
     let shared_memory = info.shared_memory_of.as_deref().map_or(Ok(None), copy_shared_memory)?;
+    let hooks = info.hooks.as_ref().map_or(Ok(None), PendingHooks::of)?;
     // Enter the mount namespace last, because paths resolve differently afterward.
     let (mounts, others): (Vec<_>, Vec<_>) =
         info.enter.iter().partition(|(kind, _)| *kind == Namespace::Mount);
@@ -56,6 +58,7 @@ pub(super) fn enter(info: &LaunchInfo) -> Result<(), KernelError> {
         tree.attach(&target, false)
             .map_err(|cause| KernelError::new("mount on", Path::new(SHARED_MEMORY), cause))?;
     }
+    hooks.map_or(Ok(()), PendingHooks::run)?;
     info.rootfs.as_deref().map_or(Ok(()), mounts::change_root)?;
     // Attach only after the old root is detached. Otherwise their submounts would be unmounted with it,
     // on the host too.
@@ -132,6 +135,21 @@ fn mount(mount: &Mount, info: &LaunchInfo) -> Result<(), KernelError> {
             mounts::bind(&file, &target.path())?;
             mounts::unmount(staging)
         }
+        Mount::Device(device) => {
+            // The container's `/dev` does not permit devices.
+            mounts::virtual_file_system("tmpfs", &device.staging, "dev,mode=0700")?;
+            let node = device.staging.join("node");
+            create_node(&node, device, info)
+                .map_err(|cause| KernelError::new("create", &device.to.path, cause))?;
+            mounts::bind(&node, &find(&device.to, Missing::MakeFile)?.path())?;
+            mounts::unmount(&device.staging)
+        }
+        Mount::HostFile { from, to, options } => {
+            let bind =
+                Mount::Bind { from: RootedPath::at(from), to: to.clone(), read_only: false, make: true };
+            self::mount(&bind, info)?;
+            mounts::restrict(&find(to, Missing::Fail)?.path(), options)
+        }
         Mount::Bind { from, to, read_only, make } => {
             // A path in a sandbox may not exist yet.
             let source = find(from, Missing::MakeDirectory)?;
@@ -145,6 +163,18 @@ fn mount(mount: &Mount, info: &LaunchInfo) -> Result<(), KernelError> {
             attached.map_err(|cause| KernelError::new("mount on", &to.path, cause))
         }
     }
+}
+
+fn create_node(path: &Path, mount: &DeviceMount, info: &LaunchInfo) -> io::Result<()> {
+    let kind = if mount.device.kind == cgroups::DeviceKind::Block { SFlag::S_IFBLK } else { SFlag::S_IFCHR };
+    let [major, minor] =
+        [mount.device.major, mount.device.minor].map(|number| u64::from(number.unwrap_or_default()));
+    mknod(path, kind, Mode::empty(), makedev(major, minor))?;
+    let owner =
+        mount.user.as_deref().map(Identity::of).transpose()?.flatten().map(|owner| info.identity(owner));
+    let (user, group) = owner.map(|owner| (owner.user.as_raw(), owner.group.as_raw())).unzip();
+    chown(path, mount.uid.or(user), mount.gid.or(group))?;
+    std::fs::set_permissions(path, Permissions::from_mode(mount.mode))
 }
 
 fn write_secret(path: &Path, data: &[u8], user: Option<&str>, info: &LaunchInfo) -> io::Result<()> {

@@ -35,7 +35,7 @@ pub(super) fn resolve(options: &IsolationOptions) -> Result<Vec<&'static str>, S
         }
         let row = ISOLATORS.iter().find(|row| row.name == name).ok_or_else(|| unknown(name))?;
         match row.creation {
-            Creation::Isolator(_) => {}
+            Creation::Isolator(_) | Creation::Gpu => {}
             Creation::Unsupported(reason) => return Err(format!("'{name}' is not supported: {reason}")),
             Creation::Ignored(reason) => {
                 tracing::warn!("ignoring {name} in --isolation: {reason}");
@@ -77,7 +77,7 @@ fn expand_alias(name: &str) -> &str {
 }
 
 fn unknown(name: &str) -> String {
-    let known = ISOLATORS.iter().filter(|row| matches!(row.creation, Creation::Isolator(_)));
+    let known = ISOLATORS.iter().filter(|row| matches!(row.creation, Creation::Isolator(_) | Creation::Gpu));
     let known: Vec<_> = known.map(|row| row.name).collect();
     format!("unknown isolator '{name}': expected one of {}", known.join(", "))
 }

@@ -79,6 +79,8 @@ pub struct IsolationOptions {
     pub perf_duration: Duration,
     /// `--nvidia_gpu_devices`: the indexes of the GPUs available to containers. Defaults to all.
     pub nvidia_gpu_devices: Option<String>,
+    /// The GPUs, if they have been discovered and selected already. Otherwise NVIDIA's driver is asked for them.
+    pub gpus: Option<crate::gpus::Gpus>,
     /// `--seccomp_profile_name` in `--seccomp_config_dir`: the profile that restricts containers' system
     /// calls.
     pub seccomp_profile: Option<PathBuf>,
@@ -144,6 +146,7 @@ impl Default for IsolationOptions {
             perf_interval: Duration::from_secs(60),
             perf_duration: Duration::from_secs(10),
             nvidia_gpu_devices: None,
+            gpus: None,
             seccomp_profile: None,
             seccomp_config_dir: None,
             host_path_volume_force_creation: None,

@@ -1,64 +1,36 @@
-//! `gpu/nvidia`: assigns each GPU exclusively to one container.
-//!
-//! A container may access only as many devices as it has `gpus`. NVIDIA's libraries are not used, so programs
-//! and images must provide their own.
+//! `gpu/nvidia`: assigns each GPU exclusively to one container, and gives the container what it needs to use it.
 
 use std::collections::BTreeSet;
-use std::path::{Path, PathBuf};
+use std::path::Path;
+use std::sync::Arc;
 
-use mesos_linux::cgroups::DeviceRule;
+use serde_json::json;
 
 use super::cgroups::devices::Devices;
 use super::container_map::ContainerMap;
 use super::{BoxError, Isolator, Launch, Subject};
+use crate::gpus::{Driver, Edits, GpuId, Gpus};
 use crate::isolation::IsolationOptions;
-use crate::launch_info::{LaunchInfo, Mount, RootedPath};
+use crate::launch_info::{DeviceMount, Hooks, LaunchInfo, Mount, RootedPath};
+use crate::proxy_process;
 
-/// Devices that every container with a GPU needs.
-const SHARED: [&str; 3] = ["nvidiactl", "nvidia-uvm", "nvidia-uvm-tools"];
-
-/// The file in a container's runtime directory that lists its GPU indexes.
+/// The file in a container's runtime directory that lists its GPUs.
 const ASSIGNED: &str = "gpus";
 
-struct Gpu {
+/// The OCI configuration in which hooks find the container's root.
+const BUNDLE_CONFIG: &str = "config.json";
+
+/// A directory in a container's runtime directory on which its devices are created.
+const STAGING: &str = "gpu_devices";
+
+/// Clones share their assignments, so that proxy processes and other containers draw from the same GPUs.
+#[derive(Clone)]
+pub(crate) struct Gpu(Arc<Shared>);
+
+struct Shared {
     devices: Devices,
-    /// The indexes of all available GPUs.
-    all: BTreeSet<u32>,
-    used: ContainerMap<BTreeSet<u32>>,
-}
-
-fn path(number: u32) -> PathBuf {
-    PathBuf::from(format!("/dev/nvidia{number}"))
-}
-
-/// Returns the device paths needed to use these GPUs.
-fn paths(numbers: &BTreeSet<u32>) -> impl Iterator<Item = PathBuf> {
-    let shared = SHARED.iter().map(|name| Path::new("/dev").join(name)).filter(|_| !numbers.is_empty());
-    numbers.iter().copied().map(path).chain(shared).filter(|path| path.exists())
-}
-
-pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, BoxError> {
-    options.require("cgroups/devices")?;
-    let all: BTreeSet<u32> = match &options.nvidia_gpu_devices {
-        Some(list) => {
-            let number = |text: &str| {
-                text.trim().parse().map_err(|_| format!("--nvidia_gpu_devices: '{text}' is not a number"))
-            };
-            list.split(',').map(number).collect::<Result<_, _>>()?
-        }
-        None => (0..256).filter(|number| DeviceRule::of(&path(*number)).is_ok()).collect(),
-    };
-    if all.is_empty() {
-        return Err("/dev/nvidia0 does not exist: install the NVIDIA driver, or remove this isolator from \
-             --isolation"
-            .into());
-    }
-    if let Some(missing) = all.iter().find(|number| DeviceRule::of(&path(**number)).is_err()) {
-        return Err(
-            format!("--nvidia_gpu_devices: device {} does not exist", path(*missing).display()).into()
-        );
-    }
-    Ok(Box::new(Gpu { devices: Devices::new(options)?, all, used: ContainerMap::default() }))
+    all: Gpus,
+    used: ContainerMap<BTreeSet<GpuId>>,
 }
 
 /// Returns the number of GPUs in a container's resources.
@@ -72,18 +44,28 @@ fn count(subject: &Subject) -> Result<usize, BoxError> {
 }
 
 impl Gpu {
+    pub(crate) fn new(options: &IsolationOptions) -> Result<Self, BoxError> {
+        options.require("cgroups/devices")?;
+        let all = match &options.gpus {
+            Some(gpus) => gpus.clone(),
+            None => Gpus::discover(&[], options.nvidia_gpu_devices.as_deref())?,
+        };
+        Ok(Self(Arc::new(Shared { devices: Devices::new(options)?, all, used: ContainerMap::default() })))
+    }
+
     /// Grows or shrinks a container's GPU assignment to match its resources.
     fn assign(&self, subject: &Subject) -> Result<(), BoxError> {
+        let Shared { all, used, .. } = &*self.0;
         let wanted = count(subject)?;
-        let had = self.used.get(&subject.id).map(|used| BTreeSet::clone(&used)).unwrap_or_default();
+        let had = used.get(&subject.id).map(|used| BTreeSet::clone(&used)).unwrap_or_default();
         if wanted == 0 && had.is_empty() {
             return Ok(());
         }
-        let now = self.used.insert_with(&subject.id, |others| {
+        let now = used.insert_with(&subject.id, |others| {
             let others = others.iter().filter(|(id, _)| **id != subject.id);
-            let taken: BTreeSet<u32> = others.flat_map(|(_, used)| used.iter().copied()).collect();
-            let free = self.all.iter().filter(|number| !taken.contains(number) && !had.contains(number));
-            let chosen: BTreeSet<u32> = had.iter().chain(free).take(wanted).copied().collect();
+            let taken: BTreeSet<&GpuId> = others.flat_map(|(_, used)| used.iter()).collect();
+            let free = all.ids().filter(|id| !taken.contains(id) && !had.contains(id));
+            let chosen: BTreeSet<GpuId> = had.iter().chain(free).take(wanted).cloned().collect();
             match chosen.len() == wanted {
                 true => Ok(chosen),
                 false => {
@@ -98,42 +80,122 @@ impl Gpu {
         Ok(subject.directory.write_json(ASSIGNED, &*now)?)
     }
 
-    fn grant(&self, subject: &Subject, numbers: &BTreeSet<u32>) -> Result<(), BoxError> {
-        self.devices.grant(subject, ASSIGNED, paths(numbers).flat_map(|path| DeviceRule::of(&path)).collect())
+    /// Allows the devices that exist. An external runtime does that for the container of a proxy process.
+    fn grant(&self, subject: &Subject, ids: &BTreeSet<GpuId>) -> Result<(), BoxError> {
+        if subject.record.stand_in {
+            return Ok(());
+        }
+        let nodes = self.0.all.assignment(ids).edits.device_nodes;
+        let rules = nodes.iter().filter_map(|node| Some(node.resolve().ok()?.0));
+        self.0.devices.grant(subject, ASSIGNED, rules.filter(|it| it.read || it.write || it.mknod).collect())
     }
+}
+
+/// Adds devices, mounts and hooks to a container with its own root filesystem.
+fn edit_rootfs(
+    launch: &Launch<'_>,
+    edits: &Edits,
+    rootfs: &Path,
+    info: &mut LaunchInfo,
+) -> Result<(), BoxError> {
+    edits.check()?;
+    let directory = &launch.subject.directory;
+    std::fs::create_dir_all(directory.file(STAGING))?;
+    for node in &edits.device_nodes {
+        let (device, mode) = node.resolve()?;
+        info.mounts.push(Mount::Device(DeviceMount {
+            to: RootedPath::new(rootfs, &node.path),
+            device,
+            mode,
+            uid: node.uid,
+            gid: node.gid,
+            user: launch.config.user.clone(),
+            staging: directory.file(STAGING),
+        }));
+    }
+    for mount in &edits.mounts {
+        let to = RootedPath::new(rootfs, &mount.container_path);
+        info.mounts.push(match mount.kind.clone().filter(|_| !mount.is_bind()) {
+            None => Mount::HostFile { from: mount.host_path.clone(), to, options: mount.options.clone() },
+            Some(kind) => {
+                let is_default = |option: &&String| ["nosuid", "nodev", "noexec"].contains(&option.as_str());
+                let options: Vec<_> = mount.options.iter().filter(|it| !is_default(it)).cloned().collect();
+                Mount::Virtual { kind, to, options: options.join(",") }
+            }
+        });
+    }
+    if !edits.hooks.is_empty() {
+        let config = json!({ "ociVersion": Hooks::OCI_VERSION, "root": { "path": rootfs } });
+        directory.write_json(BUNDLE_CONFIG, &config)?;
+        let (id, bundle) = (launch.subject.id.to_string(), directory.path().to_owned());
+        info.hooks = Some(Hooks { id, bundle, hooks: edits.hooks.clone() });
+    }
+    Ok(())
+}
+
+/// Returns the edits that give NVIDIA's driver to a container whose image or command asks for it.
+fn driver_for(launch: &Launch<'_>) -> Result<Edits, BoxError> {
+    let mut variables = launch.config.image.as_ref().map(|image| image.environment()).unwrap_or_default();
+    let own = launch.config.command.environment.iter().flat_map(|environment| &environment.variables);
+    // The command's search paths replace the result anyway.
+    let request = own.filter(|variable| variable.name == "NVIDIA_VISIBLE_DEVICES");
+    variables.extend(request.map(|variable| (variable.name.clone(), variable.value().to_owned())));
+    Ok(Driver::edits_for(&variables)?)
 }
 
 impl Isolator for Gpu {
     fn recover(&self, subjects: &[Subject]) -> Result<(), BoxError> {
         let mut granted = Ok(());
         for subject in subjects.iter().filter(|subject| subject.id.is_root()) {
-            let numbers = subject.directory.read_json(ASSIGNED)?.unwrap_or_default();
+            let ids = subject.directory.read_json(ASSIGNED)?.unwrap_or_default();
             // Older agents did not checkpoint the rules, which the next grant would then remove.
-            granted = granted.and(self.grant(subject, &self.used.insert(&subject.id, numbers)));
+            granted = granted.and(self.grant(subject, &self.0.used.insert(&subject.id, ids)));
         }
         granted
     }
 
     /// Runs after `cgroups/devices`, which creates the cgroup. A nested container shares its root's GPUs.
     fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), BoxError> {
-        if launch.subject.id.is_root() {
-            self.assign(launch.subject)?;
+        let subject = launch.subject;
+        if subject.id.is_root() {
+            self.assign(subject)?;
         }
-        if let (Some(rootfs), Some(numbers)) = (&info.rootfs, self.used.get(&launch.subject.id.root())) {
-            for path in paths(&numbers) {
-                let (from, to) = (RootedPath::at(&path), RootedPath::new(rootfs, &path));
-                info.mounts.push(Mount::Bind { from, to, read_only: false, make: true });
+        let Some(ids) = self.0.used.get(&subject.id.root()).filter(|ids| !ids.is_empty()) else {
+            return Ok(());
+        };
+        let mut assignment = self.0.all.assignment(&ids);
+        if subject.record.stand_in {
+            return Ok(subject.directory.write_json(proxy_process::GPUS, &assignment)?);
+        }
+        info.groups.extend(&assignment.edits.additional_gids);
+        // A debug container has the mounts and variables of its parent.
+        if subject.record.debug {
+            return Ok(());
+        }
+        if let Some(rootfs) = info.rootfs.clone() {
+            if assignment.cdi_names.is_empty() {
+                assignment.edits.append(&driver_for(launch)?);
             }
+            edit_rootfs(launch, &assignment.edits, &rootfs, info)?;
         }
+        info.environment
+            .extend(assignment.edits.variables().map(|(name, value)| (name.into(), value.into())));
         Ok(())
     }
 
     fn update(&self, subject: &Subject) -> Result<(), BoxError> {
-        self.assign(subject)
+        if !subject.record.stand_in {
+            return self.assign(subject);
+        }
+        // The external runtime cannot change its container's devices.
+        match count(subject)? > self.0.used.get(&subject.id).map_or(0, |ids| ids.len()) {
+            true => Err("a running Docker container cannot get more gpus; give them to its executor".into()),
+            false => Ok(()),
+        }
     }
 
     fn cleanup(&self, subject: &Subject) -> Result<(), BoxError> {
-        self.used.remove(&subject.id);
+        self.0.used.remove(&subject.id);
         Ok(())
     }
 }

@@ -1,8 +1,6 @@
 //! The built-in isolators by their `--isolation` names, in the order in which they prepare a container.
 
-use super::{
-    Create, cgroups, disk, docker, filesystem, gpu, linux, namespaces, network, posix, secrets, volumes,
-};
+use super::{Create, cgroups, disk, docker, filesystem, linux, namespaces, network, posix, secrets, volumes};
 
 /// An entry of the isolator table.
 pub(crate) struct Row {
@@ -14,13 +12,15 @@ pub(crate) struct Row {
 pub(crate) enum Creation {
     /// A supported isolator, with its constructor.
     Isolator(Create),
+    /// The GPU isolator, which also applies to proxy processes.
+    Gpu,
     /// An unsupported isolator, with the reason.
     Unsupported(&'static str),
     /// An isolator that would have nothing to do, with the reason.
     Ignored(&'static str),
 }
 
-use Creation::{Ignored, Isolator, Unsupported};
+use Creation::{Gpu, Ignored, Isolator, Unsupported};
 
 macro_rules! rows {
     ($($name:literal => $creation:expr),* $(,)?) => { &[$(Row { name: $name, creation: $creation }),*] };
@@ -48,7 +48,7 @@ pub(crate) const ISOLATORS: &[Row] = rows![
     "cgroups/net_cls" => Isolator(cgroups::net_cls::create),
     "cgroups/blkio" => Isolator(cgroups::blkio::create),
     "cgroups/perf_event" => Isolator(cgroups::perf_event::create),
-    "gpu/nvidia" => Isolator(gpu::create),
+    "gpu/nvidia" => Gpu,
     "docker/runtime" => Isolator(docker::runtime::create),
     "docker/volume" => Isolator(docker::volume::create),
     "volume/image" => Isolator(volumes::image::create),

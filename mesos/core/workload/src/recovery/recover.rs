@@ -97,6 +97,11 @@ impl Workload {
         Ok(recovered)
     }
 
+    /// Adds to the resources that the agent is configured with. Call it before [`recover`](Self::recover).
+    pub fn add_configured(&mut self, resources: &Resources) {
+        self.info.resources.extend(resources.to_protos());
+    }
+
     /// Records that the target of an interrupted resource change is now committed.
     pub fn resources_recovered(&mut self, resources: Resources) {
         self.checkpointed = resources;

@@ -80,6 +80,13 @@ pub(super) fn ulimit(text: &str) -> Parsed {
     parse().ok_or("NAME=SOFT[:HARD]")
 }
 
+/// Returns whether `text` has the form `VENDOR/CLASS=NAME`.
+pub(super) fn is_cdi_name(text: &str) -> bool {
+    let parts = text.split_once('=').and_then(|(kind, name)| Some((kind.split_once('/')?, name)));
+    let is_name = |part: &str| part.starts_with(|c: char| c.is_ascii_alphanumeric()) && !part.contains('/');
+    parts.is_some_and(|((vendor, class), name)| [vendor, class, name].into_iter().all(is_name))
+}
+
 pub(super) fn device(text: &str) -> Parsed {
     let (outside, inside, rights) = match text.split(':').collect::<Vec<_>>()[..] {
         [path] => (path, path, "rwm"),

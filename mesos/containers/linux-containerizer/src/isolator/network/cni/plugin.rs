@@ -1,26 +1,18 @@
 //! Invokes CNI plugins: programs that take parameters from their environment and standard input and respond
 //! in JSON.
 
-use std::io::{Read, Write};
 use std::path::PathBuf;
-use std::process::{Command, Stdio};
-use std::sync::mpsc;
-use std::thread;
-use std::time::{Duration, Instant};
+use std::process::Command;
+use std::time::Duration;
 
 use serde_json::{Value, json};
 
 use super::config::Network;
 use crate::isolator::BoxError;
+use crate::program::{self, Errors};
 
 /// The timeout for a plugin invocation.
 const CALL_TIMEOUT: Duration = Duration::from_secs(60);
-
-/// The interval between checks for the plugin's exit.
-const INTERVAL: Duration = Duration::from_millis(2);
-
-/// Longer responses are truncated.
-const RESPONSE_SIZE_MAX: u64 = 1 << 20;
 
 /// The plugin search path.
 #[derive(Debug)]
@@ -126,49 +118,17 @@ impl Plugins {
         let failed = |problem: &dyn std::fmt::Display| {
             format!("plugin '{name}' of network '{}' failed to {command}: {problem}", network.name)
         };
-        let (succeeded, response) = run(process, &config).map_err(|error| failed(&error))?;
+        let ran = program::run(process, config.to_string(), Errors::Discard, CALL_TIMEOUT);
+        let (status, response) = ran.map_err(|error| failed(&error))?;
         let response: Value = if response.is_empty() {
             Value::Null
         } else {
             serde_json::from_slice(&response)
                 .map_err(|error| failed(&format!("its response is not valid JSON: {error}")))?
         };
-        match succeeded {
+        match status.success() {
             true => Ok(response),
             false => Err(failed(&response["msg"].as_str().unwrap_or("it gave no error message")).into()),
         }
     }
-}
-
-/// Runs a plugin with a timeout. Returns whether it succeeded, and its output.
-fn run(mut process: Command, config: &Value) -> std::io::Result<(bool, Vec<u8>)> {
-    let mut child = process.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::null()).spawn()?;
-    let input = config.to_string();
-    let (stdin, stdout) = (child.stdin.take(), child.stdout.take());
-    // Ignore write errors: a plugin that does not read its input reports its own failure.
-    thread::spawn(move || stdin.map(|mut stdin| stdin.write_all(input.as_bytes())));
-    let (sender, receiver) = mpsc::channel();
-    thread::spawn(move || {
-        let mut response = Vec::new();
-        let read = stdout.map(|stdout| stdout.take(RESPONSE_SIZE_MAX).read_to_end(&mut response));
-        // The receiver is dropped after a timeout.
-        let _ = sender.send(read.transpose().map(|_| response));
-    });
-    let deadline = Instant::now() + CALL_TIMEOUT;
-    let status = loop {
-        match child.try_wait()? {
-            Some(status) => break status,
-            None if Instant::now() >= deadline => {
-                let _ = child.kill();
-                let _ = child.wait();
-                return Err(std::io::Error::other("it timed out after one minute"));
-            }
-            None => thread::sleep(INTERVAL),
-        }
-    };
-    // A process that the plugin left running may hold its output open.
-    let response = receiver.recv_timeout(deadline.saturating_duration_since(Instant::now()));
-    let response =
-        response.map_err(|_| std::io::Error::other("timed out waiting for the end of its output"))??;
-    Ok((status.success(), response))
 }
