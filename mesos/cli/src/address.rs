@@ -109,7 +109,8 @@ mod tests {
         };
         check("m:1", "//leader:5050/api/v1", Some("http://leader:5050"));
         check("https://m:1", "//leader:5050/api/v1", Some("https://leader:5050"));
-        check("https://m:1", "http://leader:5050", Some("http://leader:5050"));
+        check("https://m:1", "http://leader:5050", None);
+        check("m:1", "https://leader:5050", Some("https://leader:5050"));
         check("m:1", "/api/v1", None);
         check("m:1", "//leader", Some("http://leader:80"));
         check("m:1", "//[::1]:5050/", Some("http://[::1]:5050"));

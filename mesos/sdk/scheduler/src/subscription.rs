@@ -176,7 +176,7 @@ mod tests {
         let path = "//leader:5050/master/api/v1/scheduler";
         check("http://m:1", path, Some("http://leader:5050"));
         check("https://m:1", path, Some("https://leader:5050"));
-        check("https://m:1", "http://leader:5050", Some("http://leader:5050"));
+        check("https://m:1", "http://leader:5050", None);
         check("http://m:1", "/somewhere", None);
     }
 }
