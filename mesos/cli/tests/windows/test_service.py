@@ -36,7 +36,8 @@ class Service(unittest.TestCase):
         result = service("install", NAME, "--dry-run", *self.flags, f"--jwt_secret_key={key}")
         self.assertEqual(result.returncode, 0, result.stderr)
         steps = result.stdout.splitlines()
-        only = "/inheritance:r /grant:r *S-1-5-18:{0}F *S-1-5-32-544:{0}F " + r'"NT SERVICE\test-agent:{0}{1}" /Q'
+        only = "/inheritance:r /grant:r *S-1-5-18:{0}F *S-1-5-32-544:{0}F "
+        only += r'"NT SERVICE\test-agent:{0}{1}" /Q'
         self.assertIn(f'icacls.exe "{self.work_dir}" ' + only.format("(OI)(CI)", "M"), steps)
         self.assertIn(f'icacls.exe "{key}" ' + only.format("", "R"), steps)
         self.assertEqual(

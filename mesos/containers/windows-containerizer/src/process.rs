@@ -83,6 +83,14 @@ impl ContainerizerProcess {
         id: Id,
         config: ContainerConfig,
     ) -> Result<Future<Launched>, ContainerError> {
+        if let Some(waiters) = self.removing.get_mut(&id) {
+            let ((removal, removed), (promise, launched)) = (Promise::pair(), Promise::pair());
+            waiters.push(removal);
+            cx.run(removed, move |p, cx, _| {
+                promise.associate(p.launch(cx, id, config).unwrap_or_else(Future::failed))
+            });
+            return Ok(launched);
+        }
         if self.containers.contains_key(&id) {
             return Ok(Future::ready(Launched::Already));
         }
@@ -129,7 +137,7 @@ impl ContainerizerProcess {
         session: Option<Arc<Session>>,
     ) -> Result<Launch, ContainerError> {
         let unsupported = |what| ContainerError::Unsupported { id: id.to_string(), what };
-        if self.removing.contains_key(id) || !id.is_root() && self.terminated.contains_key(id) {
+        if !id.is_root() && self.terminated.contains_key(id) {
             return Err(unsupported(
                 "a container with this ID has terminated and has not been removed".to_owned(),
             ));

@@ -60,8 +60,10 @@ impl Contract<'_> {
         self.sandbox.join("containers").join(&id.value)
     }
 
-    /// Leaves a sandbox that takes long to remove and belongs to no known container, as a failed launch does.
-    fn abandon(&self, id: &ContainerId) {
+    /// Leaves a terminated container whose sandbox takes long to remove.
+    async fn abandon(&self, id: &ContainerId) {
+        self.launch(id, &shell("exit 0")).await;
+        self.status(id).await;
         for number in 0..500 {
             std::fs::create_dir_all(self.sandbox_of(id).join(number.to_string())).unwrap();
         }
@@ -97,7 +99,7 @@ impl Contract<'_> {
 
     async fn second_removal_waits_for_the_first(&self) {
         let id = nested("twice");
-        self.abandon(&id);
+        self.abandon(&id).await;
         let first = self.containers.remove(&id);
         self.containers.remove(&id).await.unwrap();
         assert!(!self.sandbox_of(&id).exists());
@@ -106,7 +108,7 @@ impl Contract<'_> {
 
     async fn launch_waits_for_a_removal(&self) {
         let id = nested("again");
-        self.abandon(&id);
+        self.abandon(&id).await;
         let removed = self.containers.remove(&id);
         self.launch(&id, &shell("exit 0")).await;
         assert_eq!((removed.await, self.status(&id).await), (Ok(()), Some(0)));
