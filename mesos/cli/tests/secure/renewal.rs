@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use libprocess::http::Certificate;
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use super::fixture::{ADMIN, Node, Secure};
 use crate::harness::{TIMEOUT, until, until_within};
@@ -84,6 +84,13 @@ fn renew_revoke_and_replace(validity_secs: u32) {
     }
     secure.until_agents(1);
     secure.agents.pop();
+    let admin = secure.client(Some(ADMIN));
+    let agents: Value = serde_json::from_str(&admin.get(&secure.masters[0], "/slaves").1).unwrap();
+    for agent in agents["slaves"].as_array().unwrap().iter().filter(|agent| agent["active"] == false) {
+        let call =
+            json!({ "type": "MARK_AGENT_GONE", "mark_agent_gone": { "agent_id": { "value": agent["id"] } } });
+        assert_eq!(admin.post(&secure.masters[0], "/api/v1", &call.to_string()).0, 200);
+    }
 
     let old = secure.client(Some(ADMIN));
     secure.succeed("security replace-ca start", &[]);

@@ -30,7 +30,7 @@ impl Teams {
         secure.succeed("security add-team zebra --user games --member zoltan", &[]);
         let image = TestImage::new();
         if let Some(image) = &image {
-            image.set_user(&secure.shell("id -u games").trim().to_owned());
+            image.set_user(secure.shell("id -u games").trim());
             image.save(&secure.scratch.path().join("app:1.tar"), "app:1");
         }
         let [archives, store] = ["", "store"].map(|name| secure.scratch.join(name));

@@ -101,7 +101,6 @@ impl NetworkFlags {
 
     /// Exempts the connection of a successful call from `--http_idle_timeout`. The clients of Mesos end their
     /// subscription when the connection for their calls closes.
-    #[must_use]
     pub fn keep_connection(&self, response: Response) -> Response {
         match self.http_idle_timeout {
             Some(_) if response.status.is_success() => response.with_header("connection", "keep-alive"),

@@ -80,8 +80,11 @@ async fn await_daemons(
     problem: &str,
     is_ready: impl Fn(&Status) -> bool,
 ) -> Result<()> {
+    if step.force {
+        return Ok(());
+    }
     let deadline = Instant::now() + step.master.timeout;
-    while !step.force {
+    loop {
         let reports = check::statuses(&step.master, &step.job_servers).await?;
         let daemons = authority.members().iter().filter(|it| it.role.is_daemon() || it.serves_operators);
         let waiting = daemons.filter(|member| {
@@ -91,7 +94,7 @@ async fn await_daemons(
         });
         let names: Vec<String> = waiting.map(|member| format!("{}/{}", member.role, member.name)).collect();
         if names.is_empty() {
-            break;
+            return Ok(());
         }
         if Instant::now() + RETRY_INTERVAL > deadline {
             let names = check::abbreviate(&Vec::from_iter(names.iter().map(String::as_str)));
@@ -103,5 +106,4 @@ async fn await_daemons(
         }
         sleep(RETRY_INTERVAL).await;
     }
-    Ok(())
 }
