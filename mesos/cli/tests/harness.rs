@@ -22,7 +22,9 @@ use mesos_testing::skip;
 
 pub(crate) use browser::Browser;
 pub(crate) use cluster::{Cluster, shared};
-pub(crate) use command::{Finished, curl, finish, mesos, mesos_in_a_session, mesos_on_a_terminal};
+pub(crate) use command::{
+    Finished, curl, finish, finish_within, mesos, mesos_in_a_session, mesos_on_a_terminal,
+};
 pub(crate) use daemon::Daemon;
 pub(crate) use driver::register_driver;
 pub(crate) use events::Events;

@@ -6,7 +6,8 @@ use std::process::{Command, Stdio};
 
 use super::run::assert_cleaned_up;
 use crate::harness::{
-    Cluster, Finished, Framework, Scratch, command_task, finish, framework_info, mesos, until,
+    Cluster, Finished, Framework, Scratch, TIMEOUT, command_task, finish, finish_within, framework_info,
+    mesos, until,
 };
 
 /// The shell's exit status for a program killed by SIGPIPE.
@@ -98,7 +99,8 @@ fn failure_to_write_output_is_an_error() {
 fn shell(scratch: &Scratch, script: &str) -> String {
     let mut command = Command::new("bash");
     command.args(["-c", script]).env("MESOS", env!("CARGO_BIN_EXE_mesos"));
-    let done = finish(command.env("TMPDIR", scratch.temporary()));
+    // Some scripts pass hundreds of megabytes through a debug build.
+    let done = finish_within(5 * TIMEOUT, command.env("TMPDIR", scratch.temporary()));
     assert_eq!(done.code, Some(0), "{}", done.stderr);
     done.stdout
 }

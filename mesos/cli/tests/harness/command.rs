@@ -4,9 +4,10 @@ use std::io::Read;
 use std::os::unix::process::CommandExt;
 use std::process::{Command, Stdio};
 use std::thread;
+use std::time::Duration;
 
 use super::scratch::Scratch;
-use super::wait::until;
+use super::wait::{TIMEOUT, until_within};
 
 /// Returns a command for the binary under test. Its temporary files go to `scratch`, and it is isolated from
 /// the user's settings.
@@ -52,12 +53,19 @@ pub(crate) struct Finished {
 
 /// Runs a command to completion.
 pub(crate) fn finish(command: &mut Command) -> Finished {
+    finish_within(TIMEOUT, command)
+}
+
+/// Like [`finish`], with another timeout.
+pub(crate) fn finish_within(timeout: Duration, command: &mut Command) -> Finished {
     command.process_group(0).stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
     let child = command.spawn();
     let mut child = child.unwrap_or_else(|error| panic!("failed to start {command:?}: {error}"));
     let stdout = read(child.stdout.take().expect("a pipe"));
     let stderr = read(child.stderr.take().expect("a pipe"));
-    let status = until("a command to exit", || child.try_wait().expect("failed to wait for the child"));
+    let status = until_within(timeout, "a command to exit", || {
+        child.try_wait().expect("failed to wait for the child")
+    });
     let [stdout, stderr] = [stdout, stderr].map(|thread| thread.join().expect("a reader thread panicked"));
     Finished { code: status.code(), stdout, stderr }
 }
