@@ -228,11 +228,17 @@ fn agent_offers_only_usable_gpus_and_keeps_its_resources_at_an_upgrade() {
     for (flag, problem) in [
         ("--resources=gpus:2", "gpus is 2, but the number of usable GPUs is 1. GPU 1: cannot use"),
         ("--resources=gpus:0.5", "whole number"),
-        ("--nvidia_gpu_devices=0,2", "there is no GPU '2'; this host has: 0, 1"),
+        (
+            "--nvidia_gpu_devices=0,2",
+            "'2' does not name exactly one GPU; this host has: nvidia.com/gpu=0, nvidia.com/gpu=1",
+        ),
     ] {
         let error = refusal(&[flag]);
         assert!(error.contains(problem), "{error}");
     }
+    host.describe(&SPEC.replace("minor: 255", "minor: 254"));
+    assert!(refusal(&["--resources=gpus:1"]).contains("another type or number; generate the CDI file again"));
+    host.describe(SPEC);
     cluster.add_agent(&[&isolation, &directories, &format!("--cgroups_root={}", host.0.cgroups_root())]);
     cluster.until_agents(2);
     assert_eq!(get_json(cluster.agent(1), "/state")["resources"]["gpus"], 1.0);

@@ -30,8 +30,8 @@ pub enum GpuError {
     /// One of the host's programs has failed.
     #[error("failed to run {0}")]
     Program(&'static str, #[source] std::io::Error),
-    /// The operator has selected a GPU that was not found.
-    #[error("there is no GPU '{name}'; this host has: {}", if known.is_empty() { "none" } else { known })]
+    /// The operator has selected a name that no GPU has, or several have.
+    #[error("'{name}' does not name exactly one GPU; this host has: {}", if known.is_empty() { "none" } else { known })]
     Unknown {
         /// The GPU's index or name.
         name: String,
@@ -99,10 +99,12 @@ impl Gpus {
         let Some(selection) = selection else { return Ok(Self(all)) };
         let mut selected = BTreeSet::new();
         for name in selection.split(',').map(str::trim) {
-            let found = all.iter().find(|gpu| gpu.names.iter().any(|own| own == name)).ok_or_else(|| {
-                let known: Vec<_> = all.iter().map(Gpu::name).collect();
-                GpuError::Unknown { name: name.to_owned(), known: known.join(", ") }
-            })?;
+            let named: Vec<&Gpu> = all.iter().filter(|gpu| gpu.names.iter().any(|own| own == name)).collect();
+            let [found] = named[..] else {
+                let known: Vec<_> =
+                    all.iter().map(|gpu| gpu.cdi_name.as_deref().unwrap_or(gpu.name())).collect();
+                return Err(GpuError::Unknown { name: name.to_owned(), known: known.join(", ") });
+            };
             selected.insert(found.id.clone());
         }
         all.retain(|gpu| selected.contains(&gpu.id));
@@ -118,9 +120,10 @@ impl Gpus {
         let mut problems = Vec::new();
         self.0.retain(|gpu| {
             let checked = gpu.shared.check().and_then(|()| gpu.edits.check());
-            let advice = match gpu.cdi_name {
-                Some(_) => "generate the CDI file again",
-                None => "install the NVIDIA driver with nvidia-modprobe",
+            let advice = match (&checked, &gpu.cdi_name) {
+                (Err(GpuError::Unsupported(_)), _) => "remove that from the CDI file",
+                (_, Some(_)) => "generate the CDI file again",
+                (_, None) => "install NVIDIA's driver, including the program nvidia-modprobe",
             };
             let problem =
                 checked.err().map(|error| format!("GPU {}: {}; {advice}", gpu.name(), chain(&error)));

@@ -24,12 +24,10 @@ pub(crate) fn variables(image: &Value, body: &Value) -> BTreeMap<String, String>
     pairs.map(|(name, value)| (name.to_owned(), value.to_owned())).collect()
 }
 
-/// Adds devices, mounts, variables and groups. The engine has no field for hooks.
+/// Adds devices, mounts, groups, and the variables that the command does not set. The engine has no field for hooks.
 pub(crate) fn apply(body: &mut Value, edits: &Edits) {
-    for (name, value) in edits.variables() {
-        if let Some(own) = body["Env"].as_array_mut() {
-            own.retain(|it| it.as_str().and_then(|it| it.split_once('=')).is_none_or(|(own, _)| own != name));
-        }
+    let own = variables(&Value::Null, body);
+    for (name, value) in edits.variables().filter(|(name, _)| !own.contains_key(*name)) {
         push(&mut body["Env"], json!(format!("{name}={value}")));
     }
     let host = &mut body["HostConfig"];

@@ -225,11 +225,12 @@ impl DeviceNode {
         };
         let device = match (kind, self.major.filter(|major| *major != 0)) {
             (Some(kind), Some(major)) => DeviceRule::new(kind, Some(major), self.minor.or(Some(0))),
-            // The numbers of a dynamic driver change with a reboot, so the host's node is more reliable.
             _ => DeviceRule::of(self.host_path()).map_err(failed)?,
         };
-        if kind.is_some_and(|kind| kind != device.kind) {
-            return Err(failed(io::Error::other("the device has another type")));
+        // The numbers of a dynamic driver can change with a reboot.
+        let differs = DeviceRule::of(self.host_path()).is_ok_and(|found| found != device);
+        if differs || kind.is_some_and(|kind| kind != device.kind) {
+            return Err(failed(io::Error::other("the host's device has another type or number")));
         }
         let access = self.permissions();
         if !access.chars().all(|letter| "rwm".contains(letter)) {

@@ -1,7 +1,8 @@
 //! Docker's format of profiles, and the selection of their rules.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
+use serde::de::IgnoredAny;
 use serde::{Deserialize, Deserializer};
 
 use super::abi::known_calls;
@@ -11,6 +12,33 @@ use crate::capabilities::Capabilities;
 
 const ARGUMENTS_MAX: usize = 6;
 const ERRNO_MAX: u32 = 4095;
+
+/// The keys of Docker and Podman that have no effect here.
+const IGNORED_KEYS: [&str; 5] = ["comment", "defaultErrno", "errno", "listenerMetadata", "listenerPath"];
+
+/// The architectures in `arches`.
+const SHORT_NAMES: &str = "\
+    amd64 arm arm64 loong64 loongarch64 mips mips3l64n32 mips64 mips64n32 mipsel mipsel64 mipsel64n32 mipsle ppc ppc64 \
+    ppc64le riscv64 s390 s390x x32 x86";
+
+/// The architectures in `architectures` and `archMap`, after `SCMP_ARCH_`.
+const NAMES: &str = "\
+    AARCH64 ARM LOONGARCH64 M68K MIPS MIPS64 MIPS64N32 MIPSEL MIPSEL64 MIPSEL64N32 PARISC PARISC64 PPC PPC64 PPC64LE \
+    RISCV64 S390 S390X SH SHEB X32 X86 X86_64";
+
+/// The keys of an object that it has no field for.
+type OtherKeys = BTreeMap<String, IgnoredAny>;
+
+/// Rejects a misspelled key, which would drop or change a rule. One that does not start with a letter is a comment.
+fn check_keys(keys: &OtherKeys) -> Result<(), ProfileError> {
+    let is_unknown =
+        |key: &&String| key.starts_with(char::is_alphabetic) && !IGNORED_KEYS.contains(&key.as_str());
+    keys.keys().find(is_unknown).map_or(Ok(()), |key| Err(ProfileError::unknown("key", key)))
+}
+
+fn is_among(names: &str, name: &str) -> bool {
+    names.split(' ').any(|known| known == name)
+}
 
 /// A seccomp profile in its JSON form.
 #[derive(Debug, Clone, Default, Deserialize)]
@@ -26,6 +54,8 @@ pub struct Profile {
     pub(super) flags: Vec<String>,
     #[serde(default, deserialize_with = "nullable")]
     pub(super) syscalls: Vec<Rule>,
+    #[serde(flatten)]
+    pub(super) others: OtherKeys,
 }
 
 #[derive(Debug, Clone, Deserialize)]
@@ -51,6 +81,8 @@ pub(super) struct Rule {
     pub(super) includes: Criteria,
     #[serde(default, deserialize_with = "nullable")]
     pub(super) excludes: Criteria,
+    #[serde(flatten)]
+    pub(super) others: OtherKeys,
 }
 
 #[derive(Debug, Clone, Deserialize)]
@@ -73,6 +105,8 @@ pub(super) struct Criteria {
     caps: Vec<String>,
     #[serde(default, deserialize_with = "nullable")]
     min_kernel: String,
+    #[serde(flatten)]
+    others: OtherKeys,
 }
 
 /// Go writes an empty value as `null`.
@@ -83,6 +117,10 @@ fn nullable<'de, D: Deserializer<'de>, T: Deserialize<'de> + Default>(from: D) -
 impl Criteria {
     /// Returns whether each criterion holds. Every capability is a criterion of its own.
     fn evaluate(&self, host: Host) -> Result<Vec<bool>, ProfileError> {
+        check_keys(&self.others)?;
+        if let Some(name) = self.arches.iter().find(|name| !is_among(SHORT_NAMES, name)) {
+            return Err(ProfileError::unknown("architecture", name));
+        }
         let mut results = Vec::new();
         if !self.arches.is_empty() {
             results.push(self.arches.iter().any(|name| name == host.native.short_name()));
@@ -113,6 +151,7 @@ impl Rule {
     }
 
     fn cases(&self) -> Result<Vec<Case>, ProfileError> {
+        check_keys(&self.others)?;
         if self.name.is_empty() == self.names.is_empty() {
             return Err(ProfileError::Invalid("a rule needs either 'name' or 'names'"));
         }
@@ -175,7 +214,14 @@ impl Profile {
         names.filter(|name| !known.contains(name)).collect()
     }
 
+    /// Returns whether a rule applies only to a process with certain capabilities.
+    #[must_use]
+    pub fn depends_on_capabilities(&self) -> bool {
+        self.syscalls.iter().any(|rule| !rule.includes.caps.is_empty())
+    }
+
     pub(super) fn policy(&self, host: Host) -> Result<Policy<'_>, ProfileError> {
+        check_keys(&self.others)?;
         let default = action(&self.default_action, self.default_errno_ret)?;
         let unknown = if default.is_permissive() { self.unknown_calls() } else { Vec::new() };
         let mut cases = Vec::new();
@@ -199,9 +245,10 @@ impl Profile {
         if !self.architectures.is_empty() && !self.arch_map.is_empty() {
             return Err(ProfileError::Invalid("a profile cannot have both 'architectures' and 'archMap'"));
         }
+        let is_known = |name: &str| name.strip_prefix("SCMP_ARCH_").is_some_and(|name| is_among(NAMES, name));
         let mapped =
             self.arch_map.iter().flat_map(|it| it.sub_architectures.iter().chain([&it.architecture]));
-        if let Some(name) = mapped.chain(&self.architectures).find(|name| !name.starts_with("SCMP_ARCH_")) {
+        if let Some(name) = mapped.chain(&self.architectures).find(|name| !is_known(name)) {
             return Err(ProfileError::unknown("architecture", name));
         }
         let own = self.arch_map.iter().find(|entry| entry.architecture == native.name());

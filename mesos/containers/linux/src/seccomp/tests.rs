@@ -235,6 +235,9 @@ fn rule_that_cannot_be_applied_is_an_error() {
         ("args", json!([{ "index": 0, "op": "==", "value": 1 }]), "operator '=='"),
         ("args", json!(many), "the kernel allows 4096"),
         ("includes", json!({ "caps": ["SYS_ADMIN"] }), "capability 'SYS_ADMIN'"),
+        ("include", json!({}), "key 'include'"),
+        ("includes", json!({ "arch": ["amd64"] }), "key 'arch'"),
+        ("includes", json!({ "arches": ["x86_64"] }), "architecture 'x86_64'"),
         ("excludes", json!({ "minKernel": "new" }), "minKernel 'new'"),
     ] {
         let mut rule = json!({ "names": ["mkdir", "s390_sthyi"], "action": "SCMP_ACT_ERRNO" });
@@ -243,6 +246,15 @@ fn rule_that_cannot_be_applied_is_an_error() {
         let error = compile(&profile, host(Abi::X86_64, &[])).unwrap_err().to_string();
         assert!(error.contains(problem), "{error}");
     }
+}
+
+#[test]
+fn default_profile_of_podman_compiles() {
+    let Ok(text) = std::fs::read_to_string("/usr/share/containers/seccomp.json") else {
+        return stout::testing::skip("needs Debian's golang-github-containers-common");
+    };
+    let program = compile(&serde_json::from_str(&text).unwrap(), host(Abi::X86_64, &[])).unwrap();
+    assert_eq!(["read", "kexec_load"].map(|name| verdict(&program, Abi::X86, name, 0)), [ALLOW, EPERM]);
 }
 
 #[test]

@@ -28,6 +28,14 @@ pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Bo
         .ok_or("a profile is required: set --seccomp_config_dir, and --seccomp_profile_name for a default")?;
     let default_capabilities = Capabilities::bounding()?;
     let default_profile = default_path.map(|path| read(path, default_capabilities)).transpose()?;
+    if default_profile.as_ref().is_some_and(Profile::depends_on_capabilities)
+        && !options.uses("linux/capabilities")
+    {
+        tracing::warn!(
+            "the seccomp profile allows more to a process with capabilities, and every container counts as having \
+             all; add linux/capabilities to --isolation and set --bounding_capabilities"
+        );
+    }
     Ok(Box::new(Seccomp {
         directory: directory.to_owned(),
         allows_unconfined: options.allow_unconfined_seccomp,
