@@ -21,8 +21,8 @@ use crate::bare_tls;
 use crate::master::{Master, new_directory};
 use crate::shape::Shape;
 
-/// The agents' process needs three file descriptors for each.
-pub(crate) const SHAPE: Shape = Shape::new(5_000, 5, 2);
+/// All agents share one process, which needs three file descriptors for each, and polls the files of each.
+pub(crate) const SHAPE: Shape = Shape::new(1_000, 5, 2);
 const HOST: &str = "127.0.0.1";
 /// The number of agents that connect at once. Real ones spread over `--registration_backoff_factor`.
 const CONCURRENCY: usize = 100;
@@ -53,6 +53,9 @@ fn issue(directory: &Path, agents: usize) -> std::io::Result<(PathBuf, Vec<PathB
     let master = add(Role::Master, HOST)?;
     let agents = (0..agents).map(|agent| add(Role::Agent, &format!("host-{agent},{}", address(agent))));
     let agents = agents.collect::<Result<_, _>>()?;
+    // The master's process waits for its election as this operator.
+    let operator = Member::principal(Role::Operator, "admin", None).expect("a valid name");
+    authority.add(operator, &Grants::default(), 365)?;
     authority.save()?;
     Ok((master, agents))
 }
@@ -125,7 +128,7 @@ async fn handshakes(master_bundle: &Path, agent_bundle: &Path, count: usize) -> 
 pub(crate) async fn measure(shape: Shape) -> String {
     let directory = new_directory();
     let (master, agents) = issue(directory.path(), shape.agents).expect("failed to set up the profile");
-    let (own, bare) = handshakes(&master, &agents[0], shape.agents / 5).await;
+    let (own, bare) = handshakes(&master, &agents[0], shape.agents / 2).await;
     println!(
         "\nCPU time of a handshake with one request: {own:.2} ms in the master, {bare:.2} ms in OpenSSL alone"
     );

@@ -115,6 +115,8 @@ impl Bundle {
         // Peers have the CA, and daemons keep their connections open.
         settings.auto_chain = false;
         settings.session_resumption = false;
+        // A system's configuration may prefer P-384, with which a handshake costs three times as much.
+        settings.ecdh_curves = Some("X25519:P-256:P-384:P-521".to_owned());
         settings
     }
 }
