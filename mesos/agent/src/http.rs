@@ -109,7 +109,7 @@ async fn log_levels(agent: Pid<AgentProcess>, request: Request) -> Result<Respon
     levels::handle(&node, &*authorizer, &request).await
 }
 
-/// Passes a call to the resource provider manager if the client is authorized to modify resource providers.
+/// Exempts the connection of a successful call from the idle timeout.
 async fn keeping_connection(
     network: Arc<NetworkFlags>,
     call: impl Future<Output = Result<Response, ErrorResponse>>,
@@ -117,6 +117,7 @@ async fn keeping_connection(
     Ok(network.keep_connection(call.await?))
 }
 
+/// Passes a call to the resource provider manager if the client is authorized to modify resource providers.
 async fn provider_call(agent: Pid<AgentProcess>, request: Request) -> Result<Response, ErrorResponse> {
     // Local providers authenticate with a token, or not at all if authentication is disabled.
     let principal = request.principal.as_ref();

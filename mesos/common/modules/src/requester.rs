@@ -1,4 +1,4 @@
-//! Who asks for a secret.
+//! The identity on whose behalf a secret is resolved.
 
 use percent_encoding::{AsciiSet, CONTROLS, percent_decode_str, utf8_percent_encode};
 use tonic::Request;

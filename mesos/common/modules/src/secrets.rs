@@ -35,7 +35,7 @@ impl Secrets {
         self.resolve_for(&Requester::default(), command, container).await
     }
 
-    /// Like [`resolve`](Self::resolve), and tells the resolver who asks.
+    /// Like [`resolve`](Self::resolve), and passes the requester's identity to the resolver.
     ///
     /// # Errors
     ///

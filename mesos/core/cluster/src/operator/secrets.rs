@@ -1,4 +1,4 @@
-//! The secrets of roles. Whoever may run frameworks in a role can read its secrets in a task, and so may manage them.
+//! The secrets of roles. Managing them requires permission to run frameworks in the role, whose tasks can read them.
 
 use std::sync::Arc;
 
