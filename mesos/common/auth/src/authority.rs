@@ -98,7 +98,7 @@ impl Authority {
             Error::other(format!("{error}; expected the directory that 'mesos security init' created"))
         };
         read(&directory.join(MEMBERS)).map_err(unexpected)?;
-        let lock = files::lock(&directory.join(LOCK))?;
+        let lock = files::lock(&directory.join(LOCK), &directory.join(CA_KEY))?;
         let acls = read_json(&directory.join(Bundle::ACLS))?;
         mesos_access::Acls::from_json(&acls)
             .map_err(|error| Error::other(format!("{}: {error}", Bundle::ACLS)))?;

@@ -1,5 +1,6 @@
 //! Private files, with their paths in errors.
 
+use std::fs::File;
 use std::io::{self, Error};
 use std::path::Path;
 
@@ -48,12 +49,43 @@ pub(crate) fn read_json_or_default<T: DeserializeOwned + Default>(path: &Path) -
     if path.exists() { read_json(path) } else { Ok(T::default()) }
 }
 
-/// Waits until no other process holds the file, which is created if necessary.
-pub(crate) fn lock(path: &Path) -> io::Result<std::fs::File> {
+/// Waits until no other process holds the file, which is created if necessary. In a read-only directory that lacks
+/// it, `fallback` is locked instead.
+pub(crate) fn lock(path: &Path, fallback: &Path) -> io::Result<File> {
     let locked = || {
-        let file = std::fs::File::options().write(true).create(true).truncate(false).open(path)?;
-        mesos_os::set_mode(path, 0o600)?;
+        let file = match File::options().write(true).create(true).truncate(false).open(path) {
+            Ok(file) => mesos_os::set_mode(path, 0o600).map(|()| file)?,
+            Err(error) if is_read_only(&error) => File::open(if path.exists() { path } else { fallback })?,
+            Err(error) => return Err(error),
+        };
         file.lock().map(|()| file)
     };
     locked().map_err(failed("lock", path))
+}
+
+fn is_read_only(error: &Error) -> bool {
+    matches!(error.kind(), io::ErrorKind::ReadOnlyFilesystem | io::ErrorKind::PermissionDenied)
+}
+
+#[cfg(all(test, unix))]
+mod tests {
+    use crate::authority::{Authority, LOCK};
+
+    /// Root ignores the modes, so only a normal user exercises the fallback.
+    #[test]
+    fn read_only_directory_opens_with_and_without_its_lock_file() {
+        let directory = tempfile::tempdir().unwrap();
+        let path = directory.path();
+        let fingerprint = Authority::create(path).unwrap().fingerprint().unwrap();
+        let open_read_only = || {
+            mesos_os::set_mode(path, 0o500).unwrap();
+            let opened = Authority::open(path);
+            mesos_os::set_mode(path, 0o700).unwrap();
+            opened.unwrap().fingerprint().unwrap()
+        };
+        mesos_os::set_mode(&path.join(LOCK), 0o400).unwrap();
+        assert_eq!(open_read_only(), fingerprint);
+        std::fs::remove_file(path.join(LOCK)).unwrap();
+        assert_eq!(open_read_only(), fingerprint);
+    }
 }
