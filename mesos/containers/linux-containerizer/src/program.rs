@@ -7,14 +7,13 @@ use std::sync::mpsc;
 use std::thread;
 use std::time::{Duration, Instant};
 
+use crate::launcher::DEFAULT_PATH;
+
 /// The interval between checks for the program's exit.
 const INTERVAL: Duration = Duration::from_millis(2);
 
 /// Longer output is truncated.
 const OUTPUT_SIZE_MAX: u64 = 4 << 20;
-
-/// The directories that are searched after those of `PATH`.
-const SYSTEM_PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
 /// What happens to a program's standard error.
 #[derive(Debug, Clone, Copy)]
@@ -23,10 +22,10 @@ pub(crate) enum Errors {
     AddToOutput,
 }
 
-/// Returns the path of an installed program.
+/// Returns the path of a program in `PATH`, or else in the default search path.
 pub(crate) fn find(name: &str) -> Option<PathBuf> {
     let own = std::env::var_os("PATH").unwrap_or_default();
-    let directories = std::env::split_paths(&own).chain(std::env::split_paths(SYSTEM_PATH));
+    let directories = std::env::split_paths(&own).chain(std::env::split_paths(DEFAULT_PATH));
     directories.map(|directory| directory.join(name)).find(|path| path.is_absolute() && path.is_file())
 }
 
