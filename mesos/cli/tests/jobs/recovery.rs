@@ -99,7 +99,7 @@ fn server_that_cannot_replay_the_log_stays_a_replica_and_does_not_lead() {
     let flags = format!(" --zk={} --quorum=2", zookeeper.url("/newer-jobs"));
     for (mut server, port) in ports.map(|port| (serve(&shell, port, &flags), port)) {
         let address = format!("127.0.0.1:{port}");
-        until("the metric", || get(&address, "/metrics").text().find("mesos_jobs_log_unreadable 1"));
+        until("the metric", || get(&address, "/metrics").text().find("\nmesos_jobs_log_unreadable 1\n"));
         assert!(server.log().contains("upgrade this server"));
         assert_eq!(get(&address, "/jobs/v1/jobs").header("mesos-error-code"), Some("no_leader"));
         assert!(server.is_running());
