@@ -1,5 +1,6 @@
 //! Tests of tasks and executors on a real Docker engine, and of an engine that hangs.
 
+mod cdi;
 mod configuration;
 mod engine;
 mod failures;
