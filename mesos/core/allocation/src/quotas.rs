@@ -373,11 +373,16 @@ fn required(
     if mutations.lacks(Fix::SurplusIsPerRole) { lacking } else { lacking - &unused }
 }
 
-/// The amounts that a role may still receive under its limits. Unlisted resources have no limit.
+/// The amounts that a role may still receive, under its limits or beside the headroom. Unlisted resources have no limit.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct RemainingCapacity(Vec<(Name, Scalar)>);
 
 impl RemainingCapacity {
+    /// Returns the amounts that can be offered while the `required` part of the `available` headroom stays free.
+    pub(crate) fn beyond_headroom(required: &Quantities, available: &Quantities) -> Self {
+        Self(required.iter().map(|(name, amount)| (name.clone(), available.get(name) - amount)).collect())
+    }
+
     fn narrow(&mut self, limits: &BTreeMap<Name, Scalar>, charged: &Quantities) {
         for (name, most) in limits {
             let left = *most - charged.get(name);

@@ -13,8 +13,8 @@ use crate::minimum::is_allocatable;
 use crate::quotas::RemainingCapacity;
 use crate::random::Random;
 use crate::role::Role;
+use crate::run::Visit;
 use crate::run::shrink::{Claim, limited, serves};
-use crate::run::{Visit, is_headroom};
 use crate::table::{AgentKey, FrameworkKey, RoleKey};
 use crate::{Allocation, Quota};
 
@@ -201,8 +201,7 @@ impl Classifier<'_> {
         if !allocatable(free) {
             return Err(self.why_not_free(agent));
         }
-        let mut resources =
-            limited(Cow::Borrowed(free), self.capacity.clone(), &mut Visit::default()).into_owned();
+        let resources = limited(Cow::Borrowed(free), self.capacity.clone(), &mut Visit::default());
         if !allocatable(&resources) {
             return Err(Verdict::LimitReached);
         }
@@ -210,9 +209,8 @@ impl Classifier<'_> {
             let is_needed = self.quotas.iter().any(|(_, _, unsatisfied)| serves(free, unsatisfied));
             return Err(if is_needed { Verdict::BelowMinimumWithinQuota } else { Verdict::QuotaMet });
         }
-        if self.is_short_of(&resources) {
-            resources.retain(|one| !is_headroom(one));
-        }
+        let surplus = RemainingCapacity::beyond_headroom(self.required, self.available);
+        let resources = limited(resources, surplus, &mut Visit::default()).into_owned();
         if allocatable(&resources) { Ok(resources) } else { Err(Verdict::HeldForQuotas) }
     }
 
@@ -267,13 +265,5 @@ impl Classifier<'_> {
 
     fn is_allocatable(&self, resources: &Resources) -> bool {
         is_allocatable(self.core.minimum_for(self.framework, &self.role.name), resources)
-    }
-
-    fn is_short_of(&self, resources: &Resources) -> bool {
-        let mut headroom = Quantities::new();
-        for resource in resources.iter().filter(|one| is_headroom(one)) {
-            headroom.increase(resource.name(), resource.scalar().unwrap_or_default());
-        }
-        !self.required.is_empty() && !(self.available.clone() - &headroom).contains(self.required)
     }
 }

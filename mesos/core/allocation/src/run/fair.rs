@@ -12,6 +12,7 @@ use crate::agent::Agent;
 use crate::framework::Framework;
 use crate::minimum::is_allocatable;
 use crate::mutation::Fix;
+use crate::quotas::RemainingCapacity;
 use crate::round_robin::Round;
 use crate::table::{FrameworkKey, RoleKey};
 
@@ -122,18 +123,16 @@ impl Run<'_> {
         if !agent.has_offerable() {
             return none;
         }
-        let headroom = self.headroom_of(agent.free());
-        // A limit may shrink an offer enough that it does not affect the headroom.
-        let holds_back = !core.roles.quotas.has_limits() && self.is_short_of(&headroom);
-        visit.held |= holds_back;
-        let unreserved =
-            |resource: &&Resource| resource.is_unreserved() && !(holds_back && is_headroom(resource));
-        let allocatable = match agent.reservations().is_empty() && agent.shared().is_empty() && !holds_back {
+        let mut free = Cow::Borrowed(agent.free());
+        if self.is_short_of(&self.headroom_of(&free)) {
+            free = limited(free, self.surplus(), visit);
+        }
+        let allocatable = match agent.reservations().is_empty() && agent.shared().is_empty() {
             // Most agents need no filtering.
-            true => is_allocatable(core.common_minimum(), agent.free()),
+            true => is_allocatable(core.common_minimum(), &*free),
             false => is_allocatable(
                 core.common_minimum(),
-                agent.free().iter().chain(agent.shared()).filter(unreserved),
+                free.iter().chain(agent.shared()).filter(|resource| resource.is_unreserved()),
             ),
         };
         if allocatable {
@@ -204,12 +203,14 @@ impl Run<'_> {
         if !capacity.is_unlimited() {
             resources = limited(resources, capacity, visit);
         }
-        let headroom = self.headroom_of(&resources);
-        let held_back = self.is_short_of(&headroom);
-        if held_back {
-            visit.held = true;
-            let keep_reserved = !core.mutations.lacks(Fix::ReservationsAreNotHeld);
-            resources = narrow(resources, |resource| keep_reserved && !is_headroom(resource));
+        let mut headroom = self.headroom_of(&resources);
+        if self.is_short_of(&headroom) {
+            if core.mutations.lacks(Fix::ReservationsAreNotHeld) {
+                visit.held = true;
+                return Part::None;
+            }
+            resources = limited(resources, self.surplus(), visit);
+            headroom = self.headroom_of(&resources);
         }
         if !is_allocatable(core.minimum_for(framework, &row.name), &*resources)
             || self.is_filtered(key, agent, framework, (role, &row.name), &resources)
@@ -217,7 +218,7 @@ impl Run<'_> {
         {
             return Part::None;
         }
-        Part::Some(resources.into_owned(), if held_back { Quantities::new() } else { headroom })
+        Part::Some(resources.into_owned(), headroom)
     }
 
     /// Returns the headroom that offering these resources would consume.
@@ -234,6 +235,10 @@ impl Run<'_> {
     /// Returns whether consuming `headroom` would leave too little to meet all guarantees.
     fn is_short_of(&self, headroom: &Quantities) -> bool {
         !self.required.is_empty() && !(self.available.clone() - headroom).contains(&self.required)
+    }
+
+    fn surplus(&self) -> RemainingCapacity {
+        RemainingCapacity::beyond_headroom(&self.required, &self.available)
     }
 }
 

@@ -90,8 +90,7 @@ pub(crate) fn serves(free: &Resources, unsatisfied: &Quantities) -> bool {
     free.iter().any(|one| is_headroom(one) && !unsatisfied.get(one.name()).is_zero())
 }
 
-/// Shrinks resources to fit the remaining capacity under limits. An indivisible resource that does not fit is
-/// dropped.
+/// Shrinks resources to fit the remaining capacity. An indivisible resource that does not fit is dropped.
 pub(crate) fn limited<'r>(
     resources: Cow<'r, Resources>,
     mut capacity: RemainingCapacity,

@@ -434,6 +434,29 @@ proptest! {
         prop_assert_eq!(has, guarantee);
     }
 
+    /// Unused guarantees keep their own amounts free, and everything else is offered.
+    #[test]
+    fn nothing_beyond_the_headroom_stays_unoffered(
+        agents in proptest::collection::vec((1u32..17, 32u32..2048), 1..8),
+        guarantees in proptest::collection::vec((0u32..12, 0u32..1500), 1..4),
+        frameworks in 1usize..4,
+    ) {
+        let mut cluster = Cluster::with(Options { min_allocatable_resources: vec![], ..Default::default() });
+        let text = |(cpus, mem): &(u32, u32)| format!("cpus:{cpus};mem:{mem}");
+        let sum = |all: &[(u32, u32)]| all.iter().fold(Quantities::new(), |sum, one| sum + &quantities(&text(one)));
+        for (at, guarantee) in guarantees.iter().enumerate() {
+            cluster.quota(&format!("q{at}"), &text(guarantee));
+        }
+        for at in 0..frameworks {
+            cluster.framework(&format!("f{at}"), &[&format!("n{at}")]);
+        }
+        for (at, total) in agents.iter().enumerate() {
+            cluster.agent(&format!("a{at}"), &text(total));
+        }
+        cluster.tick();
+        prop_assert_eq!(cluster.allocation.allocated().clone(), sum(&agents) - &sum(&guarantees));
+    }
+
     /// A filter expires after the maximum duration, however long a duration was requested.
     #[test]
     fn no_filter_outlives_its_cap(seconds in prop_oneof![Just(f64::MAX), Just(f64::INFINITY), 0.0f64..1e12]) {

@@ -96,9 +96,10 @@ fn headroom_is_withheld_from_roles_without_quota(cluster: &mut Cluster) {
     assert_eq!(cluster.agents_by_role(), [("n".to_owned(), 1)].into());
 }
 
-fn headroom_does_not_divide_an_agent(cluster: &mut Cluster) {
+fn headroom_takes_only_its_part_of_an_agent(cluster: &mut Cluster) {
     cluster.quota("q", "cpus:1;mem:512").framework("fn", &["n"]);
-    cluster.agent("a1", "cpus:4;mem:4096").tick().expect(&[]);
+    cluster.agent("a1", "cpus:4;mem:4096").expect(&[("fn", "n", "a1", "cpus:3;mem:3584")]);
+    cluster.tick().expect(&[]);
 }
 
 macro_rules! checks {
@@ -125,7 +126,7 @@ checks! {
     mesos_8352_resources_outside_the_quota_respect_headroom:
         resources_outside_the_quota_respect_headroom;
     quota_headroom_is_withheld_from_roles_without_quota: headroom_is_withheld_from_roles_without_quota;
-    quota_headroom_does_not_divide_an_agent: headroom_does_not_divide_an_agent;
+    quota_headroom_takes_only_its_part_of_an_agent: headroom_takes_only_its_part_of_an_agent;
 }
 
 /// Asserts that exactly the `expected` examples fail with `fix` disabled. They are numbered from 1, in the
@@ -155,7 +156,7 @@ fn examples_fail_if_agents_are_not_divided() {
 
 #[test]
 fn example_fails_if_reservations_are_held_as_headroom() {
-    check_without(Fix::ReservationsAreNotHeld, &[6]);
+    check_without(Fix::ReservationsAreNotHeld, &[6, 10]);
 }
 
 #[test]

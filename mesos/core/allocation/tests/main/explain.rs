@@ -86,12 +86,12 @@ fn agents_held_for_quota_are_reported_with_the_headroom() {
     check(
         &cluster,
         "n",
-        &["2 of 2 agents are held back as quota headroom: cpus:3 must stay free, and cpus:4 is free in \
+        &["2 of 2 agents are held back as quota headroom: cpus:3 must stay free, and cpus:3 is free in \
              total"],
     );
     let explanation = explain(&cluster, "q");
     assert_eq!(explanation.headroom_required_for_role, quantities("cpus:3"));
-    assert_eq!(explanation.headroom_available, quantities("cpus:4"));
+    assert_eq!(explanation.headroom_available, quantities("cpus:3"));
     check(&cluster, "q", &["the role has no frameworks"]);
 }
 

@@ -119,10 +119,9 @@ fn role_with_a_limit_does_not_consume_other_roles_headroom() {
     let mut cluster = Cluster::new();
     cluster.quota("q", "cpus:2");
     quota(&mut cluster, "r", "", &[("cpus", 3.0)]);
-    // Two of the four CPUs must stay free, so an offer of three is blocked but an offer of one is not.
-    cluster.framework("f", &["r"]).agent("a1", "cpus:4").expect(&[]);
-    quota(&mut cluster, "r", "", &[("cpus", 1.0)]);
-    cluster.tick().expect(&[("f", "r", "a1", "cpus:1")]);
+    // The limit allows three of the four CPUs, but two must stay free.
+    cluster.framework("f", &["r"]).agent("a1", "cpus:4").expect(&[("f", "r", "a1", "cpus:2")]);
+    cluster.tick().expect(&[]);
 }
 
 #[test]

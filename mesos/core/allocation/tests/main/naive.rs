@@ -82,6 +82,17 @@ fn sum<'a>(offers: impl Iterator<Item = &'a Offer>, of: impl Fn(&Resource) -> bo
     all
 }
 
+/// Shrinks the resources that can serve as headroom to the amounts in `most`.
+fn shrunk(offered: Resources, most: &BTreeMap<String, Scalar>) -> Resources {
+    let cut = |mut resource: Resource| match most.get(resource.name().as_str()) {
+        Some(left) if is_headroom(&resource) => {
+            (!left.is_zero() && resource.shrink(*left)).then_some(resource)
+        }
+        _ => Some(resource),
+    };
+    offered.into_iter().filter_map(cut).collect()
+}
+
 fn is_below(role: &str, path: &str) -> bool {
     role == path || role.starts_with(&format!("{path}/"))
 }
@@ -261,10 +272,9 @@ impl Naive {
         if !self.can(framework, Type::ReservationRefinement) {
             offered.strip_refined();
         }
-        offered = self.within_limits(role, offered);
-        if !(available.clone() - &headroom(&offered)).contains(required) {
-            offered.retain(|resource| !is_headroom(resource));
-        }
+        offered = shrunk(offered, &self.capacity(role));
+        let surplus = required.iter().map(|(name, amount)| (name.to_string(), available.get(name) - amount));
+        offered = shrunk(offered, &surplus.collect());
         (self.fits(agent, framework)
             && self.is_allocatable(&offered)
             && !self.is_filtered(framework, role, agent, &offered))
@@ -364,17 +374,6 @@ impl Naive {
             offered += beside;
         }
         (offered, towards)
-    }
-
-    fn within_limits(&self, role: &str, offered: Resources) -> Resources {
-        let capacity = self.capacity(role);
-        let cut = |mut resource: Resource| match capacity.get(resource.name().as_str()) {
-            Some(left) if is_headroom(&resource) => {
-                (!left.is_zero() && resource.shrink(*left)).then_some(resource)
-            }
-            _ => Some(resource),
-        };
-        offered.into_iter().filter_map(cut).collect()
     }
 
     /// Returns the amounts remaining under the limits of a role and its ancestors.

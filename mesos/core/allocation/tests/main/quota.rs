@@ -16,6 +16,14 @@ fn only_reservations_are_offered_while_headroom_is_short() {
 }
 
 #[test]
+fn offer_shrinks_to_leave_exactly_the_headroom() {
+    let mut cluster = Cluster::new();
+    cluster.quota("q", "cpus:1;mem:64").framework("fn", &["n"]);
+    cluster.agent("a1", "cpus:16;mem:1024;disk:10").expect(&[("fn", "n", "a1", "cpus:15;mem:960;disk:10")]);
+    cluster.framework("fq", &["q"]).expect(&[("fq", "q", "a1", "cpus:1;mem:64")]);
+}
+
+#[test]
 fn frameworks_of_a_quota_role_share_the_guarantee() {
     let mut cluster = Cluster::new();
     cluster.quota("q", "cpus:4;mem:2048").framework("f1", &["q"]).framework("f2", &["q"]);
@@ -59,7 +67,7 @@ fn role_returns_to_fair_sharing_when_its_quota_is_removed() {
 #[test]
 fn setting_quota_does_not_trigger_a_run() {
     let mut cluster = Cluster::new();
-    cluster.quota("n", "cpus:100;mem:100").framework("fq", &["q"]);
+    cluster.quota("n", "cpus:100;mem:100000").framework("fq", &["q"]);
     cluster.agent("a1", "cpus:4;mem:4096").expect(&[]);
     cluster.quota("q", "cpus:1;mem:512").expect(&[]);
     cluster.tick().expect(&[("fq", "q", "a1", "cpus:1;mem:512")]);
