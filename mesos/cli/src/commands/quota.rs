@@ -71,8 +71,19 @@ async fn configs(api: &Api) -> anyhow::Result<Vec<QuotaConfig>> {
 }
 
 pub(super) async fn remove(args: RemoveQuota) -> anyhow::Result<()> {
-    let none = |role| QuotaConfig { role, ..QuotaConfig::default() };
-    update(&Api::master(&args.master).await?, args.roles.into_iter().map(none).collect(), false).await
+    let api = Api::master(&args.master).await?;
+    // The principal may be allowed to remove quotas but not to read them.
+    let before = configs(&api).await.ok();
+    let none = |role: &String| QuotaConfig { role: role.clone(), ..QuotaConfig::default() };
+    update(&api, args.roles.iter().map(none).collect(), false).await?;
+    let Some(before) = before else { return Ok(()) };
+    for role in args.roles.iter().filter(|role| before.iter().all(|config| config.role != **role)) {
+        note(&format!(
+            "warning: role '{}' had no quota that you can view; see `mesos quota list`",
+            plain(role)
+        ));
+    }
+    Ok(())
 }
 
 async fn update(api: &Api, quota_configs: Vec<QuotaConfig>, force: bool) -> anyhow::Result<()> {

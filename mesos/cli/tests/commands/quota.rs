@@ -37,6 +37,11 @@ fn quotas_are_set_listed_explained_and_removed() {
     for part in ["cpus:1;mem:64", "cpus:2", "the role has no frameworks"] {
         assert!(explained.stdout.contains(part), "{part}: {}", explained.stdout);
     }
-    assert_eq!(quota(&["quota", "remove", "a", "b", "web"]).code, Some(0));
+    let removed = quota(&["quota", "remove", "a", "b", "web", "typo"]);
+    assert_eq!(removed.code, Some(0));
+    assert_eq!(
+        removed.stderr,
+        "warning: role 'typo' had no quota that you can view; see `mesos quota list`\n"
+    );
     assert_eq!(quota(&["quota", "list"]).stdout, "ROLE  GUARANTEE  LIMIT  SET BY\n");
 }
