@@ -55,14 +55,29 @@ fn metrics_endpoints(node: &Node, in_realm: impl Fn(Route) -> Route) -> Vec<Endp
     let json_help =
         "Returns all metrics of this node as JSON. The timeout parameter limits the wait for slow metrics.";
     let pages = Endpoints::new("metrics")
-        .page(in_realm(Route::new("").help(text_help)), move |request| metrics::text(&text, request))
-        .page(in_realm(Route::new("snapshot").help(json_help)), move |request| {
-            metrics::snapshot(&json, request)
-        });
+        .page(
+            in_realm(
+                Route::new("")
+                    .help(text_help)
+                    .operations(&[crate::http::Operation::new("GET").returns("text/plain", "Text")]),
+            ),
+            move |request| metrics::text(&text, request),
+        )
+        .page(
+            in_realm(Route::new("snapshot").help(json_help).operations(&[
+                crate::http::Operation::new("GET").query(&["timeout"]).returns("application/json", "Metrics"),
+            ])),
+            move |request| metrics::snapshot(&json, request),
+        );
     let help = "Returns the load average, CPU count and memory of this machine as JSON.";
-    let machine = Endpoints::new("system").page(in_realm(Route::new("stats.json").help(help)), |request| {
-        Response::jsonp(metrics::system_stats().to_string(), request.query.get("jsonp")).into()
-    });
+    let machine = Endpoints::new("system").page(
+        in_realm(
+            Route::new("stats.json")
+                .help(help)
+                .operations(&[crate::http::Operation::new("GET").returns("application/json", "Metrics")]),
+        ),
+        |request| Response::jsonp(metrics::system_stats().to_string(), request.query.get("jsonp")).into(),
+    );
     vec![pages, machine]
 }
 

@@ -76,6 +76,7 @@ mod files;
 #[cfg(all(any(test, fuzzing), feature = "tls"))]
 pub(crate) mod fuzz;
 mod messages;
+mod operation;
 mod policy;
 mod request;
 mod response;
@@ -105,6 +106,7 @@ pub use libprocess_stout::recordio;
 pub use messages::message::{Arrival, Delivery, Incoming, drain, encode_message};
 #[cfg(feature = "remote")]
 pub(crate) use messages::message::{OptionalHeaders, append_message, encode_with, message_bytes};
+pub use operation::Operation;
 pub use policy::{AccessPolicy, Certificate, MessageOrigin, UnreachableCallback, Verdict};
 pub use request::{Params, Query, Request};
 pub use response::{Reply, Response};

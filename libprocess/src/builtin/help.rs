@@ -87,8 +87,15 @@ fn to_html(sections: &[Section]) -> String {
 }
 
 fn to_json(sections: &[Section]) -> String {
-    let endpoint =
-        |route: &Route| json!({"name": format!("/{}", route.path), "text": lines(route).join("\n")});
+    let endpoint = |route: &Route| {
+        let mut endpoint = json!({"name": format!("/{}", route.path), "text": lines(route).join("\n")});
+        if !route.operations.is_empty() {
+            endpoint["summary"] = json!(route.help);
+            endpoint["realm"] = json!(route.realm);
+            endpoint["operations"] = route.operations.iter().map(|operation| operation.to_json()).collect();
+        }
+        endpoint
+    };
     let process = |section: &Section| {
         let endpoints: Vec<_> = section.routes.iter().map(endpoint).collect();
         json!({"id": section.process, "endpoints": endpoints})

@@ -41,6 +41,7 @@ pub struct Route {
     /// The path without leading or trailing slashes.
     pub(crate) path: String,
     pub(crate) help: Cow<'static, str>,
+    pub(crate) operations: Vec<super::Operation>,
     pub(crate) realm: Option<String>,
     pub(crate) streams_body: bool,
     /// If set, only bodies of this media type are streamed.
@@ -60,6 +61,7 @@ impl Route {
         Self {
             path: path.trim_matches('/').to_owned(),
             help: Cow::Borrowed(""),
+            operations: Vec::new(),
             realm: None,
             streams_body: false,
             streamed_media: None,
@@ -70,6 +72,12 @@ impl Route {
             directory: false,
             allows_half_close: true,
         }
+    }
+
+    /// Describes the route's methods in `/help?format=json`.
+    pub fn operations(mut self, operations: &[super::Operation]) -> Self {
+        self.operations = operations.to_vec();
+        self
     }
 
     /// Sets the description shown by `/help`. Line breaks are preserved.

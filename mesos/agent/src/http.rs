@@ -16,12 +16,13 @@ mod view;
 use std::sync::Arc;
 use std::time::Duration;
 
-use libprocess::http::{Reply, Request, Response, Route};
+use libprocess::http::{Operation, Reply, Request, Response, Route};
 use libprocess::{Context, Pid};
 use mesos_access::Action;
 use mesos_api::media::RECORDIO;
 use mesos_daemon::flags::NetworkFlags;
 use mesos_daemon::logging::levels;
+use mesos_daemon::operations::{GET, POST, UNDESCRIBED, get_json};
 use mesos_daemon::requests;
 
 use crate::access::{EXECUTOR, READONLY, READWRITE};
@@ -37,11 +38,11 @@ pub(crate) type ErrorResponse = Response;
 pub(crate) fn install(cx: &mut Context<AgentProcess>, network: Arc<NetworkFlags>) {
     let help = "Handles calls to the v1 executor API (POST).";
     let flags = Arc::clone(&network);
-    route(cx, EXECUTOR, "/api/v1/executor", help, move |agent, request| {
+    route(cx, EXECUTOR, "/api/v1/executor", UNDESCRIBED, help, move |agent, request| {
         keeping_connection(Arc::clone(&flags), executor_api::call(agent, request))
     });
     let help = "Handles calls to the v1 resource provider API (POST).";
-    route(cx, READWRITE, "/api/v1/resource_provider", help, move |agent, request| {
+    route(cx, READWRITE, "/api/v1/resource_provider", UNDESCRIBED, help, move |agent, request| {
         keeping_connection(Arc::clone(&network), provider_call(agent, request))
     });
     let operators = Route::new("/api/v1")
@@ -54,53 +55,79 @@ pub(crate) fn install(cx: &mut Context<AgentProcess>, network: Arc<NetworkFlags>
         cx,
         READWRITE,
         "/api/ext/v1",
+        UNDESCRIBED,
         "Handles calls to the extension API, which is not part of Apache Mesos (POST).",
         extension::call,
     );
     let help = "Handles calls that list, create, grow, snapshot and destroy CSI volumes (POST).";
-    route(cx, READWRITE, "/api/ext/v1/storage", help, storage::call);
+    route(cx, READWRITE, "/api/ext/v1/storage", UNDESCRIBED, help, storage::call);
     let help = "Returns the storage providers, pools, volumes and snapshots as JSON.";
-    route(cx, READONLY, "/storage", help, storage::endpoint);
+    route(cx, READONLY, "/storage", &[get_json("Storage")], help, storage::endpoint);
     for path in ["/state", "/state.json"] {
         route(
             cx,
             READONLY,
             path,
+            &[get_json("AgentState")],
             "Returns the state of the agent, including its resources, frameworks, executors and tasks.",
             endpoints::state,
         );
     }
     for path in ["/flags", "/flags.json"] {
-        route(cx, READONLY, path, "Returns this agent's flags as JSON.", endpoints::flags);
+        route(
+            cx,
+            READONLY,
+            path,
+            &[get_json("Flags")],
+            "Returns this agent's flags as JSON.",
+            endpoints::flags,
+        );
     }
     for path in ["/containers", "/containers.json"] {
         route(
             cx,
             READONLY,
             path,
+            &[get_json("ContainerList").query(&["container_id"])],
             "Returns the status and resource usage of containers. Use ?container_id= to select one \
              container.",
             endpoints::containers,
         );
     }
     let command = "Returns the command line of a task as JSON. Query parameters: framework_id, task_id.";
-    route(cx, READONLY, "/task-command", command, endpoints::task_command);
+    route(
+        cx,
+        READONLY,
+        "/task-command",
+        &[get_json("TaskCommand").required_query(&["framework_id", "task_id"])],
+        command,
+        endpoints::task_command,
+    );
     let debug = "Returns the containerizer's pending operations and the time that each container spent in each \
          state.";
-    route(cx, READONLY, "/containerizer/debug", debug, endpoints::containerizer_debug);
+    route(
+        cx,
+        READONLY,
+        "/containerizer/debug",
+        &[get_json("ContainerizerDebug")],
+        debug,
+        endpoints::containerizer_debug,
+    );
     for path in ["/monitor/statistics", "/monitor/statistics.json"] {
         route(
             cx,
             READONLY,
             path,
+            &[get_json("Statistics")],
             "Returns resource usage statistics for running executors.",
             endpoints::statistics,
         );
     }
-    cx.serve("/health", "Returns 200 OK if the agent is running.", |request: Request| {
-        requests::logged(request, |_| Response::ok().into())
-    });
-    route(cx, READWRITE, "/log-levels", levels::HELP, log_levels);
+    cx.serve_with(
+        Route::new("/health").help("Returns 200 OK if the agent is running.").operations(&[GET]),
+        |request: Request| requests::logged(request, |_| Response::ok().into()),
+    );
+    route(cx, READWRITE, "/log-levels", levels::OPERATIONS, levels::HELP, log_levels);
 }
 
 async fn log_levels(agent: Pid<AgentProcess>, request: Request) -> Result<Response, ErrorResponse> {
@@ -136,12 +163,13 @@ fn route<F>(
     cx: &mut Context<AgentProcess>,
     realm: &str,
     path: &str,
+    operations: &[Operation],
     help: &'static str,
     handler: impl Fn(libprocess::Pid<AgentProcess>, Request) -> F + Send + Sync + 'static,
 ) where
     F: Future<Output = Result<Response, ErrorResponse>> + Send + 'static,
 {
-    route_with(cx, Route::new(path).help(help).realm(realm), handler);
+    route_with(cx, Route::new(path).help(help).operations(operations).realm(realm), handler);
 }
 
 fn route_with<F>(

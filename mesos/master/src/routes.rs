@@ -2,9 +2,11 @@
 
 use std::future::Future;
 
-use libprocess::http::{Reply, Request, Response, Route};
+use libprocess::http::{Operation, Reply, Request, Response, Route};
 use libprocess::{Context, Pid};
+use mesos_api::media::JSON;
 use mesos_daemon::logging::levels;
+use mesos_daemon::operations::{GET, UNDESCRIBED, get_json, post_form, post_json};
 use mesos_daemon::requests;
 use mesos_daemon::security::secrets::RESOLVE_ROUTE;
 
@@ -20,21 +22,30 @@ const OPEN: &str = "";
 
 /// Installs all routes. Handlers occupy the master actor only long enough to submit a call or take a view.
 pub(crate) fn install(cx: &mut Context<MasterProcess>) {
-    add(cx, OPEN, &[""], "Serves the web UI.", webui::index);
-    add(cx, OPEN, &["static"], "Serves the static assets of the web UI.", webui::asset);
+    add(cx, OPEN, &[""], UNDESCRIBED, "Serves the web UI.", webui::index);
+    add(cx, OPEN, &["static"], UNDESCRIBED, "Serves the static assets of the web UI.", webui::asset);
     add(
         cx,
         READONLY,
         &["agents"],
+        UNDESCRIBED,
         "Proxies GET requests for agents/AGENT/... to the agent with ID AGENT, for example .../state and \
          .../files/read.",
         webui::proxy,
     );
-    add(cx, READWRITE, &["api/v1"], "Handles calls to the v1 operator API (POST).", operator_api::call);
+    add(
+        cx,
+        READWRITE,
+        &["api/v1"],
+        UNDESCRIBED,
+        "Handles calls to the v1 operator API (POST).",
+        operator_api::call,
+    );
     add(
         cx,
         READWRITE,
         &["api/ext/v1"],
+        UNDESCRIBED,
         "Handles calls to the extension API, which is not part of Apache Mesos (POST).",
         extension::call,
     );
@@ -42,16 +53,32 @@ pub(crate) fn install(cx: &mut Context<MasterProcess>) {
         cx,
         READWRITE,
         &["api/ext/v1/storage"],
+        UNDESCRIBED,
         "Handles calls about the owners of CSI volumes (POST).",
         extension::storage::call,
     );
-    add(cx, READWRITE, &["api/ext/v1/secrets"], "Handles calls to the secret store (POST).", secrets::call);
-    add(cx, OPEN, &[RESOLVE_ROUTE], "Gives an agent a task's secret (POST).", secrets::resolve);
-    add(cx, READONLY, &["job-servers"], "Returns the job servers as JSON.", job_servers::list);
+    add(
+        cx,
+        READWRITE,
+        &["api/ext/v1/secrets"],
+        UNDESCRIBED,
+        "Handles calls to the secret store (POST).",
+        secrets::call,
+    );
+    add(cx, OPEN, &[RESOLVE_ROUTE], UNDESCRIBED, "Gives an agent a task's secret (POST).", secrets::resolve);
+    add(
+        cx,
+        READONLY,
+        &["job-servers"],
+        &[get_json("JobServers")],
+        "Returns the job servers as JSON.",
+        job_servers::list,
+    );
     add(
         cx,
         SCHEDULER,
         &["api/v1/scheduler"],
+        UNDESCRIBED,
         "Handles calls to the v1 scheduler API (POST).",
         scheduler_api::call,
     );
@@ -59,15 +86,24 @@ pub(crate) fn install(cx: &mut Context<MasterProcess>) {
         cx,
         SCHEDULER,
         &["api/ext/v1/scheduler/inventory"],
+        UNDESCRIBED,
         "Returns the agents with their persistent volumes, and the caller's frameworks with their tasks. Query \
          parameter: name, of the frameworks.",
         extension::inventory::endpoint,
     );
-    add(cx, READONLY, &["state", "state.json"], "Returns the full cluster state as JSON.", endpoints::state);
+    add(
+        cx,
+        READONLY,
+        &["state", "state.json"],
+        &[get_json("MasterState")],
+        "Returns the full cluster state as JSON.",
+        endpoints::state,
+    );
     add(
         cx,
         READONLY,
         &["state-summary"],
+        &[get_json("StateSummary")],
         "Returns a summary of agents and frameworks, with task counts, as JSON.",
         endpoints::summary,
     );
@@ -75,6 +111,7 @@ pub(crate) fn install(cx: &mut Context<MasterProcess>) {
         cx,
         READONLY,
         &["slaves"],
+        &[get_json("AgentList").query(&["slave_id", "limit", "offset", "fields"])],
         "Returns the agents as JSON. Query parameters: slave_id, limit, offset, fields.",
         endpoints::agents,
     );
@@ -82,6 +119,7 @@ pub(crate) fn install(cx: &mut Context<MasterProcess>) {
         cx,
         READONLY,
         &["frameworks"],
+        &[get_json("FrameworkList").query(&["framework_id", "limit", "offset", "fields"])],
         "Returns the frameworks as JSON. Query parameters: framework_id, limit, offset, fields.",
         endpoints::frameworks,
     );
@@ -89,25 +127,42 @@ pub(crate) fn install(cx: &mut Context<MasterProcess>) {
         cx,
         READONLY,
         &["tasks", "tasks.json"],
+        &[get_json("TaskList").query(&["framework_id", "task_id", "limit", "offset", "fields", "order"])],
         "Returns tasks as JSON, newest first. Query parameters: framework_id, task_id, limit, offset, \
          fields, order=asc.",
         endpoints::tasks,
     );
-    add(cx, READONLY, &["roles", "roles.json"], "Returns the roles as JSON.", endpoints::roles);
+    add(
+        cx,
+        READONLY,
+        &["roles", "roles.json"],
+        &[get_json("RoleList")],
+        "Returns the roles as JSON.",
+        endpoints::roles,
+    );
     add(
         cx,
         READONLY,
         &["roles/explain"],
+        &[get_json("RoleExplanation").required_query(&["role"])],
         "Explains why a role is not receiving offers, as JSON. Required query parameter: role.",
         explanation::endpoint,
     );
-    add(cx, READONLY, &["flags"], "Returns this master's flags as JSON.", endpoints::flags);
-    add(cx, OPEN, &["health"], "Returns 200 OK if the master is healthy.", endpoints::health);
-    add(cx, OPEN, &["redirect"], "Redirects to the leading master.", endpoints::redirect);
+    add(
+        cx,
+        READONLY,
+        &["flags"],
+        &[get_json("Flags")],
+        "Returns this master's flags as JSON.",
+        endpoints::flags,
+    );
+    add(cx, OPEN, &["health"], &[GET], "Returns 200 OK if the master is healthy.", endpoints::health);
+    add(cx, OPEN, &["redirect"], &[GET.status(307)], "Redirects to the leading master.", endpoints::redirect);
     add(
         cx,
         OPEN,
         &[mesos_coordination::LEADER_ROUTE],
+        &[get_json("Leader")],
         "Returns the ID and PID of this master, and the PID of the leader, as JSON.",
         connectivity::leader,
     );
@@ -115,6 +170,7 @@ pub(crate) fn install(cx: &mut Context<MasterProcess>) {
         cx,
         READONLY,
         &["connection-failures"],
+        &[get_json("ConnectionFailures")],
         "Returns the agents and drivers that the master cannot connect to, as JSON.",
         connectivity::failures,
     );
@@ -122,11 +178,12 @@ pub(crate) fn install(cx: &mut Context<MasterProcess>) {
 }
 
 fn install_changes(cx: &mut Context<MasterProcess>) {
-    add(cx, READWRITE, &["log-levels"], levels::HELP, endpoints::log_levels);
+    add(cx, READWRITE, &["log-levels"], levels::OPERATIONS, levels::HELP, endpoints::log_levels);
     add(
         cx,
         READWRITE,
         &["teardown"],
+        &[post_form("TeardownForm")],
         "Tears down the framework given by frameworkId (POST).",
         changes::teardown,
     );
@@ -134,6 +191,7 @@ fn install_changes(cx: &mut Context<MasterProcess>) {
         cx,
         READWRITE,
         &["reserve"],
+        &[post_form("ResourcesForm").status(202)],
         "Reserves resources on the agent given by slaveId (POST).",
         changes::reserve,
     );
@@ -141,6 +199,7 @@ fn install_changes(cx: &mut Context<MasterProcess>) {
         cx,
         READWRITE,
         &["unreserve"],
+        &[post_form("ResourcesForm").status(202)],
         "Unreserves resources on the agent given by slaveId (POST).",
         changes::unreserve,
     );
@@ -148,6 +207,7 @@ fn install_changes(cx: &mut Context<MasterProcess>) {
         cx,
         READWRITE,
         &["create-volumes"],
+        &[post_form("VolumesForm").status(202)],
         "Creates persistent volumes on the agent given by slaveId (POST).",
         changes::create_volumes,
     );
@@ -155,6 +215,7 @@ fn install_changes(cx: &mut Context<MasterProcess>) {
         cx,
         READWRITE,
         &["destroy-volumes"],
+        &[post_form("VolumesForm").status(202)],
         "Destroys persistent volumes on the agent given by slaveId (POST).",
         changes::destroy_volumes,
     );
@@ -162,6 +223,7 @@ fn install_changes(cx: &mut Context<MasterProcess>) {
         cx,
         READWRITE,
         &["machine/down"],
+        &[post_json("Machines")],
         "Takes machines down for maintenance (POST).",
         changes::machine_down,
     );
@@ -169,6 +231,7 @@ fn install_changes(cx: &mut Context<MasterProcess>) {
         cx,
         READWRITE,
         &["machine/up"],
+        &[post_json("Machines")],
         "Brings machines back up after maintenance (POST).",
         changes::machine_up,
     );
@@ -176,6 +239,7 @@ fn install_changes(cx: &mut Context<MasterProcess>) {
         cx,
         READWRITE,
         &["maintenance/schedule"],
+        &[get_json("MaintenanceSchedule"), post_json("MaintenanceSchedule")],
         "Returns the maintenance schedule as JSON (GET), or replaces it (POST).",
         changes::maintenance_schedule,
     );
@@ -183,6 +247,7 @@ fn install_changes(cx: &mut Context<MasterProcess>) {
         cx,
         READONLY,
         &["maintenance/status"],
+        &[get_json("MaintenanceStatus")],
         "Returns the machines that are draining or down as JSON.",
         changes::maintenance_status,
     );
@@ -190,6 +255,7 @@ fn install_changes(cx: &mut Context<MasterProcess>) {
         cx,
         READWRITE,
         &["quota"],
+        &[get_json("QuotaStatus"), post_json("QuotaRequest")],
         "Returns all quotas as JSON (GET), or sets a role's quota (POST). Use quota/ROLE to read (GET) or \
          remove (DELETE) the quota of one role.",
         endpoints::roles::quota,
@@ -198,6 +264,7 @@ fn install_changes(cx: &mut Context<MasterProcess>) {
         cx,
         READWRITE,
         &["weights"],
+        &[get_json("Weights"), Operation::new("PUT").accepts(JSON, "Weights")],
         "Returns all role weights as JSON (GET), or updates the weights of the given roles (PUT). Use \
          weights/ROLE to read the weight of one role.",
         endpoints::roles::weights,
@@ -205,14 +272,20 @@ fn install_changes(cx: &mut Context<MasterProcess>) {
 }
 
 /// Serves `paths` with an asynchronous handler, subject to the authentication of `realm`.
-fn add<H, F>(cx: &mut Context<MasterProcess>, realm: &str, paths: &[&str], help: &'static str, handler: H)
-where
+fn add<H, F>(
+    cx: &mut Context<MasterProcess>,
+    realm: &str,
+    paths: &[&str],
+    operations: &[Operation],
+    help: &'static str,
+    handler: H,
+) where
     H: Fn(Pid<MasterProcess>, Request) -> F + Copy + Send + Sync + 'static,
     F: Future<Output = Result<Response, Rejection>> + Send + 'static,
 {
     for path in paths {
         let master = cx.pid();
-        let route = Route::new(path).help(help);
+        let route = Route::new(path).help(help).operations(operations);
         let route = if realm == OPEN { route } else { route.realm(realm) };
         cx.serve_with(route, move |request| {
             requests::logged(request, |request| {

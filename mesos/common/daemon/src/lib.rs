@@ -29,6 +29,7 @@ pub mod media;
 pub mod model;
 pub mod monitoring;
 pub mod network;
+pub mod operations;
 mod os;
 pub mod process_metrics;
 pub mod requests;

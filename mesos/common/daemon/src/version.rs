@@ -61,7 +61,8 @@ pub struct VersionProcess(());
 
 impl Process for VersionProcess {
     fn initialize(&mut self, cx: &mut Context<Self>) {
-        cx.serve("", "Returns version and build information as JSON.", |request: Request| {
+        let route = libprocess::http::Route::new("").help("Returns version and build information as JSON.");
+        cx.serve_with(route.operations(&[crate::operations::get_json("Version")]), |request: Request| {
             Response::jsonp(mesos_api::json::to_vec(&version_info()), request.query.get("jsonp"))
         });
     }

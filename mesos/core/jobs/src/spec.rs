@@ -25,6 +25,7 @@ pub const INSTANCES_MAX: u32 = 100_000;
 
 /// The definition of a job.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default, deny_unknown_fields, expecting = "a table")]
 pub struct Spec {
     /// The unique name.
@@ -187,6 +188,7 @@ pub struct Access {
 
 /// The kind of a job.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "lowercase")]
 pub enum Kind {
     /// Runs until it is stopped.
@@ -199,6 +201,7 @@ pub enum Kind {
 
 /// The `resources` table.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default, deny_unknown_fields, expecting = "a table")]
 pub struct Requests {
     /// CPU cores.
@@ -231,6 +234,7 @@ impl Requests {
 
 /// The `limits` table.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, expecting = "a table")]
 pub struct Limits {
     /// CPU cores.
@@ -241,6 +245,7 @@ pub struct Limits {
 
 /// An entry of the `secrets` table.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, expecting = "a table with 'value' or 'reference'")]
 pub struct Secret {
     /// The secret itself.
@@ -253,6 +258,7 @@ pub struct Secret {
 
 /// The `health` table.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default, deny_unknown_fields, expecting = "a table")]
 pub struct Health {
     /// The name of a port to connect to.
@@ -287,6 +293,7 @@ impl Default for Health {
 
 /// The `placement` table.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default, deny_unknown_fields, expecting = "a table")]
 pub struct Placement {
     /// The attributes that an agent must have.
@@ -299,6 +306,7 @@ pub struct Placement {
 
 /// The `restart` table.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default, deny_unknown_fields, expecting = "a table")]
 pub struct Restart {
     /// The number of consecutive restarts. Unlimited by default for a service, and otherwise 0.
@@ -325,6 +333,7 @@ impl Default for Restart {
 
 /// The `update` table.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default, deny_unknown_fields, expecting = "a table")]
 pub struct Update {
     /// The number of instances that are replaced at a time.

@@ -14,6 +14,7 @@ use crate::spec::{Difference, Kind, Spec};
 
 /// A job in a list.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Summary {
     /// Its name.
     pub name: String,
@@ -46,6 +47,7 @@ pub struct Summary {
 
 /// The overall state of a job.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum JobState {
     /// A service's rollout is in progress.
@@ -73,6 +75,7 @@ pub enum JobState {
 
 /// The state of an instance or of one of its tasks.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum InstanceState {
     /// It waits for an offer.
@@ -119,6 +122,7 @@ impl fmt::Display for InstanceState {
 
 /// The state of the server itself.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct ServerStatus {
     /// The framework of the tasks.
     pub framework_id: Option<String>,
@@ -130,6 +134,7 @@ pub struct ServerStatus {
 
 /// The details of a job.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Status {
     /// The overview.
     pub summary: Summary,
@@ -152,6 +157,7 @@ pub struct Status {
 
 /// A row of [`Status::instances`].
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct InstanceStatus {
     /// The instance's index.
     pub index: u32,
@@ -188,6 +194,7 @@ pub struct InstanceStatus {
 
 /// A port of a healthy task.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Endpoint {
     /// The job.
     pub job: String,
@@ -205,6 +212,7 @@ pub struct Endpoint {
 
 /// The effect of applying a definition.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Plan {
     /// The current version, if the job exists.
     pub version: Option<u64>,

@@ -4,7 +4,7 @@ use std::fs::File;
 use std::io::Read;
 
 use bytes::Bytes;
-use libprocess::http::{Reply, Request, Response, Route, Writer, pipe};
+use libprocess::http::{Operation, Reply, Request, Response, Route, Writer, pipe};
 use libprocess::{Context, Node};
 use mesos_api::v1::FileInfo;
 use mesos_auth::subject_of;
@@ -15,9 +15,19 @@ use tracing::debug;
 use super::content::{self, READ_BYTES_MAX};
 use super::listing::mode_text;
 use super::process::FilesProcess;
+use crate::operations::{GET, get_json};
 use crate::{endpoint, requests};
 
 type Handler = fn(&mut FilesProcess, &mut Context<FilesProcess>, Request) -> Reply;
+
+fn operation(path: &str) -> Operation {
+    match path.trim_end_matches(".json") {
+        "browse" => get_json("FileList").required_query(&["path"]),
+        "read" => get_json("FileChunk").required_query(&["path"]).query(&["offset", "length"]),
+        "download" => GET.returns("*/*", "Binary").required_query(&["path"]),
+        _ => get_json("TextByName"),
+    }
+}
 
 /// Installs each endpoint under its name and its legacy `.json` alias.
 pub(super) fn install(cx: &mut Context<FilesProcess>) {
@@ -39,7 +49,7 @@ pub(super) fn install(cx: &mut Context<FilesProcess>) {
     ];
     for (path, old_path, help, handler) in rows {
         for path in [path, old_path] {
-            let route = cx.node().in_pages_realm(Route::new(path).help(help));
+            let route = cx.node().in_pages_realm(Route::new(path).help(help).operations(&[operation(path)]));
             cx.route_with(route, move |process, cx, request| {
                 requests::logged(request, |request| handler(process, cx, request))
             });

@@ -3,19 +3,27 @@
 use std::time::Duration;
 
 use libprocess::Node;
-use libprocess::http::{Method, Request, Response};
+use libprocess::http::{Method, Operation, Request, Response};
 use mesos_access::{Action, Object};
+use mesos_api::media::JSON;
 use mesos_auth::{Approvers, Authorizer, subject_of};
 use serde_json::{Map, Value, json};
 use stout::duration;
 use tracing::level_filters::LevelFilter;
 
 use super::{LOG, Log};
+use crate::operations::{POST, get_json};
 use crate::requests::{AUDIT, Audit};
 
 /// The endpoint's description in `/help`.
 pub const HELP: &str = "Returns the per-module log levels as JSON. POST sets 'module' to 'level' (off, error, warn, info, \
      debug, trace, or default) for 'duration'.";
+
+/// The endpoint's methods.
+pub const OPERATIONS: &[Operation] = &[
+    get_json("LogLevels"),
+    POST.required_query(&["module", "level"]).query(&["duration"]).returns(JSON, "LogLevels"),
+];
 
 /// Maximum number of level overrides, since every log event is matched against all of them.
 const MODULES_MAX: usize = 100;

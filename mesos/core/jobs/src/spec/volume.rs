@@ -6,6 +6,7 @@ use super::Size;
 
 /// A directory whose data outlives a task.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(try_from = "Table", into = "Table")]
 pub struct Volume {
     /// The path in the container.
@@ -89,6 +90,7 @@ impl Volume {
 
 /// A volume as the file has it.
 #[derive(Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, expecting = "a table")]
 struct Table {
     path: String,
