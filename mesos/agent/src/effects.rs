@@ -9,7 +9,7 @@ use mesos_api::internal::{
     StatusUpdate,
 };
 use mesos_api::v1::{ContainerId, ExecutorId, FrameworkId, FrameworkInfo, Resource, TaskInfo, executor};
-use mesos_workload::{Effect, File, Input, Link, PrepareError};
+use mesos_workload::{Effect, File, Input, Link, PrepareError, Refusal};
 use stout::error::chain;
 use tracing::{error, info, warn};
 
@@ -137,16 +137,23 @@ impl AgentProcess {
                 match decision.await {
                     Ok(true) => {}
                     Ok(false) => {
-                        return Err(format!(
-                            "Framework {framework_id} is not authorized to launch task '{task}'"
-                        ));
+                        let text =
+                            format!("Framework {framework_id} is not authorized to launch task '{task}'");
+                        return Err(Refusal::Denied(text));
                     }
                     Err(error) => {
-                        return Err(format!("Failed to authorize task '{task}': {}", chain(&error)));
+                        return Err(Refusal::Denied(format!(
+                            "Failed to authorize task '{task}': {}",
+                            chain(&error)
+                        )));
                     }
                 }
             }
-            setup.extensions.hooks.decorate_tasks(&tasks, &framework, &agent).await
+            let labels = setup.extensions.hooks.try_decorate_tasks(&tasks, &framework, &agent).await;
+            labels.map_err(|error| match error.is_rejection() {
+                true => Refusal::Denied(error.to_string()),
+                false => Refusal::HookFailed(error.to_string()),
+            })
         };
         cx.spawn(authorization, move |agent, cx, outcome| {
             agent.step(cx, Input::Authorized { framework: id, launch, outcome });

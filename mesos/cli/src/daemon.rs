@@ -285,7 +285,11 @@ async fn job_server(flags: mesos_job_server::Flags) -> anyhow::Result<ExitCode> 
     let node = node.with_context(|| format!("cannot listen on port {}", flags.port))?;
     mesos_daemon::version::serve(&node)?;
     findings::log(&node, &flags, Role::Framework);
-    let server = mesos_job_server::Server::start(&node, &flags).map_err(|failure| {
+    let modules = tokio::select! {
+        modules = flags.load_modules(&node) => modules?,
+        () = interrupts.next() => return Ok(ExitCode::SUCCESS),
+    };
+    let server = mesos_job_server::Server::start_with_modules(&node, &flags, modules).map_err(|failure| {
         let causes: Vec<_> = anyhow::Chain::new(failure.error()).map(ToString::to_string).collect();
         anyhow::anyhow!(causes.join(": "))
     })?;

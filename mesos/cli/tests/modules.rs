@@ -202,6 +202,11 @@ fn agent_applies_the_failure_policy_when_a_module_is_killed_under_load() {
         let last = framework.updates_to_end("after").pop().unwrap();
         assert_eq!(last["state"] == "TASK_FINISHED", runs, "{last}");
         assert!(runs || last["message"].to_string().contains("module 'example'"), "{last}");
+        // A hook that does not respond has not denied the task.
+        assert!(
+            runs || (last["state"] == "TASK_FAILED" && last["reason"] == "REASON_CONTAINER_LAUNCH_FAILED"),
+            "{last}"
+        );
         assert!(cluster.agent_daemon(0).is_running());
     }
 }

@@ -8,7 +8,12 @@ use tonic_prost_build::{Config, configure};
 
 /// Message fields that are several kilobytes in size. They are boxed, because passing them by value requires
 /// a large stack.
-const LARGE: [&str; 9] = [
+const LARGE: [&str; 14] = [
+    "AuthorizationObject.command",
+    "AuthorizationObject.executor",
+    "AuthorizationObject.framework",
+    "AuthorizationObject.task",
+    "AuthorizationObject.task_info",
     "DecorateTaskRequest.task",
     "DecorateTaskRequest.framework",
     "DecorateTaskRequest.agent",
@@ -35,6 +40,9 @@ fn main() -> Result<(), Box<dyn Error>> {
     LARGE.iter().for_each(|field| {
         config.boxed(format!(".mesos.ext.modules.v1.{field}"));
     });
+    for message in ["AuthorizeRequest", "AuthorizationObject"] {
+        config.type_attribute(format!(".mesos.ext.modules.v1.{message}"), "#[non_exhaustive]");
+    }
     configure()
         .extern_path(".mesos.v1", "::mesos_api::v1")
         .generate_default_stubs(true)

@@ -2,19 +2,23 @@
 
 use std::sync::Arc;
 
-use libprocess::http::{Method, Reply, Request, Response, Route};
+use libprocess::http::{Method, Operation, Reply, Request, Response, Route};
 use libprocess::{Context, Process};
 use mesos_access::{Action, Object};
-use mesos_auth::Authorizer;
+use mesos_api::media::JSON;
+use mesos_auth::{Authorizer, subject_of};
+use mesos_daemon::operations::{GET, POST, get_json, post_json};
 use mesos_daemon::requests::{self, Audit};
 use mesos_daemon::security::effective_flags;
 use mesos_daemon::webui;
 use mesos_jobs::spec::FILE_BYTES_MAX;
 use mesos_jobs::view::Endpoint;
-use mesos_jobs::{Change, ErrorCode, Spec, Volumes};
+use mesos_jobs::{Change, Error, ErrorCode, Permission, Scheduler, Spec, Volumes};
 use serde_json::{Value, json};
+use stout::Time;
 
-use crate::access::{CHANGE, Permissions, READONLY, READWRITE, VIEW, approvers};
+use crate::access::{CHANGE, READONLY, READWRITE, VIEW};
+use crate::permissions::{Permissions, authorizer_failed};
 use crate::response::{Outcome, error, reject, respond};
 use crate::{Flags, Rejection, Server};
 
@@ -31,7 +35,8 @@ pub(crate) struct Api {
 
 impl Process for Api {
     fn initialize(&mut self, cx: &mut Context<Self>) {
-        cx.serve("health", "Returns 200 OK if the job server is running.", |_| Response::ok());
+        let health = Route::new("health").help("Returns 200 OK if the job server is running.");
+        cx.serve_with(health.operations(&[GET]), |_| Response::ok());
         let server = self.server.clone();
         cx.serve("", "Serves the web UI of the job server.", move |request| {
             Reply::later(index(server.clone(), request))
@@ -39,40 +44,31 @@ impl Process for Api {
         cx.serve("static", "Serves the static assets of the web UI.", |request: Request| {
             webui::asset(&request, request.path.split_once("/static/").unwrap_or_default().1)
         });
-        self.add(cx, Method::GET, "flags", "Returns the flags of the job server.", Self::flags);
-        self.add(cx, Method::GET, "v1/jobs", "Lists the jobs.", Self::list);
-        self.add(cx, Method::GET, "v1/jobs/{name}", "Returns the status of a job.", Self::status);
-        self.add(cx, Method::GET, "v1/jobs/{name}/runs/{run}", "Returns the instances of a run.", Self::run);
+        self.add(cx, get_json("Flags"), "flags", "Returns the flags of the job server.", Self::flags);
+        self.add(cx, get_json("JobList"), "v1/jobs", "Lists the jobs.", Self::list);
+        self.add(cx, get_json("Status"), "v1/jobs/{name}", "Returns the status of a job.", Self::status);
+        let help = "Returns the instances of a run.";
+        self.add(cx, get_json("InstanceList"), "v1/jobs/{name}/runs/{run}", help, Self::run);
+        let help = "Returns the status of the leading server.";
+        self.add(cx, get_json("ServerStatus"), "v1/server", help, Self::server_status);
+        let help = "Returns a copy of the log, with secrets (POST).";
+        self.add(cx, POST.returns(JSON, "Backup"), "v1/backup", help, Self::backup);
+        let help = "Lists healthy endpoints. Query parameters: job, port, format=prometheus.";
+        let endpoints = get_json("EndpointList").query(&["job", "port", "format"]);
+        self.add(cx, endpoints, "v1/endpoints", help, Self::endpoints);
+        let with_file = POST.accepts("application/toml", "JobFile").query(&["change_volumes"]);
+        let help = "Returns what a job file would change (POST).";
+        self.add(cx, with_file.returns(JSON, "Plan"), "v1/plan", help, Self::plan);
         self.add(
             cx,
-            Method::GET,
-            "v1/server",
-            "Returns the status of the leading server.",
-            Self::server_status,
+            with_file.returns(JSON, "Rollout"),
+            "v1/apply",
+            "Applies a job file (POST).",
+            Self::apply,
         );
-        self.add(
-            cx,
-            Method::POST,
-            "v1/backup",
-            "Returns a copy of the log, with secrets (POST).",
-            Self::backup,
-        );
-        self.add(
-            cx,
-            Method::GET,
-            "v1/endpoints",
-            "Lists healthy endpoints. Query parameters: job, port, format=prometheus.",
-            Self::endpoints,
-        );
-        self.add(cx, Method::POST, "v1/plan", "Returns what a job file would change (POST).", Self::plan);
-        self.add(cx, Method::POST, "v1/apply", "Applies a job file (POST).", Self::apply);
-        self.add(
-            cx,
-            Method::POST,
-            "v1/jobs/{name}/{action}",
-            "Performs scale, restart, rollback, stop, release, pin or migrate (POST).",
-            Self::act,
-        );
+        let help = "Performs scale, restart, rollback, stop, release, pin or migrate (POST).";
+        let action = post_json("ActionArguments").returns(JSON, "Rollout");
+        self.add(cx, action, "v1/jobs/{name}/{action}", help, Self::act);
     }
 }
 
@@ -80,7 +76,7 @@ impl Api {
     fn add<F>(
         &self,
         cx: &mut Context<Self>,
-        method: Method,
+        operation: Operation,
         path: &'static str,
         help: &'static str,
         handler: fn(Self, Request) -> F,
@@ -88,22 +84,24 @@ impl Api {
         F: Future<Output = Outcome> + Send + 'static,
     {
         let api = self.clone();
-        let realm = if method == Method::GET { READONLY } else { READWRITE };
+        let method = operation.method();
+        let realm = if Method::GET == method { READONLY } else { READWRITE };
         let route = Route::new(path)
             .help(help)
+            .operations(&[operation])
             .realm(realm)
             .body_bytes_max(FILE_BYTES_MAX)
             .concurrent_max(REQUESTS_MAX);
         cx.serve_with(route, move |request| {
             requests::logged(request, |request| {
                 if request.method != method {
-                    let response = Response::method_not_allowed(&[method.as_str()], &request.method);
+                    let response = Response::method_not_allowed(&[method], &request.method);
                     return response
                         .with_header(ErrorCode::HEADER, ErrorCode::InvalidRequest.as_str())
                         .into();
                 }
                 if let Some((name, _)) =
-                    request.query.iter().find(|(name, _)| !query_parameters(path).contains(name))
+                    request.query.iter().find(|(name, _)| !operation.has_query_parameter(name))
                 {
                     return error(ErrorCode::InvalidRequest, format!("unknown query parameter '{name}'"))
                         .into();
@@ -115,8 +113,9 @@ impl Api {
     }
 
     async fn flags(self, request: Request) -> Outcome {
-        let approvers = approvers(&*self.authorizer, &request, &[Action::ViewFlags]).await?;
-        if !approvers.allow(Action::ViewFlags, Object::any) {
+        let subject = subject_of(request.principal.as_ref());
+        let allowed = self.authorizer.authorize(&subject, Action::ViewFlags, Object::any());
+        if !allowed.await.map_err(authorizer_failed)? {
             return Err(error(
                 ErrorCode::Forbidden,
                 "not authorized to view the flags: the principal lacks view_flags",
@@ -125,45 +124,53 @@ impl Api {
         respond(&request, Ok(json!({ "flags": effective_flags(&*self.flags) })))
     }
 
-    async fn permissions(
+    /// Reads the leader's state, with a test for the jobs on which the principal may perform `actions`.
+    async fn read<T: Send + 'static>(
         &self,
         request: &Request,
         actions: &'static [Action],
-    ) -> Result<Permissions, Response> {
-        Permissions::of(&*self.authorizer, request, actions).await
+        read: impl Fn(&Scheduler, Permission<'_>, Time) -> Result<T, Error> + Clone + Send + Sync + 'static,
+    ) -> Result<Result<T, Rejection>, Response> {
+        let permissions = Permissions::of(&self.authorizer, request, actions).await?;
+        let attempt = |test: crate::permissions::Test| {
+            let read = read.clone();
+            self.server.read(move |jobs, now| read(jobs, &test, now))
+        };
+        permissions.run(attempt).await
     }
 
     async fn list(self, request: Request) -> Outcome {
-        let visible = self.permissions(&request, VIEW).await?.test();
-        respond(&request, self.server.read(move |jobs, _| Ok(jobs.list(&visible))).await)
+        respond(&request, self.read(&request, VIEW, |jobs, visible, _| Ok(jobs.list(visible))).await?)
     }
 
     async fn server_status(self, request: Request) -> Outcome {
-        let visible = self.permissions(&request, VIEW).await?.test();
-        respond(&request, self.server.read(move |jobs, _| Ok(jobs.server_status(&visible))).await)
+        respond(
+            &request,
+            self.read(&request, VIEW, |jobs, visible, _| Ok(jobs.server_status(visible))).await?,
+        )
     }
 
     async fn status(self, request: Request) -> Outcome {
         let name = parameter(&request, "name");
-        let visible = self.permissions(&request, VIEW).await?.test();
-        respond(&request, self.server.read(move |jobs, now| jobs.status(&name, &visible, now)).await)
+        let status = self.read(&request, VIEW, move |jobs, visible, now| jobs.status(&name, visible, now));
+        respond(&request, status.await?)
     }
 
     async fn run(self, request: Request) -> Outcome {
         let name = parameter(&request, "name");
         let number = parameter(&request, "run").parse();
         let number = number.map_err(|_| error(ErrorCode::InvalidRequest, "expected the number of a run"))?;
-        let visible = self.permissions(&request, VIEW).await?.test();
-        respond(&request, self.server.read(move |jobs, now| jobs.run(&name, number, &visible, now)).await)
+        let run = self.read(&request, VIEW, move |jobs, visible, now| jobs.run(&name, number, visible, now));
+        respond(&request, run.await?)
     }
 
     async fn endpoints(self, request: Request) -> Outcome {
         let query = request.query.clone();
-        let visible = self.permissions(&request, VIEW).await?.test();
         let found = self
-            .server
-            .read(move |jobs, _| jobs.endpoints(query.get("job"), query.get("port"), &visible))
-            .await;
+            .read(&request, VIEW, move |jobs, visible, _| {
+                jobs.endpoints(query.get("job"), query.get("port"), visible)
+            })
+            .await?;
         match request.query.get("format") {
             None => respond(&request, found),
             Some("prometheus") => {
@@ -176,10 +183,8 @@ impl Api {
     async fn plan(self, request: Request) -> Outcome {
         let spec = job_file(&request)?;
         let volumes = volumes(&request)?;
-        let permissions = self.permissions(&request, CHANGE).await?;
-        let allowed = permissions.test();
-        let plan = self.server.read(move |jobs, _| jobs.plan(&spec, volumes, &allowed)).await;
-        respond(&request, permissions.explain(plan))
+        let plan = self.read(&request, CHANGE, move |jobs, allowed, _| jobs.plan(&spec, volumes, allowed));
+        respond(&request, plan.await?)
     }
 
     async fn apply(self, request: Request) -> Outcome {
@@ -203,33 +208,27 @@ impl Api {
     }
 
     async fn change(self, request: &Request, name: String, change: Change, action: &str) -> Outcome {
-        let permissions = self.permissions(request, CHANGE).await?;
+        let permissions = Permissions::of(&self.authorizer, request, CHANGE).await?;
         let audit = Audit::new(request, "CHANGE_JOB", format!("job {name}: {action}"));
         let changed = async {
-            let rollout = self.server.change(name, change, permissions.test()).await;
-            respond(request, permissions.explain(rollout))
+            respond(
+                request,
+                permissions.run(|test| self.server.change(name.clone(), change.clone(), test)).await?,
+            )
         };
         audit.of(changed).await
     }
 
     async fn backup(self, request: Request) -> Outcome {
-        let permissions = self.permissions(&request, CHANGE).await?;
+        let permissions = Permissions::of(&self.authorizer, &request, CHANGE).await?;
         let audit = Audit::new(&request, "BACK_UP_JOBS", "all jobs".to_owned());
         let copied = async {
-            match permissions.explain(self.server.backup(permissions.test()).await) {
+            match permissions.run(|test| self.server.backup(test)).await? {
                 Ok(entry) => Ok(Response::json(entry.encode())),
                 Err(rejection) => Err(reject(&request, rejection)),
             }
         };
         audit.of(copied).await
-    }
-}
-
-fn query_parameters(path: &str) -> &'static [&'static str] {
-    match path {
-        "v1/endpoints" => &["job", "port", "format"],
-        "v1/plan" | "v1/apply" => &["change_volumes"],
-        _ => &[],
     }
 }
 

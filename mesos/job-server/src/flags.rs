@@ -15,6 +15,7 @@ stout::flags! {
         use network: mesos_daemon::flags::NetworkFlags;
         use access: mesos_daemon::flags::AccessFlags;
         use logging: mesos_daemon::flags::LoggingFlags;
+        use modules: mesos_modules::ListedFlags;
 
         "Framework" {
             /// Address of the master: `host:port`, or `zk://host:port,host:port/path`.
@@ -38,6 +39,9 @@ stout::flags! {
 
             /// File with the credentials of the API's clients.
             credentials: Option<PathBuf>,
+
+            /// Authorizer of the API: `local`, which uses --acls, or the name of a module.
+            authorizer: String = String::from("local"),
         }
 
         "High availability" {

@@ -23,6 +23,7 @@ mod flags;
 mod journal;
 mod leader;
 mod metrics;
+mod permissions;
 mod process;
 mod response;
 mod server;

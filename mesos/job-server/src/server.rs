@@ -10,6 +10,7 @@ use mesos_api::v1::FrameworkInfo;
 use mesos_coordination::{MasterContender, MasterDetector};
 use mesos_jobs::{Change, Entry, Error, Rollout, Scheduler, Spec};
 use mesos_log::Log;
+use mesos_modules::AccessModules;
 use stout::Time;
 
 use crate::api::{self, Api};
@@ -69,7 +70,16 @@ impl Server {
     ///
     /// Fails if a flag or file is invalid, or the node already has a job server.
     pub fn start(node: &Node, flags: &Flags) -> Result<Self, Failure> {
-        let authorizer = access::guard(node, flags)?;
+        Self::start_with_modules(node, flags, AccessModules::default())
+    }
+
+    /// Like [`start`](Self::start), with the modules that [`Flags::load_modules`] has returned.
+    ///
+    /// # Errors
+    ///
+    /// See [`start`](Self::start).
+    pub fn start_with_modules(node: &Node, flags: &Flags, modules: AccessModules) -> Result<Self, Failure> {
+        let authorizer = access::guard(node, flags, modules)?;
         access::synchronize(node, flags)?;
         let server = Self::start_with(node, flags.parts(node)?);
         node.spawn_as(api::ID, Api { server: server.clone(), authorizer, flags: Arc::new(flags.clone()) })?;

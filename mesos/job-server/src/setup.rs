@@ -14,6 +14,7 @@ use mesos_coordination::{
 use mesos_daemon::security::{DaemonNode, Profile, is_true};
 use mesos_jobs::FRAMEWORK_LABEL;
 use mesos_log::{Log, Network};
+use mesos_modules::{AccessModules, Catalogue, ModuleError};
 use mesos_scheduler::Config;
 use stout::flags::Presets;
 
@@ -74,6 +75,17 @@ impl Flags {
             realms: access::realms(self),
         };
         Ok(node.builder()?.delegate(api::ID).pages_realm(access::READONLY).settings_realm(access::READWRITE))
+    }
+
+    /// Loads the authenticator and authorizer modules that the flags name.
+    ///
+    /// # Errors
+    ///
+    /// Fails if a module lacks the required service, has invalid parameters, or does not respond.
+    pub async fn load_modules(&self, node: &Node) -> Result<AccessModules, ModuleError> {
+        access::realms(self).iter().for_each(|config| mesos_daemon::access::close(node, config.realm));
+        let catalogue = Catalogue::read(&self.modules, &[])?;
+        AccessModules::load(node, &catalogue, &self.access.http_authenticators, &self.authorizer).await
     }
 
     /// Opens the log, and prepares the election and the connection to the master.

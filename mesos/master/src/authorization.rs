@@ -2,6 +2,8 @@
 
 use std::future::Future;
 
+use futures::future::try_join_all;
+use futures::{FutureExt, TryFutureExt};
 use mesos_access::{Action, Object, Subject};
 use mesos_api::v1::{ExecutorInfo, FrameworkInfo, Operation, Resource, TaskInfo};
 use mesos_auth::{Approvers, Authorizer};
@@ -21,21 +23,24 @@ pub(crate) fn authorize_all(
     subject: &Subject,
     questions: Vec<(Action, Object)>,
 ) -> impl Future<Output = Vec<bool>> + Send + use<> {
-    let mut actions: Vec<Action> = questions.iter().map(|(action, _)| *action).collect();
-    actions.sort_unstable();
-    actions.dedup();
-    let asked = Approvers::ask(authorizer, subject, &actions);
-    async move {
-        match asked.await {
-            Ok(approvers) => {
-                questions.into_iter().map(|(action, object)| approvers.allow(action, || object)).collect()
-            }
-            Err(error) => {
-                warn!(%error, "authorizer failed; denying the request");
-                vec![false; questions.len()]
-            }
-        }
-    }
+    let count = questions.len();
+    let decided = if authorizer.decides_on_objects() {
+        let each =
+            questions.into_iter().map(|(action, object)| authorizer.authorize(subject, action, object));
+        try_join_all(each.collect::<Vec<_>>()).left_future()
+    } else {
+        let mut actions: Vec<Action> = questions.iter().map(|(action, _)| *action).collect();
+        actions.sort_unstable();
+        actions.dedup();
+        let decide = |approvers: Approvers| {
+            questions.into_iter().map(|(action, object)| approvers.allow(action, || object)).collect()
+        };
+        Approvers::ask(authorizer, subject, &actions).map_ok(decide).right_future()
+    };
+    decided.unwrap_or_else(move |error| {
+        warn!(%error, "authorizer failed; denying the request");
+        vec![false; count]
+    })
 }
 
 /// The entities that the client of one request may view.

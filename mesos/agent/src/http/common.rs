@@ -57,10 +57,26 @@ pub(super) async fn approvers(
         .map_err(|error| Response::internal_server_error(format!("failed to authorize the request: {error}")))
 }
 
+/// Returns whether the client may perform an action on an object.
+pub(super) async fn is_authorized(
+    view: &View,
+    request: &Request,
+    action: Action,
+    object: Object,
+) -> Result<bool, ErrorResponse> {
+    let allowed = view.setup.authorizer.authorize(&subject(request), action, object);
+    allowed
+        .await
+        .map_err(|error| Response::internal_server_error(format!("failed to authorize the request: {error}")))
+}
+
 /// Fails with 403 unless the client is authorized for an action that has no object.
 pub(super) async fn allowed(view: &View, request: &Request, action: Action) -> Result<(), ErrorResponse> {
-    let approvers = approvers(view, request, &[action]).await?;
-    if approvers.allow(action, Object::any) { Ok(()) } else { Err(Response::forbidden("")) }
+    if is_authorized(view, request, action, Object::any()).await? {
+        Ok(())
+    } else {
+        Err(Response::forbidden(""))
+    }
 }
 
 /// Runs slow work, such as serializing a large state, on the blocking thread pool.

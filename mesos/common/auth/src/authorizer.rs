@@ -20,6 +20,12 @@ pub trait Authorizer: Send + Sync + 'static {
     fn authorize(&self, subject: &Subject, action: Action, object: Object) -> Future<bool> {
         self.approver(subject, action).then(move |approver| approver.approved(&object))
     }
+
+    /// Returns whether [`authorize`](Self::authorize) knows more than an approver. A request that concerns given
+    /// objects must then be authorized through it, and approvers serve only to filter lists.
+    fn decides_on_objects(&self) -> bool {
+        false
+    }
 }
 
 /// Checks objects for one subject and action. An approver can become stale, so fetch a new one for each
@@ -50,5 +56,13 @@ pub fn subject_of(principal: Option<&Principal>) -> Subject {
 impl<A: Authorizer> Authorizer for Reloading<A> {
     fn approver(&self, subject: &Subject, action: Action) -> Future<Arc<dyn Approver>> {
         self.get().approver(subject, action)
+    }
+
+    fn authorize(&self, subject: &Subject, action: Action, object: Object) -> Future<bool> {
+        self.get().authorize(subject, action, object)
+    }
+
+    fn decides_on_objects(&self) -> bool {
+        self.get().decides_on_objects()
     }
 }

@@ -14,6 +14,7 @@ use parking_lot::Mutex;
 use stout::Time;
 use tonic::{Request, Status};
 
+use crate::object_authorizer::ObjectModuleAuthorizer;
 use crate::remote::{Remote, Remotes};
 use crate::wire::{self, AuthenticateRequest, AuthenticateResponse, GetApproverRequest};
 use crate::{Authenticator, Authorizer, Catalogue, ModuleError, OnFailure};
@@ -34,6 +35,21 @@ pub struct AccessModules {
 }
 
 impl AccessModules {
+    /// Loads the modules among the comma-separated `authenticators` and the `authorizer`, for a daemon that has no
+    /// other extensions.
+    ///
+    /// # Errors
+    ///
+    /// Fails if a module lacks the required service, has invalid parameters, or does not respond.
+    pub async fn load(
+        node: &Node,
+        catalogue: &Catalogue,
+        authenticators: &str,
+        authorizer: &str,
+    ) -> Result<Self, ModuleError> {
+        Self::load_named(&mut Remotes::default(), node, catalogue, &[authenticators], authorizer).await
+    }
+
     /// Loads the named modules. Names that are not in the catalog are skipped, because they may refer to
     /// built-in implementations.
     pub(crate) async fn load_named(
@@ -55,9 +71,17 @@ impl AccessModules {
             }
         }
         if catalogue.has(authorizer) {
-            let service = remotes.get(node, authorizer, catalogue.listed(authorizer)?, "Authorizer").await?;
-            let service = require_fail_closed(authorizer, service)?;
-            modules.authorizer = Some(Arc::new(ModuleAuthorizer::new(node, authorizer, service)));
+            let remote =
+                remotes.connect(node, authorizer, catalogue.listed(authorizer)?, "Authorizer").await?;
+            let remote = require_fail_closed(authorizer, remote)?;
+            let by_acls = remote.require_service("Authorizer").map(|()| {
+                Arc::new(ModuleAuthorizer::new(node, authorizer, Arc::clone(&remote)))
+                    as Arc<dyn mesos_auth::Authorizer>
+            });
+            modules.authorizer = Some(match remote.has_service("ObjectAuthorizer") {
+                true => Arc::new(ObjectModuleAuthorizer::new(node, authorizer, remote, by_acls.ok())),
+                false => by_acls?,
+            });
         }
         Ok(modules)
     }
@@ -115,7 +139,7 @@ impl<A: Authenticator + ?Sized> ModuleAuthenticator<A> {
 }
 
 /// Converts a module's response to an authentication result.
-fn principal(response: AuthenticateResponse) -> Result<Authentication, &'static str> {
+pub(crate) fn principal(response: AuthenticateResponse) -> Result<Authentication, &'static str> {
     if let Some(wire::Principal { value, claims }) = response.principal {
         if value.as_deref().unwrap_or_default().is_empty() && claims.is_empty() {
             return Err("returned a principal with neither a value nor claims");
@@ -141,6 +165,15 @@ impl<A: Authenticator + ?Sized> http::Authenticator for ModuleAuthenticator<A> {
     ) -> BoxFuture<'a, Result<Authentication, Failure>> {
         self.ask(request).boxed()
     }
+}
+
+pub(crate) fn wire_subject(subject: &Subject) -> Option<wire::Principal> {
+    let claims = subject.claims.clone().into_iter().collect();
+    (!subject.is_unknown()).then(|| wire::Principal { value: subject.principal.clone(), claims })
+}
+
+pub(crate) fn read_acls(text: &str) -> Result<Acls, Failure> {
+    Ok(Acls::from_json(&serde_json::from_str(text)?)?)
 }
 
 /// An authorizer that delegates to a module and caches each response for the time that the module specifies.
@@ -171,17 +204,14 @@ impl<A: Authorizer + ?Sized> mesos_auth::Authorizer for ModuleAuthorizer<A> {
             (self.module.clone(), Arc::clone(&self.service), Arc::clone(&self.cache));
         let ask = async move {
             let (subject, action) = &key;
-            let claims = subject.claims.clone().into_iter().collect();
-            let known =
-                (!subject.is_unknown()).then(|| wire::Principal { value: subject.principal.clone(), claims });
-            let call_request = GetApproverRequest { subject: known, action: action.name().to_owned() };
+            let call_request =
+                GetApproverRequest { subject: wire_subject(subject), action: action.name().to_owned() };
             let response = service.get_approver(Request::new(call_request)).await;
             let response = response
                 .map_err(|status| format!("call to module '{module}' failed: {}", status.message()))?
                 .into_inner();
-            let invalid = |problem: String| format!("module '{module}' returned invalid ACLs: {problem}");
-            let json = serde_json::from_str(&response.acls).map_err(|error| invalid(error.to_string()))?;
-            let acls = Acls::from_json(&json).map_err(|error| invalid(error.to_string()))?;
+            let acls = read_acls(&response.acls)
+                .map_err(|error| format!("module '{module}' returned invalid ACLs: {error}"))?;
             let approver: Arc<dyn Approver> = Arc::new(acls.approver(subject, *action));
             let valid =
                 Duration::try_from_secs_f64(response.valid_secs).unwrap_or_default().min(CACHE_TTL_MAX);

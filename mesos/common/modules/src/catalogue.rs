@@ -76,6 +76,11 @@ impl Catalogue {
         self.modules.get(name).map_or(&[], Vec::as_slice)
     }
 
+    /// Returns the names of the listed modules.
+    pub fn names(&self) -> impl Iterator<Item = &str> {
+        self.modules.keys().map(String::as_str)
+    }
+
     /// Returns whether a module is listed.
     #[must_use]
     pub fn has(&self, name: &str) -> bool {

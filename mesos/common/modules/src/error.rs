@@ -54,6 +54,16 @@ pub enum ModuleError {
         /// The operating system error.
         reason: String,
     },
+    /// The module's program exited before it responded to `GetInfo`.
+    #[error("module '{module}' exited at startup ({status}); {}", describe_output(.stderr))]
+    Exited {
+        /// The module.
+        module: String,
+        /// The exit status.
+        status: String,
+        /// The last lines of its standard error.
+        stderr: Vec<String>,
+    },
     /// The module did not respond to `GetInfo` at startup.
     #[error(
         "module '{module}' did not respond within {}: {reason}",
@@ -75,4 +85,11 @@ pub enum ModuleError {
         /// The services that the module implements.
         has: String,
     },
+}
+
+fn describe_output(lines: &[String]) -> String {
+    match lines {
+        [] => "it wrote nothing to standard error".to_owned(),
+        lines => format!("its standard error ends with: {}", lines.join(" | ")),
+    }
 }

@@ -15,6 +15,37 @@ pub enum OnFailure {
     Closed,
 }
 
+/// A call to a module that has not succeeded.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[error("call to module '{module}' failed: {message}")]
+pub struct CallError {
+    module: String,
+    code: Code,
+    message: String,
+}
+
+impl CallError {
+    /// Describes the status that a call to a module has returned.
+    pub fn new(module: &str, status: &Status) -> Self {
+        Self { module: module.to_owned(), code: status.code(), message: status.message().to_owned() }
+    }
+
+    /// Returns whether the module has decided to reject the request. Otherwise it was unavailable, timed out or had
+    /// an internal error.
+    #[must_use]
+    pub fn is_rejection(&self) -> bool {
+        !matches!(
+            self.code,
+            Code::Unavailable
+                | Code::DeadlineExceeded
+                | Code::Cancelled
+                | Code::Unknown
+                | Code::Internal
+                | Code::DataLoss
+        )
+    }
+}
+
 /// An extension that implements one service, either in process or over gRPC.
 pub struct Extension<T: ?Sized> {
     /// The module name, used in error messages.
@@ -33,6 +64,13 @@ impl<T: ?Sized> Extension<T> {
     ///
     /// Fails if the call failed or was rejected and the module fails closed.
     pub fn apply_failure_policy<A: Default>(&self, result: Result<Response<A>, Status>) -> Result<A, String> {
+        self.with_failure_policy(result).map_err(|error| error.to_string())
+    }
+
+    pub(crate) fn with_failure_policy<A: Default>(
+        &self,
+        result: Result<Response<A>, Status>,
+    ) -> Result<A, CallError> {
         match result {
             Ok(response) => Ok(response.into_inner()),
             Err(status) if status.code() == Code::Unimplemented => Ok(A::default()),
@@ -44,7 +82,7 @@ impl<T: ?Sized> Extension<T> {
                 );
                 Ok(A::default())
             }
-            Err(status) => Err(format!("call to module '{}' failed: {}", self.module, status.message())),
+            Err(status) => Err(CallError::new(&self.module, &status)),
         }
     }
 

@@ -8,7 +8,7 @@ use tonic::Request;
 use tracing::warn;
 
 use crate::wire::{DecorateExecutorRequest, DecorateTaskRequest, ExecutorRemovedRequest};
-use crate::{Extension, Hook};
+use crate::{CallError, Extension, Hook};
 
 /// The hooks of an agent, in call order. A hook that does not implement a method has no effect on that call.
 #[derive(Debug, Clone, Default)]
@@ -42,6 +42,20 @@ impl Hooks {
         framework: &FrameworkInfo,
         agent: &AgentInfo,
     ) -> Result<BTreeMap<String, Labels>, String> {
+        self.try_decorate_tasks(tasks, framework, agent).await.map_err(|error| error.to_string())
+    }
+
+    /// Like [`decorate_tasks`](Self::decorate_tasks), with an error that tells a rejection from a failure.
+    ///
+    /// # Errors
+    ///
+    /// Fails if a call to a module that fails closed is unsuccessful.
+    pub async fn try_decorate_tasks(
+        &self,
+        tasks: &[TaskInfo],
+        framework: &FrameworkInfo,
+        agent: &AgentInfo,
+    ) -> Result<BTreeMap<String, Labels>, CallError> {
         let mut changed = BTreeMap::new();
         for task in tasks {
             let mut task = Box::new(task.clone());
@@ -52,7 +66,7 @@ impl Hooks {
                     agent: Some(Box::new(agent.clone())),
                 };
                 let response =
-                    hook.apply_failure_policy(hook.service.decorate_task(Request::new(request)).await)?;
+                    hook.with_failure_policy(hook.service.decorate_task(Request::new(request)).await)?;
                 if let Some(labels) = response.labels {
                     task.labels = Some(labels.clone());
                     changed.insert(task.task_id.value.clone(), labels);

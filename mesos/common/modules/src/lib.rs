@@ -2,8 +2,9 @@
 //!
 //! Each extension point is a trait with the same name as in Mesos: [`SecretResolver`], [`Hook`],
 //! [`Isolator`], [`ContainerLogger`], [`DiskProfileAdaptor`], [`ResourceEstimator`], [`QosController`],
-//! [`Allocator`], [`Authenticator`] and [`Authorizer`]. A [`Module`] in another process is called through the
-//! same traits. An application that embeds an agent can therefore supply an implementation directly, without
+//! [`Allocator`], [`Authenticator`] and [`Authorizer`]; [`ObjectAuthorizer`] is an addition. A [`Module`] in another
+//! process is called through the same traits.
+//! An application that embeds an agent can therefore supply an implementation directly, without
 //! gRPC ([`Extensions`]), and the same implementation can run as a standalone module ([`serve`]).
 //!
 //! A module written in Rust:
@@ -52,26 +53,30 @@
 
 mod access;
 mod catalogue;
+pub mod check;
 mod error;
 mod extension;
 mod extensions;
 mod fixed;
 mod flags;
+mod health_checks;
 mod hooks;
 mod load;
 mod master;
+mod object_authorizer;
 mod os;
 mod program;
 mod remote;
 mod requester;
 mod secrets;
 mod server;
+mod stderr;
 pub mod wire;
 
 pub use access::AccessModules;
 pub use catalogue::Catalogue;
 pub use error::ModuleError;
-pub use extension::{Extension, OnFailure};
+pub use extension::{CallError, Extension, OnFailure};
 pub use extensions::{Extensions, OtherFlags, Oversubscription};
 pub use fixed::FixedResourceEstimator;
 pub use flags::{ListedFlags, ModuleFlags, ModuleList};
@@ -81,7 +86,7 @@ pub use master::{MasterExtensions, MasterFlags};
 pub use requester::Requester;
 pub use secrets::Secrets;
 pub use server::{ENDPOINT_VARIABLE, PARAMETERS_VARIABLE, ServeError, serve};
-pub use tonic::{Request, Response, Status, async_trait};
+pub use tonic::{Code, Request, Response, Status, async_trait};
 pub use wire::allocator_server::{Allocator, AllocatorServer};
 pub use wire::authenticator_server::{Authenticator, AuthenticatorServer};
 pub use wire::authorizer_server::{Authorizer, AuthorizerServer};
@@ -90,6 +95,7 @@ pub use wire::disk_profile_adaptor_server::{DiskProfileAdaptor, DiskProfileAdapt
 pub use wire::hook_server::{Hook, HookServer};
 pub use wire::isolator_server::{Isolator, IsolatorServer};
 pub use wire::module_server::{Module, ModuleServer};
+pub use wire::object_authorizer_server::{ObjectAuthorizer, ObjectAuthorizerServer};
 pub use wire::qos_controller_server::{QosController, QosControllerServer};
 pub use wire::resource_estimator_server::{ResourceEstimator, ResourceEstimatorServer};
 pub use wire::secret_resolver_server::{SecretResolver, SecretResolverServer};
@@ -99,6 +105,12 @@ pub use wire::secret_resolver_server::{SecretResolver, SecretResolverServer};
 #[must_use]
 pub fn descriptors() -> &'static [u8] {
     include_bytes!(concat!(env!("OUT_DIR"), "/descriptors.bin"))
+}
+
+/// Returns the import path and the text of the `.proto` file of [`wire`].
+#[must_use]
+pub fn proto_file() -> (&'static str, &'static str) {
+    ("mesos/ext/modules/v1/modules.proto", include_str!("../proto/mesos/ext/modules/v1/modules.proto"))
 }
 
 #[deprecated(note = "use `Oversubscription`")]

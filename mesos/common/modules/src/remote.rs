@@ -7,14 +7,16 @@ use std::time::Duration;
 
 use libprocess::{Clock, Node};
 use libprocess_grpc::{CallOptions, CallResult, Channel, Runtime};
+use tokio::sync::oneshot;
 use tonic::{Code, Request, Response, Status};
 use tracing::{info, warn};
 
+use crate::health_checks::{HealthChecker, Serving};
 use crate::program::{Health, Program};
 use crate::wire::*;
 use crate::{
     Allocator, Authenticator, Authorizer, ContainerLogger, DiskProfileAdaptor, Extension, Hook, Isolator,
-    ModuleError, OnFailure, QosController, ResourceEstimator, SecretResolver,
+    ModuleError, ObjectAuthorizer, OnFailure, QosController, ResourceEstimator, SecretResolver,
 };
 
 /// The gRPC path of a method of `modules.proto`.
@@ -37,8 +39,11 @@ const RETRY_WAIT: Duration = Duration::from_millis(50);
 pub(crate) struct Remote {
     client: Client,
     on_failure: OnFailure,
-    /// The services that the module implements, if it responded to `GetInfo`.
-    services: Option<Vec<String>>,
+    /// The module's response to `GetInfo`, if it has responded.
+    pub(crate) info: Option<GetInfoResponse>,
+    pub(crate) has_health_service: bool,
+    /// Dropped to end the health checks.
+    _checked: oneshot::Sender<()>,
     _program: Option<Program>,
 }
 
@@ -56,14 +61,14 @@ struct Client {
 
 /// The module parameters that the daemon itself interprets.
 #[derive(Debug, PartialEq)]
-struct ConnectionConfig {
-    location: Location,
+pub(crate) struct ConnectionConfig {
+    pub(crate) location: Location,
     deadline: Duration,
-    on_failure: OnFailure,
+    pub(crate) on_failure: OnFailure,
 }
 
 #[derive(Debug, PartialEq)]
-enum Location {
+pub(crate) enum Location {
     /// The module is already running at this endpoint.
     Endpoint(String),
     /// The module is launched with this command and receives the parameters that the daemon does not
@@ -73,7 +78,7 @@ enum Location {
 
 impl ConnectionConfig {
     /// Parses the parameters. Returns `None` if they contain neither `endpoint` nor `command`.
-    fn read(module: &str, parameters: &[(String, String)]) -> Result<Option<Self>, ModuleError> {
+    pub(crate) fn read(module: &str, parameters: &[(String, String)]) -> Result<Option<Self>, ModuleError> {
         let mut parameters: BTreeMap<String, String> = parameters.iter().cloned().collect();
         let invalid = |parameter: &str, reason: String| ModuleError::Parameter {
             module: module.to_owned(),
@@ -133,8 +138,10 @@ impl Remote {
             Location::Endpoint(endpoint) => (endpoint, None),
             Location::Command(command, parameters) => {
                 let program = Program::start(node, module, command, &parameters);
-                let program =
-                    program.map_err(|reason| ModuleError::Start { module: module.to_owned(), reason })?;
+                let program = program.map_err(|error| ModuleError::Start {
+                    module: module.to_owned(),
+                    reason: error.to_string(),
+                })?;
                 (program.endpoint().to_owned(), Some(program))
             }
         };
@@ -147,25 +154,51 @@ impl Remote {
         let clock = node.clock().clone();
         let client =
             Client { module: module.to_owned(), runtime, clock, channel, deadline: config.deadline, health };
-        let services = match client.get_info().await {
-            Ok(info) => {
-                info!(module, name = info.name, version = info.version, "connected to module");
-                Some(info.services)
-            }
-            Err(status) if config.on_failure == OnFailure::Open => {
-                warn!(
-                    module,
-                    reason = status.message(),
-                    "module is unavailable; continuing without it until it responds"
-                );
-                None
-            }
-            Err(status) => {
-                let reason = status.message().to_owned();
-                return Err(ModuleError::Silent { module: module.to_owned(), reason });
+        let exited = async {
+            match &program {
+                Some(program) => program.exited(module).await,
+                None => std::future::pending().await,
             }
         };
-        Ok(Some(Self { client, on_failure: config.on_failure, services, _program: program }))
+        let ready = tokio::select! {
+            ready = client.wait_until_ready() => ready,
+            error = exited => Err(error),
+        };
+        let (info, serving) = match ready {
+            Ok((info, serving)) => {
+                info!(module, name = info.name, version = info.version, "connected to module");
+                (Some(info), Some(serving))
+            }
+            Err(error) if config.on_failure == OnFailure::Open => {
+                warn!(module, reason = %error, "module is unavailable; continuing without it until it responds");
+                (None, None)
+            }
+            Err(error) => return Err(error),
+        };
+        let (_checked, dropped) = oneshot::channel();
+        if serving == Some(Serving::Yes) {
+            let (checker, health) = (client.health_checker(), client.health.clone());
+            node.run(async move {
+                tokio::select! {
+                    () = checker.watch(health.as_ref()) => {}
+                    _ = dropped => {}
+                }
+            });
+        }
+        let has_health_service = serving == Some(Serving::Yes);
+        Ok(Some(Self {
+            client,
+            on_failure: config.on_failure,
+            info,
+            has_health_service,
+            _checked,
+            _program: program,
+        }))
+    }
+
+    /// Returns whether the module has said that it implements `service`.
+    pub(crate) fn has_service(&self, service: &str) -> bool {
+        self.info.iter().flat_map(|info| &info.services).any(|has| has == service)
     }
 
     /// Returns the module's policy for failed calls.
@@ -175,20 +208,36 @@ impl Remote {
 
     /// Checks that the module implements `service`.
     pub(crate) fn require_service(&self, service: &'static str) -> Result<(), ModuleError> {
-        match &self.services {
-            Some(services) if !services.iter().any(|has| has == service) => Err(ModuleError::Service {
-                module: self.client.module.clone(),
-                service,
-                has: if services.is_empty() { "none".to_owned() } else { services.join(", ") },
-            }),
+        match &self.info {
+            Some(GetInfoResponse { services, .. }) if !self.has_service(service) => {
+                Err(ModuleError::Service {
+                    module: self.client.module.clone(),
+                    service,
+                    has: if services.is_empty() { "none".to_owned() } else { services.join(", ") },
+                })
+            }
             _ => Ok(()),
         }
     }
 }
 
 impl Client {
-    async fn get_info(&self) -> CallResult<GetInfoResponse> {
-        self.call(STARTUP_TIMEOUT, path!(Module, GetInfo), Request::new(GetInfoRequest {})).await
+    /// Waits for the response to `GetInfo`, and then until any health service reports that the module is serving.
+    async fn wait_until_ready(&self) -> Result<(GetInfoResponse, Serving), ModuleError> {
+        let silent = |reason| ModuleError::Silent { module: self.module.clone(), reason };
+        let started = self.clock.now();
+        let info = self.call(STARTUP_TIMEOUT, path!(Module, GetInfo), Request::new(GetInfoRequest {})).await;
+        let info = info.map_err(|status| silent(status.message().to_owned()))?;
+        let remaining = STARTUP_TIMEOUT.saturating_sub(self.clock.now() - started);
+        match self.health_checker().wait_until_serving(remaining).await {
+            Serving::No(reason) => Err(silent(reason)),
+            serving => Ok((info, serving)),
+        }
+    }
+
+    fn health_checker(&self) -> HealthChecker {
+        let Self { module, runtime, clock, channel, deadline, .. } = self.clone();
+        HealthChecker { module, runtime, clock, channel, deadline }
     }
 
     /// Calls a method, and repeats the call until the deadline whenever the connection breaks. That can happen
@@ -281,6 +330,9 @@ forward_calls! {
     Authorizer {
         get_approver GetApprover(GetApproverRequest) -> GetApproverResponse;
     }
+    ObjectAuthorizer {
+        authorize Authorize(AuthorizeRequest) -> AuthorizeResponse;
+    }
 }
 
 /// Wraps a remote module as an extension for one service.
@@ -305,14 +357,25 @@ impl Remotes {
         parameters: &[(String, String)],
         service: &'static str,
     ) -> Result<Arc<Remote>, ModuleError> {
+        let remote = self.connect(node, module, parameters, service).await?;
+        remote.require_service(service)?;
+        Ok(remote)
+    }
+
+    /// Returns the module, connecting to it if necessary. `service` is for the error about a built-in module.
+    pub(crate) async fn connect(
+        &mut self,
+        node: &Node,
+        module: &str,
+        parameters: &[(String, String)],
+        service: &'static str,
+    ) -> Result<Arc<Remote>, ModuleError> {
         if !self.0.contains_key(module) {
             let remote = Remote::connect(node, module, parameters).await?;
             let remote = remote.ok_or_else(|| ModuleError::Kind { name: module.to_owned(), service })?;
             self.0.insert(module.to_owned(), Arc::new(remote));
         }
-        let remote = Arc::clone(&self.0[module]);
-        remote.require_service(service)?;
-        Ok(remote)
+        Ok(Arc::clone(&self.0[module]))
     }
 }
 

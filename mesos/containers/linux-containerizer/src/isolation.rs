@@ -113,7 +113,7 @@ impl Isolation {
             let files = open_files::create(limit);
             isolators.push(("open files", files.map_err(rejected("default_container_open_files"))?));
         }
-        isolators.extend(modules.into_iter().map(|module| (MODULE, module::create(module))));
+        isolators.extend(modules.into_iter().map(|module| (MODULE, module::create(&options, module))));
         // It comes last, because earlier mounts may have their source in another sandbox.
         let private = private_sandboxes::create(&options);
         isolators.extend(private.map_err(rejected("private_sandboxes"))?.map(|it| ("private sandboxes", it)));

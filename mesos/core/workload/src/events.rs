@@ -124,7 +124,7 @@ pub enum Input {
         /// The ID of the launch.
         launch: u64,
         /// Replacement labels by task ID, or the reason that the tasks may not run.
-        outcome: Result<BTreeMap<String, v1::Labels>, String>,
+        outcome: Result<BTreeMap<String, v1::Labels>, Refusal>,
     },
     /// A new estimate of the revocable resources available in addition to those already allocated.
     Oversubscribable(Resources),
@@ -308,6 +308,15 @@ pub enum Subscription {
         /// Updates that were not acknowledged.
         updates: Vec<v1::TaskStatus>,
     },
+}
+
+/// The reason that the tasks of a launch may not run.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Refusal {
+    /// The authorizer or a hook has denied them.
+    Denied(String),
+    /// A hook has not responded, or has failed. The same tasks may be accepted later.
+    HookFailed(String),
 }
 
 /// An error that prevented tasks from being delivered to their executor.

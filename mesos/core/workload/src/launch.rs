@@ -12,6 +12,7 @@ use mesos_api::v1::{
 use mesos_resources::Resources;
 use stout::Time;
 
+use crate::Refusal;
 use crate::command::{default_executor_command, executor_for};
 use crate::environment::executor_environment;
 use crate::events::{Effect, Input, Launch, RunKey};
@@ -178,7 +179,7 @@ impl Workload {
         &mut self,
         framework: &FrameworkId,
         launch: u64,
-        outcome: Result<BTreeMap<String, Labels>, String>,
+        outcome: Result<BTreeMap<String, Labels>, Refusal>,
         now: Time,
         out: &mut Vec<Effect>,
     ) {
@@ -216,7 +217,17 @@ impl Workload {
             let Some(at) = (0..found.launches.len()).find(ready) else { return };
             let mut launch = found.launches.remove(at);
             match launch.outcome.take() {
-                Some(Err(error)) => {
+                Some(Err(Refusal::HookFailed(message))) => {
+                    let (state, reason) = (TaskState::TaskFailed, Reason::ContainerLaunchFailed);
+                    self.drop_launch(
+                        framework,
+                        &launch,
+                        StatusDetails { state, reason, message: &message },
+                        now,
+                        out,
+                    );
+                }
+                Some(Err(Refusal::Denied(error))) => {
                     let reason =
                         if launch.group { Reason::TaskGroupUnauthorized } else { Reason::TaskUnauthorized };
                     let details = StatusDetails { state: TaskState::TaskError, reason, message: &error };

@@ -62,8 +62,8 @@ mod tests;
 
 pub use drain::Drain;
 pub use events::{
-    Count, Effect, Garbage, Input, Launch, LaunchError, PrepareError, RunKey, Subscription, Termination,
-    VolumeRemoval,
+    Count, Effect, Garbage, Input, Launch, LaunchError, PrepareError, Refusal, RunKey, Subscription,
+    Termination, VolumeRemoval,
 };
 pub use model::{Executor, ExecutorState, Framework, Link};
 pub use options::{Options, Program};

@@ -56,7 +56,7 @@ pub struct PendingLaunch {
     /// The resource versions known to the master.
     pub versions: Vec<ResourceVersionUuid>,
     /// The result of authorization, once it is available.
-    pub outcome: Option<Result<(), String>>,
+    pub outcome: Option<Result<(), crate::Refusal>>,
 }
 
 /// The lifecycle state of an executor.

@@ -79,8 +79,9 @@ async fn authorize_object(
     id: &ContainerId,
     command: Option<&CommandInfo>,
 ) -> Result<(), ErrorResponse> {
-    let approvers = common::approvers(&incoming.view, &incoming.request, &[action]).await?;
-    match approvers.allow(action, || object(incoming, id, command)) {
+    match common::is_authorized(&incoming.view, &incoming.request, action, object(incoming, id, command))
+        .await?
+    {
         true => Ok(()),
         false => Err(Response::forbidden("")),
     }

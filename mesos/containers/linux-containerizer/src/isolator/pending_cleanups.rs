@@ -59,12 +59,30 @@ impl<P: Releaser> PendingCleanups<P> {
     /// Prepares a container to acquire resources. Plugins identify containers by ID, so this first releases
     /// the resources of any previous container with the same ID.
     pub(super) fn open(&self, subject: &Subject) -> Result<(), BoxError> {
+        self.release_previous(subject)?;
+        self.with_lock(&subject.id, || self.mark(subject))
+    }
+
+    pub(super) fn release_previous(&self, subject: &Subject) -> Result<(), BoxError> {
         self.with_lock(&subject.id, || {
-            self.release(&subject.id, &subject.directory).map_err(CleanupError::PreviousContainer)?;
-            File::create(subject.directory.file(&self.marker))?;
-            ContainerDir::at(&self.directory).create()?;
-            Ok(stout::fs::create_dir_durable(self.state_dir(&subject.id).path())?)
+            Ok(self.release(&subject.id, &subject.directory).map_err(CleanupError::PreviousContainer)?)
         })
+    }
+
+    /// Checkpoints the resources of a container that may not have been opened.
+    pub(super) fn replace(&self, subject: &Subject, resources: &[P::Resource]) -> Result<(), BoxError> {
+        self.with_lock(&subject.id, || {
+            self.mark(subject)?;
+            self.checkpoint(&subject.id, resources)
+        })
+    }
+
+    /// Records that a container is alive and may have resources.
+    fn mark(&self, subject: &Subject) -> Result<(), BoxError> {
+        subject.directory.create()?;
+        File::create(subject.directory.file(&self.marker))?;
+        ContainerDir::at(&self.directory).create()?;
+        Ok(stout::fs::create_dir_durable(self.state_dir(&subject.id).path())?)
     }
 
     /// Checkpoints the complete list of a container's resources.

@@ -135,12 +135,12 @@ fn tasks_for_an_unregistered_executor_are_checkpointed_and_queued() {
 fn unauthorized_tasks_get_task_error() {
     let mut world = registered();
     world.start(framework(false), task("t", "e"));
-    let outcome = Err("not you".to_owned());
+    let outcome = Err(crate::Refusal::Denied("not you".to_owned()));
     world.apply(Input::Authorized { framework: framework_id(), launch: 1, outcome });
     assert_eq!(world.updates(), [("t".into(), TaskError, Some(Reason::TaskUnauthorized), "not you".into())]);
     assert_eq!(world.summary(), ["update t TASK_ERROR", "close streams", "collect 1"]);
     world.start_group(&["a", "b"]);
-    let outcome = Err("not you".to_owned());
+    let outcome = Err(crate::Refusal::Denied("not you".to_owned()));
     world.apply(Input::Authorized { framework: framework_id(), launch: 2, outcome });
     let reasons: Vec<_> = world.updates().into_iter().map(|update| update.2).collect();
     assert_eq!(reasons, [Some(Reason::TaskGroupUnauthorized); 2]);
@@ -301,7 +301,7 @@ fn master_is_notified_if_an_expected_executor_is_not_launched() {
         launch_executor: Some(true),
         versions: Vec::new(),
     });
-    let outcome = Err("no".to_owned());
+    let outcome = Err(crate::Refusal::Denied("no".to_owned()));
     world.apply(Input::Authorized { framework: framework_id(), launch: 1, outcome });
     assert_eq!(world.summary(), ["update t TASK_ERROR", "exited e -1", "close streams", "collect 1"]);
 }

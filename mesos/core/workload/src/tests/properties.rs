@@ -94,7 +94,8 @@ impl Environment {
             },
             Step::Authorized(yes) => {
                 let launch = self.launches.pop()?;
-                let outcome = if yes { Ok(BTreeMap::new()) } else { Err("no".to_owned()) };
+                let outcome =
+                    if yes { Ok(BTreeMap::new()) } else { Err(crate::Refusal::Denied("no".to_owned())) };
                 Input::Authorized { framework: framework_id(), launch, outcome }
             }
             Step::Subscribe(executor) => Input::Subscribe {
