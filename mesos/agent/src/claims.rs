@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use libprocess::{Context, Future, Pid, Promise, Upid};
 use mesos_api::ext::v1::volumes_claimed_message::Denial;
-use mesos_api::ext::v1::{ClaimVolumesMessage, VolumeOwner, VolumesClaimedMessage};
+use mesos_api::ext::v1::{AdmitVolumeMessage, ClaimVolumesMessage, VolumeOwner, VolumesClaimedMessage};
 use mesos_resource_provider::StorageHost;
 use mesos_workload::Phase;
 use rand::RngExt;
@@ -14,8 +14,8 @@ use tracing::warn;
 use crate::process::AgentProcess;
 use crate::volumes;
 
-/// The request number with which the agent tests whether a master supports claims.
-const PROBE: u64 = 0;
+/// The request number with which the agent tests whether a master supports a message.
+pub(crate) const PROBE: u64 = 0;
 
 /// The delay before a rejected request is repeated.
 const RETRY_DELAY: Duration = Duration::from_secs(5);
@@ -55,14 +55,21 @@ impl StorageHost for Host {
         let id = volume_id.to_owned();
         self.0.ask(move |agent, _cx| volumes::describe_users(&agent.workload, &id))
     }
+
+    fn freeze(&self, volume_id: &str) -> Future<mesos_csi::Frozen> {
+        let (promise, frozen) = Promise::pair();
+        self.0.node().run(promise.try_fulfil(crate::freeze::users_of(self.0.clone(), volume_id.to_owned())));
+        frozen
+    }
 }
 
 impl AgentProcess {
-    /// Tests whether a master supports claims. This precedes registration on the same connection, so the
-    /// response, if any, precedes the confirmation.
+    /// Tests whether a master supports claims and admissions. This precedes registration on the same connection,
+    /// so the response, if any, precedes the confirmation.
     pub(crate) fn probe_claims(&self, cx: &Context<Self>, master: &Upid) {
         if self.setup.local_providers.is_some() || self.setup.external_volumes.is_some() {
             cx.send(master, &ClaimVolumesMessage { request: PROBE, owner: None });
+            cx.send(master, &AdmitVolumeMessage { request: PROBE, volume: None });
         }
     }
 

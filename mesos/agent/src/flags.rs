@@ -118,6 +118,10 @@ stout::flags! {
             /// Directory that stores the volumes of --local_volumes. A relative path is under --work_dir.
             local_volumes_dir: PathBuf = PathBuf::from("csi/local_volumes"),
 
+            /// Maximum time for which the tasks that use a volume are frozen while a snapshot is taken. A snapshot
+            /// that takes longer fails. With 0secs tasks are not frozen, which suits storage with atomic snapshots.
+            volume_freeze_timeout: Duration = Duration::from_mins(1),
+
             /// Directory with one JSON configuration file for each CSI plugin that mounts external volumes.
             /// Requires the volume/csi isolator.
             csi_plugin_config_dir: Option<PathBuf>,

@@ -19,12 +19,13 @@ use std::time::Duration;
 use libprocess::http::{Operation, Reply, Request, Response, Route};
 use libprocess::{Context, Pid};
 use mesos_access::Action;
-use mesos_api::media::RECORDIO;
+use mesos_api::media::{JSON, RECORDIO};
 use mesos_daemon::flags::NetworkFlags;
 use mesos_daemon::logging::levels;
 use mesos_daemon::operations::{GET, POST, UNDESCRIBED, get_json};
 use mesos_daemon::requests;
 
+use self::storage::archives::TAR;
 use crate::access::{EXECUTOR, READONLY, READWRITE};
 use crate::process::AgentProcess;
 
@@ -61,6 +62,22 @@ pub(crate) fn install(cx: &mut Context<AgentProcess>, network: Arc<NetworkFlags>
     );
     let help = "Handles calls that list, create, grow, snapshot and destroy CSI volumes (POST).";
     route(cx, READWRITE, "/api/ext/v1/storage", UNDESCRIBED, help, storage::call);
+    let help = "Returns a snapshot as a tar archive (POST). Required query parameters: provider, snapshot.";
+    route(
+        cx,
+        READWRITE,
+        "/api/ext/v1/storage/export",
+        &[POST.required_query(&["provider", "snapshot"]).returns(TAR, "Binary")],
+        help,
+        storage::archives::export,
+    );
+    let help = "Creates a volume from a tar archive (POST). Required query parameters: provider, name, profile, \
+                role, bytes.";
+    let import = Route::new("/api/ext/v1/storage/import").help(help).realm(READWRITE).stream_body();
+    let upload =
+        POST.required_query(&["provider", "name", "profile", "role", "bytes"]).accepts(TAR, "Binary");
+    let import = import.operations(&[upload.returns(JSON, "ImportedVolume")]);
+    route_with(cx, import.body_idle_timeout(storage::archives::IDLE_TIMEOUT), storage::archives::import);
     let help = "Returns the storage providers, pools, volumes and snapshots as JSON.";
     route(cx, READONLY, "/storage", &[get_json("Storage")], help, storage::endpoint);
     for path in ["/state", "/state.json"] {

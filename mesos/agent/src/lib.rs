@@ -25,6 +25,7 @@
 #![forbid(unsafe_code)]
 
 mod access;
+mod admissions;
 mod agent;
 mod claims;
 mod connectivity;
@@ -36,6 +37,7 @@ mod extensions;
 mod external_volumes;
 mod fetcher;
 pub mod flags;
+mod freeze;
 mod gc;
 mod host_resources;
 mod http;

@@ -71,6 +71,8 @@ pub(crate) struct Setup {
     /// The resolver of secrets under the secure profile, unless a module is one.
     pub(crate) secret_store: Option<Arc<SecretStore>>,
     pub(crate) host_files: HostFiles,
+    /// Held while containers are frozen. Two volumes can share a container, which one snapshot must not thaw for both.
+    pub(crate) freezing: Arc<tokio::sync::Mutex<()>>,
 }
 
 /// The agent's actor. It owns the model, feeds it inputs and executes the resulting effects.
@@ -107,6 +109,7 @@ pub(crate) struct AgentProcess {
     pub(crate) local_volumes: Option<LocalVolumes>,
     pub(crate) storage_layouts: StorageLayouts,
     pub(crate) claims: Claims,
+    pub(crate) admissions: crate::admissions::Admissions,
     /// Publishes the outcome when the agent exits.
     pub(crate) finished: watch::Sender<Option<Result<(), String>>>,
 }

@@ -44,6 +44,7 @@ impl AgentProcess {
         self.registration.needs_new_connection = self.registration.generation > 0;
         self.registration.generation += 1;
         self.claims.is_supported = false;
+        self.admissions.is_supported = false;
         self.leader = leader;
         let Some(leader) = &self.leader else {
             info!("no leading master detected");
@@ -240,6 +241,7 @@ impl AgentProcess {
                 }
                 self.start_local_providers(cx, &confirmed.id);
                 self.send_claims(cx);
+                self.send_admissions(cx);
             }
             self.expect_ping(cx);
             self.step(cx, Input::Reconcile(confirmed.reconciliations));

@@ -156,6 +156,7 @@ pub(crate) async fn spawn(
     let setup = Setup {
         secret_store: flags.access.is_secure().then(|| SecretStore::new(node, &*detector)),
         host_files,
+        freezing: Arc::default(),
         flags,
         authorizer,
         identity,
@@ -196,6 +197,7 @@ pub(crate) async fn spawn(
         local_volumes,
         storage_layouts,
         claims: Default::default(),
+        admissions: Default::default(),
         finished: finished_sender,
     };
     Ok((node.spawn_as(&id, process)?, finished))

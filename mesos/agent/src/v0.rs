@@ -1,7 +1,7 @@
 //! The v0 protocol: messages from the master, schedulers and executors.
 
 use libprocess::{Context, Upid};
-use mesos_api::ext::v1::VolumesClaimedMessage;
+use mesos_api::ext::v1::{VolumeAdmittedMessage, VolumesClaimedMessage};
 use mesos_api::internal::DrainSlaveMessage;
 use mesos_api::internal::{
     AcknowledgeOperationStatusMessage, ApplyOperationMessage, CheckpointResourcesMessage,
@@ -30,6 +30,7 @@ pub(crate) fn install(cx: &mut Context<AgentProcess>) {
     cx.install(|agent, cx, from, message: PingSlaveMessage| agent.pinged(cx, from, message.connected));
     cx.install(|agent, cx, from, message: ShutdownMessage| agent.handle_shutdown(cx, from, message));
     cx.install(|agent, cx, from, message: VolumesClaimedMessage| agent.volumes_claimed(cx, from, message));
+    cx.install(|agent, _cx, from, message: VolumeAdmittedMessage| agent.volume_admitted(from, message));
     install_from_master(cx);
     install_from_executors(cx);
     // Schedulers can also send this directly, because offers include the agent's address.

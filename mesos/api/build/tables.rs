@@ -7,7 +7,12 @@ use crate::model::{Kind, Message, Model, Presence};
 const WIRE_PACKAGES: [&str; 2] = ["mesos.internal", "mesos.internal.log"];
 
 /// Extension messages that are sent in the same way.
-const WIRE_MESSAGES: [&str; 2] = ["mesos.ext.v1.ClaimVolumesMessage", "mesos.ext.v1.VolumesClaimedMessage"];
+const WIRE_MESSAGES: [&str; 4] = [
+    "mesos.ext.v1.AdmitVolumeMessage",
+    "mesos.ext.v1.ClaimVolumesMessage",
+    "mesos.ext.v1.VolumeAdmittedMessage",
+    "mesos.ext.v1.VolumesClaimedMessage",
+];
 
 /// The maximum number of fields per message. Validation tracks each with one bit of a `u64`.
 const FIELDS_MAX: usize = 64;

@@ -342,14 +342,31 @@ impl Api {
 
     /// Sends a GET request and returns the streaming response.
     pub(crate) async fn get(&self, path: &str) -> anyhow::Result<ClientResponse> {
-        let response = self.request(Method::GET, path, HeaderMap::new(), Vec::new()).await?;
+        self.open(Method::GET, path).await
+    }
+
+    /// Sends a request without a body and returns the streaming response.
+    pub(crate) async fn open(&self, method: Method, path: &str) -> anyhow::Result<ClientResponse> {
+        let response = self.request(method, path, HeaderMap::new(), Vec::new()).await?;
         self.check_status(response).await
+    }
+
+    /// Posts a stream and returns the complete response body.
+    pub(crate) async fn upload(
+        &self,
+        path: &str,
+        content_type: &'static str,
+        body: Reader,
+    ) -> anyhow::Result<Vec<u8>> {
+        let headers =
+            HeaderMap::from_iter([(header::CONTENT_TYPE, header::HeaderValue::from_static(content_type))]);
+        let response = self.request(Method::POST, path, headers, Body::Stream(body)).await?;
+        self.read(self.check_status(response).await?).await
     }
 
     /// Sends a request without a body and returns the complete response body.
     pub(crate) async fn endpoint(&self, method: Method, path: &str) -> anyhow::Result<Vec<u8>> {
-        let response = self.request(method, path, HeaderMap::new(), Vec::new()).await?;
-        self.read(self.check_status(response).await?).await
+        self.read(self.open(method, path).await?).await
     }
 
     /// Returns the next chunk of a response body, or `None` at its end.
@@ -366,7 +383,7 @@ impl Api {
         method: Method,
         path: &str,
         mut headers: HeaderMap,
-        body: Vec<u8>,
+        body: impl Into<Body>,
     ) -> anyhow::Result<ClientResponse> {
         headers.extend(self.authorization_header()?);
         let url = self.address.url(path);

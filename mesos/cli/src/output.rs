@@ -149,7 +149,8 @@ impl Screen {
     }
 }
 
-fn put(stream: &mut impl Write, bytes: &[u8]) -> anyhow::Result<()> {
+/// Writes and flushes. A broken pipe is reported as [`Closed`].
+pub(crate) fn put(stream: &mut dyn Write, bytes: &[u8]) -> anyhow::Result<()> {
     stream.write_all(bytes).and_then(|()| stream.flush()).map_err(|error| match error.kind() {
         io::ErrorKind::BrokenPipe => Closed.into(),
         _ => anyhow::Error::new(error).context("cannot write the output"),

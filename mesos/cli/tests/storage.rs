@@ -1,5 +1,6 @@
 //! Tests of CSI volumes, from the agent's configuration to a task that writes to them.
 
+mod archives;
 mod crashes;
 mod devices;
 mod external;
@@ -7,6 +8,7 @@ mod lost_mounts;
 mod ownership;
 mod removal;
 mod resize;
+mod snapshots;
 mod store;
 
 use std::path::PathBuf;

@@ -11,9 +11,7 @@ use mesos_api::v1::WeightInfo;
 use mesos_api::v1::master::call::UpdateQuota;
 use mesos_api::v1::quota::{QuotaInfo, QuotaRequest, QuotaStatus};
 use mesos_auth::Approvers;
-use mesos_cluster::Snapshot;
 use mesos_cluster::{OperatorAction, RoleQuota, validation};
-use mesos_resources::{Quantities, Resource, roles};
 
 use crate::gate::{self, Rejection};
 use crate::process::MasterProcess;
@@ -95,7 +93,7 @@ pub(crate) async fn check_consumption(
         !it.limits.is_empty() && approvers.allow(Action::UpdateQuota, || Object::of_value(&*it.role))
     });
     for config in checked {
-        for (name, amount) in consumed(&view.snapshot, &config.role).iter() {
+        for (name, amount) in view.snapshot.consumed_by(&config.role).iter() {
             if let Some(limit) =
                 config.limits.get(name.as_str()).filter(|limit| limit.value < amount.as_f64())
             {
@@ -107,16 +105,4 @@ pub(crate) async fn check_consumption(
         }
     }
     Ok(())
-}
-
-/// Returns the reservations of a role and its descendants, and the unreserved resources that they use.
-fn consumed(snapshot: &Snapshot, role: &str) -> Quantities {
-    let is_within =
-        |other: Option<&str>| other.is_some_and(|it| it == role || roles::is_strict_subrole(it, role));
-    let is_used = |it: &Resource| it.is_unreserved() && !it.is_revocable() && is_within(it.allocation_role());
-    let used =
-        snapshot.frameworks.values().flat_map(|framework| framework.used()).map(|all| all.filter(is_used));
-    let reserved =
-        snapshot.agents.values().map(|agent| agent.total.filter(|it| is_within(it.reservation_role())));
-    used.chain(reserved).fold(Quantities::new(), |sum, part| sum + &part.quantities())
 }

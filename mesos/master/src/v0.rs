@@ -3,7 +3,9 @@
 use std::sync::Arc;
 
 use libprocess::{Context, Upid, WireMessage};
-use mesos_api::ext::v1::{ClaimVolumesMessage, VolumesClaimedMessage};
+use mesos_api::ext::v1::{
+    AdmitVolumeMessage, ClaimVolumesMessage, VolumeAdmittedMessage, VolumesClaimedMessage,
+};
 use mesos_api::internal::{
     AuthenticateMessage, DeactivateFrameworkMessage, ExecutorToFrameworkMessage, ExitedExecutorMessage,
     FrameworkErrorMessage, FrameworkToExecutorMessage, KillTaskMessage, LaunchTasksMessage, PongSlaveMessage,
@@ -117,6 +119,11 @@ pub(crate) fn install(cx: &mut Context<MasterProcess>) {
             master.agent_message(cx, from, FromAgent::ClaimVolumes(message))
         }
         Some(_) => {}
+    });
+    cx.install(|master: &mut MasterProcess, cx, from, message: AdmitVolumeMessage| match message.request {
+        0 => cx.send(from, &VolumeAdmittedMessage::default()),
+        _ if master.accepts_messages() => master.agent_message(cx, from, FromAgent::AdmitVolume(message)),
+        _ => {}
     });
 }
 

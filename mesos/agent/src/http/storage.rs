@@ -1,23 +1,27 @@
 //! The storage API at `/api/ext/v1/storage`, and its read-only form at `/storage`.
 
+pub(super) mod archives;
+mod permissions;
+
 use std::collections::BTreeMap;
 
 use libprocess::Pid;
 use libprocess::http::{Method, Request, Response};
 use mesos_access::{Action, Object};
 use mesos_api::ContentType;
+use mesos_api::ext::v1::admit_volume_message::Volume;
 use mesos_api::ext::v1::storage_call::Type;
 use mesos_api::ext::v1::storage_volume::User;
 use mesos_api::ext::v1::{AgentStorage, StorageCall, StorageProvider, StorageResponse, StorageVolume};
-use mesos_api::v1::Resource;
-use mesos_api::v1::resource::ReservationInfo;
 use mesos_daemon::media;
 use mesos_daemon::requests::Audit;
 use mesos_resource_provider::storage::{RequestError, StorageApi};
 use mesos_storage::disks::describe;
 
+use self::permissions::permissions;
 use super::view::{VIEW, View, Visibility};
 use super::{ErrorResponse, common};
+use crate::admissions::admitted;
 use crate::process::AgentProcess;
 use crate::volumes::{describe_users, uses};
 
@@ -49,7 +53,7 @@ pub(super) async fn call(agent: Pid<AgentProcess>, request: Request) -> Result<R
         }
         kind => {
             let object = mesos_api::json::to_string(&StorageCall { r#type: None, ..call.clone() });
-            Audit::new(&request, kind.as_str_name(), object).of(change(&view, &request, call)).await?
+            Audit::new(&request, kind.as_str_name(), object).of(change(&agent, &view, &request, call)).await?
         }
     };
     common::work(&agent, move || media::respond(content_type, &response)).await
@@ -100,8 +104,8 @@ async fn visible_storage(view: &View, request: &Request) -> Result<AgentStorage,
     Ok(storage)
 }
 
-async fn change(view: &View, request: &Request, call: StorageCall) -> Result<StorageResponse, ErrorResponse> {
-    let name = call.provider.as_ref().ok_or_else(|| invalid("Expecting 'provider' to be present"))?;
+/// Returns a provider that is ready, with its status.
+async fn ready_provider(view: &View, name: &str) -> Result<(StorageApi, StorageProvider), ErrorResponse> {
     let provider = providers(view).await.into_iter().find(|provider| provider.name() == name);
     let provider = provider.ok_or_else(|| not_found(format!("Storage provider '{name}' not found")))?;
     let status = provider.status().await;
@@ -111,11 +115,31 @@ async fn change(view: &View, request: &Request, call: StorageCall) -> Result<Sto
             "Storage provider '{name}' is not ready: {reason}"
         )));
     }
-    for (action, object) in permissions(&call, &status)? {
-        if !common::approvers(view, request, &[action]).await?.allow(action, || object) {
+    Ok((provider, status))
+}
+
+async fn authorize(
+    view: &View,
+    request: &Request,
+    questions: Vec<(Action, Object)>,
+) -> Result<(), ErrorResponse> {
+    for (action, object) in questions {
+        if !common::is_authorized(view, request, action, object).await? {
             return Err(Response::forbidden(format!("Not authorized for {}", action.name())));
         }
     }
+    Ok(())
+}
+
+async fn change(
+    agent: &Pid<AgentProcess>,
+    view: &View,
+    request: &Request,
+    call: StorageCall,
+) -> Result<StorageResponse, ErrorResponse> {
+    let name = call.provider.as_ref().ok_or_else(|| invalid("Expecting 'provider' to be present"))?;
+    let (provider, status) = ready_provider(view, name).await?;
+    authorize(view, request, permissions(&call, &status)?).await?;
     let (is_supported, changed) = match call.r#type() {
         Type::GrowVolume => (status.can_grow(), call.grow_volume.as_ref().map(|it| &it.volume_id)),
         Type::DestroyVolume => (true, call.destroy_volume.as_ref().map(|it| &it.volume_id)),
@@ -133,72 +157,51 @@ async fn change(view: &View, request: &Request, call: StorageCall) -> Result<Sto
     if !users.is_empty() {
         return Err(Response::conflict(format!("The volume is in use by {}", users.join(", "))));
     }
-    provider.call(call, common::subject(request).principal).await.map_err(|error| match error {
+    let (volume, principal) = (volume_after(&call, &status), common::subject(request).principal);
+    let change = async move { provider.call(call, principal).await };
+    let response = match volume {
+        Some(volume) => admitted(agent, volume, change).await.map_err(|error| common::failed(&error))?,
+        None => change.await,
+    };
+    response.map_err(rejection)
+}
+
+/// Returns the volume that a call creates or grows for a role.
+fn volume_after(call: &StorageCall, provider: &StorageProvider) -> Option<Volume> {
+    match call.r#type() {
+        Type::CreateVolume => {
+            let create = call.create_volume.clone()?;
+            Some(Volume {
+                name: Some(create.name),
+                role: create.role,
+                bytes: create.bytes,
+                current_bytes: None,
+            })
+        }
+        Type::GrowVolume => {
+            let grow = call.grow_volume.as_ref()?;
+            let now = provider.volumes.iter().find(|volume| volume.id() == grow.volume_id)?.clone();
+            Some(Volume {
+                current_bytes: Some(now.bytes()),
+                name: now.name,
+                role: now.role?,
+                bytes: grow.bytes,
+            })
+        }
+        _ => None,
+    }
+}
+
+fn rejection(error: RequestError) -> ErrorResponse {
+    match error {
         RequestError::Invalid(text) => invalid(&text),
         RequestError::NotFound(text) => not_found(text),
         RequestError::Conflict(text) => Response::conflict(text),
         RequestError::Unavailable(text) => Response::service_unavailable(text),
         RequestError::Failed(text) => Response::internal_server_error(text),
-    })
+    }
 }
 
 fn not_found(text: String) -> ErrorResponse {
     Response::not_found().with_text(text)
-}
-
-/// Returns the actions that a call must be authorized for, each with its object.
-fn permissions(
-    call: &StorageCall,
-    provider: &StorageProvider,
-) -> Result<Vec<(Action, Object)>, ErrorResponse> {
-    let missing =
-        || invalid(&format!("Expecting '{}' to be present", call.r#type().as_str_name().to_lowercase()));
-    let volume = |id: &str| {
-        let found = provider.volumes.iter().find(|volume| volume.id() == id);
-        found.ok_or_else(|| not_found(format!("Volume '{id}' not found")))
-    };
-    let source = |name: &str| {
-        let found = provider.snapshots.iter().find(|snapshot| snapshot.name == name);
-        found.map(|it| it.source.as_ref()).ok_or_else(|| not_found(format!("Snapshot '{name}' not found")))
-    };
-    let role = |volume: &StorageVolume| Object::of_value(volume.role.as_deref().unwrap_or("*"));
-    // Either the volume's creator or its role can decide.
-    let creator = |volume: &StorageVolume| {
-        let reservation = ReservationInfo { role: volume.role.clone(), ..ReservationInfo::default() };
-        let disk =
-            Resource { name: "disk".to_owned(), reservations: vec![reservation], ..Resource::default() };
-        Object::of_value(volume.principal()).with_resource(disk)
-    };
-    Ok(match call.r#type() {
-        Type::CreateVolume => {
-            let create = call.create_volume.as_ref().ok_or_else(missing)?;
-            let own = [Action::ReserveResources, Action::CreateVolume]
-                .map(|it| (it, Object::of_value(&*create.role)));
-            // A copy exposes the data of the snapshot's role.
-            let copied = create.snapshot.as_deref().map(source).transpose()?.flatten();
-            own.into_iter().chain(copied.map(|volume| (Action::CreateVolume, role(volume)))).collect()
-        }
-        Type::GrowVolume => {
-            vec![(
-                Action::ResizeVolume,
-                role(volume(&call.grow_volume.as_ref().ok_or_else(missing)?.volume_id)?),
-            )]
-        }
-        Type::DestroyVolume => match volume(&call.destroy_volume.as_ref().ok_or_else(missing)?.volume_id)? {
-            named if named.name.is_some() => {
-                vec![(Action::DestroyVolume, creator(named)), (Action::UnreserveResources, creator(named))]
-            }
-            unnamed => vec![(Action::DestroyRawDisk, role(unnamed))],
-        },
-        Type::CreateSnapshot => {
-            vec![(
-                Action::CreateVolume,
-                role(volume(&call.create_snapshot.as_ref().ok_or_else(missing)?.volume_id)?),
-            )]
-        }
-        _ => {
-            let source = source(&call.destroy_snapshot.as_ref().ok_or_else(missing)?.name)?;
-            vec![(Action::DestroyVolume, source.map_or_else(|| Object::of_value(""), creator))]
-        }
-    })
 }

@@ -7,6 +7,7 @@ mod gpus;
 mod images;
 mod isolation;
 mod local_volumes;
+mod volume_files;
 
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -23,6 +24,7 @@ pub(crate) use mesos_linux_containerizer::remove_sandbox;
 use mesos_modules::Extensions;
 pub(crate) use mesos_provisioner::{Backend, Provisioner};
 use tracing::warn;
+pub(crate) use volume_files::{flush_file_system, write_archive};
 
 use crate::{AgentFlags, StartError, fetcher, gc};
 

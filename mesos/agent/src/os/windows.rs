@@ -58,6 +58,7 @@ const LINUX_FLAGS: [&str; 37] = [
     "seccomp_",
     "switch_user",
     "use_image_user",
+    "volume_freeze_timeout",
     "volume_gid_range",
     "xfs_",
 ];
@@ -88,6 +89,15 @@ pub(crate) async fn check_host(_: &Node, flags: &AgentFlags) -> Result<(), Start
         Some((name, _)) => Err(invalid(name)(UNSUPPORTED.to_owned())),
         None => Ok(()),
     }
+}
+
+/// Windows has no storage providers, and so no volumes to export or import.
+pub(crate) fn write_archive(_: &std::path::Path, _: &mut dyn std::io::Write) -> std::io::Result<()> {
+    Err(std::io::ErrorKind::Unsupported.into())
+}
+
+pub(crate) fn flush_file_system(_: &std::path::Path) -> std::io::Result<()> {
+    Err(std::io::ErrorKind::Unsupported.into())
 }
 
 /// GPUs are not isolated.

@@ -1,6 +1,7 @@
 //! Arguments of `mesos csi-plugin`.
 
 use std::path::PathBuf;
+use std::time::Duration;
 
 use clap::Args;
 use stout::Bytes;
@@ -28,6 +29,14 @@ pub(crate) struct CsiPlugin {
     /// Publish volumes by mounting or linking them. Defaults to mount when running as root
     #[arg(long, value_name = "mount|link")]
     pub(crate) publish_by: Option<PublishBy>,
+    /// Maximum time for which a mounted image is frozen while it is copied
+    #[arg(long, value_name = "DURATION", default_value = "1mins", value_parser = positive_duration)]
+    pub(crate) freeze_timeout: Duration,
+}
+
+fn positive_duration(text: &str) -> Result<Duration, &'static str> {
+    let duration = stout::duration::parse(text).ok().filter(|duration| !duration.is_zero());
+    duration.ok_or("expected a positive duration, such as 5mins")
 }
 
 fn socket(text: &str) -> Result<PathBuf, &'static str> {

@@ -1,5 +1,6 @@
 //! Arguments of `mesos volumes`.
 
+use std::path::PathBuf;
 use std::time::Duration;
 
 use clap::{Args, Subcommand};
@@ -38,6 +39,12 @@ pub(crate) enum VolumeCommand {
     /// Take a snapshot of a CSI volume
     #[command(after_help = examples::SNAPSHOT)]
     Snapshot(Snapshot),
+    /// Write the files of a snapshot as a tar archive
+    #[command(after_help = examples::EXPORT)]
+    Export(Export),
+    /// Create a volume with the files of a tar archive
+    #[command(after_help = examples::IMPORT)]
+    Import(Import),
     /// Destroy a volume and its data, or a snapshot
     #[command(after_help = examples::DESTROY)]
     Destroy(Destroy),
@@ -97,31 +104,66 @@ pub(crate) struct ListVolumes {
     pub(crate) common: Common,
 }
 
+/// The name and the place of a new volume.
 #[derive(Debug, Args)]
-pub(crate) struct Create {
+pub(crate) struct NewVolume {
     /// Name of the volume: up to 128 letters, digits, periods, hyphens or underscores
     #[arg(value_parser = Name::new())]
     pub(crate) name: String,
-    /// Size of the volume, such as 10GB. With --from-snapshot, defaults to the size of the snapshot
-    #[arg(long, required_unless_present = "from_snapshot", value_parser = size)]
-    pub(crate) size: Option<Bytes>,
-    /// Disk profile. Required if there are several, except with --from-snapshot
+    /// Disk profile. Required if there are several, unless a snapshot is restored
     #[arg(long, value_parser = Name::new())]
     pub(crate) profile: Option<String>,
-    /// Role to reserve the volume for
-    #[arg(long, default_value = "volumes", value_parser = Name::new())]
-    pub(crate) role: String,
+    /// Role to reserve the volume for. Defaults to that of a restored snapshot, or else to 'volumes'
+    #[arg(long, value_parser = Name::new())]
+    pub(crate) role: Option<String>,
     /// Agent to create the volume on, by hostname, IP address, ID or ID prefix
     #[arg(long, value_parser = Name::new())]
     pub(crate) agent: Option<String>,
     /// Name of the storage provider to create the volume with
     #[arg(long, value_parser = Name::new())]
     pub(crate) provider: Option<String>,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct Create {
+    /// Size of the volume, such as 10GB. With --from-snapshot, defaults to the size of the snapshot
+    #[arg(long, required_unless_present = "from_snapshot", value_parser = size)]
+    pub(crate) size: Option<Bytes>,
+    #[command(flatten)]
+    pub(crate) volume: NewVolume,
     /// Snapshot to copy the contents from. The volume is created by the provider that has the snapshot
     #[arg(long, value_name = "SNAPSHOT", value_parser = Name::new())]
     pub(crate) from_snapshot: Option<String>,
     #[command(flatten)]
     pub(crate) change: Change,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct Export {
+    /// Name or CSI ID of the snapshot
+    #[arg(value_parser = Name::new())]
+    pub(crate) snapshot: String,
+    /// File to create, or - for standard output
+    #[arg(default_value = "-")]
+    pub(crate) file: PathBuf,
+    #[command(flatten)]
+    pub(crate) scope: Scope,
+    #[command(flatten)]
+    pub(crate) common: Common,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct Import {
+    /// Size of the volume, such as 10GB. The files must fit into it
+    #[arg(long, value_parser = size)]
+    pub(crate) size: Bytes,
+    #[command(flatten)]
+    pub(crate) volume: NewVolume,
+    /// Tar archive, which may be compressed with gzip, bzip2, xz or zstd, or - for standard input
+    #[arg(default_value = "-")]
+    pub(crate) file: PathBuf,
+    #[command(flatten)]
+    pub(crate) common: Common,
 }
 
 /// Arguments that identify one volume.

@@ -3,6 +3,7 @@
 //! Agents report their storage and change CSI volumes. The master knows the volumes as resources, changes
 //! the other persistent volumes, and records the owners of CSI volumes.
 
+mod archive;
 mod change;
 mod completion;
 mod create;
@@ -29,6 +30,8 @@ pub(super) async fn volumes(args: Volumes) -> anyhow::Result<()> {
         VolumeCommand::Grow(args) => change::grow(&args).await,
         VolumeCommand::Shrink(args) => change::shrink(&args).await,
         VolumeCommand::Snapshot(args) => change::snapshot(&args).await,
+        VolumeCommand::Export(args) => archive::export(&args).await,
+        VolumeCommand::Import(args) => archive::import(&args).await,
         VolumeCommand::Destroy(args) => change::destroy(&args).await,
         VolumeCommand::Release(args) => owners::release(&args).await,
     }

@@ -129,6 +129,10 @@ impl Cluster {
         &mut self.agent_daemons[number]
     }
 
+    pub(crate) fn agent_pid(&self, number: usize) -> nix::unistd::Pid {
+        self.agent_daemons[number].pid()
+    }
+
     /// Changes the flags for an agent's next start.
     pub(crate) fn configure_agent(&mut self, number: usize, flags: &[&str]) {
         set_flags(&mut self.agent_arguments[number], flags);

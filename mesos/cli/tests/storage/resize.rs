@@ -1,4 +1,4 @@
-//! Tests of growing and shrinking persistent volumes on an agent's own disk.
+//! Tests of resizing and recreating persistent volumes on an agent's own disk.
 
 use serde_json::{Value, json};
 
@@ -86,4 +86,34 @@ fn resized_volume_keeps_its_data() {
 #[test]
 fn resized_volume_keeps_its_data_on_an_agent_that_applies_operations() {
     resize_and_restart(r#",{"type":"RESOURCE_PROVIDER"}"#);
+}
+
+#[test]
+fn agent_that_missed_a_destroy_and_a_create_has_an_empty_volume() {
+    for more in ["", r#",{"type":"RESOURCE_PROVIDER"}"#] {
+        let features = format!(r#"--agent_features={{"capabilities":[{CAPABILITIES}{more}]}}"#);
+        let mut cluster = Cluster::separate(1, &[], &["--resources=cpus:2;mem:256;disk(db):100", &features]);
+        let agent = step(
+            &cluster,
+            vec![typed("create", json!({ "volumes": [volume(10)] }))],
+            10,
+            "echo old > data/file",
+        );
+        until("the task to be removed", || {
+            (get_json(cluster.master(), "/slaves")["slaves"][0]["used_resources"]["cpus"] == 0.0)
+                .then_some(())
+        });
+        cluster.agent_daemon(0).signal(nix::sys::signal::Signal::SIGSTOP);
+        for call in ["destroy_volumes", "create_volumes"] {
+            let call = typed(call, json!({ "agent_id": agent, "volumes": [volume(10)] }));
+            assert_eq!(post_json(cluster.master(), "/api/v1", &call).status, 202);
+        }
+        for command in ["test ! -e data/file && echo new > data/file", "grep new data/file"] {
+            cluster.agent_daemon(0).kill();
+            cluster.until_agents(0);
+            cluster.restart_agent(0);
+            cluster.until_agents(1);
+            step(&cluster, Vec::new(), 10, command);
+        }
+    }
 }

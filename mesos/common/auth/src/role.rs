@@ -19,7 +19,8 @@ pub enum Role {
     Framework,
 }
 
-const AGENT_TO_MASTER: [&str; 11] = [
+const AGENT_TO_MASTER: [&str; 12] = [
+    "AdmitVolumeMessage",
     "AuthenticateMessage",
     "ClaimVolumesMessage",
     "ExecutorToFrameworkMessage",

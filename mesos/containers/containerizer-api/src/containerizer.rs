@@ -90,6 +90,22 @@ pub trait Containerizer: Send + Sync + 'static {
 
     /// Returns the container's resource usage, summed over its processes, and its limits.
     fn usage(&self, id: &v1::ContainerId) -> Future<v1::ResourceStatistics>;
+
+    /// Freezes the processes of a root container and its nested containers. They are thawed after `timeout` at the
+    /// latest, and as soon as the agent exits. Returns `None` if the container is not running or cannot be frozen.
+    fn freeze(&self, _id: &v1::ContainerId, _timeout: Duration) -> Future<Option<Box<dyn FrozenContainer>>> {
+        Future::ready(None)
+    }
+}
+
+/// A container whose processes are frozen. Dropping it thaws them.
+pub trait FrozenContainer: Send + Sync {
+    /// Thaws the processes. This call blocks.
+    ///
+    /// # Errors
+    ///
+    /// Fails if they were thawed earlier.
+    fn thaw(self: Box<Self>) -> Result<(), libprocess::Failure>;
 }
 
 /// A live container, as listed by [`Containerizer::containers`].

@@ -118,4 +118,12 @@ impl Containerizer for ComposingContainerizer {
     fn attach(&self, id: &ContainerId) -> Future<Attachment> {
         self.call_for(id, |p, _, id| p.mesos.attach(id))
     }
+
+    fn freeze(
+        &self,
+        id: &ContainerId,
+        timeout: std::time::Duration,
+    ) -> Future<Option<Box<dyn mesos_containerizer_api::FrozenContainer>>> {
+        self.call_for(id, move |p, _, id| p.mesos.freeze(id, timeout))
+    }
 }

@@ -16,7 +16,8 @@ use mesos_archive::Decompressor;
 
 /// An error that prevented or interrupted the extraction of an archive.
 #[derive(Debug, thiserror::Error)]
-pub(crate) enum ArchiveError {
+#[expect(missing_docs, reason = "the messages describe the fields")]
+pub enum ArchiveError {
     /// An entry would be written outside the directory, or has an unsupported type.
     #[error("rejected entry '{entry}': {problem}")]
     Rejected { entry: String, problem: &'static str },
@@ -98,19 +99,7 @@ pub(crate) fn extract(
         || File::open(archive).map_err(|source| ArchiveError::Open { path: archive.to_owned(), source });
     let mut destination = Destination::new(directory, limits);
     match kind {
-        Kind::Tar => {
-            let mut content = Decompressor::new(open()?).map_err(corrupt)?;
-            tarball::unpack(&mut content, &mut destination)?;
-            // The compression's checksum follows the end of the archive.
-            match io::copy(&mut content.take(limits.bytes_max.saturating_add(1)), &mut io::sink())
-                .map_err(corrupt)?
-            {
-                rest if rest > limits.bytes_max => {
-                    Err(ArchiveError::TooLarge(format!("{} bytes", limits.bytes_max)))
-                }
-                _ => Ok(()),
-            }
-        }
+        Kind::Tar => unpack_tar(open()?, &mut destination, limits).map(drop),
         Kind::Single => {
             let name = archive.file_stem().unwrap_or(OsStr::new("data"));
             let mut content = Decompressor::new(open()?).map_err(corrupt)?;
@@ -120,12 +109,45 @@ pub(crate) fn extract(
             destination.file(
                 name.as_encoded_bytes(),
                 &mut content,
-                Attributes { mode: 0o644, modified: None },
+                Attributes { mode: 0o644, modified: None, owner: None },
             )
         }
         Kind::Zip => zip_archive::unpack(open()?, &mut destination),
     }?;
     destination.finish()
+}
+
+/// Fills an empty directory from a tar archive, which may be compressed. Entries are confined to the directory like
+/// those of a fetched archive, but the mode of the directory itself is restored, and as root so are the owners.
+///
+/// # Errors
+///
+/// Fails if the archive is corrupt or lacks its end marker, exceeds the limits, or has an entry that is rejected.
+pub fn restore_tar(archive: impl Read, directory: &Path, limits: ArchiveLimits) -> Result<(), ArchiveError> {
+    let mut destination = Destination::new(directory, limits).restoring();
+    // The reader consumes the first of the two blocks that end an archive.
+    if unpack_tar(archive, &mut destination, limits)? < 512 {
+        return Err(corrupt("the archive is truncated"));
+    }
+    destination.finish()
+}
+
+/// Unpacks a tar archive, and returns the number of bytes that follow its end.
+fn unpack_tar(
+    archive: impl Read,
+    destination: &mut Destination,
+    limits: ArchiveLimits,
+) -> Result<u64, ArchiveError> {
+    let mut content = Decompressor::new(archive).map_err(corrupt)?;
+    tarball::unpack(&mut content, destination)?;
+    // The compression's checksum follows the end of the archive.
+    let mut rest = content.take(limits.bytes_max.saturating_add(1));
+    match io::copy(&mut rest, &mut io::sink()).map_err(corrupt)? {
+        count if count > limits.bytes_max => {
+            Err(ArchiveError::TooLarge(format!("{} bytes", limits.bytes_max)))
+        }
+        count => Ok(count),
+    }
 }
 
 /// Returns the path of `file` under `directory`, after creating its parent directories and removing any

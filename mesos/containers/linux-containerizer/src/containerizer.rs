@@ -2,10 +2,11 @@
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
+use std::time::Duration;
 
 use libprocess::{Future, Node, Pid};
 use mesos_api::v1;
-use mesos_containerizer_api::Limits;
+use mesos_containerizer_api::{FrozenContainer, Limits};
 
 use crate::process::ContainerizerProcess;
 use crate::{
@@ -102,5 +103,10 @@ impl Containerizer for MesosContainerizer {
     fn usage(&self, id: &v1::ContainerId) -> Future<v1::ResourceStatistics> {
         let id = id.clone();
         self.pid.ask(move |p, cx| p.usage(cx, &id)).and_then(|usage| usage)
+    }
+
+    fn freeze(&self, id: &v1::ContainerId, timeout: Duration) -> Future<Option<Box<dyn FrozenContainer>>> {
+        let id = id.clone();
+        self.pid.ask_future(move |p, cx| p.freeze(cx, &id, timeout))
     }
 }

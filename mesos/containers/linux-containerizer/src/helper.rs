@@ -92,6 +92,7 @@ pub fn launch_main(arguments: Vec<OsString>) -> ExitCode {
             let directory = ContainerDir::at(directory);
             match stage.to_str() {
                 Some(FETCH) => fetch::main(&directory),
+                Some(crate::freezer::STAGE) => crate::freezer::main(&directory),
                 Some(TASK) => task::seal(&directory),
                 Some(TASK_SEALED) => task::main(&directory),
                 _ => usage(),

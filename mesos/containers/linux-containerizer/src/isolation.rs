@@ -288,6 +288,14 @@ impl Isolation {
         }
     }
 
+    /// Returns the cgroup that holds a container's processes, unless the launcher uses none.
+    pub(crate) fn launcher_cgroup(
+        &self,
+        id: &mesos_containerizer_api::Id,
+    ) -> Option<mesos_linux::cgroups::Cgroup> {
+        Some(self.0.launcher.as_ref()?.cgroup(id))
+    }
+
     /// Kills a container's remaining processes and cleans up all isolators. Returns the failures.
     pub(crate) fn cleanup(&self, subject: &Subject, timeout: Duration) -> Vec<String> {
         let mut problems = Vec::new();

@@ -44,6 +44,7 @@
 mod apache;
 mod containerizer;
 mod devices;
+mod freezer;
 pub mod gpus;
 mod helper;
 mod images;

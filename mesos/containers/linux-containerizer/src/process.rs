@@ -1,6 +1,7 @@
 //! The containerizer actor, which tracks all containers.
 
 mod destroy;
+mod freeze;
 mod inspect;
 mod recover;
 mod remove;

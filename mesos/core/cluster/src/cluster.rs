@@ -17,6 +17,7 @@ use crate::effect::Effect;
 use crate::frameworks::framework::Framework;
 use crate::frameworks::owners::Owners;
 use crate::input::{FromAgent, Input, Timer};
+use crate::operations::replay::UnconfirmedDestroys;
 use crate::operator::drain::Draining;
 use crate::options::Options;
 use crate::pending::{PendingAllocatorCall, PendingAuthorization, Write};
@@ -25,6 +26,7 @@ use crate::snapshot::Snapshot;
 use crate::step::Step;
 use crate::support::ids::Ids;
 use crate::tasks::task::Task;
+use crate::volume_admission::Admissions;
 use crate::volume_owners::ClaimIndex;
 
 /// The master's state machine, which holds all of its state and makes all of its decisions.
@@ -64,6 +66,8 @@ pub struct Cluster {
     /// Whether those frameworks still have time to resubscribe.
     pub(crate) awaits_frameworks: bool,
     pub(crate) volume_claims: ClaimIndex,
+    pub(crate) volume_admissions: Admissions,
+    pub(crate) unconfirmed_destroys: UnconfirmedDestroys,
     pub(crate) owners: Owners,
 }
 
@@ -92,6 +96,8 @@ impl Cluster {
             awaited_operations: BTreeMap::new(),
             awaits_frameworks: true,
             volume_claims: ClaimIndex::default(),
+            volume_admissions: Admissions::default(),
+            unconfirmed_destroys: UnconfirmedDestroys::default(),
             owners: Owners::default(),
             options,
         }
@@ -239,6 +245,7 @@ impl Cluster {
             FromAgent::ExecutorExited(message) => self.executor_exited(from, message, cx),
             FromAgent::OperationUpdate(message) => self.operation_update(from, message, cx),
             FromAgent::ClaimVolumes(message) => self.claim_volumes(from, message, cx),
+            FromAgent::AdmitVolume(message) => self.admit_volume(from, message, cx),
         }
     }
 

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use mesos_access::{Action, Object, Subject};
-use mesos_api::ext::v1::VolumesClaimedMessage;
+use mesos_api::ext::v1::{VolumeAdmittedMessage, VolumesClaimedMessage};
 use mesos_api::internal;
 use mesos_api::v1::{AgentId, FrameworkId};
 
@@ -127,6 +127,7 @@ pub enum ToAgent {
     ReconcileOperations(internal::ReconcileOperationsMessage),
     Shutdown(internal::ShutdownMessage),
     VolumesClaimed(VolumesClaimedMessage),
+    VolumeAdmitted(VolumeAdmittedMessage),
 }
 
 impl ToAgent {
@@ -154,6 +155,7 @@ impl ToAgent {
             Self::ReconcileOperations(m) => wire(m),
             Self::Shutdown(m) => wire(m),
             Self::VolumesClaimed(m) => wire(m),
+            Self::VolumeAdmitted(m) => wire(m),
         }
     }
 }

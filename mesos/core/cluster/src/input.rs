@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use mesos_access::Subject;
-use mesos_api::ext::v1::{ClaimVolumesMessage, QuotaConfig, StoredSecret};
+use mesos_api::ext::v1::{AdmitVolumeMessage, ClaimVolumesMessage, QuotaConfig, StoredSecret};
 use mesos_api::internal;
 use mesos_api::v1::offer::operation::{GrowVolume, ShrinkVolume};
 use mesos_api::v1::quota::QuotaInfo;
@@ -145,6 +145,7 @@ pub enum FromAgent {
     ExecutorExited(internal::ExitedExecutorMessage),
     OperationUpdate(internal::UpdateOperationStatusMessage),
     ClaimVolumes(ClaimVolumesMessage),
+    AdmitVolume(AdmitVolumeMessage),
 }
 
 /// A timer requested by the model.

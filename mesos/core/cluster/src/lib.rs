@@ -50,6 +50,7 @@ mod tasks;
 #[cfg(test)]
 mod testing;
 pub mod validation;
+mod volume_admission;
 mod volume_owners;
 
 pub use agents::agent::{Agent, AgentState, Machine};

@@ -223,6 +223,18 @@ impl Resource {
         }
     }
 
+    /// The reservation label that names a disk which cannot hold a persistent volume.
+    pub const VOLUME_NAME_LABEL: &'static str = "mesos.volume";
+
+    /// Returns the name by which an operator refers to a volume.
+    #[must_use]
+    pub fn volume_name(&self) -> Option<&str> {
+        self.persistence_id().or_else(|| {
+            let labels = &self.disk().and(self.reservations().last())?.labels.as_ref()?.labels;
+            labels.iter().find(|label| label.key == Self::VOLUME_NAME_LABEL)?.value.as_deref()
+        })
+    }
+
     /// Returns whether both have the same kind and allocation role, regardless of amount.
     #[inline]
     pub(crate) fn same_kind(&self, other: &Resource) -> bool {

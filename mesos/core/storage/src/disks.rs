@@ -13,9 +13,6 @@ use mesos_resources::{Resource, Resources, Scalar};
 /// The maximum number of volumes per provider.
 pub const VOLUMES_MAX: usize = 10_000;
 
-/// The reservation label that names a disk which cannot hold a persistent volume.
-pub const NAME_LABEL: &str = "mesos.volume";
-
 /// The size at which a volume is offered if the plugin does not know its size.
 const UNKNOWN_SIZE_BYTES: u64 = 1 << 20;
 
@@ -60,15 +57,6 @@ pub fn profile(disk: &Resource) -> Option<&str> {
     disk.disk()?.source.as_ref()?.profile.as_deref()
 }
 
-/// Returns the name by which an operator refers to a volume.
-#[must_use]
-pub fn volume_name(disk: &Resource) -> Option<&str> {
-    disk.persistence_id().or_else(|| {
-        let labels = &disk.reservations().last()?.labels.as_ref()?.labels;
-        labels.iter().find(|label| label.key == NAME_LABEL)?.value.as_deref()
-    })
-}
-
 /// Returns the size of a disk in bytes.
 #[must_use]
 pub fn size(disk: &Resource) -> u64 {
@@ -83,7 +71,7 @@ pub fn describe(disk: &Resource) -> StorageVolume {
         None => disk.reservations().last().and_then(|reservation| reservation.principal.clone()),
     };
     StorageVolume {
-        name: volume_name(disk).map(str::to_owned),
+        name: disk.volume_name().map(str::to_owned),
         id: volume_id(disk).map(str::to_owned),
         r#type: disk.disk_source().map(Into::into),
         profile: profile(disk).map(str::to_owned),

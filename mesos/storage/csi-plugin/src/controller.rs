@@ -69,10 +69,12 @@ impl Controller for Local {
             let volume = catalog.plan(wanted, local.options.backing, available)?;
             local.check_backing(volume.backing)?;
             let source = volume.source.as_ref().and_then(|source| match source {
-                Source::Snapshot(id) => catalog.snapshots.get(id).map(|it| store.content_of_snapshot(it)),
-                Source::Volume(id) => catalog.volumes.get(id).map(|it| store.content(it)),
+                Source::Snapshot(id) => {
+                    catalog.snapshots.get(id).map(|it| Ok(store.original_of_snapshot(it)))
+                }
+                Source::Volume(id) => catalog.volumes.get(id).map(|it| store.original(it)),
             });
-            store.create_volume(&volume, source)?;
+            store.create_volume(&volume, source.transpose()?)?;
             let response = volume.write(local.topology());
             catalog.volumes.insert(volume.id.clone(), volume);
             Ok(CreateVolumeResponse { volume: Some(response) })

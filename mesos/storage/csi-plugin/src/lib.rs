@@ -44,6 +44,7 @@
 mod catalog;
 mod commands;
 mod controller;
+mod copy;
 mod identity;
 mod mounts;
 mod node;

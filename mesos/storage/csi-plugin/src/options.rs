@@ -3,6 +3,7 @@
 use std::fmt;
 use std::path::PathBuf;
 use std::str::FromStr;
+use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
@@ -20,6 +21,8 @@ pub struct Options {
     pub backing: Backing,
     /// The method of publishing volumes at their target paths.
     pub publish_by: PublishBy,
+    /// How long the file system of a mounted image may be frozen for a snapshot or a clone.
+    pub freeze_timeout: Duration,
 }
 
 impl Options {
@@ -33,6 +36,7 @@ impl Options {
             capacity: None,
             backing: Backing::Directory,
             publish_by: if may_mount { PublishBy::Mount } else { PublishBy::Link },
+            freeze_timeout: Duration::from_mins(1),
         }
     }
 }

@@ -60,11 +60,15 @@ impl LocalPlugin {
     /// Fails if [`Options::root`] cannot be read or is in use by another plugin, or if the socket cannot be
     /// bound.
     pub async fn start(node: &Node, options: Options, socket: &Path) -> Result<Self, StartError> {
-        let store = Store::new(options.root.clone());
+        let store = Store::new(options.root.clone(), options.freeze_timeout);
         let to_error = |source| StartError::Root { root: options.root.clone(), source };
         let read = node.run_blocking({
             let store = store.clone();
-            move || Ok((Arc::new(store.lock()?), store.load()?))
+            move || {
+                let (lock, catalog) = (store.lock()?, store.load()?);
+                catalog.volumes.values().for_each(crate::copy::thaw);
+                Ok((Arc::new(lock), catalog))
+            }
         });
         let (lock, catalog) =
             read.await.map_err(|error| to_error(LoadError::Interrupted(error)))?.map_err(to_error)?;

@@ -4,6 +4,7 @@ use std::ffi::OsStr;
 use std::fs::{self, File, TryLockError};
 use std::io;
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
 use libprocess_grpc::Status;
 use serde::Serialize;
@@ -12,7 +13,7 @@ use tracing::warn;
 use uuid::Uuid;
 
 use crate::catalog::Catalog;
-use crate::commands::run;
+use crate::copy::Original;
 use crate::options::Backing;
 use crate::record::{Snapshot, Volume};
 
@@ -24,6 +25,7 @@ const RECORD_MAX: u64 = 1 << 20;
 #[derive(Debug, Clone)]
 pub(crate) struct Store {
     root: PathBuf,
+    freeze_timeout: Duration,
 }
 
 /// An error from locking or reading the root directory.
@@ -61,8 +63,8 @@ pub(crate) fn failed(what: &str, path: &Path, error: &dyn std::fmt::Display) -> 
 }
 
 impl Store {
-    pub(crate) fn new(root: PathBuf) -> Self {
-        Self { root }
+    pub(crate) fn new(root: PathBuf, freeze_timeout: Duration) -> Self {
+        Self { root, freeze_timeout }
     }
 
     fn directory(&self, kind: Kind, id: &str) -> PathBuf {
@@ -140,7 +142,7 @@ impl Store {
     }
 
     /// Creates a volume, either empty or as a copy of `source`.
-    pub(crate) fn create_volume(&self, volume: &Volume, source: Option<PathBuf>) -> Result<(), Status> {
+    pub(crate) fn create_volume(&self, volume: &Volume, source: Option<Original>) -> Result<(), Status> {
         let path = self.content(volume);
         let made = self.fill(&path, volume.backing, source).and_then(|()| {
             if volume.backing == Backing::Image {
@@ -154,31 +156,26 @@ impl Store {
     /// Creates a snapshot by copying the volume's current content.
     pub(crate) fn create_snapshot(&self, snapshot: &Snapshot, volume: &Volume) -> Result<(), Status> {
         let path = self.directory(Kind::Snapshots, &snapshot.id).join(name_of(volume.backing));
-        let made = self.fill(&path, volume.backing, Some(self.content(volume)));
+        let made = self.fill(&path, volume.backing, Some(self.original(volume)?));
         let made = made.and_then(|()| self.write(Kind::Snapshots, &snapshot.id, snapshot));
         made.inspect_err(|_| self.discard(Kind::Snapshots, &snapshot.id))
     }
 
-    /// Returns the path of a snapshot's content.
-    pub(crate) fn content_of_snapshot(&self, snapshot: &Snapshot) -> PathBuf {
-        self.directory(Kind::Snapshots, &snapshot.id).join(name_of(snapshot.backing))
+    /// Returns a volume's content, for copying.
+    pub(crate) fn original(&self, volume: &Volume) -> Result<Original, Status> {
+        Original::of_volume(volume, self.content(volume))
     }
 
-    fn fill(&self, path: &Path, backing: Backing, source: Option<PathBuf>) -> Result<(), Status> {
+    /// Returns a snapshot's content, for copying.
+    pub(crate) fn original_of_snapshot(&self, snapshot: &Snapshot) -> Original {
+        Original::of_snapshot(self.directory(Kind::Snapshots, &snapshot.id).join(name_of(snapshot.backing)))
+    }
+
+    fn fill(&self, path: &Path, backing: Backing, source: Option<Original>) -> Result<(), Status> {
         let parent = path.parent().unwrap_or(path);
         stout::fs::create_dir_durable(parent).map_err(|error| failed("create", parent, &error))?;
         if let Some(source) = source {
-            if backing == Backing::Image {
-                // Flush all file systems. Recent writes reach the image file only when the file system inside
-                // the image is flushed, so syncing the one that contains the image is not enough.
-                run("sync", [""; 0])?;
-            }
-            let options = ["--archive", "--sparse=always", "--reflink=auto", "--no-target-directory"];
-            let arguments = options
-                .iter()
-                .map(|option| OsStr::new(*option))
-                .chain([source.as_os_str(), path.as_os_str()]);
-            return run("cp", arguments).map(drop);
+            return source.copy_to(path, self.freeze_timeout);
         }
         let made = match backing {
             Backing::Directory => fs::create_dir(path),

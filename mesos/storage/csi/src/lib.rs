@@ -81,8 +81,8 @@ pub use response::ValidateResponse as Answer;
 pub use retry::Retry;
 pub use tonic::async_trait;
 pub use volumes::{
-    Host, Layout, MOUNT_TIMEOUT, PublishOptions, Secrets, VolumeInfo, Volumes, VolumesError, VolumesOptions,
-    boot_id,
+    Frozen, Host, Layout, MOUNT_TIMEOUT, PublishOptions, Secrets, VolumeInfo, Volumes, VolumesError,
+    VolumesOptions, boot_id,
 };
 pub use wire::{Service, Version};
 

@@ -6,6 +6,7 @@ mod mounts;
 mod process;
 mod provisioning;
 mod publishing;
+mod snapshots;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -31,6 +32,7 @@ use layout::DiskError;
 pub use layout::Layout;
 use process::VolumesProcess;
 pub use publishing::PublishOptions;
+pub use snapshots::Frozen;
 
 /// The `secrets` field of a CSI request.
 pub type Secrets = BTreeMap<String, String>;
@@ -138,6 +140,9 @@ pub enum VolumesError {
     /// The node cannot attach more than this number of volumes, and none of them is idle.
     #[error("the node has reached its limit of {0} attached volumes, and all of them are in use")]
     AttachLimit(usize),
+    /// The users of a volume could not be kept frozen for its snapshot.
+    #[error("the volume is in use, and its tasks could not be kept frozen: {}", chain(.0.error()))]
+    Freeze(libprocess::Failure),
 }
 
 impl VolumesError {

@@ -7,6 +7,7 @@ use std::sync::Arc;
 use libprocess::{Future, Node};
 use mesos_api::ext::v1::volumes_claimed_message::Denial;
 use mesos_api::ext::v1::{StorageError, VolumeClaim, VolumeOwner};
+use mesos_csi::Frozen;
 
 use crate::services::StartError;
 
@@ -19,6 +20,11 @@ pub trait StorageHost: Send + Sync + 'static {
 
     /// Returns descriptions of the tasks and executors that use a provider's volume or are about to.
     fn users(&self, volume_id: &str) -> Future<Vec<String>>;
+
+    /// Freezes the containers that use a provider's volume, for a snapshot. By default nothing is frozen.
+    fn freeze(&self, _volume_id: &str) -> Future<Frozen> {
+        Future::ready(Frozen::nothing())
+    }
 }
 
 /// The backend name of a storage system that no other agent can reach.

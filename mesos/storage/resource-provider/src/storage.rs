@@ -9,6 +9,7 @@ mod config;
 mod jobs;
 mod process;
 mod state;
+mod transfer;
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -32,6 +33,7 @@ use state::StateDirectory;
 use stout::error::chain;
 use tokio::sync::watch;
 use tracing::{info, warn};
+pub use transfer::Transfer;
 
 use crate::driver::{self, Config};
 use crate::files::ReadError;
@@ -128,9 +130,32 @@ impl StorageApi {
         call: StorageCall,
         principal: Option<String>,
     ) -> Result<StorageResponse, RequestError> {
+        self.request(call, principal, None).await
+    }
+
+    /// Creates a volume, and runs a transfer on it before it is offered.
+    ///
+    /// # Errors
+    ///
+    /// Fails like [`call`](Self::call), or with the error of the transfer.
+    pub async fn transfer(
+        &self,
+        volume: ext::storage_call::CreateVolume,
+        principal: Option<String>,
+        transfer: Transfer,
+    ) -> Result<StorageResponse, RequestError> {
+        self.request(StorageCall::create_volume(volume), principal, Some(transfer)).await
+    }
+
+    async fn request(
+        &self,
+        call: StorageCall,
+        principal: Option<String>,
+        transfer: Option<Transfer>,
+    ) -> Result<StorageResponse, RequestError> {
         let (promise, response) = Promise::pair();
         let name = &self.name;
-        if !self.tell(|process, driver| process.request(driver, call, principal, promise)) {
+        if !self.tell(|process, driver| process.request(driver, call, principal, transfer, promise)) {
             let current = self.current.borrow();
             let reason = current.error.as_ref().map_or("it is starting", |error| &error.message);
             return Err(RequestError::Unavailable(format!(

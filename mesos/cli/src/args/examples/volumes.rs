@@ -30,9 +30,9 @@ pub(in crate::args) const CREATE: &str = "Examples:
   mesos volumes create copy --from-snapshot monday
 
 The volume is reserved for the role, and the master lists it by the time the command returns. The
-command fails if any agent has a volume of that name; only concurrent commands on different agents
-can create duplicates. If the cluster is still starting, it waits for up to 10 seconds each for an
-agent and a storage pool.";
+command fails if a registered agent has a volume of that name, or if the role would exceed its quota
+limit. If the cluster is still starting, it waits for up to 10 seconds each for an agent and a
+storage pool.";
 
 pub(in crate::args) const INSPECT: &str = "Examples:
   mesos volumes inspect data
@@ -55,7 +55,22 @@ pub(in crate::args) const SNAPSHOT: &str = "Examples:
   mesos volumes snapshot data monday
   mesos volumes create copy --from-snapshot monday     restore the snapshot to a new volume
 
-A snapshot outlives its volume. Remove it with 'mesos volumes destroy --snapshot'.";
+Tasks that use the volume are frozen while the snapshot is taken, for up to the agent's
+--volume_freeze_timeout. A snapshot outlives its volume. Remove it with
+'mesos volumes destroy --snapshot'.";
+
+pub(in crate::args) const EXPORT: &str = "Examples:
+  mesos volumes export monday monday.tar
+  mesos volumes export monday | zstd > monday.tar.zst
+
+The provider needs capacity for a temporary copy of the snapshot. A file appears only when it is
+complete, and an existing one is never replaced.";
+
+pub(in crate::args) const IMPORT: &str = "Examples:
+  mesos volumes import data monday.tar --size 10GB
+  mesos volumes export monday | mesos volumes import data --size 10GB --agent agent7.example
+
+The volume is offered only when it is complete. After a failure, nothing is left of it.";
 
 pub(in crate::args) const DESTROY: &str = "Examples:
   mesos volumes destroy data

@@ -16,7 +16,7 @@ use crate::commands::agent_name::agents;
 const POLL_INTERVAL_MIN: Duration = Duration::from_millis(20);
 const POLL_INTERVAL_MAX: Duration = Duration::from_secs(2);
 
-const MAY_COMPLETE: &str = "the operation may still complete; check with 'mesos volumes'";
+const MAY_COMPLETE: &str = "the operation may still complete; check with 'mesos volumes' or its --snapshots";
 
 /// Runs an operation with the operation timeout. `action` completes the phrase "cannot ...".
 pub(super) async fn perform<T>(

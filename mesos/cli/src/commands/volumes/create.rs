@@ -5,60 +5,110 @@ use std::time::Duration;
 
 use anyhow::{Context as _, bail};
 use mesos_api::ext::v1::storage_call::CreateVolume;
-use mesos_api::ext::v1::{StorageCall, StoragePool, StorageProvider, VolumeSnapshot};
+use mesos_api::ext::v1::{
+    StorageCall, StoragePool, StorageProvider, StorageResponse, StorageVolume, VolumeSnapshot,
+};
 use mesos_api::v1::Resource;
 use mesos_api::v1::master::response::get_agents::Agent;
+use stout::Bytes;
 use tokio::time::Instant;
 
 use super::completion::{call_provider, perform, poll, until_master_shows};
 use super::inventory::{Inventory, Located, describe_agent, describe_error, select};
 use super::{lookup, report, resource};
 use crate::api::{Api, RequestError};
-use crate::args::volumes::{Create, Scope};
+use crate::args::volumes::{Common, Create, NewVolume, Scope};
 use crate::commands::agent_name::agents;
 use crate::output::{note, plain, size};
 
 /// Maximum time to wait for a cluster that has just been started to have a storage pool.
 const STARTUP_TIMEOUT: Duration = Duration::from_secs(10);
 
+/// The role of a volume that has no other.
+const DEFAULT_ROLE: &str = "volumes";
+
 pub(super) async fn create(args: &Create) -> anyhow::Result<()> {
     let master = Api::master(&args.change.common.master).await?;
-    let scope = Scope { agent: args.agent.clone(), provider: args.provider.clone(), role: None };
-    let agents = registered_agents(&master).await?;
-    check_name_is_free(&agents, &args.name)?;
-    let inventory = ready_inventory(&master, select(agents, &scope)?, &scope).await;
-    inventory.warnings().iter().for_each(|warning| note(warning));
-    let snapshot =
-        args.from_snapshot.as_ref().map(|name| lookup::snapshot(&inventory, name, &scope)).transpose()?;
-    let source = snapshot.and_then(|it| it.item.source.as_ref());
-    let profile = args.profile.as_deref().or_else(|| source?.profile.as_deref());
-    let pool = choose_pool(&inventory, &scope, profile, snapshot)?;
-    let bytes = args.size.map(|size| size.0).or_else(|| source?.bytes);
-    let create_volume = CreateVolume {
-        name: args.name.clone(),
-        profile: pool.item.profile.clone(),
-        bytes: bytes.context("the size of the snapshot is unknown: specify --size")?,
-        role: args.role.clone(),
-        snapshot: snapshot.map(|it| it.item.name.clone()),
-    };
-    let call = StorageCall::create_volume(create_volume);
-    let volume = perform(&args.change, &format!("create volume '{}'", args.name), async {
-        let volume =
-            call_provider(&master, pool, call).await?.volume.context("the agent returned no volume")?;
-        let is_new = |it: &Resource| resource::name(it) == Some(&args.name);
-        until_master_shows(&master, pool.agent, |all| all.iter().any(is_new)).await;
-        Ok(volume)
+    let candidates = Candidates::find(&master, &args.volume).await?;
+    let plan = candidates.plan(&args.volume, args.size, args.from_snapshot.as_deref())?;
+    let volume = perform(&args.change, &format!("create volume '{}'", args.volume.name), async {
+        let call = StorageCall::create_volume(plan.volume.clone());
+        plan.confirm(&master, call_provider(&master, plan.pool, call).await?).await
     })
     .await?;
-    let text = format!(
-        "created volume '{}' ({}, profile {}, role {}) on agent {}",
-        args.name,
-        size(volume.bytes()),
-        plain(&pool.item.profile),
-        args.role,
-        pool.hostname(),
-    );
-    report(&args.change.common, &pool.with(&volume).json(), &text)
+    plan.report(&args.change.common, &volume)
+}
+
+/// The agents on which a new volume may be created.
+pub(super) struct Candidates {
+    inventory: Inventory,
+    scope: Scope,
+}
+
+/// A volume to create, and the pool for it.
+pub(super) struct Plan<'a> {
+    pub(super) pool: Located<'a, StoragePool>,
+    pub(super) volume: CreateVolume,
+}
+
+impl Candidates {
+    pub(super) async fn find(master: &Api, args: &NewVolume) -> anyhow::Result<Self> {
+        let scope = Scope { agent: args.agent.clone(), provider: args.provider.clone(), role: None };
+        let agents = registered_agents(master).await?;
+        check_name_is_free(&agents, &args.name)?;
+        let inventory = ready_inventory(master, select(agents, &scope)?, &scope).await;
+        inventory.warnings().iter().for_each(|warning| note(warning));
+        Ok(Self { inventory, scope })
+    }
+
+    pub(super) fn plan(
+        &self,
+        args: &NewVolume,
+        size: Option<Bytes>,
+        snapshot: Option<&str>,
+    ) -> anyhow::Result<Plan<'_>> {
+        let Self { inventory, scope } = self;
+        let snapshot = snapshot.map(|name| lookup::snapshot(inventory, name, scope)).transpose()?;
+        let source = snapshot.and_then(|it| it.item.source.as_ref());
+        let profile = args.profile.as_deref().or_else(|| source?.profile.as_deref());
+        let pool = choose_pool(inventory, scope, profile, snapshot)?;
+        let bytes = size.map(|size| size.0).or_else(|| source?.bytes);
+        let role = args.role.as_deref().or_else(|| source?.role.as_deref());
+        let volume = CreateVolume {
+            name: args.name.clone(),
+            profile: pool.item.profile.clone(),
+            bytes: bytes.context("the size of the snapshot is unknown: specify --size")?,
+            role: role.unwrap_or(DEFAULT_ROLE).to_owned(),
+            snapshot: snapshot.map(|it| it.item.name.clone()),
+        };
+        Ok(Plan { pool, volume })
+    }
+}
+
+impl Plan<'_> {
+    /// Returns the volume of the agent's response, once the master lists it.
+    pub(super) async fn confirm(
+        &self,
+        master: &Api,
+        response: StorageResponse,
+    ) -> anyhow::Result<StorageVolume> {
+        let volume = response.volume.context("the agent returned no volume")?;
+        let is_new = |it: &Resource| resource::name(it) == Some(&self.volume.name);
+        until_master_shows(master, self.pool.agent, |all| all.iter().any(is_new)).await;
+        Ok(volume)
+    }
+
+    pub(super) fn report(&self, args: &Common, volume: &StorageVolume) -> anyhow::Result<()> {
+        let text = format!(
+            "created volume '{}' ({}, profile {}, role {}) on agent {}",
+            self.volume.name,
+            size(volume.bytes()),
+            plain(&self.volume.profile),
+            plain(&self.volume.role),
+            self.pool.hostname(),
+        );
+        report(args, &self.pool.with(volume).json(), &text)
+    }
 }
 
 /// Returns the agents, after waiting briefly for the master to start and for the first agent to register.

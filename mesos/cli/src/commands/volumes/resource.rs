@@ -4,16 +4,13 @@ use mesos_api::v1::Resource;
 use mesos_api::v1::resource::disk_info::source::Type;
 use stout::Bytes;
 
-/// The reservation label that holds the name of a block volume, which has no persistence ID.
-const NAME_LABEL: &str = "mesos.volume";
-
 /// Returns the name of a volume.
 pub(in crate::commands) fn name(resource: &Resource) -> Option<&str> {
     if let Some(persistence) = &resource.disk.as_ref()?.persistence {
         return Some(&persistence.id);
     }
     let labels = &resource.reservations.last().filter(|_| is_block(resource))?.labels.as_ref()?.labels;
-    labels.iter().find(|label| label.key == NAME_LABEL)?.value.as_deref()
+    labels.iter().find(|label| label.key == mesos_resources::Resource::VOLUME_NAME_LABEL)?.value.as_deref()
 }
 
 /// Returns the CSI volume ID of a disk.

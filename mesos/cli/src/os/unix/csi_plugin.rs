@@ -20,6 +20,7 @@ pub(crate) async fn csi_plugin(args: CsiPlugin) -> anyhow::Result<()> {
     let mut options = Options::new(root, args.node_id.unwrap_or_else(|| node.hostname().to_owned()));
     options.capacity = args.capacity.map(|capacity| capacity.bytes());
     options.backing = args.backing;
+    options.freeze_timeout = args.freeze_timeout;
     options.publish_by = args.publish_by.unwrap_or(options.publish_by);
     let plugin = LocalPlugin::start(&node, options, &args.endpoint).await?;
     note(&format!("CSI plugin at unix://{}", args.endpoint.display()));

@@ -17,13 +17,20 @@ const COPY_BUFFER_SIZE: usize = 64 * 1024;
 pub(super) struct Attributes {
     pub(super) mode: u32,
     pub(super) modified: Option<SystemTime>,
+    /// The user and group IDs.
+    pub(super) owner: Option<(u32, u32)>,
 }
 
 impl Attributes {
     fn apply(self, path: &Path) -> Result<(), ArchiveError> {
+        self.apply_owner(path)?;
         mesos_os::set_mode(path, self.mode & 0o777).map_err(write_error(path))?;
         let Some(modified) = self.modified else { return Ok(()) };
         mesos_os::set_modified(path, modified).map_err(write_error(path))
+    }
+
+    fn apply_owner(self, path: &Path) -> Result<(), ArchiveError> {
+        self.owner.map_or(Ok(()), |owner| os::set_owner(path, owner).map_err(write_error(path)))
     }
 }
 
@@ -36,6 +43,9 @@ pub(super) struct Destination {
     /// Directory attributes are applied last: creating an entry changes the time, and needs write access.
     directories: Vec<(Vec<u8>, Attributes)>,
     links: os::Links,
+    /// Whether owners, and the attributes of the root itself, are restored.
+    pub(super) restores: bool,
+    root_attributes: Option<Attributes>,
 }
 
 impl Destination {
@@ -49,12 +59,21 @@ impl Destination {
             bytes: 0,
             directories: Vec::new(),
             links: os::Links::new(),
+            restores: false,
+            root_attributes: None,
         }
+    }
+
+    pub(super) fn restoring(self) -> Self {
+        Self { restores: true, ..self }
     }
 
     pub(super) fn directory(&mut self, name: &[u8], attributes: Attributes) -> Result<(), ArchiveError> {
         self.count()?;
-        let Some(path) = self.place(name)? else { return Ok(()) };
+        let Some(path) = self.place(name)? else {
+            self.root_attributes = self.restores.then_some(attributes);
+            return Ok(());
+        };
         if !path.is_dir() {
             remove_file(&path)?;
             mesos_os::create_dir(&path, 0o755).map_err(write_error(&path))?;
@@ -118,7 +137,8 @@ impl Destination {
             return Err(rejected(name, "the link target is empty or invalid"));
         }
         let path = self.clear_path(name)?;
-        self.links.create(target, &path, attributes.modified).map_err(write_error(&path))
+        self.links.create(target, &path, attributes.modified).map_err(write_error(&path))?;
+        attributes.apply_owner(&path)
     }
 
     /// Creates a hard link to a previously extracted entry.
@@ -148,7 +168,7 @@ impl Destination {
                 attributes.apply(&path)?;
             }
         }
-        Ok(())
+        self.root_attributes.map_or(Ok(()), |attributes| attributes.apply(&self.root))
     }
 
     /// Returns the path for a file entry, after removing any existing file there.

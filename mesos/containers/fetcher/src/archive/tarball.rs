@@ -11,8 +11,13 @@ pub(super) fn unpack(stream: &mut dyn Read, destination: &mut Destination) -> Re
     let mut archive = TarReader::new(stream);
     while let Some(entry) = archive.next_entry().map_err(corrupt)? {
         destination.count_bytes(entry.size)?;
+        let owner = match (destination.restores, u32::try_from(entry.uid), u32::try_from(entry.gid)) {
+            (false, ..) => None,
+            (true, Ok(user), Ok(group)) => Some((user, group)),
+            (true, ..) => return Err(rejected(&entry.path, "the user or group ID is too large")),
+        };
         let (name, attributes) =
-            (&entry.path, Attributes { mode: entry.mode, modified: Some(entry.modified) });
+            (&entry.path, Attributes { mode: entry.mode, modified: Some(entry.modified), owner });
         match entry.kind {
             EntryKind::File => destination.counted_file(name, |file| archive.copy_to(file), attributes),
             EntryKind::Directory => destination.directory(name, attributes),

@@ -42,7 +42,7 @@ fn unpack_entry<R: Read>(
         _ if is_directory => 0o755,
         mode => mode.map_or(0o644, |mode| mode & 0o755),
     };
-    let attributes = Attributes { mode, modified: modified(&entry) };
+    let attributes = Attributes { mode, modified: modified(&entry), owner: None };
     if entry.is_symlink() {
         let mut target = Vec::new();
         (&mut entry).take(LINK_SIZE_MAX + 1).read_to_end(&mut target).map_err(corrupt)?;

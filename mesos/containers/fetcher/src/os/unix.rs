@@ -62,6 +62,11 @@ pub(crate) fn remove_file(path: &Path) -> io::Result<()> {
     std::fs::remove_file(path)
 }
 
+/// Sets the user and group of a file or link. Only root can, so for other users it does nothing.
+pub(crate) fn set_owner(path: &Path, (user, group): (u32, u32)) -> io::Result<()> {
+    if geteuid().is_root() { std::os::unix::fs::lchown(path, Some(user), Some(group)) } else { Ok(()) }
+}
+
 pub(crate) fn create_fifo(path: &Path) -> io::Result<()> {
     Ok(mkfifo(path, Mode::S_IRUSR)?)
 }

@@ -92,6 +92,11 @@ pub(crate) fn remove_file(path: &Path) -> io::Result<()> {
     }
 }
 
+/// Files have no numeric owners.
+pub(crate) fn set_owner(_: &Path, _: (u32, u32)) -> io::Result<()> {
+    Ok(())
+}
+
 pub(crate) fn create_fifo(_: &Path) -> io::Result<()> {
     Err(io::Error::new(io::ErrorKind::Unsupported, "FIFOs are not supported on Windows"))
 }

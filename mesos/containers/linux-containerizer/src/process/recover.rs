@@ -47,6 +47,7 @@ impl ContainerizerProcess {
         let subjects: Vec<Subject> = self.containers.iter().map(subject).collect();
         let (isolation, destroy_timeout) = (self.options.isolation.clone(), self.options.destroy_timeout);
         let work = move || {
+            subjects.iter().for_each(|subject| crate::freezer::thaw_abandoned(&subject.directory));
             let problems = isolation.recover(&subjects, destroy_timeout);
             let watched = subjects.iter().map(|subject| (subject.id.clone(), isolation.watch(subject)));
             (problems, watched.collect::<Vec<_>>())

@@ -119,7 +119,9 @@ impl Cgroup {
         self.children()?.iter().try_for_each(Self::thaw)
     }
 
-    fn is_frozen(&self) -> bool {
+    /// Returns whether a freeze has taken effect on all processes.
+    #[must_use]
+    pub fn is_frozen(&self) -> bool {
         match self.version() {
             Version::V1 => self.read("freezer.state").is_ok_and(|state| state.trim() == "FROZEN"),
             Version::V2 => {

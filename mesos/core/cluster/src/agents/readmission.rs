@@ -18,6 +18,7 @@ use crate::cluster::Cluster;
 use crate::effect::ToAgent;
 use crate::frameworks::framework::{Framework, FrameworkState};
 use crate::frameworks::subscribe::update_message;
+use crate::operations::replay::replay;
 use crate::step::Step;
 use crate::support::id_map::IdMap;
 use crate::tasks::status;
@@ -44,6 +45,12 @@ impl Cluster {
                 return;
             }
         };
+        let missed = self.take_missed_destroys(&id, tasks.iter().map(|it| (it.framework_id(), it.id())));
+        let replayed = replay(&missed, &mut agent.total);
+        if !replayed.is_empty() {
+            agent.checkpointed = agent.total.filter(|resource| resource.needs_checkpointing());
+        }
+        let applies_operations = agent.capabilities.resource_provider;
         agent.reregistered_time = Some(cx.now);
         agent.tasks = IdMap::with_capacity(frameworks.len());
         agent.used = IdMap::with_capacity(frameworks.len());
@@ -72,6 +79,13 @@ impl Cluster {
             connection: self.connection_info(),
         };
         cx.send(to, ToAgent::Reregistered(message));
+        if applies_operations {
+            self.send_replayed(&id, replayed, cx);
+        } else if !replayed.is_empty() {
+            let destroyed: Vec<_> =
+                replayed.into_iter().filter_map(|it| it.destroy).flat_map(|it| it.volumes).collect();
+            self.resend_checkpoint(&id, &destroyed, &missed, cx);
+        }
         let reported = frameworks.iter().filter_map(|info| info.id.as_ref());
         self.shut_down_completed(&id, reported.chain(launching.iter().map(|task| task.framework_id())), cx);
         self.sync_agent_frameworks(&id, &frameworks, &recovered, cx);

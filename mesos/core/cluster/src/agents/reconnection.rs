@@ -17,6 +17,7 @@ use crate::agents::reregistration::Reregistration;
 use crate::agents::unreachable::UnreachableCause;
 use crate::cluster::Cluster;
 use crate::effect::{Effect, ToAgent};
+use crate::operations::replay::replay;
 use crate::step::Step;
 
 impl Cluster {
@@ -28,17 +29,27 @@ impl Cluster {
         let was_connected = agent.is_connected();
         // An agent with resource providers reports its checkpointed resources. For other agents, the master's
         // copy is authoritative.
-        let checkpointed = match agent.capabilities.resource_provider {
+        let is_reported = agent.capabilities.resource_provider;
+        let checkpointed = match is_reported {
             true => report.checkpointed.clone(),
             false => agent.checkpointed.to_protos(),
         };
-        let totals = match totals(&report.info, &checkpointed) {
+        let mut totals = match totals(&report.info, &checkpointed) {
             Ok(totals) => totals,
             Err(error) => {
                 self.reject_agent(&peer, Rejection::ShutDown(error), cx);
                 return;
             }
         };
+        self.volume_admissions.remove(&id);
+        self.expire_destroys(&id, cx.now);
+        let missed =
+            self.take_missed_destroys(&id, report.tasks.iter().map(|it| (it.framework_id(), it.id())));
+        let mut replayed = Vec::new();
+        if is_reported && report.capabilities.resource_provider {
+            replayed = replay(&missed, &mut totals.total);
+            totals.checkpointed = totals.total.filter(|resource| resource.needs_checkpointing());
+        }
         let to = peer.connection;
         if old_connection != to {
             self.agent_connections.remove(&old_connection);
@@ -66,6 +77,7 @@ impl Cluster {
         });
         let has_survivors = !was_connected && self.restore_lost_tasks(&id, &report, cx);
         self.reconcile_agent(&id, &report, cx);
+        self.send_replayed(&id, replayed, cx);
         self.resend_terminal_operation_statuses(&id, cx);
         if has_survivors {
             self.kill_tasks_if_draining(&id, cx);
@@ -81,7 +93,7 @@ impl Cluster {
         let recovered = self.recover_frameworks(&report.frameworks);
         self.sync_agent_frameworks(&id, &report.frameworks, &recovered, cx);
         if self.agent(&id).is_some_and(|agent| !agent.capabilities.resource_provider) {
-            self.resend_checkpoint(&id, &report.checkpointed, cx);
+            self.resend_checkpoint(&id, &report.checkpointed, &missed, cx);
         }
     }
 

@@ -167,6 +167,11 @@ impl Cluster {
                 self.counters.slave_unreachable_canceled += 1;
             }
         }
+        match departure {
+            Departure::Unreachable { .. } => self.expire_destroys(id, cx.now),
+            _ => self.unconfirmed_destroys.forget(id),
+        }
+        self.volume_admissions.remove(id);
         self.state.agents.remove(id);
         self.claims.remove(id);
         let connection = agent.peer.connection;

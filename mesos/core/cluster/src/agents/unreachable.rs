@@ -38,6 +38,7 @@ impl Cluster {
 
     pub(crate) fn disconnect_agent(&mut self, id: AgentId, cx: &mut Step<'_>) {
         let now = cx.now;
+        self.expire_destroys(&id, now);
         let Some(agent) = self.agent_mut(&id) else { return };
         if !agent.is_connected() {
             return; // MESOS-675: a link may break twice.

@@ -14,6 +14,7 @@ use mesos_resources::{Resource, Resources, is_operation_terminal, operation_prov
 use crate::cluster::Cluster;
 use crate::connection::ConnectionId;
 use crate::effect::ToAgent;
+use crate::operations::replay::replay;
 use crate::operations::storage::used_by;
 use crate::resource_limits::Claim;
 use crate::step::Step;
@@ -96,6 +97,7 @@ impl Cluster {
     }
 
     fn apply_agent_update(&mut self, id: &AgentId, mut report: Report, cx: &mut Step<'_>) {
+        let replayed = self.replay_provider_destroys(id, &mut report);
         let Some(agent) = self.agent(id) else { return };
         let own = |item: &Resource| item.provider_id().is_none();
         // An agent without providers sends an empty list after it registers, which must not rescind its offers.
@@ -139,6 +141,7 @@ impl Cluster {
             agent.resource_providers = providers.known;
         }
         let used = self.compare_operations(id, report.operations, cx);
+        self.send_replayed(id, replayed, cx);
         if !used.is_empty() {
             // Report the adopted operations' resources as used before updating the total, so that they are
             // not offered in between.
@@ -168,6 +171,17 @@ impl Cluster {
         for offer in affected {
             self.return_offer(offer, None, true, cx);
         }
+    }
+
+    /// Applies the DESTROY operations that providers have missed to their report, and returns them.
+    fn replay_provider_destroys(&mut self, id: &AgentId, report: &mut Report) -> Vec<v1::offer::Operation> {
+        let Some(Providers { total, known }) = &mut report.providers else { return Vec::new() };
+        let version_of = |volume: &Resource| {
+            known.get(volume.to_proto().provider_id.as_ref()?).map(|(_, version)| version)
+        };
+        let missed =
+            self.take_missed_provider_destroys(id, |uuid| report.operations.contains_key(uuid), version_of);
+        replay(&missed, total)
     }
 
     /// Adopts operations sent by a previous master, and reconciles those that the agent did not report.

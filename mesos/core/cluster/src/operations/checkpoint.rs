@@ -10,6 +10,7 @@ use mesos_resources::{Resource, Resources, format};
 
 use crate::cluster::Cluster;
 use crate::effect::ToAgent;
+use crate::operations::replay::Destroyed;
 use crate::step::Step;
 
 /// The maximum number of destroyed volumes to remember per agent.
@@ -44,11 +45,20 @@ impl Cluster {
         self.send_checkpoint(id, &Resources::new(), cx);
     }
 
-    /// Sends the resources to checkpoint to a reconnected agent, which `reported` those that it has.
-    pub(crate) fn resend_checkpoint(&mut self, id: &AgentId, reported: &[v1::Resource], cx: &mut Step<'_>) {
+    /// Sends the resources to checkpoint to a reconnected agent, which `reported` those that it has and may have
+    /// `missed` the destruction of some.
+    pub(crate) fn resend_checkpoint(
+        &mut self,
+        id: &AgentId,
+        reported: &[v1::Resource],
+        missed: &[Destroyed],
+        cx: &mut Step<'_>,
+    ) {
         let Some(agent) = self.agent_mut(id) else { return };
         // Use the list only once. A duplicate of this report must not delete the data of the new volumes.
-        if let Some(destroyed) = agent.destroyed_volumes.0.take() {
+        let mut destroyed = agent.destroyed_volumes.0.take().map(Arc::unwrap_or_clone).unwrap_or_default();
+        destroyed.extend(missed.iter().map(|it| it.volume.clone()));
+        if !destroyed.is_empty() {
             let reported = Resources::from_protos(reported.iter().cloned()).unwrap_or_default();
             let mut recreated =
                 reported.filter(|it| destroyed.contains(it) && agent.checkpointed.has_volume(it));

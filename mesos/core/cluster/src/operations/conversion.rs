@@ -13,6 +13,7 @@ use crate::cluster::Cluster;
 use crate::effect::ToAgent;
 use crate::offers::acceptance::Remaining;
 use crate::operations::feedback::{OperationRef, check_id};
+use crate::operations::replay::Request;
 use crate::step::Step;
 use crate::validation;
 use crate::validation::operation::{Requester, resized};
@@ -144,6 +145,7 @@ impl Cluster {
         format::unallocate_all(&mut unallocated);
         let total = agent.total.apply(&unallocated).map_err(|error| error.to_string())?;
         if !agent.capabilities.resource_provider {
+            self.unconfirmed_destroys.operation_sent(id, &operation, None, cx.now);
             self.checkpoint_total(id, total, cx);
             self.count_terminal_operation(operation.r#type(), OperationState::OperationFinished);
             return Ok(());
@@ -185,6 +187,8 @@ impl Cluster {
             uuid: Uuid { value: uuid.clone() },
         };
         self.track_operation(id, record);
+        let request = Request { uuid: uuid.clone(), resource_version: version.clone() };
+        self.unconfirmed_destroys.operation_sent(id, &operation, Some(request), cx.now);
         let message = ApplyOperationMessage {
             framework_id: framework.cloned(),
             operation_info: operation,

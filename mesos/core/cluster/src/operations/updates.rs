@@ -37,6 +37,7 @@ impl Cluster {
             cx.warn(format!("ignoring status of operation {} from {from}", message.operation_uuid));
             return;
         };
+        self.unconfirmed_destroys.operation_confirmed(&id, uuid);
         let known = self.agent_mut(&id).and_then(|agent| agent.operations.get_mut(uuid));
         let Some(operation) = known.map(Arc::make_mut) else {
             cx.warn(format!("ignoring status of unknown operation {} of agent {id}", message.operation_uuid));

@@ -107,6 +107,7 @@ impl Cluster {
         if let (true, Some(executor)) = (requirements.launches_executor, &task.executor) {
             self.add_executor(&id, &remaining.agent, Arc::new(executor.clone()), &requirements.executor);
         }
+        self.unconfirmed_destroys.task_sent(&remaining.agent, &id, &task.task_id);
         self.add_task(Task::new(task_proto(&task, &id), requirements.task), cx);
         if let (Some(to), Some(message)) = (self.connected_agent(&remaining.agent), message) {
             cx.send(to, ToAgent::RunTask(Box::new(message)));
@@ -178,6 +179,7 @@ impl Cluster {
             self.add_executor(&id, &remaining.agent, Arc::new(executor), &requirements.executor);
         }
         for (task, resources) in tasks.iter().zip(requirements.tasks) {
+            self.unconfirmed_destroys.task_sent(&remaining.agent, &id, &task.info.task_id);
             self.add_task(Task::new(task_proto(&task.info, &id), resources), cx);
         }
         if let (Some(to), Some(message)) = (self.connected_agent(&remaining.agent), message) {

@@ -64,6 +64,7 @@ impl Cluster {
                 ));
             }
         }
+        self.unconfirmed_destroys.task_confirmed(&agent, &update.framework_id, &update.status.task_id);
         if self.acknowledge_again(&agent, &update, &uuid, cx) {
             return Ok(());
         }

@@ -52,6 +52,8 @@ pub enum JobOutput {
     Done,
     /// The volume that was created or adopted.
     Volume(CreatedVolume),
+    /// The new volume was needed only during the job, and has been deleted.
+    Discarded,
     /// The snapshot that was taken.
     Snapshot {
         /// The CSI snapshot ID.

@@ -19,9 +19,7 @@ use super::RequestError::{self, Conflict, Failed, Invalid, NotFound, Unavailable
 use super::work::Work;
 use super::{Effect, Job, JobOutput, Model, Phase};
 use crate::conversion::{Plan, VolumeSpec, plan_create};
-use crate::disks::{
-    NAME_LABEL, VOLUMES_MAX, bytes, check_name, describe, megabytes, profile, size, volume_id, volume_name,
-};
+use crate::disks::{VOLUMES_MAX, bytes, check_name, describe, megabytes, profile, size, volume_id};
 
 /// The length limit for the name of a volume or snapshot.
 const NAME_BYTES_MAX: usize = 128;
@@ -104,7 +102,7 @@ impl Model {
         let size = megabytes_at_least(create.bytes);
         let example = Self::assign(self.owner.pool(&create.profile, megabytes(SIZE_MIN)), create, None);
         example.map_err(|error| Invalid(format!("'create_volume.role' is invalid: {error}")))?;
-        if self.projected_total().iter().any(|disk| volume_name(disk) == Some(name))
+        if self.projected_total().iter().any(|disk| disk.volume_name() == Some(name))
             || self.calls().filter_map(|call| call.create_volume.as_ref()).any(|other| other.name == name)
         {
             return Err(Conflict(format!("volume '{name}' already exists")));
@@ -213,7 +211,8 @@ impl Model {
             info.volume = Some(Volume { mode, container_path, ..Volume::default() });
         }
         if disk.reservations.last().is_none_or(|last| last.role() != create.role) {
-            let label = Label { key: NAME_LABEL.to_owned(), value: Some(create.name.clone()) };
+            let label =
+                Label { key: Resource::VOLUME_NAME_LABEL.to_owned(), value: Some(create.name.clone()) };
             disk.reservations.push(ReservationInfo {
                 r#type: Some(reservation_info::Type::Dynamic.into()),
                 role: Some(create.role.clone()),
@@ -284,6 +283,9 @@ impl Model {
     ) -> Result<StorageResponse, ResourceError> {
         let parse = Resource::from_proto;
         let mut response = StorageResponse::default();
+        if matches!(output, JobOutput::Discarded) {
+            return Ok(response);
+        }
         let mut result = None;
         if let Some((create, made)) = call.create_volume.zip(made) {
             response.volume = Some(describe(result.insert(Self::assign(made, &create, principal)?)));

@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 
 use super::*;
 use crate::conversion::VolumeSpec;
-use crate::disks::{ReportedVolume, profile, volume_name};
+use crate::disks::{ReportedVolume, profile};
 use crate::profiles::Profile;
 
 const MB: u64 = 1 << 20;
@@ -123,7 +123,7 @@ impl Fixture {
     fn offered(&self) -> String {
         let disks = Resources::from_protos(self.state.clone().expect("a state update").resources).unwrap();
         let text = |disk: &mesos_resources::Resource| {
-            let name = volume_name(disk).or(volume_id(disk)).or(profile(disk)).unwrap();
+            let name = disk.volume_name().or(volume_id(disk)).or(profile(disk)).unwrap();
             format!("{name}:{}", disk.scalar().unwrap().as_f64())
         };
         let mut all: Vec<_> = disks.iter().map(text).collect();

@@ -222,6 +222,7 @@ impl Model {
             self.schedule_claim();
         }
         let converted = outcome.clone().and_then(|output| match &job {
+            Job::Create(_) if matches!(output, JobOutput::Discarded) => Ok(None),
             Job::Create(create) => self.created(create, output).map(Some),
             Job::Destroy(destroy) => Ok(destroy.destroyed()),
             _ => Ok(None),

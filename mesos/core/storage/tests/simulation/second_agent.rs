@@ -4,7 +4,7 @@
 use mesos_api::ext::v1::StorageCall;
 use mesos_api::json::from_str;
 use mesos_cluster::{ConnectionId, ToAgent};
-use mesos_storage::disks::{volume_id, volume_name};
+use mesos_storage::disks::volume_id;
 use mesos_storage::provider::{Effect, Input};
 use mesos_workload::{self as agent, Phase, Workload};
 use rand::RngExt;
@@ -69,7 +69,7 @@ impl World {
     pub(crate) fn call_second_agent(&mut self) {
         let Some(second) = &mut self.second else { return };
         second.asked += 1;
-        let own = second.provider.model.total().iter().find(|disk| volume_name(disk).is_some());
+        let own = second.provider.model.total().iter().find(|disk| disk.volume_name().is_some());
         let call = match own.and_then(volume_id).filter(|_| second.asked > VOLUMES) {
             Some(id) => {
                 self.framework.released.insert(id.to_owned());

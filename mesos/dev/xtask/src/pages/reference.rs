@@ -27,7 +27,8 @@ mesos api call GET_METRICS '{"timeout": {"nanoseconds": 1000000000}}'
 ```
 
 Required fields are **bold**, and repeated fields are marked `[]`. `mesos api descriptors` prints all message definitions in
-machine-readable form.
+machine-readable form, and `mesos api protos DIR` writes them as commented `.proto` files. The plain HTTP endpoints, such as `/state`,
+have OpenAPI descriptions: `mesos api openapi` prints those of the [master](openapi/master.json) and the [agent](openapi/agent.json).
 
 | Status | Meaning |
 |---|---|

@@ -1,15 +1,14 @@
-//! Creation, adoption, expansion and deletion of volumes, and their snapshots.
+//! Creation, adoption, expansion and deletion of volumes.
 
 use std::collections::BTreeMap;
-use std::time::Duration;
 
 use libprocess_grpc::Code;
 use mesos_api::csi::v1::volume_capability::AccessType;
 use mesos_api::csi::v1::volume_content_source::{SnapshotSource, Type as ContentType};
 use mesos_api::csi::v1::{
-    CapacityRange, ControllerExpandVolumeRequest, CreateSnapshotRequest, CreateVolumeRequest,
-    DeleteSnapshotRequest, DeleteVolumeRequest, NodeExpandVolumeRequest, Snapshot, Topology,
-    TopologyRequirement, ValidateVolumeCapabilitiesRequest, VolumeCapability, VolumeContentSource,
+    CapacityRange, ControllerExpandVolumeRequest, CreateVolumeRequest, DeleteVolumeRequest,
+    NodeExpandVolumeRequest, Topology, TopologyRequirement, ValidateVolumeCapabilitiesRequest,
+    VolumeCapability, VolumeContentSource,
 };
 use mesos_storage::volume::Volume;
 use stout::Backoff;
@@ -23,9 +22,6 @@ use crate::retry::Retry;
 /// The number of attempts that may end with `UNKNOWN` or `INTERNAL`. Plugins also use these codes for permanent
 /// failures.
 const AMBIGUOUS_TRIES_MAX: u32 = 3;
-
-/// The delays between checks of a snapshot that the storage system is still processing.
-const SNAPSHOT_POLL: Backoff = Backoff::new(Duration::from_millis(250), Duration::from_mins(1));
 
 impl Volumes {
     /// Creates a volume of at least `bytes` bytes that is accessible from this node. The call is idempotent: the
@@ -105,7 +101,7 @@ impl Volumes {
 
     /// Makes a controller call, and repeats it until it is known whether it took effect. `request` receives the
     /// current secrets for each attempt.
-    async fn call_until_known<C: Call>(
+    pub(super) async fn call_until_known<C: Call>(
         &self,
         request: impl Fn(Secrets) -> C,
     ) -> Result<C::Response, VolumesError> {
@@ -271,54 +267,14 @@ impl Volumes {
             volume_capability,
             ..NodeExpandVolumeRequest::default()
         };
+        if self.options.node_service.call(request.clone()).await.is_ok() {
+            return Ok(());
+        }
+        // A plugin that cannot resize a mounted file system may do so when it stages the volume.
+        self.detach(id, volume).await?;
+        self.mount(id, volume, &PublishOptions::default()).await?;
         let note = "the volume may have grown, but not its file system; repeat the request to complete it";
         self.options.node_service.call(request).await.map(drop).map_err(|error| with_note(error.into(), note))
-    }
-
-    /// Takes a snapshot of a volume and waits until it is ready to use. The call is idempotent: the same name
-    /// always yields the same snapshot.
-    ///
-    /// # Errors
-    ///
-    /// Fails if the plugin cannot take snapshots or reports an error. An unfinished snapshot is then deleted.
-    pub async fn create_snapshot(&self, id: &str, name: &str) -> Result<Snapshot, VolumesError> {
-        require(self.features().snapshots, "CREATE_DELETE_SNAPSHOT")?;
-        let request = |secrets| CreateSnapshotRequest {
-            source_volume_id: id.to_owned(),
-            name: name.to_owned(),
-            secrets,
-            parameters: BTreeMap::new(),
-        };
-        let mut snapshot = {
-            // Only one call at a time may be in flight for a volume.
-            let _slot = self.lock(id).await?;
-            self.call_until_known(request).await?.snapshot.unwrap_or_default()
-        };
-        let mut backoff = SNAPSHOT_POLL;
-        while !snapshot.ready_to_use {
-            self.sleep(backoff.advance()).await?;
-            match self.call_until_known(request).await {
-                Ok(response) => snapshot = response.snapshot.unwrap_or_default(),
-                Err(error) => {
-                    if let Err(error) = self.delete_snapshot(&snapshot.snapshot_id).await {
-                        warn!(snapshot = snapshot.snapshot_id, %error, "failed to delete an unfinished snapshot");
-                    }
-                    return Err(error);
-                }
-            }
-        }
-        Ok(snapshot)
-    }
-
-    /// Deletes the snapshot with this ID, if it exists. The call is retried until the plugin responds.
-    ///
-    /// # Errors
-    ///
-    /// Fails if the plugin has no snapshots or reports an error.
-    pub async fn delete_snapshot(&self, id: &str) -> Result<(), VolumesError> {
-        require(self.features().snapshots, "CREATE_DELETE_SNAPSHOT")?;
-        let request = |secrets| DeleteSnapshotRequest { snapshot_id: id.to_owned(), secrets };
-        ignore_not_found(self.call_until_known(request).await)
     }
 
     /// Returns whether the plugin reports that the volume no longer exists. Other calls also return
@@ -345,7 +301,7 @@ fn with_note(mut error: VolumesError, note: &str) -> VolumesError {
     error
 }
 
-fn require(has: bool, capability: &'static str) -> Result<(), VolumesError> {
+pub(super) fn require(has: bool, capability: &'static str) -> Result<(), VolumesError> {
     if has { Ok(()) } else { Err(VolumesError::Incapable(capability)) }
 }
 

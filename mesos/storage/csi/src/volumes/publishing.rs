@@ -66,6 +66,33 @@ impl Volumes {
         Ok(self.target(id))
     }
 
+    /// Removes the `lost+found` directory of a published volume if it is empty, because programs such as `initdb`
+    /// refuse to use a directory that has it. `fsck` creates it again when it needs it.
+    pub async fn remove_lost_and_found(&self, id: &str) {
+        let path = self.target(id).join("lost+found");
+        // It usually does not exist.
+        let _ = self.pid.node().run_blocking(move || std::fs::remove_dir(path)).await;
+    }
+
+    /// Publishes a volume, and keeps it published and locked while `work` uses its target path.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the volume cannot be published, or if its mount has vanished when the work ends.
+    pub async fn with_published<F: Future>(
+        &self,
+        id: &str,
+        work: impl FnOnce(PathBuf) -> F,
+    ) -> Result<F::Output, VolumesError> {
+        let mut slot = self.lock(id).await?;
+        let volume = slot.as_mut().ok_or_else(|| VolumesError::Unknown(id.to_owned()))?;
+        self.mount(id, volume, &PublishOptions::default()).await?;
+        self.remove_lost_and_found(id).await;
+        let output = work(self.target(id)).await;
+        self.with_mounts(id, |mounts| mounts.verify()).await?;
+        Ok(output)
+    }
+
     /// Deletes the contents of a volume, or of a directory in it, so that the next user cannot read them.
     /// Succeeds if the volume no longer exists. A volume with a read-only access mode is left as it is.
     ///

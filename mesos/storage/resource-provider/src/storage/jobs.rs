@@ -5,10 +5,11 @@ use std::path::PathBuf;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use futures::future::join_all;
-use libprocess::FutureError;
+use libprocess::{Failure, FutureError};
+use mesos_api::csi::v1::volume_capability::AccessType;
 use mesos_api::v1::resource::disk_info::source::Type as SourceType;
 use mesos_api::v1::{Resource, Uuid};
-use mesos_csi::{VolumeInfo, Volumes, VolumesError};
+use mesos_csi::{Frozen, VolumeInfo, Volumes, VolumesError};
 use mesos_resources::Resources;
 use mesos_storage::conversion::{Create, VolumeSpec, origin};
 use mesos_storage::disks::{ReportedVolume, volume_id};
@@ -17,6 +18,7 @@ use mesos_storage::provider::{CreatedVolume, Job, JobOutput, Query, QueryOutput}
 use mesos_storage::volume::Volume;
 use tracing::warn;
 
+use super::transfer::{Transfer, has_transfer};
 use crate::StorageHost;
 
 /// An error from running a job or publishing disks.
@@ -28,6 +30,12 @@ pub(super) enum JobError {
     RawDisk,
     #[error("failed to publish volume '{id}'")]
     Publish { id: String, source: VolumesError },
+    #[error("{}", stout::error::chain(.0.error()))]
+    Transfer(Failure),
+    #[error("a restart interrupted the import or export, so its volume was deleted")]
+    TransferInterrupted,
+    #[error("a block volume has no files to import or export")]
+    BlockTransfer,
     #[error(transparent)]
     Volumes(#[from] VolumesError),
     #[error(transparent)]
@@ -50,7 +58,12 @@ impl Jobs {
     }
 
     /// Runs the job of the operation or call with this UUID.
-    pub(super) async fn perform(&self, uuid: &Uuid, job: &Job) -> Result<JobOutput, JobError> {
+    pub(super) async fn perform(
+        &self,
+        uuid: &Uuid,
+        job: &Job,
+        transfer: Option<Transfer>,
+    ) -> Result<JobOutput, JobError> {
         if let (Job::Delete(id) | Job::Expand(id, _), Some(host)) = (job, &self.host) {
             let users = host.users(id).await?;
             if !users.is_empty() {
@@ -62,12 +75,15 @@ impl Jobs {
         match job {
             Job::Create(create) => {
                 let volume = self.create_or_adopt(&name, create).await?;
+                if has_transfer(uuid) && !self.transfer(&volume.id, create, transfer).await? {
+                    return Ok(JobOutput::Discarded);
+                }
                 let target = volumes.target(&volume.id);
                 let root = format!("./{}", target.strip_prefix(&self.work_dir).unwrap_or(&target).display());
                 return Ok(JobOutput::Volume(CreatedVolume { volume, root }));
             }
             Job::CreateSnapshot(id) => {
-                let snapshot = volumes.create_snapshot(id, &name).await?;
+                let snapshot = volumes.create_frozen_snapshot(id, &name, self.freeze(id)).await?;
                 let time = snapshot.creation_time.unwrap_or_default();
                 let created_secs = time.seconds as f64 + f64::from(time.nanos) / 1e9;
                 return Ok(JobOutput::Snapshot { id: snapshot.snapshot_id, created_secs });
@@ -83,6 +99,35 @@ impl Jobs {
             }
         }
         Ok(JobOutput::Done)
+    }
+
+    async fn freeze(&self, id: &str) -> Result<Frozen, Failure> {
+        match &self.host {
+            Some(host) => Ok(host.freeze(id).await?),
+            None => Ok(Frozen::nothing()),
+        }
+    }
+
+    /// Runs the transfer of a new volume, and returns whether the volume is kept. It is deleted on any failure.
+    async fn transfer(
+        &self,
+        id: &str,
+        create: &Create,
+        transfer: Option<Transfer>,
+    ) -> Result<bool, JobError> {
+        let is_kept = async {
+            let Transfer { work, keeps_volume } = transfer.ok_or(JobError::TransferInterrupted)?;
+            if matches!(create.capability.access_type, Some(AccessType::Block(_))) {
+                return Err(JobError::BlockTransfer);
+            }
+            self.volumes.with_published(id, work).await?.map_err(JobError::Transfer)?;
+            Ok(keeps_volume)
+        };
+        let is_kept = is_kept.await;
+        if !matches!(is_kept, Ok(true)) {
+            self.volumes.delete(id, true).await?;
+        }
+        is_kept
     }
 
     /// Creates a new volume, or validates and adopts an existing one.
@@ -123,11 +168,9 @@ impl Jobs {
     pub(super) async fn publish(&self, disks: &[Resource]) -> Result<BTreeSet<String>, JobError> {
         let ids: BTreeSet<_> = disks.iter().map(volume_of).collect::<Result<_, _>>()?;
         let publish = async |id: &String| {
-            self.volumes
-                .publish(id)
-                .await
-                .map(drop)
-                .map_err(|source| JobError::Publish { id: id.clone(), source })
+            self.volumes.publish(id).await.map_err(|source| JobError::Publish { id: id.clone(), source })?;
+            self.volumes.remove_lost_and_found(id).await;
+            Ok::<_, JobError>(())
         };
         join_all(ids.iter().map(publish)).await.into_iter().collect::<Result<(), _>>()?;
         Ok(ids)

@@ -20,6 +20,7 @@ use tracing::{error, info, warn};
 
 use super::jobs::{JobError, Jobs};
 use super::state::{StateDirectory, Tail};
+use super::transfer::{self, Transfer};
 use crate::host::{Claimant, NO_CLAIMS, storage_error};
 use crate::{Driver, Provider};
 
@@ -40,6 +41,8 @@ pub(super) struct StorageProcess {
     is_id_rejected: Arc<AtomicBool>,
     /// The operators' calls in progress, by UUID.
     requests: BTreeMap<Vec<u8>, Response>,
+    /// The transfers of those calls, until their jobs start.
+    transfers: BTreeMap<Vec<u8>, Transfer>,
     last_error: Option<StorageError>,
     /// The last error of each volume and pool, unless it has worked since.
     errors: BTreeMap<Subject, StorageError>,
@@ -98,6 +101,7 @@ impl StorageProcess {
             tail: None,
             is_id_rejected,
             requests,
+            transfers: BTreeMap::new(),
             last_error: None,
             errors,
         }
@@ -133,9 +137,11 @@ impl StorageProcess {
         driver: &Driver<Self>,
         call: StorageCall,
         principal: Option<String>,
+        transfer: Option<Transfer>,
         response: Response,
     ) {
-        let uuid = Uuid::from(uuid::Uuid::new_v4().into_bytes());
+        let uuid = transfer::new_uuid(transfer.is_some());
+        self.transfers.extend(transfer.map(|transfer| (uuid.value.clone(), transfer)));
         self.requests.insert(uuid.value.clone(), response);
         self.step(driver, Input::Request(uuid, Box::new(call), principal));
     }
@@ -192,6 +198,7 @@ impl StorageProcess {
                 driver.run(claim(self.claimant.clone(), claims, creating), Self::step);
             }
             Effect::Respond(uuid, response) => {
+                self.transfers.remove(&uuid.value);
                 // The caller of a call that was resumed after a restart is gone.
                 if let Some(promise) = self.requests.remove(&uuid.value) {
                     promise.set(response.map(|response| *response));
@@ -201,9 +208,10 @@ impl StorageProcess {
         }
     }
 
-    fn run_job(&self, driver: &Driver<Self>, uuid: Uuid, job: Job) {
+    fn run_job(&mut self, driver: &Driver<Self>, uuid: Uuid, job: Job) {
         let jobs = self.jobs.clone();
-        let done = async move { (jobs.perform(&uuid, &job).await, uuid, job) };
+        let transfer = self.transfers.remove(&uuid.value);
+        let done = async move { (jobs.perform(&uuid, &job, transfer).await, uuid, job) };
         driver.run(done, |provider, driver, (outcome, uuid, job)| {
             let outcome = outcome.map_err(|error| chain(&error));
             let outcome =
