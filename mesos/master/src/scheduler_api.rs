@@ -1,5 +1,7 @@
 //! The v1 scheduler API.
 
+mod ignored_fields;
+
 use std::sync::Arc;
 
 use libprocess::Future;
@@ -30,6 +32,10 @@ pub(crate) async fn call(master: Pid<MasterProcess>, request: Request) -> Result
     // Decode outside the master actor to avoid delaying its other work. A decoding error is reported only
     // after the leadership checks.
     let call = read(&request);
+    let warning = call
+        .as_ref()
+        .ok()
+        .and_then(|call| Some((call.framework_id.clone()?, ignored_fields::warning(&request, call)?)));
     let outcome = gate::ask(&master, move |master, cx| {
         gate::check_admission(&master.view(), &request)?;
         gate::require_post(&request)?;
@@ -38,10 +44,15 @@ pub(crate) async fn call(master: Pid<MasterProcess>, request: Request) -> Result
             .map(|outcome| (outcome, Arc::clone(&master.identity)))
     });
     let (outcome, identity) = outcome.await??;
-    let response = match outcome {
+    let mut response = match outcome {
         Outcome::Ready(response) => response,
         Outcome::Pending(done) => operator_actions::outcome(done).await.map(|()| Response::ok())?,
     };
+    // Clients of Mesos expect 202 without a body, and ignore this header.
+    if let Some((framework, warning)) = warning {
+        warn!(%framework, "{warning}");
+        response = response.with_header("Warning", format!("299 - \"{warning}\""));
+    }
     Ok(identity.flags.network.keep_connection(response))
 }
 
