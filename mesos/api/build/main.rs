@@ -35,6 +35,8 @@ fn main() -> Result<(), Box<dyn Error>> {
     let mut files = protos::compile(proto, &diff)?;
     fs::write(out.join("descriptors.bin"), protos::without_source_info(&files).encode_to_vec())?;
 
+    fs::write(out.join("proto_files.rs"), protos::public_sources(proto)?)?;
+
     patch::add_v0_fields(&mut files)?;
     let model = model::Model::new(&files, &diff)?;
     let mut config = prost_build::Config::new();

@@ -37,6 +37,17 @@ pub(crate) fn without_source_info(files: &FileDescriptorSet) -> FileDescriptorSe
     files
 }
 
+/// Returns Rust code for an array with the import path and the text of each file of the v1 and extension APIs.
+pub(crate) fn public_sources(root: &Path) -> io::Result<String> {
+    let mut code = String::from("[\n");
+    for name in proto_files(root)?.iter().filter(|name| name.starts_with(V1) || name.starts_with("mesos/ext"))
+    {
+        let import = name.to_string_lossy().replace('\\', "/");
+        code += &format!("({import:?}, {:?}),\n", fs::read_to_string(root.join(name))?);
+    }
+    Ok(code + "]")
+}
+
 /// Returns the sorted paths of all `.proto` files, relative to `root`.
 fn proto_files(root: &Path) -> io::Result<Vec<PathBuf>> {
     let mut found = Vec::new();

@@ -70,3 +70,9 @@ pub mod csi {
 pub fn descriptors() -> &'static [u8] {
     include_bytes!(concat!(env!("OUT_DIR"), "/descriptors.bin"))
 }
+
+/// Returns the import path and the text of each `.proto` file of the v1 and extension APIs.
+#[must_use]
+pub fn proto_files() -> &'static [(&'static str, &'static str)] {
+    &include!(concat!(env!("OUT_DIR"), "/proto_files.rs"))
+}

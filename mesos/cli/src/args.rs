@@ -12,6 +12,7 @@ pub(crate) mod job;
 pub(crate) mod log;
 mod login;
 pub(crate) mod maintenance;
+pub(crate) mod module;
 pub(crate) mod operations;
 mod program;
 mod quota;
@@ -32,7 +33,9 @@ use stout::duration;
 pub(crate) use crate::args::doctor::Doctor;
 pub(crate) use crate::args::images::{Images, ListImages, PruneImages};
 pub(crate) use crate::args::login::Login;
-pub(crate) use crate::args::program::{Api, ApiCall, Completion, LogLevels, Man, Resolve, Version};
+pub(crate) use crate::args::program::{
+    Api, ApiCall, Completion, DescribedDaemon, LogLevels, Man, Resolve, Version,
+};
 pub(crate) use crate::args::quota::{Amounts, Quota, RemoveQuota, SetQuota};
 pub(crate) use crate::args::run::{Run, VolumeMount};
 pub(crate) use crate::args::weights::{SetWeights, Weights};
@@ -156,7 +159,10 @@ pub(crate) enum Command {
     /// Print the address of the leading master
     #[command(after_help = examples::RESOLVE)]
     Resolve(Resolve),
-    /// Send operator API calls, or print the API's protobuf descriptors
+    /// Create and test modules, which extend the daemons in any language
+    #[command(subcommand, after_help = examples::module::ALL)]
+    Module(module::Module),
+    /// Send operator API calls, or get the API's protobuf and OpenAPI descriptions
     #[command(subcommand, after_help = examples::API)]
     Api(Api),
     /// Print a shell completion script

@@ -19,6 +19,7 @@ mod log;
 mod log_levels;
 mod maintenance;
 mod manual;
+mod module;
 mod operations;
 mod ps;
 mod quota;
@@ -94,6 +95,9 @@ pub(crate) async fn perform(command: Command, directory: &mut Option<Temporary>)
         Command::Version(args) => version::version(args).await?,
         Command::Resolve(args) => output::line(&args.master.address(args.timeout).await?.to_string())?,
         Command::Api(Api::Descriptors) => api::descriptors()?,
+        Command::Api(Api::Protos { directory }) => api::protos(&directory)?,
+        Command::Api(Api::Openapi { daemon }) => api::openapi(daemon)?,
+        Command::Module(command) => return module::module(command).await,
         Command::Api(Api::Call(args)) => api::call(args).await?,
         Command::Completion(args) => manual::completion(args)?,
         Command::Man(args) => manual::man(args)?,

@@ -27,7 +27,7 @@ fn running(shell: &Shell<'_>, job: &str, field: &str) -> Vec<String> {
 }
 
 /// Starts a job server.
-fn serve(shell: &Shell<'_>, port: u16, flags: &str) -> Daemon {
+pub(crate) fn serve(shell: &Shell<'_>, port: u16, flags: &str) -> Daemon {
     let command =
         shell.command(&format!("job serve --ip=127.0.0.1 --port={port} --work_dir=jobs-{port}{flags}"));
     let daemon = Daemon::spawn(shell.scratch, &format!("server-{port}"), command);

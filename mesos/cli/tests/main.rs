@@ -24,6 +24,7 @@ mod lifecycle;
 mod logs;
 mod modules;
 mod observed;
+mod openapi;
 mod partitions;
 mod rotation;
 mod secure;

@@ -1,5 +1,7 @@
 //! Tests of master and agent modules: a Python module, and oversubscription.
 
+mod kit;
+
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use serde_json::{Value, json};

@@ -1,6 +1,7 @@
 //! Examples and notes shown at the end of each command's help.
 
 pub(super) mod job;
+pub(super) mod module;
 pub(super) mod security;
 pub(super) mod volumes;
 
@@ -227,7 +228,18 @@ pub(super) const RESOLVE: &str = "Examples:
 
 pub(super) const API: &str = "Examples:
   mesos api call GET_FLAGS
-  mesos api descriptors > mesos.pb";
+  mesos api descriptors > mesos.pb
+  mesos api protos proto
+  mesos api openapi jobs > jobs.json";
+
+pub(super) const PROTOS: &str = "Examples:
+  mesos api protos proto && protoc -I proto --python_out=. proto/mesos/v1/*.proto";
+
+pub(super) const OPENAPI: &str = "Examples:
+  mesos api openapi jobs > jobs.json
+  mesos api openapi master | jq -r '.paths | keys[]'
+
+The calls of the v1 and extension APIs are described by 'mesos api protos' instead.";
 
 pub(super) const API_CALL: &str = "Examples:
   mesos api call GET_FLAGS --master 10.0.0.1:5050

@@ -47,6 +47,27 @@ pub(crate) enum Api {
     /// Print the FileDescriptorSet of all API messages as binary protobuf
     #[command(after_help = examples::DESCRIPTORS)]
     Descriptors,
+    /// Write the commented .proto files of the v1 API, the extension API and modules
+    #[command(after_help = examples::PROTOS)]
+    Protos {
+        /// Directory to write to; created if missing. Files of an earlier version are replaced
+        directory: std::path::PathBuf,
+    },
+    /// Print the OpenAPI description of a daemon's plain HTTP endpoints, as JSON
+    #[command(after_help = examples::OPENAPI)]
+    Openapi {
+        /// The daemon; 'jobs' is the job server
+        #[arg(value_enum)]
+        daemon: DescribedDaemon,
+    },
+}
+
+/// A daemon that has an OpenAPI description.
+#[derive(Clone, Copy, Debug, clap::ValueEnum)]
+pub(crate) enum DescribedDaemon {
+    Master,
+    Agent,
+    Jobs,
 }
 
 #[derive(Debug, Args)]

@@ -1,6 +1,7 @@
 //! `mesos api`.
 
 use std::io::{IsTerminal, Read};
+use std::path::Path;
 
 use anyhow::{Context as _, bail};
 use mesos_api::v1::{agent, master};
@@ -9,7 +10,7 @@ use serde_json::{Map, Value};
 use stout::flags::nearest;
 
 use crate::api::Api;
-use crate::args::ApiCall;
+use crate::args::{ApiCall, DescribedDaemon};
 use crate::output;
 
 /// Prints the descriptors of all messages, for use by code generators.
@@ -21,6 +22,29 @@ pub(super) fn descriptors() -> anyhow::Result<()> {
     }
     // Two concatenated sets decode as one.
     output::print(&[mesos_api::descriptors(), mesos_modules::descriptors()].concat())
+}
+
+/// Writes the `.proto` files under their import paths.
+pub(super) fn protos(directory: &Path) -> anyhow::Result<()> {
+    let files = [mesos_api::proto_files(), &[mesos_modules::proto_file()]].concat();
+    files.iter().try_for_each(|(name, text)| write_file(&directory.join(name), text.as_bytes()))?;
+    output::line(&format!("wrote {} files to '{}'", files.len(), directory.display()))
+}
+
+/// Writes a file, and creates its directory if necessary.
+pub(super) fn write_file(path: &Path, content: &[u8]) -> anyhow::Result<()> {
+    let created = path.parent().map_or(Ok(()), std::fs::create_dir_all);
+    created
+        .and_then(|()| std::fs::write(path, content))
+        .with_context(|| format!("cannot write '{}'", path.display()))
+}
+
+pub(super) fn openapi(daemon: DescribedDaemon) -> anyhow::Result<()> {
+    output::print(match daemon {
+        DescribedDaemon::Master => include_bytes!("../../../docs/openapi/master.json"),
+        DescribedDaemon::Agent => include_bytes!("../../../docs/openapi/agent.json"),
+        DescribedDaemon::Jobs => include_bytes!("../../../docs/openapi/jobs.json"),
+    })
 }
 
 /// Sends a call and prints the response.

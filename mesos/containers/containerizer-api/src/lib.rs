@@ -24,7 +24,7 @@ pub use attachment::{
     AttachError, Attachment, Connecting, Connection, ContainerInput, ContainerOutput, Output, Switchboard,
 };
 pub use config::{ContainerClass, ContainerConfig, Helper, UserPolicy, Volume};
-pub use containerizer::{ContainerSummary, Containerizer};
+pub use containerizer::{ContainerSummary, Containerizer, FrozenContainer};
 pub use csi_volumes::{CsiVolumes, CsiVolumesHandle};
 pub use error::ContainerError;
 pub use frame::{DATA_SIZE_MAX, Frame};

@@ -1,10 +1,11 @@
 //! GROW_VOLUME and SHRINK_VOLUME, and the errors for volumes that are in use.
 
 use mesos_access::Action;
+use mesos_api::internal::ReregisterSlaveMessage;
 use mesos_api::v1::agent_info::capability::Type as Capability;
 use mesos_api::v1::offer::Operation;
 use mesos_api::v1::offer::operation::{GrowVolume, ShrinkVolume, Type};
-use mesos_api::v1::{OperationState, Resource, TaskInfo, value};
+use mesos_api::v1::{OperationState, Resource, TaskInfo, TaskState, value};
 use mesos_cluster::{Input, OperatorAction, OperatorError, ToAgent};
 use mesos_resources::Resources;
 
@@ -83,6 +84,26 @@ impl Storage {
             _ => None,
         };
         self.world.messages(self.link).into_iter().filter_map(size).collect()
+    }
+
+    /// Runs a task on the volume, which gives it data.
+    fn run_task(&mut self) {
+        self.apply(vec![launch(vec![self.user(50.0)])]);
+        let uuid = self.world.update(self.link, &self.framework, &self.agent, "t", TaskState::TaskFinished);
+        self.world.acknowledge(self.scheduler, &self.framework, &self.agent, "t", &uuid);
+    }
+
+    /// Reregisters the agent, and returns the operations that it is sent.
+    fn repeated(&mut self, mut report: ReregisterSlaveMessage) -> Vec<Type> {
+        report.resource_version_uuid = Some([7; 16].into());
+        self.world.effects.clear();
+        self.world.reregister(peer(self.link), report);
+        self.world.check();
+        let kind = |message| match message {
+            ToAgent::ApplyOperation(it) => Some(it.operation_info.r#type()),
+            _ => None,
+        };
+        self.world.messages(self.link).into_iter().filter_map(kind).collect()
     }
 
     fn user(&self, size: f64) -> TaskInfo {
@@ -235,9 +256,41 @@ fn agent_that_missed_a_resize_keeps_the_volume() {
     let mut storage = with_volume(CHECKPOINTING);
     // The new volume comes to have the size of the destroyed one.
     storage.apply(vec![destroy(vec![volume("v")]), create(vec![sized(70.0)]), shrink(70.0, 20.0)]);
+    storage.run_task();
     let report = storage.world.reregistration_of(&storage.agent);
     storage.apply(vec![grow(50.0, 10.0)]);
     storage.world.effects.clear();
     storage.world.reregister(peer(storage.link), report);
     assert_eq!(storage.checkpointed_sizes(), [Some(60.0)]);
+}
+
+#[test]
+fn missed_destroy_is_repeated_even_if_the_agent_was_unreachable() {
+    for (is_recreated, was_unreachable) in [(false, false), (true, false), (false, true), (true, true)] {
+        let mut storage = with_volume(APPLYING);
+        let report = storage.world.reregistration_of(&storage.agent);
+        let mut operations = vec![destroy(vec![volume("v")])];
+        operations.extend(is_recreated.then(|| create(vec![volume("v")])));
+        let kinds: Vec<_> = operations.iter().map(Operation::r#type).collect();
+        storage.apply(operations);
+        if was_unreachable {
+            storage.world.input(Input::PingsTimedOut(storage.agent.clone()));
+            assert!(storage.world.cluster.state().agent(&storage.agent).is_none());
+        }
+        assert_eq!(storage.repeated(report), kinds);
+        assert_eq!(storage.size(), is_recreated.then_some(50.0));
+    }
+}
+
+#[test]
+fn destroy_is_not_repeated_once_a_task_may_have_used_the_new_volume() {
+    for is_only_reported in [false, true] {
+        let mut storage = with_volume(APPLYING);
+        storage.apply(vec![destroy(vec![volume("v")]), create(vec![volume("v")])]);
+        match is_only_reported {
+            true => storage.apply(vec![launch(vec![storage.user(50.0)])]),
+            false => storage.run_task(),
+        }
+        assert_eq!(storage.repeated(storage.world.reregistration_of(&storage.agent)), []);
+    }
 }

@@ -8,7 +8,9 @@ use libprocess_grpc::Code;
 use mesos_api::csi::v1::*;
 use mesos_csi_plugin::{Backing, PublishBy};
 
+use crate::snapshots::{from_snapshot, snapshot};
 use crate::world::{MB, World, attach, block, create, delete, detach, parameters, range};
+use crate::writer::Writer;
 
 /// A guard that removes the mounts and loop devices under a directory, even if the test fails.
 struct Mounts(String);
@@ -114,24 +116,37 @@ async fn images_enforce_their_capacity_and_can_be_expanded() {
     world.end().await;
 }
 
-/// Recent writes have not yet been flushed to the image file.
+/// The writer never flushes, so the image file alone does not have its writes.
 #[tokio::test]
-async fn snapshot_of_a_mounted_image_includes_unflushed_writes() {
-    use volume_content_source::{SnapshotSource, Type};
+async fn snapshot_of_a_mounted_image_is_one_point_in_time() {
     let Some((world, _mounts)) = world(Backing::Image).await else { return };
     let id = world.create("a").await.volume_id;
     world.publish(&id).await;
-    std::fs::write(world.path("target/file"), "text").unwrap();
-    let request =
-        CreateSnapshotRequest { name: "s".into(), source_volume_id: id.clone(), ..Default::default() };
-    let snapshot_id = world.ok(request).await.snapshot.unwrap().snapshot_id;
+    let writer = Writer::start(world.path("target"));
+    let taken = world.ok(snapshot("s", &id)).await.snapshot.unwrap().snapshot_id;
+    // This would block if the file system had stayed frozen.
+    drop(writer);
     tear_down(&world, &id).await;
-    let r#type = Some(Type::Snapshot(SnapshotSource { snapshot_id }));
-    let volume_content_source = Some(VolumeContentSource { r#type });
-    let copy = world.ok(CreateVolumeRequest { volume_content_source, ..create("b") }).await.volume.unwrap();
+    let restore = CreateVolumeRequest { volume_content_source: from_snapshot(&taken), ..create("b") };
+    let copy = world.ok(restore).await.volume.unwrap();
     world.publish(&copy.volume_id).await;
-    assert_eq!(std::fs::read_to_string(world.path("target/file")).unwrap(), "text");
+    Writer::assert_whole(&world.path("target"));
     tear_down(&world, &copy.volume_id).await;
+    world.end().await;
+}
+
+#[tokio::test]
+async fn restarted_plugin_thaws_its_images() {
+    let Some((mut world, _mounts)) = world(Backing::Image).await else { return };
+    let id = world.create("a").await.volume_id;
+    world.publish(&id).await;
+    let target = world.path("target");
+    let fsfreeze =
+        |option| Command::new("fsfreeze").arg(option).arg(&target).output().unwrap().status.success();
+    assert!(fsfreeze("--freeze"));
+    world.restart(|options| options.backing = Backing::Image).await;
+    assert!(!fsfreeze("--unfreeze"), "the file system was still frozen");
+    tear_down(&world, &id).await;
     world.end().await;
 }
 

@@ -6,3 +6,4 @@ mod images;
 mod node;
 mod snapshots;
 mod world;
+mod writer;

@@ -3,12 +3,13 @@ use mesos_api::csi::v1::volume_content_source::{SnapshotSource, Type, VolumeSour
 use mesos_api::csi::v1::*;
 
 use crate::world::{MB, World, create, delete, parameters, range};
+use crate::writer::Writer;
 
-fn snapshot(name: &str, volume: &str) -> CreateSnapshotRequest {
+pub(crate) fn snapshot(name: &str, volume: &str) -> CreateSnapshotRequest {
     CreateSnapshotRequest { name: name.into(), source_volume_id: volume.into(), ..Default::default() }
 }
 
-fn from_snapshot(id: &str) -> Option<VolumeContentSource> {
+pub(crate) fn from_snapshot(id: &str) -> Option<VolumeContentSource> {
     let source = SnapshotSource { snapshot_id: id.into() };
     Some(VolumeContentSource { r#type: Some(Type::Snapshot(source)) })
 }
@@ -107,6 +108,32 @@ async fn create_volume_copies_volumes_and_snapshots() {
         world.ok(world.unpublish(&volume.volume_id)).await;
         world.ok(world.unstage(&volume.volume_id)).await;
     }
+    world.end().await;
+}
+
+#[tokio::test]
+async fn copy_of_a_directory_that_is_being_written_is_refused_or_whole() {
+    let world = World::new().await;
+    let id = world.create("a").await.volume_id;
+    world.publish(&id).await;
+    let writer = Writer::start(world.path("target"));
+    let mut attempt = 0;
+    // A busy machine may not schedule the writer during a copy.
+    let refusal = loop {
+        attempt += 1;
+        match world.call(snapshot(&format!("s{attempt}"), &id)).await {
+            Ok(taken) => {
+                let id = taken.snapshot.unwrap().snapshot_id;
+                Writer::assert_whole(&world.path(&format!("volumes/snapshots/{id}/data")));
+            }
+            Err(error) => break error,
+        }
+    };
+    assert_eq!(refusal.code(), Some(Code::FailedPrecondition));
+    assert!(refusal.to_string().contains("in use and was modified"), "{refusal}");
+    assert_eq!(world.path("volumes/snapshots").read_dir().unwrap().count(), attempt - 1);
+    drop(writer);
+    world.ok(snapshot("idle", &id)).await;
     world.end().await;
 }
 

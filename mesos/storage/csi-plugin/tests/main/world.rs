@@ -57,6 +57,10 @@ impl World {
         self.path(name).to_str().unwrap().to_owned()
     }
 
+    pub(crate) async fn call<C: Call>(&self, call: C) -> Result<C::Response, mesos_csi::CallError> {
+        self.client.call_with(call, Retry::NEVER).await
+    }
+
     /// Makes a call that must succeed.
     #[track_caller]
     pub(crate) fn ok<C: Call>(&self, call: C) -> impl Future<Output = C::Response> + use<C> {

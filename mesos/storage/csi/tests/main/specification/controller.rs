@@ -546,7 +546,7 @@ async fn expansion() {
             ..ROW
         },
         Row {
-            rule: "FailedPrecondition from the node is not retried",
+            rule: "an idle volume that the node cannot expand is published again",
             plugin: ONLINE,
             replies: &[
                 ("ControllerExpandVolume", Json(NEEDS_NODE)),
@@ -554,7 +554,20 @@ async fn expansion() {
             ],
             given: "create",
             when: "expand",
-            calls: "ControllerExpand NodePublish NodeExpand",
+            calls: "ControllerExpand NodePublish NodeExpand NodeUnpublish NodePublish NodeExpand",
+            ..ROW
+        },
+        Row {
+            rule: "a second FailedPrecondition from the node is reported",
+            plugin: ONLINE,
+            replies: &[
+                ("ControllerExpandVolume", Json(NEEDS_NODE)),
+                ("NodeExpandVolume", Error(FailedPrecondition)),
+                ("NodeExpandVolume", Error(FailedPrecondition)),
+            ],
+            given: "create",
+            when: "expand",
+            calls: "ControllerExpand NodePublish NodeExpand NodeUnpublish NodePublish NodeExpand",
             result: "the plugin's message",
             ..ROW
         },
