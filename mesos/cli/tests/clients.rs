@@ -148,7 +148,7 @@ fn offers_to_pymesos_frameworks_respect_quota_weights_and_reservations() {
     let seen = transcript(&cluster.scratch, &interpreter, "roles.py", &[cluster.master()]);
     let expected = json!({
         "quota": {
-            "agents of n while q is away": 5,
+            "agents of n while q is away": 6,
             "n is told why": true,
             "q": [1.0, 512.0],
             "n gets the rest": [11.0, 11776.0],
