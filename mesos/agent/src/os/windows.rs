@@ -22,7 +22,7 @@ pub(crate) const SWITCH_USER: bool = false;
 const UNSUPPORTED: &str = "not supported on Windows";
 
 /// The prefixes of the flags that must keep their defaults.
-const LINUX_FLAGS: [&str; 37] = [
+const LINUX_FLAGS: [&str; 38] = [
     "allow_unconfined_seccomp",
     "allowed_devices",
     "allowed_host_paths",
