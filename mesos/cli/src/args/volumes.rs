@@ -113,7 +113,7 @@ pub(crate) struct NewVolume {
     /// Disk profile. Required if there are several, unless a snapshot is restored
     #[arg(long, value_parser = Name::new())]
     pub(crate) profile: Option<String>,
-    /// Role to reserve the volume for. Defaults to that of a restored snapshot, or else to 'volumes'
+    /// Role to reserve the volume for. Defaults to that of a restored snapshot, then to your team's, then to 'volumes'
     #[arg(long, value_parser = Name::new())]
     pub(crate) role: Option<String>,
     /// Agent to create the volume on, by hostname, IP address, ID or ID prefix

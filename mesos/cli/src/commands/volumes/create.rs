@@ -19,6 +19,7 @@ use super::{lookup, report, resource};
 use crate::api::{Api, RequestError};
 use crate::args::volumes::{Common, Create, NewVolume, Scope};
 use crate::commands::agent_name::agents;
+use crate::config::Config;
 use crate::output::{note, plain, size};
 
 /// Maximum time to wait for a cluster that has just been started to have a storage pool.
@@ -43,6 +44,7 @@ pub(super) async fn create(args: &Create) -> anyhow::Result<()> {
 pub(super) struct Candidates {
     inventory: Inventory,
     scope: Scope,
+    default_role: String,
 }
 
 /// A volume to create, and the pool for it.
@@ -58,7 +60,8 @@ impl Candidates {
         check_name_is_free(&agents, &args.name)?;
         let inventory = ready_inventory(master, select(agents, &scope)?, &scope).await;
         inventory.warnings().iter().for_each(|warning| note(warning));
-        Ok(Self { inventory, scope })
+        let team_role = Config::load().map_err(anyhow::Error::msg)?.role;
+        Ok(Self { inventory, scope, default_role: team_role.unwrap_or_else(|| DEFAULT_ROLE.to_owned()) })
     }
 
     pub(super) fn plan(
@@ -67,7 +70,7 @@ impl Candidates {
         size: Option<Bytes>,
         snapshot: Option<&str>,
     ) -> anyhow::Result<Plan<'_>> {
-        let Self { inventory, scope } = self;
+        let Self { inventory, scope, default_role } = self;
         let snapshot = snapshot.map(|name| lookup::snapshot(inventory, name, scope)).transpose()?;
         let source = snapshot.and_then(|it| it.item.source.as_ref());
         let profile = args.profile.as_deref().or_else(|| source?.profile.as_deref());
@@ -78,7 +81,7 @@ impl Candidates {
             name: args.name.clone(),
             profile: pool.item.profile.clone(),
             bytes: bytes.context("the size of the snapshot is unknown: specify --size")?,
-            role: role.unwrap_or(DEFAULT_ROLE).to_owned(),
+            role: role.unwrap_or(default_role).to_owned(),
             snapshot: snapshot.map(|it| it.item.name.clone()),
         };
         Ok(Plan { pool, volume })
