@@ -87,4 +87,6 @@ class Service(unittest.TestCase):
             for number in range(4)
         ]
         self.assertEqual([command.wait() for command in commands], [0] * 4)
-        self.assertEqual(wine(MESOS_EXE, "security", "list", authority).stdout.count("user"), 4)
+        listed = wine(MESOS_EXE, "security", "list", authority).stdout
+        for number in range(4):
+            self.assertIn(f"user{number}", listed)
