@@ -1,5 +1,6 @@
 """Tasks on Windows agents under Wine, beside a Linux agent. `.ci/windows` runs these tests."""
 
+import contextlib
 import io
 import os
 import tarfile
@@ -34,6 +35,18 @@ def write_zip(name, entries):
 
 def file_uri(name):
     return {"value": f"file:///Z:{ROOT / name}"}
+
+
+def consoles():
+    """Returns the IDs of the console processes of this test's Wine prefix."""
+    prefix = f"WINEPREFIX={os.environ['WINEPREFIX']}".encode()
+    found = set()
+    for process in Path("/proc").glob("[0-9]*"):
+        with contextlib.suppress(OSError):
+            is_console = (process / "comm").read_text() == "conhost.exe\n"
+            if is_console and prefix in (process / "environ").read_bytes().split(b"\0"):
+                found.add(process.name)
+    return found
 
 
 class MixedCluster(unittest.TestCase):
@@ -188,6 +201,13 @@ class MixedCluster(unittest.TestCase):
             task.read("stdout")
             task.kill()
             eventually(lambda task=task: task.read("stdout") == "ready\ninterrupted\n")
+
+    def test_task_and_its_executor_share_one_console(self):
+        before = consoles()
+        task = self.launch(f"{PROBE} parent serve 0")
+        task.read("port")
+        self.assertEqual(len(consoles() - before), 1)
+        task.kill()
 
     def test_statistics_follow_the_resources(self):
         def statistics():
