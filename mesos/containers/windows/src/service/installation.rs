@@ -9,7 +9,7 @@ use windows_service::service::{
     ServiceFailureResetPeriod, ServiceInfo, ServiceStartType, ServiceState, ServiceType,
 };
 use windows_service::service_manager::{ServiceManager, ServiceManagerAccess};
-use windows_sys::Win32::Foundation::ERROR_SERVICE_DOES_NOT_EXIST;
+use windows_sys::Win32::Foundation::{ERROR_INVALID_LEVEL, ERROR_SERVICE_DOES_NOT_EXIST};
 
 use super::{STOP_DURATION, to_io};
 
@@ -73,7 +73,11 @@ impl Installed {
         };
         service.update_failure_actions(actions).map_err(to_io)?;
         // Otherwise the actions follow only a crash, and not a stop with an error.
-        service.set_failure_actions_on_non_crash_failures(true).map_err(to_io)?;
+        match service.set_failure_actions_on_non_crash_failures(true).map_err(to_io) {
+            // Wine lacks this setting, which every supported Windows has.
+            Err(error) if error.raw_os_error() == Some(ERROR_INVALID_LEVEL.cast_signed()) => {}
+            result => result?,
+        }
         Ok(Self(service))
     }
 
