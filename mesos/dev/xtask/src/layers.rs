@@ -7,7 +7,14 @@ use crate::workspace::Package;
 pub const LAYERS: [&[&str]; 13] = [
     &["libprocess-stout", "stout", "mesos-heap", "mesos-webui", "mesos-windows", "bars"],
     &["libprocess", "mesos-api", "mesos-os"],
-    &["mesos-resources", "mesos-api-client", "libprocess-grpc", "libprocess-test"],
+    &[
+        "mesos-resources",
+        "mesos-api-client",
+        "mesos-task-options",
+        "mesos-discovery",
+        "libprocess-grpc",
+        "libprocess-test",
+    ],
     &[
         "mesos-access",
         "mesos-allocation",
@@ -15,6 +22,7 @@ pub const LAYERS: [&[&str]; 13] = [
         "mesos-cluster",
         "mesos-images",
         "mesos-jobs",
+        "mesos-job-import",
         "mesos-paxos",
         "mesos-updates",
         "mesos-storage",
@@ -33,6 +41,7 @@ pub const LAYERS: [&[&str]; 13] = [
         "mesos-checks",
         "mesos-modules",
         "mesos-csi",
+        "mesos-dns",
     ],
     &["mesos-containerizer-api"],
     &[

@@ -1,0 +1,35 @@
+//! The labels of tasks and of their statuses.
+
+use mesos_api::v1::{Label, Labels};
+
+/// On a task: its `data` holds [`TaskOptions`](crate::TaskOptions).
+pub const OPTIONS_LABEL: &str = "mesos.ext.options";
+
+/// On an executor or a command task: the agent adds this label to each status of a task whose image it has from a
+/// registry. Its value there is the digest that the image's name stood for.
+pub const IMAGE_DIGEST_LABEL: &str = "mesos.ext.image_digest";
+
+/// On the terminal status of a task with options: the exit code, as a shell would report it.
+pub const EXIT_CODE_LABEL: &str = "mesos.ext.exit_code";
+
+/// On the terminal status of a main task: the name of the init step or sidecar that made it fail.
+pub const FAILED_MEMBER_LABEL: &str = "mesos.ext.failed_member";
+
+fn find<'a>(labels: Option<&'a Labels>, key: &str) -> Option<&'a Label> {
+    labels?.labels.iter().find(|label| label.key == key)
+}
+
+/// Returns whether there is a label with this key.
+pub fn has(labels: Option<&Labels>, key: &str) -> bool {
+    find(labels, key).is_some()
+}
+
+/// Returns the value of a label.
+pub fn value<'a>(labels: Option<&'a Labels>, key: &str) -> Option<&'a str> {
+    find(labels, key)?.value.as_deref()
+}
+
+/// Adds a label.
+pub fn add(labels: &mut Option<Labels>, key: &str, value: &str) {
+    labels.get_or_insert_default().labels.push(Label { key: key.to_owned(), value: Some(value.to_owned()) });
+}
