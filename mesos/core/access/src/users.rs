@@ -4,8 +4,8 @@ use mesos_api::v1::{CommandInfo, ExecutorInfo, FrameworkInfo, TaskInfo};
 
 use crate::Object;
 
-/// Returns the user of an executor, which also owns its sandbox and fetches its URIs. The default executor has no
-/// command, and a command executor has the user of its task.
+/// Returns the user of an executor, which also owns its sandbox and fetches its URIs. A command executor has the
+/// user of its task.
 #[must_use]
 pub fn of_executor<'a>(executor: &'a ExecutorInfo, framework: &'a FrameworkInfo) -> &'a str {
     named_by(executor).unwrap_or(&framework.user)

@@ -450,7 +450,9 @@ impl Workload {
         group: bool,
     ) -> Launch {
         let command = if executor.is_default() {
-            default_executor_command(&self.options, executor.user.as_deref())
+            let mut command = default_executor_command(&self.options, executor.user.as_deref());
+            command.environment = executor.info.command.as_ref().and_then(|own| own.environment.clone());
+            command
         } else {
             executor.info.command.clone().unwrap_or_default()
         };

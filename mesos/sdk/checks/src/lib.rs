@@ -52,7 +52,7 @@ use mesos_api::v1::{CheckInfo, CheckStatusInfo, CommandInfo, HealthCheck};
 pub use outcome::Health;
 use outcome::{CheckState, HealthState};
 use probe::Probe;
-pub use probe::{Outcome, within};
+pub use probe::{HttpRequest, Outcome, within};
 use schedule::Schedule;
 use tokio::sync::watch;
 
@@ -133,6 +133,18 @@ impl Checks {
         let checks = check.into_iter().chain(health_check).collect();
         let paused = watch::Sender::new(false);
         Self { checks, runner: Arc::new(runner), stopped: Arc::default(), paused }
+    }
+
+    /// Changes the requests of the check and of the health check, where they are HTTP checks.
+    #[must_use]
+    pub fn with_requests(mut self, check: &HttpRequest, health_check: &HttpRequest) -> Self {
+        for Check { probe, state, .. } in &mut self.checks {
+            match state {
+                State::Check(_) => probe.customize(check.clone()),
+                State::Health(_) => probe.customize(health_check.clone()),
+            }
+        }
+        self
     }
 
     /// Returns the check status for a task's first update, which has the check's type but no result.

@@ -18,10 +18,23 @@ const REDIRECTS_MAX: usize = 50;
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) enum Probe {
     Command(CommandInfo),
-    Http(String),
+    Http {
+        url: String,
+        headers: HeaderMap,
+    },
     Tcp(SocketAddr),
     /// An out-of-range port. The probe always fails, because ignoring it would leave the task unchecked.
     InvalidPort(u32),
+}
+
+/// The parts of an HTTP check's request that a `CheckInfo` or `HealthCheck` cannot describe.
+#[derive(Debug, Clone, Default)]
+#[non_exhaustive]
+pub struct HttpRequest {
+    /// Whether to use HTTPS, with any certificate.
+    pub https: bool,
+    /// The headers, which may include `Host`.
+    pub headers: HeaderMap,
 }
 
 /// The result of one probe.
@@ -84,13 +97,21 @@ impl Probe {
         }
     }
 
+    /// Changes the request of an HTTP probe.
+    pub(crate) fn customize(&mut self, request: HttpRequest) {
+        let Self::Http { url, headers } = self else { return };
+        *headers = request.headers;
+        if let Some(rest) = url.strip_prefix("http:").filter(|_| request.https) {
+            *url = format!("https:{rest}");
+        }
+    }
+
     /// Runs the probe once, for at most `timeout`.
     pub(crate) async fn run(&self, runner: &dyn CommandRunner, timeout: Option<Duration>) -> Outcome {
         match self {
             Self::Command(command) => runner.run(command, timeout).await,
-            Self::Http(url) => {
-                let url = url.clone();
-                runner.in_network(Box::pin(async move { within(timeout, get(&url)).await })).await
+            Self::Http { url, headers } => {
+                runner.in_network(Box::pin(within(timeout, get(url.clone(), headers.clone())))).await
             }
             Self::Tcp(address) => runner.in_network(Box::pin(within(timeout, connect(*address)))).await,
             Self::InvalidPort(port) => Outcome::Failed(format!("invalid port {port}")),
@@ -115,7 +136,8 @@ fn http(scheme: &str, address: IpAddr, port: u32, path: Option<&str>) -> Probe {
     let Ok(port) = u16::try_from(port) else { return Probe::InvalidPort(port) };
     let path = path.unwrap_or("");
     let slash = if path.is_empty() || path.starts_with('/') { "" } else { "/" };
-    Probe::Http(format!("{scheme}://{}{slash}{path}", SocketAddr::new(address, port)))
+    let url = format!("{scheme}://{}{slash}{path}", SocketAddr::new(address, port));
+    Probe::Http { url, headers: HeaderMap::new() }
 }
 
 /// Runs a probe with an optional timeout, and returns [`Outcome::TimedOut`] if it expires.
@@ -139,11 +161,10 @@ async fn connect(address: SocketAddr) -> Outcome {
 
 /// Returns the status code after following the redirects that stay on the task's host. Another host says nothing
 /// about the task. Like `curl -k`, accepts any certificate.
-async fn get(url: &str) -> Outcome {
+async fn get(mut url: String, headers: HeaderMap) -> Outcome {
     let client = Client::builder().trust_anyone().build();
-    let mut url = url.to_owned();
     for _ in 0..=REDIRECTS_MAX {
-        let response = match client.request(Method::GET, &url, HeaderMap::new(), "").await {
+        let response = match client.request(Method::GET, &url, headers.clone(), "").await {
             Ok(response) => response,
             Err(error) => return Outcome::Failed(chain(&error)),
         };
@@ -262,7 +283,10 @@ mod tests {
             }),
             ..Default::default()
         };
-        assert_eq!(Probe::of_health_check(&info), Some(Probe::Http("http://[::1]:80/x".into())));
+        assert_eq!(
+            Probe::of_health_check(&info),
+            Some(Probe::Http { url: "http://[::1]:80/x".into(), headers: HeaderMap::new() })
+        );
         assert_eq!(Probe::of_health_check(&HealthCheck::default()), None);
         let info = CheckInfo {
             r#type: Some(check_info::Type::Tcp as i32),

@@ -1,7 +1,7 @@
 //! Validation of executors.
 
 use mesos_api::v1::executor_info::Type;
-use mesos_api::v1::{ExecutorInfo, container_info};
+use mesos_api::v1::{CommandInfo, ExecutorInfo, container_info};
 use mesos_resources::Resources;
 
 use super::{ValidationResult, command, container, id, resource, with_context};
@@ -36,7 +36,7 @@ fn r#type(executor: &ExecutorInfo) -> ValidationResult {
         }
         Type::Custom => Ok(()),
         Type::Default => {
-            if executor.command.is_some() {
+            if executor.command.as_ref().is_some_and(|command| !sets_only_identity(command)) {
                 return Err("'ExecutorInfo.command' must not be set for 'DEFAULT' executor".to_owned());
             }
             let Some(container) = &executor.container else { return Ok(()) };
@@ -51,6 +51,13 @@ fn r#type(executor: &ExecutorInfo) -> ValidationResult {
             Ok(())
         }
     }
+}
+
+/// Unlike Mesos, a default executor can have a user of its own, and variables with it. A framework that serves several
+/// users needs that to keep their sandboxes apart.
+fn sets_only_identity(command: &CommandInfo) -> bool {
+    let CommandInfo { user, environment: _, uris, shell, value, arguments } = command;
+    user.is_some() && uris.is_empty() && shell.is_none() && value.is_none() && arguments.is_empty()
 }
 
 /// Validates an executor to be launched for a framework on an agent, and returns its resources.
@@ -107,7 +114,7 @@ pub fn same(a: &ExecutorInfo, b: &ExecutorInfo, resources_of_b: &Resources) -> b
 
 #[cfg(test)]
 mod tests {
-    use mesos_api::v1::{CommandInfo, ContainerInfo, DurationInfo, Image};
+    use mesos_api::v1::{ContainerInfo, DurationInfo, Image};
 
     use super::*;
 
@@ -128,7 +135,9 @@ mod tests {
             ..ContainerInfo::default()
         };
         let default_in = |container| ExecutorInfo { container: Some(container), ..of(Type::Default) };
+        let as_user = CommandInfo { user: Some("web".to_owned()), ..CommandInfo::default() };
         for fine in [
+            ExecutorInfo { command: Some(as_user.clone()), ..of(Type::Default) },
             of(Type::Custom),
             of(Type::Default),
             default_in(container(container_info::Type::Mesos, false)),
@@ -137,6 +146,10 @@ mod tests {
             assert_eq!(executor(&fine), Ok(()));
         }
         for wrong in [
+            ExecutorInfo {
+                command: Some(CommandInfo { value: Some("x".into()), ..as_user }),
+                ..of(Type::Default)
+            },
             ExecutorInfo { command: None, ..of(Type::Custom) },
             ExecutorInfo { command: Some(CommandInfo::default()), ..of(Type::Default) },
             default_in(container(container_info::Type::Docker, false)),

@@ -13,7 +13,7 @@ use tokio::time::Instant;
 use super::runtime::{ChildRuntime, Runtime, SendSignal, Started};
 use crate::os::Signal;
 use crate::stderr::log_line;
-use crate::{Driver, Executor, Options, tasks};
+use crate::{Driver, Executor, Options, task_options, tasks};
 
 /// Part of the shutdown grace period reserved for reporting the task's termination after it is killed.
 const SHUTDOWN_MARGIN: Duration = Duration::from_secs(2);
@@ -222,12 +222,14 @@ impl CommandExecutor {
             (None, Ok(0)) => TaskState::TaskFinished,
             (None, _) => TaskState::TaskFailed,
         };
+        let known_status = wait_status.as_ref().ok().copied();
         let message = match wait_status {
             Ok(wait_status) => format!("{} {}", self.runtime.subject(), tasks::describe(wait_status)),
             Err(problem) => problem,
         };
         log_line(&message);
         let mut status = TaskStatus { message: Some(message), ..self.running_status(running, state) };
+        task_options::add_exit_code(&running.task, known_status, &mut status);
         if self.timed_out {
             tasks::set_timed_out(&mut status);
         }

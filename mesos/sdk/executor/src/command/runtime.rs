@@ -12,6 +12,7 @@ use mesos_checks::Checks;
 use super::Streams;
 use crate::check_commands::Processes;
 use crate::os::{Child, Signal};
+use crate::task_options::Requests;
 use crate::tasks;
 
 /// The mechanism that runs the task of a [`CommandExecutor`](super::CommandExecutor).
@@ -68,6 +69,10 @@ impl Runtime for ChildRuntime {
         task: &TaskInfo,
         _: BoxFuture<'static, ()>,
     ) -> BoxFuture<'static, Result<Started, String>> {
+        let requests = match Requests::of_single_task(task) {
+            Ok(requests) => requests,
+            Err(error) => return std::future::ready(Err(error.to_string())).boxed(),
+        };
         let command = task.command.clone().unwrap_or_default();
         let environment = tasks::environment(&command);
         let has_terminal = task.container.as_ref().is_some_and(|container| container.tty_info.is_some());
@@ -77,7 +82,7 @@ impl Runtime for ChildRuntime {
         let started = started.map(|(child, ended)| Started {
             name: format!("process {}", child.pid()),
             data: None,
-            checks: Checks::new(task.check.as_ref(), task.health_check.as_ref(), runner),
+            checks: requests.checks(task, runner),
             ended: ended.map(Ok).boxed(),
             signal: Box::new(move |signal| send(child.clone(), signal).boxed()),
         });

@@ -1,5 +1,8 @@
 //! The default executor.
 
+mod files;
+mod order;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 use std::time::Duration;
@@ -14,12 +17,15 @@ use mesos_api::v1::{
 };
 use mesos_checks::{Checked, Checks, Health};
 use mesos_os::Signal;
+use mesos_task_options::TaskOptions;
+use order::Order;
 use uuid::Uuid;
 
 use super::container;
 use crate::check_commands::Nested;
 use crate::nested::{Containers, Termination};
 use crate::stderr::log_line;
+use crate::task_options::{self, OptionsError, Requests};
 use crate::{Driver, Executor, Options, tasks};
 
 /// An executor that runs task groups as nested containers.
@@ -33,6 +39,8 @@ pub struct DefaultExecutor {
     wants_killing: bool,
     tasks: BTreeMap<TaskId, Task>,
     groups_launched: u64,
+    /// The group that has a main task, if any.
+    order: Option<Order>,
     /// The UUIDs of unacknowledged updates.
     unacknowledged: BTreeSet<Vec<u8>>,
     connected: bool,
@@ -43,8 +51,8 @@ struct Task {
     info: TaskInfo,
     container_id: ContainerId,
     group: u64,
-    /// Whether the task's container has been launched.
-    launched: bool,
+    stage: Stage,
+    requests: Requests,
     /// The grace period of the kill in progress, if any.
     kill: Option<Duration>,
     /// Whether the task was killed because of its `max_completion_time`.
@@ -52,6 +60,14 @@ struct Task {
     checks: Option<Checks>,
     healthy: Option<bool>,
     check_status: Option<CheckStatusInfo>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Stage {
+    /// It waits for its group's files or init steps.
+    Waiting,
+    Launching,
+    Launched,
 }
 
 impl DefaultExecutor {
@@ -69,6 +85,7 @@ impl DefaultExecutor {
             wants_killing: false,
             tasks: BTreeMap::new(),
             groups_launched: 0,
+            order: None,
             unacknowledged: BTreeSet::new(),
             connected: false,
             shutting_down: false,
@@ -79,16 +96,26 @@ impl DefaultExecutor {
         self.tasks.values().filter_map(|task| task.checks.as_ref())
     }
 
-    /// Sends an update with the fields common to all states, as modified by `change`.
-    fn update(&mut self, driver: &Driver<Self>, task_id: &TaskId, change: impl FnOnce(&mut TaskStatus)) {
-        let Some(task) = self.tasks.get(task_id) else { return };
-        let mut status = tasks::status(&self.executor_id, task_id, TaskState::TaskRunning);
+    /// Returns a status with the fields common to all states.
+    fn status(&self, task: &Task) -> TaskStatus {
+        let mut status = tasks::status(&self.executor_id, &task.info.task_id, TaskState::TaskRunning);
         status.healthy = task.healthy;
         status.check_status = task.check_status;
         let container_id = Some(task.container_id.clone());
         status.container_status = Some(ContainerStatus { container_id, ..ContainerStatus::default() });
-        change(&mut status);
+        status
+    }
+
+    fn send(&mut self, driver: &Driver<Self>, status: TaskStatus) {
         self.unacknowledged.insert(driver.update(status));
+    }
+
+    /// Sends an update with the fields common to all states, as modified by `change`.
+    fn update(&mut self, driver: &Driver<Self>, task_id: &TaskId, change: impl FnOnce(&mut TaskStatus)) {
+        let Some(task) = self.tasks.get(task_id) else { return };
+        let mut status = self.status(task);
+        change(&mut status);
+        self.send(driver, status);
     }
 
     fn update_state(&mut self, driver: &Driver<Self>, task_id: &TaskId, state: TaskState) {
@@ -111,7 +138,8 @@ impl DefaultExecutor {
                 info,
                 container_id,
                 group: self.groups_launched,
-                launched: false,
+                stage: Stage::Waiting,
+                requests: Requests::default(),
                 kill: None,
                 timed_out: false,
                 checks: None,
@@ -123,6 +151,53 @@ impl DefaultExecutor {
             admitted.push(task_id);
         }
         admitted
+    }
+
+    /// Applies the options of a group's tasks, and starts those that come first.
+    fn start_group(&mut self, driver: &Driver<Self>, task_ids: &[TaskId]) -> Result<(), OptionsError> {
+        let mut main = None;
+        for task_id in task_ids {
+            let Some(task) = self.tasks.get_mut(task_id) else { continue };
+            let options = TaskOptions::of(&task.info)?.unwrap_or_default();
+            task.requests = Requests::of(&options)?;
+            if let Some(group) = options.group {
+                if main.is_some() || self.order.is_some() {
+                    return Err(OptionsError::MisplacedGroup);
+                }
+                main = Some((task_id, group));
+            }
+        }
+        match main {
+            Some((main, group)) => self.start_in_order(driver, main, group, task_ids)?,
+            None => self.launch_containers(driver, task_ids),
+        }
+        Ok(())
+    }
+
+    fn launch_containers(&mut self, driver: &Driver<Self>, task_ids: &[TaskId]) {
+        let mut launches = Vec::new();
+        for task_id in task_ids.iter().cloned() {
+            let Some(task) = self.tasks.get_mut(&task_id) else { continue };
+            task.stage = Stage::Launching;
+            let containers = self.containers.clone();
+            let launch = LaunchContainer {
+                container_id: task.container_id.clone(),
+                command: container::command(&task.info, &self.ip),
+                container: container::container(&task.info),
+                resources: container::resources(&task.info),
+                limits: task.info.limits.clone(),
+            };
+            launches.push(async move { (task_id, containers.launch(launch).await) });
+        }
+        driver.run(join_all(launches), |executor, driver, results| executor.launched(driver, results));
+    }
+
+    /// Fails a task that has no container.
+    fn fail(&mut self, driver: &Driver<Self>, task_id: &TaskId, problem: String) {
+        self.send_terminal_update(driver, task_id, |status, _| {
+            status.set_state(TaskState::TaskFailed);
+            status.message = Some(problem);
+        });
     }
 
     /// Handles the launch results of all containers in a group.
@@ -147,7 +222,7 @@ impl DefaultExecutor {
 
     fn task_launched(&mut self, driver: &Driver<Self>, task_id: &TaskId) {
         let Some(task) = self.tasks.get_mut(task_id) else { return };
-        task.launched = true;
+        task.stage = Stage::Launched;
         let waited = task.container_id.clone();
         if let Err(error) = container::link(&self.sandbox, &task.info, &waited) {
             log_line(&format!("Failed to link the sandbox of task {task_id}: {error}"));
@@ -172,7 +247,7 @@ impl DefaultExecutor {
             parent: task.container_id.clone(),
             task: task.info.command.clone().unwrap_or_default(),
         };
-        let checks = Checks::new(task.info.check.as_ref(), task.info.health_check.as_ref(), runner);
+        let checks = task.requests.checks(&task.info, runner);
         task.check_status = checks.first_check_status();
         if !self.connected {
             checks.pause();
@@ -185,6 +260,7 @@ impl DefaultExecutor {
         driver.run(checks.watch(report), |_, _, ()| ());
         task.checks = Some(checks);
         self.update_state(driver, task_id, TaskState::TaskRunning);
+        self.allow_signals_after_start(driver, task_id);
     }
 
     /// The group identifies the task, because a later group may reuse its ID.
@@ -211,6 +287,9 @@ impl DefaultExecutor {
                     status.reason = Some(Reason::TaskHealthCheckStatusUpdated as i32);
                     status.message = message;
                 });
+                if healthy {
+                    self.allow_signals(driver, task_id);
+                }
                 if kill {
                     log_line(&format!("Killing task {task_id} because it is unhealthy"));
                     self.kill_task(driver, task_id, None);
@@ -220,8 +299,12 @@ impl DefaultExecutor {
     }
 
     fn ended(&mut self, driver: &Driver<Self>, task_id: &TaskId, ended: Result<Option<Termination>, String>) {
+        let Some(info) = self.tasks.get(task_id).map(|task| task.info.clone()) else { return };
         self.send_terminal_update(driver, task_id, |status, killed| match ended {
-            Ok(ended) => container::set_terminal_status(status, ended.as_ref(), killed),
+            Ok(ended) => {
+                container::set_terminal_status(status, ended.as_ref(), killed);
+                task_options::add_exit_code(&info, ended.and_then(|ended| ended.exit_status), status);
+            }
             Err(problem) => {
                 status.state = TaskState::TaskFailed as i32;
                 status.message = Some(format!("Failed to wait for the task's container: {problem}"));
@@ -236,23 +319,24 @@ impl DefaultExecutor {
         task_id: &TaskId,
         fill_status: impl FnOnce(&mut TaskStatus, bool),
     ) {
-        let Some(task) = self.tasks.get(task_id) else { return };
-        let (group, killed, timed_out) = (task.group, task.kill.is_some(), task.timed_out);
+        let Some(task) = self.tasks.remove(task_id) else { return };
         if let Some(checks) = &task.checks {
             checks.stop();
         }
-        let mut state = TaskState::TaskFailed;
-        self.update(driver, task_id, |status| {
-            fill_status(status, killed);
-            if timed_out {
-                tasks::set_timed_out(status);
+        let mut status = self.status(&task);
+        fill_status(&mut status, task.kill.is_some());
+        if task.timed_out {
+            tasks::set_timed_out(&mut status);
+        }
+        let state = status.state();
+        log_line(&format!("Task {task_id}: {state:?}, {}", status.message()));
+        if self.is_ordered(task.group) {
+            self.ordered_task_ended(driver, &task, status);
+        } else {
+            self.send(driver, status);
+            if state != TaskState::TaskFinished {
+                self.kill_group(driver, task.group, task_id);
             }
-            state = status.state();
-            log_line(&format!("Task {task_id}: {state:?}, {}", status.message()));
-        });
-        self.tasks.remove(task_id);
-        if state != TaskState::TaskFinished {
-            self.kill_group(driver, group, task_id);
         }
         self.stop_if_done(driver);
     }
@@ -271,7 +355,13 @@ impl DefaultExecutor {
         let Some(task) = self.tasks.get_mut(task_id).filter(|task| task.kill.is_none()) else { return };
         let grace = tasks::grace_period(policy, task.info.kill_policy.as_ref());
         task.kill = Some(grace);
-        let (launched, group) = (task.launched, task.group);
+        let (stage, group) = (task.stage, task.group);
+        if stage == Stage::Waiting {
+            return self.send_terminal_update(driver, task_id, |status, _| {
+                status.set_state(TaskState::TaskKilled);
+                status.message = Some("The task was killed before it started".to_owned());
+            });
+        }
         if let Some(checks) = &task.checks {
             checks.stop();
         }
@@ -280,7 +370,7 @@ impl DefaultExecutor {
         }
         // A signal also cancels a container launch, which may be waiting for an image.
         self.send_kill(driver, task_id, grace);
-        if !launched {
+        if stage == Stage::Launching {
             // The task's termination cannot be reported until all launches in its group have finished.
             self.kill_group(driver, group, task_id);
         }
@@ -360,22 +450,15 @@ impl Executor for DefaultExecutor {
             return;
         };
         let admitted = self.admit(driver, group, &parent);
-        let launches: Vec<_> = admitted
-            .into_iter()
-            .filter_map(|task_id| {
-                let task = self.tasks.get(&task_id)?;
-                let containers = self.containers.clone();
-                let launch = LaunchContainer {
-                    container_id: task.container_id.clone(),
-                    command: container::command(&task.info, &self.ip),
-                    container: container::container(&task.info),
-                    resources: container::resources(&task.info),
-                    limits: task.info.limits.clone(),
-                };
-                Some(async move { (task_id, containers.launch(launch).await) })
-            })
-            .collect();
-        driver.run(join_all(launches), |executor, driver, results| executor.launched(driver, results));
+        if let Err(error) = self.start_group(driver, &admitted)
+            && let Some(first) = admitted.first()
+        {
+            self.fail(driver, first, error.to_string());
+        }
+    }
+
+    fn message(&mut self, _driver: &Driver<Self>, data: Vec<u8>) {
+        self.receive_service(&data);
     }
 
     fn kill(&mut self, driver: &Driver<Self>, task_id: TaskId, kill_policy: Option<KillPolicy>) {

@@ -1,5 +1,6 @@
 use mesos_api::v1::HealthCheck;
 use mesos_api::v1::framework_info::capability;
+use mesos_task_options::{Group, Member};
 
 use super::*;
 use crate::testing::{Fixture, ended, health_check, task};
@@ -150,5 +151,68 @@ async fn health_check_command_runs_in_the_tasks_container_and_is_removed() {
     let status = f.expect_all(&[("t", TaskState::TaskKilled)]).await.remove(0);
     assert_eq!(status.healthy, Some(false));
     assert_eq!(f.agent.nested("512").await, [(vec![], true)]);
+    assert_eq!(ended(f.running).await, Ok(()));
+}
+
+/// Launches a group of a main task, one init step and one sidecar with these commands.
+async fn launch_ordered(f: &mut Fixture, [main, init, sidecar]: [&str; 3]) {
+    let member = |name: &str| Member { name: name.to_owned(), task_id: name.to_owned() };
+    let group = Group { init: vec![member("init")], sidecars: vec![member("sidecar")], ..Group::default() };
+    let mut main = task("main", main);
+    TaskOptions { group: Some(group), ..TaskOptions::default() }.add_to(&mut main);
+    f.agent.launch_group(vec![main, task("init", init), task("sidecar", sidecar)]).await;
+    f.expect_all(&["main", "init", "sidecar"].map(|id| (id, TaskState::TaskStarting))).await;
+    f.expect_all(&[("init", TaskState::TaskRunning)]).await;
+}
+
+#[tokio::test]
+async fn init_step_runs_first_and_sidecar_stops_last() {
+    let (finished, failed, killed) = STATES;
+    let mut f = Fixture::start(DefaultExecutor::new).await;
+    launch_ordered(&mut f, ["serve", "migrate", "export"]).await;
+    assert_eq!(f.agent.nested("serve").await, []);
+    f.agent.end("migrate", 0).await;
+    f.expect_all(&[("init", finished)]).await;
+    f.expect_all(&[("main", TaskState::TaskRunning), ("sidecar", TaskState::TaskRunning)]).await;
+    f.agent.end("serve", 3 << 8).await;
+    f.expect_all(&[("sidecar", killed)]).await;
+    let main = f.expect_all(&[("main", failed)]).await.remove(0);
+    assert_eq!(main.labels.unwrap().labels[0].value(), "3");
+    assert_eq!(ended(f.running).await, Ok(()));
+}
+
+#[tokio::test]
+async fn failed_init_step_fails_the_main_task_before_it_starts() {
+    let (_, failed, killed) = STATES;
+    let mut f = Fixture::start(DefaultExecutor::new).await;
+    launch_ordered(&mut f, ["serve", "256", "export"]).await;
+    f.expect_all(&[("init", failed), ("sidecar", killed)]).await;
+    let main = f.expect_all(&[("main", failed)]).await.remove(0);
+    assert_eq!(main.message(), "Init step 'init' failed: Command exited with status 1");
+    assert_eq!(f.agent.nested("serve").await, []);
+    assert_eq!(ended(f.running).await, Ok(()));
+}
+
+#[tokio::test]
+async fn sidecar_that_exits_fails_the_main_task() {
+    let (finished, failed, _) = STATES;
+    let mut f = Fixture::start(DefaultExecutor::new).await;
+    launch_ordered(&mut f, ["serve", "0", "export"]).await;
+    let running = TaskState::TaskRunning;
+    f.expect_all(&[("init", finished), ("main", running), ("sidecar", running)]).await;
+    f.agent.end("export", 0).await;
+    let statuses = f.expect_all(&[("sidecar", finished), ("main", failed)]).await;
+    assert_eq!(statuses[1].message(), "Sidecar 'sidecar' ended: Command exited with status 0");
+    assert_eq!(ended(f.running).await, Ok(()));
+}
+
+#[tokio::test]
+async fn kill_during_an_init_step_ends_the_whole_group() {
+    let (_, _, killed) = STATES;
+    let mut f = Fixture::start(DefaultExecutor::new).await;
+    launch_ordered(&mut f, ["serve", "migrate", "export"]).await;
+    f.agent.kill("main", None).await;
+    f.expect_all(&[("init", killed), ("sidecar", killed)]).await;
+    f.expect_all(&[("main", killed)]).await;
     assert_eq!(ended(f.running).await, Ok(()));
 }

@@ -1,0 +1,202 @@
+//! Keeps the files of a group current, and notifies its main task.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use mesos_api::v1::TaskId;
+use mesos_os::Signal;
+use mesos_task_options::messages::{Report, Service};
+use mesos_task_options::template::Inputs;
+use mesos_task_options::{File, OnChange, SECRET_PREFIX};
+use tokio::sync::mpsc;
+use tokio::task::spawn_blocking;
+use tokio::time::{Instant, timeout};
+
+use super::{DefaultExecutor, Stage};
+use crate::default::renderer::{Outcome, Renderer};
+use crate::stderr::log_line;
+use crate::{Driver, tasks};
+
+/// How long a group waits for endpoints with which its templates can be rendered.
+const START_TIMEOUT: Duration = Duration::from_secs(60);
+/// The time between reports while a file is missing, and between attempts while one is outdated.
+const REQUEST_INTERVAL: Duration = Duration::from_secs(1);
+const RETRY_INTERVAL: Duration = Duration::from_secs(10);
+/// How long a task without a health check gets to install its signal handlers.
+const SIGNAL_DELAY: Duration = Duration::from_secs(2);
+/// The number of messages that wait for the renderer. The scheduler repeats those that are dropped.
+const QUEUED_SERVICES_MAX: usize = 256;
+
+/// The address at which a container on the agent's bridge reaches its host.
+const HOST_VARIABLE: &str = "MESOS_HOST_IP";
+
+pub(super) struct Files {
+    services: mpsc::Sender<Service>,
+    phase: Phase,
+    /// The hash of the files that ask for a restart.
+    restart_hash: u64,
+    error: Option<String>,
+    /// The signals that wait until the main task can handle them.
+    pending_signals: BTreeSet<i32>,
+}
+
+#[derive(Clone, Copy)]
+enum Phase {
+    /// Some file does not exist yet.
+    Preparing { deadline: Instant },
+    /// The init steps run.
+    Prepared,
+    /// The main task has started with the files that have this hash.
+    InUse { restart_hash: u64, handles_signals: bool },
+}
+
+impl Files {
+    pub(super) fn record_start(&mut self) {
+        self.phase = Phase::InUse { restart_hash: self.restart_hash, handles_signals: false };
+    }
+
+    fn needs_restart(&self) -> bool {
+        matches!(self.phase, Phase::InUse { restart_hash, .. } if restart_hash != self.restart_hash)
+    }
+}
+
+fn secrets() -> BTreeMap<String, String> {
+    let variables = std::env::vars_os().filter_map(|(name, value)| {
+        Some((name.to_str()?.strip_prefix(SECRET_PREFIX)?.to_owned(), value.into_string().ok()?))
+    });
+    variables.collect()
+}
+
+/// Renders the files at once, and again for each change of a service.
+async fn keep_current(
+    mut renderer: Renderer,
+    mut services: mpsc::Receiver<Service>,
+    driver: Driver<DefaultExecutor>,
+) {
+    loop {
+        let refresh = move || {
+            let outcome = renderer.refresh();
+            (renderer, outcome)
+        };
+        let Ok((returned, outcome)) = spawn_blocking(refresh).await else { return };
+        renderer = returned;
+        let wait = match &outcome {
+            Outcome { is_complete: false, .. } => REQUEST_INTERVAL,
+            Outcome { error: Some(_), .. } => RETRY_INTERVAL,
+            Outcome { .. } => Duration::MAX,
+        };
+        driver.tell(|executor, driver| executor.files_refreshed(driver, outcome));
+        match timeout(wait, services.recv()).await {
+            Ok(Some(service)) => renderer.receive(service),
+            Ok(None) => return,
+            Err(_) => {}
+        }
+        while let Ok(service) = services.try_recv() {
+            renderer.receive(service);
+        }
+    }
+}
+
+impl DefaultExecutor {
+    /// Starts to create a group's files and directories. Its first task is launched once they exist.
+    pub(super) fn prepare_files(
+        &self,
+        driver: &Driver<Self>,
+        main: &TaskId,
+        files: Vec<File>,
+        directories: usize,
+    ) -> Files {
+        let command = self.tasks.get(main).and_then(|task| task.info.command.as_ref());
+        let env = command.map(tasks::environment).unwrap_or_default();
+        let inputs = Inputs { env, secrets: secrets(), services: BTreeMap::new() };
+        let host = std::env::var(HOST_VARIABLE).ok();
+        let renderer = Renderer::new(self.sandbox.clone(), files, directories, inputs, host);
+        let (services, received) = mpsc::channel(QUEUED_SERVICES_MAX);
+        driver.run(keep_current(renderer, received, driver.clone()), |_, _, ()| ());
+        Files {
+            services,
+            phase: Phase::Preparing { deadline: Instant::now() + START_TIMEOUT },
+            restart_hash: 0,
+            error: None,
+            pending_signals: BTreeSet::new(),
+        }
+    }
+
+    pub(super) fn receive_service(&self, data: &[u8]) {
+        if let (Some(order), Some(service)) = (&self.order, Service::decode(data)) {
+            let _ = order.files.services.try_send(service);
+        }
+    }
+
+    fn files_refreshed(&mut self, driver: &Driver<Self>, outcome: Outcome) {
+        let Some(order) = self.order.as_mut().filter(|order| self.tasks.contains_key(&order.main)) else {
+            return;
+        };
+        let main = order.main.clone();
+        let files = &mut order.files;
+        let Outcome { is_complete, has_dependencies, changes, restart_hash, hashes, error } = outcome;
+        if let Some(error) = error.as_ref().filter(|_| error != files.error) {
+            log_line(error);
+        }
+        files.error.clone_from(&error);
+        files.restart_hash = restart_hash;
+        if has_dependencies && self.connected {
+            driver.message(
+                Report { hashes, needs_restart: files.needs_restart(), error: error.clone() }.encode(),
+            );
+        }
+        match files.phase {
+            Phase::Preparing { .. } if is_complete => {
+                files.phase = Phase::Prepared;
+                self.launch_next(driver);
+            }
+            Phase::Preparing { deadline } if has_dependencies && Instant::now() < deadline => {}
+            Phase::Preparing { .. } => {
+                let problem = error.unwrap_or_else(|| "The scheduler has not sent the endpoints".to_owned());
+                self.fail(driver, &main, problem);
+            }
+            Phase::Prepared => {}
+            Phase::InUse { .. } => {
+                for change in changes {
+                    if let OnChange::Signal(number) = change {
+                        files.pending_signals.insert(number);
+                    }
+                }
+                self.send_pending_signals(driver);
+            }
+        }
+    }
+
+    /// A signal that arrives before its handler is installed would kill the task.
+    pub(super) fn allow_signals_after_start(&self, driver: &Driver<Self>, task_id: &TaskId) {
+        let is_main = self.order.as_ref().is_some_and(|order| order.main == *task_id);
+        if is_main && self.tasks.get(task_id).is_some_and(|task| task.info.health_check.is_none()) {
+            let task_id = task_id.clone();
+            driver.after(SIGNAL_DELAY, move |executor, driver| executor.allow_signals(driver, &task_id));
+        }
+    }
+
+    pub(super) fn allow_signals(&mut self, driver: &Driver<Self>, task_id: &TaskId) {
+        if let Some(order) = self.order.as_mut().filter(|order| order.main == *task_id)
+            && let Phase::InUse { handles_signals, .. } = &mut order.files.phase
+        {
+            *handles_signals = true;
+            self.send_pending_signals(driver);
+        }
+    }
+
+    fn send_pending_signals(&mut self, driver: &Driver<Self>) {
+        let Some(order) = &mut self.order else { return };
+        let is_running = self
+            .tasks
+            .get(&order.main)
+            .is_some_and(|main| main.stage == Stage::Launched && main.kill.is_none());
+        if is_running && matches!(order.files.phase, Phase::InUse { handles_signals: true, .. }) {
+            let main = order.main.clone();
+            for signal in std::mem::take(&mut order.files.pending_signals).into_iter().filter_map(Signal::new)
+            {
+                self.signal(driver, &main, signal);
+            }
+        }
+    }
+}
