@@ -22,6 +22,13 @@ pub(crate) struct HostFiles {
     library: Option<PathBuf>,
 }
 
+impl AgentFlags {
+    /// Returns whether the executors' socket also serves the calls for nested containers.
+    pub(crate) fn serves_containers_on_socket(&self) -> bool {
+        self.access.is_secure() || self.bridge_network.is_some()
+    }
+}
+
 impl HostFiles {
     pub(crate) fn find(flags: &AgentFlags) -> Self {
         let socket = flags
@@ -32,11 +39,11 @@ impl HostFiles {
         let program = std::env::current_exe().unwrap_or_default();
         let installed = ["libmesos.so", "../lib/libmesos.so"].map(|name| program.with_file_name(name));
         Self {
-            socket: flags
-                .http_executor_domain_sockets
+            // The agent's address may be out of reach from a private network.
+            socket: (flags.http_executor_domain_sockets || flags.bridge_network.is_some())
                 .then(|| std::path::absolute(&socket).unwrap_or(socket)),
             has_socket_directory: flags.domain_socket_location.is_none(),
-            serves_containers: flags.access.is_secure(),
+            serves_containers: flags.serves_containers_on_socket(),
             library: configured.chain(installed).find_map(|path| mesos_os::canonicalize(&path).ok()),
         }
     }

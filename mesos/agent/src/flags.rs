@@ -485,6 +485,15 @@ stout::flags! {
             /// Colon-separated list of directories to search for CNI plugins.
             network_cni_plugins_dir: Option<String>,
 
+            /// Subnet of a bridge on which containers get a private network, such as 172.30.0.0/20. All agents can
+            /// have the same one. The agent then also serves the DNS names of jobs to its tasks. This needs root,
+            /// iptables and the standard CNI plugins, and adds the filesystem/linux isolator.
+            bridge_network: Option<mesos_containerizer_api::Bridge>,
+
+            /// Address at which the agent serves the DNS names of jobs to other clients, such as 10.0.0.5:8600.
+            #[flag(check(|value| dns::address(value).map(drop)))]
+            dns_address: Option<String>,
+
             /// Colon-separated list of directories in which the docker/volume isolator looks for plugin
             /// sockets and .spec files.
             docker_volume_plugins_dir: String = os::default_volume_plugins_dir(),

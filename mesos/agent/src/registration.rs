@@ -31,6 +31,17 @@ const PING_TIMEOUT: Duration = Duration::from_secs(75);
 /// The delay before retrying a failed checkpoint of the agent ID.
 const WRITE_RETRY_WAIT: Duration = Duration::from_secs(1);
 
+/// Returns the address of the leading master as it changes, for components that send it HTTP requests.
+pub(crate) fn watch_leader(
+    detector: &dyn mesos_coordination::MasterDetector,
+) -> tokio::sync::watch::Receiver<Option<std::net::SocketAddr>> {
+    let (sender, leader) = tokio::sync::watch::channel(None);
+    detector.watch(Box::new(move |leader| {
+        sender.send_replace(leader.ok().flatten().map(|leader| leader.pid.address()));
+    }));
+    leader
+}
+
 impl AgentProcess {
     /// Restarts registration after a leader change or loss, or to reregister with the same leader.
     pub(crate) fn detected(&mut self, cx: &mut Context<Self>, leader: Option<Leader>) {

@@ -14,6 +14,8 @@ use mesos_modules::{Request, Requester, Response, SecretResolver, Secrets, Statu
 use stout::error::chain;
 use tokio::sync::watch;
 
+use crate::registration::watch_leader;
+
 /// Long enough for a master failover, and shorter than the default `--executor_registration_timeout`.
 const TIMEOUT: Duration = Duration::from_secs(45);
 const ATTEMPT_TIMEOUT: Duration = Duration::from_secs(10);
@@ -35,11 +37,11 @@ enum Failure {
 
 impl SecretStore {
     pub(crate) fn new(node: &Node, detector: &dyn MasterDetector) -> Arc<Self> {
-        let (sender, leader) = watch::channel(None);
-        detector.watch(Box::new(move |leader| {
-            sender.send_replace(leader.ok().flatten().map(|leader| leader.pid.address()));
-        }));
-        Arc::new(Self { client: client_of(node), clock: node.clock().clone(), leader })
+        Arc::new(Self {
+            client: client_of(node),
+            clock: node.clock().clone(),
+            leader: watch_leader(detector),
+        })
     }
 
     /// Returns a resolver for the agent with this ID.

@@ -110,6 +110,7 @@ pub(crate) async fn spawn(
                 .await?
         }
     };
+    os::serve_dns(node, &flags, &*detector, identity.credential.as_ref()).await?;
     let containerizer =
         os::compose_with_docker(node, &flags, &options, parts.docker_executor, containerizer).await?;
     let mut rng = Xoshiro256PlusPlus::from_seed(parts.seed.unwrap_or_else(rand::random));

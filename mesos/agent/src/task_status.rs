@@ -1,11 +1,12 @@
 //! Adds the container's status to the updates of executors of either protocol, and forwards updates to the master.
 
-use libprocess::{Context, FutureError};
+use libprocess::{Context, Future, FutureError};
 use mesos_api::internal::{StatusUpdate, StatusUpdateMessage};
 use mesos_api::v1::{
     ContainerId, ContainerStatus, ExecutorId, NetworkInfo, TaskResourceLimitation, TaskState, network_info,
 };
 use mesos_containerizer_api::Termination;
+use mesos_task_options::labels::{self, IMAGE_DIGEST_LABEL};
 use mesos_workload::{Input, Phase};
 use tracing::debug;
 
@@ -39,14 +40,22 @@ impl AgentProcess {
         let status = self.containerizer.status(&container);
         let failed = update.status.state() == TaskState::TaskFailed;
         let limitation = failed.then(|| self.containerizer.limitation(&container));
+        let digest = self.image_digest(&update, &executor, &container);
         let found = async move {
+            let digest = match digest {
+                Some(digest) => digest.await.ok().flatten(),
+                None => None,
+            };
             let limitation = match limitation {
                 Some(limitation) => limitation.await.ok().flatten(),
                 None => None,
             };
-            (status.await, limitation)
+            (status.await, limitation, digest)
         };
-        cx.spawn(found, move |agent, cx, (status, limitation)| {
+        cx.spawn(found, move |agent, cx, (status, limitation, digest)| {
+            if let Some(digest) = digest {
+                labels::add(&mut update.status.labels, IMAGE_DIGEST_LABEL, &digest);
+            }
             if let Some(limitation) = limitation {
                 add_limitation(&mut update, limitation);
             }
@@ -56,6 +65,18 @@ impl AgentProcess {
                 agent.annotate(cx, next, key);
             }
         });
+    }
+
+    /// Looks up the digest of a container's image, if its executor has the label that asks for it.
+    fn image_digest(
+        &self,
+        update: &StatusUpdate,
+        executor: &ExecutorId,
+        container: &ContainerId,
+    ) -> Option<Future<Option<String>>> {
+        let executor = self.workload.executor(&update.framework_id, executor)?;
+        let is_wanted = labels::has(executor.info.labels.as_ref(), IMAGE_DIGEST_LABEL);
+        Some(self.setup.provisioner.as_ref().filter(|_| is_wanted)?.digest_of(container))
     }
 
     /// Sends a status update to the master, and records in the model that it was forwarded.

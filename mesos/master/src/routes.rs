@@ -76,6 +76,14 @@ pub(crate) fn install(cx: &mut Context<MasterProcess>) {
     );
     add(
         cx,
+        OPEN,
+        &[mesos_discovery::SOURCES_ROUTE],
+        UNDESCRIBED,
+        "Lists the job servers whose DNS records agents serve.",
+        job_servers::sources,
+    );
+    add(
+        cx,
         SCHEDULER,
         &["api/v1/scheduler"],
         UNDESCRIBED,

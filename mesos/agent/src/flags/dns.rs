@@ -1,6 +1,7 @@
-//! Validation of `--default_container_dns`.
+//! Validation of `--default_container_dns` and `--dns_address`.
 
 use std::collections::BTreeSet;
+use std::net::SocketAddr;
 
 use mesos_api::internal::ContainerDnsInfo;
 use mesos_api::internal::container_dns_info::docker_info::NetworkMode as DockerMode;
@@ -27,6 +28,12 @@ pub(crate) fn parse(value: &Option<serde_json::Value>) -> Result<ContainerDnsInf
         }
         None => Ok(info),
     }
+}
+
+pub(crate) fn address(value: &Option<String>) -> Result<Option<SocketAddr>, String> {
+    let parse = |text: &String| text.trim().parse().ok().filter(|address: &SocketAddr| address.port() != 0);
+    let invalid = || "expected an IP address and a port, such as 10.0.0.5:8600".to_owned();
+    value.as_ref().map(|text| parse(text).ok_or_else(invalid)).transpose()
 }
 
 #[cfg(test)]

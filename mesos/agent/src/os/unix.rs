@@ -1,6 +1,7 @@
 //! Linux.
 
 mod apache;
+mod dns;
 mod docker;
 mod executor_socket;
 mod gpus;
@@ -13,6 +14,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 pub(crate) use apache::require_drained as check_host;
+pub(crate) use dns::serve as serve_dns;
 pub(crate) use docker::compose as compose_with_docker;
 pub(crate) use executor_socket::serve as serve_executor_socket;
 pub(crate) use gpus::HostGpus;

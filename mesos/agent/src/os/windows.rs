@@ -22,11 +22,12 @@ pub(crate) const SWITCH_USER: bool = false;
 const UNSUPPORTED: &str = "not supported on Windows";
 
 /// The prefixes of the flags that must keep their defaults.
-const LINUX_FLAGS: [&str; 38] = [
+const LINUX_FLAGS: [&str; 40] = [
     "allow_unconfined_seccomp",
     "allowed_devices",
     "allowed_host_paths",
     "bounding_capabilities",
+    "bridge_network",
     "cdi_",
     "cgroups_",
     "check_agent_port_range_only",
@@ -38,6 +39,7 @@ const LINUX_FLAGS: [&str; 38] = [
     "default_container_shm_size",
     "disallow_sharing_agent_",
     "disk_profile_adaptor",
+    "dns_address",
     "docker_",
     "effective_capabilities",
     "host_path_volume_",
@@ -156,6 +158,10 @@ pub(crate) async fn compose_with_docker(
 pub(crate) enum Provisioner {}
 
 impl Provisioner {
+    pub(crate) fn digest_of(&self, _: &mesos_api::v1::ContainerId) -> Future<Option<String>> {
+        match *self {}
+    }
+
     pub(crate) fn images(&self) -> Future<Vec<ImageSummary>> {
         match *self {}
     }
@@ -185,5 +191,15 @@ pub(crate) async fn serve_executor_socket(
     _: &str,
     _: &AgentFlags,
 ) -> std::io::Result<()> {
+    Ok(())
+}
+
+/// Does nothing, because its flags are rejected on Windows.
+pub(crate) async fn serve_dns(
+    _: &Node,
+    _: &AgentFlags,
+    _: &dyn mesos_coordination::MasterDetector,
+    _: Option<&mesos_auth::Credential>,
+) -> Result<(), StartError> {
     Ok(())
 }

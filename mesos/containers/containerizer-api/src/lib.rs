@@ -4,6 +4,7 @@
 #![forbid(unsafe_code)]
 
 mod attachment;
+mod bridge;
 mod config;
 mod containerizer;
 mod csi_volumes;
@@ -23,6 +24,7 @@ mod window_size;
 pub use attachment::{
     AttachError, Attachment, Connecting, Connection, ContainerInput, ContainerOutput, Output, Switchboard,
 };
+pub use bridge::Bridge;
 pub use config::{ContainerClass, ContainerConfig, Helper, UserPolicy, Volume};
 pub use containerizer::{ContainerSummary, Containerizer, FrozenContainer};
 pub use csi_volumes::{CsiVolumes, CsiVolumesHandle};

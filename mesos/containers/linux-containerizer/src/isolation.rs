@@ -193,8 +193,12 @@ impl Isolation {
             && !self.0.names.contains(&"network/cni")
             && !self.has_modules()
         {
-            let what =
-                format!("network '{name}': this agent has no CNI networks; set --network_cni_config_dir");
+            let flag = if name == mesos_containerizer_api::Bridge::NETWORK_NAME {
+                "bridge_network"
+            } else {
+                "network_cni_config_dir"
+            };
+            let what = format!("network '{name}': this agent has no CNI networks; set --{flag}");
             return Err(ContainerError::Unsupported { id, what });
         }
         let mut info = LaunchInfo::default();

@@ -156,8 +156,11 @@ fn spec(
         environment.insert(LAUNCHER.into(), task_launcher(plan, options));
     }
     // Variables that are withheld from a privileged command still configure its logs.
-    let logs =
-        options.logs.of(&environment).and_then(|logs| logs.of(&own_variables(plan))).map_err(rejected)?;
+    let logs = options
+        .logs
+        .of(&environment)
+        .and_then(|logs| logs.of(&plain_variables(&plan.config.command)))
+        .map_err(rejected)?;
     let copies = match &options.logger {
         Some(logger) => logger::copies(logger, &plan.subject, &plan.config)
             .map_err(|problem| rejected(problem.to_string()))?,
@@ -207,10 +210,12 @@ fn parent_environment(directory: &ContainerDir) -> BTreeMap<String, String> {
     // `<parent>/containers/<id>`
     let parent = directory.path().parent().and_then(Path::parent).map(ContainerDir::at);
     let spec = parent.and_then(|parent| parent.read_json::<Spec>(ContainerDir::LAUNCH_INFO).ok()?);
-    let Some(Spec { mut environment, task, .. }) = spec else { return BTreeMap::new() };
+    let Some(Spec { mut environment, task, command, .. }) = spec else { return BTreeMap::new() };
     if let Some(task) = task {
         environment.retain(|name, _| ![LAUNCHER, EXECUTOR_TOKEN].contains(&name.as_str()));
         environment.extend(task.environment);
+        // The executor of a task with an image passes these on without having them itself.
+        environment.extend(plain_variables(&mesos_api::json::from_str(&command).unwrap_or_default()));
     }
     environment
 }
@@ -248,7 +253,7 @@ fn environment(
     environment.insert("MESOS_SANDBOX".into(), sandbox.display().to_string());
     environment.extend(isolation.environment.clone());
     if !stays_root {
-        environment.extend(own_variables(plan));
+        environment.extend(plain_variables(&plan.config.command));
     }
     environment.entry("PATH".into()).or_insert_with(|| DEFAULT_PATH.into());
     for (name, value) in &environment {
@@ -261,8 +266,8 @@ fn environment(
 }
 
 /// Returns the command's variables, except secrets, which an isolator resolves.
-fn own_variables(plan: &Plan) -> BTreeMap<String, String> {
-    let all = plan.config.command.environment.iter().flat_map(|environment| &environment.variables);
+fn plain_variables(command: &v1::CommandInfo) -> BTreeMap<String, String> {
+    let all = command.environment.iter().flat_map(|environment| &environment.variables);
     let plain = all.filter(|variable| variable.r#type() != variable::Type::Secret);
     plain.map(|variable| (variable.name.clone(), variable.value().to_owned())).collect()
 }

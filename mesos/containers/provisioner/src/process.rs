@@ -5,7 +5,7 @@ mod prune;
 mod pulls;
 mod recover;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
 use libprocess::{Context, Future, Process, Promise};
@@ -22,6 +22,9 @@ use crate::store::{Contents, Lock, Record, Store, bytes_of};
 use crate::{Backend, Options, ProvisionError, StartError};
 use crate::{ImageSummary, Provisioned};
 
+/// The number of containers whose digests are remembered.
+const DIGESTS_MAX: usize = 1024;
+
 /// The actor that manages images and creates root file systems.
 pub(crate) struct ProvisionerProcess {
     options: Arc<Options>,
@@ -34,6 +37,8 @@ pub(crate) struct ProvisionerProcess {
     containers: BTreeMap<Container, State>,
     pulls: BTreeMap<PullKey, Pull>,
     pull_count: u64,
+    /// The digests of the latest containers' images. A container may be gone by the time its status is sent.
+    digests: VecDeque<(Container, String)>,
     /// Set while layers are being moved to the `gc` directory. Operations that acquire layers are deferred
     /// until then.
     retiring: bool,
@@ -99,6 +104,7 @@ impl ProvisionerProcess {
             containers: BTreeMap::new(),
             pulls: BTreeMap::new(),
             pull_count: 0,
+            digests: VecDeque::new(),
             retiring: false,
             waiting: Vec::new(),
             recovered: false,
@@ -129,14 +135,31 @@ impl ProvisionerProcess {
         state.busy += 1;
         let (promise, provisioned) = Promise::pair();
         let request = RootfsRequest { container, promise };
-        let is_stored = image.cached.unwrap_or(true) && self.contents.images.contains_key(&name);
-        let key = PullKey { name, credentials };
-        if is_stored {
-            self.serve(cx, key, request);
-        } else {
-            self.pull(cx, key, request);
+        match self.stored_name(&name).filter(|_| image.cached.unwrap_or(true)) {
+            Some(name) => self.serve(cx, PullKey { name, credentials }, request),
+            None => self.pull(cx, PullKey { name, credentials }, request),
         }
         provisioned
+    }
+
+    /// Returns the name under which an image is stored. For a digest, that can be a tag which stands for it.
+    fn stored_name(&self, name: &ImageName) -> Option<ImageName> {
+        if self.contents.images.contains_key(name) {
+            return Some(name.clone());
+        }
+        // A deferred request could find another image under the tag.
+        let digest = name.digest().filter(|_| !self.retiring)?;
+        let is_same = |record: &&Record| {
+            record.name_digest.as_ref().is_some_and(|own| own.as_str() == digest)
+                && record.name.registry() == name.registry()
+                && record.name.repository() == name.repository()
+        };
+        self.contents.images.values().find(is_same).map(|record| record.name.clone())
+    }
+
+    pub(crate) fn digest_of(&self, id: &ContainerId) -> Option<String> {
+        let container = Container::new(id)?;
+        self.digests.iter().rfind(|(other, _)| *other == container).map(|(_, digest)| digest.clone())
     }
 
     /// Returns the image's name and the credentials from its pull secret, if any.
@@ -174,6 +197,13 @@ impl ProvisionerProcess {
         };
         record.last_used = now;
         let record = record.clone();
+        let is_only_image = state.busy == 1 && state.provisions.is_empty();
+        if let Some(digest) = record.name_digest.as_ref().filter(|_| is_only_image) {
+            if self.digests.len() == DIGESTS_MAX {
+                self.digests.pop_front();
+            }
+            self.digests.push_back((request.container.clone(), digest.to_string()));
+        }
         let provision = Provision {
             id: Uuid::new_v4().to_string(),
             image: key.name,

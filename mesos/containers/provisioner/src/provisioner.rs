@@ -62,6 +62,13 @@ impl Provisioner {
         self.pid.ask_future(move |p, cx| p.destroy(cx, &container))
     }
 
+    /// Returns the digest that a recent container's image name stood for, if it has one image and that is from a
+    /// registry.
+    pub fn digest_of(&self, container: &ContainerId) -> Future<Option<String>> {
+        let container = container.clone();
+        self.pid.ask(move |p, _cx| p.digest_of(&container))
+    }
+
     /// Returns the stored images, sorted by name.
     pub fn images(&self) -> Future<Vec<ImageSummary>> {
         self.pid.ask(|p, _cx| p.images())

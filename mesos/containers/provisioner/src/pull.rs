@@ -74,6 +74,9 @@ pub(crate) enum PullerMessage {
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Pulled {
     pub(crate) digest: Option<Digest>,
+    /// The digest that the name stands for at its registry: that of the index, if the image has one.
+    #[serde(default)]
+    pub(crate) name_digest: Option<Digest>,
     pub(crate) layers: Vec<LayerId>,
     pub(crate) runtime: RuntimeConfig,
     /// The newly stored layers and their sizes in bytes.
@@ -83,6 +86,7 @@ pub(crate) struct Pulled {
 /// The resolved digest, layers and configuration of an image.
 struct Image {
     digest: Option<Digest>,
+    name_digest: Option<Digest>,
     layers: Vec<Layer>,
     runtime: RuntimeConfig,
 }
@@ -207,7 +211,13 @@ fn pull(request: &Request, agent: &mpsc::Receiver<String>) -> Result<Pulled, Pul
         }),
     }?;
     staging.publish(&unpacked).map_err(PullError::file("store the layers"))?;
-    Ok(Pulled { digest: image.digest, layers: ids, runtime: image.runtime, new: unpacked })
+    Ok(Pulled {
+        digest: image.digest,
+        name_digest: image.name_digest,
+        layers: ids,
+        runtime: image.runtime,
+        new: unpacked,
+    })
 }
 
 /// Unpacks the missing layers from the base up, each on top of those below it. `archive` is called in the

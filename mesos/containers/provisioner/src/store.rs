@@ -41,6 +41,9 @@ pub(crate) struct Record {
     pub(crate) name: ImageName,
     /// The digest of the image's manifest, if it has one.
     pub(crate) digest: Option<Digest>,
+    /// The digest by which any platform can pull the same image again. Only an image from a registry has one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) name_digest: Option<Digest>,
     /// Ordered from the base layer up.
     pub(crate) layers: Vec<LayerId>,
     pub(crate) runtime: RuntimeConfig,
@@ -362,6 +365,7 @@ mod tests {
         Record {
             name: ImageName::parse(name, &Default::default()).unwrap(),
             digest: None,
+            name_digest: None,
             layers: layers.to_vec(),
             runtime: RuntimeConfig::default(),
             pulled: 1.0,

@@ -26,7 +26,8 @@ pub(crate) async fn serve(node: &Node, path: &Path, id: &str, flags: &AgentFlags
     let listener = UnixListener::bind(path)?;
     // Executors run as any user, and are authenticated as they are over TCP.
     fs::set_permissions(path, Permissions::from_mode(0o666))?;
-    let paths = ["/api/v1/executor"].into_iter().chain(flags.access.is_secure().then_some("/api/v1"));
+    let paths =
+        ["/api/v1/executor"].into_iter().chain(flags.serves_containers_on_socket().then_some("/api/v1"));
     node.run_io(
         node.serve_unix(listener, paths.flat_map(|path| [format!("/{id}{path}"), path.to_owned()]).collect()),
     );

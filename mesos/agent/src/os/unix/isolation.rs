@@ -83,6 +83,7 @@ fn options(flags: &AgentFlags, resources: &[Resource]) -> Result<IsolationOption
             .mesos,
         network_cni_config_dir: flags.network_cni_config_dir.clone(),
         network_cni_plugins_dir: flags.network_cni_plugins_dir.clone(),
+        bridge_network: flags.bridge_network,
         docker_volume_plugins_dir: flags.docker_volume_plugins_dir.clone(),
         perf_events: flags.perf_events.clone(),
         perf_interval: flags.perf_interval,

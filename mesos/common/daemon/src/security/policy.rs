@@ -17,7 +17,7 @@ const TOKEN_PATHS: [&str; 3] = ["/api/v1", "/api/v1/executor", "/api/v1/resource
 
 /// The authenticators for the routes that the default profile leaves public.
 pub(super) struct DefaultAuthenticators {
-    /// For the route that names the leading master.
+    /// For the routes that name the leading master and the job servers.
     pub(super) leader: Arc<dyn Authenticator>,
     pub(super) others: Arc<dyn Authenticator>,
 }
@@ -111,7 +111,9 @@ impl AccessPolicy for DaemonPolicy {
             sync::PUBLISH_ROUTE => None,
             // These are for daemons, and their handlers check the client's certificate.
             sync::POLICY_ROUTE | sync::CERTIFICATE_ROUTE | secrets::RESOLVE_ROUTE => None,
-            mesos_coordination::LEADER_ROUTE => Some(Arc::clone(&authenticators.leader)),
+            mesos_coordination::LEADER_ROUTE | mesos_discovery::SOURCES_ROUTE => {
+                Some(Arc::clone(&authenticators.leader))
+            }
             _ => Some(Arc::clone(&authenticators.others)),
         }
     }

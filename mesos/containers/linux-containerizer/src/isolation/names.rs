@@ -55,12 +55,13 @@ pub(super) fn resolve(options: &IsolationOptions) -> Result<Vec<&'static str>, S
             return Err(format!("only one of {} can be used", names.join(" and ")));
         }
     }
+    let has_bridge = options.bridge_network.is_some();
     if file_systems.is_empty() {
-        chosen.insert("filesystem/posix");
+        chosen.insert(if has_bridge { "filesystem/linux" } else { "filesystem/posix" });
     }
     chosen.insert("environment_secret");
     // Mesos always enables this isolator, so existing agent configurations do not list it.
-    if options.network_cni_config_dir.is_some() {
+    if options.network_cni_config_dir.is_some() || has_bridge {
         chosen.insert("network/cni");
     }
     for (file_system, volume) in VOLUMES {

@@ -4,6 +4,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use mesos_api::v1::{CapabilityInfo, DeviceWhitelist};
+use mesos_containerizer_api::Bridge;
 
 use crate::CsiVolumesHandle;
 
@@ -65,6 +66,8 @@ pub struct IsolationOptions {
     pub network_cni_config_dir: Option<PathBuf>,
     /// `--network_cni_plugins_dir`: colon-separated directories of CNI plugins.
     pub network_cni_plugins_dir: Option<String>,
+    /// `--bridge_network`: the subnet of the built-in CNI network, whose gateway is every container's name server.
+    pub bridge_network: Option<Bridge>,
     /// `--default_container_dns`: DNS settings for CNI networks whose plugins provide none.
     pub default_dns: Vec<mesos_api::internal::container_dns_info::MesosInfo>,
     /// `--docker_volume_plugins_dir`: colon-separated directories of Docker volume plugins.
@@ -138,6 +141,7 @@ impl Default for IsolationOptions {
             agent_ports: None,
             network_cni_config_dir: None,
             network_cni_plugins_dir: None,
+            bridge_network: None,
             default_dns: Vec::new(),
             docker_volume_plugins_dir: "/run/docker/plugins:/etc/docker/plugins:/usr/lib/docker/plugins"
                 .into(),

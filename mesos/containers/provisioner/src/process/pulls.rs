@@ -141,6 +141,7 @@ impl ProvisionerProcess {
         let record = Record {
             name: key.name.clone(),
             digest: pulled.digest,
+            name_digest: pulled.name_digest,
             layers: pulled.layers,
             runtime: pulled.runtime,
             pulled: now,

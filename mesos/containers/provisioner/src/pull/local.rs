@@ -57,7 +57,7 @@ fn load_docker_archive(
     }
     let sections: Result<_, _> = image.layers.iter().map(|layer| files.section(layer)).collect();
     let layers = stack(blobs, Some(&config.contents)).map_err(LocalError::Invalid)?;
-    Ok((Image { digest: None, layers, runtime: config.runtime }, sections?))
+    Ok((Image { digest: None, name_digest: None, layers, runtime: config.runtime }, sections?))
 }
 
 fn oci(files: &Files, name: &ImageName, machine: &Platform) -> Result<(Image, Vec<Section>), LocalError> {
@@ -89,7 +89,7 @@ fn oci(files: &Files, name: &ImageName, machine: &Platform) -> Result<(Image, Ve
                     image.layers.iter().map(|layer| files.section(&path(&layer.digest))).collect();
                 let layers = stack(image.layers, Some(&config.contents)).map_err(LocalError::Invalid)?;
                 let digest = Some(entry.blob.digest);
-                return Ok((Image { digest, layers, runtime: config.runtime }, sections?));
+                return Ok((Image { digest, name_digest: None, layers, runtime: config.runtime }, sections?));
             }
         }
     }
@@ -130,7 +130,7 @@ fn load_legacy_archive(files: &Files, name: &ImageName) -> Result<(Image, Vec<Se
         next = parent;
     }
     let layers = stack(blobs, None).map_err(LocalError::Invalid)?;
-    Ok((Image { digest: None, layers, runtime: runtime.unwrap_or_default() }, sections))
+    Ok((Image { digest: None, name_digest: None, layers, runtime: runtime.unwrap_or_default() }, sections))
 }
 
 /// Computes the digest of a layer whose archive does not list one.

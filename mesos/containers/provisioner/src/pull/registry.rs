@@ -80,9 +80,11 @@ impl Client {
     async fn resolve(&self, request: &Request) -> Result<Image, RegistryError> {
         let mut candidates = vec![request.image.digest().map(str::parse::<Digest>).transpose()?];
         let mut mismatch = String::new();
+        let mut name_digest = None;
         for _ in 0..DOCUMENTS_MAX {
             let Some(wanted) = candidates.pop() else { return Err(RegistryError::Invalid(mismatch)) };
             let (document, digest) = self.document(request.image.tag(), wanted).await?;
+            name_digest.get_or_insert_with(|| digest.clone());
             let (layers, runtime) = match document {
                 Document::Index(entries) => {
                     match for_platform(&entries, &request.platform) {
@@ -104,7 +106,7 @@ impl Client {
                 }
             };
             let layers = layers.map_err(RegistryError::Invalid)?;
-            return Ok(Image { digest: Some(digest), layers, runtime });
+            return Ok(Image { digest: Some(digest), name_digest, layers, runtime });
         }
         Err(RegistryError::Invalid(format!("the image has more than {DOCUMENTS_MAX} nested indexes")))
     }

@@ -1,6 +1,7 @@
 //! `network/cni`: gives a container that names a network its own network namespace, configured by Container
 //! Network Interface (CNI) plugins.
 
+mod bridge;
 mod config;
 mod plugin;
 mod resolver;
@@ -12,7 +13,7 @@ use config::Network;
 use mesos_api::internal::container_dns_info::MesosInfo;
 use mesos_api::v1::network_info::{IpAddress, PortMapping, Protocol};
 use mesos_api::v1::{ContainerStatus, NetworkInfo};
-use mesos_containerizer_api::Id;
+use mesos_containerizer_api::{Bridge, Id};
 use mesos_linux::mounts::unmount;
 use mesos_linux::namespaces::{Namespace, create_persistent_network, is_namespace};
 use plugin::{Call, Plugins};
@@ -37,7 +38,8 @@ const RESOLVER: &str = "resolv.conf";
 
 struct Cni {
     pending_cleanups: PendingCleanups<Plugins>,
-    config_dir: PathBuf,
+    config_dir: Option<PathBuf>,
+    bridge: Option<Bridge>,
     default_dns: Vec<MesosInfo>,
 }
 
@@ -56,22 +58,28 @@ struct Joined {
 
 pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, BoxError> {
     options.require("filesystem/linux")?;
-    let (Some(config_dir), Some(plugins_dir)) =
-        (&options.network_cni_config_dir, &options.network_cni_plugins_dir)
-    else {
-        return Err("--network_cni_config_dir and --network_cni_plugins_dir are required".into());
+    let bridge = options.bridge_network;
+    let plugins_path = match (&options.network_cni_plugins_dir, &options.network_cni_config_dir, bridge) {
+        (Some(path), Some(_), _) | (Some(path), _, Some(_)) => path.clone(),
+        (None, _, Some(_)) => bridge::default_plugins_path()?,
+        _ => return Err("--network_cni_config_dir and --network_cni_plugins_dir are required".into()),
     };
-    let plugins = Plugins::new(plugins_dir)?;
-    let (networks, skipped) = config::read(config_dir)?;
+    let cni = Cni {
+        pending_cleanups: PendingCleanups::new(options, "cni", Plugins::new(&plugins_path)?),
+        config_dir: options.network_cni_config_dir.clone(),
+        bridge,
+        default_dns: options.default_dns.clone(),
+    };
+    let plugins = &cni.pending_cleanups.releaser;
+    let (networks, skipped) = cni.networks()?;
     skipped.iter().for_each(|problem| tracing::warn!("skipping {problem}"));
     for network in networks {
         plugins.check(&network)?;
+        if bridge.is_some() && network.name == Bridge::NETWORK_NAME {
+            bridge::set_up(plugins, &network, &options.work_dir)?;
+        }
     }
-    Ok(Box::new(Cni {
-        pending_cleanups: PendingCleanups::new(options, "cni", plugins),
-        config_dir: config_dir.clone(),
-        default_dns: options.default_dns.clone(),
-    }))
+    Ok(Box::new(cni))
 }
 
 /// Returns whether a container has its own network namespace.
@@ -80,23 +88,46 @@ pub(super) fn has_network(subject: &Subject) -> bool {
 }
 
 impl Cni {
+    /// Returns the networks, and the problem with each file that is skipped. A file can replace the built-in network.
+    fn networks(&self) -> Result<(Vec<Network>, Vec<String>), BoxError> {
+        let (mut networks, skipped) =
+            self.config_dir.as_deref().map(config::read).transpose()?.unwrap_or_default();
+        if networks.iter().all(|network| network.name != Bridge::NETWORK_NAME) {
+            networks.extend(self.bridge.map(bridge::network));
+        }
+        Ok((networks, skipped))
+    }
+
+    /// Returns the bridge if it is among these networks.
+    fn bridge_of(&self, joined: &[Joined]) -> Option<Bridge> {
+        self.bridge.filter(|_| joined.iter().any(|it| it.network.name == Bridge::NETWORK_NAME))
+    }
+
+    /// Makes a container in the host's network use the agent's DNS server. A standalone container may be a plugin
+    /// that the agent itself needs.
+    fn use_agent_dns(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), BoxError> {
+        let Subject { directory, record, .. } = launch.subject;
+        let Some(bridge) = self.bridge.filter(|_| !record.standalone && !record.debug) else { return Ok(()) };
+        write_network_file(directory, RESOLVER, &agent_resolver(bridge))?;
+        mount_network_file(directory, RESOLVER, info);
+        Ok(())
+    }
+
     fn join(&self, launch: &Launch<'_>, named: &[&NetworkInfo]) -> Result<Vec<Joined>, BoxError> {
         let directory = &launch.subject.directory;
         let namespace = directory.file(NAMESPACE);
         self.pending_cleanups.open(launch.subject)?;
         create_persistent_network(&namespace)?;
-        let (networks, skipped) = config::read(&self.config_dir)?;
+        let (networks, skipped) = self.networks()?;
         let mut joined = Vec::new();
         for (index, info) in named.iter().enumerate() {
             let name = info.name();
             let network = networks.iter().find(|network| network.name == name).ok_or_else(|| {
                 let known: Vec<&str> = networks.iter().map(|network| network.name.as_str()).collect();
                 let skipped: String = skipped.iter().flat_map(|problem| ["; skipped ", problem]).collect();
-                format!(
-                    "unknown network '{name}' in {}: expected one of {}{skipped}",
-                    self.config_dir.display(),
-                    known.join(", ")
-                )
+                let place =
+                    self.config_dir.as_ref().map(|it| format!(" in {}", it.display())).unwrap_or_default();
+                format!("unknown network '{name}'{place}: expected one of {}{skipped}", known.join(", "))
             })?;
             let mappings = info.port_mappings.iter().map(mapping).collect();
             let entry = Joined {
@@ -131,13 +162,31 @@ impl Cni {
         let lines = addresses.map(|(_, address)| format!("{address} {hostname}\n")).collect::<String>();
         let hosts = format!("127.0.0.1 localhost\n::1 localhost ip6-localhost ip6-loopback\n{lines}");
         let dns: Vec<_> = joined.iter().map(|it| (it.network.name.as_str(), &it.result["dns"])).collect();
-        let resolver = resolver::contents(&dns, &self.default_dns).map(|text| (RESOLVER, text));
-        for (name, text) in [(HOSTS, hosts), (HOSTNAME, hostname)].into_iter().chain(resolver) {
-            directory.write(name, &text)?;
-            let mode = std::os::unix::fs::PermissionsExt::from_mode(0o644);
-            fs::set_permissions(directory.file(name), mode)?;
-        }
-        Ok(())
+        let resolver = match self.bridge_of(joined) {
+            Some(bridge) => Some(agent_resolver(bridge)),
+            None => resolver::contents(&dns, &self.default_dns),
+        };
+        write_network_file(directory, HOSTS, &hosts)?;
+        write_network_file(directory, HOSTNAME, &hostname)?;
+        resolver.map_or(Ok(()), |text| write_network_file(directory, RESOLVER, &text))
+    }
+}
+
+fn agent_resolver(bridge: Bridge) -> String {
+    bridge::resolver(bridge, &fs::read_to_string(Path::new("/etc").join(RESOLVER)).unwrap_or_default())
+}
+
+fn write_network_file(directory: &ContainerDir, name: &str, text: &str) -> Result<(), BoxError> {
+    directory.write(name, text)?;
+    let mode = std::os::unix::fs::PermissionsExt::from_mode(0o644);
+    Ok(fs::set_permissions(directory.file(name), mode)?)
+}
+
+fn mount_network_file(directory: &ContainerDir, name: &str, info: &mut LaunchInfo) {
+    let (from, to) = (directory.file(name), Path::new("/etc").join(name));
+    if from.exists() && (info.rootfs.is_some() || to.exists()) {
+        let to = RootedPath::new(info.root(), to);
+        info.mounts.push(Mount::Bind { from: RootedPath::at(from), to, read_only: true, make: true });
     }
 }
 
@@ -155,11 +204,7 @@ impl Releaser for Plugins {
 /// may be the same one.
 fn mount_network_files(joined: &ContainerDir, info: &mut LaunchInfo) -> Result<(), BoxError> {
     for name in [HOSTS, HOSTNAME, RESOLVER] {
-        let (from, to) = (joined.file(name), Path::new("/etc").join(name));
-        if from.exists() && (info.rootfs.is_some() || to.exists()) {
-            let to = RootedPath::new(info.root(), to);
-            info.mounts.push(Mount::Bind { from: RootedPath::at(from), to, read_only: true, make: true });
-        }
+        mount_network_file(joined, name, info);
     }
     info.create.push(Namespace::Uts);
     info.hostname = joined.read(HOSTNAME)?;
@@ -204,13 +249,18 @@ impl Isolator for Cni {
             let joined = self.join(launch, &named)?;
             self.name(launch, &joined)?;
         }
-        if has_network(launch.subject) {
-            info.enter.push((Namespace::Network, launch.subject.root.file(NAMESPACE)));
-            // The agent's address does not exist in this namespace.
-            info.environment.insert("LIBPROCESS_IP".to_owned(), "0.0.0.0".to_owned());
-            mount_network_files(&launch.subject.root, info)?;
+        if !has_network(launch.subject) {
+            return self.use_agent_dns(launch, info);
         }
-        Ok(())
+        let root = &launch.subject.root;
+        info.enter.push((Namespace::Network, root.file(NAMESPACE)));
+        // The agent's address does not exist in this namespace.
+        info.environment.insert("LIBPROCESS_IP".to_owned(), "0.0.0.0".to_owned());
+        let joined: Vec<Joined> = root.read_json(JOINED)?.unwrap_or_default();
+        if let Some(bridge) = self.bridge_of(&joined) {
+            info.environment.insert(bridge::HOST_VARIABLE.to_owned(), bridge.gateway().to_string());
+        }
+        mount_network_files(root, info)
     }
 
     fn status(&self, subject: &Subject, status: &mut ContainerStatus) -> Result<(), BoxError> {

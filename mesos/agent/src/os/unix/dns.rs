@@ -1,0 +1,51 @@
+//! Starts the DNS server of `--bridge_network` and `--dns_address`.
+
+use std::sync::Arc;
+
+use libprocess::Node;
+use libprocess::http::{self, HeaderMap, header};
+use mesos_auth::Credential;
+use mesos_coordination::MasterDetector;
+use mesos_daemon::security::client_of;
+use mesos_dns::{Listener, Options};
+
+use crate::error::{StartError, invalid};
+use crate::flags::{AgentFlags, dns};
+use crate::registration::watch_leader;
+
+const PORT: u16 = 53;
+
+/// The containerizer must have set up the bridge.
+pub(crate) async fn serve(
+    node: &Node,
+    flags: &AgentFlags,
+    detector: &dyn MasterDetector,
+    credential: Option<&Credential>,
+) -> Result<(), StartError> {
+    let for_tasks = flags.bridge_network.map(|bridge| Listener {
+        address: (bridge.gateway(), PORT).into(),
+        is_container: Arc::new(move |client| bridge.contains(client)),
+    });
+    let address = dns::address(&flags.dns_address).map_err(invalid("dns_address"))?;
+    let for_others = address.map(|address| Listener { address, is_container: Arc::new(|_| false) });
+    let listeners: Vec<_> = for_tasks.into_iter().chain(for_others).collect();
+    if listeners.is_empty() {
+        return Ok(());
+    }
+    let mut credentials = HeaderMap::new();
+    if let Some(Credential { principal, secret }) = credential {
+        credentials.insert(header::AUTHORIZATION, http::basic_authorization(principal, secret));
+    }
+    let options = Options {
+        listeners,
+        copy: flags.work_dir.join("dns.json"),
+        resolver_file: "/etc/resolv.conf".into(),
+        master: watch_leader(detector),
+        client: client_of(node),
+        credentials,
+    };
+    mesos_dns::start(node, options).await.map_err(|error| {
+        let flag = if Some(error.address) == address { "dns_address" } else { "bridge_network" };
+        StartError::Flag { flag, reason: stout::error::chain(&error) }
+    })
+}

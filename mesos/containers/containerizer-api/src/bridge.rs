@@ -1,0 +1,99 @@
+//! The subnet of the agent's own container network.
+
+use std::fmt;
+use std::net::{IpAddr, Ipv4Addr};
+use std::str::FromStr;
+
+use stout::flags::{FilePolicy, FlagValue};
+
+/// The subnet of `--bridge_network`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Bridge {
+    network: Ipv4Addr,
+    prefix_length: u8,
+}
+
+impl Bridge {
+    /// The network's name in a `NetworkInfo`, which is also Marathon's default.
+    pub const NETWORK_NAME: &str = "mesos-bridge";
+
+    /// Returns the host's address on the bridge.
+    pub fn gateway(self) -> Ipv4Addr {
+        Ipv4Addr::from_bits(self.network.to_bits() + 1)
+    }
+
+    /// Returns the name of the bridge device. Agents on one host share a bridge if they have the same subnet.
+    pub fn device(self) -> String {
+        format!("mesos-{:08x}", self.network.to_bits())
+    }
+
+    /// Returns whether an address is in the subnet.
+    pub fn contains(self, address: IpAddr) -> bool {
+        matches!(address, IpAddr::V4(address) if address.to_bits() & self.mask() == self.network.to_bits())
+    }
+
+    fn mask(self) -> u32 {
+        u32::MAX << (32 - self.prefix_length)
+    }
+}
+
+impl FromStr for Bridge {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        let parse = || {
+            let (network, length) = text.trim().split_once('/')?;
+            let prefix_length = length.parse().ok().filter(|length| (8..=29).contains(length))?;
+            let network: Ipv4Addr = network.parse().ok()?;
+            let is_usable = !network.is_loopback() && !network.is_multicast() && network.octets()[0] != 0;
+            is_usable.then_some(Self { network, prefix_length })
+        };
+        let bridge = parse().ok_or("expected an IPv4 subnet from /8 to /29, such as 172.30.0.0/20")?;
+        let first = Self { network: Ipv4Addr::from_bits(bridge.network.to_bits() & bridge.mask()), ..bridge };
+        if first == bridge {
+            Ok(bridge)
+        } else {
+            Err(format!("expected the subnet's first address: {first}"))
+        }
+    }
+}
+
+impl fmt::Display for Bridge {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}/{}", self.network, self.prefix_length)
+    }
+}
+
+impl FlagValue for Bridge {
+    const HINT: &'static str = "SUBNET";
+    const FILE: FilePolicy = FilePolicy::Never;
+
+    fn from_text(text: &str) -> Result<Self, String> {
+        text.parse()
+    }
+
+    fn to_text(&self) -> Option<String> {
+        Some(self.to_string())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn subnet_determines_the_gateway_and_the_device() {
+        let bridge: Bridge = "172.30.16.0/20".parse().unwrap();
+        assert_eq!(bridge.gateway(), Ipv4Addr::new(172, 30, 16, 1));
+        assert_eq!(bridge.device(), "mesos-ac1e1000");
+        assert!(bridge.contains([172, 30, 31, 255].into()));
+        assert!(!bridge.contains([172, 30, 32, 0].into()));
+        assert_eq!(
+            "10.1.2.3/24".parse::<Bridge>().unwrap_err(),
+            "expected the subnet's first address: 10.1.2.0/24"
+        );
+        for invalid in ["", "true", "10.0.0.0", "10.0.0.0/0", "10.0.0.0/32", "127.0.0.0/8", "fd00::/16"] {
+            assert!(invalid.parse::<Bridge>().is_err(), "{invalid}");
+        }
+    }
+}
