@@ -14,6 +14,7 @@ use mesos_api::v1::master::response::get_agents::Agent;
 use mesos_api::v1::{agent, master};
 use mesos_api::{ContentType, Message};
 use mesos_jobs::ErrorCode;
+use mesos_jobs::spec::Problem;
 use tokio::time::{Instant, sleep, timeout};
 
 use crate::address::Address;
@@ -56,6 +57,18 @@ impl std::fmt::Display for NotFound {
 }
 
 impl std::error::Error for NotFound {}
+
+/// A job server has refused a field of a job file.
+#[derive(Debug)]
+pub(crate) struct InvalidField(pub(crate) Problem);
+
+impl std::fmt::Display for InvalidField {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        self.0.fmt(f)
+    }
+}
+
+impl std::error::Error for InvalidField {}
 
 /// A failed request that some callers handle specially, with its message.
 #[derive(Debug)]
@@ -442,6 +455,13 @@ impl Api {
                 None => "requires authentication: pass credentials with --principal and --secret",
             };
             bail!(RequestError::Unauthorized(format!("{} {problem}", self.name())));
+        }
+        if let Some(field) = response.header(ErrorCode::FIELD_HEADER).map(plain) {
+            let template_line =
+                response.header(ErrorCode::TEMPLATE_LINE_HEADER).and_then(|line| line.parse().ok());
+            let text = self.error_text(response).await?;
+            let text = text.strip_prefix(&format!("{field}: ")).unwrap_or(&text).to_owned();
+            bail!(InvalidField(Problem { field, template_line, text }));
         }
         let mut text = self.error_text(response).await?;
         if status == StatusCode::FORBIDDEN && text.is_empty() {

@@ -63,13 +63,17 @@ impl Sandbox {
         let master = Api::master(&place.master).await?;
         let task = find_task(&master, place, true).await?;
         let executor = task.executor_id.unwrap_or_else(|| ExecutorId { value: task.task_id.value.clone() });
-        let mut sandbox = Self::of(&master, &task.agent_id, &task.framework_id, &executor).await?;
-        // Each task of a group has its own directory within the executor's sandbox.
+        let sandbox = Self::of(&master, &task.agent_id, &task.framework_id, &executor).await?;
         let containers = task.statuses.iter().filter_map(|status| status.container_status.as_ref());
         if containers.filter_map(|status| status.container_id.as_ref()).any(|id| id.parent.is_some()) {
-            sandbox.directory = sandbox.join(&format!("tasks/{}", task.task_id));
+            return Ok(sandbox.of_member(&task.task_id.value));
         }
         Ok(sandbox)
+    }
+
+    /// Returns the directory that a task of a group has within its executor's sandbox.
+    pub(crate) fn of_member(self, task: &str) -> Self {
+        Self { directory: self.join(&format!("tasks/{task}")), ..self }
     }
 
     /// Builds the call that lists a directory in the sandbox.

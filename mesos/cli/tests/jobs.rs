@@ -3,8 +3,10 @@
 mod commands;
 mod failover;
 mod getting_started;
+mod groups;
 mod protection;
 mod recovery;
+mod tools;
 mod webui;
 
 use crate::harness::{Daemon, Shell, get, until};

@@ -15,10 +15,11 @@ const REFERENCE: &str = "#/components/schemas/";
 
 /// The starts of the paths that are left out: call APIs with `.proto` files, the web UI, routes between daemons, and
 /// debugging aids.
-const UNDESCRIBED: [&str; 12] = [
+const UNDESCRIBED: [&str; 13] = [
     "/__processes__",
     "/agents",
     "/api/",
+    "/dns-sources",
     "/help",
     "/jobs/static",
     "/logging/",

@@ -14,6 +14,7 @@ use crate::Flags;
 
 pub(crate) const READONLY: &str = "mesos-jobs-readonly";
 pub(crate) const READWRITE: &str = "mesos-jobs-readwrite";
+pub(crate) const AGENTS: &str = "mesos-jobs-agents";
 
 const RESOLVE_INTERVAL: Duration = Duration::from_secs(5);
 
@@ -31,7 +32,8 @@ pub(crate) fn realms(Flags { access, .. }: &Flags) -> Vec<RealmConfig<'_>> {
     };
     let read = access.authenticate_http_readonly.then(|| config(READONLY, "authenticate_http_readonly"));
     let write = access.authenticate_http_readwrite.then(|| config(READWRITE, "authenticate_http_readwrite"));
-    read.into_iter().chain(write).collect()
+    let agents = read.map(|read| RealmConfig { realm: AGENTS, roles: &[Role::Agent], ..read });
+    read.into_iter().chain(write).chain(agents).collect()
 }
 
 /// Enables authentication, and returns the authorizer.

@@ -17,7 +17,7 @@ use mesos_jobs::{Change, Error, ErrorCode, Permission, Scheduler, Spec, Volumes}
 use serde_json::{Value, json};
 use stout::Time;
 
-use crate::access::{CHANGE, READONLY, READWRITE, VIEW};
+use crate::access::{AGENTS, CHANGE, READONLY, READWRITE, VIEW};
 use crate::permissions::{Permissions, authorizer_failed};
 use crate::response::{Outcome, error, reject, respond};
 use crate::{Flags, Rejection, Server};
@@ -25,6 +25,9 @@ use crate::{Flags, Rejection, Server};
 pub(crate) const ID: &str = "jobs";
 /// The number of concurrent requests to one route.
 const REQUESTS_MAX: usize = 1000;
+/// The same for the route at which every agent keeps a request open.
+const AGENTS_MAX: usize = 100_000;
+const FEED_ROUTE: &str = "v1/discovery";
 
 #[derive(Clone)]
 pub(crate) struct Api {
@@ -56,6 +59,8 @@ impl Process for Api {
         let help = "Lists healthy endpoints. Query parameters: job, port, format=prometheus.";
         let endpoints = get_json("EndpointList").query(&["job", "port", "format"]);
         self.add(cx, endpoints, "v1/endpoints", help, Self::endpoints);
+        let help = "Returns the changes of the DNS records, for agents. It waits up to 20 seconds for one.";
+        self.add(cx, get_json("DiscoveryUpdate").query(&["after"]), FEED_ROUTE, help, Self::discovery);
         let with_file = POST.accepts("application/toml", "JobFile").query(&["change_volumes"]);
         let help = "Returns what a job file would change (POST).";
         self.add(cx, with_file.returns(JSON, "Plan"), "v1/plan", help, Self::plan);
@@ -66,7 +71,7 @@ impl Process for Api {
             "Applies a job file (POST).",
             Self::apply,
         );
-        let help = "Performs scale, restart, rollback, stop, release, pin or migrate (POST).";
+        let help = "Performs scale, restart, rollback, stop, release, pin, migrate, run or promote (POST).";
         let action = post_json("ActionArguments").returns(JSON, "Rollout");
         self.add(cx, action, "v1/jobs/{name}/{action}", help, Self::act);
     }
@@ -85,13 +90,17 @@ impl Api {
     {
         let api = self.clone();
         let method = operation.method();
-        let realm = if Method::GET == method { READONLY } else { READWRITE };
+        let (realm, requests_max) = match path {
+            FEED_ROUTE => (AGENTS, AGENTS_MAX),
+            _ if Method::GET == method => (READONLY, REQUESTS_MAX),
+            _ => (READWRITE, REQUESTS_MAX),
+        };
         let route = Route::new(path)
             .help(help)
             .operations(&[operation])
             .realm(realm)
             .body_bytes_max(FILE_BYTES_MAX)
-            .concurrent_max(REQUESTS_MAX);
+            .concurrent_max(requests_max);
         cx.serve_with(route, move |request| {
             requests::logged(request, |request| {
                 if request.method != method {
@@ -122,6 +131,18 @@ impl Api {
             ));
         }
         respond(&request, Ok(json!({ "flags": effective_flags(&*self.flags) })))
+    }
+
+    async fn discovery(self, request: Request) -> Outcome {
+        let subject = subject_of(request.principal.as_ref());
+        let allowed = self.authorizer.authorize(&subject, Action::RegisterAgent, Object::any());
+        if !allowed.await.map_err(authorizer_failed)? {
+            let text = "not authorized to follow the DNS records: the principal lacks register_agents";
+            return Err(error(ErrorCode::Forbidden, text));
+        }
+        let position = request.query.get("after").unwrap_or_default().to_owned();
+        let update = self.server.discovery(position).await;
+        update.map(Response::json).map_err(|rejection| reject(&request, rejection))
     }
 
     /// Reads the leader's state, with a test for the jobs on which the principal may perform `actions`.

@@ -3,7 +3,7 @@
 use libprocess::{Future, Node};
 use mesos_api::v1::master::response::GetState;
 use mesos_api::v1::scheduler::{Call, call, event};
-use mesos_api::v1::{FrameworkInfo, InverseOffer, Offer, OfferId, TaskStatus};
+use mesos_api::v1::{AgentId, ExecutorId, FrameworkInfo, InverseOffer, Offer, OfferId, TaskStatus};
 use mesos_coordination::Leader;
 use mesos_jobs::{Event, InventoryError, Scope};
 use mesos_scheduler::{Config, Driver, Scheduler, inventory};
@@ -95,6 +95,10 @@ impl Scheduler for Forwarder {
 
     fn update(&mut self, _: &Driver, status: TaskStatus) {
         self.0(Event::Update(Box::new(status)));
+    }
+
+    fn message(&mut self, _: &Driver, _: AgentId, executor: ExecutorId, data: Vec<u8>) {
+        self.0(Event::Message(executor, data));
     }
 
     fn refused(&mut self, _: &Driver, kind: call::Type, error: String) {

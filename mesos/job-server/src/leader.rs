@@ -1,16 +1,22 @@
 //! The state of a leading server, which performs each step of the model after it is durable.
 
+use std::collections::BTreeSet;
+
 use libprocess::{Context, Promise, TaskHandle};
 use mesos_jobs::Scheduler;
 use stout::Time;
 
 use crate::Connection;
+use crate::feed::Publisher;
 use crate::journal::Journal;
 use crate::process::ServerProcess;
 
 pub(crate) struct Leader {
     pub(crate) scheduler: Scheduler,
     pub(crate) journal: Journal,
+    pub(crate) publisher: Publisher,
+    /// The jobs whose metrics are outdated.
+    pub(crate) changed_jobs: BTreeSet<String>,
     pub(crate) connection: Option<Box<dyn Connection>>,
     /// Identifies the latest connection. Events of earlier ones are dropped.
     pub(crate) generation: u64,
@@ -27,6 +33,8 @@ impl Leader {
         Self {
             scheduler,
             journal,
+            publisher: Publisher::default(),
+            changed_jobs: BTreeSet::new(),
             connection: None,
             generation: 0,
             waiting: Vec::new(),

@@ -19,6 +19,7 @@
 mod access;
 mod api;
 mod connection;
+mod feed;
 mod flags;
 mod journal;
 mod leader;

@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 
 use libprocess::metrics::{Described, Gauge, Metrics};
 use mesos_jobs::RunState;
-use mesos_jobs::spec::Kind;
 use mesos_jobs::view::{JobState, Summary};
 
 const ELECTED: &str = "jobs/elected";
@@ -76,53 +75,69 @@ pub const METRICS: [Described; 13] = [
     ),
 ];
 
-/// The registered gauges by name. Dropping one removes it.
+/// Registered gauges by name. Dropping one removes it.
+type Registered = BTreeMap<String, Gauge>;
+
 pub(crate) struct Gauges {
     metrics: Metrics,
-    registered: BTreeMap<String, Gauge>,
+    of_server: Registered,
+    of_jobs: BTreeMap<String, Registered>,
 }
 
-/// The values of the metrics at one time.
-#[derive(Default)]
+/// The values of the server's own metrics.
+#[derive(Clone, Copy, Default)]
 pub(crate) struct Sample {
     pub(crate) is_elected: bool,
     pub(crate) is_disconnected: bool,
     pub(crate) is_log_unreadable: bool,
-    pub(crate) jobs: Vec<Summary>,
 }
 
 impl Gauges {
     pub(crate) fn new(metrics: Metrics) -> Self {
         metrics.describe(&METRICS);
-        Self { metrics, registered: BTreeMap::new() }
+        Self { metrics, of_server: Registered::new(), of_jobs: BTreeMap::new() }
     }
 
-    pub(crate) fn publish(&mut self, sample: &Sample) {
-        let mut values = BTreeMap::from([
+    pub(crate) fn publish(&mut self, sample: Sample) {
+        let values = BTreeMap::from([
             (ELECTED.to_owned(), f64::from(sample.is_elected)),
             (DISCONNECTED.to_owned(), f64::from(sample.is_disconnected)),
             (LOG_UNREADABLE.to_owned(), f64::from(sample.is_log_unreadable)),
         ]);
-        for job in &sample.jobs {
-            for (metric, value) in values_of(job) {
-                values.insert(format!("jobs/by_name/{}/{metric}", job.name), value);
-            }
-        }
-        self.registered.retain(|name, _| values.contains_key(name));
-        for (name, value) in values {
-            if let Some(gauge) = self.registered.get(&name) {
-                gauge.set(value);
-            } else if let Ok(gauge) = self.metrics.gauge(&name) {
-                gauge.set(value);
-                self.registered.insert(name, gauge);
-            }
+        replace(&self.metrics, &mut self.of_server, values);
+    }
+
+    /// Removes the job's metrics if it has no summary.
+    pub(crate) fn publish_job(&mut self, name: &str, summary: Option<&Summary>) {
+        let Some(summary) = summary else {
+            self.of_jobs.remove(name);
+            return;
+        };
+        let values = values_of(summary).into_iter();
+        let values = values.map(|(metric, value)| (format!("jobs/by_name/{name}/{metric}"), value)).collect();
+        replace(&self.metrics, self.of_jobs.entry(name.to_owned()).or_default(), values);
+    }
+
+    pub(crate) fn remove_jobs(&mut self) {
+        self.of_jobs.clear();
+    }
+}
+
+fn replace(metrics: &Metrics, registered: &mut Registered, values: BTreeMap<String, f64>) {
+    registered.retain(|name, _| values.contains_key(name));
+    for (name, value) in values {
+        if let Some(gauge) = registered.get(&name) {
+            gauge.set(value);
+        } else if let Ok(gauge) = metrics.gauge(&name) {
+            gauge.set(value);
+            registered.insert(name, gauge);
         }
     }
 }
 
 fn values_of(job: &Summary) -> Vec<(&'static str, f64)> {
     let mut values = vec![("pending", job.pending as f64)];
-    if job.kind == Kind::Service {
+    if job.kind.is_service() {
         values.push(("desired", job.count.into()));
         values.push(("healthy", job.healthy as f64));
         values.push(("degraded", matches!(job.state, JobState::Degraded | JobState::Failed).into()));

@@ -8,9 +8,10 @@ use std::time::Duration;
 
 use libprocess::{Context, Future, Process, Promise};
 use mesos_coordination::MasterContender;
-use mesos_jobs::{Change, Effect, Event, InventoryError, Output, Permission, Rollout, Scheduler};
+use mesos_jobs::{Change, Discovery, Effect, Event, InventoryError, Output, Permission, Rollout, Scheduler};
 use tracing::{error, info, warn};
 
+use crate::feed::Publisher;
 use crate::leader::Leader;
 use crate::metrics::{Gauges, Sample};
 use crate::{Parts, Rejection};
@@ -21,6 +22,9 @@ const BATCH_DELAY: Duration = Duration::from_millis(10);
 /// The time between updates of the metrics, and between checks of the contact with the master.
 const TICK_INTERVAL: Duration = Duration::from_secs(1);
 
+/// The longest time for which an agent waits for a change of the DNS records.
+const FEED_WAIT_MAX: Duration = Duration::from_secs(20);
+
 pub(crate) struct ServerProcess {
     parts: Parts,
     role: Role,
@@ -29,8 +33,6 @@ pub(crate) struct ServerProcess {
     other_leader: Option<SocketAddr>,
     is_log_unreadable: bool,
     gauges: Gauges,
-    /// Whether the model has advanced since the metrics were updated.
-    has_stepped: bool,
     failure: Option<Promise<String>>,
 }
 
@@ -67,6 +69,11 @@ impl Process for ServerProcess {
         self.watch_election(cx);
         self.tick(cx);
         cx.spawn_interval(TICK_INTERVAL, Self::tick);
+        cx.spawn_interval(FEED_WAIT_MAX, |server, _cx| {
+            if let Ok(publisher) = server.publisher() {
+                publisher.wake_readers();
+            }
+        });
     }
 }
 
@@ -79,7 +86,6 @@ impl ServerProcess {
             other_leader: None,
             is_log_unreadable: false,
             gauges,
-            has_stepped: false,
             failure: Some(failure),
         }
     }
@@ -101,6 +107,13 @@ impl ServerProcess {
     pub(crate) fn scheduler(&self) -> Result<&Scheduler, Rejection> {
         match &self.role {
             Role::Leader(leader) => Ok(&leader.scheduler),
+            _ => Err(Rejection::Standby(self.other_leader)),
+        }
+    }
+
+    pub(crate) fn publisher(&mut self) -> Result<&mut Publisher, Rejection> {
+        match &mut self.role {
+            Role::Leader(leader) => Ok(&mut leader.publisher),
             _ => Err(Rejection::Standby(self.other_leader)),
         }
     }
@@ -141,10 +154,11 @@ impl ServerProcess {
         if leader.is_writing {
             return;
         }
-        let Output { entry, effects, due } = leader.scheduler.advance(cx.now());
-        self.has_stepped = true;
+        let Output { entry, effects, due, changed_jobs, discovery } = leader.scheduler.advance(cx.now());
+        leader.changed_jobs.extend(changed_jobs);
         leader.due = due;
         if entry.is_empty() && leader.waiting.is_empty() {
+            leader.publisher.publish(discovery);
             return leader.set_timer(cx);
         }
         leader.is_writing = true;
@@ -157,17 +171,24 @@ impl ServerProcess {
                 for change in waiting {
                     change.set(());
                 }
-                server.finish_step(cx, effects, snapshot);
+                server.finish_step(cx, effects, discovery, snapshot);
             }
             Err(error) => server.fail(cx, stout::error::chain(&error)),
         });
     }
 
-    fn finish_step(&mut self, cx: &mut Context<Self>, effects: Vec<Effect>, snapshot: Option<u64>) {
+    fn finish_step(
+        &mut self,
+        cx: &mut Context<Self>,
+        effects: Vec<Effect>,
+        discovery: Discovery,
+        snapshot: Option<u64>,
+    ) {
         for effect in effects {
             self.perform(cx, effect);
         }
         let Role::Leader(leader) = &mut self.role else { return };
+        leader.publisher.publish(discovery);
         if let Some(position) = snapshot {
             leader.journal.truncate(position);
         }
@@ -207,17 +228,16 @@ impl ServerProcess {
 
     fn tick(&mut self, cx: &mut Context<Self>) {
         self.resign_if_cut_off(cx);
-        let sample = match &self.role {
-            Role::Leader(_) if !self.has_stepped => return,
-            Role::Leader(leader) => Sample {
-                is_elected: true,
-                is_disconnected: leader.scheduler.disconnected_since().is_some(),
-                is_log_unreadable: false,
-                jobs: leader.scheduler.list(&|_| true),
-            },
-            _ => Sample { is_log_unreadable: self.is_log_unreadable, ..Sample::default() },
+        let Role::Leader(leader) = &mut self.role else {
+            self.gauges.remove_jobs();
+            return self
+                .gauges
+                .publish(Sample { is_log_unreadable: self.is_log_unreadable, ..Sample::default() });
         };
-        self.has_stepped = false;
-        self.gauges.publish(&sample);
+        let is_disconnected = leader.scheduler.disconnected_since().is_some();
+        self.gauges.publish(Sample { is_elected: true, is_disconnected, is_log_unreadable: false });
+        for name in std::mem::take(&mut leader.changed_jobs) {
+            self.gauges.publish_job(&name, leader.scheduler.summary_of(&name).as_ref());
+        }
     }
 }

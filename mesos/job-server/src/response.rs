@@ -2,6 +2,7 @@
 
 use libprocess::http::{Request, Response};
 use mesos_daemon::requests;
+use mesos_jobs::spec::Problem;
 use mesos_jobs::{Error, ErrorCode};
 use serde::Serialize;
 
@@ -46,8 +47,18 @@ pub(crate) fn reject(request: &Request, rejection: Rejection) -> Response {
                 Error::Forbidden { .. } => ErrorCode::Forbidden,
                 Error::VolumeChange(_) => ErrorCode::VolumeChange,
                 Error::Invalid(_) => ErrorCode::InvalidRequest,
+                Error::Field(problem) => return invalid_field(&problem),
             };
             error(code, invalid.to_string())
         }
+    }
+}
+
+fn invalid_field(problem: &Problem) -> Response {
+    let response = error(ErrorCode::InvalidFile, problem.to_string());
+    let response = response.with_header(ErrorCode::FIELD_HEADER, &problem.field);
+    match problem.template_line {
+        Some(line) => response.with_header(ErrorCode::TEMPLATE_LINE_HEADER, &line.to_string()),
+        None => response,
     }
 }

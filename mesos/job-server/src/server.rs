@@ -3,6 +3,7 @@
 use std::net::SocketAddr;
 use std::sync::Arc;
 
+use bytes::Bytes;
 use futures::FutureExt;
 use futures::future::Shared;
 use libprocess::{Failure, Future, Node, Pid, Promise};
@@ -136,6 +137,16 @@ impl Server {
         let reply =
             self.pid.ask(|server, cx| read(server.scheduler()?, cx.now()).map_err(Rejection::Invalid));
         reply.await.unwrap_or(Err(Rejection::Standby(None)))
+    }
+
+    /// Returns the changes of the DNS records after a position, as JSON. Without any, it waits up to 20 seconds.
+    pub(crate) async fn discovery(&self, position: String) -> Result<Bytes, Rejection> {
+        let after = position.clone();
+        let changed = self.pid.ask(move |server, _cx| Ok(server.publisher()?.wait(&after)));
+        // If the leader stops meanwhile, the next request says so.
+        let _ = changed.await.unwrap_or(Err(Rejection::Standby(None)))?.await;
+        let read = self.pid.ask(move |server, _cx| server.publisher()?.read(&position));
+        read.await.unwrap_or(Err(Rejection::Standby(None)))
     }
 
     /// Returns a function whose future completes once the server's actor has handled its queued messages.

@@ -6,7 +6,7 @@ use clap::builder::NonEmptyStringValueParser as Name;
 use clap::{Args, Subcommand, ValueEnum};
 
 use super::examples::job as examples;
-use super::{Master, RawArgs, Watched};
+use super::{Master, RawArgs, Watched, variable};
 use crate::address::Address;
 
 /// Subcommands of `mesos job`.
@@ -15,6 +15,9 @@ pub(crate) enum Job {
     /// Write an example job file, NAME.toml
     #[command(after_help = examples::INIT)]
     Init(Init),
+    /// Convert Marathon apps or Chronos jobs to job files
+    #[command(after_help = examples::IMPORT)]
+    Import(Import),
     /// Show what a job file would change, and whether the job fits
     #[command(after_help = examples::PLAN)]
     Plan(File),
@@ -30,6 +33,18 @@ pub(crate) enum Job {
     /// Print the output of an instance
     #[command(after_help = examples::LOGS)]
     Logs(Logs),
+    /// Run a program in the container of an instance
+    #[command(after_help = examples::EXEC)]
+    Exec(Exec),
+    /// Start a run of a batch or scheduled job, print its output, and exit with its status
+    #[command(after_help = examples::RUN)]
+    Run {
+        #[command(flatten)]
+        job: Waited<Named>,
+        /// Values of the job's parameters
+        #[arg(value_name = "NAME=VALUE", value_parser = variable)]
+        parameters: Vec<(String, String)>,
+    },
     /// List the addresses of healthy instances
     #[command(after_help = examples::ENDPOINTS)]
     Endpoints(Endpoints),
@@ -46,10 +61,13 @@ pub(crate) enum Job {
     Restart {
         #[command(flatten)]
         job: Waited<Named>,
-        /// Make the agents pull the image again, as a new version
+        /// Resolve the tags of the images again, as a new version
         #[arg(long)]
         pull: bool,
     },
+    /// Continue an update whose canaries are healthy
+    #[command(after_help = examples::PROMOTE)]
+    Promote(Waited<Named>),
     /// Return to an earlier version
     #[command(after_help = examples::ROLLBACK)]
     Rollback {
@@ -166,6 +184,48 @@ pub(crate) enum Template {
     Service,
     Batch,
     Scheduled,
+    System,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct Import {
+    /// JSON of a Marathon app or group, of Chronos jobs, or of their APIs' responses; - for standard input
+    pub(crate) file: PathBuf,
+    /// Directory for the job files
+    #[arg(long, short, value_name = "DIRECTORY", default_value = ".")]
+    pub(crate) output: PathBuf,
+    /// Print JSON
+    #[arg(long)]
+    pub(crate) json: bool,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct Exec {
+    /// Name of the job
+    #[arg(value_name = "JOB", value_parser = Name::new())]
+    pub(crate) name: String,
+    /// Index of the instance. Defaults to the first one that is healthy, or else has started
+    #[arg(long, short)]
+    pub(crate) instance: Option<u32>,
+    /// Name of a sidecar or a running init step, instead of the main task
+    #[arg(long, short, value_name = "NAME")]
+    pub(crate) container: Option<String>,
+    /// Allocate a terminal even if standard input or output is none
+    #[arg(long, short)]
+    pub(crate) tty: bool,
+    /// Allocate no terminal
+    #[arg(long, short = 'T', conflicts_with = "tty")]
+    pub(crate) no_tty: bool,
+    /// Do not forward standard input
+    #[arg(long)]
+    pub(crate) no_stdin: bool,
+    #[command(flatten)]
+    pub(crate) addresses: Addresses,
+    #[command(flatten)]
+    pub(crate) master: Master,
+    /// Program and arguments to run
+    #[arg(required = true, trailing_var_arg = true, value_name = "PROGRAM")]
+    pub(crate) program: Vec<String>,
 }
 
 #[derive(Debug, Args)]
@@ -184,6 +244,9 @@ pub(crate) struct Logs {
     /// ID of a task of the job, instead of an instance
     #[arg(long, value_name = "ID", conflicts_with_all = ["instance", "run", "previous"])]
     pub(crate) task: Option<String>,
+    /// Name of a sidecar or an init step, instead of the main task
+    #[arg(long, short, value_name = "NAME")]
+    pub(crate) container: Option<String>,
     /// Print standard error instead of standard output
     #[arg(long)]
     pub(crate) stderr: bool,

@@ -1,6 +1,6 @@
 //! `mesos containers`: manages the containers of one agent, without a master.
 
-mod exec;
+pub(super) mod exec;
 mod find;
 mod list;
 

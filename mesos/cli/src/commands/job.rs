@@ -1,11 +1,14 @@
 //! `mesos job`.
 
 mod client;
+mod exec;
 mod file;
+mod import;
 mod logs;
 mod migration;
 mod plan;
 mod rollout;
+mod run;
 mod status;
 
 use std::process::ExitCode;
@@ -19,14 +22,18 @@ use rollout::Action;
 pub(super) async fn job(command: Job) -> anyhow::Result<ExitCode> {
     match command {
         Job::Init(args) => file::init(&args),
+        Job::Import(args) => import::import(&args),
         Job::Plan(args) => plan::plan(&args).await,
         Job::Apply(args) => rollout::apply(&args).await,
         Job::List(args) => show(args.watch, || status::list(&args.what)).await,
         Job::Status(args) => show(args.watch, || status::status(&args.what)).await,
         Job::Logs(args) => logs::logs(args).await,
+        Job::Exec(args) => return exec::exec(args).await,
+        Job::Run { job, parameters } => return run::run(&job, parameters).await,
         Job::Endpoints(args) => status::endpoints(&args).await,
         Job::Scale { job, count } => rollout::change(&job, Action::Scale { count }).await,
         Job::Restart { job, pull } => rollout::change(&job, Action::Restart { pull }).await,
+        Job::Promote(job) => rollout::change(&job, Action::Promote).await,
         Job::Rollback { job, to, change_volumes } => {
             rollout::change(&job, Action::Rollback { version: to, change_volumes }).await
         }

@@ -81,6 +81,7 @@ def use_jobs(jobs):
     while not jobs.call("get", "/jobs/v1/endpoints", job="web"):
         time.sleep(0.1)
     jobs.call("get", "/jobs/v1/endpoints", format="prometheus")
+    jobs.call("get", "/jobs/v1/discovery")
     jobs.call("get", "/jobs/v1/jobs/{name}/runs/{run}", name="once", run=1)
     jobs.call("post", "/jobs/v1/jobs/{name}/{action}", {"count": 1}, name="web", action="scale")
     jobs.call("post", "/jobs/v1/backup")

@@ -22,8 +22,9 @@ fn job_server_grants_no_user_that_the_operator_lacks() {
         .map(|path| path.replace(['{', '}'], ""))
         .filter(|path| path != "/jobs/health")
     {
+        let excluded = if path == "/jobs/v1/discovery" { &admin } else { &agent };
         assert_eq!(
-            [secure.client(None).post(&server, &path, "").0, agent.post(&server, &path, "").0],
+            [secure.client(None).post(&server, &path, "").0, excluded.post(&server, &path, "").0],
             [401, 403],
             "{path}"
         );
@@ -48,6 +49,7 @@ fn job_server_grants_no_user_that_the_operator_lacks() {
     );
     assert_eq!(viewer.post(&server, "/jobs/v1/backup", "").0, 403);
     secure.succeed("backup save copy", &option);
+    assert!(agent.get(&server, "/jobs/v1/discovery").1.contains(r#""job":"web""#));
     let inventory = "/master/api/ext/v1/scheduler/inventory?name=jobs";
     let framework = secure.client(Some("security/frameworks/jobs"));
     assert!(framework.get(&secure.masters[0], inventory).1.contains("web.0.1"));

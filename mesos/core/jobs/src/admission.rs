@@ -1,5 +1,7 @@
 //! The checks that a definition must pass before it becomes a job's version.
 
+mod other_jobs;
+
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -36,18 +38,23 @@ impl Scheduler {
     ///
     /// Fails if applying it would fail.
     pub fn plan(&self, spec: &Spec, volumes: Volumes, allowed: Permission<'_>) -> Result<Plan, Error> {
-        let spec = self.admit(&spec.name, spec, volumes, allowed)?;
+        let spec = self.admit_file(&spec.name, spec, volumes, allowed)?;
         let job = self.state.job(&spec.name);
         let old = job.map_or_else(Arc::default, |job| Arc::clone(job.spec()));
-        let running = job.map_or(0, Job::count);
+        let (running, count) = match spec.kind {
+            _ if spec.manual => (0, 0),
+            // Which agents match is known only once the job exists.
+            Kind::System => (job.map_or(0, Job::count), job.map_or(0, Job::count)),
+            _ => (job.map_or(0, Job::count), spec.count),
+        };
         let is_new_run = spec.kind == Kind::Batch && old != spec;
         let replaces_tasks = is_new_run || !old.has_same_tasks(&spec);
         Ok(Plan {
             version: job.map(|job| job.header.current.number),
             differences: old.differences(&spec),
-            start: spec.count.saturating_sub(running),
-            replace: if replaces_tasks { running.min(spec.count) } else { 0 },
-            stop: running.saturating_sub(spec.count),
+            start: count.saturating_sub(running),
+            replace: if replaces_tasks { running.min(count) } else { 0 },
+            stop: running.saturating_sub(count),
             count: Some(spec.count),
             user: spec.user.clone(),
             warnings: spec.warnings(),
@@ -61,6 +68,24 @@ impl Scheduler {
             authorize_stored(&version.spec, allowed)?;
         }
         Ok(Some(job))
+    }
+
+    /// Checks a job file, also against the other jobs.
+    pub(crate) fn admit_file(
+        &self,
+        name: &str,
+        spec: &Spec,
+        volumes: Volumes,
+        allowed: Permission<'_>,
+    ) -> Result<Arc<Spec>, Error> {
+        let spec = self.admit(name, spec, volumes, allowed)?;
+        let can_list_agents = spec.kind != Kind::System || !self.inventory.is_unsupported();
+        require(
+            can_list_agents,
+            "kind: a system job needs a master that lists its agents to the job server",
+        )?;
+        self.check_against_other_jobs(&spec, allowed)?;
+        Ok(spec)
     }
 
     /// Checks a new definition, and fills in its user and count.
@@ -186,6 +211,6 @@ fn volume_change(id: &str) -> Error {
 fn size(volume: &Volume) -> Option<u32> {
     match volume.source {
         Source::Local { size, .. } => Some(size.0),
-        Source::Named { .. } | Source::HostPath { .. } => None,
+        Source::Named { .. } | Source::HostPath { .. } | Source::Temporary => None,
     }
 }

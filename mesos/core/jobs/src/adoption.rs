@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use mesos_api::v1::{self, TaskStatus};
+use mesos_task_options::labels;
 use stout::Time;
 
 use crate::change::Volumes;
@@ -10,7 +11,7 @@ use crate::header::Goal;
 use crate::instance::{Exit, InheritedVolumes, Key, Outcome};
 use crate::inventory::Inventory;
 use crate::job::Job;
-use crate::launch::{DEFINITION_LABEL, RUN_TIME_LABEL, fingerprint};
+use crate::launch::{DEFINITION_LABEL, GROUP_LABEL, RUN_TIME_LABEL, fingerprint};
 use crate::run::{Run, RunState};
 use crate::spec::Kind;
 use crate::step::Step;
@@ -39,11 +40,9 @@ pub(crate) struct Found {
 
 impl Found {
     pub(crate) fn new(info: v1::Task, inventory: &Inventory) -> Option<Self> {
-        let name = TaskName::parse(&info.task_id.value)?;
-        let label = |key: &str| {
-            let mut labels = info.labels.iter().flat_map(|labels| &labels.labels);
-            labels.find(|label| label.key == key)?.value.clone()
-        };
+        let name = TaskName::parse(&info.task_id.value).filter(|name| name.member.is_none())?;
+        let label = |key: &str| labels::value(info.labels.as_ref(), key).map(str::to_owned);
+        let latest = info.statuses.last().cloned().unwrap_or_default();
         let agent = &info.agent_id.value;
         let mut task = Task {
             id: info.task_id.value.clone(),
@@ -52,6 +51,8 @@ impl Found {
             address: inventory.agent(agent).map(|agent| agent.address.clone()).unwrap_or_default(),
             ports: ports(&info),
             has_health_check: info.health_check.is_some(),
+            has_readiness_check: latest.check_status.is_some(),
+            is_group: label(GROUP_LABEL).is_some(),
             ..Task::default()
         };
         let mut volume_role = None;
@@ -68,7 +69,6 @@ impl Found {
                 (None, None) => {}
             }
         }
-        let latest = info.statuses.last().cloned().unwrap_or_default();
         Some(Self {
             job: name.job.to_owned(),
             key: name.key,
@@ -145,8 +145,12 @@ impl Job {
             }
             found.task.revision = match found.key.run {
                 0 => found.fingerprint.as_ref().and_then(|it| revisions.get(it)).copied().unwrap_or(0),
-                run => self.header.version_for(run).revision,
+                _ => self.header.version_of(found.key).revision,
             };
+            if let Some(spec) = self.header.spec_of(found.task.revision).filter(|_| found.task.is_group) {
+                found.task.referenced_jobs = spec.referenced_jobs();
+                found.task.amounts = crate::launch::amounts(spec);
+            }
             let group =
                 inventory.agent(&found.task.agent).and_then(|agent| agent.attributes.group(self.spec()).ok());
             found.task.group = group.unwrap_or_default().to_owned();
@@ -194,7 +198,11 @@ impl Job {
         if is_live {
             step.log(format!("adopted task {}", task.id));
         }
+        let is_system = self.spec().kind == Kind::System;
         let instance = self.instances.entry(key).or_default();
+        if is_system && instance.tasks.is_empty() {
+            instance.agent = Some(task.agent.clone());
+        }
         // A later task of the instance decides its outcome.
         instance.outcome = None;
         instance.tasks.push(task);
@@ -292,6 +300,9 @@ impl Job {
             if self.header.awaited_run == Some(run.number) {
                 self.header.awaited_run = Some(number);
             }
+            if let Some(parameters) = self.header.requested_runs.remove(&run.number) {
+                self.header.requested_runs.insert(number, parameters);
+            }
             self.header.runs.push(Run { number, state: RunState::Queued, ..run });
         }
     }
@@ -363,7 +374,7 @@ impl Job {
         for (_, instance) in self.instances.range_mut(run.keys()) {
             if let Some(task) = instance.tasks.extract_if(.., |task| !exists(task)).last() {
                 let message = "the result is unknown, because the log was restored".to_owned();
-                instance.last_exit = Some(Exit { task: task.id, agent: Some(task.agent), message });
+                instance.last_exit = Some(Exit::new(&task, message));
                 instance.outcome = Some(Outcome::Failed);
                 instance.is_changed = true;
             }

@@ -5,11 +5,12 @@ use std::time::Duration;
 
 use stout::Time;
 
+use crate::error::{Error, require};
 use crate::header::Goal;
 use crate::instance::{Outcome, Wait};
 use crate::job::Job;
 use crate::rollout::{FailedTask, RolloutState};
-use crate::run::{Run, RunState};
+use crate::run::{Parameters, Run, RunState};
 use crate::spec::{Kind, Missed, Overlap, Schedule};
 use crate::step::Step;
 
@@ -22,6 +23,8 @@ const LISTED_RUNS: usize = 20;
 const DETAILED_RUNS: usize = 3;
 /// The largest run whose instances are kept for as long as it is listed.
 const KEPT_INSTANCES_MAX: u32 = 1000;
+/// The maximum size of a run's parameters together.
+const PARAMETER_BYTES_MAX: usize = 32 << 10;
 
 impl Job {
     pub(crate) fn advance_runs(&mut self, step: &mut Step) {
@@ -40,10 +43,49 @@ impl Job {
 
     /// Returns the run that decides the rollout.
     pub(crate) fn awaited_run(&self) -> Option<u64> {
-        match self.spec().kind {
-            Kind::Batch => self.header.runs.last().map(|run| run.number),
-            Kind::Service | Kind::Scheduled => self.header.awaited_run,
+        if self.spec().kind != Kind::Batch || self.spec().manual {
+            return self.header.awaited_run;
         }
+        self.header.runs.iter().map(|run| run.number).rfind(|number| !self.is_requested(*number))
+    }
+
+    pub(crate) fn is_requested(&self, run: u64) -> bool {
+        self.header.requested_runs.contains_key(&run)
+    }
+
+    /// Adds a run beside the active ones, and returns its number.
+    pub(crate) fn request_run(&mut self, parameters: Parameters, now: Time) -> Result<u64, Error> {
+        require(!self.is_service(), "only a batch or scheduled job has runs; see 'mesos job exec'")?;
+        require(self.header.goal == Goal::Run, "the job is stopped: apply its file first")?;
+        let active = self.header.runs.iter().filter(|run| run.is_active()).count();
+        require(
+            active < CONCURRENT_RUNS_MAX,
+            &format!("the job already has {CONCURRENT_RUNS_MAX} active runs"),
+        )?;
+        self.check_parameters(&parameters)?;
+        let number = self.add_run(now.as_secs(), RunState::Queued);
+        self.header.requested_runs.insert(number, parameters);
+        self.due = now;
+        Ok(number)
+    }
+
+    pub(crate) fn check_parameters(&self, given: &Parameters) -> Result<(), Error> {
+        let spec = self.spec();
+        let bytes: usize = given.values().map(String::len).sum();
+        require(bytes <= PARAMETER_BYTES_MAX, &format!("the parameters exceed {PARAMETER_BYTES_MAX} bytes"))?;
+        let known: Vec<_> = spec.parameters.keys().map(String::as_str).collect();
+        let known = if known.is_empty() { "none".to_owned() } else { known.join(", ") };
+        for (name, value) in given {
+            let unknown = format!("the job has no parameter '{}'; it has {known}", name.escape_debug());
+            require(spec.parameters.contains_key(name), &unknown)?;
+            require(!value.contains('\0'), &format!("parameter {name}: must not contain a NUL character"))?;
+        }
+        for (name, parameter) in &spec.parameters {
+            let missing =
+                format!("parameter {name} is required: use 'mesos job run {} {name}=VALUE'", spec.name);
+            require(parameter.default.is_some() || given.contains_key(name), &missing)?;
+        }
+        spec.validate_expansion(Some(given)).map_err(|problem| Error::Invalid(problem.to_string()))
     }
 
     fn settle_rollout(&mut self, step: &mut Step) {
@@ -75,10 +117,11 @@ impl Job {
     }
 
     fn advance_each_run(&mut self, step: &mut Step) {
-        let may_overlap = self.spec().schedule.as_ref().is_some_and(|it| it.overlap == Overlap::Allow);
+        let allows_overlap = self.spec().schedule.as_ref().map(|it| it.overlap == Overlap::Allow);
         let mut runs = self.header.runs.clone();
         let mut is_busy = false;
         for run in &mut runs {
+            let may_overlap = allows_overlap.unwrap_or(self.is_requested(run.number));
             if run.state == RunState::Queued && (may_overlap || !is_busy) {
                 run.state = RunState::Running;
             }
@@ -209,5 +252,7 @@ impl Job {
         self.header.runs.retain(|run| {
             run.number >= first_listed || run.is_active() || self.instances.range(run.keys()).next().is_some()
         });
+        let runs = &self.header.runs;
+        self.header.requested_runs.retain(|number, _| runs.iter().any(|run| run.number == *number));
     }
 }

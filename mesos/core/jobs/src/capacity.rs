@@ -7,7 +7,7 @@ use serde::Serialize;
 
 use crate::fit::{Attributes, Available, Request};
 use crate::shortage::{Misfit, Shortage};
-use crate::spec::Spec;
+use crate::spec::{Kind, Spec};
 
 /// How many instances of a job fit on some agents.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -16,6 +16,9 @@ pub struct Capacity {
     pub instances: u32,
     /// Why no more fit.
     pub shortage: Option<String>,
+    /// A fixed port that is among the reasons.
+    #[serde(skip)]
+    pub unavailable_port: Option<u16>,
 }
 
 fn resources(protos: &[v1::Resource]) -> Resources {
@@ -78,6 +81,7 @@ impl Capacity {
                 shortage.add(&agent.agent_info.id.clone().unwrap_or_default().value, misfit);
             }
         }
+        let unavailable_port = shortage.port();
         let shortage = match stranded.first() {
             Some((index, hostname, misfit)) => {
                 Some(format!("{misfit} on {hostname}, which has the volume of instance {index}"))
@@ -85,7 +89,7 @@ impl Capacity {
             None if unpinned.is_empty() => None,
             None => Some(shortage.describe().unwrap_or_else(|| "no agent is registered".to_owned())),
         };
-        Self { instances: spec.count - (unpinned.len() + stranded.len()) as u32, shortage }
+        Self { instances: spec.count - (unpinned.len() + stranded.len()) as u32, shortage, unavailable_port }
     }
 }
 
@@ -105,6 +109,9 @@ impl Filling<'_> {
     /// Removes the instances that fit from `unplaced`.
     fn add_all(&mut self, unplaced: &mut Vec<u32>) -> Result<(), Misfit> {
         while let Some(&index) = unplaced.last() {
+            if self.spec.kind == Kind::System && self.placed > 0 {
+                break;
+            }
             if self.spec.placement.max_per_agent.is_some_and(|limit| self.placed >= limit) {
                 return Err(Misfit::AgentLimit);
             }

@@ -6,13 +6,14 @@ use serde::{Deserialize, Serialize};
 use stout::Time;
 
 use crate::admission::{Permission, authorize_stored};
+use crate::digests::Digests;
 use crate::error::{Error, require};
 use crate::header::{Goal, Pull, Version};
 use crate::instance::Key;
 use crate::inventory::Inventory;
 use crate::job::Job;
 use crate::rollout::{Rollout, RolloutState};
-use crate::run::RunState;
+use crate::run::{Parameters, RunState};
 use crate::scheduler::Scheduler;
 use crate::spec::{Kind, Spec};
 use crate::volumes::Home;
@@ -37,7 +38,7 @@ pub enum Change {
     },
     /// Replaces a service's tasks, or starts a run.
     Restart {
-        /// Also make the agents pull the image again.
+        /// Also resolve the images' tags again.
         #[serde(default)]
         pull: bool,
     },
@@ -72,6 +73,14 @@ pub enum Change {
         /// The IDs of the agents, which must not be offered any more.
         agents: Vec<String>,
     },
+    /// Starts a run beside the active ones. This is no rollout.
+    Run {
+        /// The values of the job's parameters.
+        #[serde(default, deserialize_with = "crate::spec::values::texts")]
+        parameters: Parameters,
+    },
+    /// Lets a rollout continue after its canaries.
+    Promote {},
 }
 
 impl Change {
@@ -124,15 +133,20 @@ impl Scheduler {
             self.verify_log();
         }
         let job = self.state.jobs.entry(name.to_owned()).or_default();
+        let mut run = None;
         match change {
-            Change::Apply { volumes, .. } | Change::Rollback { volumes, .. } => {
-                job.apply(spec, now);
-                job.volumes = volumes;
-                if volumes == Volumes::MayChange {
-                    job.forget_inherited_volumes();
-                    job.due = now;
-                }
+            Change::Apply { volumes, .. } => {
+                job.apply(spec, Tasks::KeepIfSame, now);
+                job.allow_volume_change(volumes, now);
             }
+            Change::Rollback { version, volumes } => {
+                let revision = job.rollback_target(version)?.revision;
+                job.apply(spec, Tasks::Restore { revision }, now);
+                job.header.canaries = None;
+                job.allow_volume_change(volumes, now);
+            }
+            Change::Run { parameters } => run = Some(job.request_run(parameters, now)?),
+            Change::Promote {} => job.promote(now)?,
             Change::Restart { pull } => job.restart(pull, now)?,
             Change::Scale { count } => job.scale(count, now),
             Change::Stop { purge } => {
@@ -144,7 +158,8 @@ impl Scheduler {
             Change::Migrate { agents } => job.evict(|agent| agents.iter().any(|id| id == agent), now),
         }
         self.subscription.retry_role(&job.spec().role);
-        Ok(job.header.rollout.clone())
+        self.agenda.record(name, job);
+        Ok(Rollout { run, ..job.header.rollout.clone() })
     }
 
     /// Checks a change, and returns the job's definition after it.
@@ -155,7 +170,7 @@ impl Scheduler {
         allowed: Permission<'_>,
     ) -> Result<Arc<Spec>, Error> {
         if let Change::Apply { spec, volumes } = change {
-            return self.admit(name, spec, *volumes, allowed);
+            return self.admit_file(name, spec, *volumes, allowed);
         }
         let job = self.changeable(name, allowed)?.ok_or_else(|| Error::NotFound(name.to_owned()))?;
         match *change {
@@ -163,6 +178,10 @@ impl Scheduler {
                 require(
                     job.spec().kind != Kind::Batch,
                     "a batch job cannot be scaled: apply it with another count",
+                )?;
+                require(
+                    job.spec().kind != Kind::System,
+                    "a system job has one instance on each matching agent",
                 )?;
                 let mut spec = Spec { count, ..Spec::clone(job.spec()) };
                 // A count below it is allowed, and lowers it.
@@ -173,6 +192,7 @@ impl Scheduler {
                 let spec = &job.rollback_target(version)?.spec;
                 authorize_stored(spec, allowed)?;
                 self.check_volumes(spec, volumes)?;
+                self.check_restart_cycles(spec)?;
                 self.check_limits(spec)?;
                 Ok(Arc::clone(spec))
             }
@@ -185,32 +205,43 @@ impl Scheduler {
     }
 }
 
-/// Whether a new version needs new tasks even if its definition is the same.
+/// Whether a new version needs new tasks even if its definition is the same, and which images they run.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Tasks {
+    /// New tasks resolve their tags again.
     KeepIfSame,
+    /// They must have the images of this revision.
+    Restore { revision: u64 },
+    /// New ones, with the current images.
     Replace,
+    /// New ones, which resolve their tags again.
+    Pull,
 }
 
 impl Job {
     fn rollback_target(&self, number: Option<u64>) -> Result<&Version, Error> {
         let mut versions = self.header.versions();
         let name = &self.spec().name;
+        let current = &self.header.current;
+        let differs = |version: &Version| {
+            version.spec != current.spec
+                || self.header.have_different_images(version.revision, current.revision)
+        };
         match number {
             Some(number) => versions
                 .rfind(|version| version.number == number)
                 .ok_or_else(|| Error::Invalid(format!("job '{name}' has no version {number}"))),
             None => versions
-                .rfind(|version| version.is_stable && version.spec != *self.spec())
+                .rfind(|version| version.is_stable && differs(version))
                 .ok_or_else(|| Error::Invalid(format!("job '{name}' has no earlier stable version"))),
         }
     }
 
-    fn apply(&mut self, spec: Arc<Spec>, now: Time) {
+    fn apply(&mut self, spec: Arc<Spec>, tasks: Tasks, now: Time) {
         if self.header.is_purged {
             self.revive(&spec);
         }
-        let is_unchanged = spec == *self.spec();
+        let is_unchanged = spec == *self.spec() && self.can_keep_tasks(&self.header.current, tasks);
         let is_degraded = self.is_service() && self.is_degraded();
         let is_on_course = match self.header.rollout.state {
             RolloutState::InProgress => true,
@@ -224,13 +255,21 @@ impl Job {
             self.header.scheduled_until = self.header.scheduled_until.max(now.as_secs());
         }
         if !is_unchanged {
-            self.add_version(spec, Tasks::KeepIfSame);
+            self.add_version(spec, tasks);
         }
         let repair = is_degraded.then(|| self.repair_observation());
         self.begin_rollout(Goal::Run, now);
         self.repair = repair;
-        if self.spec().kind == Kind::Batch {
+        if self.spec().kind == Kind::Batch && !self.spec().manual {
             self.start_run(now);
+        }
+    }
+
+    fn allow_volume_change(&mut self, volumes: Volumes, now: Time) {
+        self.volumes = volumes;
+        if volumes == Volumes::MayChange {
+            self.forget_inherited_volumes();
+            self.due = now;
         }
     }
 
@@ -249,16 +288,23 @@ impl Job {
 
     fn restart(&mut self, pulls_image: bool, now: Time) -> Result<(), Error> {
         let spec = Arc::clone(self.spec());
-        require(!pulls_image || spec.image.is_some(), "the job has no image to pull")?;
-        if self.is_service() || pulls_image {
-            self.add_version(Arc::clone(&spec), Tasks::Replace);
+        let image = spec.images().next().cloned();
+        require(!pulls_image || image.is_some(), "the job has no image to pull")?;
+        let starts_run = !self.is_service() && !(spec.manual && pulls_image);
+        if starts_run {
+            self.check_parameters(&Parameters::new())?;
         }
-        if let Some(image) = spec.image.clone().filter(|_| pulls_image) {
+        if pulls_image {
+            self.add_version(spec, Tasks::Pull);
+        } else if self.is_service() {
+            self.add_version(spec, Tasks::Replace);
+        }
+        if let Some(image) = image.filter(|_| pulls_image) {
             self.header.pull = Some(Pull { image, revision: self.header.current.revision });
             self.pulled_on.clear();
         }
         self.begin_rollout(Goal::Run, now);
-        if !self.is_service() {
+        if starts_run {
             self.start_run(now);
         }
         Ok(())
@@ -269,10 +315,27 @@ impl Job {
         self.header.awaited_run = Some(self.add_run(now.as_secs(), RunState::Queued));
     }
 
+    /// Returns whether the tasks of a version with the same definition can stay.
+    fn can_keep_tasks(&self, version: &Version, tasks: Tasks) -> bool {
+        match tasks {
+            Tasks::KeepIfSame => true,
+            Tasks::Restore { revision } => !self.header.have_different_images(version.revision, revision),
+            Tasks::Replace | Tasks::Pull => false,
+        }
+    }
+
     fn add_version(&mut self, spec: Arc<Spec>, tasks: Tasks) {
         let number = self.header.next_version_number();
-        let has_same_tasks = |version: &&Version| version.number != 0 && version.spec.has_same_tasks(&spec);
-        let same = self.header.versions_in_use().find(has_same_tasks).filter(|_| tasks == Tasks::KeepIfSame);
+        let previous_revision = self.header.current.revision;
+        let has_same_tasks = |version: &&Version| {
+            version.number != 0 && version.spec.has_same_tasks(&spec) && self.can_keep_tasks(version, tasks)
+        };
+        let same = self.header.versions_in_use().find(has_same_tasks);
+        let digests = match tasks {
+            Tasks::KeepIfSame | Tasks::Pull => spec.images().next().map(|_| Digests::new()),
+            Tasks::Restore { revision } => self.header.digests.get(&revision).cloned(),
+            Tasks::Replace => self.header.digests.get(&previous_revision).cloned(),
+        };
         let version = Version {
             number,
             revision: same.map_or(number, |version| version.revision),
@@ -281,7 +344,11 @@ impl Job {
             bytes: crate::stored::encode(Spec::clone(&spec)).len(),
             spec,
         };
+        if let Some(digests) = digests.filter(|_| version.revision == number) {
+            self.header.digests.insert(number, digests);
+        }
         self.header.switch_to(version);
+        self.plan_canaries(previous_revision);
     }
 
     /// Also scales the version that a failed rollout would restore.
@@ -361,7 +428,7 @@ impl Job {
 
     /// Makes a service's tasks on the selected agents move, unless their volumes are there.
     pub(crate) fn evict(&mut self, is_selected: impl Fn(&str) -> bool, now: Time) {
-        if !self.is_service() {
+        if self.spec().kind != Kind::Service {
             return;
         }
         for instance in self.instances.values_mut() {

@@ -1,6 +1,6 @@
 //! The errors of requests.
 
-use crate::spec::Access;
+use crate::spec::{Access, Problem};
 
 /// A rejected request. The job is unchanged.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -19,6 +19,9 @@ pub enum Error {
     /// Instances would start without the data that they have.
     #[error("{0}")]
     VolumeChange(String),
+    /// A field of the job file conflicts with other jobs.
+    #[error("{0}")]
+    Field(Problem),
     /// The request is impossible.
     #[error("{0}")]
     Invalid(String),
@@ -52,6 +55,11 @@ pub enum ErrorCode {
 impl ErrorCode {
     /// The response header that has the code.
     pub const HEADER: &str = "mesos-error-code";
+
+    /// The response headers that locate an [`Error::Field`]: the field's path, and the line within its template.
+    pub const FIELD_HEADER: &str = "mesos-error-field";
+    /// See [`FIELD_HEADER`](Self::FIELD_HEADER).
+    pub const TEMPLATE_LINE_HEADER: &str = "mesos-error-template-line";
 
     /// Returns the header's value.
     pub fn as_str(self) -> &'static str {

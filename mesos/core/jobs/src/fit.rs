@@ -8,7 +8,7 @@ use mesos_resources::{Ranges, Resource, Resources, Scalar, Value};
 
 use crate::launch::sandbox_mount;
 use crate::shortage::Misfit;
-use crate::spec::{Size, Source, Spec, Volume};
+use crate::spec::{EXECUTOR_RESOURCES, Requests, Size, Source, Spec, Volume};
 use crate::task::Task;
 
 /// The number of free ports among which new tasks rotate.
@@ -69,6 +69,8 @@ pub(crate) struct Request<'a> {
     pub(crate) index: u32,
     /// Varies the port, so that a client with a stale endpoint is unlikely to reach another task.
     pub(crate) serial: u64,
+    /// The ports to take instead of any free ones, if they are free.
+    pub(crate) preferred_ports: Option<&'a BTreeMap<String, u16>>,
     /// The volumes that already hold data, and must not be created.
     pub(crate) used: Option<&'a BTreeSet<String>>,
     pub(crate) principal: Option<&'a str>,
@@ -76,14 +78,24 @@ pub(crate) struct Request<'a> {
 
 impl<'a> Request<'a> {
     pub(crate) fn new(spec: &'a Spec, index: u32) -> Self {
-        Self { spec, index, serial: 0, used: None, principal: None }
+        Self { spec, index, serial: 0, preferred_ports: None, used: None, principal: None }
     }
 }
 
-/// The resources of one task.
+/// The resources of an instance, by their user.
+#[derive(Debug, Default)]
+pub(crate) struct Shares {
+    /// These include the ports and the volumes.
+    pub(crate) task: Vec<v1::Resource>,
+    /// In the order of [`Spec::members`].
+    pub(crate) members: Vec<Vec<v1::Resource>>,
+    pub(crate) executor: Vec<v1::Resource>,
+}
+
+/// What an instance takes from an agent.
 #[derive(Debug, Default)]
 pub(crate) struct Claim {
-    pub(crate) resources: Vec<v1::Resource>,
+    pub(crate) shares: Shares,
     pub(crate) ports: BTreeMap<String, u16>,
     /// The disk to reserve and the volumes to create before the launch.
     pub(crate) reserve: Vec<v1::Resource>,
@@ -129,13 +141,14 @@ impl Available {
                 claim.add_volume(&mut left, volume, id, request)?;
             }
         }
-        for (name, amount) in request.spec.resources.amounts() {
-            claim.add_scalar(&mut left, name, Scalar::from_f64(amount))?;
+        claim.shares.task.extend(take_requests(&mut left, &request.spec.resources)?);
+        for member in request.spec.members() {
+            claim.shares.members.push(take_requests(&mut left, &member.resources)?);
         }
-        let (any, fixed): (Vec<_>, Vec<_>) = request.spec.ports.iter().partition(|(_, number)| **number == 0);
-        for (name, number) in fixed.into_iter().chain(any) {
-            claim.add_port(&mut left, name, *number, request.serial)?;
+        if request.spec.is_group() {
+            claim.shares.executor = take_requests(&mut left, &EXECUTOR_RESOURCES)?;
         }
+        claim.add_ports(&mut left, request)?;
         self.0 = left;
         Ok(claim)
     }
@@ -174,9 +187,10 @@ fn select_port(source: &Resource, number: u16, serial: u64) -> Option<(u16, Reso
     Some((u16::try_from(port).ok()?, Resource::from_proto(part).ok()?))
 }
 
-impl Claim {
-    fn add_scalar(&mut self, left: &mut Resources, name: &'static str, amount: Scalar) -> Result<(), Misfit> {
-        let mut missing = amount;
+fn take_requests(left: &mut Resources, requests: &Requests) -> Result<Vec<v1::Resource>, Misfit> {
+    let mut taken = Vec::new();
+    for (name, amount) in requests.amounts() {
+        let mut missing = Scalar::from_f64(amount);
         for mut part in candidates(left, name) {
             if missing.is_zero() || part.scalar().is_none() {
                 continue;
@@ -185,10 +199,31 @@ impl Claim {
             if is_small_enough {
                 missing -= part.scalar().unwrap_or_default();
                 left.remove(&part);
-                self.resources.push(part.to_proto());
+                taken.push(part.to_proto());
             }
         }
-        if missing.is_zero() { Ok(()) } else { Err(Misfit::Resource(name)) }
+        if !missing.is_zero() {
+            return Err(Misfit::Resource(name));
+        }
+    }
+    Ok(taken)
+}
+
+impl Claim {
+    /// Takes the fixed ports, then the preferred ones, and then any.
+    fn add_ports(&mut self, left: &mut Resources, request: &Request<'_>) -> Result<(), Misfit> {
+        let (any, fixed): (Vec<_>, Vec<_>) = request.spec.ports.iter().partition(|(_, port)| port.host == 0);
+        for (name, port) in fixed {
+            self.add_port(left, name, port.host, request.serial)?;
+        }
+        let mut unassigned = Vec::new();
+        for (name, _) in any {
+            let preferred = request.preferred_ports.and_then(|ports| ports.get(name));
+            if preferred.is_none_or(|number| self.add_port(left, name, *number, request.serial).is_err()) {
+                unassigned.push(name);
+            }
+        }
+        unassigned.into_iter().try_for_each(|name| self.add_port(left, name, 0, request.serial))
     }
 
     fn add_port(&mut self, left: &mut Resources, name: &str, number: u16, serial: u64) -> Result<(), Misfit> {
@@ -198,7 +233,7 @@ impl Claim {
             return Err(if number == 0 { Misfit::NoPort } else { Misfit::Port(number) });
         };
         left.remove(&part);
-        self.resources.push(part.to_proto());
+        self.shares.task.push(part.to_proto());
         self.ports.insert(name.to_owned(), port);
         Ok(())
     }
@@ -220,7 +255,7 @@ impl Claim {
                 left.remove(&existing);
                 let mut attached = existing.to_proto();
                 attached.disk.get_or_insert_default().volume = Some(sandbox_mount(volume));
-                self.resources.push(attached);
+                self.shares.task.push(attached);
                 Ok(())
             }
             (None, Source::Local { size, .. }) if !holds_data => {
@@ -232,7 +267,7 @@ impl Claim {
                     source: None,
                 });
                 self.create.push(disk.clone());
-                self.resources.push(disk);
+                self.shares.task.push(disk);
                 Ok(())
             }
             (None, _) => Err(Misfit::VolumeUnavailable { id, role: request.spec.role.clone() }),

@@ -1,12 +1,16 @@
 //! The stored part of a job, apart from its instances.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
+use crate::canaries::Canaries;
+use crate::digests::Digests;
+use crate::instance::Key;
 use crate::rollout::Rollout;
-use crate::run::Run;
-use crate::spec::Spec;
+use crate::run::{Parameters, Run};
+use crate::spec::{Spec, is_default};
 
 /// The number of earlier versions that are kept, besides those in use.
 const HISTORY_MAX: usize = 10;
@@ -42,6 +46,15 @@ pub(crate) struct Header {
     /// Whether the job is removed, and only the locations of its volumes remain.
     #[serde(default)]
     pub(crate) is_purged: bool,
+    /// The digests of each revision that has images.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) digests: BTreeMap<u64, Digests>,
+    /// Set while only the canaries get the current version.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) canaries: Option<Canaries>,
+    /// The listed runs that were started with `mesos job run`, by number.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) requested_runs: BTreeMap<u64, Parameters>,
 }
 
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
@@ -91,10 +104,16 @@ impl Header {
         self.runs.iter().find(|run| run.number == number)
     }
 
-    /// Returns the version for the new tasks of a run, or of a service.
-    pub(crate) fn version_for(&self, run: u64) -> &Version {
-        let Some(run) = self.run(run) else { return &self.current };
+    pub(crate) fn version_of_run(&self, run: &Run) -> &Version {
         self.history.iter().find(|version| version.number == run.version).unwrap_or(&self.current)
+    }
+
+    /// Returns the version for the new tasks of an instance.
+    pub(crate) fn version_of(&self, key: Key) -> &Version {
+        match self.run(key.run) {
+            Some(run) => self.version_of_run(run),
+            None => self.baseline_of(key).unwrap_or(&self.current),
+        }
     }
 
     pub(crate) fn last_stable(&self) -> Option<&Version> {
@@ -109,7 +128,7 @@ impl Header {
     /// Returns the current version, those of active runs, and the one that a failure would restore.
     pub(crate) fn versions_in_use(&self) -> impl Iterator<Item = &Version> {
         let active_runs = self.runs.iter().filter(|run| run.is_active());
-        let of_runs = active_runs.map(|run| self.version_for(run.number));
+        let of_runs = active_runs.map(|run| self.version_of_run(run));
         let fallback = if self.current.is_stable { None } else { self.last_stable() };
         of_runs.chain([&self.current]).chain(fallback)
     }
@@ -131,5 +150,7 @@ impl Header {
         let recent = self.history.iter().rev().take(HISTORY_MAX);
         let kept: Vec<_> = recent.chain(self.versions_in_use()).map(|version| version.number).collect();
         self.history.retain(|version| kept.contains(&version.number));
+        let revisions: Vec<_> = self.versions().map(|version| version.revision).collect();
+        self.digests.retain(|revision, _| revisions.contains(revision));
     }
 }

@@ -1,12 +1,12 @@
 //! An instance of a job: its tasks, and what it waits for.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 use stout::Time;
 
-use crate::spec::Spec;
+use crate::spec::{Spec, is_default};
 use crate::step::Step;
 use crate::task::{Phase, Task};
 
@@ -43,6 +43,12 @@ pub(crate) struct Instance {
     /// remains if some of them become absent.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(crate) ambiguous_on: Vec<String>,
+    /// The agent of a system job's instance, until it is no longer wanted there.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) agent: Option<String>,
+    /// Whether that agent takes no new tasks at the moment.
+    #[serde(skip)]
+    pub(crate) is_on_hold: bool,
     #[serde(skip)]
     pub(crate) wait: Wait,
     /// How long its last task was healthy before it failed.
@@ -81,6 +87,31 @@ pub(crate) struct Exit {
     #[serde(default)]
     pub(crate) agent: Option<String>,
     pub(crate) message: String,
+    /// The task's ports, which the next one keeps if it can.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) ports: BTreeMap<String, u16>,
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) is_group: bool,
+    /// The exit code, if the executor has reported it.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) code: Option<i32>,
+    /// The init step or sidecar that made it fail.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) failed_member: Option<String>,
+}
+
+impl Exit {
+    pub(crate) fn new(task: &Task, message: String) -> Self {
+        Self {
+            task: task.id.clone(),
+            agent: Some(task.agent.clone()),
+            message,
+            ports: task.ports.clone(),
+            is_group: task.is_group,
+            code: None,
+            failed_member: None,
+        }
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -142,6 +173,11 @@ impl Instance {
     /// Returns whether it still waits for a task on an unreachable agent.
     pub(crate) fn awaits_missing_task(&self) -> bool {
         self.missing.iter().any(|missing| missing.replace_after.is_some())
+    }
+
+    /// Returns the ports of its latest task.
+    pub(crate) fn latest_ports(&self) -> Option<&BTreeMap<String, u16>> {
+        self.tasks.last().map(|task| &task.ports).or(self.last_exit.as_ref().map(|exit| &exit.ports))
     }
 
     pub(crate) fn remembers_volumes(&self) -> bool {

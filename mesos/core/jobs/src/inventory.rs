@@ -182,6 +182,19 @@ impl Inventory {
         }
     }
 
+    /// Keeps the agents no older than an interval.
+    pub(crate) fn poll(&self, interval: Duration, step: &mut Step) {
+        match self.read_at {
+            Some(read_at) if step.now < read_at + interval => step.wake_at(read_at + interval),
+            _ if self.is_unsupported() => step.wake_at(step.now + AGE_MAX),
+            _ => step.needs_agents = true,
+        }
+    }
+
+    pub(crate) fn agents(&self) -> impl Iterator<Item = (&String, &KnownAgent)> {
+        self.agents.iter()
+    }
+
     pub(crate) fn has_absent_agents(&self) -> bool {
         self.has_absent_agents
     }

@@ -9,6 +9,7 @@ use stout::Time;
 use crate::change::Volumes;
 use crate::header::{Goal, Header, Version};
 use crate::instance::{Instance, Key};
+use crate::inventory::Inventory;
 use crate::launch_failures::LaunchFailures;
 use crate::rollout::Progress;
 use crate::shortage::Shortage;
@@ -27,6 +28,8 @@ pub(crate) struct Job {
     /// When the job must advance next.
     pub(crate) due: Time,
     pub(crate) progress: Progress,
+    /// When the rollout began, or this leader took over.
+    pub(crate) rollout_began: Time,
     /// How long the tasks must stay healthy if the service was degraded when the rollout began.
     pub(crate) repair: Option<Duration>,
     /// Whether the latest applied file may drop volumes that inherited tasks have.
@@ -42,18 +45,58 @@ pub(crate) struct Job {
     pub(crate) pulled_on: BTreeSet<String>,
 }
 
+/// Which instances a service should have.
+#[derive(Clone, Copy)]
+pub(crate) enum Extent {
+    /// Those with an index below this.
+    Count(u32),
+    /// Those that have an agent.
+    EachAgent,
+}
+
+/// What a service wants of an instance.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Standing {
+    Wanted,
+    /// It keeps the task that it has, and gets no other.
+    OnHold,
+    Surplus,
+}
+
+impl Extent {
+    pub(crate) fn standing(self, key: Key, instance: &Instance) -> Standing {
+        match self {
+            Self::Count(count) if key < Key::permanent(count) => Standing::Wanted,
+            Self::EachAgent if instance.agent.is_some() && instance.is_on_hold => Standing::OnHold,
+            Self::EachAgent if instance.agent.is_some() => Standing::Wanted,
+            Self::Count(_) | Self::EachAgent => Standing::Surplus,
+        }
+    }
+}
+
 impl Job {
     pub(crate) fn spec(&self) -> &Arc<Spec> {
         &self.header.current.spec
     }
 
     pub(crate) fn is_service(&self) -> bool {
-        self.spec().kind == Kind::Service
+        self.spec().kind.is_service()
+    }
+
+    pub(crate) fn extent(&self) -> Extent {
+        match self.spec().kind {
+            _ if self.header.goal != Goal::Run => Extent::Count(0),
+            Kind::System => Extent::EachAgent,
+            _ => Extent::Count(self.spec().count),
+        }
     }
 
     /// Returns the number of instances that should run.
     pub(crate) fn count(&self) -> u32 {
-        if self.header.goal == Goal::Run { self.spec().count } else { 0 }
+        match self.extent() {
+            Extent::Count(count) => count,
+            Extent::EachAgent => self.wanted().count() as u32,
+        }
     }
 
     pub(crate) fn tasks(&self) -> impl Iterator<Item = &Task> {
@@ -65,14 +108,26 @@ impl Job {
     }
 
     /// Returns the instances of a service that should run.
+    pub(crate) fn wanted(&self) -> impl Iterator<Item = (Key, &Instance)> {
+        let extent = self.extent();
+        let all = self.instances.iter().map(|(key, instance)| (*key, instance));
+        all.filter(move |(key, instance)| extent.standing(*key, instance) == Standing::Wanted)
+    }
+
     pub(crate) fn wanted_instances(&self) -> impl Iterator<Item = &Instance> {
-        self.instances.range(..Key::permanent(self.count())).map(|(_, instance)| instance)
+        self.wanted().map(|(_, instance)| instance)
+    }
+
+    /// Returns those that should run the current version: all, or only the canaries.
+    pub(crate) fn updated(&self) -> impl Iterator<Item = (Key, &Instance)> {
+        self.wanted().filter(|(key, _)| self.header.baseline_of(*key).is_none())
     }
 
     /// Restarts the timers, and derives what the log does not store.
     pub(crate) fn take_over(&mut self, now: Time) {
         self.due = now;
         self.progress = Progress::new(now);
+        self.rollout_began = now;
         for instance in self.instances.values_mut() {
             let missing = instance.missing.iter_mut().map(|missing| &mut missing.task);
             for task in instance.tasks.iter_mut().chain(missing) {
@@ -92,12 +147,12 @@ impl Job {
         self.header.pull.as_ref().is_some_and(|pull| task.revision >= pull.revision)
     }
 
-    pub(crate) fn advance(&mut self, step: &mut Step) {
+    pub(crate) fn advance(&mut self, inventory: &Inventory, step: &mut Step) {
         self.launch_failures.expire(step.now);
         self.expire_unconfirmed_tasks(step);
         self.give_up_missing_tasks(step);
         match self.spec().kind {
-            Kind::Service => self.advance_service(step),
+            Kind::Service | Kind::System => self.advance_service(inventory, step),
             Kind::Batch | Kind::Scheduled => self.advance_runs(step),
         }
     }

@@ -39,6 +39,10 @@ impl LaunchFailures {
         self.0.get(agent).map_or(0, |failures| failures.count)
     }
 
+    pub(crate) fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
     pub(crate) fn are_widespread(&self) -> bool {
         self.0.len() >= AGENTS_FOR_BLAME
     }

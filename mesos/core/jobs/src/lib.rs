@@ -4,15 +4,18 @@
 //! a log entry and the effects, which the caller must perform only after the entry is durable. A standby replays
 //! the entries into a [`State`].
 //!
-//! To read the code, start at `scheduler`. Each step passes over the jobs that are due:
+//! To read the code, start at `scheduler`. Each step passes over the jobs that `agenda` lists as due:
 //!
 //! | Module | Decides |
 //! |---|---|
 //! | `admission`, `change` | whether a request is accepted, and what it changes |
 //! | `update`, `missing` | what follows from a task's status |
 //! | `service`, `batch`, `rollout` | which instances need a task, which tasks stop, and whether a change has succeeded |
+//! | `system`, `canaries` | which instances a system job has, and which get a new version first |
 //! | `placement`, `volumes`, `fit` | where a task starts |
 //! | `room` | whether an old task stops before its successor starts |
+//! | `launch`, `digests` | what a task runs |
+//! | `discovery`, `files` | who learns of a changed endpoint |
 //! | `recovery`, `adoption` | what happens to tasks that the log does not know |
 //!
 //! ```
@@ -34,10 +37,15 @@
 
 mod admission;
 mod adoption;
+mod agenda;
 mod batch;
+mod canaries;
 mod capacity;
 mod change;
+mod digests;
+mod discovery;
 mod error;
+mod files;
 mod fit;
 mod header;
 mod instance;
@@ -61,6 +69,7 @@ mod state;
 mod step;
 mod stored;
 mod subscription;
+mod system;
 mod task;
 mod update;
 pub mod view;
@@ -69,11 +78,12 @@ mod volumes;
 pub use admission::Permission;
 pub use capacity::Capacity;
 pub use change::{Change, Volumes};
+pub use discovery::Discovery;
 pub use error::{Error, ErrorCode};
 pub use inventory::{InventoryError, Scope};
 pub use recovery::FRAMEWORK_LABEL;
 pub use rollout::{FailedTask, Rollout, RolloutState};
-pub use run::{Run, RunState};
+pub use run::{Parameters, Run, RunState};
 pub use scheduler::{Effect, Event, Output, Scheduler};
 pub use spec::Spec;
 pub use state::{Entry, State};

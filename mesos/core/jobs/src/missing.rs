@@ -10,7 +10,7 @@ use crate::job::Job;
 use crate::run::Run;
 use crate::step::Step;
 use crate::task::{Presence, Task};
-use crate::update::{Cause, Verdict, describe};
+use crate::update::{Cause, Verdict};
 
 /// How long an agent may take to register with a new master before its tasks count as unreachable. It equals the
 /// time after which a master with default flags gives up an agent. A new master itself waits ten minutes.
@@ -22,11 +22,11 @@ const MISSING_TASKS_MAX: usize = 4;
 impl Job {
     /// Records that a task's agent is unreachable or unknown.
     pub(crate) fn lose_task(&mut self, key: Key, mut task: Task, status: &TaskStatus, now: Time) {
-        self.record_exit(key, &task, describe(&task, status), now);
+        self.record_exit(key, &task, status, now);
         if task.is_stopping() {
             return;
         }
-        let restart = self.header.version_for(key.run).spec.restart;
+        let restart = self.header.version_of(key).spec.restart;
         let mut delay = restart.unreachable_delay.map_or(Duration::ZERO, |delay| delay.0);
         if status.state() == TaskState::TaskUnknown {
             // A master that has lost its registry knows no agent until it registers again.

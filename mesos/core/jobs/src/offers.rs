@@ -11,6 +11,7 @@ use mesos_resources::Resources;
 use stout::Time;
 
 use crate::fit::{Attributes, Available, Claim};
+use crate::launch::Workload;
 use crate::step::Step;
 
 /// The master offers declined resources earlier if they grow, or if the role is revived.
@@ -76,13 +77,15 @@ impl Offers {
     }
 
     pub(crate) fn respond(self, step: &mut Step) {
-        let (unused, used): (Vec<_>, Vec<_>) = self.agents.into_iter().partition(|it| it.tasks.is_empty());
+        let (unused, used): (Vec<_>, Vec<_>) = self.agents.into_iter().partition(Offered::is_unused);
         if !unused.is_empty() {
             let offer_ids = unused.into_iter().flat_map(|offered| offered.ids).collect();
             step.call(Call::decline(Decline { offer_ids, filters: Some(FILTER) }));
         }
         for Offered { ids, mut operations, tasks, .. } in used {
-            operations.push(Operation::launch(operation::Launch { task_infos: tasks }));
+            if !tasks.is_empty() {
+                operations.push(Operation::launch(operation::Launch { task_infos: tasks }));
+            }
             step.call(Call::accept(Accept { offer_ids: ids, operations, filters: Some(FILTER) }));
         }
     }
@@ -121,7 +124,14 @@ impl Offered {
         }
     }
 
-    pub(crate) fn launch(&mut self, task: TaskInfo) {
-        self.tasks.push(task);
+    pub(crate) fn launch(&mut self, workload: Workload) {
+        match workload {
+            Workload::Task(task) => self.tasks.push(*task),
+            Workload::Group(group) => self.operations.push(Operation::launch_group(*group)),
+        }
+    }
+
+    fn is_unused(&self) -> bool {
+        self.tasks.is_empty() && self.operations.is_empty()
     }
 }

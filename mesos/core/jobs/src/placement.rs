@@ -2,16 +2,17 @@
 
 mod search;
 
+use std::cell::LazyCell;
 use std::time::Duration;
 
 use stout::Time;
 
 use crate::fit::{Claim, Request};
 use crate::header::Version;
-use crate::instance::{Key, Wait};
+use crate::instance::{Instance, Key, Wait};
 use crate::inventory::Inventory;
 use crate::job::Job;
-use crate::launch::{self, Launch};
+use crate::launch::{self, Definition, Launch};
 use crate::offers::{Offered, Offers};
 use crate::shortage::Misfit;
 use crate::step::Step;
@@ -29,20 +30,17 @@ pub(crate) struct Placement<'a> {
     /// The serial number of the latest task.
     pub(crate) launches: &'a mut u64,
     pub(crate) principal: Option<&'a str>,
+    pub(crate) framework_id: Option<&'a str>,
 }
 
 /// An instance that waits for an offer.
 #[derive(Clone, Copy)]
 struct Pending {
     key: Key,
+    /// The number of the version that it gets.
+    version: u64,
     since: Time,
     is_healthy: bool,
-}
-
-/// A version whose tasks are being launched.
-struct Definition {
-    version: Version,
-    fingerprint: Option<String>,
 }
 
 impl Job {
@@ -56,29 +54,34 @@ impl Job {
                 Some(Pending {
                     key: *key,
                     since: instance.pending_since()?,
+                    version: self.header.version_of(*key).number,
                     is_healthy: instance.is_healthy(),
                 })
             })
             .collect();
         // An instance that is down comes first, because its task may have been stopped to make room.
-        pending.sort_by_key(|instance| (instance.key.run, instance.is_healthy));
-        for run in pending.chunk_by(|one, other| one.key.run == other.key.run) {
+        pending.sort_by_key(|instance| (instance.key.run, instance.version, instance.is_healthy));
+        for run in pending.chunk_by(|one, other| (one.key.run, one.version) == (other.key.run, other.version))
+        {
             self.place_run(run, placement, step);
         }
         if self.demand.is_empty() {
             self.shortage.clear();
-            self.has_made_room = false;
+            // Those that wait for a digest still need their room.
+            self.has_made_room &= self.instances.values().any(|instance| instance.pending_since().is_some());
         }
     }
 
     fn place_run(&mut self, pending: &[Pending], placement: &mut Placement<'_>, step: &mut Step) {
-        let version = self.header.version_for(pending[0].key.run).clone();
+        let version = self.header.version_of(pending[0].key).clone();
+        if self.awaits_digests(&version) {
+            return;
+        }
         let mut shortage = std::mem::take(&mut self.shortage);
         let mut search = Search::new(self, &version, placement.offers, &mut shortage);
-        let fingerprint = if placement.offers.is_empty() { None } else { launch::fingerprint(&version.spec) };
-        let definition = Definition { version, fingerprint };
-        let spec = &definition.version.spec;
-        for &Pending { key, since, is_healthy } in pending {
+        let definition = LazyCell::new(|| Definition::new(version.clone()));
+        let spec = &version.spec;
+        for &Pending { key, since, is_healthy, .. } in pending {
             let overdue_at = since + SPREAD_TIMEOUT;
             // Another job could take the room that was made while the instance waits for a better agent.
             let is_urgent = self.has_made_room && !is_healthy;
@@ -86,6 +89,7 @@ impl Job {
                 if is_urgent || overdue_at <= step.now { Urgency::Overdue } else { Urgency::MayWait };
             let request = Request {
                 serial: *placement.launches,
+                preferred_ports: self.instances.get(&key).and_then(Instance::latest_ports),
                 used: self.pin(key.index).map(|pin| &pin.used),
                 principal: placement.principal,
                 ..Request::new(spec, key.index)
@@ -100,8 +104,12 @@ impl Job {
                 .and_then(|target| search.claim(placement.offers, &request, &target, urgency, &mut shortage));
             if let Some((position, claim)) = claimed {
                 *placement.launches += 1;
-                let name = TaskName { job: &spec.name, key, serial: *placement.launches };
-                self.launch(name, &definition, &mut placement.offers.agents[position], claim, step.now);
+                let name = TaskName { job: &spec.name, key, serial: *placement.launches, member: None };
+                let offered = &mut placement.offers.agents[position];
+                self.launch(name, &definition, placement.framework_id, offered, claim, step.now);
+                if self.header.lacks_digests(&version) {
+                    break;
+                }
             } else {
                 // The later time revives the role, so that the agents that were passed over are offered again.
                 self.add_demand(&spec.role, if overdue_at <= step.now { overdue_at } else { since });
@@ -124,6 +132,7 @@ impl Job {
         &mut self,
         name: TaskName<'_>,
         definition: &Definition,
+        framework_id: Option<&str>,
         offered: &mut Offered,
         claim: Claim,
         now: Time,
@@ -142,24 +151,25 @@ impl Job {
             amounts: launch::amounts(spec),
             revision: *revision,
             has_health_check: spec.health.is_some(),
+            has_readiness_check: spec.readiness.is_some(),
+            is_group: spec.is_group(),
+            resolves_images: self.header.lacks_digests(&definition.version),
+            referenced_jobs: definition.referenced_jobs.clone(),
             phase: Phase::Staging,
             since: now,
             is_last_resort: self.launch_failures.count(&offered.agent) > 0,
             ..Task::default()
         };
-        let is_pulled_image =
-            self.header.pull.as_ref().is_some_and(|pull| spec.image.as_ref() == Some(&pull.image));
         let launch = Launch {
-            spec,
-            fingerprint: definition.fingerprint.as_deref(),
+            definition,
+            framework_id,
             index: key.index,
             run: self.header.run(key.run),
+            parameters: self.header.requested_runs.get(&key.run),
             task: &task,
-            pulls_image: is_pulled_image
-                && self.has_pulled_image(&task)
-                && !self.pulled_on.contains(&task.agent),
+            images: self.image_choice(&definition.version, &task),
         };
-        offered.launch(launch.task_info(claim.resources));
+        offered.launch(launch.workload(claim.shares));
         if spec.has_local_volumes() {
             self.pin_to(key.index, &task.agent, &task.hostname);
         }

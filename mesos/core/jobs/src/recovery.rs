@@ -70,8 +70,9 @@ impl Scheduler {
         }
         // Offers may have been declined for lack of it.
         self.subscription.revive_again();
-        for job in self.state.jobs.values_mut() {
-            job.due = now;
+        match sent.scope {
+            Scope::Agents => self.agenda.wake_for_agents(now),
+            Scope::Everything => self.agenda.wake_all(now),
         }
     }
 
@@ -115,6 +116,7 @@ impl Scheduler {
             self.collect_unclaimed(found, logged_until);
         }
         self.verification = Verification::Done;
+        self.must_publish_all = true;
     }
 
     fn should_wait_for_agents(&self, now: Time) -> bool {
@@ -187,6 +189,8 @@ impl Scheduler {
             let Some(job) = self.state.jobs.get_mut(&name) else { continue };
             self.step.now = now;
             job.adopt(tasks.into_values().collect(), &self.inventory, &mut self.step);
+            self.agenda.wake(&name, now);
+            self.must_publish_all = true;
             self.reconciliation.restart(now);
         }
     }
@@ -195,6 +199,7 @@ impl Scheduler {
     pub(crate) fn judge_unknown_task(&mut self, name: TaskName<'_>, status: &TaskStatus) -> Verdict {
         if let Some(found) = self.unclaimed.get_mut(name.job).and_then(|tasks| tasks.get_mut(&name.serial)) {
             found.status = status.clone();
+            self.must_publish_all = true;
             return Verdict::Accept;
         }
         if Presence::of(status) != Presence::Live || status.state() == TaskState::TaskKilling {

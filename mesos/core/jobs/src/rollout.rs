@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 use stout::Time;
 
 use crate::header::Goal;
-use crate::instance::{Key, Outcome};
+use crate::instance::Outcome;
 use crate::job::Job;
 use crate::step::Step;
 
@@ -23,6 +23,9 @@ pub struct Rollout {
     /// The last of its tasks that failed.
     #[serde(default)]
     pub failed_task: Option<FailedTask>,
+    /// In the response to a request for a run: the run's number.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub run: Option<u64>,
 }
 
 /// A task whose output may explain a failure.
@@ -35,6 +38,9 @@ pub struct FailedTask {
     pub task_id: String,
     /// Whether its command was started, so that it can have output.
     pub has_started: bool,
+    /// The init step or sidecar that made it fail.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub container: Option<String>,
     /// How it ended.
     pub message: String,
 }
@@ -96,12 +102,16 @@ impl Job {
         if header.goal != goal {
             header.scheduled_until = header.scheduled_until.max(now.as_secs());
         }
+        if goal != Goal::Run {
+            header.canaries = None;
+        }
         header.goal = goal;
         header.rollout = Rollout { id: header.rollout.id + 1, ..Rollout::default() };
         header.rollback_cause = None;
         header.awaited_run = None;
         self.is_changed = true;
         self.due = now;
+        self.rollout_began = now;
         self.repair = None;
         self.launch_failures.clear();
         self.start_over(now);
@@ -121,16 +131,17 @@ impl Job {
     }
 
     pub(crate) fn set_rollout(&mut self, state: RolloutState, error: Option<String>, step: &mut Step) {
-        let header = &mut self.header;
-        if header.rollout.state == state {
+        if self.header.rollout.state == state {
             return;
         }
+        let has_instances = self.count() > 0;
+        let header = &mut self.header;
         let cause = error.as_ref().map(|error| format!(": {error:?}")).unwrap_or_default();
         step.log(format!(
             "rollout {} of job '{}': {state:?}{cause}",
             header.rollout.id, header.current.spec.name
         ));
-        if state == RolloutState::Succeeded && header.goal == Goal::Run && header.current.spec.count > 0 {
+        if state == RolloutState::Succeeded && has_instances {
             header.current.is_stable = true;
         }
         header.rollout.state = state;
@@ -148,8 +159,10 @@ impl Job {
         }
         let deadline = self.progress.since + self.spec().update.timeout.0;
         // Tasks that are healthy need only time, so they do not count as a lack of progress.
-        let is_stuck =
-            || ready < self.count() && (!step.is_subscribed || self.first_unready_instance().is_some());
+        let is_stuck = || {
+            let is_incomplete = (ready as usize) < self.updated().count() && !self.header.awaits_promotion();
+            is_incomplete && (!step.is_subscribed || self.first_unready_instance().is_some())
+        };
         if self.has_too_many_failures() {
             self.fail_rollout(Failure::TooManyFailedTasks, step);
         } else if deadline <= step.now && is_stuck() {
@@ -161,8 +174,7 @@ impl Job {
 
     fn has_too_many_failures(&self) -> bool {
         let rollout = &self.header.rollout;
-        let has_given_up =
-            || self.wanted_instances().any(|instance| instance.outcome == Some(Outcome::Failed));
+        let has_given_up = || self.updated().any(|(_, instance)| instance.outcome == Some(Outcome::Failed));
         rollout.state == RolloutState::InProgress
             && (rollout.failures >= self.spec().update.max_failures || has_given_up())
     }
@@ -179,6 +191,7 @@ impl Job {
             Some(stable) if may_roll_back && stable.revision != current.revision => {
                 self.header.switch_to(stable.clone());
                 self.header.rollback_cause = Some(error.clone());
+                self.header.canaries = None;
                 self.start_over(step.now);
                 self.set_rollout(RolloutState::RollingBack, Some(error), step);
                 step.repeat();
@@ -210,10 +223,9 @@ impl Job {
         }
     }
 
-    fn first_unready_instance(&self) -> Option<String> {
+    pub(crate) fn first_unready_instance(&self) -> Option<String> {
         let revision = self.header.current.revision;
-        let mut wanted = self.instances.range(..Key::permanent(self.count()));
-        let (key, _) = wanted.find(|(_, instance)| {
+        let (key, _) = self.updated().find(|(_, instance)| {
             !instance.tasks.iter().any(|task| task.is_healthy() && task.is_current(revision))
         })?;
         Some(format!("instance {} is not healthy; see 'mesos job status {}'", key.index, self.spec().name))

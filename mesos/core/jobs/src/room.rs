@@ -13,7 +13,7 @@ use crate::instance::Key;
 use crate::job::Job;
 use crate::placement::Placement;
 use crate::shortage::Misfit;
-use crate::spec::Spec;
+use crate::spec::{Kind, Spec};
 use crate::step::Step;
 use crate::task::Task;
 
@@ -56,14 +56,16 @@ impl Job {
         if !self.is_service() || !step.is_subscribed || self.demand.is_empty() {
             return;
         }
+        if self.awaits_digests(&self.header.current) {
+            return;
+        }
         let spec = Arc::clone(self.spec());
         let serving = self.wanted_instances().filter(|instance| instance.is_serving()).count() as u32;
-        let mut spare = serving.saturating_sub(spec.min_healthy());
+        let mut spare = serving.saturating_sub(spec.min_healthy(self.count()));
         let last_recovery = self.tasks().filter(|task| task.is_healthy()).map(|task| task.since).max();
         for blocker in self.blockers().into_iter().filter(|blocker| !blocker.task.is_stopping()) {
-            let shares_volumes = self.has_task_with_volumes(blocker.key, &spec);
-            let deadline =
-                blocker.pending_since + if shares_volumes { Duration::ZERO } else { SURGE_TIMEOUT };
+            let is_exclusive = self.has_exclusive_task(blocker.key, &spec);
+            let deadline = blocker.pending_since + if is_exclusive { Duration::ZERO } else { SURGE_TIMEOUT };
             step.wake_at(deadline);
             if step.now < deadline || spare == 0 {
                 continue;
@@ -132,7 +134,7 @@ impl Job {
             return self.prospect_without_offer(blocker, &request, placement, now);
         };
         let offered = &mut placement.offers.agents[position];
-        if offered.has_maintenance && !spec.is_stateful() {
+        if offered.has_maintenance && !spec.is_stateful() && spec.kind != Kind::System {
             return Prospect::DoesNotHelp(Misfit::Maintenance);
         }
         match offered.attributes.group(spec).and_then(|_| offered.available.claim_in_place_of(task, &request))

@@ -1,11 +1,15 @@
 //! One execution of a batch or scheduled job.
 
+use std::collections::BTreeMap;
 use std::fmt;
 use std::ops::Range;
 
 use serde::{Deserialize, Serialize};
 
 use crate::instance::Key;
+
+/// The values that a requested run sets, by name.
+pub type Parameters = BTreeMap<String, String>;
 
 /// One execution of a batch or scheduled job.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -8,11 +8,15 @@ use mesos_api::v1::framework_info::{Capability, capability};
 use mesos_api::v1::master::response::GetState;
 use mesos_api::v1::scheduler::{Call, call};
 use mesos_api::v1::{
-    AgentId, Filters, FrameworkId, FrameworkInfo, InverseOffer, Offer, OfferId, TaskState, TaskStatus,
+    AgentId, ExecutorId, Filters, FrameworkId, FrameworkInfo, InverseOffer, Offer, OfferId, TaskState,
+    TaskStatus,
 };
 use stout::Time;
 
 use crate::adoption::Found;
+use crate::agenda::Agenda;
+use crate::discovery::Discovery;
+use crate::files::Encoded;
 use crate::inventory::{Inventory, InventoryError, Scope};
 use crate::job::Job;
 use crate::offers::{Offers, is_imminent};
@@ -56,6 +60,8 @@ pub enum Event {
     InverseOffers(Vec<InverseOffer>),
     /// A task's status.
     Update(Box<TaskStatus>),
+    /// A message from an executor.
+    Message(ExecutorId, Vec<u8>),
     /// The response to [`Effect::ReadInventory`].
     Inventory(Result<Box<GetState>, InventoryError>),
 }
@@ -84,6 +90,10 @@ pub struct Output {
     pub effects: Vec<Effect>,
     /// When to advance again if nothing happens.
     pub due: Time,
+    /// The jobs whose summaries may have changed.
+    pub changed_jobs: Vec<String>,
+    /// Publish this once the entry is durable.
+    pub discovery: Discovery,
 }
 
 /// Whether the master responds.
@@ -104,6 +114,7 @@ pub(crate) enum Contact {
 #[derive(Debug)]
 pub struct Scheduler {
     pub(crate) state: State,
+    pub(crate) agenda: Agenda,
     pub(crate) framework: FrameworkInfo,
     pub(crate) taken_over_at: Time,
     pub(crate) subscription: Subscription,
@@ -115,6 +126,10 @@ pub struct Scheduler {
     pub(crate) reconciliation: Reconciliation,
     /// The inherited tasks that no job has adopted, by job name and serial number.
     pub(crate) unclaimed: BTreeMap<String, BTreeMap<u64, Found>>,
+    /// The endpoints that have been sent to executors and are still current, by job.
+    pub(crate) encoded_endpoints: BTreeMap<String, Encoded>,
+    /// Whether DNS records have changed that no entry shows.
+    pub(crate) must_publish_all: bool,
     /// Collects the effects of events until the next step.
     pub(crate) step: Step,
     offers: Vec<Offer>,
@@ -132,8 +147,10 @@ impl Scheduler {
         framework.capabilities = capabilities.map(|it| Capability { r#type: Some(it.into()) }).into();
         framework.checkpoint = Some(true);
         framework.failover_timeout = Some(FAILOVER_TIMEOUT.as_secs_f64());
-        for job in state.jobs.values_mut() {
+        let mut agenda = Agenda::default();
+        for (name, job) in &mut state.jobs {
             job.take_over(now);
+            agenda.record(name, job);
         }
         let mut inventory = Inventory::default();
         inventory.want(Scope::Everything);
@@ -142,6 +159,7 @@ impl Scheduler {
         }
         Self {
             state,
+            agenda,
             framework,
             taken_over_at: now,
             subscription: Subscription::default(),
@@ -151,6 +169,8 @@ impl Scheduler {
             verification: Verification::Pending,
             reconciliation: Reconciliation::default(),
             unclaimed: BTreeMap::new(),
+            encoded_endpoints: BTreeMap::new(),
+            must_publish_all: false,
             step: Step::default(),
             offers: Vec::new(),
             offered_agents: BTreeSet::new(),
@@ -174,6 +194,7 @@ impl Scheduler {
                 }
             }
             Event::Update(status) => self.update(*status, now),
+            Event::Message(executor, data) => self.receive_report(&executor.value, &data, now),
             Event::Inventory(response) => self.receive_inventory(response, now),
         }
     }
@@ -186,8 +207,8 @@ impl Scheduler {
         self.subscription.subscribed();
         self.reconciliation.restart(now);
         self.inventory.forget_error();
+        self.agenda.wake_all(now);
         for job in self.state.jobs.values_mut() {
-            job.due = now;
             for task in job.tasks_mut() {
                 task.unconfirmed_since = Some(now);
             }
@@ -211,8 +232,17 @@ impl Scheduler {
         let Some(name) = TaskName::parse(&status.task_id.value) else {
             return if Presence::of(status) == Presence::Live { Verdict::Kill } else { Verdict::Accept };
         };
-        let job = self.state.jobs.get_mut(name.job);
-        match job.map_or(Verdict::Unknown, |job| job.update(name.key, status, now)) {
+        let mut verdict = Verdict::Unknown;
+        if let Some(job) = self.state.jobs.get_mut(name.job) {
+            job.record_digest(name, status, now);
+            if name.member.is_none() {
+                verdict = job.update(name.key, status, now);
+            }
+            self.agenda.wake(name.job, job.due);
+        }
+        match verdict {
+            // The executor ends the other members of a group with its main task.
+            _ if name.member.is_some() => Verdict::Accept,
             Verdict::Unknown => self.judge_unknown_task(name, status),
             verdict => verdict,
         }
@@ -234,6 +264,7 @@ impl Scheduler {
             self.update(status, now);
         }
         self.unclaimed.clear();
+        self.must_publish_all = true;
         self.state.identity.framework_id = None;
         self.subscription.close(error, now);
     }
@@ -248,8 +279,9 @@ impl Scheduler {
         if let Some(agent) = offer.agent_id
             && is_imminent(&offer.unavailability, now)
         {
-            for job in self.state.jobs.values_mut() {
+            for (name, job) in &mut self.state.jobs {
                 job.evict(|id| id == agent.value, now);
+                self.agenda.wake(name, job.due);
             }
         }
     }
@@ -266,22 +298,22 @@ impl Scheduler {
 
         let mut offers = self.take_offers(&step);
         let mut entry = Entry::default();
-        self.advance_jobs(&mut offers, &mut entry, &mut step);
-        self.remove_purged_jobs(&mut entry, now);
+        let advanced = self.advance_jobs(&mut offers, &mut entry, &mut step);
+        self.remove_purged_jobs(&advanced, &mut entry, now);
         self.announce_demand(&mut step);
         offers.respond(&mut step);
-        if step.needs_agents {
-            self.inventory.want(Scope::Agents);
-        }
+        self.deliver_endpoints(&advanced, &entry, &mut step);
         // Without jobs, a master that is absent or unreachable is of no concern.
-        if self.inventory.unavailability().is_none() || self.state.live_jobs().next().is_some() {
+        if self.inventory.unavailability().is_none() || self.agenda.has_jobs() {
             self.inventory.request(&mut step);
         }
 
+        let discovery = self.discovery(&entry);
         if !entry.is_empty() || !step.effects.is_empty() {
             entry.0.push(Record::Identity(self.state.identity.clone()));
         }
-        Output { entry, effects: step.effects, due: step.due }
+        let due = step.due.min(self.agenda.earliest());
+        Output { entry, effects: step.effects, due, changed_jobs: advanced, discovery }
     }
 
     fn take_offers(&mut self, step: &Step) -> Offers {
@@ -291,40 +323,57 @@ impl Scheduler {
         Offers::new(offers, self.offered_agents.len(), step.now)
     }
 
-    fn advance_jobs(&mut self, offers: &mut Offers, entry: &mut Entry, step: &mut Step) {
+    /// Returns the names of the jobs that it has advanced.
+    fn advance_jobs(&mut self, offers: &mut Offers, entry: &mut Entry, step: &mut Step) -> Vec<String> {
+        let mut names = self.agenda.due_by(step.now);
+        if !offers.is_empty() {
+            names.extend(self.agenda.demanding.iter().cloned());
+        }
+        let mut names = Vec::from_iter(names);
+        // A job that has stopped a task to make room comes first, or another could take that room.
+        names.sort_by_cached_key(|name| self.state.jobs.get(name).is_none_or(|job| !job.has_made_room));
         let mut placement = Placement {
             offers,
             inventory: &self.inventory,
             launches: &mut self.state.identity.launches,
             principal: self.framework.principal.as_deref(),
+            framework_id: self.state.identity.framework_id.as_deref(),
         };
-        let mut earliest = step.due;
-        let mut jobs: Vec<_> = self.state.jobs.iter_mut().filter(|(_, job)| !job.header.is_purged).collect();
-        // A job that has stopped a task to make room comes first, or another could take that room.
-        jobs.sort_by_key(|(_, job)| !job.has_made_room);
-        for (name, job) in jobs {
-            let may_use_offers = !job.demand.is_empty() && !placement.offers.is_empty();
-            if job.due <= step.now || may_use_offers {
-                step.due = Time::MAX;
-                step.needs_agents |= !job.complete_addresses(placement.inventory);
-                job.advance(step);
-                job.record_found_volumes(placement.inventory, step.now);
-                job.hold_room(&mut placement, step.now);
-                job.place(&mut placement, step);
-                job.make_room(&mut placement, step);
-                job.due = step.due;
-                entry.add_changes(name, job);
+        let earliest = step.due;
+        let mut needs_agents = false;
+        for name in &names {
+            let Some(job) = self.state.jobs.get_mut(name) else { continue };
+            step.due = Time::MAX;
+            step.needs_agents = !job.complete_addresses(placement.inventory);
+            job.advance(placement.inventory, step);
+            job.record_found_volumes(placement.inventory, step.now);
+            job.hold_room(&mut placement, step.now);
+            job.place(&mut placement, step);
+            job.make_room(&mut placement, step);
+            job.due = step.due;
+            entry.add_changes(name, job);
+            self.agenda.record(name, job);
+            if step.needs_agents {
+                self.agenda.awaiting_agents.insert(name.clone());
+                needs_agents = true;
             }
-            earliest = earliest.min(job.due);
         }
         step.due = earliest;
+        if needs_agents {
+            self.inventory.want(Scope::Agents);
+        }
+        names
     }
 
     /// Removes the purged jobs whose tasks have ended, except for the locations of their volumes.
-    fn remove_purged_jobs(&mut self, entry: &mut Entry, now: Time) {
+    fn remove_purged_jobs(&mut self, advanced: &[String], entry: &mut Entry, now: Time) {
         let mut forgotten = Vec::new();
         let mut has_purged = false;
-        for (name, job) in self.state.jobs.iter_mut().filter(|(_, job)| job.is_ready_for_removal()) {
+        for name in advanced {
+            let Some(job) = self.state.jobs.get_mut(name).filter(|job| job.is_ready_for_removal()) else {
+                continue;
+            };
+            self.agenda.forget(name);
             job.purge(now);
             has_purged = true;
             if job.instances.is_empty() {
@@ -344,13 +393,15 @@ impl Scheduler {
         }
         for name in forgotten {
             self.state.jobs.remove(&name);
+            self.encoded_endpoints.remove(&name);
             entry.0.push(Record::Removed(name));
         }
     }
 
     fn announce_demand(&mut self, step: &mut Step) {
         let mut demand = BTreeMap::new();
-        for (role, since) in self.state.live_jobs().flat_map(|job| &job.demand) {
+        let jobs = self.agenda.demanding.iter().filter_map(|name| self.state.jobs.get(name));
+        for (role, since) in jobs.flat_map(|job| &job.demand) {
             let latest = demand.entry(role).or_insert(*since);
             *latest = *since.max(latest);
         }
@@ -361,9 +412,7 @@ impl Scheduler {
         if !step.is_log_verified {
             return;
         }
-        let versions = self.state.live_jobs().flat_map(|job| job.header.versions_in_use());
-        let wanted = versions.map(|version| &version.spec.role).collect();
-        if let Some(roles) = self.subscription.next_request(&wanted, step.now) {
+        if let Some(roles) = self.subscription.next_request(&self.agenda.roles(), step.now) {
             let id = self.state.identity.framework_id.clone().map(Into::into);
             step.effects.push(Effect::Connect(Box::new(FrameworkInfo {
                 id,
@@ -375,8 +424,9 @@ impl Scheduler {
     }
 
     fn watch_contact(&mut self, step: &mut Step) {
-        let needs_master = self.state.live_jobs().next().is_some();
+        let needs_master = self.agenda.has_jobs();
         let is_waiting = needs_master && (!step.is_log_verified || self.subscription.is_subscribing());
+        let was_lost = self.disconnected_since().is_some();
         self.contact = match self.contact {
             _ if !is_waiting => Contact::Fine,
             Contact::Fine => Contact::Interrupted { since: step.now },
@@ -387,6 +437,10 @@ impl Scheduler {
             }
             unchanged => unchanged,
         };
+        if was_lost != self.disconnected_since().is_some() {
+            // The state of every job depends on it.
+            self.agenda.wake_all(step.now);
+        }
         if let Contact::Interrupted { since } = self.contact {
             step.wake_at(since + DISCONNECTION_GRACE);
         }

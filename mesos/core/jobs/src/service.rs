@@ -9,9 +9,10 @@ use std::time::Duration;
 use stout::Time;
 
 use crate::instance::{Instance, Key, Wait};
-use crate::job::Job;
+use crate::inventory::Inventory;
+use crate::job::{Extent, Job, Standing};
 use crate::rollout::RolloutState;
-use crate::spec::Spec;
+use crate::spec::{Kind, Spec};
 use crate::step::Step;
 use crate::task::Task;
 
@@ -60,8 +61,10 @@ struct Pass {
     revision: u64,
     now: Time,
     is_subscribed: bool,
-    /// Whether the rollout of a version that has never worked has failed, so that healthy tasks stay.
+    /// Whether healthy tasks stay: the rollout of a version that has never worked has failed, or awaits its canaries.
     is_halted: bool,
+    /// Whether an old task keeps running beside its ready successor, which is a canary.
+    keeps_old_tasks: bool,
     /// How long all tasks must be healthy for the rollout to succeed.
     observation: Duration,
 }
@@ -77,12 +80,23 @@ impl Pass {
             now: step.now,
             is_subscribed: step.is_subscribed,
             is_halted: job.header.rollout.state == RolloutState::Failed && !is_stable,
+            keeps_old_tasks: job.header.canaries.is_some(),
             observation: match job.repair {
                 Some(time) => time.max(extended),
                 None if is_stable => healthy_for,
                 None => extended,
             },
         }
+    }
+
+    /// Returns the pass over the instances that are no canaries, if there are canaries.
+    fn of_baseline(job: &Job, step: &Step) -> Option<Self> {
+        let revision = job.header.canaries.and(job.header.last_stable())?.revision;
+        Some(Self { revision, is_halted: true, keeps_old_tasks: false, ..Self::new(job, step) })
+    }
+
+    fn is_canary(&self, key: Key) -> bool {
+        key.index < self.spec.update.canaries
     }
 
     fn has_current_task_that_served(&self, instance: &Instance, time: Duration) -> bool {
@@ -128,7 +142,7 @@ impl Pass {
             Decision::Keep => instance.wait = Wait::Nothing,
             Decision::BeginUpdate | Decision::Start => instance.request_task(step),
             Decision::Retire => {
-                instance.stop(is_outdated, step);
+                instance.stop(|task| is_outdated(task) && (!self.keeps_old_tasks || task.is_evicted), step);
                 instance.wait = Wait::Nothing;
             }
         }
@@ -149,8 +163,15 @@ impl Pass {
 }
 
 impl Job {
-    pub(crate) fn advance_service(&mut self, step: &mut Step) {
-        self.add_instances(0, self.count());
+    pub(crate) fn advance_service(&mut self, inventory: &Inventory, step: &mut Step) {
+        let is_system = self.spec().kind == Kind::System;
+        let has_all_instances = if is_system {
+            self.assign_agents(inventory, step)
+        } else {
+            self.add_instances(0, self.count());
+            true
+        };
+        self.replace_tasks_with_outdated_files(step);
         let pass = Pass::new(self, step);
         let ready = self.count_in_stage(&pass, Stage::Ready);
         self.supervise_rollout(ready, step);
@@ -163,22 +184,37 @@ impl Job {
             instance.kill_drained(pass.spec.update.drain_delay.0, step);
             pass.set_timers(instance, step);
         }
-        self.remove_instances(|key| key.index >= pass.spec.count);
+        if !is_system {
+            self.remove_instances(|key| key.index >= pass.spec.count);
+        }
         self.forget_old_failures(&pass, step);
-        if self.is_rolled_out(&pass, &stand_ins) {
+        if self.header.canaries.is_some() {
+            if self
+                .updated()
+                .all(|(_, instance)| pass.has_current_task_that_served(instance, pass.observation))
+            {
+                self.accept_canaries(step);
+            }
+        } else if has_all_instances && self.is_rolled_out(&pass, &stand_ins) {
             self.finish_rollout(step);
         }
     }
 
     fn count_in_stage(&self, pass: &Pass, stage: Stage) -> u32 {
-        self.wanted_instances().filter(|instance| pass.stage(instance) == stage).count() as u32
+        self.updated().filter(|(_, instance)| pass.stage(instance) == stage).count() as u32
     }
 
     fn update_instances(&mut self, pass: &Pass, step: &mut Step) {
-        let count = self.count();
         let settled = self.count_in_stage(pass, Stage::Ready) + self.count_in_stage(pass, Stage::Queued);
-        let mut free_slots = pass.spec.parallel().saturating_sub(count - settled);
-        for (_, instance) in self.instances.range_mut(..Key::permanent(count)) {
+        let unsettled = self.updated().count() as u32 - settled;
+        let mut free_slots = pass.spec.parallel(self.count()).saturating_sub(unsettled);
+        let baseline = Pass::of_baseline(self, step);
+        let extent = self.extent();
+        for (key, instance) in &mut self.instances {
+            if extent.standing(*key, instance) != Standing::Wanted {
+                continue;
+            }
+            let pass = baseline.as_ref().filter(|_| !pass.is_canary(*key)).unwrap_or(pass);
             let decision = pass.decide(instance, free_slots);
             if decision == Decision::BeginUpdate {
                 free_slots -= 1;
@@ -190,10 +226,16 @@ impl Job {
     /// Stops the instances beyond the count. For each remaining instance that is not healthy, one healthy instance
     /// keeps running as its stand-in. Returns those.
     fn scale_down(&mut self, pass: &Pass, step: &mut Step) -> Vec<Key> {
-        let uncovered = self.wanted_instances().filter(|instance| !pass.is_covered(instance)).count();
-        let first_surplus = Key::permanent(self.count());
+        let extent = self.extent();
+        let uncovered = match extent {
+            Extent::Count(_) => self.wanted_instances().filter(|instance| !pass.is_covered(instance)).count(),
+            Extent::EachAgent => 0,
+        };
         let mut stand_ins = Vec::new();
-        for (key, instance) in self.instances.range_mut(first_surplus..) {
+        for (key, instance) in &mut self.instances {
+            if extent.standing(*key, instance) != Standing::Surplus {
+                continue;
+            }
             if stand_ins.len() < uncovered && instance.is_healthy() {
                 instance.stop(|task| !task.is_healthy(), step);
                 instance.wait = Wait::Nothing;
@@ -209,14 +251,16 @@ impl Job {
     }
 
     fn forget_old_failures(&mut self, pass: &Pass, step: &mut Step) {
-        for instance in self.instances.values_mut() {
+        let baseline = Pass::of_baseline(self, step);
+        for (key, instance) in &mut self.instances {
             if instance.failures == 0 && !self.header.current.is_unproven {
                 continue;
             }
-            if pass.has_current_task_that_served(instance, RECOVERY_TIME) {
+            let baseline = baseline.as_ref().filter(|_| !pass.is_canary(*key));
+            if baseline.unwrap_or(pass).has_current_task_that_served(instance, RECOVERY_TIME) {
                 instance.is_changed |= instance.failures > 0;
                 instance.failures = 0;
-                self.is_changed |= std::mem::take(&mut self.header.current.is_unproven);
+                self.is_changed |= baseline.is_none() && std::mem::take(&mut self.header.current.is_unproven);
             }
             for task in instance.tasks.iter().filter(|task| task.is_healthy()) {
                 step.wake_at(task.since + RECOVERY_TIME);
@@ -235,7 +279,11 @@ impl Job {
             succeeded +=
                 stand_ins.iter().filter_map(|key| self.instances.get(key)).filter(has_succeeded).count();
         }
-        succeeded == self.count() as usize && self.tasks().all(|task| task.is_current(pass.revision))
+        let extent = self.extent();
+        let mut involved =
+            self.instances.iter().filter(|(key, it)| extent.standing(**key, it) != Standing::OnHold);
+        succeeded == self.count() as usize
+            && involved.all(|(_, instance)| instance.tasks.iter().all(|task| task.is_current(pass.revision)))
     }
 
     /// Returns how long a task must stay healthy to outlast those that keep crashing.
@@ -245,10 +293,14 @@ impl Job {
         (longest + longest / 2).min(RECOVERY_TIME)
     }
 
+    /// Returns the number of instances with a healthy task.
+    pub(crate) fn healthy(&self) -> usize {
+        self.instances.values().filter(|instance| instance.is_healthy() && !instance.is_on_hold).count()
+    }
+
     /// Returns whether a service lacks healthy instances, or has one that keeps crashing.
     pub(crate) fn is_degraded(&self) -> bool {
-        let healthy = self.instances.values().filter(|instance| instance.is_healthy()).count();
         let is_crashing = |instance: &Instance| instance.failures >= CRASH_LOOP_FAILURES;
-        healthy < self.count() as usize || self.wanted_instances().any(is_crashing)
+        self.healthy() < self.count() as usize || self.wanted_instances().any(is_crashing)
     }
 }

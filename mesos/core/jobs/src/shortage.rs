@@ -49,6 +49,14 @@ impl Shortage {
         self.0.get(agent)
     }
 
+    /// Returns a fixed port that some agent lacks.
+    pub(crate) fn port(&self) -> Option<u16> {
+        self.0.values().find_map(|misfit| match misfit {
+            Misfit::Port(number) => Some(*number),
+            _ => None,
+        })
+    }
+
     pub(crate) fn clear(&mut self) {
         self.0.clear();
     }

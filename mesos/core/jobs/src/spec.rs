@@ -1,27 +1,51 @@
 //! The job file. The log stores definitions in a form of its own; see `stored`.
 
+mod checks;
 mod diff;
+mod file;
+mod member;
 mod parse;
+mod port;
 mod schedule;
 mod units;
 mod validate;
+pub(crate) mod values;
+pub(crate) mod variables;
 mod volume;
 mod warnings;
 
 use std::collections::BTreeMap;
 
+pub(crate) use checks::Probe;
+pub use checks::{Health, Readiness};
 pub use diff::Difference;
-pub use parse::FileError;
+pub(crate) use file::Reference;
+pub use file::{File, OnChange, Signal};
+pub use member::Member;
+pub(crate) use member::Program;
+pub use parse::{FileError, line_of};
+pub use port::{Network, Port, Protocol};
 pub use schedule::{Missed, Overlap, Schedule};
 use serde::{Deserialize, Serialize};
 use units::any_case;
 pub use units::{Interval, Size};
+pub use validate::Problem;
+pub use values::Parameter;
 pub use volume::{Source, Volume};
 
 /// The maximum size of a job file.
 pub const FILE_BYTES_MAX: usize = 256 << 10;
 /// The maximum number of instances, of one job and of all jobs together.
 pub const INSTANCES_MAX: u32 = 100_000;
+
+/// What the executor of a task group needs. Mesos requires some of each.
+pub(crate) const EXECUTOR_RESOURCES: Requests =
+    Requests { cpus: 0.01, mem: Size(32), disk: Size(100), gpus: 0 };
+
+/// Keys that older versions lack are serialized only if they are used, because those versions would reject them.
+pub(crate) fn is_default<T: Default + PartialEq>(value: &T) -> bool {
+    *value == T::default()
+}
 
 /// The definition of a job.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -38,10 +62,19 @@ pub struct Spec {
     /// Whether applying the file keeps the count of an existing job.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub keep_count: bool,
+    /// Whether a batch job runs only on request, and not when it is applied.
+    #[serde(skip_serializing_if = "is_default")]
+    pub manual: bool,
     /// A shell command.
     pub command: Option<String>,
     /// A program and its arguments, as an alternative to `command`.
     pub args: Vec<String>,
+    /// The arguments that follow the image's entrypoint, as another alternative.
+    #[serde(skip_serializing_if = "is_default")]
+    pub entrypoint_args: Vec<String>,
+    /// Whether `${NAME}` stands for a variable in the arguments and in `env`.
+    #[serde(skip_serializing_if = "is_default")]
+    pub expand: bool,
     /// A container image.
     pub image: Option<String>,
     /// The user that tasks run as. Defaults to the framework's.
@@ -59,15 +92,34 @@ pub struct Spec {
     /// How much an instance may use in a burst.
     pub limits: Limits,
     /// Environment variables.
+    #[serde(deserialize_with = "values::texts")]
     pub env: BTreeMap<String, String>,
+    /// Environment variables that each run can set.
+    #[serde(skip_serializing_if = "is_default")]
+    pub parameters: BTreeMap<String, Parameter>,
     /// Environment variables whose values are never displayed.
     pub secrets: BTreeMap<String, Secret>,
-    /// Ports by name. 0 selects any free port.
-    pub ports: BTreeMap<String, u16>,
+    /// The network of each instance.
+    #[serde(deserialize_with = "any_case", skip_serializing_if = "is_default")]
+    pub network: Network,
+    /// Ports by name.
+    pub ports: BTreeMap<String, Port>,
     /// The volumes of each instance.
     pub volumes: Vec<Volume>,
+    /// The configuration files of each instance.
+    #[serde(skip_serializing_if = "is_default")]
+    pub files: Vec<File>,
+    /// The steps that must succeed, in order, before each task starts.
+    #[serde(skip_serializing_if = "is_default")]
+    pub init: Vec<Member>,
+    /// The programs that run beside each task.
+    #[serde(skip_serializing_if = "is_default")]
+    pub sidecars: Vec<Member>,
     /// The health check.
     pub health: Option<Health>,
+    /// The check that decides whether a healthy task gets clients.
+    #[serde(skip_serializing_if = "is_default")]
+    pub readiness: Option<Readiness>,
     /// The selection of agents.
     pub placement: Placement,
     /// The response to a failed task.
@@ -85,8 +137,11 @@ impl Default for Spec {
             kind: Kind::Service,
             count: 1,
             keep_count: false,
+            manual: false,
             command: None,
             args: Vec::new(),
+            entrypoint_args: Vec::new(),
+            expand: false,
             image: None,
             user: None,
             role: "*".to_owned(),
@@ -96,10 +151,16 @@ impl Default for Spec {
             resources: Requests::default(),
             limits: Limits::default(),
             env: BTreeMap::new(),
+            parameters: BTreeMap::new(),
             secrets: BTreeMap::new(),
+            network: Network::Host,
             ports: BTreeMap::new(),
             volumes: Vec::new(),
+            files: Vec::new(),
+            init: Vec::new(),
+            sidecars: Vec::new(),
             health: None,
+            readiness: None,
             placement: Placement::default(),
             restart: Restart::default(),
             update: Update::default(),
@@ -113,6 +174,7 @@ impl Spec {
     pub(crate) fn task_settings(&self) -> Self {
         Self {
             count: 1,
+            manual: false,
             restart: Restart::default(),
             update: Update::default(),
             schedule: None,
@@ -149,19 +211,52 @@ impl Spec {
         self.local_volumes().next().is_some()
     }
 
-    /// Returns the number of instances that an update replaces at a time.
-    pub(crate) fn parallel(&self) -> u32 {
-        self.update.parallel.unwrap_or(self.count.div_ceil(4))
+    /// Returns whether each instance is a task group, and not a single task.
+    pub fn is_group(&self) -> bool {
+        let has_temporary_volume = self.volumes.iter().any(|volume| volume.source == Source::Temporary);
+        self.members().next().is_some() || !self.files.is_empty() || has_temporary_volume
     }
 
-    /// Returns the number of healthy instances below which an update stops no task.
-    pub fn min_healthy(&self) -> u32 {
-        let has_fixed_port = self.ports.values().any(|port| *port != 0);
-        let may_need_old_place =
-            self.is_stateful() || has_fixed_port || self.placement.max_per_agent.is_some();
+    /// Returns the init steps, and then the sidecars.
+    pub fn members(&self) -> impl Iterator<Item = &Member> {
+        self.init.iter().chain(&self.sidecars)
+    }
+
+    /// Returns the images of the task and of the other members of its group.
+    pub fn images(&self) -> impl Iterator<Item = &String> {
+        self.image.iter().chain(self.members().filter_map(|member| member.image.as_ref()))
+    }
+
+    /// Returns the requests of the parts of an instance that run for as long as it does.
+    pub(crate) fn lasting_requests(&self) -> impl Iterator<Item = &Requests> {
+        let executor = self.is_group().then_some(&EXECUTOR_RESOURCES);
+        [&self.resources].into_iter().chain(self.sidecars.iter().map(|it| &it.resources)).chain(executor)
+    }
+
+    /// Returns all that an instance needs to start, by resource name.
+    pub fn amounts(&self) -> [(&'static str, f64); 4] {
+        let mut total = self.resources.amounts().map(|(name, _)| (name, 0.0));
+        for part in self.lasting_requests().chain(self.init.iter().map(|step| &step.resources)) {
+            for ((_, sum), (_, amount)) in total.iter_mut().zip(part.amounts()) {
+                *sum += amount;
+            }
+        }
+        total
+    }
+
+    /// Returns how many of `count` instances an update replaces at a time.
+    pub(crate) fn parallel(&self, count: u32) -> u32 {
+        self.update.parallel.unwrap_or(count.div_ceil(4))
+    }
+
+    /// Returns how many of `count` instances an update keeps healthy.
+    pub fn min_healthy(&self, count: u32) -> u32 {
+        let stops_first = self.is_stateful() || self.kind == Kind::System;
+        let has_fixed_port = self.ports.values().any(|port| port.host != 0);
+        let may_need_old_place = stops_first || has_fixed_port || self.placement.max_per_agent.is_some();
         let least = if may_need_old_place { 0 } else { 1 };
-        let most = if self.is_stateful() { self.count.saturating_sub(1) } else { self.count };
-        let default = self.count.saturating_sub(self.parallel()).max(least);
+        let most = if stops_first { count.saturating_sub(1) } else { count };
+        let default = count.saturating_sub(self.parallel(count)).max(least);
         self.update.min_healthy.unwrap_or(default).min(most)
     }
 
@@ -197,6 +292,15 @@ pub enum Kind {
     Batch,
     /// Runs at the times of its schedule.
     Scheduled,
+    /// Runs on every matching agent until it is stopped.
+    System,
+}
+
+impl Kind {
+    /// Returns whether its tasks are kept running, and replaced by rolling updates.
+    pub fn is_service(self) -> bool {
+        matches!(self, Self::Service | Self::System)
+    }
 }
 
 /// The `resources` table.
@@ -205,6 +309,7 @@ pub enum Kind {
 #[serde(default, deny_unknown_fields, expecting = "a table")]
 pub struct Requests {
     /// CPU cores.
+    #[serde(deserialize_with = "units::cpus")]
     pub cpus: f64,
     /// Memory.
     pub mem: Size,
@@ -238,6 +343,7 @@ impl Requests {
 #[serde(deny_unknown_fields, expecting = "a table")]
 pub struct Limits {
     /// CPU cores.
+    #[serde(default, deserialize_with = "units::optional_cpus")]
     pub cpus: Option<f64>,
     /// Memory.
     pub mem: Option<Size>,
@@ -254,41 +360,6 @@ pub struct Secret {
     pub reference: Option<String>,
     /// A key within the reference.
     pub key: Option<String>,
-}
-
-/// The `health` table.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-#[serde(default, deny_unknown_fields, expecting = "a table")]
-pub struct Health {
-    /// The name of a port to connect to.
-    pub port: Option<String>,
-    /// An HTTP path to request on that port.
-    pub path: Option<String>,
-    /// A shell command, as an alternative to `port`.
-    pub command: Option<String>,
-    /// The time between checks.
-    pub interval: Interval,
-    /// The timeout of a check.
-    pub timeout: Interval,
-    /// How long failures are ignored after the start.
-    pub grace_period: Interval,
-    /// The number of consecutive failures after which the task is killed.
-    pub failures: u32,
-}
-
-impl Default for Health {
-    fn default() -> Self {
-        Self {
-            port: None,
-            path: None,
-            command: None,
-            interval: Interval::seconds(2),
-            timeout: Interval::seconds(5),
-            grace_period: Interval::seconds(30),
-            failures: 3,
-        }
-    }
 }
 
 /// The `placement` table.
@@ -350,6 +421,12 @@ pub struct Update {
     pub timeout: Interval,
     /// Whether a failed rollout restores the last stable version.
     pub auto_rollback: bool,
+    /// The number of instances that try a new version before the others get it.
+    #[serde(skip_serializing_if = "is_default")]
+    pub canaries: u32,
+    /// How the canaries are promoted.
+    #[serde(deserialize_with = "any_case", skip_serializing_if = "is_default")]
+    pub promote: Promotion,
 }
 
 impl Default for Update {
@@ -362,6 +439,20 @@ impl Default for Update {
             max_failures: 3,
             timeout: Interval::seconds(300),
             auto_rollback: true,
+            canaries: 0,
+            promote: Promotion::Manual,
         }
     }
+}
+
+/// What lets a rollout continue after its canaries.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(rename_all = "lowercase")]
+pub enum Promotion {
+    /// An operator does.
+    #[default]
+    Manual,
+    /// It continues once they have been healthy for long enough.
+    Auto,
 }

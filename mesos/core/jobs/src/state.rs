@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 use crate::header::Header;
 use crate::instance::{Instance, Key};
 use crate::job::Job;
+use crate::spec::is_default;
 
 /// All jobs, as the log describes them.
 #[derive(Debug, Default)]
@@ -26,10 +27,6 @@ pub(crate) struct Identity {
     /// Whether this is a backup, which the cluster has outlived.
     #[serde(default, skip_serializing_if = "is_default")]
     pub(crate) is_backup: bool,
-}
-
-fn is_default<T: Default + PartialEq>(value: &T) -> bool {
-    *value == T::default()
 }
 
 /// An atomic change of the [`State`]. It is stored as JSON, and an unknown record is an error.
@@ -55,6 +52,14 @@ impl Entry {
     /// Returns the bytes for [`State::replay`].
     pub fn encode(&self) -> Vec<u8> {
         serde_json::to_vec(&self.0).expect("records have only string keys and valid durations")
+    }
+
+    /// Returns the instances that it changes or removes, by job.
+    pub(crate) fn instances(&self) -> impl Iterator<Item = (&String, &[(Key, Option<Instance>)])> {
+        self.0.iter().filter_map(|record| match record {
+            Record::Instances(job, instances) => Some((job, instances.as_slice())),
+            _ => None,
+        })
     }
 
     /// Adds the parts of a job that differ from the log.

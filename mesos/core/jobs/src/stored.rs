@@ -13,7 +13,10 @@ use std::sync::Arc;
 use serde::de::Error;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-use crate::spec::{self, Interval, Kind, Missed, Overlap, Size, Source, Spec};
+use crate::spec::{
+    self, Interval, Kind, Missed, Network, OnChange, Overlap, Parameter, Port, Promotion, Protocol, Size,
+    Source, Spec, is_default,
+};
 
 pub(crate) fn serialize<S: Serializer>(spec: &Arc<Spec>, serializer: S) -> Result<S::Ok, S::Error> {
     Definition::from(Spec::clone(spec)).serialize(serializer)
@@ -34,7 +37,7 @@ pub(crate) fn encode(spec: Spec) -> Vec<u8> {
 /// field of the file does not compile until it is listed here.
 macro_rules! table {
     ($name:ident { $($(#[$attribute:meta])* $field:ident: $type:ty),* $(,)? }) => {
-        #[derive(Serialize, Deserialize)]
+        #[derive(PartialEq, Serialize, Deserialize)]
         #[serde(deny_unknown_fields)]
         struct $name {
             $($(#[$attribute])* $field: $type),*
@@ -67,6 +70,19 @@ table!(Health {
     timeout: Interval,
     grace_period: Interval,
     failures: u32,
+    #[serde(default, skip_serializing_if = "is_default")]
+    https: bool,
+    #[serde(default, skip_serializing_if = "is_default")]
+    headers: BTreeMap<String, String>,
+});
+table!(Readiness {
+    port: Option<String>,
+    path: Option<String>,
+    https: bool,
+    headers: BTreeMap<String, String>,
+    command: Option<String>,
+    interval: Interval,
+    timeout: Interval,
 });
 table!(Restart {
     retries: Option<u32>,
@@ -83,6 +99,10 @@ table!(Update {
     max_failures: u32,
     timeout: Interval,
     auto_rollback: bool,
+    #[serde(default, skip_serializing_if = "is_default")]
+    canaries: u32,
+    #[serde(default, skip_serializing_if = "is_default")]
+    promote: Promotion,
 });
 
 #[derive(Serialize, Deserialize)]
@@ -110,6 +130,55 @@ struct Definition {
     restart: Restart,
     update: Update,
     schedule: Option<Schedule>,
+    #[serde(default, skip_serializing_if = "is_default")]
+    manual: bool,
+    #[serde(default, skip_serializing_if = "is_default")]
+    entrypoint_args: Vec<String>,
+    #[serde(default, skip_serializing_if = "is_default")]
+    expand: bool,
+    /// The defaults of the parameters.
+    #[serde(default, skip_serializing_if = "is_default")]
+    parameters: BTreeMap<String, Option<String>>,
+    #[serde(default, skip_serializing_if = "is_default")]
+    network: Network,
+    #[serde(default, skip_serializing_if = "is_default")]
+    port_mappings: BTreeMap<String, PortMapping>,
+    #[serde(default, skip_serializing_if = "is_default")]
+    files: Vec<File>,
+    #[serde(default, skip_serializing_if = "is_default")]
+    init: Vec<Member>,
+    #[serde(default, skip_serializing_if = "is_default")]
+    sidecars: Vec<Member>,
+    #[serde(default, skip_serializing_if = "is_default")]
+    readiness: Option<Readiness>,
+}
+
+/// What a port has besides its number on the agent.
+#[derive(Clone, Copy, Default, PartialEq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+struct PortMapping {
+    container: Option<u16>,
+    protocol: Protocol,
+}
+
+#[derive(PartialEq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+struct File {
+    path: String,
+    template: Option<String>,
+    on_change: OnChange,
+}
+
+#[derive(PartialEq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Member {
+    name: String,
+    image: Option<String>,
+    command: Option<String>,
+    args: Vec<String>,
+    entrypoint_args: Vec<String>,
+    env: BTreeMap<String, String>,
+    resources: Requests,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -125,10 +194,15 @@ struct Volume {
     /// The absolute path of a persistent volume, which format 1 must not read as `path`.
     #[serde(skip_serializing_if = "Option::is_none")]
     image_path: Option<String>,
+    #[serde(default, skip_serializing_if = "is_default")]
+    temporary: bool,
 }
 
 impl From<Spec> for Definition {
     fn from(spec: Spec) -> Self {
+        let mapping = |port: &Port| PortMapping { container: port.container, protocol: port.protocol };
+        let mappings = spec.ports.iter().map(|(name, port)| (name.clone(), mapping(port)));
+        let file = |spec::File { path, template, on_change, source: _ }| File { path, template, on_change };
         Self {
             name: spec.name,
             kind: spec.kind,
@@ -145,13 +219,27 @@ impl From<Spec> for Definition {
             limits: spec.limits.into(),
             env: spec.env,
             secrets: spec.secrets.into_iter().map(|(name, secret)| (name, secret.into())).collect(),
-            ports: spec.ports,
+            ports: spec.ports.iter().map(|(name, port)| (name.clone(), port.host)).collect(),
             volumes: spec.volumes.into_iter().map(Into::into).collect(),
             health: spec.health.map(Into::into),
             placement: spec.placement.into(),
             restart: spec.restart.into(),
             update: spec.update.into(),
             schedule: spec.schedule.map(Into::into),
+            manual: spec.manual,
+            entrypoint_args: spec.entrypoint_args,
+            expand: spec.expand,
+            parameters: spec
+                .parameters
+                .into_iter()
+                .map(|(name, parameter)| (name, parameter.default))
+                .collect(),
+            network: spec.network,
+            port_mappings: mappings.filter(|(_, mapping)| !is_default(mapping)).collect(),
+            files: spec.files.into_iter().map(file).collect(),
+            init: spec.init.into_iter().map(Into::into).collect(),
+            sidecars: spec.sidecars.into_iter().map(Into::into).collect(),
+            readiness: spec.readiness.map(Into::into),
         }
     }
 }
@@ -160,6 +248,13 @@ impl TryFrom<Definition> for Spec {
     type Error = &'static str;
 
     fn try_from(stored: Definition) -> Result<Self, Self::Error> {
+        let port = |(name, host): (String, u16)| {
+            let PortMapping { container, protocol } =
+                stored.port_mappings.get(&name).copied().unwrap_or_default();
+            (name, Port { host, container, protocol })
+        };
+        let file =
+            |File { path, template, on_change }| spec::File { path, template, on_change, source: None };
         Ok(Self {
             name: stored.name,
             kind: stored.kind,
@@ -178,14 +273,41 @@ impl TryFrom<Definition> for Spec {
             limits: stored.limits.into(),
             env: stored.env,
             secrets: stored.secrets.into_iter().map(|(name, secret)| (name, secret.into())).collect(),
-            ports: stored.ports,
+            ports: stored.ports.into_iter().map(port).collect(),
             volumes: stored.volumes.into_iter().map(TryInto::try_into).collect::<Result<_, _>>()?,
             health: stored.health.map(Into::into),
             placement: stored.placement.into(),
             restart: stored.restart.into(),
             update: stored.update.into(),
             schedule: stored.schedule.map(Into::into),
+            manual: stored.manual,
+            entrypoint_args: stored.entrypoint_args,
+            expand: stored.expand,
+            parameters: stored
+                .parameters
+                .into_iter()
+                .map(|(name, default)| (name, Parameter { default }))
+                .collect(),
+            network: stored.network,
+            files: stored.files.into_iter().map(file).collect(),
+            init: stored.init.into_iter().map(Into::into).collect(),
+            sidecars: stored.sidecars.into_iter().map(Into::into).collect(),
+            readiness: stored.readiness.map(Into::into),
         })
+    }
+}
+
+impl From<spec::Member> for Member {
+    fn from(
+        spec::Member { name, image, command, args, entrypoint_args, env, resources }: spec::Member,
+    ) -> Self {
+        Self { name, image, command, args, entrypoint_args, env, resources: resources.into() }
+    }
+}
+
+impl From<Member> for spec::Member {
+    fn from(Member { name, image, command, args, entrypoint_args, env, resources }: Member) -> Self {
+        Self { name, image, command, args, entrypoint_args, env, resources: resources.into() }
     }
 }
 
@@ -199,6 +321,7 @@ impl From<spec::Volume> for Volume {
             read_only: volume.read_only,
             id: None,
             image_path: None,
+            temporary: false,
         };
         if volume.is_persistent() && volume.has_absolute_path() {
             stored.path = volume.directory();
@@ -208,6 +331,7 @@ impl From<spec::Volume> for Volume {
             Source::Local { size, id } => Self { size: Some(size), id, ..stored },
             Source::Named { name } => Self { name: Some(name), ..stored },
             Source::HostPath { path } => Self { host_path: Some(path), ..stored },
+            Source::Temporary => Self { temporary: true, ..stored },
         }
     }
 }
@@ -220,6 +344,7 @@ impl TryFrom<Volume> for spec::Volume {
             (Some(size), None, None) => Source::Local { size, id: stored.id },
             (None, Some(name), None) => Source::Named { name },
             (None, None, Some(path)) => Source::HostPath { path },
+            (None, None, None) if stored.temporary => Source::Temporary,
             _ => return Err("a stored volume does not have exactly one source"),
         };
         Ok(Self { path: stored.image_path.unwrap_or(stored.path), source, read_only: stored.read_only })

@@ -3,37 +3,42 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use mesos_api::v1::{TaskState, TaskStatus};
+use mesos_api::v1::{CheckStatusInfo, TaskState, TaskStatus};
 use serde::{Deserialize, Serialize};
 use stout::Time;
 
+use crate::files::Delivery;
 use crate::instance::Key;
+use crate::spec::is_default;
 use crate::step::Step;
 
-/// The parts of a task's ID: `JOB.INDEX.SERIAL`, followed by `.run-NUMBER` unless it is a service's.
+/// The parts of a task's ID: `JOB.INDEX.SERIAL`, followed by `.run-NUMBER` unless it is a service's. An init step
+/// or a sidecar adds `.NAME`.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct TaskName<'a> {
     pub(crate) job: &'a str,
     pub(crate) key: Key,
     /// Increases with each launch of any job.
     pub(crate) serial: u64,
+    pub(crate) member: Option<&'a str>,
 }
 
 impl<'a> TaskName<'a> {
     pub(crate) fn parse(id: &'a str) -> Option<Self> {
-        let mut parts = id.split('.');
+        let mut parts = id.split('.').peekable();
         let job = parts.next()?;
         let index = parts.next()?.parse().ok()?;
         let serial = parts.next()?.parse().ok()?;
-        let run = match parts.next() {
+        let run = match parts.next_if(|part| part.starts_with("run-")) {
             Some(run) => run.strip_prefix("run-")?.parse().ok()?,
             None => 0,
         };
-        Some(Self { job, key: Key { run, index }, serial })
+        Some(Self { job, key: Key { run, index }, serial, member: parts.next() })
     }
 
+    /// Returns the ID of the main task.
     pub(crate) fn id(self) -> String {
-        let Self { job, key, serial } = self;
+        let Self { job, key, serial, .. } = self;
         match key {
             Key { run: 0, index } => format!("{job}.{index}.{serial}"),
             Key { run, index } => format!("{job}.{index}.{serial}.run-{run}"),
@@ -60,6 +65,22 @@ pub(crate) struct Task {
     /// The revision of its definition, or 0 if it was adopted with an unknown one.
     pub(crate) revision: u64,
     pub(crate) has_health_check: bool,
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) has_readiness_check: bool,
+    /// Whether it is the main task of a group, whose executor has its ID.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) is_group: bool,
+    /// Whether its statuses tell the digests of its revision.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) resolves_images: bool,
+    /// The jobs whose endpoints its files use.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) referenced_jobs: Vec<String>,
+    /// Whether it must be replaced because one of those files has changed.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub(crate) has_outdated_files: bool,
+    #[serde(skip)]
+    pub(crate) delivery: Option<Box<Delivery>>,
     /// Whether it must move to another agent.
     pub(crate) is_evicted: bool,
     pub(crate) phase: Phase,
@@ -82,6 +103,7 @@ pub(crate) struct Task {
 pub(crate) enum Phase {
     #[default]
     Staging,
+    /// It runs, but has not passed its health check yet, or is not ready.
     Starting,
     Healthy,
     Unhealthy,
@@ -132,21 +154,36 @@ impl Task {
 
     /// Returns whether it needs no replacement.
     pub(crate) fn is_current(&self, revision: u64) -> bool {
-        self.revision == revision && !self.is_evicted && !self.is_stopping()
+        self.revision == revision && !self.is_evicted && !self.has_outdated_files && !self.is_stopping()
     }
 
     /// Returns the phase that the status of a live task implies.
     pub(crate) fn phase_after(&self, status: &TaskStatus) -> Phase {
         match (status.state(), status.healthy) {
             _ if self.is_stopping() => self.phase,
+            // The executor of a group also reports these for a task that has no container.
+            (TaskState::TaskStarting | TaskState::TaskKilling, _)
+                if self.is_group && self.phase == Phase::Staging =>
+            {
+                self.phase
+            }
             (TaskState::TaskKilling, _) | (_, Some(false)) => Phase::Unhealthy,
-            (TaskState::TaskRunning, Some(true)) => Phase::Healthy,
-            (TaskState::TaskRunning, None) if !self.has_health_check => Phase::Healthy,
+            (TaskState::TaskRunning, Some(true)) => self.phase_of_healthy_task(status),
+            (TaskState::TaskRunning, None) if !self.has_health_check => self.phase_of_healthy_task(status),
             (TaskState::TaskStarting | TaskState::TaskRunning, _) if self.phase == Phase::Staging => {
                 Phase::Starting
             }
             _ => self.phase,
         }
+    }
+
+    fn phase_of_healthy_task(&self, status: &TaskStatus) -> Phase {
+        let is_ready = match &status.check_status {
+            _ if !self.has_readiness_check => true,
+            Some(check) => has_passed(check),
+            None => self.is_healthy(),
+        };
+        if is_ready { Phase::Healthy } else { Phase::Starting }
     }
 
     pub(crate) fn enter(&mut self, phase: Phase, now: Time) {
@@ -158,4 +195,10 @@ impl Task {
         self.enter(Phase::Killing, step.now);
         step.kill(self.id.as_str().into(), Some(self.agent.as_str().into()));
     }
+}
+
+fn has_passed(check: &CheckStatusInfo) -> bool {
+    check.command.is_some_and(|command| command.exit_code == Some(0))
+        || check.http.is_some_and(|http| (200..400).contains(&http.status_code()))
+        || check.tcp.is_some_and(|tcp| tcp.succeeded())
 }

@@ -2,6 +2,7 @@
 
 use mesos_api::v1::task_status::Reason;
 use mesos_api::v1::{TaskState, TaskStatus};
+use mesos_task_options::labels::{self, EXIT_CODE_LABEL, FAILED_MEMBER_LABEL};
 use stout::{Backoff, Time};
 
 use crate::instance::{Exit, Key, Outcome, Wait};
@@ -61,12 +62,12 @@ impl Cause {
     }
 }
 
-fn truncated(message: &str) -> &str {
+pub(crate) fn truncated(message: &str) -> &str {
     &message[..message.floor_char_boundary(MESSAGE_BYTES_MAX)]
 }
 
 /// Returns how a task ended.
-pub(crate) fn describe(task: &Task, status: &TaskStatus) -> String {
+fn describe(task: &Task, status: &TaskStatus) -> String {
     let message = match (status.state(), status.healthy, status.reason()) {
         (TaskState::TaskKilled, Some(false), _) => {
             format!("the health check failed: {}", task.health_error.as_deref().unwrap_or_default())
@@ -96,7 +97,7 @@ impl Job {
             }
             Presence::Terminated => {
                 let task = instance.tasks.remove(position);
-                self.record_exit(key, &task, describe(&task, status), now);
+                self.record_exit(key, &task, status, now);
                 self.apply_restart_policy(key, &task, Cause::of(&task, status), now);
             }
         }
@@ -141,21 +142,25 @@ impl Job {
         }
     }
 
-    pub(crate) fn record_exit(&mut self, key: Key, task: &Task, message: String, now: Time) {
+    pub(crate) fn record_exit(&mut self, key: Key, task: &Task, status: &TaskStatus, now: Time) {
         let Some(instance) = self.instances.get_mut(&key) else { return };
         instance.is_changed = true;
         instance.renew_request();
         self.due = now;
         // The end of a replaced task must not hide that of a failed one.
         if !task.is_stopping() || instance.tasks.is_empty() {
-            instance.last_exit =
-                Some(Exit { task: task.id.clone(), agent: Some(task.agent.clone()), message });
+            let label = |key| labels::value(status.labels.as_ref(), key);
+            instance.last_exit = Some(Exit {
+                code: label(EXIT_CODE_LABEL).and_then(|code| code.parse().ok()),
+                failed_member: label(FAILED_MEMBER_LABEL).map(|name| truncated(name).to_owned()),
+                ..Exit::new(task, describe(task, status))
+            });
         }
     }
 
     /// Decides whether and when an instance gets another task after one has ended.
     pub(crate) fn apply_restart_policy(&mut self, key: Key, task: &Task, cause: Cause, now: Time) {
-        if !task.is_current(self.header.version_for(key.run).revision) {
+        if !task.is_current(self.header.version_of(key).revision) {
             return;
         }
         match cause {
@@ -195,14 +200,21 @@ impl Job {
         self.header.is_revision_stable() || self.tasks().any(has_started)
     }
 
+    fn is_part_of_rollout(&self, key: Key) -> bool {
+        self.header.rollout.state == RolloutState::InProgress && self.header.baseline_of(key).is_none()
+    }
+
     fn note_failed_task(&mut self, key: Key, task: &Task, cause: Cause) {
         let exit = self.instances.get(&key).and_then(|instance| instance.last_exit.as_ref());
         let is_awaited = self.is_service() || self.awaited_run() == Some(key.run);
-        if self.header.rollout.state == RolloutState::InProgress && is_awaited {
+        let container = exit.and_then(|exit| exit.failed_member.clone());
+        if self.is_part_of_rollout(key) && is_awaited {
             self.header.rollout.failed_task = Some(FailedTask {
                 instance: key.index,
                 task_id: task.id.clone(),
-                has_started: cause != Cause::LaunchFailed && task.phase != Phase::Staging,
+                has_started: cause != Cause::LaunchFailed
+                    && (task.phase != Phase::Staging || container.is_some()),
+                container,
                 message: exit.map(|exit| exit.message.clone()).unwrap_or_default(),
             });
             self.is_changed = true;
@@ -212,7 +224,7 @@ impl Job {
     /// Counts a failure against the instance's retries, the rollout and the version.
     fn count_failure(&mut self, key: Key, now: Time) {
         let default_retries = if self.is_service() { u32::MAX } else { 0 };
-        let retries = self.header.version_for(key.run).spec.restart.retries.unwrap_or(default_retries);
+        let retries = self.header.version_of(key).spec.restart.retries.unwrap_or(default_retries);
         let Some(instance) = self.instances.get_mut(&key) else { return };
         instance.failures = instance.failures.saturating_add(1);
         let failures = instance.failures;
@@ -221,7 +233,7 @@ impl Job {
         } else {
             self.delay_next_task(key, failures, now);
         }
-        if self.header.rollout.state == RolloutState::InProgress {
+        if self.is_part_of_rollout(key) {
             self.header.rollout.failures += 1;
             self.is_changed = true;
         }
@@ -242,7 +254,7 @@ impl Job {
     }
 
     fn delay_next_task(&mut self, key: Key, attempt: u32, now: Time) {
-        let restart = self.header.version_for(key.run).spec.restart;
+        let restart = self.header.version_of(key).spec.restart;
         let delay = Backoff::new(restart.delay.0, restart.max_delay.0).nth(attempt);
         if let Some(instance) = self.instances.get_mut(&key) {
             instance.wait = Wait::Backoff { until: now + delay };

@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::rollout::Rollout;
 use crate::run::Run;
-use crate::spec::{Difference, Kind, Spec};
+use crate::spec::{Difference, Kind, Spec, is_default};
 
 /// A job in a list.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -52,6 +52,8 @@ pub struct Summary {
 pub enum JobState {
     /// A service's rollout is in progress.
     Deploying,
+    /// Its canaries are healthy, and the rollout continues once they are promoted.
+    AwaitingPromotion,
     /// All instances of a service are healthy, or a run is active.
     Running,
     /// A service lacks healthy instances, or has one that keeps crashing.
@@ -60,6 +62,8 @@ pub enum JobState {
     RollingBack,
     /// It waits for its next run.
     Scheduled,
+    /// It runs only on request.
+    Idle,
     /// A batch job's run has succeeded.
     Succeeded,
     /// Its rollout or its latest run has failed.
@@ -142,6 +146,9 @@ pub struct Status {
     pub spec: Spec,
     /// The versions that can be restored.
     pub versions: Vec<u64>,
+    /// The digests to which the tags of the current version have been resolved.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub digests: BTreeMap<String, String>,
     /// The framework of the tasks.
     pub framework_id: Option<String>,
     /// The `HOST:PORT` of the leading master.
@@ -184,6 +191,18 @@ pub struct InstanceStatus {
     /// How that task ended.
     #[serde(default)]
     pub previous_exit: Option<String>,
+    /// Its exit code, if it belongs to a requested run.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub previous_exit_code: Option<i32>,
+    /// The init step or sidecar that made it fail.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub previous_failed_container: Option<String>,
+    /// Whether it was the main task of a task group.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub previous_is_group: bool,
+    /// Whether the current task is.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub is_group: bool,
     /// The task's agent.
     pub agent_id: Option<String>,
     /// That agent's hostname.

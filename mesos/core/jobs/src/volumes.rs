@@ -10,7 +10,7 @@ use crate::inventory::Inventory;
 use crate::job::Job;
 use crate::offers::{Offered, Offers};
 use crate::placement::{Placement, Target};
-use crate::spec::Spec;
+use crate::spec::{Kind, Spec};
 use crate::step::Step;
 
 /// Where the local volumes of an instance are, if the log does not say.
@@ -71,13 +71,17 @@ impl Job {
         if self.inherited_conflict(key.index, spec).is_some() {
             return None;
         }
-        if !spec.is_stateful() {
-            return Some(Target::AnyExcept(BTreeSet::new()));
-        }
-        if self.has_task_with_volumes(key, spec) {
+        if self.has_exclusive_task(key, spec) {
             return None;
         }
         let Placement { offers, inventory, .. } = placement;
+        if spec.kind == Kind::System {
+            let agent = self.instances.get(&key)?.agent.as_ref()?;
+            return offers.position(agent, &spec.role).map(Target::Required);
+        }
+        if !spec.is_stateful() {
+            return Some(Target::AnyExcept(BTreeSet::new()));
+        }
         if !spec.has_local_volumes() {
             return offer_of_named_volume(offers, spec, key.index).map(Target::Required);
         }
@@ -165,11 +169,12 @@ impl Job {
         }
     }
 
-    /// Returns whether a task of the instance still has a volume that the next one needs.
-    pub(crate) fn has_task_with_volumes(&self, key: Key, spec: &Spec) -> bool {
+    /// Returns whether a task of the instance must end before the next one starts: it has a volume that the next one
+    /// needs, or it is a system job's.
+    pub(crate) fn has_exclusive_task(&self, key: Key, spec: &Spec) -> bool {
         let wanted = spec.volume_ids(key.index);
-        let tasks = self.instances.get(&key).into_iter().flat_map(|instance| &instance.tasks);
-        tasks.flat_map(|task| &task.volumes).any(|id| wanted.contains(id))
+        let mut tasks = self.instances.get(&key).into_iter().flat_map(|instance| &instance.tasks);
+        tasks.any(|task| spec.kind == Kind::System || task.volumes.iter().any(|id| wanted.contains(id)))
     }
 
     fn offer_of_pin(&self, offers: &Offers, spec: &Spec, index: u32, pin: &Pin) -> Option<usize> {

@@ -9,6 +9,12 @@ pub(crate) const INIT: &str = "Examples:
   mesos job init web
   mesos job init backup --kind scheduled --json";
 
+pub(crate) const IMPORT: &str = "Examples:
+  mesos job import app.json
+  curl http://marathon.example:8080/v2/groups | mesos job import - --output jobs
+
+Each field that is not carried over is printed, and listed at the top of its job file. No file is overwritten.";
+
 pub(crate) const PLAN: &str = "Examples:
   mesos job plan web.toml
 
@@ -18,7 +24,7 @@ pub(crate) const APPLY: &str = "Examples:
   mesos job apply web.toml
   mesos job apply web.json --detach
 
-Exit status: 0 if the rollout or batch job succeeded, otherwise 1. Ctrl-C does not cancel it.";
+Exit status: 0 if the rollout or batch job succeeded, or the canaries await promotion. Otherwise 1. Ctrl-C does not cancel it.";
 
 pub(crate) const LIST: &str = "Examples:
   mesos job list
@@ -31,7 +37,20 @@ pub(crate) const STATUS: &str = "Examples:
 pub(crate) const LOGS: &str = "Examples:
   mesos job logs web
   mesos job logs web --instance 2 --stderr --follow
+  mesos job logs db --container exporter
   mesos job logs backup --run 12";
+
+pub(crate) const EXEC: &str = "Examples:
+  mesos job exec redis -- redis-cli ping
+  mesos job exec web --instance 2 -- sh
+
+The program has the task's files, network, user and variables. Exit status: that of the program.";
+
+pub(crate) const RUN: &str = "Examples:
+  mesos job run backup
+  mesos job run migrate TARGET=42
+
+Exit status: 0 if the run succeeded, otherwise that of its first failed instance, or 1. Ctrl-C does not cancel it.";
 
 pub(crate) const ENDPOINTS: &str = "Examples:
   mesos job endpoints web --port http
@@ -43,6 +62,11 @@ pub(crate) const SCALE: &str = "Examples:
 pub(crate) const RESTART: &str = "Examples:
   mesos job restart web
   mesos job restart web --pull";
+
+pub(crate) const PROMOTE: &str = "Examples:
+  mesos job promote web
+
+To reject the canaries instead, run 'mesos job rollback web'.";
 
 pub(crate) const ROLLBACK: &str = "Examples:
   mesos job rollback web

@@ -19,7 +19,7 @@ use crate::os::terminal::Raw;
 use crate::output::note;
 
 /// Exit status after Ctrl-C, following shell conventions.
-const INTERRUPTED: u8 = 130;
+pub(crate) const INTERRUPTED: u8 = 130;
 
 /// The reason that a session with a container ended.
 enum Outcome {
@@ -33,6 +33,20 @@ enum Outcome {
 pub(super) async fn exec(args: Exec) -> anyhow::Result<ExitCode> {
     let agent = agent(&args.on);
     let parent = find::find(&agent, &args.container).await?;
+    let Exec { interactive, tty, environment, user, program, .. } = args;
+    run_in(agent, parent, Session { interactive, tty, environment, user, program }).await
+}
+
+/// A program to run in the namespaces of a container.
+pub(crate) struct Session {
+    pub(crate) interactive: bool,
+    pub(crate) tty: bool,
+    pub(crate) environment: Vec<(String, String)>,
+    pub(crate) user: Option<String>,
+    pub(crate) program: Vec<String>,
+}
+
+pub(crate) async fn run_in(agent: Api, parent: ContainerId, args: Session) -> anyhow::Result<ExitCode> {
     let id = ContainerId { value: format!("exec-{}", Uuid::new_v4()), parent: Some(Box::new(parent)) };
     let mut variables = args.environment;
     if args.tty && !variables.iter().any(|(name, _)| name == "TERM") {

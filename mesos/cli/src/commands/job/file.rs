@@ -1,13 +1,15 @@
 //! Reads and writes job files.
 
+use std::collections::BTreeMap;
 use std::io::{Read, Write};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
-use anyhow::{Context, Result, anyhow};
+use anyhow::{Context, Result, anyhow, bail};
 use mesos_jobs::Spec;
-use mesos_jobs::spec::{FILE_BYTES_MAX, FileError};
+use mesos_jobs::spec::{FILE_BYTES_MAX, FileError, Problem, line_of};
 use serde_json::{Map, Value, json};
 
+use crate::api::InvalidField;
 use crate::args::job::{Init, Template};
 use crate::config::Config;
 use crate::output::{line, multiline};
@@ -17,6 +19,7 @@ pub(super) fn init(args: &Init) -> Result<()> {
         Template::Service => include_str!("templates/service.toml"),
         Template::Batch => include_str!("templates/batch.toml"),
         Template::Scheduled => include_str!("templates/scheduled.toml"),
+        Template::System => include_str!("templates/system.toml"),
     };
     let text = format!("name = {}\n{template}", json!(args.name));
     Spec::parse(&text).map_err(|error| anyhow!("invalid name: {}", error.problem))?;
@@ -28,37 +31,104 @@ pub(super) fn init(args: &Init) -> Result<()> {
     line(&format!("wrote {path}; start it with 'mesos job apply {path}'"))
 }
 
-/// Returns the text of a valid job file, and its definition.
-pub(super) fn read(path: &Path) -> Result<(String, Spec)> {
-    let text = if path == "-" {
-        std::io::read_to_string(std::io::stdin().take(FILE_BYTES_MAX as u64 + 1))
-            .context("cannot read the job file")?
-    } else {
-        stout::fs::read_text(path, FILE_BYTES_MAX as u64)?
-    };
-    let invalid = |error: FileError| anyhow!(multiline(&format!("{}: {error}", path.display())));
-    let written = Spec::parse(&text);
-    let Some(completed) = with_team_defaults(&text, &Config::load().map_err(anyhow::Error::msg)?) else {
-        return Ok((text, written.map_err(invalid)?));
-    };
-    // Only the file as it was written has useful line numbers, but its volumes may lack just the team's role.
-    match (written, Spec::parse(&completed)) {
-        (Err(error), _) if !error.field.starts_with("volumes") => Err(invalid(error)),
-        (Err(error), Err(other)) => Err(invalid(FileError { line: error.line, ..other })),
-        (_, spec) => Ok((completed, spec.map_err(invalid)?)),
+/// Reads a file, or standard input for `-`.
+pub(super) fn read_input(path: &Path, bytes_max: usize) -> Result<String> {
+    if path == "-" {
+        let input = std::io::stdin().take(bytes_max as u64 + 1);
+        return std::io::read_to_string(input).context("cannot read standard input");
+    }
+    Ok(stout::fs::read_text(path, bytes_max as u64)?)
+}
+
+/// A valid job file.
+pub(super) struct JobFile {
+    pub(super) spec: Spec,
+    /// What the server gets: the file with its templates, and with a team's defaults.
+    pub(super) text: String,
+    pub(super) origin: Origin,
+}
+
+/// The files as they were written, in which errors are located.
+pub(super) struct Origin {
+    path: PathBuf,
+    text: String,
+    /// The files that hold templates, by the field that has their content.
+    sources: BTreeMap<String, PathBuf>,
+}
+
+impl Origin {
+    pub(super) fn locate(&self, problem: &Problem) -> anyhow::Error {
+        let Problem { field, template_line, text } = problem;
+        let message = match self.sources.get(field).zip(*template_line) {
+            Some((source, line)) => format!("{}: line {line}: {text}", source.display()),
+            None if field.is_empty() => format!("{}: {text}", self.path.display()),
+            None => format!(
+                "{}: line {}: {problem}",
+                self.path.display(),
+                line_of(&self.text, field, *template_line)
+            ),
+        };
+        anyhow!(multiline(&message))
+    }
+
+    /// Adds the file and the line to a server's error about a field.
+    pub(super) fn explain(&self, error: anyhow::Error) -> anyhow::Error {
+        match error.downcast_ref() {
+            Some(InvalidField(problem)) => self.locate(problem),
+            None => error,
+        }
+    }
+
+    /// Replaces each `source` with the content of that file.
+    fn insert_templates(&mut self, job: &mut Map<String, Value>) -> Result<()> {
+        let files = job.get_mut("files").and_then(Value::as_array_mut).into_iter().flatten();
+        for (index, file) in files.enumerate() {
+            let Some(file) = file.as_object_mut().filter(|it| it.get("template").is_none_or(Value::is_null))
+            else {
+                continue;
+            };
+            let Some(source) = file.get("source").and_then(Value::as_str) else { continue };
+            let path = self.path.parent().unwrap_or(Path::new("")).join(source);
+            let template = stout::fs::read_text(&path, FILE_BYTES_MAX as u64).map_err(|error| {
+                let field = format!("files[{index}].source");
+                self.locate(&Problem { field, template_line: None, text: stout::error::chain(&error) })
+            })?;
+            file.remove("source");
+            file.insert("template".to_owned(), template.trim_start_matches('\u{feff}').into());
+            self.sources.insert(format!("files[{index}].template"), path);
+        }
+        Ok(())
     }
 }
 
-/// Returns a job file with the role and user of a team's member, where it has none.
-fn with_team_defaults(text: &str, config: &Config) -> Option<String> {
-    let role = config.role.as_ref()?;
-    let text = text.trim_start_matches('\u{feff}');
-    let mut job: Map<String, Value> =
-        serde_json::from_str(text).ok().or_else(|| toml::from_str(text).ok())?;
+pub(super) fn read(path: &Path) -> Result<JobFile> {
+    let text = read_input(path, FILE_BYTES_MAX)?;
+    let mut origin = Origin { path: path.to_owned(), text: text.clone(), sources: BTreeMap::new() };
+    // The volumes may lack just a team's role, and the files their templates.
+    let is_final = |error: &FileError| !["volumes", "files"].iter().any(|key| error.field.starts_with(key));
+    if let Some(error) = Spec::parse(&text).err().filter(is_final) {
+        bail!(multiline(&format!("{}: {error}", path.display())));
+    }
+    let unmarked = text.trim_start_matches('\u{feff}');
+    let written: Map<String, Value> = serde_json::from_str(unmarked).or_else(|_| toml::from_str(unmarked))?;
+    let mut job = written.clone();
+    add_team_defaults(&mut job, &Config::load().map_err(anyhow::Error::msg)?);
+    origin.insert_templates(&mut job)?;
+    let text = if job == written { text } else { Value::Object(job).to_string() };
+    match Spec::parse(&text) {
+        Ok(spec) => Ok(JobFile { spec, text, origin }),
+        Err(FileError { field, template_line, problem, .. }) => {
+            Err(origin.locate(&Problem { field, template_line, text: problem }))
+        }
+    }
+}
+
+/// Gives a job the role and user of a team's member, where it has none.
+fn add_team_defaults(job: &mut Map<String, Value>, config: &Config) {
+    let Some(role) = &config.role else { return };
     for (key, default) in [("role", Some(role)), ("user", config.user.as_ref())] {
         if let Some(default) = default.filter(|_| job.get(key).is_none_or(Value::is_null)) {
             job.insert(key.to_owned(), json!(default));
         }
     }
-    Some(Value::Object(job).to_string())
 }

@@ -15,6 +15,39 @@ use crate::commands::files::{last_lines_of, print_tail};
 use crate::os::Interrupts;
 use crate::output::{line, plain};
 use crate::sandbox::Sandbox;
+pub(super) use follow::{Following, follow};
+
+/// An output file of a task.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Stream {
+    Stdout,
+    Stderr,
+}
+
+impl Stream {
+    fn file(self) -> &'static str {
+        match self {
+            Self::Stdout => "stdout",
+            Self::Stderr => "stderr",
+        }
+    }
+}
+
+/// The instances whose output is wanted.
+#[derive(Clone, Copy)]
+pub(crate) enum Instances {
+    One(u32),
+    Below(u32),
+}
+
+impl Instances {
+    fn contains(self, index: u32) -> bool {
+        match self {
+            Self::One(only) => index == only,
+            Self::Below(limit) => index < limit,
+        }
+    }
+}
 
 /// A task of the job, and what is known about the place of its sandbox.
 #[derive(Clone, Debug)]
@@ -24,6 +57,7 @@ struct TaskRef {
     framework: Option<String>,
     /// How it ended, if that is known.
     exit: Option<String>,
+    is_group: bool,
 }
 
 impl TaskRef {
@@ -32,6 +66,7 @@ impl TaskRef {
             id: row.task_id.clone()?,
             agent: row.agent_id.clone(),
             exit: None,
+            is_group: row.is_group,
             framework: status.framework_id.clone(),
         })
     }
@@ -42,40 +77,65 @@ impl TaskRef {
             id: row.previous_task_id.clone()?,
             agent,
             exit: row.previous_exit.clone(),
+            is_group: row.previous_is_group,
             framework: status.framework_id.clone(),
         })
     }
 
-    async fn sandbox(&self, master: &Master) -> Result<Sandbox> {
+    /// Returns the sandbox of the task, or of another container of its group.
+    async fn sandbox(&self, master: &Master, container: Option<&str>) -> Result<Sandbox> {
+        let task = container.map_or_else(|| self.id.clone(), |name| format!("{}.{name}", self.id));
         // The master forgets terminated tasks, but their agents keep the sandboxes.
         if let (Some(agent), Some(framework)) = (&self.agent, &self.framework) {
             let api = Api::master(master).await?;
             let executor = self.id.as_str().into();
-            return Sandbox::of(&api, &agent.as_str().into(), &framework.as_str().into(), &executor).await;
+            let sandbox =
+                Sandbox::of(&api, &agent.as_str().into(), &framework.as_str().into(), &executor).await?;
+            return Ok(if self.is_group || container.is_some() { sandbox.of_member(&task) } else { sandbox });
         }
-        let place =
-            SandboxArgs { master: master.clone(), framework: self.framework.clone(), task: self.id.clone() };
-        Sandbox::find(&place).await
+        Sandbox::find(&SandboxArgs { master: master.clone(), framework: self.framework.clone(), task }).await
     }
 }
 
-fn file_name(args: &Logs) -> &'static str {
-    if args.stderr { "stderr" } else { "stdout" }
+/// Fails unless the job has an init step or a sidecar with this name.
+pub(super) fn check_container(status: &Status, container: Option<&str>) -> Result<()> {
+    let names: Vec<_> = status.spec.members().map(|member| member.name.as_str()).collect();
+    let Some(unknown) = container.filter(|name| !names.contains(name)) else { return Ok(()) };
+    let known = if names.is_empty() { "none".to_owned() } else { names.join(", ") };
+    bail!(plain(&format!(
+        "job {} has no sidecar or init step '{unknown}'; it has {known}",
+        status.summary.name
+    )))
 }
 
 pub(super) async fn logs(args: Logs) -> Result<()> {
     let client = Client::new(&args.job.server).await?;
     let status = client.status(&args.job.name).await?;
+    let stream = if args.stderr { Stream::Stderr } else { Stream::Stdout };
+    let container = args.container.as_deref();
+    if args.task.is_none() && !args.previous {
+        // An earlier task can have other containers.
+        check_container(&status, container)?;
+    }
     if args.follow && !args.previous && args.task.is_none() {
+        let instances = Instances::One(args.instance);
+        let following = Following {
+            job: &args.job,
+            run: args.run,
+            instances,
+            container,
+            streams: &[stream],
+            lines: args.lines,
+        };
         let mut interrupts = Interrupts::listen()?;
         return tokio::select! {
             () = interrupts.next() => Ok(()),
-            result = follow::follow_instance(&client, &args, status) => result,
+            result = follow(&client, following, status) => result,
         };
     }
     let task = select_task(&client, &args, &status).await?;
-    let file = file_name(&args);
-    let sandbox = task.sandbox(&args.job.server.master).await?;
+    let file = stream.file();
+    let sandbox = task.sandbox(&args.job.server.master, container).await?;
     if let Err(error) = sandbox.read(file, u64::MAX >> 1).await
         && error.is::<NotFound>()
     {
@@ -93,17 +153,22 @@ pub(super) async fn logs(args: Logs) -> Result<()> {
     line(&json!({ "task_id": task.id, file: String::from_utf8_lossy(&text) }).to_string())
 }
 
-/// Returns the rows of the requested instance, oldest first.
-async fn rows(client: &Client, args: &Logs, status: &Status) -> Result<Vec<InstanceStatus>> {
+/// Returns the rows of some instances, oldest first.
+async fn rows(
+    client: &Client,
+    status: &Status,
+    run: Option<u64>,
+    instances: Instances,
+) -> Result<Vec<InstanceStatus>> {
     let mut rows = status.instances.clone();
-    if let Some(number) = args.run {
+    if let Some(number) = run {
         let run = listed_run(status, number)?;
         rows.retain(|row| row.run == number);
         if rows.is_empty() && !run.is_active() {
-            rows = client.run(&args.job.name, number).await?;
+            rows = client.run(&status.summary.name, number).await?;
         }
     }
-    rows.retain(|row| row.index == args.instance);
+    rows.retain(|row| instances.contains(row.index));
     Ok(rows)
 }
 
@@ -125,15 +190,21 @@ async fn select_task(client: &Client, args: &Logs, status: &Status) -> Result<Ta
         let rows = status.instances.iter();
         let mut known =
             rows.flat_map(|row| [TaskRef::current(row, status), TaskRef::previous(row, status)]).flatten();
-        let unlisted =
-            TaskRef { id: id.clone(), agent: None, exit: None, framework: status.framework_id.clone() };
+        let unlisted = TaskRef {
+            id: id.clone(),
+            agent: None,
+            exit: None,
+            is_group: false,
+            framework: status.framework_id.clone(),
+        };
         return Ok(known.find(|task| task.id == *id).unwrap_or(unlisted));
     }
     let latest = |row: &InstanceStatus| {
         let current = if args.previous { None } else { TaskRef::current(row, status) };
         current.or_else(|| TaskRef::previous(row, status))
     };
-    let task = rows(client, args, status).await?.iter().rev().find_map(latest);
+    let task =
+        rows(client, status, args.run, Instances::One(args.instance)).await?.iter().rev().find_map(latest);
     task.with_context(|| {
         format!(
             "instance {} does not exist or has not started such a task; see 'mesos job status {name}'",

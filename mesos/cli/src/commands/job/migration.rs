@@ -94,7 +94,7 @@ impl Affected {
     fn shortfall(&self, job: &Status) -> Option<Shortfall> {
         let healthy = || job.instances.iter().filter(|row| row.state == InstanceState::Running);
         let left: BTreeSet<_> = healthy().filter(|row| !self.is_drained(row)).map(|row| row.index).collect();
-        let minimum = job.spec.min_healthy().min(job.summary.count);
+        let minimum = job.spec.min_healthy(job.spec.count).min(job.summary.count);
         let loses_task = healthy().any(|row| self.is_drained(row));
         if job.spec.kind != Kind::Service || !loses_task {
             return None;
@@ -147,7 +147,7 @@ impl Affected {
         let name = &job.summary.name;
         let left = job.instances.iter().filter(|row| self.is_drained(row)).count();
         let is_service = job.spec.kind == Kind::Service;
-        if left == 0 || is_service && job.spec.is_stateful() {
+        if left == 0 || is_service && job.spec.is_stateful() || job.spec.kind == Kind::System {
             return Ok(None);
         }
         if !is_service {

@@ -6,13 +6,14 @@ use std::time::Duration;
 
 use anyhow::{Result, bail};
 use mesos_jobs::Spec;
-use mesos_jobs::spec::{Difference, Kind};
+use mesos_jobs::spec::{Difference, Kind, Problem};
 use mesos_jobs::view::{Plan, format_time};
 use serde_json::{Value, json};
 use stout::Time;
 use tokio::time::timeout;
 
 use super::client::{Client, file_path};
+use super::file::JobFile;
 use crate::api::Api;
 use crate::args::Master;
 use crate::args::job::File;
@@ -24,17 +25,26 @@ const NEXT_RUNS: usize = 3;
 const SUPPORT_CHECK_TIMEOUT: Duration = Duration::from_secs(5);
 
 pub(super) async fn plan(args: &File) -> Result<()> {
-    let (text, mut spec) = super::file::read(&args.file)?;
+    let JobFile { mut spec, text, origin } = super::file::read(&args.file)?;
     let client = Client::new(&args.server).await?;
-    let plan: Plan = client.post(&file_path("plan", args), &text).await?;
-    spec.count = plan.count.unwrap_or(spec.count);
-    spec.user = plan.user.clone().or(spec.user);
-    let framework = match plan.version {
-        Some(_) => client.status(&spec.name).await.ok().and_then(|status| status.framework_id),
+    let mut plan: Plan =
+        client.post(&file_path("plan", args), &text).await.map_err(|error| origin.explain(error))?;
+    let status = match plan.version {
+        Some(_) => client.status(&spec.name).await.ok(),
         None => None,
     };
     let master = Api::master(&args.server.master).await?;
-    let fit = Fit::of(&master, &spec, framework.as_deref()).await?;
+    if spec.kind == Kind::System {
+        let running = status.as_ref().map_or(0, |status| status.summary.count);
+        let count = fit::count_matching_agents(&master, &spec).await?;
+        plan.start = count.saturating_sub(running);
+        plan.replace = plan.replace.min(count);
+        plan.stop = running.saturating_sub(count);
+        plan.count = Some(count);
+    }
+    spec.count = plan.count.unwrap_or(spec.count);
+    spec.user = plan.user.clone().or(spec.user);
+    let fit = Fit::of(&master, &spec, status.and_then(|status| status.framework_id).as_deref()).await?;
     let obstacle = fit.obstacle(&spec, plan.version.is_some());
     let now = Time::from(std::time::SystemTime::now()).as_secs();
     let next_runs: Vec<_> =
@@ -62,16 +72,22 @@ pub(super) async fn plan(args: &File) -> Result<()> {
             line(&plain(&text))?;
         }
     }
-    match obstacle {
-        Some(obstacle) => bail!(plain(&obstacle)),
-        None => Ok(()),
+    let Some(obstacle) = obstacle else { return Ok(()) };
+    let is_unavailable = |number: u16| Some(number) == fit.total.unavailable_port;
+    match spec.ports.iter().find(|(_, port)| is_unavailable(port.host)) {
+        Some((name, _)) => Err(origin.locate(&Problem {
+            field: format!("ports.{name}"),
+            template_line: None,
+            text: obstacle,
+        })),
+        None => bail!(plain(&obstacle)),
     }
 }
 
 /// Fails if no agent can run the new version of a running service. The job server does not know what agents support,
 /// and might stop a task to make room for it.
 pub(super) async fn refuse_unsupported_update(client: &Client, master: &Master, spec: &Spec) -> Result<()> {
-    if spec.kind != Kind::Service || !fit::needs_feature(spec) {
+    if !spec.kind.is_service() || !fit::needs_feature(spec) {
         return Ok(());
     }
     let is_running = client.status(&spec.name).await.is_ok_and(|status| status.summary.healthy > 0);
@@ -86,8 +102,9 @@ pub(super) async fn refuse_unsupported_update(client: &Client, master: &Master, 
 }
 
 fn verdict(plan: &Plan, spec: &Spec, fit: &Fit) -> String {
-    let replaces_tasks = plan.replace > 0 && spec.kind == Kind::Service;
+    let replaces_tasks = plan.replace > 0 && spec.kind.is_service();
     match (&fit.free.shortage, &fit.after_update.shortage) {
+        _ if spec.count == 0 && spec.kind == Kind::System => "no agent matches at the moment".to_owned(),
         (Some(shortage), _) if fit.free.instances < plan.start && !spec.is_stateful() => {
             format!("it fits, but there is capacity for only {} more now: {shortage}", fit.free.instances)
         }
@@ -98,7 +115,7 @@ fn verdict(plan: &Plan, spec: &Spec, fit: &Fit) -> String {
                 spec.count
             )
         }
-        (Some(_), _) if replaces_tasks && fit.free.instances == 0 => {
+        (Some(_), _) if replaces_tasks && fit.free.instances == 0 && spec.kind == Kind::Service => {
             "it fits only if old tasks stop first, which update.min_healthy must allow".to_owned()
         }
         _ => "it fits the agents' resources and attributes".to_owned(),
@@ -121,7 +138,9 @@ fn describe(plan: &Plan, spec: &Spec, next_runs: &[i64]) -> Vec<String> {
         });
     }
     lines.extend(next_runs.iter().map(|time| format!("next run: {}", format_time(*time, spec))));
-    if next_runs.is_empty() {
+    if spec.manual {
+        lines.push(format!("it runs only on request: 'mesos job run {}'", spec.name));
+    } else if next_runs.is_empty() {
         lines.push(format!(
             "instances: {} to start, {} to replace, {} to stop",
             plan.start, plan.replace, plan.stop

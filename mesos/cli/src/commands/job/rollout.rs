@@ -9,6 +9,7 @@ use mesos_jobs::{Rollout, RolloutState, RunState};
 use serde_json::{Value, json};
 
 use super::client::{Client, NoJob, file_path};
+use super::file::JobFile;
 use super::status::headline;
 use crate::api::Api;
 use crate::args::job::{File, Named, Server, Waited};
@@ -21,6 +22,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(250);
 pub(super) enum Action {
     Scale { count: u32 },
     Restart { pull: bool },
+    Promote,
     Rollback { version: Option<u64>, change_volumes: bool },
     Stop { purge: bool },
     Release { instance: u32 },
@@ -35,6 +37,7 @@ impl Action {
             Self::Scale { count } => ("scale", json!({ "count": count })),
             Self::Restart { pull: false } => ("restart", json!({})),
             Self::Restart { pull: true } => ("restart", json!({ "pull": true })),
+            Self::Promote => ("promote", json!({})),
             Self::Rollback { version, change_volumes: false } => ("rollback", json!({ "version": version })),
             Self::Rollback { version, change_volumes: true } => {
                 ("rollback", json!({ "version": version, "change_volumes": true }))
@@ -56,13 +59,14 @@ struct Submission<'a> {
 }
 
 pub(super) async fn apply(Waited { what, detach }: &Waited<File>) -> Result<()> {
-    let (text, spec) = super::file::read(&what.file)?;
+    let JobFile { spec, text, origin } = super::file::read(&what.file)?;
     for warning in spec.warnings() {
         note(&plain(&format!("warning: {warning}")));
     }
     let client = Client::new(&what.server).await?;
     super::plan::refuse_unsupported_update(&client, &what.server.master, &spec).await?;
-    let rollout = client.post(&file_path("apply", what), &text).await?;
+    let rollout =
+        client.post(&file_path("apply", what), &text).await.map_err(|error| origin.explain(error))?;
     let submission = Submission { server: &what.server, job: &spec.name, detach: *detach, removes: false };
     submission.follow(&client, rollout).await
 }
@@ -118,6 +122,12 @@ impl Submission<'_> {
     fn judge(&self, status: &Status) -> Result<()> {
         let job = self.job;
         let rollout = &status.summary.rollout;
+        if status.summary.state == JobState::AwaitingPromotion {
+            note(&format!(
+                "the canaries are healthy; run 'mesos job promote {job}' or 'mesos job rollback {job}'"
+            ));
+            return Ok(());
+        }
         if rollout.state == RolloutState::Succeeded {
             if let Some(run) = status.summary.last_result.filter(|run| run.state == RunState::Failed)
                 && status.summary.state == JobState::Failed
@@ -130,7 +140,10 @@ impl Submission<'_> {
             return Ok(());
         }
         if let Some(failed) = rollout.failed_task.as_ref().filter(|failed| failed.has_started) {
-            let command = format!("mesos job logs {job} --task {} --stderr", plain(&failed.task_id));
+            let container =
+                failed.container.as_ref().map(|name| format!(" --container {name}")).unwrap_or_default();
+            let command =
+                plain(&format!("mesos job logs {job} --task {}{container} --stderr", failed.task_id));
             note(&format!("for the output of the failed task, run '{command}'"));
         }
         let error = plain(rollout.error.as_deref().unwrap_or_default());
@@ -154,6 +167,7 @@ impl Submission<'_> {
                 Ok(status) if status.summary.rollout.id != rollout => {
                     bail!("a later change has superseded this one")
                 }
+                Ok(status) if status.summary.state == JobState::AwaitingPromotion => return Ok(status),
                 Ok(status) if status.summary.rollout.state.is_active() => {
                     let lines = progress(&status);
                     for text in lines.iter().filter(|text| !printed.contains(*text)) {
@@ -182,7 +196,7 @@ impl Submission<'_> {
 
 /// Returns why a job that should be running may not be, although its rollout has succeeded.
 fn doubt(status: &Status) -> Option<&str> {
-    let has_ended = matches!(status.summary.state, JobState::Stopped | JobState::Succeeded);
+    let has_ended = matches!(status.summary.state, JobState::Stopped | JobState::Succeeded | JobState::Idle);
     let has_succeeded = status.summary.rollout.state == RolloutState::Succeeded;
     status.warning.as_deref().filter(|_| has_succeeded && !has_ended)
 }

@@ -3,7 +3,9 @@
 use anyhow::Result;
 use mesos_daemon::requests::encode;
 use mesos_jobs::spec::Kind;
-use mesos_jobs::view::{Endpoint, InstanceState, InstanceStatus, ServerStatus, Status, Summary, format_time};
+use mesos_jobs::view::{
+    Endpoint, InstanceState, InstanceStatus, JobState, ServerStatus, Status, Summary, format_time,
+};
 use mesos_jobs::{Run, RunState};
 use serde::Serialize;
 use serde_json::{Value, json};
@@ -55,8 +57,8 @@ pub(super) fn headline(Status { summary, spec, .. }: &Status) -> String {
     let Summary { name, state, version, count, healthy, done, .. } = summary;
     let details = match (summary.kind, summary.next_run) {
         (_, Some(next)) => format!(", next run {}", format_time(next, spec)),
-        _ if *count == 0 => String::new(),
-        (Kind::Service, _) => format!(", {healthy} of {count} healthy, {done} up to date"),
+        _ if *count == 0 || *state == JobState::Idle => String::new(),
+        (Kind::Service | Kind::System, _) => format!(", {healthy} of {count} healthy, {done} up to date"),
         _ => format!(", {done} of {count} succeeded"),
     };
     plain(&format!("{name}: {}, version {version}{details}", state.to_string().replace('_', " ")))
@@ -69,6 +71,7 @@ pub(super) async fn status(args: &Named) -> Result<Vec<u8>> {
     }
     let versions: Vec<_> = status.versions.iter().map(u64::to_string).collect();
     let mut lines = vec![headline(&status), format!("stored versions: {}", versions.join(", "))];
+    lines.extend(status.digests.iter().map(|(image, digest)| plain(&format!("image: {image}@{digest}"))));
     if let Some(error) = &status.summary.rollout.error {
         lines.push(format!("last error: {}", plain(error)));
     }

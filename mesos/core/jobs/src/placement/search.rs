@@ -11,7 +11,7 @@ use crate::shortage::{Misfit, Shortage};
 /// The agents that an instance may use.
 #[derive(Debug)]
 pub(crate) enum Target {
-    /// The offer at this position, which has the instance's volumes or must get them.
+    /// The offer at this position, which has the instance's volumes, must get them, or is of a system job's agent.
     Required(usize),
     /// Any offer except those at these positions, which have volumes that the instance has released.
     AnyExcept(BTreeSet<usize>),
@@ -48,6 +48,8 @@ struct Group {
 #[derive(Default)]
 pub(super) struct Search {
     groups: Vec<Group>,
+    /// The same candidates with the indexes of their groups, by position.
+    by_position: BTreeMap<usize, (usize, Candidate)>,
     /// The positions of the agents that only instances with a volume there may use.
     in_maintenance: BTreeSet<usize>,
     /// Whether some known agents are not offered.
@@ -90,17 +92,24 @@ impl Search {
             groups.entry(group).or_default().candidates.insert(candidate);
         }
         let is_partial = offers.are_partial(&version.spec.role);
-        Self { groups: groups.into_values().collect(), in_maintenance, is_partial }
+        let groups: Vec<_> = groups.into_values().collect();
+        let mut by_position = BTreeMap::new();
+        for (index, group) in groups.iter().enumerate() {
+            by_position
+                .extend(group.candidates.iter().map(|candidate| (candidate.position, (index, *candidate))));
+        }
+        Self { groups, by_position, in_maintenance, is_partial }
     }
 
     /// Returns the least loaded agent of the least loaded group, and that group's index. Agents on which launches
     /// fail come last.
     fn best(&self, target: &Target) -> Option<(usize, Candidate)> {
-        let is_allowed = |candidate: &&Candidate| match target {
-            Target::Required(position) => candidate.position == *position,
-            Target::AnyExcept(stale) => {
-                !stale.contains(&candidate.position) && !self.in_maintenance.contains(&candidate.position)
-            }
+        let stale = match target {
+            Target::Required(position) => return self.by_position.get(position).copied(),
+            Target::AnyExcept(stale) => stale,
+        };
+        let is_allowed = |candidate: &&Candidate| {
+            !stale.contains(&candidate.position) && !self.in_maintenance.contains(&candidate.position)
         };
         let best_of_groups = self.groups.iter().enumerate().filter_map(|(index, group)| {
             let candidate = group.candidates.iter().find(is_allowed)?;
@@ -138,6 +147,7 @@ impl Search {
                         Candidate { current: candidate.current + 1, total: candidate.total + 1, ..candidate };
                     group.candidates.remove(&candidate);
                     group.candidates.insert(loaded);
+                    self.by_position.insert(candidate.position, (index, loaded));
                     group.current += 1;
                     return Some((candidate.position, claim));
                 }
@@ -149,6 +159,7 @@ impl Search {
                 Err(misfit) => {
                     shortage.add(&offered.agent, misfit);
                     group.candidates.remove(&candidate);
+                    self.by_position.remove(&candidate.position);
                 }
             }
         }

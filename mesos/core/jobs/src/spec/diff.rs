@@ -30,6 +30,11 @@ impl Spec {
         for uri in &mut spec.uris {
             *uri = mesos_api::redact::uri(uri).into_owned();
         }
+        let of_health = spec.health.iter_mut().flat_map(|check| &mut check.headers);
+        let of_readiness = spec.readiness.iter_mut().flat_map(|check| &mut check.headers);
+        for (_, value) in of_health.chain(of_readiness).filter(|(name, _)| is_secret_header(name)) {
+            "***".clone_into(value);
+        }
         spec
     }
 
@@ -50,6 +55,11 @@ impl Spec {
             })
             .collect()
     }
+}
+
+fn is_secret_header(name: &str) -> bool {
+    let name = name.to_ascii_lowercase();
+    ["auth", "cookie", "key", "password", "secret", "token"].iter().any(|word| name.contains(word))
 }
 
 type Leaves = BTreeMap<String, Value>;

@@ -18,6 +18,8 @@ pub struct FileError {
     pub line: usize,
     /// The field's path. Empty for a syntax error.
     pub field: String,
+    /// The line within the field's template, if the problem is there.
+    pub template_line: Option<usize>,
     /// What is wrong.
     pub problem: String,
 }
@@ -29,7 +31,7 @@ impl Spec {
     ///
     /// Returns the first problem.
     pub fn parse(text: &str) -> Result<Self, FileError> {
-        let syntax = |line, problem| FileError { line, field: String::new(), problem };
+        let syntax = |line, problem| FileError { line, field: String::new(), template_line: None, problem };
         if text.len() > FILE_BYTES_MAX {
             return Err(syntax(1, format!("a job file has at most {FILE_BYTES_MAX} bytes")));
         }
@@ -42,13 +44,13 @@ impl Spec {
                 .map_err(|error| syntax(toml_line(text, &error), error.message().to_owned()))?;
             from_toml(&document)
         };
-        spec.map_err(|Problem { field, text: problem }| {
+        spec.map_err(|Problem { field, template_line, text: problem }| {
             let problem = match problem.rsplit_once(", expected ") {
                 // serde quotes a value of the wrong type, which may be the secret.
                 Some((_, expected)) if field.starts_with("secrets") => format!("expected {expected}"),
                 _ => problem,
             };
-            FileError { line: line_of(text, &field), field, problem }
+            FileError { line: line_of(text, &field, template_line), field, template_line, problem }
         })
     }
 }
@@ -67,18 +69,24 @@ fn from_toml(document: &Value) -> Result<Spec, Problem> {
 
 fn from_json(text: &str) -> Result<Spec, Problem> {
     let parsed = serde_path_to_error::deserialize(&mut serde_json::Deserializer::from_str(text));
-    let mut spec: Spec = parsed.map_err(|error| Problem {
-        field: error.path().to_string().trim_matches('.').to_owned(),
-        text: message(error.inner()),
-    })?;
-    // A shell does not accept the line endings of a file that was saved on Windows.
-    let health_command = spec.health.as_mut().and_then(|health| health.command.as_mut());
-    for command in spec.command.iter_mut().chain(health_command) {
-        *command = command.replace("\r\n", "\n");
-    }
+    let mut spec: Spec = parsed
+        .map_err(|error| Problem::new(error.path().to_string().trim_matches('.'), message(error.inner())))?;
+    normalize_line_endings(&mut spec);
     spec.validate()?;
     spec.validate_shell_variables()?;
     Ok(spec)
+}
+
+/// Shells and most configuration formats do not accept the line endings of a file that was saved on Windows.
+fn normalize_line_endings(spec: &mut Spec) {
+    let mut texts = vec![&mut spec.command];
+    texts.extend(spec.health.iter_mut().map(|check| &mut check.command));
+    texts.extend(spec.readiness.iter_mut().map(|check| &mut check.command));
+    texts.extend(spec.init.iter_mut().chain(&mut spec.sidecars).map(|member| &mut member.command));
+    texts.extend(spec.files.iter_mut().map(|file| &mut file.template));
+    for text in texts.into_iter().flatten() {
+        *text = text.replace("\r\n", "\n");
+    }
 }
 
 /// Returns serde's message without its position and Rust types, and with a suggestion for an unknown name.
@@ -111,8 +119,26 @@ fn toml_line(text: &str, error: &toml::de::Error) -> usize {
     text.bytes().take(error.span().map_or(0, |span| span.start)).filter(|byte| *byte == b'\n').count() + 1
 }
 
+/// Returns the line of a field in a job file, or of a line of the template in that field.
+pub fn line_of(text: &str, field: &str, template_line: Option<usize>) -> usize {
+    let text = text.trim_start_matches('\u{feff}');
+    let first = line_of_field(text, field);
+    let start = text.lines().nth(first.saturating_sub(1)).unwrap_or_default().trim_end();
+    let quotes = ["'''", "\"\"\""];
+    match template_line.filter(|_| !is_json(text)) {
+        // TOML drops a line break that directly follows the opening quotes.
+        Some(line) if quotes.iter().any(|it| start.ends_with(it) && start.matches(it).count() == 1) => {
+            first + line
+        }
+        Some(line) if quotes.iter().any(|it| start.matches(it).count() == 1) => {
+            first + line.saturating_sub(1)
+        }
+        _ => first,
+    }
+}
+
 /// Returns the line of a field, or of its closest ancestor in the file.
-fn line_of(text: &str, field: &str) -> usize {
+fn line_of_field(text: &str, field: &str) -> usize {
     let path: Vec<_> = field.split(['.', '[', ']']).filter(|part| !part.is_empty()).collect();
     let find = |length| {
         let probe = Probe(&path[..length]);

@@ -1,4 +1,4 @@
-//! Durations, sizes and keywords as people write them.
+//! Durations, sizes, CPUs and keywords as people write them.
 
 use std::time::Duration;
 
@@ -7,6 +7,7 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use serde_json::Value;
 
 const INTERVAL_MAX: Duration = Duration::from_hours(366 * 24);
+const EXPECTED_CPUS: &str = r#"expected a number, such as 0.5 or "500m""#;
 
 /// A duration such as `"90s"`, `"1h30m"` or `"2days"`, or a number of seconds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -77,6 +78,23 @@ impl<'de> Deserialize<'de> for Size {
             megabytes.filter(|it| (0.0..=u32::MAX.into()).contains(it)).map(|it| Self(it.ceil() as u32));
         valid.ok_or_else(|| Error::custom(r#"expected a size in MB, GB or TB, such as "512MB" or "2GB""#))
     }
+}
+
+/// Reads a number of CPUs, which can also be written in thousandths, as `"500m"`.
+pub(super) fn cpus<'de, D: Deserializer<'de>>(deserializer: D) -> Result<f64, D::Error> {
+    optional_cpus(deserializer)?.ok_or_else(|| Error::custom(EXPECTED_CPUS))
+}
+
+pub(super) fn optional_cpus<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<f64>, D::Error> {
+    let cpus = match Value::deserialize(deserializer)? {
+        Value::Null => return Ok(None),
+        Value::String(text) => match text.trim().strip_suffix('m') {
+            Some(thousandths) => thousandths.trim().parse().ok().map(|number: f64| number / 1000.0),
+            None => text.trim().parse().ok(),
+        },
+        other => other.as_f64(),
+    };
+    cpus.filter(|number| number.is_finite()).map(Some).ok_or_else(|| Error::custom(EXPECTED_CPUS))
 }
 
 pub(super) fn any_case<'de, D: Deserializer<'de>, T: DeserializeOwned>(

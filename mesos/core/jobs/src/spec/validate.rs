@@ -1,11 +1,17 @@
 //! The rules of a job file beyond its types.
 
-use std::collections::BTreeSet;
+mod group;
+
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::json;
 
 use super::diff::leaves;
-use super::{Health, INSTANCES_MAX, Kind, Schedule, Source, Spec, Update, Volume};
+use super::variables::{host_port_variable, port_variable};
+use super::{
+    INSTANCES_MAX, Kind, Network, Probe, Program, Promotion, Protocol, Requests, Schedule, Source, Spec,
+    Update, Volume,
+};
 
 /// The maximum length of a name, and the maximum number of ports or volumes.
 const LENGTH_MAX: usize = 63;
@@ -13,16 +19,29 @@ const NAME: &str = "expected a letter or digit, then up to 62 letters, digits, '
 const POSITIVE: &str = "must be greater than 0";
 
 /// An invalid field.
-#[derive(Debug)]
-pub(crate) struct Problem {
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{field}: {text}")]
+pub struct Problem {
     /// The field's path.
-    pub(crate) field: String,
+    pub field: String,
+    /// The line within the field's template, if the problem is there.
+    pub template_line: Option<usize>,
     /// What is wrong with it.
-    pub(crate) text: String,
+    pub text: String,
+}
+
+impl Problem {
+    pub(crate) fn new(field: impl Into<String>, text: impl Into<String>) -> Self {
+        Self { field: field.into(), template_line: None, text: text.into() }
+    }
+
+    pub(crate) fn in_template(file: usize, line: usize, text: String) -> Self {
+        Self { field: format!("files[{file}].template"), template_line: Some(line), text }
+    }
 }
 
 pub(super) fn require(holds: bool, field: &str, text: &str) -> Result<(), Problem> {
-    if holds { Ok(()) } else { Err(Problem { field: field.to_owned(), text: text.to_owned() }) }
+    if holds { Ok(()) } else { Err(Problem::new(field, text)) }
 }
 
 /// Returns whether every shell passes a variable with this name on to programs.
@@ -37,45 +56,108 @@ fn is_name(text: &str) -> bool {
         && text.chars().all(|it| it.is_ascii_alphanumeric() || "-_".contains(it))
 }
 
+fn is_plain_name(part: &str) -> bool {
+    !["", ".", ".."].contains(&part) && !part.contains(|it: char| it.is_control() || it == '\\')
+}
+
+fn validate_path(path: &str, field: &str) -> Result<(), Problem> {
+    let is_valid = path.len() <= 128 && path.trim_matches('/').split('/').all(is_plain_name);
+    require(is_valid, field, "expected up to 128 bytes without '.' or '..'")
+}
+
+fn validate_variable_name(name: &str, field: &str) -> Result<(), Problem> {
+    require(!name.is_empty() && !name.contains(['=', '\0']), field, "is not a valid variable name")?;
+    require(!name.starts_with("MESOS_JOB_"), field, "the prefix MESOS_JOB_ is reserved")
+}
+
+fn validate_program(program: Program<'_>, prefix: &str) -> Result<(), Problem> {
+    let Program { image, command, args, entrypoint_args, .. } = program;
+    let check = |holds, key, problem| require(holds, &format!("{prefix}{key}"), problem);
+    check(entrypoint_args.is_empty() || image.is_some(), "entrypoint_args", "requires 'image'")?;
+    let runs_something = command.is_some() || image.is_some() || !args.is_empty();
+    check(runs_something, "command", "is required without 'args' or 'image'")?;
+    check(command.is_none() || args.is_empty(), "args", "cannot be combined with 'command'")?;
+    let is_alone = entrypoint_args.is_empty() || command.is_none() && args.is_empty();
+    check(is_alone, "entrypoint_args", "cannot be combined with 'command' or 'args'")
+}
+
+fn validate_requests(resources: &Requests, prefix: &str) -> Result<(), Problem> {
+    let is_in_range = (0.01..=1e6).contains(&resources.cpus);
+    require(is_in_range, &format!("{prefix}resources.cpus"), "must be from 0.01 to 1000000")?;
+    require(resources.mem.0 > 0, &format!("{prefix}resources.mem"), POSITIVE)
+}
+
+/// Returns whether an empty text makes sense in a field.
+fn may_be_empty(field: &str) -> bool {
+    let is_member = field.starts_with("init[") || field.starts_with("sidecars[");
+    let own = field.split_once('.').filter(|_| is_member).map_or(field, |(_, own)| own);
+    let prefixes =
+        ["env.", "args", "entrypoint_args", "parameters.", "health.headers.", "readiness.headers."];
+    let is_template = field.starts_with("files[") && field.ends_with(".template");
+    is_template || own != "args[0]" && prefixes.iter().any(|prefix| own.starts_with(prefix))
+}
+
 impl Spec {
     pub(crate) fn validate(&self) -> Result<(), Problem> {
         require(!self.name.is_empty(), "name", "is required")?;
         require(is_name(&self.name), "name", NAME)?;
         require(self.count <= INSTANCES_MAX, "count", &format!("must be at most {INSTANCES_MAX}"))?;
-        let runs_something = self.command.is_some() || self.image.is_some() || !self.args.is_empty();
-        require(runs_something, "command", "is required without 'args' or 'image'")?;
-        require(self.command.is_none() || self.args.is_empty(), "args", "cannot be combined with 'command'")?;
+        validate_program(self.program(), "")?;
         mesos_resources::validate::role(&self.role)
-            .map_err(|error| Problem { field: "role".to_owned(), text: error.to_string() })?;
+            .map_err(|error| Problem::new("role", error.to_string()))?;
         self.validate_texts()?;
         self.validate_resources()?;
+        self.validate_ports()?;
         self.validate_environment()?;
         require(self.volumes.len() <= LENGTH_MAX, "volumes", "has more than 63 entries")?;
         for (index, volume) in self.volumes.iter().enumerate() {
             self.validate_volume(index, volume)?;
         }
         if let Some(health) = &self.health {
-            self.validate_health(health)?;
+            self.validate_probe(health.probe(), "health")?;
+            require(health.failures > 0, "health.failures", POSITIVE)?;
+        }
+        if let Some(readiness) = &self.readiness {
+            self.validate_probe(readiness.probe(), "readiness")?;
         }
         if let Some(schedule) = &self.schedule {
             validate_schedule(schedule)?;
         }
         self.validate_policies()?;
-        self.validate_update()
+        self.validate_system_job()?;
+        self.validate_update()?;
+        self.validate_members()?;
+        self.validate_expansion(None)?;
+        self.validate_files()
+    }
+
+    /// Checks that the variables of all programs can be expanded, with these parameters of a run.
+    pub(crate) fn validate_expansion(
+        &self,
+        parameters: Option<&BTreeMap<String, String>>,
+    ) -> Result<(), Problem> {
+        for (prefix, program) in self.programs() {
+            if let Err((field, error)) = self.expand_sample(program, parameters) {
+                return Err(Problem::new(prefix + &field, error.to_string()));
+            }
+        }
+        Ok(())
     }
 
     /// Rejects variables that `command` would not receive. Stored jobs may have them, so only files are checked.
     pub(super) fn validate_shell_variables(&self) -> Result<(), Problem> {
         const DROPPED: &str = "a shell drops variables whose names are not letters, digits and '_': rename it, or \
                                start the program with 'args' instead of 'command'";
-        if self.command.is_none() {
-            return Ok(());
-        }
-        for name in self.env.keys() {
-            require(is_shell_variable(name), &format!("env.{name}"), DROPPED)?;
-        }
-        for name in self.secrets.keys() {
-            require(is_shell_variable(name), &format!("secrets.{name}"), DROPPED)?;
+        for (prefix, program) in self.programs().filter(|(_, program)| program.command.is_some()) {
+            for name in self.env.keys() {
+                require(is_shell_variable(name), &format!("env.{name}"), DROPPED)?;
+            }
+            for name in self.secrets.keys() {
+                require(is_shell_variable(name), &format!("secrets.{name}"), DROPPED)?;
+            }
+            for name in program.own_env.into_iter().flat_map(BTreeMap::keys) {
+                require(is_shell_variable(name), &format!("{prefix}env.{name}"), DROPPED)?;
+            }
         }
         Ok(())
     }
@@ -83,8 +165,7 @@ impl Spec {
     fn validate_texts(&self) -> Result<(), Problem> {
         for (field, value) in leaves(&json!(self)) {
             let Some(text) = value.as_str() else { continue };
-            let may_be_empty = field.starts_with("env.") || field.starts_with("args") && field != "args[0]";
-            require(may_be_empty || !text.trim().is_empty(), &field, "must not be empty")?;
+            require(may_be_empty(&field) || !text.trim().is_empty(), &field, "must not be empty")?;
             require(!text.contains('\0'), &field, "must not contain a NUL character")?;
         }
         Ok(())
@@ -92,8 +173,7 @@ impl Spec {
 
     fn validate_resources(&self) -> Result<(), Problem> {
         let Self { resources, limits, .. } = self;
-        require((0.01..=1e6).contains(&resources.cpus), "resources.cpus", "must be from 0.01 to 1000000")?;
-        require(resources.mem.0 > 0, "resources.mem", POSITIVE)?;
+        validate_requests(resources, "")?;
         require(
             limits.cpus.is_none_or(|it| it >= resources.cpus),
             "limits.cpus",
@@ -107,20 +187,52 @@ impl Spec {
         require(self.placement.max_per_agent != Some(0), "placement.max_per_agent", POSITIVE)
     }
 
-    fn validate_environment(&self) -> Result<(), Problem> {
+    fn validate_ports(&self) -> Result<(), Problem> {
         require(self.ports.len() <= LENGTH_MAX, "ports", "has more than 63 entries")?;
-        let mut variables = BTreeSet::new();
-        let mut numbers = BTreeSet::new();
-        let mut define = |field: &str, name: String| {
-            require(!name.is_empty() && !name.contains(['=', '\0']), field, "is not a valid variable name")?;
-            require(!name.starts_with("MESOS_JOB_"), field, "the prefix MESOS_JOB_ is reserved")?;
-            require(variables.insert(name), field, "defines a variable that is already defined")
-        };
-        for (name, number) in &self.ports {
+        let mut on_agent = BTreeSet::new();
+        let mut in_container = BTreeSet::new();
+        for (name, port) in &self.ports {
             let field = &format!("ports.{name}");
             require(is_name(name), field, NAME)?;
-            require(*number == 0 || numbers.insert(number), field, "has the number of another port")?;
-            define(field, crate::launch::port_variable(name))?;
+            require(port.host == 0 || on_agent.insert(port.host), field, "has the number of another port")?;
+            let is_private = self.network == Network::Bridge;
+            require(
+                port.container.is_none() || is_private,
+                field,
+                r#"'container' requires network = "bridge""#,
+            )?;
+            require(port.container != Some(0), field, "'container' must be greater than 0")?;
+            let own = port.container.unwrap_or(port.host);
+            let is_unique = own == 0 || in_container.insert((own, port.protocol));
+            require(is_unique, field, "has the number of another port in the container")?;
+        }
+        Ok(())
+    }
+
+    /// Returns the variables that describe a port.
+    fn variables_of_port(&self, name: &str) -> impl Iterator<Item = String> + use<> {
+        let on_agent = (self.network == Network::Bridge).then(|| host_port_variable(name));
+        [port_variable(name)].into_iter().chain(on_agent)
+    }
+
+    fn validate_environment(&self) -> Result<(), Problem> {
+        let mut variables = BTreeSet::new();
+        let mut define = |field: &str, name: String| {
+            validate_variable_name(&name, field)?;
+            require(variables.insert(name), field, "defines a variable that is already defined")
+        };
+        for name in self.ports.keys() {
+            self.variables_of_port(name)
+                .try_for_each(|variable| define(&format!("ports.{name}"), variable))?;
+        }
+        require(self.parameters.len() <= LENGTH_MAX, "parameters", "has more than 63 entries")?;
+        for (name, parameter) in &self.parameters {
+            let field = &format!("parameters.{name}");
+            require(!self.kind.is_service(), field, "applies only to a batch or scheduled job")?;
+            require(is_shell_variable(name), field, "expected a name of letters, digits and '_'")?;
+            let can_be_set = parameter.default.is_some() || self.manual;
+            require(can_be_set, field, "can be required only in a batch job with manual = true")?;
+            define(field, name.clone())?;
         }
         for (name, secret) in &self.secrets {
             let field = &format!("secrets.{name}");
@@ -138,14 +250,10 @@ impl Spec {
     fn validate_volume(&self, index: usize, volume: &Volume) -> Result<(), Problem> {
         let check = |holds, key, problem| require(holds, &format!("volumes[{index}]{key}"), problem);
         let path = &volume.path;
-        let is_plain = |part: &str| {
-            !["", ".", ".."].contains(&part) && !part.contains(|it: char| it.is_control() || it == '\\')
-        };
-        let is_valid_path = path.len() <= 128 && path.trim_matches('/').split('/').all(is_plain);
-        check(is_valid_path, ".path", "expected up to 128 bytes without '.' or '..'")?;
+        validate_path(path, &format!("volumes[{index}].path"))?;
         let is_in_image = self.image.is_some() && volume.has_absolute_path();
         check(
-            !volume.is_persistent() || is_in_image || !path.contains('/'),
+            matches!(volume.source, Source::HostPath { .. }) || is_in_image || !path.contains('/'),
             ".path",
             "expected the name of a directory in the sandbox, without '/', or with an image an absolute path",
         )?;
@@ -155,9 +263,10 @@ impl Spec {
             Source::HostPath { path } => check(path.starts_with('/'), ".host_path", "must be absolute")?,
             Source::Local { size, id } => {
                 check(size.0 > 0, ".size", POSITIVE)?;
-                let is_id = |id: &String| id.len() <= 128 && is_plain(id) && !id.contains('/');
+                let is_id = |id: &String| id.len() <= 128 && is_plain_name(id) && !id.contains('/');
                 check(id.as_ref().is_none_or(is_id), ".id", "expected up to 128 bytes without '/'")?;
             }
+            Source::Temporary => {}
             Source::Named { name } => {
                 let is_distinct = self.count <= 1 || name.contains("{instance}");
                 check(is_distinct, ".name", "must contain '{instance}' if count is greater than 1")?;
@@ -170,29 +279,58 @@ impl Spec {
         )
     }
 
-    fn validate_health(&self, health: &Health) -> Result<(), Problem> {
-        let Health { port, path, .. } = health;
-        require(port.is_some() != health.command.is_some(), "health", "requires either 'port' or 'command'")?;
-        require(
-            port.as_ref().is_none_or(|it| self.ports.contains_key(it)),
-            "health.port",
-            "must be a name in 'ports'",
-        )?;
-        require(path.is_none() || port.is_some(), "health.path", "requires 'port'")?;
+    fn validate_probe(&self, probe: Probe<'_>, table: &str) -> Result<(), Problem> {
+        let Probe { port, path, https, headers, command, interval, timeout } = probe;
+        let check = |holds, key: &str, problem| require(holds, &format!("{table}{key}"), problem);
+        check(port.is_some() != command.is_some(), "", "requires either 'port' or 'command'")?;
+        if let Some(name) = port {
+            let protocol = self.ports.get(name).map(|port| port.protocol);
+            check(protocol.is_some(), ".port", "must be a name in 'ports'")?;
+            check(protocol == Some(Protocol::Tcp), ".port", "must be a TCP port")?;
+        }
+        check(path.is_none() || port.is_some(), ".path", "requires 'port'")?;
         let is_path = |it: &String| it.starts_with('/') && it.bytes().all(|byte| byte.is_ascii_graphic());
-        require(
+        check(
             path.as_ref().is_none_or(is_path),
-            "health.path",
+            ".path",
             "expected a percent-encoded path that starts with '/'",
         )?;
-        require(!health.interval.0.is_zero(), "health.interval", POSITIVE)?;
-        require(!health.timeout.0.is_zero(), "health.timeout", POSITIVE)?;
-        require(health.failures > 0, "health.failures", POSITIVE)
+        check(!https || path.is_some(), ".https", "requires 'path'")?;
+        check(headers.is_empty() || path.is_some(), ".headers", "requires 'path'")?;
+        let mut names = BTreeSet::new();
+        for (name, value) in headers {
+            let key = &format!(".headers.{name}");
+            check(is_name(name), key, NAME)?;
+            check(names.insert(name.to_ascii_lowercase()), key, "has the name of another header")?;
+            let is_line =
+                value.len() <= 8192 && value.bytes().all(|byte| byte == b' ' || byte.is_ascii_graphic());
+            check(is_line, key, "expected up to 8192 printable ASCII characters")?;
+        }
+        check(!interval.0.is_zero(), ".interval", POSITIVE)?;
+        check(!timeout.0.is_zero(), ".timeout", POSITIVE)
+    }
+
+    fn validate_system_job(&self) -> Result<(), Problem> {
+        if self.kind != Kind::System {
+            return Ok(());
+        }
+        let check = |holds, field| require(holds, field, "does not apply to a system job");
+        check(self.count == 1, "count")?;
+        check(!self.keep_count, "keep_count")?;
+        check(self.placement.spread.is_none(), "placement.spread")?;
+        check(self.placement.max_per_agent.is_none(), "placement.max_per_agent")?;
+        check(self.update.canaries == 0, "update.canaries")?;
+        require(
+            !self.is_stateful(),
+            "volumes",
+            "a system job can have only 'host_path' and 'temporary' volumes",
+        )
     }
 
     fn validate_policies(&self) -> Result<(), Problem> {
-        let is_service = self.kind == Kind::Service;
+        let is_service = self.kind.is_service();
         let is_scheduled = self.kind == Kind::Scheduled;
+        require(self.kind == Kind::Batch || !self.manual, "manual", r#"requires kind = "batch""#)?;
         require(self.kind != Kind::Batch || !self.keep_count, "keep_count", "does not apply to a batch job")?;
         require(is_scheduled || self.schedule.is_none(), "schedule", r#"requires kind = "scheduled""#)?;
         require(!is_scheduled || self.schedule.is_some(), "kind", "requires a 'schedule' table")?;
@@ -210,19 +348,24 @@ impl Spec {
     fn validate_update(&self) -> Result<(), Problem> {
         let update = self.update;
         require(
-            self.kind == Kind::Service || update == Update::default(),
+            self.kind.is_service() || update == Update::default(),
             "update",
             "applies only to a service",
         )?;
         require(update.parallel != Some(0), "update.parallel", POSITIVE)?;
         require(update.max_failures > 0, "update.max_failures", POSITIVE)?;
         require(
+            update.canaries > 0 || update.promote == Promotion::Manual,
+            "update.promote",
+            "requires 'canaries'",
+        )?;
+        require(
             update.timeout > update.healthy_for,
             "update.timeout",
             "must be longer than update.healthy_for",
         )?;
         let Some(minimum) = update.min_healthy else { return Ok(()) };
-        if self.count == 0 || self.keep_count {
+        if self.count == 0 || self.keep_count || self.kind == Kind::System {
             return Ok(());
         }
         require(minimum <= self.count, "update.min_healthy", "must be at most count")?;
@@ -241,7 +384,7 @@ fn validate_schedule(schedule: &Schedule) -> Result<(), Problem> {
             "{} (expected minute 0-59, hour 0-23, day 1-31, month 1-12, weekday 0-7)",
             error.trim_end_matches('.')
         );
-        return Err(Problem { field: "schedule.cron".to_owned(), text });
+        return Err(Problem::new("schedule.cron", text));
     }
     require(
         schedule.zoned(0).is_some(),

@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use super::Size;
 
-/// A directory whose data outlives a task.
+/// A directory that is mounted into the containers of an instance.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(try_from = "Table", into = "Table")]
@@ -37,6 +37,8 @@ pub enum Source {
         /// Its absolute path.
         path: String,
     },
+    /// An empty directory that a task shares with its init steps and sidecars, and that ends with it.
+    Temporary,
 }
 
 impl Volume {
@@ -47,7 +49,7 @@ impl Volume {
 
     /// Returns whether the volume is a resource of one agent.
     pub fn is_persistent(&self) -> bool {
-        !matches!(self.source, Source::HostPath { .. })
+        matches!(self.source, Source::Local { .. } | Source::Named { .. })
     }
 
     pub(crate) fn has_absolute_path(&self) -> bool {
@@ -99,6 +101,8 @@ struct Table {
     id: Option<String>,
     name: Option<String>,
     host_path: Option<String>,
+    #[serde(default, skip_serializing_if = "super::is_default")]
+    temporary: bool,
     #[serde(default)]
     read_only: bool,
 }
@@ -110,11 +114,12 @@ impl TryFrom<Table> for Volume {
         if table.id.is_some() && table.size.is_none() {
             return Err("'id' requires 'size'");
         }
-        let source = match (table.size, table.name, table.host_path) {
-            (Some(size), None, None) => Source::Local { size, id: table.id },
-            (None, Some(name), None) => Source::Named { name },
-            (None, None, Some(path)) => Source::HostPath { path },
-            _ => return Err("requires one of 'size', 'name' and 'host_path'"),
+        let source = match (table.size, table.name, table.host_path, table.temporary) {
+            (Some(size), None, None, false) => Source::Local { size, id: table.id },
+            (None, Some(name), None, false) => Source::Named { name },
+            (None, None, Some(path), false) => Source::HostPath { path },
+            (None, None, None, true) => Source::Temporary,
+            _ => return Err("requires one of 'size', 'name', 'host_path' and 'temporary'"),
         };
         Ok(Self { path: table.path, source, read_only: table.read_only })
     }
@@ -122,11 +127,13 @@ impl TryFrom<Table> for Volume {
 
 impl From<Volume> for Table {
     fn from(Volume { path, source, read_only }: Volume) -> Self {
-        let table = Self { path, size: None, id: None, name: None, host_path: None, read_only };
+        let table =
+            Self { path, size: None, id: None, name: None, host_path: None, temporary: false, read_only };
         match source {
             Source::Local { size, id } => Self { size: Some(size), id, ..table },
             Source::Named { name } => Self { name: Some(name), ..table },
             Source::HostPath { path } => Self { host_path: Some(path), ..table },
+            Source::Temporary => Self { temporary: true, ..table },
         }
     }
 }

@@ -25,7 +25,8 @@ impl Spec {
     }
 
     fn refers_to_sandbox(&self) -> bool {
-        let mut texts = self.command.iter().chain(&self.args).chain(self.env.values());
+        let mut texts =
+            self.command.iter().chain(&self.args).chain(&self.entrypoint_args).chain(self.env.values());
         texts.any(|text| SANDBOX_REFERENCES.iter().any(|reference| text.contains(reference)))
     }
 }

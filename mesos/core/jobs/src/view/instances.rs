@@ -6,10 +6,10 @@ use stout::Time;
 
 use super::{InstanceState, InstanceStatus};
 use crate::instance::{Instance, Key, Outcome, Wait};
-use crate::job::Job;
+use crate::job::{Job, Standing};
 use crate::scheduler::Scheduler;
 use crate::shortage::Misfit;
-use crate::spec::Spec;
+use crate::spec::{Kind, Spec};
 use crate::task::{Phase, Task};
 use crate::volumes::Home;
 
@@ -51,7 +51,7 @@ impl InstanceStatus {
 
 impl Scheduler {
     pub(super) fn rows(&self, job: &Job, key: Key, instance: &Instance, now: Time) -> Vec<InstanceStatus> {
-        let version = job.header.version_for(key.run);
+        let version = job.header.version_of(key);
         let exit = instance.last_exit.as_ref();
         let base = InstanceStatus {
             index: key.index,
@@ -61,6 +61,9 @@ impl Scheduler {
             previous_task_id: exit.map(|exit| exit.task.clone()),
             previous_agent_id: exit.and_then(|exit| exit.agent.clone()),
             previous_exit: exit.map(|exit| exit.message.clone()),
+            previous_exit_code: exit.and_then(|exit| exit.code),
+            previous_failed_container: exit.and_then(|exit| exit.failed_member.clone()),
+            previous_is_group: exit.is_some_and(|exit| exit.is_group),
             ..InstanceStatus::default()
         };
         let row_of = |task: &Task| InstanceStatus {
@@ -69,8 +72,10 @@ impl Scheduler {
             agent_id: Some(task.agent.clone()),
             hostname: Some(task.hostname.clone()),
             ports: task.ports.clone(),
+            is_group: task.is_group,
             ..base.clone()
         };
+        let standing = if key.run == 0 { job.extent().standing(key, instance) } else { Standing::Wanted };
         let mut rows = Vec::new();
         for missing in &instance.missing {
             let Some(delay) = missing.replace_after else { continue };
@@ -79,7 +84,7 @@ impl Scheduler {
             rows.push(row_of(&missing.task).with(InstanceState::Unreachable, Reason::Problem(text)));
         }
         for task in &instance.tasks {
-            let (state, reason) = describe(task, key.run == 0 && key.index >= job.count());
+            let (state, reason) = describe(task, standing);
             rows.push(row_of(task).with(state, reason));
         }
         let last_exit = exit.map(|exit| exit.message.clone()).unwrap_or_default();
@@ -103,33 +108,51 @@ impl Scheduler {
 
     /// Returns why a pending instance has no new task.
     fn obstacle(&self, job: &Job, key: Key, instance: &Instance, now: Time) -> Reason {
-        let spec = &job.header.version_for(key.run).spec;
+        let version = job.header.version_of(key);
+        let spec = &version.spec;
         if let Some(problem) = self.problem(&spec.role) {
             return Reason::Problem(problem);
         }
         if let Some(conflict) = job.inherited_conflict(key.index, spec) {
             return Reason::Problem(conflict);
         }
+        if job.header.lacks_digests(version) && job.demand.is_empty() {
+            return Reason::normal("waiting for the first task to resolve the image's tag");
+        }
+        let stops_first = spec.is_stateful() || spec.kind == Kind::System;
         let is_overdue = instance.pending_since().is_some_and(|since| since + OFFER_DELAY_MAX <= now);
-        let shortage = match instance.tasks.first().filter(|_| spec.is_stateful()) {
+        let shortage = match instance.tasks.first().filter(|_| stops_first) {
             Some(task) if task.is_stopping() => return Reason::normal("waiting for the old task to exit"),
             Some(task) => job.shortage.on(&task.agent).map(|misfit| format!("{misfit} on {}", task.hostname)),
-            None => {
-                self.volume_obstacle(job, spec, key.index, is_overdue).or_else(|| job.shortage.describe())
-            }
+            None => match &instance.agent {
+                Some(agent) => self.agent_obstacle(job, agent, is_overdue),
+                None => {
+                    self.volume_obstacle(job, spec, key.index, is_overdue).or_else(|| job.shortage.describe())
+                }
+            },
         };
         match shortage {
             Some(shortage) if instance.is_healthy() => Reason::Problem(format!(
                 "{shortage}; the old task stops first only if that helps, and update.min_healthy allows it"
             )),
             Some(shortage) => Reason::Problem(shortage),
-            None if instance.is_healthy() && spec.is_stateful() => {
+            None if instance.is_healthy() && stops_first => {
                 Reason::normal("the old task stops first when update.min_healthy allows it")
             }
             None => Reason::Normal(format!(
                 "waiting for an offer to role '{}'; see 'mesos explain role'",
                 spec.role
             )),
+        }
+    }
+
+    fn agent_obstacle(&self, job: &Job, agent: &str, is_overdue: bool) -> Option<String> {
+        let hostname = self.inventory.hostname(agent);
+        match job.shortage.on(agent) {
+            Some(misfit) => Some(format!("{misfit} on {hostname}")),
+            None => {
+                is_overdue.then(|| format!("{hostname} is not offered; it may be full (see 'mesos agents')"))
+            }
         }
     }
 
@@ -180,9 +203,25 @@ impl Scheduler {
     }
 }
 
-fn describe(task: &Task, is_beyond_count: bool) -> (InstanceState, Reason) {
+fn describe(task: &Task, standing: Standing) -> (InstanceState, Reason) {
+    let (state, reason) = describe_phase(task, standing);
+    match task.file_error() {
+        Some(error) if !task.is_stopping() => (state, Reason::Problem(error.to_owned())),
+        _ => (state, reason),
+    }
+}
+
+fn describe_phase(task: &Task, standing: Standing) -> (InstanceState, Reason) {
     match task.phase {
+        Phase::Staging if task.is_group => (
+            InstanceState::Staging,
+            Reason::normal("the agent is preparing the containers, or running init steps"),
+        ),
         Phase::Staging => (InstanceState::Staging, Reason::normal("the agent is preparing the container")),
+        Phase::Starting if task.has_readiness_check => (
+            InstanceState::Starting,
+            Reason::normal("the readiness check or the health check is not passing"),
+        ),
         Phase::Starting if task.has_health_check => {
             (InstanceState::Starting, Reason::normal("the health check has not passed yet"))
         }
@@ -190,8 +229,14 @@ fn describe(task: &Task, is_beyond_count: bool) -> (InstanceState, Reason) {
         Phase::Healthy if task.unconfirmed_since.is_some() => {
             (InstanceState::Running, Reason::normal("the leading master has not confirmed the task yet"))
         }
-        Phase::Healthy if is_beyond_count => {
+        Phase::Healthy if standing == Standing::Surplus => {
             (InstanceState::Running, Reason::normal("kept until the instances below the count are healthy"))
+        }
+        Phase::Healthy if standing == Standing::OnHold => {
+            (InstanceState::Running, Reason::normal("its agent takes no new tasks, so it is not updated"))
+        }
+        Phase::Healthy if task.has_outdated_files => {
+            (InstanceState::Running, Reason::normal("it will be replaced, because its files have changed"))
         }
         Phase::Healthy => (InstanceState::Running, Reason::None),
         Phase::Unhealthy => {

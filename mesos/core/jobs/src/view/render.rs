@@ -20,6 +20,11 @@ impl Scheduler {
         self.state.live_jobs().filter(|job| visible(job.spec())).map(|job| self.summary(job)).collect()
     }
 
+    /// Returns the summary of a job, if it exists.
+    pub fn summary_of(&self, name: &str) -> Option<Summary> {
+        self.state.job(name).map(|job| self.summary(job))
+    }
+
     /// Returns the details of a job.
     ///
     /// # Errors
@@ -32,10 +37,12 @@ impl Scheduler {
         let hidden_runs: Vec<_> = job.older_runs().map(|run| run.number).collect();
         let is_shown = |key: &Key| job.is_service() || key.run > 0 && !hidden_runs.contains(&key.run);
         let shown = job.instances.iter().filter(|(key, _)| is_shown(key));
+        let digests = job.header.digests.get(&job.header.current.revision).into_iter().flatten();
         Ok(Status {
             summary: self.summary(job),
             spec: job.spec().redacted(),
             versions,
+            digests: digests.filter_map(|(image, digest)| Some((image.clone(), digest.clone()?))).collect(),
             warning: self.problem(&job.spec().role),
             framework_id: self.state.identity.framework_id.clone(),
             master: self.master.clone(),
@@ -120,14 +127,15 @@ impl Scheduler {
     fn summary(&self, job: &Job) -> Summary {
         let header = &job.header;
         let is_unobserved = self.disconnected_since().is_some() && header.goal == Goal::Run;
-        let has_ended = job.spec().kind == Kind::Batch && !header.rollout.state.is_active();
+        let is_active = header.rollout.state.is_active() || header.runs.iter().any(Run::is_active);
+        let has_ended = job.spec().kind == Kind::Batch && !is_active;
         Summary {
             name: job.spec().name.clone(),
             kind: job.spec().kind,
             state: if is_unobserved && !has_ended { JobState::Unknown } else { job.state() },
             version: header.current.number,
             count: job.count(),
-            healthy: job.instances.values().filter(|instance| instance.is_healthy()).count(),
+            healthy: job.healthy(),
             done: job.done().min(job.count() as usize),
             rollout: header.rollout.clone(),
             next_run: job.next_run(),
@@ -144,16 +152,21 @@ impl Job {
         if header.goal != Goal::Run {
             return if header.rollout.state.is_active() { JobState::Stopping } else { JobState::Stopped };
         }
+        // The result of a requested run is not that of the rollout.
+        let was_requested = header.runs.last().is_some_and(|run| self.is_requested(run.number));
+        let follows_runs = self.spec().kind == Kind::Scheduled || self.spec().manual || was_requested;
         match (self.spec().kind, header.rollout.state) {
             _ if header.runs.iter().any(Run::is_active) => JobState::Running,
-            (Kind::Scheduled, _) if self.has_failed_last_run() => JobState::Failed,
+            _ if follows_runs && self.has_failed_last_run() => JobState::Failed,
             (Kind::Scheduled, _) => JobState::Scheduled,
-            (_, RolloutState::Failed) => JobState::Failed,
+            (Kind::Batch, _) if self.spec().manual => JobState::Idle,
+            (_, RolloutState::Failed) if !follows_runs => JobState::Failed,
             (Kind::Batch, _) => JobState::Succeeded,
-            (Kind::Service, RolloutState::InProgress) => JobState::Deploying,
-            (Kind::Service, RolloutState::RollingBack) => JobState::RollingBack,
-            (Kind::Service, _) if self.is_degraded() => JobState::Degraded,
-            (Kind::Service, _) => JobState::Running,
+            _ if header.awaits_promotion() => JobState::AwaitingPromotion,
+            (_, RolloutState::InProgress) => JobState::Deploying,
+            (_, RolloutState::RollingBack) => JobState::RollingBack,
+            _ if self.is_degraded() => JobState::Degraded,
+            _ => JobState::Running,
         }
     }
 
@@ -182,18 +195,16 @@ impl Job {
 
     fn endpoints(&self, port: Option<&str>) -> Vec<Endpoint> {
         let mut endpoints = Vec::new();
-        for (key, instance) in &self.instances {
-            for task in instance.tasks.iter().filter(|task| task.is_healthy() && !task.address.is_empty()) {
-                let ports = task.ports.iter().filter(|(name, _)| port.is_none_or(|port| port == *name));
-                endpoints.extend(ports.map(|(name, number)| Endpoint {
-                    job: self.spec().name.clone(),
-                    instance: key.index,
-                    port: name.clone(),
-                    address: socket_address(task, *number),
-                    hostname: task.hostname.clone(),
-                    task_id: task.id.clone(),
-                }));
-            }
+        for (key, task) in self.discoverable_tasks() {
+            let ports = task.ports.iter().filter(|(name, _)| port.is_none_or(|port| port == *name));
+            endpoints.extend(ports.map(|(name, number)| Endpoint {
+                job: self.spec().name.clone(),
+                instance: key.index,
+                port: name.clone(),
+                address: socket_address(task, *number),
+                hostname: task.hostname.clone(),
+                task_id: task.id.clone(),
+            }));
         }
         endpoints
     }

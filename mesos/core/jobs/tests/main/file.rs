@@ -37,6 +37,39 @@ fn error_names_the_line_and_field() {
         ("schedule.cron = '0 0 30 2 *'", "line 3: schedule.cron: matches no date"),
         ("[schedule]\ncron = '@daily'\ntime_zone = 'Mars'", "line 5: schedule.time_zone:"),
         ("schedule.cron = '@daily'", "line 3: schedule: requires kind"),
+        ("env.A = [1]", "line 3: env.A: expected a string, a number or a boolean"),
+        ("expand = true\nenv.A = '${B}'", "line 4: env.A: the variable 'B' is not defined"),
+        (
+            "expand = true\nenv.A = '${B}'\nenv.B = '${A}'",
+            "line 4: env.A: the variables form a cycle: A -> B -> A",
+        ),
+        (
+            "expand = true\nsecrets.B.value = 'x'\nenv.A = '${B}'",
+            "line 5: env.A: the secret 'B' cannot be expanded",
+        ),
+        ("entrypoint_args = ['a']", "line 3: entrypoint_args: requires 'image'"),
+        ("ports.a.container = 80", "line 3: ports.a: 'container' requires network"),
+        (
+            "network = 'bridge'\nports.a.container = 80\nports.b.container = 80",
+            "line 5: ports.b: has the number of another port in the container",
+        ),
+        ("kind = 'system'\ncount = 2", "line 4: count: does not apply to a system job"),
+        ("parameters.A = 1", "line 3: parameters.A: applies only to a batch or scheduled job"),
+        ("sidecars = [{ name = 'a' }]", "line 3: sidecars[0].command: is required"),
+        ("update.promote = 'auto'", "line 3: update.promote: requires 'canaries'"),
+        (
+            "[[files]]\npath = 'a'\ntemplate = \"\"\"\nfine\n{{ env.A }}\"\"\"",
+            "line 7: files[0].template: 'A' is not in 'env'",
+        ),
+        (
+            "[[files]]\npath = 'a'\ntemplate = '{% include \"/etc/passwd\" %}'",
+            "line 5: files[0].template: 'include' is not",
+        ),
+        (
+            "[[files]]\npath = 'a'\nsource = '/etc/passwd'",
+            "line 5: files[0].source: only the 'mesos job' commands",
+        ),
+        ("[[files]]\npath = '../a'\ntemplate = ''", "line 4: files[0].path: expected up to 128 bytes"),
     ] {
         let error = Spec::parse(&format!("name = 'a'\ncommand = 'b'\n{lines}\n")).unwrap_err().to_string();
         assert!(error.starts_with(expected), "{lines}: {error}");
@@ -66,6 +99,15 @@ fn variants_of_a_file_are_equal() {
     ] {
         assert_eq!(Spec::parse(text).as_ref(), Ok(&clean), "{text}");
     }
+}
+
+#[test]
+fn numbers_and_booleans_are_text_and_cpus_can_be_in_thousandths() {
+    let written = spec("command = 'a'; env = { A = 8080, B = true, C = 0.5 }; resources.cpus = '500m'");
+    assert_eq!(
+        written,
+        spec("command = 'a'; env = { A = '8080', B = 'true', C = '0.5' }; resources.cpus = 0.5")
+    );
 }
 
 #[test]

@@ -7,8 +7,9 @@ use std::time::Duration;
 
 pub(crate) use master::{Condition, Model, Observation};
 use mesos_api::v1::{FrameworkInfo, Label, Labels, TaskInfo, TaskState};
+use mesos_discovery::{Directory, Update};
 use mesos_jobs::view::{JobState, Status, Summary};
-use mesos_jobs::{Change, Effect, Error, Event, FRAMEWORK_LABEL, Scheduler, Spec, State};
+use mesos_jobs::{Change, Discovery, Effect, Error, Event, FRAMEWORK_LABEL, Scheduler, Spec, State};
 use stout::Time;
 
 /// More steps than this in one instant are a busy loop.
@@ -18,6 +19,10 @@ pub(crate) struct Harness {
     pub(crate) scheduler: Scheduler,
     pub(crate) cluster: Model,
     pub(crate) log: Vec<Vec<u8>>,
+    /// An agent's copy of the DNS records.
+    pub(crate) directory: Directory,
+    /// The jobs that steps have looked at.
+    pub(crate) advanced: BTreeSet<String>,
     /// When the scheduler has asked to advance. Like the server, the harness does not advance it more often.
     due: Time,
 }
@@ -32,6 +37,8 @@ impl Harness {
             scheduler: Scheduler::new(State::default(), framework(), Time::EPOCH),
             cluster: Model::new(agents),
             log: Vec::new(),
+            directory: Directory::default(),
+            advanced: BTreeSet::new(),
             due: Time::EPOCH,
         }
     }
@@ -43,6 +50,21 @@ impl Harness {
     /// Applies the job `job`, whose lines are separated by semicolons.
     pub(crate) fn apply(&mut self, lines: &str) -> &mut Self {
         self.change(Change::apply(spec(lines)))
+    }
+
+    pub(crate) fn apply_named(&mut self, name: &str, lines: &str) -> &mut Self {
+        self.try_change(name, Change::apply(named_spec(name, lines))).unwrap();
+        self
+    }
+
+    /// Returns why a job file is refused.
+    pub(crate) fn refusal(&mut self, name: &str, lines: &str) -> Error {
+        self.try_change(name, Change::apply(named_spec(name, lines))).unwrap_err()
+    }
+
+    /// Returns the commands of the running tasks, in the order of their IDs.
+    pub(crate) fn commands(&self) -> String {
+        Vec::from_iter(self.cluster.tasks.values().map(|task| task.command())).join(" ")
     }
 
     pub(crate) fn change(&mut self, change: Change) -> &mut Self {
@@ -171,6 +193,8 @@ impl Harness {
             }
             let output = self.scheduler.advance(now);
             self.due = output.due;
+            self.advanced.extend(output.changed_jobs);
+            self.publish(output.discovery);
             if output.entry.is_empty() {
                 assert!(output.effects.is_empty(), "effects without a log entry");
             } else {
@@ -182,6 +206,15 @@ impl Harness {
             }
         }
         panic!("the scheduler does not come to rest");
+    }
+
+    fn publish(&mut self, discovery: Discovery) {
+        let (is_complete, instances) = match discovery {
+            Discovery::Unverified => return,
+            Discovery::Changes(instances) => (false, instances),
+            Discovery::All(instances) => (true, instances),
+        };
+        Update { position: String::new(), is_complete, instances }.apply_to(&mut self.directory);
     }
 
     fn perform(&mut self, effect: Effect, observe: Observer<'_>) {

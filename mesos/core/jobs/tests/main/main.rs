@@ -1,12 +1,17 @@
 //! Tests of the job model through its public interface.
 
+mod canaries;
+mod discovery;
 mod file;
+mod groups;
 mod harness;
 mod healthy_tasks;
+mod images;
 mod placement;
 mod recovery;
 mod runs;
 mod services;
 mod simulation;
 mod stored;
+mod system;
 mod volumes;

@@ -101,3 +101,36 @@ fn restart_of_a_schedule_has_the_result_of_its_run() {
         assert_eq!(summary.last_success, (command == "work").then_some(8));
     }
 }
+
+fn request(harness: &mut Harness, parameters: &[(&str, &str)]) -> Result<(), String> {
+    let parameters = parameters.iter().map(|(name, value)| (name.to_string(), value.to_string())).collect();
+    harness.try_change("job", Change::Run { parameters }).map_err(|error| error.to_string())
+}
+
+#[test]
+fn requested_runs_overlap_and_keep_their_parameters_as_text() {
+    let mut harness = Harness::new(&["a"]);
+    harness.apply(
+        "kind = 'batch'; manual = true; command = 'work'; expand = true; env.COPY = '${TO}'; \
+         parameters = { TO = { required = true }, STEP = 1 }",
+    );
+    harness.run(3);
+    assert_eq!((harness.state(), harness.launches().len()), (JobState::Idle, 0));
+    assert!(request(&mut harness, &[]).unwrap_err().starts_with("parameter TO is required"));
+    assert_eq!(
+        request(&mut harness, &[("TOO", "")]).unwrap_err(),
+        "the job has no parameter 'TOO'; it has STEP, TO"
+    );
+
+    request(&mut harness, &[("TO", "${STEP}; $(id)")]).unwrap();
+    request(&mut harness, &[("TO", "b"), ("STEP", "2")]).unwrap();
+    harness.run(1);
+    harness.fail_over(0).run(2);
+    assert_eq!(harness.tasks().len(), 2);
+    let values =
+        harness.launches().into_iter().map(crate::images::variables).map(|it| (it["COPY"], it["STEP"]));
+    assert_eq!(Vec::from_iter(values), [("${STEP}; $(id)", "1"), ("b", "2")]);
+    harness.run(10);
+    assert_eq!(harness.state(), JobState::Idle);
+    assert!(harness.status().runs.iter().all(|run| run.state == Succeeded));
+}

@@ -161,7 +161,7 @@ fn restart_with_pull_makes_each_agent_pull_once() {
     let images =
         harness.launches().into_iter().map(|task| task.container.clone().unwrap().mesos.unwrap().image);
     let cached: Vec<_> = images.map(|image| image.unwrap().cached).collect();
-    assert_eq!(cached, [None, Some(false), None]);
+    assert_eq!(cached, [Some(false), Some(false), None]);
 }
 
 #[test]

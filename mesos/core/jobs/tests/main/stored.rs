@@ -65,6 +65,8 @@ fn definition_has_new_keys_only_if_the_job_uses_them() {
         (format!("{plain}; restart.unreachable_delay = 5"), &[".spec.restart.unreachable_delay"]),
         (database(1, "path = 'data', id = 'a'"), &[".spec.volumes.id"]),
         (format!("image = 'a'; {}", database(1, "path = '/data'")), &[".spec.volumes.image_path"]),
+        (format!("{plain}; expand = true; network = 'bridge'"), &[".spec.expand", ".spec.network"]),
+        (format!("{plain}; update.canaries = 1"), &[".spec.update.canaries"]),
     ] {
         assert_eq!(keys_beyond_format_1(&lines), expected, "{lines}");
     }
@@ -72,7 +74,7 @@ fn definition_has_new_keys_only_if_the_job_uses_them() {
 
 #[test]
 fn definition_with_an_unknown_key_is_not_replayed() {
-    let entry = FORMAT_1.lines().next().unwrap().replace(r#""image":null"#, r#""image":null,"sidecars":[]"#);
+    let entry = FORMAT_1.lines().next().unwrap().replace(r#""image":null"#, r#""image":null,"affinity":[]"#);
     let error = State::default().replay(entry.as_bytes()).unwrap_err();
-    assert!(error.to_string().contains("unknown field `sidecars`"), "{error}");
+    assert!(error.to_string().contains("unknown field `affinity`"), "{error}");
 }

@@ -4,12 +4,13 @@ import { poll } from '../api.js';
 import { h, show } from '../dom.js';
 import { ask, card, facts, heading, id, link, loading, problem } from '../parts.js';
 import { Table } from '../table.js';
-import { isOnMaster, progress, request, stateBadge, zonedTime } from './jobs/common.js';
+import { isOnMaster, isService, progress, request, stateBadge, zonedTime } from './jobs/common.js';
 
 /**
  * @typedef {import('./jobs/common.js').Summary} Summary
  * @typedef {{index: number, run: number, state: string, version: number, reason: ?string, task_id: ?string,
- *   agent_id: ?string, previous_agent_id: ?string, previous_task_id: ?string, hostname: ?string, ports: Record<string, number>}} Instance
+ *   agent_id: ?string, previous_agent_id: ?string, previous_task_id: ?string, hostname: ?string, ports: Record<string, number>,
+ *   is_group?: boolean, previous_is_group?: boolean}} Instance
  * @typedef {{command: ?string, args: string[], image: ?string, user: string, role: string,
  *   resources: {cpus: number, mem: string}, schedule: ?{cron: string, time_zone: ?string}}} Spec
  * @typedef {{summary: Summary, spec: Spec, framework_id: string, master: ?string, warning: ?string,
@@ -78,7 +79,8 @@ function logsCell(status, instance) {
   const task = instance.task_id ?? instance.previous_task_id;
   const agent = instance.task_id ? instance.agent_id : instance.previous_agent_id;
   if (!status || !task || !agent) return null;
-  const sandbox = `/framework/${status.framework_id}/executor/${task}/latest`;
+  const isGroup = instance.task_id ? instance.is_group : instance.previous_is_group;
+  const sandbox = `/framework/${status.framework_id}/executor/${task}/latest${isGroup ? `/tasks/${task}` : ''}`;
   /** @type {(name: string) => unknown} */
   const file = (name) => masterLink(status, `#/agents/${encodeURIComponent(agent)}/log?path=${encodeURIComponent(`${sandbox}/${name}`)}`, name);
   return [file('stdout'), ' ', file('stderr')];
@@ -110,7 +112,7 @@ function details({ summary, spec, runs }) {
     card('Status', facts([
       ['Version', summary.version],
       ['Running', `${summary.healthy} of ${summary.count}`],
-      ['Rollout', summary.kind === 'service' && summary.rollout.state.replace('_', ' ')],
+      ['Rollout', isService(summary.kind) && summary.rollout.state.replace('_', ' ')],
       ['Progress', progress(summary)],
       ['Next run', summary.next_run && zonedTime(summary.next_run, zone)],
       ['Last success', summary.last_success && zonedTime(summary.last_success, zone)],
@@ -136,11 +138,12 @@ function actions({ summary: { name, kind, count, state }, versions }, send) {
     return h('button', { type: 'button', class: danger && 'danger', onclick: () => ask(dialog) }, `${action}…`);
   };
   return [
-    kind !== 'batch' && button('Scale', 'The next job file that you apply sets the count again, unless it has keep_count.', {
+    state === 'awaiting_promotion' && button('Promote', 'The other instances will get the version of the canaries.'),
+    kind !== 'batch' && kind !== 'system' && button('Scale', 'The next job file that you apply sets the count again, unless it has keep_count.', {
       fields: [{ label: 'Instances', name: 'count', type: 'number', min: 0, required: true, value: count }],
       run: (/** @type {{count: string}} */ form) => send('scale', { count: Number(form.count) }),
     }),
-    button('Restart', kind === 'service' ? 'A rolling update will replace all tasks.' : 'Active runs will be canceled, and a new run will start.'),
+    button('Restart', isService(kind) ? 'A rolling update will replace all tasks.' : 'Active runs will be canceled, and a new run will start.'),
     versions.length > 1 && button('Roll back', `The settings of an earlier version will be applied. Stored versions: ${versions.join(', ')}.`, {
       fields: [{ label: 'Version', name: 'version', type: 'number', min: 1, hint: 'Leave empty for the last one that succeeded.' }],
       run: (/** @type {{version: string}} */ form) => send('rollback', { version: form.version ? Number(form.version) : null }),

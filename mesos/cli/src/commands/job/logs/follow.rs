@@ -1,17 +1,18 @@
-//! `mesos job logs --follow`. An instance has two tasks during an update, so each task is followed to its end.
+//! The output for `mesos job logs --follow` and `mesos job run`. An instance has two tasks during an update, so each task is followed to its end.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::io::Write;
 use std::time::{Duration, Instant};
 
 use anyhow::{Result, bail};
 use mesos_jobs::spec::Kind;
-use mesos_jobs::view::{InstanceStatus, Status};
+use mesos_jobs::view::{InstanceState, InstanceStatus, Status};
 use tokio::sync::{mpsc, watch};
 use tokio::time::{sleep, timeout};
 
-use super::{TaskRef, file_name, rows};
+use super::{Instances, Stream, TaskRef, rows};
 use crate::args::Master;
-use crate::args::job::Logs;
+use crate::args::job::Named;
 use crate::commands::files::last_lines_of;
 use crate::commands::job::client::{Client, NoJob};
 use crate::follow::{Follower, Piece};
@@ -24,12 +25,26 @@ const FLUSH_TIMEOUT: Duration = Duration::from_secs(5);
 /// The number of chunks that may wait to be printed.
 const CHUNKS_MAX: usize = 16;
 
+/// The output to follow.
+#[derive(Clone, Copy)]
+pub(crate) struct Following<'a> {
+    pub(crate) job: &'a Named,
+    pub(crate) run: Option<u64>,
+    pub(crate) instances: Instances,
+    pub(crate) container: Option<&'a str>,
+    /// The first is printed to standard output, and any other to standard error.
+    pub(crate) streams: &'a [Stream],
+    /// The number of existing lines to start with.
+    pub(crate) lines: usize,
+}
+
 struct Chunk {
     task: String,
     data: Vec<u8>,
+    is_diagnostic: bool,
 }
 
-pub(super) async fn follow_instance(client: &Client, args: &Logs, status: Status) -> Result<()> {
+pub(crate) async fn follow(client: &Client, args: Following<'_>, status: Status) -> Result<()> {
     let (chunks, received) = mpsc::channel(CHUNKS_MAX);
     let tasks = Tasks { args, chunks, seen: BTreeSet::new(), live: BTreeMap::new() };
     tokio::try_join!(tasks.watch(client, status), print(received)).map(drop)
@@ -39,7 +54,11 @@ pub(super) async fn follow_instance(client: &Client, args: &Logs, status: Status
 async fn print(mut chunks: mpsc::Receiver<Chunk>) -> Result<()> {
     let mut screen = Screen::default();
     let mut unfinished_line_of = None;
-    while let Some(Chunk { task, data }) = chunks.recv().await {
+    while let Some(Chunk { task, data, is_diagnostic }) = chunks.recv().await {
+        if is_diagnostic {
+            tokio::task::spawn_blocking(move || std::io::stderr().write_all(&data)).await??;
+            continue;
+        }
         if unfinished_line_of.take().is_some_and(|other| other != task) {
             screen.write(b"\n".to_vec()).await?;
         }
@@ -53,7 +72,7 @@ async fn print(mut chunks: mpsc::Receiver<Chunk>) -> Result<()> {
 
 /// The tasks of the instance that have a reader, or had one.
 struct Tasks<'a> {
-    args: &'a Logs,
+    args: Following<'a>,
     chunks: mpsc::Sender<Chunk>,
     seen: BTreeSet<String>,
     /// Dropping a sender notifies the reader that its task has terminated.
@@ -63,29 +82,38 @@ struct Tasks<'a> {
 impl Tasks<'_> {
     /// Starts a reader for each new task, until no further one can follow.
     async fn watch(mut self, client: &Client, mut status: Status) -> Result<()> {
-        let mut current = rows(client, self.args, &status).await?;
-        if current.is_empty() && self.args.instance >= status.spec.count {
-            bail!(
-                "instance {} does not exist; see 'mesos job status {}'",
-                self.args.instance,
-                status.summary.name
-            );
+        let Following { job, run, instances, .. } = self.args;
+        let mut current = rows(client, &status, run, instances).await?;
+        if let Instances::One(index) = instances
+            && current.is_empty()
+            && index >= status.spec.count
+        {
+            bail!("instance {index} does not exist; see 'mesos job status {}'", job.name);
         }
-        self.begin(&current, &status);
+        let mut reported = BTreeSet::new();
+        if self.args.lines < usize::MAX {
+            self.begin(&current, &status);
+        }
         loop {
             self.update(&current, &status);
-            if self.live.is_empty() && has_ended(self.args, &status) {
+            let is_waiting = |row: &&InstanceStatus| run.is_some() && row.state == InstanceState::Pending;
+            for problem in current.iter().filter(is_waiting).filter_map(|row| row.problem.clone()) {
+                if reported.insert(problem.clone()) {
+                    note(&plain(&format!("waiting: {problem}")));
+                }
+            }
+            if self.live.is_empty() && has_ended(run, &status) {
                 return Ok(());
             }
             sleep(POLL_INTERVAL).await;
             let began = Instant::now();
-            match client.status(&self.args.job.name).await {
+            match client.status(&job.name).await {
                 Ok(latest) => status = latest,
                 Err(error) if error.is::<NoJob>() => return Ok(()),
                 // The readers do not need the server.
                 Err(_) => continue,
             }
-            current = rows(client, self.args, &status).await.unwrap_or_default();
+            current = rows(client, &status, run, instances).await.unwrap_or_default();
             // The status of a large job is costly.
             sleep((began.elapsed() * 4).min(POLL_INTERVAL * 8)).await;
         }
@@ -120,31 +148,33 @@ impl Tasks<'_> {
         let (sender, is_live) = watch::channel(());
         self.seen.insert(task.id.clone());
         self.live.insert(task.id.clone(), sender);
-        let reader = Reader {
-            master: self.args.job.server.master.clone(),
-            file: file_name(self.args),
-            task,
-            lines,
-            is_live,
-            chunks: self.chunks.clone(),
-        };
-        tokio::spawn(async move {
-            if let Err(error) = reader.read().await {
-                note(&plain(&format!(
-                    "warning: cannot read the output of task {}: {error:#}",
-                    reader.task.id
-                )));
-            }
-        });
+        for (position, stream) in self.args.streams.iter().enumerate() {
+            let reader = Reader {
+                master: self.args.job.server.master.clone(),
+                file: stream.file(),
+                is_diagnostic: position > 0,
+                task: task.clone(),
+                container: self.args.container.map(str::to_owned),
+                lines,
+                is_live: is_live.clone(),
+                chunks: self.chunks.clone(),
+            };
+            tokio::spawn(async move {
+                if let Err(error) = reader.read().await {
+                    let Reader { file, task, .. } = &reader;
+                    note(&plain(&format!("warning: cannot read the {file} of task {}: {error:#}", task.id)));
+                }
+            });
+        }
     }
 }
 
 /// Returns whether the followed run is over. A service and a schedule always have another task to come.
-fn has_ended(args: &Logs, status: &Status) -> bool {
-    match (args.run, status.summary.kind) {
+fn has_ended(run: Option<u64>, status: &Status) -> bool {
+    match (run, status.summary.kind) {
         (Some(number), _) => !status.runs.iter().any(|run| run.number == number && run.is_active()),
         (None, Kind::Batch) => !status.runs.iter().any(|run| run.is_active()),
-        (None, Kind::Service | Kind::Scheduled) => false,
+        (None, Kind::Service | Kind::System | Kind::Scheduled) => false,
     }
 }
 
@@ -152,7 +182,9 @@ fn has_ended(args: &Logs, status: &Status) -> bool {
 struct Reader {
     master: Master,
     file: &'static str,
+    is_diagnostic: bool,
     task: TaskRef,
+    container: Option<String>,
     /// The number of existing lines to start with.
     lines: usize,
     /// Closed when the task has terminated.
@@ -177,7 +209,10 @@ impl Reader {
         let copy = async {
             while let Some(piece) = follower.next().await? {
                 match piece {
-                    Piece::Data(data) => self.chunks.send(Chunk { task: self.task.id.clone(), data }).await?,
+                    Piece::Data(data) => {
+                        let task = self.task.id.clone();
+                        self.chunks.send(Chunk { task, data, is_diagnostic: self.is_diagnostic }).await?;
+                    }
                     Piece::Lost(loss) => note(&loss.warning(self.file)),
                 }
             }
@@ -194,7 +229,7 @@ impl Reader {
         loop {
             let has_terminated = self.is_live.has_changed().is_err();
             let opened = async {
-                let sandbox = self.task.sandbox(&self.master).await?;
+                let sandbox = self.task.sandbox(&self.master, self.container.as_deref()).await?;
                 let (offset, _) = last_lines_of(&sandbox, self.file, self.lines).await?;
                 Ok((sandbox, offset))
             };

@@ -1,5 +1,6 @@
 //! Whether a job fits the cluster. A framework sees only offers, so this reads the operator API.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use anyhow::Result;
@@ -7,8 +8,8 @@ use futures::future::join_all;
 use mesos_api::ext::v1 as ext;
 use mesos_api::v1::master::Call;
 use mesos_api::v1::master::response::get_agents::Agent;
-use mesos_api::v1::{Task, agent};
-use mesos_jobs::spec::{Kind, Source};
+use mesos_api::v1::{Flag, Task, agent};
+use mesos_jobs::spec::{Network, Source};
 use mesos_jobs::{Capacity, Spec};
 use mesos_resources::roles::is_strict_subrole;
 use tokio::time::timeout;
@@ -37,31 +38,44 @@ pub(super) struct Fit {
 enum Feature {
     Images,
     Mounts,
+    Bridge,
 }
 
 impl Feature {
-    fn needed_by(spec: &Spec) -> Option<Self> {
+    fn needed_by(spec: &Spec) -> Vec<Self> {
         let is_mounted = |volume: &mesos_jobs::spec::Volume| {
             volume.read_only || matches!(volume.source, Source::HostPath { .. })
         };
-        match spec.image {
+        let for_files = match spec.images().next() {
             Some(_) => Some(Self::Images),
             None => spec.volumes.iter().any(is_mounted).then_some(Self::Mounts),
-        }
+        };
+        for_files.into_iter().chain((spec.network == Network::Bridge).then_some(Self::Bridge)).collect()
     }
 
-    /// Returns the agent's flag, and the item that it must list.
-    fn flag(self) -> (&'static str, &'static str) {
+    fn is_in(self, flags: &[Flag]) -> bool {
+        let items = |name: &'static str| {
+            flags
+                .iter()
+                .filter(move |flag| flag.name == name)
+                .flat_map(|flag| flag.value().split(','))
+                .map(str::trim)
+        };
         match self {
-            Self::Images => ("image_providers", "docker"),
-            Self::Mounts => ("isolation", "filesystem/linux"),
+            Self::Images => items("image_providers").any(|item| item.eq_ignore_ascii_case("docker")),
+            Self::Mounts => {
+                items("isolation").any(|item| item == "filesystem/linux") || Self::Bridge.is_in(flags)
+            }
+            Self::Bridge => items("bridge_network").any(|item| !item.is_empty()),
         }
     }
 
-    fn describe(self) -> String {
-        let (flag, item) = self.flag();
-        let what = if self == Self::Images { "image support" } else { "support for mounts" };
-        format!("{what} (--{flag}={item})")
+    fn describe(self) -> &'static str {
+        match self {
+            Self::Images => "image support (--image_providers=docker)",
+            Self::Mounts => "support for mounts (--isolation=filesystem/linux)",
+            Self::Bridge => "support for private networks (--bridge_network)",
+        }
     }
 }
 
@@ -70,10 +84,7 @@ impl Fit {
     pub(super) async fn of(master: &Api, spec: &Spec, framework: Option<&str>) -> Result<Self> {
         let mut agents = agent_name::agents(master).await?;
         let mut unchecked = unchecked(spec);
-        let mut lack = None;
-        if let Some(feature) = Feature::needed_by(spec) {
-            lack = keep_supporting_agents(master, spec, feature, &mut agents, &mut unchecked).await;
-        }
+        let lack = keep_supporting_agents(master, spec, &mut agents, &mut unchecked).await;
         let own_tasks = match framework {
             Some(framework) => own_tasks(master, spec, framework).await?,
             None => Vec::new(),
@@ -91,7 +102,7 @@ impl Fit {
     /// Returns why applying the job would fail.
     pub(super) fn obstacle(&self, spec: &Spec, is_update: bool) -> Option<String> {
         // The instances of a run can take turns.
-        let needed = if spec.kind == Kind::Service { spec.count } else { 1 };
+        let needed = if spec.kind.is_service() { spec.count } else { 1 };
         let describe = |capacity: &Capacity| {
             let shortage = capacity.shortage.as_deref().unwrap_or_default();
             format!("capacity for {} of {} instances: {shortage}", capacity.instances, spec.count)
@@ -103,7 +114,7 @@ impl Fit {
             ));
         }
         // Such instances cannot move to an agent that has room.
-        let is_pinned = is_update && spec.is_stateful() && spec.kind == Kind::Service;
+        let is_pinned = is_update && spec.is_stateful() && spec.kind.is_service();
         if is_pinned && self.after_update.instances < needed {
             return Some(format!(
                 "the job does not fit now: the agents have {}",
@@ -115,15 +126,20 @@ impl Fit {
 }
 
 pub(super) fn needs_feature(spec: &Spec) -> bool {
-    Feature::needed_by(spec).is_some()
+    !Feature::needed_by(spec).is_empty()
+}
+
+/// Returns the number of instances that a system job would have.
+pub(super) async fn count_matching_agents(master: &Api, spec: &Spec) -> Result<u32> {
+    let is_used = |agent: &&Agent| agent.active && !agent.deactivated() && Capacity::matches(spec, agent);
+    Ok(agent_name::agents(master).await?.iter().filter(is_used).count() as u32)
 }
 
 /// Describes a feature that the job needs, if every matching agent is known to lack it.
 pub(super) async fn general_lack(master: &Master, spec: &Spec) -> Option<String> {
-    let feature = Feature::needed_by(spec)?;
     let master = Api::master(master).await.ok()?;
     let mut agents = agent_name::agents(&master).await.ok()?;
-    let lack = keep_supporting_agents(&master, spec, feature, &mut agents, &mut Vec::new()).await;
+    let lack = keep_supporting_agents(&master, spec, &mut agents, &mut Vec::new()).await;
     lack.filter(|_| !agents.iter().any(|agent| Capacity::matches(spec, agent)))
 }
 
@@ -132,7 +148,7 @@ fn unchecked(spec: &Spec) -> Vec<String> {
     if let Some(user) = &spec.user {
         items.push(format!("user '{user}' exists on the agents"));
     }
-    if let Some(image) = &spec.image {
+    for image in BTreeSet::from_iter(spec.images()) {
         items.push(format!("image {image} can be pulled"));
     }
     if !spec.uris.is_empty() {
@@ -149,21 +165,32 @@ fn unchecked(spec: &Spec) -> Vec<String> {
 async fn keep_supporting_agents(
     master: &Api,
     spec: &Spec,
-    feature: Feature,
     agents: &mut Vec<Agent>,
     unchecked: &mut Vec<String>,
 ) -> Option<String> {
+    let features = Feature::needed_by(spec);
     let matching: Vec<_> = agents.iter().filter(|agent| Capacity::matches(spec, agent)).collect();
-    let inspected = matching.iter().take(INSPECTED_AGENTS_MAX);
-    let results = join_all(inspected.map(|agent| supports(master, agent, feature))).await;
-    let unknown = matching.len() - results.iter().flatten().count();
-    if unknown > 0 {
-        unchecked.push(format!("there is {} on {}", feature.describe(), agents_text(unknown)));
+    let inspected = matching.iter().take(if features.is_empty() { 0 } else { INSPECTED_AGENTS_MAX });
+    let flags = join_all(inspected.map(|agent| flags_of(master, agent))).await;
+    let unknown = matching.len() - flags.iter().flatten().count();
+    let mut lacking = BTreeSet::new();
+    let mut lacks = Vec::new();
+    for feature in features {
+        if unknown > 0 {
+            unchecked.push(format!("there is {} on {}", feature.describe(), agents_text(unknown)));
+        }
+        let without = matching
+            .iter()
+            .zip(&flags)
+            .filter(|(_, flags)| flags.as_ref().is_some_and(|it| !feature.is_in(it)));
+        let without: Vec<_> = without.map(|(agent, _)| agent.agent_info.id.clone()).collect();
+        if !without.is_empty() {
+            lacks.push(format!("no {} on {}", feature.describe(), agents_text(without.len())));
+        }
+        lacking.extend(without);
     }
-    let lacking = matching.iter().zip(results).filter(|(_, supports)| *supports == Some(false));
-    let lacking: Vec<_> = lacking.map(|(agent, _)| agent.agent_info.id.clone()).collect();
     agents.retain(|agent| !lacking.contains(&agent.agent_info.id));
-    (!lacking.is_empty()).then(|| format!("no {} on {}", feature.describe(), agents_text(lacking.len())))
+    (!lacks.is_empty()).then(|| lacks.join("; "))
 }
 
 fn agents_text(count: usize) -> String {
@@ -171,13 +198,10 @@ fn agents_text(count: usize) -> String {
 }
 
 /// Returns `None` if the agent's flags cannot be read.
-async fn supports(master: &Api, agent: &Agent, feature: Feature) -> Option<bool> {
+async fn flags_of(master: &Api, agent: &Agent) -> Option<Vec<Flag>> {
     let api = master.agent(agent).ok()?;
     let response = timeout(INSPECTION_TIMEOUT, api.call_agent(&agent::Call::get_flags())).await.ok()?.ok()?;
-    let (name, item) = feature.flag();
-    let flags = response.get_flags?.flags;
-    let mut items = flags.iter().filter(|flag| flag.name == name).flat_map(|flag| flag.value().split(','));
-    Some(items.any(|listed| listed.trim().eq_ignore_ascii_case(item)))
+    Some(response.get_flags?.flags)
 }
 
 async fn own_tasks(master: &Api, spec: &Spec, framework: &str) -> Result<Vec<Task>> {
@@ -192,12 +216,12 @@ async fn limit_by_quota(master: &Api, spec: &Spec, capacity: &mut Capacity) {
     let Ok(response) = master.call_extension(&ext::Call::get_quota()).await else { return };
     let quotas = response.get_quota.unwrap_or_default().quota_configs;
     for quota in quotas.iter().filter(|it| it.role == spec.role || is_strict_subrole(&spec.role, &it.role)) {
-        for (name, amount) in spec.resources.amounts().into_iter().filter(|(_, amount)| *amount > 0.0) {
+        for (name, amount) in spec.amounts().into_iter().filter(|(_, amount)| *amount > 0.0) {
             let Some(limit) = quota.limits.iter().find(|limit| limit.name == name) else { continue };
             let instances = (limit.value / amount + 1e-9) as u32;
             if instances < capacity.instances {
                 let shortage = Some(format!("the quota of role '{}' limits {name}", quota.role));
-                *capacity = Capacity { instances, shortage };
+                *capacity = Capacity { instances, shortage, unavailable_port: None };
             }
         }
     }

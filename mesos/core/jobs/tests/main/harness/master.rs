@@ -1,7 +1,7 @@
 //! The model of the master and its agents.
 //!
 //! A task's command selects its behavior: `fail` and `finish` end at once, `crash` and `work` do so after six seconds,
-//! `hang` never becomes healthy, and `unpullable` cannot be launched.
+//! `hang` never becomes healthy, and `unpullable` cannot be launched. Of a task group, only the main task is modeled.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::time::Duration;
@@ -9,13 +9,17 @@ use std::time::Duration;
 use mesos_api::v1::master::response::{
     GetAgents, GetFrameworks, GetState, GetTasks, get_agents, get_frameworks,
 };
+use mesos_api::v1::offer::operation::LaunchGroup;
 use mesos_api::v1::scheduler::{Call, call};
 use mesos_api::v1::task_status::Reason;
 use mesos_api::v1::{
-    AgentInfo, Attribute, FrameworkInfo, Offer, Task, TaskInfo, TaskState, TaskStatus, resource, value,
+    AgentInfo, Attribute, FrameworkInfo, Labels, Offer, Task, TaskInfo, TaskState, TaskStatus, resource,
+    value,
 };
 use mesos_jobs::{Event, InventoryError};
 use mesos_resources::Resources;
+use mesos_task_options::labels::{self, IMAGE_DIGEST_LABEL};
+use mesos_task_options::messages::Service;
 use stout::Time;
 
 const RUN_TIME: Duration = Duration::from_secs(6);
@@ -81,6 +85,11 @@ pub(crate) struct Model {
     /// The final state and the time of every task that has ended.
     pub(crate) ends: BTreeMap<String, (TaskState, Time)>,
     pub(crate) launches: Vec<(i64, TaskInfo)>,
+    pub(crate) groups: Vec<LaunchGroup>,
+    /// The messages to executors.
+    pub(crate) messages: Vec<(String, Service)>,
+    /// The digest of each tag.
+    pub(crate) registry: BTreeMap<String, String>,
     pub(crate) revived: BTreeSet<String>,
     /// The declined resources by agent and role, and when they are offered again.
     filters: BTreeMap<(String, String), (Resources, Time)>,
@@ -177,9 +186,22 @@ impl Model {
         self.events.push_back(Event::Subscribed(id));
     }
 
+    fn digest_label(&self, task: &str) -> Option<Labels> {
+        let info = &self.tasks.get(task)?.info;
+        let image = info.container.as_ref()?.mesos.as_ref()?.image.as_ref()?.docker.as_ref()?;
+        let digest = self
+            .registry
+            .get(&image.name)
+            .filter(|_| labels::has(info.labels.as_ref(), IMAGE_DIGEST_LABEL))?;
+        let mut label = None;
+        labels::add(&mut label, IMAGE_DIGEST_LABEL, digest);
+        label
+    }
+
     fn send_status(&mut self, task: &str, agent: &str, state: TaskState, reason: Option<Reason>) {
         let status = TaskStatus {
             task_id: task.into(),
+            labels: self.digest_label(task).filter(|_| reason.is_none()),
             agent_id: Some(agent.into()),
             state: state.into(),
             reason: reason.map(Into::into),
@@ -304,6 +326,9 @@ impl Model {
                 self.end_task(&kill.task_id.value, TaskState::TaskKilled, None);
             }
         }
+        if let Some(message) = call.message {
+            self.messages.push((message.executor_id.value, Service::decode(&message.data).unwrap()));
+        }
         if let Some(reconcile) = call.reconcile {
             self.reconcile(reconcile);
         }
@@ -342,6 +367,13 @@ impl Model {
                 *total += Resources::from_protos([volume]).unwrap();
             }
             tasks.extend(operation.launch.unwrap_or_default().task_infos);
+            if let Some(group) = operation.launch_group {
+                let mut main = group.task_group.tasks[0].clone();
+                let others = group.task_group.tasks[1..].iter().flat_map(|task| &task.resources);
+                main.resources.extend(others.chain(&group.executor.resources).cloned());
+                tasks.push(main);
+                self.groups.push(group);
+            }
         }
         for info in &tasks {
             let id = info.task_id.value.clone();

@@ -122,7 +122,7 @@ impl Rules {
                 "rule A: scaling down stops {id}, and leaves {left} healthy"
             );
         }
-        assert!(left >= spec.min_healthy(), "rule A: stopping {id} leaves {left} healthy");
+        assert!(left >= spec.min_healthy(spec.count), "rule A: stopping {id} leaves {left} healthy");
         self.awaited_successors.insert((job, index), harness.now());
     }
 

@@ -26,8 +26,8 @@ const ROOT = location.pathname.replace(/(master\/?|jobs)?$/, '');
 
 /** @type {Record<string, string>} */
 const TONES = {
-  running: 'good', scheduled: 'done', succeeded: 'done', failed: 'bad', unhealthy: 'bad',
-  deploying: 'wait', pending: 'wait', queued: 'wait', staging: 'wait', starting: 'wait',
+  running: 'good', idle: 'done', scheduled: 'done', succeeded: 'done', failed: 'bad', unhealthy: 'bad',
+  awaiting_promotion: 'wait', deploying: 'wait', pending: 'wait', queued: 'wait', staging: 'wait', starting: 'wait',
   backoff: 'warn', degraded: 'warn', missed: 'warn', rolling_back: 'warn', unknown: 'warn', unreachable: 'warn',
 };
 
@@ -49,9 +49,12 @@ export async function request(path, options) {
 /** @type {(state: string) => Element} */
 export const stateBadge = (state) => badge(state.replace('_', ' '), TONES[state] ?? 'off', undefined);
 
+/** @type {(kind: string) => boolean} */
+export const isService = (kind) => kind === 'service' || kind === 'system';
+
 /** @type {(job: Summary) => Element} */
 export function progress({ kind, done, count }) {
-  const text = `${done} of ${count} ${kind === 'service' ? 'up to date' : 'succeeded'}`;
+  const text = `${done} of ${count} ${isService(kind) ? 'up to date' : 'succeeded'}`;
   return h('span', { class: 'used' }, meter(done, count, { label: 'Progress', text }), h('small', {}, text));
 }
 

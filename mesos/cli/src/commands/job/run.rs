@@ -1,0 +1,86 @@
+//! `mesos job run`.
+
+use std::process::ExitCode;
+
+use anyhow::{Context, Result, ensure};
+use mesos_daemon::requests::encode;
+use mesos_jobs::view::InstanceState;
+use mesos_jobs::{Parameters, Rollout, RunState};
+use serde_json::json;
+
+use super::client::Client;
+use super::logs::{Following, Instances, Stream, follow};
+use crate::args::job::{Named, Waited};
+use crate::commands::containers::exec::INTERRUPTED;
+use crate::os::Interrupts;
+use crate::output::{line, note, plain};
+
+/// The number of instances whose output is printed.
+const FOLLOWED_MAX: u32 = 20;
+
+pub(super) async fn run(job: &Waited<Named>, given: Vec<(String, String)>) -> Result<ExitCode> {
+    let Waited { what: job, detach } = job;
+    let mut parameters = Parameters::new();
+    for (name, value) in given {
+        ensure!(!parameters.contains_key(&name), "parameter {} is given twice", plain(&name));
+        parameters.insert(name, value);
+    }
+    let client = Client::new(&job.server).await?;
+    let body = json!({ "parameters": parameters }).to_string();
+    let response: Rollout = client.post(&format!("jobs/{}/run", encode(&job.name)), &body).await?;
+    let number = response.run.context("the job server returned no run")?;
+    let started = format!("{}: run {number} is stored", job.name);
+    if *detach {
+        line(&if job.server.json { json!({ "number": number }).to_string() } else { started })?;
+        return Ok(ExitCode::SUCCESS);
+    }
+    note(&started);
+    let mut interrupts = Interrupts::listen()?;
+    tokio::select! {
+        followed = print_output(&client, job, number) => followed?,
+        () = interrupts.next() => {
+            note(&format!("the run continues; see 'mesos job logs {} --run {number} --follow'", job.name));
+            return Ok(ExitCode::from(INTERRUPTED));
+        }
+    }
+    report(&client, job, number).await
+}
+
+/// Returns when the run has ended.
+async fn print_output(client: &Client, job: &Named, number: u64) -> Result<()> {
+    let status = client.status(&job.name).await?;
+    let streams: &[Stream] = if job.server.json { &[] } else { &[Stream::Stdout, Stream::Stderr] };
+    if status.spec.count > FOLLOWED_MAX && !streams.is_empty() {
+        note(&format!("only the output of the first {FOLLOWED_MAX} instances is printed"));
+    }
+    let instances = Instances::Below(FOLLOWED_MAX);
+    let following =
+        Following { job, run: Some(number), instances, container: None, streams, lines: usize::MAX };
+    follow(client, following, status).await
+}
+
+async fn report(client: &Client, job: &Named, number: u64) -> Result<ExitCode> {
+    let name = &job.name;
+    let runs = client.status(name).await?.runs;
+    let run = runs.iter().find(|run| run.number == number).context("the job no longer lists the run")?;
+    let rows = client.run(name, number).await?;
+    let failed = rows.iter().find(|row| row.state == InstanceState::Failed);
+    if job.server.json {
+        line(&json!(run).to_string())?;
+    }
+    let cause =
+        failed.map(|row| format!(": instance {}: {}", row.index, row.previous_exit.as_deref().unwrap_or("")));
+    note(&plain(&format!("{name}: run {number} {}{}", run.state, cause.unwrap_or_default())));
+    if let Some((row, container)) =
+        failed.and_then(|row| Some((row, row.previous_failed_container.as_ref()?)))
+    {
+        let command =
+            format!("mesos job logs {name} --run {number} --instance {} --container {container}", row.index);
+        note(&plain(&format!("for its output, run '{command} --stderr'")));
+    }
+    if run.state == RunState::Succeeded {
+        return Ok(ExitCode::SUCCESS);
+    }
+    let code = failed.and_then(|row| u8::try_from(row.previous_exit_code?).ok());
+    Ok(ExitCode::from(code.filter(|code| *code != 0).unwrap_or(1)))
+}

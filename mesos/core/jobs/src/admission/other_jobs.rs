@@ -1,0 +1,99 @@
+//! The checks of a job file that involve other jobs.
+
+use std::collections::{BTreeMap, VecDeque};
+
+use super::Permission;
+use crate::error::Error;
+use crate::header::Goal;
+use crate::scheduler::Scheduler;
+use crate::spec::{Kind, Problem, Reference, Spec};
+
+fn refuse(reference: &Reference, text: String) -> Result<(), Error> {
+    Err(Error::Field(Problem::in_template(reference.file, reference.dependency.line, text)))
+}
+
+/// Returns whether a system job runs on every agent that another job can use.
+fn covers(system: &Spec, other: &Spec) -> bool {
+    let is_implied = |(name, value)| other.placement.attributes.get(name) == Some(value);
+    system.kind == Kind::System && system.placement.attributes.iter().all(is_implied)
+}
+
+impl Scheduler {
+    pub(super) fn check_against_other_jobs(&self, spec: &Spec, allowed: Permission<'_>) -> Result<(), Error> {
+        self.check_name(spec, allowed)?;
+        self.check_fixed_ports(spec, allowed)?;
+        self.check_references(spec, allowed)?;
+        self.check_restart_cycles(spec)
+    }
+
+    /// Names that differ only in case share their DNS records, so a new job must not join those of another team.
+    fn check_name(&self, spec: &Spec, allowed: Permission<'_>) -> Result<(), Error> {
+        let is_foreign = |other: &Spec| other.name.eq_ignore_ascii_case(&spec.name) && !allowed(other);
+        if self.state.job(&spec.name).is_none() && self.state.live_jobs().any(|job| is_foreign(job.spec())) {
+            return Err(Error::Field(Problem::new("name", "differs only in case from that of another job")));
+        }
+        Ok(())
+    }
+
+    fn check_fixed_ports(&self, spec: &Spec, allowed: Permission<'_>) -> Result<(), Error> {
+        let others = self.state.live_jobs().filter(|job| job.is_service() && job.header.goal == Goal::Run);
+        for other in others.map(|job| job.spec()).filter(|other| other.name != spec.name) {
+            let is_taken = |number: u16| number != 0 && other.ports.values().any(|port| port.host == number);
+            let Some((name, port)) = spec.ports.iter().find(|(_, port)| is_taken(port.host)) else {
+                continue;
+            };
+            if covers(other, spec) || covers(spec, other) {
+                let owner =
+                    if allowed(other) { format!("job '{}'", other.name) } else { "another job".to_owned() };
+                let text = format!("{owner} has port {} on the same agents", port.host);
+                return Err(Error::Field(Problem::new(format!("ports.{name}"), text)));
+            }
+        }
+        Ok(())
+    }
+
+    fn check_references(&self, spec: &Spec, allowed: Permission<'_>) -> Result<(), Error> {
+        for reference in spec.references() {
+            let name = &reference.dependency.job;
+            let stored = self.state.job(name).map(|job| &**job.spec()).filter(|other| allowed(other));
+            let Some(other) = Some(spec).filter(|own| own.name == *name).or(stored) else {
+                let text =
+                    format!("there is no job '{}' that you may manage; apply it first", name.escape_debug());
+                return refuse(&reference, text);
+            };
+            let port = &reference.dependency.port;
+            if !other.ports.contains_key(port) {
+                return refuse(&reference, format!("job '{name}' has no port '{}'", port.escape_debug()));
+            }
+        }
+        Ok(())
+    }
+
+    /// Each restart changes a job's endpoints, so jobs that restart for each other would never come to rest.
+    pub(crate) fn check_restart_cycles(&self, spec: &Spec) -> Result<(), Error> {
+        // The job through which each job was reached.
+        let mut reached_from = BTreeMap::<String, String>::new();
+        for reference in spec.references().into_iter().filter(|reference| reference.restarts) {
+            let mut open = VecDeque::from([(reference.dependency.job.clone(), spec.name.clone())]);
+            while let Some((name, from)) = open.pop_front() {
+                if name == spec.name {
+                    let earlier = std::iter::successors(Some(&from), |job| reached_from.get(*job));
+                    let mut cycle: Vec<_> = earlier.map(String::as_str).collect();
+                    cycle.reverse();
+                    let text = format!(
+                        "the restarts form a cycle: {} -> {name}; set 'on_change' to a signal, or to \"nothing\"",
+                        cycle.join(" -> ")
+                    );
+                    return refuse(&reference, text);
+                }
+                let Some(job) = self.state.job(&name).filter(|_| !reached_from.contains_key(&name)) else {
+                    continue;
+                };
+                let next = job.spec().references().into_iter().filter(|next| next.restarts);
+                open.extend(next.map(|next| (next.dependency.job, name.clone())));
+                reached_from.insert(name, from);
+            }
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,135 @@
+//! Indexes of the jobs that need attention, so that a step does not look at the others.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use stout::Time;
+
+use crate::job::Job;
+
+type Names = BTreeSet<String>;
+
+#[derive(Debug, Default)]
+pub(crate) struct Agenda {
+    entries: BTreeMap<String, Entry>,
+    by_time: BTreeSet<(Time, String)>,
+    /// The jobs that use each role, and those whose tasks use the endpoints of each job.
+    by_role: Index,
+    by_referenced_job: Index,
+    /// The jobs that wait for offers.
+    pub(crate) demanding: Names,
+    /// The jobs that wait for the list of agents.
+    pub(crate) awaiting_agents: Names,
+}
+
+/// What the indexes say about one job.
+#[derive(Debug, Default)]
+struct Entry {
+    due: Time,
+    roles: Names,
+    referenced_jobs: Names,
+}
+
+#[derive(Debug, Default)]
+struct Index(BTreeMap<String, Names>);
+
+impl Index {
+    fn update(&mut self, job: &str, before: &Names, after: &Names) {
+        for key in before.difference(after) {
+            let Some(jobs) = self.0.get_mut(key) else { continue };
+            jobs.remove(job);
+            if jobs.is_empty() {
+                self.0.remove(key);
+            }
+        }
+        for key in after.difference(before) {
+            self.0.entry(key.clone()).or_default().insert(job.to_owned());
+        }
+    }
+}
+
+impl Agenda {
+    /// Brings all indexes up to date with a job.
+    pub(crate) fn record(&mut self, name: &str, job: &Job) {
+        if job.header.is_purged {
+            return self.forget(name);
+        }
+        let roles = job.header.versions_in_use().map(|version| version.spec.role.clone()).collect();
+        let referenced: BTreeSet<_> = job.tasks().flat_map(|task| &task.referenced_jobs).collect();
+        self.replace(
+            name,
+            Entry { due: job.due, roles, referenced_jobs: referenced.into_iter().cloned().collect() },
+        );
+        if job.demand.is_empty() {
+            self.demanding.remove(name);
+        } else {
+            self.demanding.insert(name.to_owned());
+        }
+    }
+
+    fn replace(&mut self, name: &str, entry: Entry) {
+        let before = self.entries.remove(name).unwrap_or_default();
+        self.by_time.remove(&(before.due, name.to_owned()));
+        self.by_time.insert((entry.due, name.to_owned()));
+        self.by_role.update(name, &before.roles, &entry.roles);
+        self.by_referenced_job.update(name, &before.referenced_jobs, &entry.referenced_jobs);
+        self.entries.insert(name.to_owned(), entry);
+    }
+
+    pub(crate) fn forget(&mut self, name: &str) {
+        self.replace(name, Entry::default());
+        self.entries.remove(name);
+        self.by_time.remove(&(Time::default(), name.to_owned()));
+        self.demanding.remove(name);
+        self.awaiting_agents.remove(name);
+    }
+
+    /// Makes a job advance no later than this.
+    pub(crate) fn wake(&mut self, name: &str, due: Time) {
+        if let Some(entry) = self.entries.get_mut(name).filter(|entry| due < entry.due) {
+            self.by_time.remove(&(entry.due, name.to_owned()));
+            self.by_time.insert((due, name.to_owned()));
+            entry.due = due;
+        }
+    }
+
+    pub(crate) fn wake_all(&mut self, due: Time) {
+        for name in self.entries.keys().cloned().collect::<Vec<_>>() {
+            self.wake(&name, due);
+        }
+    }
+
+    /// Wakes the jobs to which a new list of agents can matter.
+    pub(crate) fn wake_for_agents(&mut self, due: Time) {
+        let mut names = std::mem::take(&mut self.awaiting_agents);
+        names.extend(self.demanding.iter().cloned());
+        for name in names {
+            self.wake(&name, due);
+        }
+    }
+
+    pub(crate) fn due_by(&self, now: Time) -> Names {
+        self.by_time.iter().take_while(|(due, _)| *due <= now).map(|(_, name)| name.clone()).collect()
+    }
+
+    pub(crate) fn earliest(&self) -> Time {
+        self.by_time.first().map_or(Time::MAX, |(due, _)| *due)
+    }
+
+    pub(crate) fn has_jobs(&self) -> bool {
+        !self.entries.is_empty()
+    }
+
+    pub(crate) fn roles(&self) -> BTreeSet<&String> {
+        self.by_role.0.keys().collect()
+    }
+
+    /// Returns the jobs whose tasks use the endpoints of this one.
+    pub(crate) fn users_of(&self, name: &str) -> impl Iterator<Item = &String> {
+        self.by_referenced_job.0.get(name).into_iter().flatten()
+    }
+
+    /// Returns the jobs whose endpoints the tasks of this one use.
+    pub(crate) fn used_by(&self, name: &str) -> impl Iterator<Item = &String> {
+        self.entries.get(name).into_iter().flat_map(|entry| &entry.referenced_jobs)
+    }
+}

@@ -1,0 +1,81 @@
+//! Canaries: the first few instances try a new version, each beside its old task, and the others wait for promotion.
+
+use serde::{Deserialize, Serialize};
+use stout::Time;
+
+use crate::error::{Error, require};
+use crate::header::{Header, Version};
+use crate::instance::Key;
+use crate::job::Job;
+use crate::rollout::{Progress, RolloutState};
+use crate::spec::Promotion;
+use crate::step::Step;
+
+/// How far the canaries are. The variants are part of the stored format.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) enum Canaries {
+    Starting,
+    AwaitingPromotion,
+}
+
+impl Header {
+    /// Returns the version of an instance that is no canary, while there are canaries.
+    pub(crate) fn baseline_of(&self, key: Key) -> Option<&Version> {
+        let is_excluded = self.canaries.is_some() && key.index >= self.current.spec.update.canaries;
+        if is_excluded { self.last_stable() } else { None }
+    }
+
+    pub(crate) fn awaits_promotion(&self) -> bool {
+        self.canaries == Some(Canaries::AwaitingPromotion) && self.rollout.state == RolloutState::InProgress
+    }
+}
+
+impl Job {
+    /// Decides whether a version that has just replaced one of this revision begins with canaries.
+    pub(crate) fn plan_canaries(&mut self, previous_revision: u64) {
+        let header = &self.header;
+        let has_baseline = header.last_stable().is_some() && self.tasks().next().is_some();
+        let are_needed = has_baseline && self.spec().update.canaries > 0 && !header.is_revision_stable();
+        // A change that replaces no task does not take back a promotion.
+        let is_promoted = header.current.revision == previous_revision && header.canaries.is_none();
+        self.header.canaries = (are_needed && !is_promoted).then_some(Canaries::Starting);
+    }
+
+    /// Takes the next step once all canaries have been healthy for long enough.
+    pub(crate) fn accept_canaries(&mut self, step: &mut Step) {
+        if self.header.rollout.state != RolloutState::InProgress {
+            return;
+        }
+        let name = &self.spec().name;
+        if self.spec().update.promote == Promotion::Auto {
+            step.log(format!("promoting the canaries of job '{name}'"));
+            self.end_canaries(step.now);
+            step.repeat();
+        } else if self.header.canaries == Some(Canaries::Starting) {
+            step.log(format!("the canaries of job '{name}' await promotion"));
+            self.header.canaries = Some(Canaries::AwaitingPromotion);
+            self.is_changed = true;
+        }
+    }
+
+    pub(crate) fn promote(&mut self, now: Time) -> Result<(), Error> {
+        require(self.header.canaries.is_some(), "the job has no canaries to promote")?;
+        let has_failed = self.header.rollout.state != RolloutState::InProgress;
+        require(!has_failed, "the canaries have failed: apply the file again, or roll back")?;
+        if let Some(problem) = self.first_unready_instance() {
+            return Err(Error::Invalid(format!("the canaries cannot be promoted: {problem}")));
+        }
+        self.end_canaries(now);
+        self.due = now;
+        Ok(())
+    }
+
+    fn end_canaries(&mut self, now: Time) {
+        self.header.canaries = None;
+        self.progress = Progress::new(now);
+        self.is_changed = true;
+        for instance in self.instances.values_mut() {
+            instance.renew_request();
+        }
+    }
+}

@@ -1,0 +1,84 @@
+//! The DNS records that a step publishes.
+
+use std::collections::BTreeMap;
+
+use mesos_discovery as records;
+
+use crate::instance::Key;
+use crate::job::Job;
+use crate::recovery::Verification;
+use crate::scheduler::Scheduler;
+use crate::state::Entry;
+use crate::task::{Phase, Task, TaskName};
+
+/// The instances of services, for DNS.
+#[derive(Debug)]
+pub enum Discovery {
+    /// The log may be outdated, so the records that agents have are better.
+    Unverified,
+    /// Those that may have changed.
+    Changes(Vec<records::Instance>),
+    /// All of them.
+    All(Vec<records::Instance>),
+}
+
+fn record(task: &Task, is_healthy: bool) -> Option<records::Task> {
+    let serial = TaskName::parse(&task.id)?.serial;
+    Some(records::Task { serial, address: task.address.parse().ok()?, ports: task.ports.clone(), is_healthy })
+}
+
+fn instance(job: &str, key: Key, tasks: &[Task]) -> Option<records::Instance> {
+    let tasks = tasks.iter().filter_map(|task| record(task, task.is_healthy()));
+    (key.run == 0).then(|| records::Instance {
+        job: job.to_owned(),
+        index: key.index,
+        tasks: tasks.collect(),
+    })
+}
+
+impl Job {
+    /// Returns the tasks that should get clients.
+    pub(crate) fn discoverable_tasks(&self) -> impl Iterator<Item = (Key, &Task)> {
+        let all = self.instances.iter().flat_map(|(key, it)| it.tasks.iter().map(|task| (*key, task)));
+        all.filter(|(_, task)| task.is_healthy() && !task.address.is_empty())
+    }
+}
+
+impl Scheduler {
+    pub(crate) fn discovery(&mut self, entry: &Entry) -> Discovery {
+        if self.verification != Verification::Done {
+            return Discovery::Unverified;
+        }
+        if std::mem::take(&mut self.must_publish_all) {
+            return Discovery::All(self.all_records());
+        }
+        let mut changed = Vec::new();
+        for (job, instances) in entry.instances() {
+            for (key, stored) in instances {
+                changed.extend(instance(job, *key, stored.as_ref().map_or(&[], |stored| &stored.tasks)));
+            }
+        }
+        Discovery::Changes(changed)
+    }
+
+    fn all_records(&self) -> Vec<records::Instance> {
+        let mut all = Vec::new();
+        for (name, job) in &self.state.jobs {
+            all.extend(job.instances.iter().filter_map(|(key, stored)| instance(name, *key, &stored.tasks)));
+        }
+        // Services keep their names while the operator applies the files of a lost log again.
+        for (name, tasks) in &self.unclaimed {
+            let mut by_index = BTreeMap::<u32, Vec<_>>::new();
+            for found in tasks.values().filter(|found| found.is_live() && found.key.run == 0) {
+                let is_healthy = found.task.phase_after(&found.status) == Phase::Healthy;
+                by_index.entry(found.key.index).or_default().extend(record(&found.task, is_healthy));
+            }
+            all.extend(by_index.into_iter().map(|(index, tasks)| records::Instance {
+                job: name.clone(),
+                index,
+                tasks,
+            }));
+        }
+        all
+    }
+}

@@ -1,0 +1,104 @@
+//! The `health` and `readiness` tables.
+
+use std::collections::BTreeMap;
+
+use serde::{Deserialize, Serialize};
+
+use super::{Interval, is_default, values};
+
+/// The `health` table.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(default, deny_unknown_fields, expecting = "a table")]
+pub struct Health {
+    /// The name of a port to connect to.
+    pub port: Option<String>,
+    /// An HTTP path to request on that port.
+    pub path: Option<String>,
+    /// Whether that request uses HTTPS.
+    #[serde(skip_serializing_if = "is_default")]
+    pub https: bool,
+    /// Its headers.
+    #[serde(deserialize_with = "values::texts", skip_serializing_if = "is_default")]
+    pub headers: BTreeMap<String, String>,
+    /// A shell command, as an alternative to `port`.
+    pub command: Option<String>,
+    /// The time between checks.
+    pub interval: Interval,
+    /// The timeout of a check.
+    pub timeout: Interval,
+    /// How long failures are ignored after the start.
+    pub grace_period: Interval,
+    /// The number of consecutive failures after which the task is killed.
+    pub failures: u32,
+}
+
+impl Default for Health {
+    fn default() -> Self {
+        let Readiness { port, path, https, headers, command, interval, timeout } = Readiness::default();
+        let grace_period = Interval::seconds(30);
+        Self { port, path, https, headers, command, interval, timeout, grace_period, failures: 3 }
+    }
+}
+
+/// The `readiness` table. A task that fails this check leaves discovery, and keeps running.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(default, deny_unknown_fields, expecting = "a table")]
+pub struct Readiness {
+    /// The name of a port to connect to.
+    pub port: Option<String>,
+    /// An HTTP path to request on that port.
+    pub path: Option<String>,
+    /// Whether that request uses HTTPS.
+    pub https: bool,
+    /// Its headers.
+    #[serde(deserialize_with = "values::texts")]
+    pub headers: BTreeMap<String, String>,
+    /// A shell command, as an alternative to `port`.
+    pub command: Option<String>,
+    /// The time between checks.
+    pub interval: Interval,
+    /// The timeout of a check.
+    pub timeout: Interval,
+}
+
+impl Default for Readiness {
+    fn default() -> Self {
+        Self {
+            port: None,
+            path: None,
+            https: false,
+            headers: BTreeMap::new(),
+            command: None,
+            interval: Interval::seconds(2),
+            timeout: Interval::seconds(5),
+        }
+    }
+}
+
+/// What both kinds of check have in common.
+#[derive(Clone, Copy)]
+pub(crate) struct Probe<'a> {
+    pub(crate) port: &'a Option<String>,
+    pub(crate) path: &'a Option<String>,
+    pub(crate) https: &'a bool,
+    pub(crate) headers: &'a BTreeMap<String, String>,
+    pub(crate) command: &'a Option<String>,
+    pub(crate) interval: &'a Interval,
+    pub(crate) timeout: &'a Interval,
+}
+
+impl Health {
+    pub(crate) fn probe(&self) -> Probe<'_> {
+        let Self { port, path, https, headers, command, interval, timeout, .. } = self;
+        Probe { port, path, https, headers, command, interval, timeout }
+    }
+}
+
+impl Readiness {
+    pub(crate) fn probe(&self) -> Probe<'_> {
+        let Self { port, path, https, headers, command, interval, timeout } = self;
+        Probe { port, path, https, headers, command, interval, timeout }
+    }
+}

@@ -1,0 +1,76 @@
+//! The entries of `init` and `sidecars`.
+
+use std::collections::BTreeMap;
+
+use serde::{Deserialize, Serialize};
+
+use super::{Requests, Spec, values};
+
+/// An init step or a sidecar. It has the job's user, network, volumes, files and variables.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(default, deny_unknown_fields, expecting = "a table")]
+pub struct Member {
+    /// Its name within the job.
+    pub name: String,
+    /// A container image. Defaults to the job's.
+    pub image: Option<String>,
+    /// A shell command.
+    pub command: Option<String>,
+    /// A program and its arguments, as an alternative to `command`.
+    pub args: Vec<String>,
+    /// The arguments that follow the image's entrypoint, as another alternative.
+    pub entrypoint_args: Vec<String>,
+    /// Environment variables in addition to the job's.
+    #[serde(deserialize_with = "values::texts")]
+    pub env: BTreeMap<String, String>,
+    /// Its resources, in addition to the job's.
+    pub resources: Requests,
+}
+
+/// What the task or one other member of an instance runs.
+#[derive(Clone, Copy)]
+pub(crate) struct Program<'a> {
+    pub(crate) image: Option<&'a String>,
+    pub(crate) command: Option<&'a String>,
+    pub(crate) args: &'a [String],
+    pub(crate) entrypoint_args: &'a [String],
+    /// The variables that it has in addition to the job's.
+    pub(crate) own_env: Option<&'a BTreeMap<String, String>>,
+}
+
+impl Spec {
+    pub(crate) fn program(&self) -> Program<'_> {
+        Program {
+            image: self.image.as_ref(),
+            command: self.command.as_ref(),
+            args: &self.args,
+            entrypoint_args: &self.entrypoint_args,
+            own_env: None,
+        }
+    }
+
+    pub(crate) fn program_of<'a>(&'a self, member: &'a Member) -> Program<'a> {
+        Program {
+            image: member.image.as_ref().or(self.image.as_ref()),
+            command: member.command.as_ref(),
+            args: &member.args,
+            entrypoint_args: &member.entrypoint_args,
+            own_env: Some(&member.env),
+        }
+    }
+
+    /// Returns each member with the path of its table.
+    pub(crate) fn members_by_field(&self) -> impl Iterator<Item = (String, &Member)> {
+        let lists = [("init", &self.init), ("sidecars", &self.sidecars)].into_iter();
+        lists.flat_map(|(key, list)| {
+            list.iter().zip(0..).map(move |(it, index)| (format!("{key}[{index}]"), it))
+        })
+    }
+
+    /// Returns each program with the prefix of its fields.
+    pub(crate) fn programs(&self) -> impl Iterator<Item = (String, Program<'_>)> {
+        let members = self.members_by_field().map(|(field, member)| (field + ".", self.program_of(member)));
+        [(String::new(), self.program())].into_iter().chain(members)
+    }
+}

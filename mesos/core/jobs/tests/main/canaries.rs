@@ -1,0 +1,58 @@
+//! Updates that begin with canaries.
+
+use mesos_api::v1::TaskState;
+use mesos_jobs::view::JobState;
+use mesos_jobs::{Change, RolloutState, Volumes};
+
+use crate::harness::Harness;
+
+fn updated_to(command: &str, more: &str) -> Harness {
+    let lines = |command: &str| format!("command = '{command}'; count = 3; update.canaries = 1{more}");
+    let mut harness = Harness::new(&["a", "b"]);
+    harness.apply(&lines("one")).run(15);
+    assert_eq!(harness.state(), JobState::Running, "the first version has no canaries");
+    assert_eq!(harness.apply(&lines(command)).run(60), 3);
+    harness
+}
+
+#[test]
+fn canary_runs_beside_the_old_tasks_until_it_is_promoted() {
+    let mut harness = updated_to("two", "");
+    assert_eq!((harness.state(), &*harness.commands()), (JobState::AwaitingPromotion, "one two one one"));
+
+    // Neither the timeout, nor a failover, nor the failures of other instances end the wait.
+    for _ in 0..4 {
+        let last = harness.tasks().pop().unwrap();
+        harness.end_task(&last, TaskState::TaskFailed).run(100);
+        harness.fail_over(0).run(5);
+    }
+    assert_eq!((harness.state(), &*harness.commands()), (JobState::AwaitingPromotion, "one two one one"));
+
+    assert_eq!(harness.change(Change::Promote {}).run(40), 3);
+    assert_eq!((harness.state(), &*harness.commands()), (JobState::Running, "two two two"));
+    let error = harness.try_change("job", Change::Promote {}).unwrap_err();
+    assert_eq!(error.to_string(), "the job has no canaries to promote");
+}
+
+#[test]
+fn healthy_canary_can_be_promoted_automatically() {
+    let harness = updated_to("two", "; update.promote = 'auto'");
+    assert_eq!((harness.state(), &*harness.commands()), (JobState::Running, "two two two"));
+}
+
+#[test]
+fn crashing_canary_is_rolled_back_and_no_old_task_restarts() {
+    let harness = updated_to("crash", "; update.promote = 'auto'");
+    assert_eq!(harness.summary().rollout.state, RolloutState::RolledBack);
+    assert_eq!(harness.tasks(), ["job.0.1", "job.1.2", "job.2.3"]);
+}
+
+#[test]
+fn unhealthy_canary_cannot_be_promoted_and_a_rollback_removes_it() {
+    let mut harness = updated_to("hang", "");
+    let error = harness.try_change("job", Change::Promote {}).unwrap_err();
+    assert!(error.to_string().contains("instance 0 is not healthy"), "{error}");
+    harness.change(Change::Rollback { version: None, volumes: Volumes::MustStay }).run(20);
+    assert_eq!(harness.state(), JobState::Running);
+    assert_eq!(harness.tasks(), ["job.0.1", "job.1.2", "job.2.3"]);
+}
