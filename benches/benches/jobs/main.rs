@@ -1,13 +1,16 @@
-//! The job framework with 1,000 synthetic agents: the time to place a service, and the takeover by a standby.
+//! The job framework with 1,000 synthetic agents: the time to place a service, the takeover by a standby, and
+//! [`discovery`].
 //!
 //! The master, three servers and the agents share one process, and communicate over loopback. The benchmark
 //! appoints the leader itself, so ZooKeeper's session timeout is not included.
+
+mod discovery;
 
 use std::path::Path;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use bars::Limit;
+use bars::{Bar, Limit};
 use bench_support::synthetic::Agents;
 use libprocess::Node;
 use mesos_api::v1::MasterInfo;
@@ -112,6 +115,29 @@ async fn measure(agent_count: u32, count: u32) -> [f64; 3] {
     times
 }
 
+async fn measure_discovery(agents: u32) -> [Bar; 3] {
+    println!(
+        "\n{:>10}{:>12}{:>14}{:>12}{:>16}",
+        "instances", "unrelated", "in DNS, s", "in file, s", "CPU/change, ms"
+    );
+    let changes = if bars::is_quick() { 4 } else { 40 };
+    let mut rows = Vec::new();
+    for (count, unrelated_instances) in [(3, 0), (3, 10 * agents), (10 * agents, 0)] {
+        let row = discovery::measure(discovery::Shape { agents, count, unrelated_instances, changes }).await;
+        let dns = row.dns.map_or_else(|| "-".to_owned(), |seconds| format!("{seconds:.3}"));
+        println!("{count:>10}{unrelated_instances:>12}{dns:>14}{:>12.3}{:>16.2}", row.file, row.cpu * 1e3);
+        rows.push(row);
+    }
+    [
+        Limit::AtMost(2.0)
+            .bar("jobs/discovery/dns_seconds", rows.iter().filter_map(|row| row.dns).fold(0.0, f64::max)),
+        Limit::AtMost(2.0)
+            .bar("jobs/discovery/file_seconds", rows.iter().map(|row| row.file).fold(0.0, f64::max)),
+        Limit::AtMost(1.2)
+            .bar("jobs/discovery/growth_of_cost_with_unrelated_jobs", rows[1].cpu / rows[0].cpu),
+    ]
+}
+
 #[tokio::main]
 async fn main() {
     let agents = if bars::is_quick() { AGENTS / 100 } else { AGENTS };
@@ -127,9 +153,11 @@ async fn main() {
         rows.push((placed, each, leads));
     }
     let (placed, each, leads) = rows[2];
-    bars::print_bars(&[
+    let mut bars = vec![
         Limit::AtMost(10.0).bar("jobs/placement/seconds", placed),
         Limit::AtMost(1.2).bar("jobs/placement/growth_of_cost_per_instance", each / rows[0].1),
         Limit::AtMost(1.0).bar("jobs/takeover/seconds", leads),
-    ]);
+    ];
+    bars.extend(measure_discovery(agents).await);
+    bars::print_bars(&bars);
 }

@@ -1,15 +1,17 @@
 //! Simulated agents that register their resources, respond to pings and report each task as running.
 
-use std::sync::Arc;
+use std::collections::HashMap;
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use libprocess::{Context, Node, Process, Upid};
-use mesos_api::internal::{PingSlaveMessage, PongSlaveMessage, RegisterSlaveMessage, SlaveRegisteredMessage};
+use libprocess::{Context, Node, Pid, Process, Upid};
 use mesos_api::internal::{
-    RunTaskMessage, StatusUpdate, StatusUpdateAcknowledgementMessage, StatusUpdateMessage,
+    ExecutorToFrameworkMessage, FrameworkToExecutorMessage, RunTaskGroupMessage, RunTaskMessage,
+    StatusUpdate, StatusUpdateAcknowledgementMessage, StatusUpdateMessage,
 };
+use mesos_api::internal::{PingSlaveMessage, PongSlaveMessage, RegisterSlaveMessage, SlaveRegisteredMessage};
 use mesos_api::v1::{AgentInfo, Attribute, agent_info, value};
-use mesos_api::v1::{TaskState, TaskStatus};
+use mesos_api::v1::{FrameworkInfo, TaskInfo, TaskState, TaskStatus};
 use mesos_resources::Resources;
 use tokio::sync::Semaphore;
 
@@ -20,6 +22,17 @@ const RETRY_INTERVAL: Duration = Duration::from_secs(1);
 
 const RESOURCES: &str = "cpus:24;mem:4096;disk:4096;ports:[31000-32000]";
 
+/// Handles a framework's message to an executor, and returns the response.
+pub type Executor = Box<dyn FnMut(&[u8]) -> Vec<u8> + Send>;
+
+/// What the agents have in common.
+#[derive(Default)]
+struct Shared {
+    /// The agent and the first update of each task.
+    tasks: HashMap<String, (Pid<Agent>, StatusUpdateMessage)>,
+    executor: Option<Executor>,
+}
+
 /// Agents that share one node.
 pub struct Agents {
     node: Node,
@@ -27,6 +40,7 @@ pub struct Agents {
     count: usize,
     /// Holds one permit per registered agent.
     registered: Arc<Semaphore>,
+    shared: Arc<Mutex<Shared>>,
 }
 
 impl Agents {
@@ -34,7 +48,7 @@ impl Agents {
     pub async fn start(master: &str) -> Self {
         let node = Node::builder().start().await.expect("failed to start a node on loopback");
         let master = format!("master@{master}").parse().expect("invalid master address");
-        Self { node, master, count: 0, registered: Arc::new(Semaphore::new(0)) }
+        Self { node, master, count: 0, registered: Arc::new(Semaphore::new(0)), shared: Arc::default() }
     }
 
     /// Registers agents until there are `count`, spread across `over` so that the master does not ping them
@@ -43,12 +57,29 @@ impl Agents {
         let added = count - self.count;
         for number in self.count..count {
             let (master, registered) = (self.master.clone(), Arc::clone(&self.registered));
-            self.node.spawn(Agent { master, number, registered: Some(registered) });
+            self.node.spawn(Agent {
+                master,
+                number,
+                registered: Some(registered),
+                shared: Arc::clone(&self.shared),
+            });
             tokio::time::sleep(over / added as u32).await;
         }
         let all = self.registered.acquire_many(added as u32).await.expect("the semaphore is never closed");
         all.forget();
         self.count = count;
+    }
+
+    /// Sets what stands in for all executors.
+    pub fn set_executor(&self, executor: Executor) {
+        self.shared.lock().expect("an agent has panicked").executor = Some(executor);
+    }
+
+    /// Reports the result of a task's health check.
+    pub fn set_health(&self, task: &str, is_healthy: bool) {
+        let (agent, mut message) = self.shared.lock().expect("an agent has panicked").tasks[task].clone();
+        message.update.status.healthy = Some(is_healthy);
+        agent.tell(move |agent, cx| cx.send(&agent.master, &message));
     }
 
     /// Stops all agents.
@@ -62,6 +93,7 @@ struct Agent {
     number: usize,
     /// Receives a permit when the agent is registered.
     registered: Option<Arc<Semaphore>>,
+    shared: Arc<Mutex<Shared>>,
 }
 
 impl Process for Agent {
@@ -74,7 +106,26 @@ impl Process for Agent {
             }
         });
         cx.install(|_agent, cx, from, _: PingSlaveMessage| cx.send(from, &PongSlaveMessage {}));
-        cx.install(|_agent, cx, from, run: RunTaskMessage| cx.send(from, &running(run, cx.upid())));
+        cx.install(|agent, cx, _from, run: RunTaskMessage| agent.run(cx, &run.framework, run.task));
+        cx.install(|agent, cx, _from, run: RunTaskGroupMessage| {
+            for task in run.task_group.tasks {
+                agent.run(cx, &run.framework, task);
+            }
+        });
+        cx.install(|agent, cx, from, message: FrameworkToExecutorMessage| {
+            let FrameworkToExecutorMessage { slave_id, framework_id, executor_id, data } = message;
+            if let Some(executor) = &mut agent.shared.lock().expect("an agent has panicked").executor {
+                cx.send(
+                    from,
+                    &ExecutorToFrameworkMessage {
+                        slave_id,
+                        framework_id,
+                        executor_id,
+                        data: executor(&data),
+                    },
+                );
+            }
+        });
         cx.install(|_agent, _cx, _from, _: StatusUpdateAcknowledgementMessage| {});
         cx.link(&self.master);
         self.register(cx);
@@ -82,6 +133,13 @@ impl Process for Agent {
 }
 
 impl Agent {
+    fn run(&self, cx: &mut Context<Self>, framework: &FrameworkInfo, task: TaskInfo) {
+        let id = task.task_id.value.clone();
+        let message = running(framework, task, cx.upid());
+        cx.send(&self.master, &message);
+        self.shared.lock().expect("an agent has panicked").tasks.insert(id, (cx.pid().clone(), message));
+    }
+
     /// Registers with retries, because a master that has just started ignores registrations.
     fn register(&mut self, cx: &mut Context<Self>) {
         if self.registered.is_some() {
@@ -115,8 +173,7 @@ fn registration(number: usize) -> RegisterSlaveMessage {
     }
 }
 
-/// Returns the only update of a task.
-fn running(RunTaskMessage { framework, task, .. }: RunTaskMessage, agent: &Upid) -> StatusUpdateMessage {
+fn running(framework: &FrameworkInfo, task: TaskInfo, agent: &Upid) -> StatusUpdateMessage {
     let (agent_id, uuid) = (Some(task.agent_id), Some(vec![1; 16]));
     let status = TaskStatus {
         task_id: task.task_id,
@@ -126,7 +183,7 @@ fn running(RunTaskMessage { framework, task, .. }: RunTaskMessage, agent: &Upid)
         ..Default::default()
     };
     let update = StatusUpdate {
-        framework_id: framework.id.unwrap_or_default(),
+        framework_id: framework.id.clone().unwrap_or_default(),
         slave_id: agent_id,
         status,
         uuid,
