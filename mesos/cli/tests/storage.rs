@@ -261,8 +261,6 @@ fn check_volume_life_cycle(storage: &mut Storage, provider: &Value, pool: [f64; 
     assert!(!found.stdout.is_empty(), "the task did not write to the volume");
 
     storage.cluster.agent_daemon(0).kill();
-    // An earlier offer of the volume looks valid until the master notices the disconnection.
-    storage.cluster.until_agents(0);
     storage.cluster.restart_agent(0);
     let (offer, again) = storage.disk("MOUNT", 40.0);
     assert_eq!(again["disk"]["persistence"]["id"], "data", "{again}");

@@ -141,6 +141,7 @@ impl Cluster {
     /// Restarts an agent that has exited.
     pub(crate) fn restart_agent(&mut self, number: usize) {
         assert!(!self.agent_daemons[number].is_running(), "the agent is still running");
+        self.until_disconnected(number);
         let name = format!("agent-{number}");
         self.agent_daemons[number] = Daemon::start(&self.scratch, &name, &self.agent_arguments[number]);
     }
@@ -168,6 +169,22 @@ impl Cluster {
         let containers = self.scratch.join(&format!("runtime-{number}/containers"));
         until("the containers to be removed", || {
             (std::fs::read_dir(&containers).ok()?.count() == 0).then_some(())
+        });
+    }
+
+    /// Waits until the master knows that an agent has exited. Until then it accepts the agent's earlier offers, and
+    /// the tasks and operations on them are lost.
+    fn until_disconnected(&mut self, number: usize) {
+        if !self.daemon.is_running() {
+            return;
+        }
+        let pid_suffix = format!("@{}", self.agents[number]);
+        until("the master to notice that the agent has exited", || {
+            let state = get(&self.master, "/slaves").json();
+            let is_active = state["slaves"].as_array()?.iter().any(|agent| {
+                agent["active"] == true && agent["pid"].as_str().is_some_and(|pid| pid.ends_with(&pid_suffix))
+            });
+            (!is_active).then_some(())
         });
     }
 
