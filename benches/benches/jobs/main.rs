@@ -10,7 +10,7 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use bars::{Bar, Limit};
+use bars::Limit;
 use bench_support::synthetic::Agents;
 use libprocess::Node;
 use mesos_api::v1::MasterInfo;
@@ -115,7 +115,7 @@ async fn measure(agent_count: u32, count: u32) -> [f64; 3] {
     times
 }
 
-async fn measure_discovery(agents: u32) -> [Bar; 3] {
+async fn measure_discovery(agents: u32) -> [String; 3] {
     println!(
         "\n{:>10}{:>12}{:>14}{:>12}{:>16}",
         "instances", "unrelated", "in DNS, s", "in file, s", "CPU/change, ms"

@@ -58,7 +58,7 @@ fn invalid_field(problem: &Problem) -> Response {
     let response = error(ErrorCode::InvalidFile, problem.to_string());
     let response = response.with_header(ErrorCode::FIELD_HEADER, &problem.field);
     match problem.template_line {
-        Some(line) => response.with_header(ErrorCode::TEMPLATE_LINE_HEADER, &line.to_string()),
+        Some(line) => response.with_header(ErrorCode::TEMPLATE_LINE_HEADER, line.to_string()),
         None => response,
     }
 }

@@ -11,7 +11,7 @@ use std::time::Duration;
 use announcement::announce;
 use anyhow::{Context as _, bail};
 use mesos_agent::AgentFlags;
-use mesos_containerizer_api::Logs;
+use mesos_containerizer_api::{Bridge, Logs};
 use mesos_local::{Cluster, Options, StartError};
 use mesos_modules::ModuleList;
 use serde_json::json;
@@ -50,6 +50,10 @@ stout::flags! {
             /// Give each agent a storage provider on this machine's disk, for 'mesos volumes create'. Without
             /// --work_dir, the volumes are removed on exit.
             local_volumes: bool,
+
+            /// Subnet of a bridge for the private networks and DNS names of jobs, such as 172.30.0.0/20. This needs
+            /// root, iptables and the standard CNI plugins.
+            bridge_network: Option<Bridge>,
 
             /// Print the master and agent addresses as one line of JSON.
             json: bool,
@@ -111,6 +115,7 @@ pub(crate) async fn local(
         options.agent.isolation = AgentFlags::ISOLATION_WITHOUT_LIMITS.to_owned();
     }
     options.agent.local_volumes |= flags.local_volumes;
+    options.agent.bridge_network = flags.bridge_network;
     let job_flags = job_server_flags(&options);
     let cluster = match Cluster::start_unless(options, interrupts.next()).await {
         Err(StartError::Stopped) => return Ok(ExitCode::SUCCESS),

@@ -56,7 +56,9 @@ fn file_follows_endpoints_and_keeps_its_content_when_it_cannot() {
     shell.output("job scale db 2");
     until_printed(&shell, "job logs web", "sesame 1 0\nsesame 2 0\n");
 
-    shell.output("job stop db");
+    write(&shell, "db", &[SERVICE]);
+    assert!(shell.exits("job plan db.toml", 0).stderr.contains("the files of job 'web' use port 'sql'"));
+    assert!(shell.exits("job stop db", 0).stderr.contains("use its endpoints: web"));
     until_printed(&shell, "job status web", "Failed to render 'conf': line 2");
     assert!(shell.output("job exec web -- cat conf").starts_with("sesame "));
     assert_eq!(running(&shell, "web", "task_id"), task);

@@ -39,7 +39,16 @@ fn run_prints_the_output_and_returns_the_status() {
     assert_eq!(done.stdout, "$(id); `id` \"a=b\"\n");
     assert!(done.stderr.contains("trouble\n"), "{done:?}");
     assert_eq!(shell.exits("job run task TEXT=a CODE=42", 42).stdout, "a\n");
-    assert_eq!(shell.json("job run task TEXT=a")["state"], "succeeded");
+    assert_eq!(shell.json("job run task TEXT=a")["exit_code"], 0);
+
+    write(
+        &shell,
+        "task",
+        &["kind = 'batch'", "manual = true", command, "init = [{ name = 'a', command = 'exit 9' }]"],
+    );
+    shell.output("job apply task.toml");
+    let errors = shell.exits("job run task", 1).stderr;
+    assert!(errors.contains("--container a") && !errors.contains("warning"), "{errors}");
 }
 
 #[test]
@@ -61,7 +70,10 @@ fn import_lists_what_it_omits_and_overwrites_nothing() {
     scratch
         .file("app.json", r#"{"id": "/shop/web", "cmd": "./serve", "instances": 2, "labels": {"a": "b"}}"#);
     let output = shell.output("job import app.json --output jobs");
-    assert!(output.contains("from /shop/web\n") && output.contains("  not carried over: labels"), "{output}");
+    assert!(
+        output.contains("from /shop/web\n") && output.contains("  omitted or changed: labels"),
+        "{output}"
+    );
     assert!(std::fs::read_to_string(scratch.join("jobs/shop-web.toml")).unwrap().contains("count = 2"));
     shell.fails("job import app.json --output jobs", "exists, so nothing was written");
 }

@@ -122,7 +122,11 @@ fn prepare(plan: &Plan, options: &Options) -> Result<Spec, ContainerError> {
         alive: &plan.alive,
     };
     let mut isolation = options.isolation.prepare(&launch)?;
-    let task = (plan.config.image_is_for_task && isolation.rootfs.is_some()).then(|| isolation.split());
+    let mut task = (plan.config.image_is_for_task && isolation.rootfs.is_some()).then(|| isolation.split());
+    if let Some(task) = &mut task {
+        // The executor must not have the task's variables, but a debug container inherits them.
+        task.environment.extend(plain_variables(&plan.config.command));
+    }
     let spec = spec(plan, options, isolation, task)?;
     directory.write_json(ContainerDir::LAUNCH_INFO, &spec).map_err(write(ContainerDir::LAUNCH_INFO))?;
     Ok(spec)
@@ -210,12 +214,10 @@ fn parent_environment(directory: &ContainerDir) -> BTreeMap<String, String> {
     // `<parent>/containers/<id>`
     let parent = directory.path().parent().and_then(Path::parent).map(ContainerDir::at);
     let spec = parent.and_then(|parent| parent.read_json::<Spec>(ContainerDir::LAUNCH_INFO).ok()?);
-    let Some(Spec { mut environment, task, command, .. }) = spec else { return BTreeMap::new() };
+    let Some(Spec { mut environment, task, .. }) = spec else { return BTreeMap::new() };
     if let Some(task) = task {
         environment.retain(|name, _| ![LAUNCHER, EXECUTOR_TOKEN].contains(&name.as_str()));
         environment.extend(task.environment);
-        // The executor of a task with an image passes these on without having them itself.
-        environment.extend(plain_variables(&mesos_api::json::from_str(&command).unwrap_or_default()));
     }
     environment
 }

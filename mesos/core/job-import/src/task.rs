@@ -86,4 +86,7 @@ pub(crate) fn check_variables(command: &Node<'_>, prefix: &str) {
     if command.value.to_string().contains(prefix) {
         command.note(format!("{prefix}* variables are not set; use MESOS_JOB_NAME, or define them in env"));
     }
+    if command.value.to_string().contains("MESOS_TASK_ID") {
+        command.note("MESOS_TASK_ID is not set; use MESOS_JOB_NAME and MESOS_JOB_INSTANCE");
+    }
 }

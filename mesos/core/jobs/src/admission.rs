@@ -57,7 +57,7 @@ impl Scheduler {
             stop: running.saturating_sub(count),
             count: Some(spec.count),
             user: spec.user.clone(),
-            warnings: spec.warnings(),
+            warnings: [spec.warnings(), self.lost_ports(&spec, allowed)].concat(),
         })
     }
 

@@ -290,7 +290,8 @@ impl Job {
         let spec = Arc::clone(self.spec());
         let image = spec.images().next().cloned();
         require(!pulls_image || image.is_some(), "the job has no image to pull")?;
-        let starts_run = !self.is_service() && !(spec.manual && pulls_image);
+        let only_pulls = spec.manual && pulls_image;
+        let starts_run = !self.is_service() && !only_pulls;
         if starts_run {
             self.check_parameters(&Parameters::new())?;
         }

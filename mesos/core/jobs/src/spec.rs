@@ -23,7 +23,7 @@ pub(crate) use file::Reference;
 pub use file::{File, OnChange, Signal};
 pub use member::Member;
 pub(crate) use member::Program;
-pub use parse::{FileError, line_of};
+pub use parse::{FileError, document, line_of};
 pub use port::{Network, Port, Protocol};
 pub use schedule::{Missed, Overlap, Schedule};
 use serde::{Deserialize, Serialize};

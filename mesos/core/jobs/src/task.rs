@@ -93,6 +93,9 @@ pub(crate) struct Task {
     /// Why its latest health check failed.
     #[serde(skip)]
     pub(crate) health_error: Option<String>,
+    /// Whether its latest readiness check has passed.
+    #[serde(skip)]
+    pub(crate) is_ready: bool,
     /// Whether launches had already failed on its agent, and no other agent had room.
     #[serde(skip)]
     pub(crate) is_last_resort: bool,
@@ -197,7 +200,7 @@ impl Task {
     }
 }
 
-fn has_passed(check: &CheckStatusInfo) -> bool {
+pub(crate) fn has_passed(check: &CheckStatusInfo) -> bool {
     check.command.is_some_and(|command| command.exit_code == Some(0))
         || check.http.is_some_and(|http| (200..400).contains(&http.status_code()))
         || check.tcp.is_some_and(|tcp| tcp.succeeded())

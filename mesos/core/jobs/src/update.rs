@@ -8,7 +8,7 @@ use stout::{Backoff, Time};
 use crate::instance::{Exit, Key, Outcome, Wait};
 use crate::job::Job;
 use crate::rollout::{FailedTask, RolloutState};
-use crate::task::{Phase, Presence, Task};
+use crate::task::{Phase, Presence, Task, has_passed};
 
 const MESSAGE_BYTES_MAX: usize = 400;
 
@@ -112,6 +112,9 @@ impl Job {
         }
         if status.reason() == Reason::TaskHealthCheckStatusUpdated {
             task.health_error = status.message.as_deref().map(|message| truncated(message).to_owned());
+        }
+        if let Some(check) = &status.check_status {
+            task.is_ready = has_passed(check);
         }
         if task.phase == Phase::Killing && status.state() != TaskState::TaskKilling {
             // The first request may have been lost.

@@ -149,6 +149,9 @@ pub struct Status {
     /// The digests to which the tags of the current version have been resolved.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub digests: BTreeMap<String, String>,
+    /// The other jobs whose files use its endpoints.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub used_by: Vec<String>,
     /// The framework of the tasks.
     pub framework_id: Option<String>,
     /// The `HOST:PORT` of the leading master.

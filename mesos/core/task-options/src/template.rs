@@ -23,9 +23,10 @@ pub const TEMPLATE_BYTES_MAX: usize = 64 << 10;
 /// The maximum size of a rendered file.
 pub const OUTPUT_BYTES_MAX: usize = 4 << 20;
 
-/// The number of instructions for rendering a file, and for a trial with two endpoints of each job.
+/// The number of instructions for rendering a file, and for a trial with a few endpoints of each job.
 const INSTRUCTIONS_MAX: u64 = 2_000_000;
 const TRIAL_INSTRUCTIONS_MAX: u64 = 20_000;
+const TRIAL_ENDPOINTS: u32 = 5;
 
 /// Why a template is invalid, or cannot be rendered.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -49,7 +50,11 @@ impl From<minijinja::Error> for Error {
             (ErrorKind::OutOfFuel, _) => "the template takes too many steps".to_owned(),
             (ErrorKind::WriteFailure, _) => format!("the file exceeds {OUTPUT_BYTES_MAX} bytes"),
             (ErrorKind::UndefinedError, _) => {
-                "a value is undefined, such as a misspelled field or the first of no endpoints".to_owned()
+                "a value is undefined, such as the first of no endpoints, or a field of an endpoint other than address, host, \
+                 port, instance and task_id".to_owned()
+            }
+            (ErrorKind::SyntaxError, Some(detail)) if detail.contains("end of comment") => {
+                "an earlier '{#' starts a comment without an end; put it between {% raw %} and {% endraw %}".to_owned()
             }
             (kind, Some(detail)) => format!("{kind}: {detail}"),
             (kind, None) => kind.to_string(),
@@ -133,7 +138,7 @@ impl Template {
                 return Err(Error::at(*line, format!("'{}' is not in '{table}'", name.escape_debug())));
             }
         }
-        let secrets = secrets.into_iter().map(|name| (name, "secret".to_owned())).collect();
+        let secrets = secrets.into_iter().map(|name| (name, "1".to_owned())).collect();
         let inputs = Inputs { env, secrets, services: self.sample_services() };
         self.render_within(&inputs, TRIAL_INSTRUCTIONS_MAX).map(drop)
     }
@@ -149,7 +154,7 @@ impl Template {
             };
             let service = services.entry(job.clone()).or_default();
             if service.tasks.is_empty() {
-                service.tasks = vec![sample(0), sample(1)];
+                service.tasks = (0..TRIAL_ENDPOINTS).map(sample).collect();
             }
             for task in &mut service.tasks {
                 task.ports.insert(port.clone(), 31000);

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, anyhow, bail};
 use mesos_jobs::Spec;
-use mesos_jobs::spec::{FILE_BYTES_MAX, FileError, Problem, line_of};
+use mesos_jobs::spec::{FILE_BYTES_MAX, FileError, Problem, document, line_of};
 use serde_json::{Map, Value, json};
 
 use crate::api::InvalidField;
@@ -109,8 +109,7 @@ pub(super) fn read(path: &Path) -> Result<JobFile> {
     if let Some(error) = Spec::parse(&text).err().filter(is_final) {
         bail!(multiline(&format!("{}: {error}", path.display())));
     }
-    let unmarked = text.trim_start_matches('\u{feff}');
-    let written: Map<String, Value> = serde_json::from_str(unmarked).or_else(|_| toml::from_str(unmarked))?;
+    let written = document(&text)?.as_object().cloned().unwrap_or_default();
     let mut job = written.clone();
     add_team_defaults(&mut job, &Config::load().map_err(anyhow::Error::msg)?);
     origin.insert_templates(&mut job)?;

@@ -58,5 +58,5 @@ fn to_json(omitted: &[Omission]) -> Value {
 fn print(omitted: &[Omission], indent: &str) -> Result<()> {
     omitted
         .iter()
-        .try_for_each(|it| line(&plain(&format!("{indent}not carried over: {}: {}", it.field, it.reason))))
+        .try_for_each(|it| line(&plain(&format!("{indent}omitted or changed: {}: {}", it.field, it.reason))))
 }

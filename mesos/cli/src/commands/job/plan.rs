@@ -146,5 +146,8 @@ fn describe(plan: &Plan, spec: &Spec, next_runs: &[i64]) -> Vec<String> {
             plan.start, plan.replace, plan.stop
         ));
     }
+    if plan.replace > 0 && spec.update.canaries > 0 {
+        lines.push(format!("canaries: {} before the others", spec.update.canaries.min(spec.count)));
+    }
     lines
 }

@@ -93,6 +93,15 @@ pub(super) async fn change(Waited { what, detach }: &Waited<Named>, action: Acti
             "agents use their cached copy of image {image}; --pull makes them pull it again"
         )));
     }
+    if matches!(action, Action::Stop { .. })
+        && let Ok(status) = client.status(&what.name).await
+        && !status.used_by.is_empty()
+    {
+        note(&plain(&format!(
+            "warning: the files of these jobs use its endpoints: {}",
+            status.used_by.join(", ")
+        )));
+    }
     let removes = matches!(action, Action::Stop { purge: true });
     Submission { server: &what.server, job: &what.name, detach: *detach, removes }
         .follow(&client, rollout)

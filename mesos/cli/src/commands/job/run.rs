@@ -29,12 +29,12 @@ pub(super) async fn run(job: &Waited<Named>, given: Vec<(String, String)>) -> Re
     let body = json!({ "parameters": parameters }).to_string();
     let response: Rollout = client.post(&format!("jobs/{}/run", encode(&job.name)), &body).await?;
     let number = response.run.context("the job server returned no run")?;
-    let started = format!("{}: run {number} is stored", job.name);
+    let requested = format!("{}: requested run {number}", job.name);
     if *detach {
-        line(&if job.server.json { json!({ "number": number }).to_string() } else { started })?;
+        line(&if job.server.json { json!({ "number": number }).to_string() } else { requested })?;
         return Ok(ExitCode::SUCCESS);
     }
-    note(&started);
+    note(&requested);
     let mut interrupts = Interrupts::listen()?;
     tokio::select! {
         followed = print_output(&client, job, number) => followed?,
@@ -65,8 +65,12 @@ async fn report(client: &Client, job: &Named, number: u64) -> Result<ExitCode> {
     let run = runs.iter().find(|run| run.number == number).context("the job no longer lists the run")?;
     let rows = client.run(name, number).await?;
     let failed = rows.iter().find(|row| row.state == InstanceState::Failed);
+    let code = failed.and_then(|row| u8::try_from(row.previous_exit_code?).ok());
+    let code = if run.state == RunState::Succeeded { 0 } else { code.unwrap_or(1).max(1) };
     if job.server.json {
-        line(&json!(run).to_string())?;
+        let mut result = json!(run);
+        result["exit_code"] = code.into();
+        line(&result.to_string())?;
     }
     let cause =
         failed.map(|row| format!(": instance {}: {}", row.index, row.previous_exit.as_deref().unwrap_or("")));
@@ -78,9 +82,5 @@ async fn report(client: &Client, job: &Named, number: u64) -> Result<ExitCode> {
             format!("mesos job logs {name} --run {number} --instance {} --container {container}", row.index);
         note(&plain(&format!("for its output, run '{command} --stderr'")));
     }
-    if run.state == RunState::Succeeded {
-        return Ok(ExitCode::SUCCESS);
-    }
-    let code = failed.and_then(|row| u8::try_from(row.previous_exit_code?).ok());
-    Ok(ExitCode::from(code.filter(|code| *code != 0).unwrap_or(1)))
+    Ok(ExitCode::from(code))
 }

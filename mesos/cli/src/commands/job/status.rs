@@ -57,6 +57,7 @@ pub(super) fn headline(Status { summary, spec, .. }: &Status) -> String {
     let Summary { name, state, version, count, healthy, done, .. } = summary;
     let details = match (summary.kind, summary.next_run) {
         (_, Some(next)) => format!(", next run {}", format_time(next, spec)),
+        (Kind::System, _) if *count == 0 && *state == JobState::Running => ", no agent matches".to_owned(),
         _ if *count == 0 || *state == JobState::Idle => String::new(),
         (Kind::Service | Kind::System, _) => format!(", {healthy} of {count} healthy, {done} up to date"),
         _ => format!(", {done} of {count} succeeded"),
@@ -103,7 +104,11 @@ fn failed_run(status: &Status, run: u64) -> String {
     let failed = status.instances.iter().find(|row| row.run == run && row.state == InstanceState::Failed);
     let instance = failed.map_or(0, |row| row.index);
     let name = &status.summary.name;
-    format!("run {run} has failed; see 'mesos job logs {name} --run {run} --instance {instance} --stderr'")
+    let container = failed.and_then(|row| row.previous_failed_container.as_ref());
+    let container = container.map(|name| format!(" --container {name}")).unwrap_or_default();
+    format!(
+        "run {run} has failed; see 'mesos job logs {name} --run {run} --instance {instance}{container} --stderr'"
+    )
 }
 
 fn run_row(run: &Run, status: &Status) -> [String; 4] {

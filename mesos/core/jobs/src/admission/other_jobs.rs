@@ -69,6 +69,21 @@ impl Scheduler {
         Ok(())
     }
 
+    /// Describes the ports that a definition lacks, although the files of other jobs use them.
+    pub(super) fn lost_ports(&self, spec: &Spec, allowed: Permission<'_>) -> Vec<String> {
+        let mut warnings = Vec::new();
+        for user in self.users_of(&spec.name, allowed) {
+            let mut used = user.references().into_iter().map(|reference| reference.dependency);
+            if let Some(lost) = used.find(|it| it.job == spec.name && !spec.ports.contains_key(&it.port)) {
+                warnings.push(format!(
+                    "the files of job '{}' use port '{}', which this version lacks",
+                    user.name, lost.port
+                ));
+            }
+        }
+        warnings
+    }
+
     /// Each restart changes a job's endpoints, so jobs that restart for each other would never come to rest.
     pub(crate) fn check_restart_cycles(&self, spec: &Spec) -> Result<(), Error> {
         // The job through which each job was reached.

@@ -2,9 +2,10 @@
 
 use std::fmt;
 
-use serde::Deserializer;
 use serde::de::{DeserializeSeed, Error, IgnoredAny, MapAccess, SeqAccess, Visitor};
+use serde::{Deserialize, Deserializer};
 use serde_json::Value;
+use toml::de::{DeTable, DeValue};
 
 use super::diff::leaves;
 use super::validate::{Problem, require};
@@ -31,19 +32,9 @@ impl Spec {
     ///
     /// Returns the first problem.
     pub fn parse(text: &str) -> Result<Self, FileError> {
-        let syntax = |line, problem| FileError { line, field: String::new(), template_line: None, problem };
-        if text.len() > FILE_BYTES_MAX {
-            return Err(syntax(1, format!("a job file has at most {FILE_BYTES_MAX} bytes")));
-        }
+        let document = document(text)?;
         let text = text.trim_start_matches('\u{feff}');
-        let spec = if is_json(text) {
-            serde_json::from_str::<Value>(text).map_err(|error| syntax(error.line(), message(&error)))?;
-            from_json(text)
-        } else {
-            let document = toml::from_str(text)
-                .map_err(|error| syntax(toml_line(text, &error), error.message().to_owned()))?;
-            from_toml(&document)
-        };
+        let spec = if is_json(text) { from_json(text) } else { from_toml(&document) };
         spec.map_err(|Problem { field, template_line, text: problem }| {
             let problem = match problem.rsplit_once(", expected ") {
                 // serde quotes a value of the wrong type, which may be the secret.
@@ -52,6 +43,50 @@ impl Spec {
             };
             FileError { line: line_of(text, &field, template_line), field, template_line, problem }
         })
+    }
+}
+
+/// Returns the content of a job file as JSON, without checking it.
+///
+/// # Errors
+///
+/// Fails if it is too large, or has a syntax error.
+pub fn document(text: &str) -> Result<Value, FileError> {
+    let syntax = |line, problem| FileError { line, field: String::new(), template_line: None, problem };
+    if text.len() > FILE_BYTES_MAX {
+        return Err(syntax(1, format!("a job file has at most {FILE_BYTES_MAX} bytes")));
+    }
+    let text = text.trim_start_matches('\u{feff}');
+    if is_json(text) {
+        return serde_json::from_str(text).map_err(|error| syntax(error.line(), message(&error)));
+    }
+    let invalid = |error: toml::de::Error| syntax(toml_line(text, &error), error.message().to_owned());
+    let mut table = DeTable::parse(text).map_err(invalid)?;
+    keep_written_numbers(text, table.get_mut(), "");
+    Value::deserialize(toml::Deserializer::from(table)).map_err(invalid)
+}
+
+/// Turns the numbers in the tables of texts into their digits, so that a version such as 3.10 keeps its zero.
+fn keep_written_numbers<'a>(text: &'a str, table: &mut DeTable<'a>, parent: &str) {
+    let has_texts = ["env", "parameters", "headers"].contains(&parent);
+    for (key, value) in table.iter_mut() {
+        let name: &str = key.get_ref();
+        let written = text.get(value.span()).unwrap_or_default();
+        match value.get_mut() {
+            number @ (DeValue::Float(_) | DeValue::Integer(_)) if has_texts => {
+                *number = DeValue::String(written.replace('_', "").into());
+            }
+            // A port can have any name.
+            DeValue::Table(inner) if parent != "ports" => keep_written_numbers(text, inner, name),
+            DeValue::Array(items) => {
+                for item in items.iter_mut() {
+                    if let DeValue::Table(inner) = item.get_mut() {
+                        keep_written_numbers(text, inner, name);
+                    }
+                }
+            }
+            _ => {}
+        }
     }
 }
 

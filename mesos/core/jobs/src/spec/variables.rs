@@ -42,13 +42,13 @@ pub(crate) struct Expanded {
 pub(crate) enum ExpansionError {
     #[error("'${{' has no '}}'; write '$${{' for the characters themselves")]
     Unclosed,
-    #[error("the variable '{}' is not defined", .0.escape_debug())]
+    #[error("the variable '{}' is not defined; those of the image and the agent cannot be expanded", .0.escape_debug())]
     Undefined(String),
     #[error(
         "the secret '{0}' cannot be expanded, because the result would be displayed; use 'command' or 'files'"
     )]
     Secret(String),
-    #[error("the variables form a cycle: {0}")]
+    #[error("the variables form a cycle: {0}; those of the image and the agent cannot be expanded")]
     Cycle(String),
     #[error("more than {DEPTH_MAX} variables refer to each other")]
     TooDeep,

@@ -1,6 +1,7 @@
 //! Settings that are valid, but often do not do what their author expects.
 
-use super::Spec;
+use super::variables::port_variable;
+use super::{OnChange, Spec};
 
 /// The ways in which a definition can refer to the sandbox.
 const SANDBOX_REFERENCES: [&str; 2] = ["MESOS_SANDBOX", "/mnt/mesos/sandbox"];
@@ -8,25 +9,58 @@ const SANDBOX_REFERENCES: [&str; 2] = ["MESOS_SANDBOX", "/mnt/mesos/sandbox"];
 impl Spec {
     /// Returns the likely mistakes in this definition.
     pub fn warnings(&self) -> Vec<String> {
+        let mut warnings = self.relative_paths();
+        warnings.extend(self.signal_to_shell());
+        warnings.extend(self.unexpanded_port());
+        warnings
+    }
+
+    fn relative_paths(&self) -> Vec<String> {
         if self.image.is_none() || self.refers_to_sandbox() {
             return Vec::new();
         }
-        let relative = self.volumes.iter().filter(|volume| !volume.has_absolute_path());
-        relative
-            .map(|volume| {
-                format!(
-                    "volume '{0}' is mounted at $MESOS_SANDBOX/{0}, not in the image's working directory, and \
-                     data written elsewhere is lost with the task: set 'path' to the absolute path that the \
-                     program writes to",
-                    volume.path
-                )
-            })
-            .collect()
+        let volumes = self.volumes.iter().filter(|volume| !volume.has_absolute_path()).map(|volume| {
+            format!(
+                "volume '{0}' is mounted at $MESOS_SANDBOX/{0}, not in the image's working directory, and \
+                 data written elsewhere is lost with the task: set 'path' to the absolute path that the \
+                 program writes to",
+                volume.path
+            )
+        });
+        let files = self.files.iter().filter(|file| !file.path.starts_with('/')).map(|file| {
+            format!(
+                "file '{0}' is at $MESOS_SANDBOX/{0}, not in the image's working directory: use an absolute path",
+                file.path
+            )
+        });
+        volumes.chain(files).collect()
     }
 
     fn refers_to_sandbox(&self) -> bool {
         let mut texts =
             self.command.iter().chain(&self.args).chain(&self.entrypoint_args).chain(self.env.values());
         texts.any(|text| SANDBOX_REFERENCES.iter().any(|reference| text.contains(reference)))
+    }
+
+    fn signal_to_shell(&self) -> Option<String> {
+        let mut words = self.command.as_ref()?.split(|it: char| it.is_whitespace() || ";&|(".contains(it));
+        let is_prepared = words.any(|word| word == "exec" || word == "trap");
+        let file =
+            self.files.iter().find(|file| matches!(file.on_change, OnChange::Signal(_)) && !is_prepared)?;
+        Some(format!(
+            "the signal for file '{}' goes to the shell of 'command', and kills the task: start the program with \
+             'exec', or use 'args'",
+            file.path
+        ))
+    }
+
+    fn unexpanded_port(&self) -> Option<String> {
+        let arguments = || self.args.iter().chain(&self.entrypoint_args);
+        let has_shell = arguments().any(|argument| argument.starts_with('-') && argument.ends_with('c'));
+        let mut references = self.ports.keys().map(|name| format!("${{{}}}", port_variable(name)));
+        let unexpanded =
+            references.find(|reference| arguments().any(|argument| argument.contains(reference)))?;
+        (!self.expand && !has_shell)
+            .then(|| format!("{unexpanded} in the arguments stays literal without expand = true"))
     }
 }

@@ -84,7 +84,12 @@ impl Scheduler {
             rows.push(row_of(&missing.task).with(InstanceState::Unreachable, Reason::Problem(text)));
         }
         for task in &instance.tasks {
-            let (state, reason) = describe(task, standing);
+            let (state, reason) = match (describe(task, standing), exit) {
+                ((state, Reason::None), Some(exit)) if instance.failures > 0 => {
+                    (state, Reason::Normal(format!("restarted after {}", exit.message)))
+                }
+                (described, _) => described,
+            };
             rows.push(row_of(task).with(state, reason));
         }
         let last_exit = exit.map(|exit| exit.message.clone()).unwrap_or_default();
@@ -218,10 +223,9 @@ fn describe_phase(task: &Task, standing: Standing) -> (InstanceState, Reason) {
             Reason::normal("the agent is preparing the containers, or running init steps"),
         ),
         Phase::Staging => (InstanceState::Staging, Reason::normal("the agent is preparing the container")),
-        Phase::Starting if task.has_readiness_check => (
-            InstanceState::Starting,
-            Reason::normal("the readiness check or the health check is not passing"),
-        ),
+        Phase::Starting if task.has_readiness_check && !task.is_ready => {
+            (InstanceState::Starting, Reason::normal("the readiness check is not passing"))
+        }
         Phase::Starting if task.has_health_check => {
             (InstanceState::Starting, Reason::normal("the health check has not passed yet"))
         }

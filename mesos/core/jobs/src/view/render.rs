@@ -42,6 +42,7 @@ impl Scheduler {
             summary: self.summary(job),
             spec: job.spec().redacted(),
             versions,
+            used_by: self.users_of(name, visible).map(|user| user.name.clone()).collect(),
             digests: digests.filter_map(|(image, digest)| Some((image.clone(), digest.clone()?))).collect(),
             warning: self.problem(&job.spec().role),
             framework_id: self.state.identity.framework_id.clone(),
@@ -110,6 +111,12 @@ impl Scheduler {
             return Err(Error::Invalid(format!("job '{name}' has no port '{}'", port.escape_debug())));
         }
         Ok(job.endpoints(port))
+    }
+
+    /// Returns the other visible jobs whose tasks use the endpoints of one.
+    pub(crate) fn users_of(&self, name: &str, visible: Permission<'_>) -> impl Iterator<Item = &Spec> {
+        let others = self.agenda.users_of(name).filter(move |user| *user != name);
+        others.filter_map(|user| Some(&**self.state.job(user)?.spec())).filter(move |spec| visible(spec))
     }
 
     fn visible(&self, name: &str, visible: Permission<'_>) -> Result<&Job, Error> {

@@ -103,11 +103,26 @@ fn variants_of_a_file_are_equal() {
 
 #[test]
 fn numbers_and_booleans_are_text_and_cpus_can_be_in_thousandths() {
-    let written = spec("command = 'a'; env = { A = 8080, B = true, C = 0.5 }; resources.cpus = '500m'");
+    let written = spec("command = 'a'; env = { A = 8080, B = true, C = 3.10 }; resources.cpus = '500m'");
     assert_eq!(
         written,
-        spec("command = 'a'; env = { A = '8080', B = 'true', C = '0.5' }; resources.cpus = 0.5")
+        spec("command = 'a'; env = { A = '8080', B = 'true', C = '3.10' }; resources.cpus = 0.5")
     );
+}
+
+#[test]
+fn likely_mistakes_get_a_warning() {
+    let file = "files = [{ path = 'conf', template = '', on_change = 'SIGHUP' }]";
+    for (lines, expected) in [
+        (format!("command = 'serve'; {file}"), Some("goes to the shell")),
+        (format!("command = 'cd a && exec serve'; {file}"), None),
+        (format!("image = 'a'; {file}"), Some("not in the image's working directory")),
+        ("args = ['serve', '${PORT_A}']; ports.a = 0".to_owned(), Some("stays literal")),
+        ("args = ['sh', '-c', 'serve ${PORT_A}']; ports.a = 0".to_owned(), None),
+    ] {
+        let warnings = spec(&lines).warnings().join("\n");
+        assert!(expected.map_or(warnings.is_empty(), |text| warnings.contains(text)), "{lines}: {warnings}");
+    }
 }
 
 #[test]

@@ -9,8 +9,8 @@ use minijinja::{Environment, Error, ErrorKind, Value};
 
 use super::OUTPUT_BYTES_MAX;
 
-pub(super) const FILTERS: [&str; 8] =
-    ["default", "first", "join", "length", "lower", "tojson", "upper", "urlencode"];
+pub(super) const FILTERS: [&str; 9] =
+    ["default", "first", "int", "join", "length", "lower", "tojson", "upper", "urlencode"];
 pub(super) const TESTS: [&str; 2] = ["defined", "undefined"];
 
 /// A filter that returns a text, with its optional argument.
@@ -65,6 +65,10 @@ pub(super) fn add_to(environment: &mut Environment<'_>) {
     );
     environment.add_filter("first", |value: &Value| -> Result<Value, Error> {
         Ok(value.try_iter()?.next().unwrap_or_default())
+    });
+    environment.add_filter("int", |value: &Value| {
+        let number = value.as_i64().or_else(|| value.as_str()?.trim().parse().ok());
+        number.ok_or_else(|| invalid("it is not a whole number"))
     });
     environment.add_filter("length", |value: &Value| value.len().ok_or_else(|| invalid("it has no length")));
     environment.add_test("defined", |value: &Value| !value.is_undefined());

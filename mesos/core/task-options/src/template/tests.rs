@@ -104,3 +104,10 @@ fn size_time_and_nesting_are_limited() {
     let deepest = loops(1, &format!("{{{{ {}1{} }}}}", "(".repeat(31), ")".repeat(31)));
     assert_eq!(try_out(&format!("{}{deepest}{}", "{% if 1 %}".repeat(31), "{% endif %}".repeat(31))), Ok(()));
 }
+
+#[test]
+fn variable_can_be_used_as_a_number() {
+    let inputs = Inputs { env: [("ID".to_owned(), "2".to_owned())].into(), ..Inputs::default() };
+    let template = Template::parse("{{ env.ID | int + 1 }}").unwrap();
+    assert_eq!(template.render(&inputs).unwrap(), b"3");
+}

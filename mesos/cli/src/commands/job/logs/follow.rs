@@ -11,6 +11,7 @@ use tokio::sync::{mpsc, watch};
 use tokio::time::{sleep, timeout};
 
 use super::{Instances, Stream, TaskRef, rows};
+use crate::api::NotFound;
 use crate::args::Master;
 use crate::args::job::Named;
 use crate::commands::files::last_lines_of;
@@ -194,7 +195,11 @@ struct Reader {
 
 impl Reader {
     async fn read(&self) -> Result<()> {
-        let (sandbox, offset) = self.open().await?;
+        let (sandbox, offset) = match self.open().await {
+            // A task of a group never starts if an init step fails.
+            Err(error) if self.task.is_group && error.is::<NotFound>() => return Ok(()),
+            opened => opened?,
+        };
         let (end, is_over) = watch::channel(false);
         let mut follower =
             Follower::start(sandbox.clone(), self.file, self.lines == usize::MAX, is_over).await?;
@@ -230,6 +235,7 @@ impl Reader {
             let has_terminated = self.is_live.has_changed().is_err();
             let opened = async {
                 let sandbox = self.task.sandbox(&self.master, self.container.as_deref()).await?;
+                sandbox.read(self.file, u64::MAX >> 1).await?;
                 let (offset, _) = last_lines_of(&sandbox, self.file, self.lines).await?;
                 Ok((sandbox, offset))
             };
