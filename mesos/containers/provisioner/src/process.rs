@@ -135,26 +135,29 @@ impl ProvisionerProcess {
         state.busy += 1;
         let (promise, provisioned) = Promise::pair();
         let request = RootfsRequest { container, promise };
-        match self.stored_name(&name).filter(|_| image.cached.unwrap_or(true)) {
-            Some(name) => self.serve(cx, PullKey { name, credentials }, request),
-            None => self.pull(cx, PullKey { name, credentials }, request),
+        let key = PullKey { name, credentials };
+        if !image.cached.unwrap_or(true) {
+            self.pull(cx, key, request);
+        } else if self.contents.images.contains_key(&key.name) {
+            self.serve(cx, key, request);
+        } else if let Some(record) = self.tagged_image(&key.name) {
+            self.copy_record(cx, key, request, record);
+        } else {
+            self.pull(cx, key, request);
         }
         provisioned
     }
 
-    /// Returns the name under which an image is stored. For a digest, that can be a tag which stands for it.
-    fn stored_name(&self, name: &ImageName) -> Option<ImageName> {
-        if self.contents.images.contains_key(name) {
-            return Some(name.clone());
-        }
-        // A deferred request could find another image under the tag.
+    /// Returns a stored image whose tag stands for the digest in `name`.
+    fn tagged_image(&self, name: &ImageName) -> Option<Record> {
+        // Layers cannot be acquired during a prune.
         let digest = name.digest().filter(|_| !self.retiring)?;
         let is_same = |record: &&Record| {
             record.name_digest.as_ref().is_some_and(|own| own.as_str() == digest)
                 && record.name.registry() == name.registry()
                 && record.name.repository() == name.repository()
         };
-        self.contents.images.values().find(is_same).map(|record| record.name.clone())
+        self.contents.images.values().find(is_same).cloned()
     }
 
     pub(crate) fn digest_of(&self, id: &ContainerId) -> Option<String> {

@@ -35,17 +35,40 @@ pub(super) struct Pull {
 }
 
 impl ProvisionerProcess {
-    /// Pulls an image, or joins a pull in flight, and then creates a root file system from it.
-    pub(super) fn pull(&mut self, cx: &mut Context<Self>, key: PullKey, waiter: RootfsRequest) {
-        if let Some(pull) = self.pulls.get_mut(&key) {
+    /// Adds a waiter to the pull of an image. If that is new, returns its number and the signal of its cancellation.
+    fn join_pull(&mut self, key: &PullKey, waiter: RootfsRequest) -> Option<(u64, oneshot::Receiver<()>)> {
+        if let Some(pull) = self.pulls.get_mut(key) {
             pull.waiters.push(waiter);
-            return;
+            return None;
         }
-        info!(image = %key.name, "pulling image");
         self.pull_count += 1;
         let (number, (wanted, canceled)) = (self.pull_count, oneshot::channel());
         let pull = Pull { number, waiters: vec![waiter], layers: BTreeSet::new(), _cancel_on_drop: wanted };
         self.pulls.insert(key.clone(), pull);
+        Some((number, canceled))
+    }
+
+    /// Stores an image under a second name without asking the registry, and then creates a root file system from it.
+    /// With a record of its own, the name outlives a new pull or a prune of the first one.
+    pub(super) fn copy_record(
+        &mut self,
+        cx: &mut Context<Self>,
+        key: PullKey,
+        waiter: RootfsRequest,
+        record: Record,
+    ) {
+        let Some((number, _)) = self.join_pull(&key, waiter) else { return };
+        let Record { digest, name_digest, layers, runtime, .. } = record;
+        if let Some(pull) = self.pulls.get_mut(&key) {
+            pull.layers = layers.iter().cloned().collect();
+        }
+        self.pulled(cx, key, number, Ok(Pulled { digest, name_digest, layers, runtime, new: Vec::new() }));
+    }
+
+    /// Pulls an image, or joins a pull in flight, and then creates a root file system from it.
+    pub(super) fn pull(&mut self, cx: &mut Context<Self>, key: PullKey, waiter: RootfsRequest) {
+        let Some((number, canceled)) = self.join_pull(&key, waiter) else { return };
+        info!(image = %key.name, "pulling image");
         let timer = self.metrics.as_ref().map(|metrics| metrics.pull.start());
         let (options, store, node) = (self.options.clone(), self.store.clone(), cx.node().clone());
         let (pid, own_key) = (cx.pid(), key.clone());
