@@ -71,7 +71,8 @@ class Service(unittest.TestCase):
         with urllib.request.urlopen(f"http://127.0.0.1:{self.port}/metrics/snapshot") as response:
             metrics = json.load(response)
         self.assertGreater(metrics["system/mem_total_bytes"], metrics["system/mem_free_bytes"])
-        self.assertIn("STOP_PENDING", wine("sc", "stop", "test-agent").stdout)
+        # An idle agent can stop before sc reads its state. Without STOP_PENDING, the state would be RUNNING.
+        self.assertRegex(wine("sc", "stop", "test-agent").stdout, "STOP_PENDING|STOPPED")
         service("uninstall", NAME).check_returncode()
         eventually(lambda: not is_listening(self.port))
 
