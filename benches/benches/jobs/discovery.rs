@@ -48,6 +48,8 @@ pub(crate) struct Figures {
     /// `None` if a response cannot show all instances.
     pub(crate) dns: Option<f64>,
     pub(crate) file: f64,
+    /// Without the first change, which follows the deployment immediately.
+    pub(crate) later_file: f64,
     pub(crate) cpu: f64,
 }
 
@@ -185,6 +187,7 @@ async fn run(shape: Shape) -> Figures {
     Figures {
         dns: has_dns.then(|| sorted(0)[last]),
         file: sorted(1)[last],
+        later_file: samples[2..].iter().map(|sample| sample[1].as_secs_f64()).fold(0.0, f64::max),
         cpu: sorted(2)[shape.changes / 2],
     }
 }

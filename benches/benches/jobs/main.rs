@@ -117,15 +117,20 @@ async fn measure(agent_count: u32, count: u32) -> [f64; 3] {
 
 async fn measure_discovery(agents: u32) -> [String; 3] {
     println!(
-        "\n{:>10}{:>12}{:>14}{:>12}{:>16}",
-        "instances", "unrelated", "in DNS, s", "in file, s", "CPU/change, ms"
+        "\n{:>10}{:>12}{:>14}{:>12}{:>20}{:>16}",
+        "instances", "unrelated", "in DNS, s", "in file, s", "after the first, s", "CPU/change, ms"
     );
     let changes = if bars::is_quick() { 4 } else { 40 };
     let mut rows = Vec::new();
     for (count, unrelated_instances) in [(3, 0), (3, 10 * agents), (10 * agents, 0)] {
         let row = discovery::measure(discovery::Shape { agents, count, unrelated_instances, changes }).await;
         let dns = row.dns.map_or_else(|| "-".to_owned(), |seconds| format!("{seconds:.3}"));
-        println!("{count:>10}{unrelated_instances:>12}{dns:>14}{:>12.3}{:>16.2}", row.file, row.cpu * 1e3);
+        println!(
+            "{count:>10}{unrelated_instances:>12}{dns:>14}{:>12.3}{:>20.3}{:>16.2}",
+            row.file,
+            row.later_file,
+            row.cpu * 1e3
+        );
         rows.push(row);
     }
     [

@@ -31,6 +31,7 @@ struct Shared {
     /// The agent and the first update of each task.
     tasks: HashMap<String, (Pid<Agent>, StatusUpdateMessage)>,
     executor: Option<Executor>,
+    health_reports: u128,
 }
 
 /// Agents that share one node.
@@ -77,7 +78,13 @@ impl Agents {
 
     /// Reports the result of a task's health check.
     pub fn set_health(&self, task: &str, is_healthy: bool) {
-        let (agent, mut message) = self.shared.lock().expect("an agent has panicked").tasks[task].clone();
+        let mut shared = self.shared.lock().expect("an agent has panicked");
+        let (agent, mut message) = shared.tasks[task].clone();
+        shared.health_reports += 1;
+        // The master takes an update with the previous UUID for a retry.
+        let uuid = Some(shared.health_reports.to_be_bytes().to_vec());
+        message.update.uuid.clone_from(&uuid);
+        message.update.status.uuid = uuid;
         message.update.status.healthy = Some(is_healthy);
         agent.tell(move |agent, cx| cx.send(&agent.master, &message));
     }
