@@ -37,10 +37,22 @@ impl Bridge {
     }
 }
 
-impl FromStr for Bridge {
-    type Err = String;
+/// Why a text is not a [`Bridge`].
+#[derive(Debug, thiserror::Error)]
+#[non_exhaustive]
+pub enum BridgeError {
+    /// The text is not a usable subnet.
+    #[error("expected an IPv4 subnet from /8 to /29, such as 172.30.0.0/20")]
+    Invalid,
+    /// The address has host bits. The value is the subnet without them.
+    #[error("expected the subnet's first address: {0}")]
+    HostBits(Bridge),
+}
 
-    fn from_str(text: &str) -> Result<Self, String> {
+impl FromStr for Bridge {
+    type Err = BridgeError;
+
+    fn from_str(text: &str) -> Result<Self, BridgeError> {
         let parse = || {
             let (network, length) = text.trim().split_once('/')?;
             let prefix_length = length.parse().ok().filter(|length| (8..=29).contains(length))?;
@@ -48,13 +60,9 @@ impl FromStr for Bridge {
             let is_usable = !network.is_loopback() && !network.is_multicast() && network.octets()[0] != 0;
             is_usable.then_some(Self { network, prefix_length })
         };
-        let bridge = parse().ok_or("expected an IPv4 subnet from /8 to /29, such as 172.30.0.0/20")?;
+        let bridge = parse().ok_or(BridgeError::Invalid)?;
         let first = Self { network: Ipv4Addr::from_bits(bridge.network.to_bits() & bridge.mask()), ..bridge };
-        if first == bridge {
-            Ok(bridge)
-        } else {
-            Err(format!("expected the subnet's first address: {first}"))
-        }
+        if first == bridge { Ok(bridge) } else { Err(BridgeError::HostBits(first)) }
     }
 }
 
@@ -69,7 +77,7 @@ impl FlagValue for Bridge {
     const FILE: FilePolicy = FilePolicy::Never;
 
     fn from_text(text: &str) -> Result<Self, String> {
-        text.parse()
+        Self::from_str(text).map_err(|error| error.to_string())
     }
 
     fn to_text(&self) -> Option<String> {
@@ -89,7 +97,7 @@ mod tests {
         assert!(bridge.contains([172, 30, 31, 255].into()));
         assert!(!bridge.contains([172, 30, 32, 0].into()));
         assert_eq!(
-            "10.1.2.3/24".parse::<Bridge>().unwrap_err(),
+            "10.1.2.3/24".parse::<Bridge>().unwrap_err().to_string(),
             "expected the subnet's first address: 10.1.2.0/24"
         );
         for invalid in ["", "true", "10.0.0.0", "10.0.0.0/0", "10.0.0.0/32", "127.0.0.0/8", "fd00::/16"] {
