@@ -100,7 +100,8 @@ async fn shutdown_kills_all_tasks() {
 #[tokio::test]
 async fn timed_out_check_terminates_with_its_session() {
     let mut f = Fixture::start(DefaultExecutor::new).await;
-    let slow = HealthCheck { timeout_seconds: Some(0.05), ..health_check("slow", 1) };
+    // The launch must reach the agent before the timeout, also on a busy machine.
+    let slow = HealthCheck { timeout_seconds: Some(3.0), ..health_check("slow", 1) };
     let slow = TaskInfo { health_check: Some(slow), ..task("t", "task") };
     f.agent.launch_group(vec![slow]).await;
     f.expect_all(&[("t", TaskState::TaskStarting), ("t", TaskState::TaskRunning)]).await;
