@@ -144,8 +144,16 @@ class Scenario:
 
     def both_agents(self):
         """Waits for offers of both agents, each with all that it has left."""
-        self.decline_all()
-        return self.events.until("offers of both agents", lambda: len(self.events.agents()) == 2)
+        deadline = time.monotonic() + PATIENCE_SECONDS
+        while time.monotonic() < deadline:
+            self.decline_all()
+            self.events.until("offers of both agents", lambda: len(self.events.agents()) == 2)
+            left = {agent["id"]: agent["resources"]["cpus"] - agent["used_resources"]["cpus"]
+                    for agent in self.state()["slaves"]}
+            if all(abs(tasks.cpus(offer) - left[offer["agent_id"]["value"]]) < 0.001
+                   for offer in self.events.offers.values()):
+                return
+        raise RuntimeError("the agents are only offered in parts")
 
     def short_tasks(self):
         """Many tasks that end by themselves, on both agents."""
