@@ -10,7 +10,7 @@
 //! # Ok::<(), std::io::Error>(())
 //! ```
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::io;
 
@@ -181,35 +181,62 @@ pub struct Signalled {
 ///
 /// Returns an error if `/proc` cannot be read.
 pub fn signal_process_tree(root: u32, leaders: &[u32], signal: Signal) -> io::Result<Signalled> {
-    let mut members = BTreeSet::new();
+    let Recipients { sent, refused } = signal_tree_among(&mut snapshot, root, leaders, signal)?;
+    Ok(Signalled { sent: sent.len(), refused: refused.len() })
+}
+
+/// The processes that a signal was meant for.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[non_exhaustive]
+pub struct Recipients {
+    /// The processes that were signaled.
+    pub sent: Vec<Stat>,
+    /// The processes that the caller was not permitted to signal.
+    pub refused: Vec<Stat>,
+}
+
+/// Like [`signal_process_tree`], but searches only the processes that `list` returns, so that the cost need not
+/// depend on the number of processes on the host. Each call of `list` must return current information.
+///
+/// # Errors
+///
+/// Returns the error of `list`, after resuming the processes that were stopped.
+pub fn signal_tree_among(
+    list: &mut dyn FnMut() -> io::Result<Vec<Stat>>,
+    root: u32,
+    leaders: &[u32],
+    signal: Signal,
+) -> io::Result<Recipients> {
+    let send = |pid: u32, signal| kill(Pid::from_raw(pid as i32), signal);
+    let resume =
+        |members: &BTreeMap<u32, Stat>| members.keys().for_each(|pid| _ = send(*pid, Signal::SIGCONT));
+    let mut members = BTreeMap::new();
     for _ in 0..FREEZE_PASSES_MAX {
-        let processes = snapshot()?;
-        let now = process_tree(&processes, root, leaders);
-        let live = |pid: &u32| processes.iter().any(|process| process.pid == *pid && !process.has_exited());
-        let new: Vec<u32> = now.into_iter().filter(|pid| !members.contains(pid) && live(pid)).collect();
+        let mut new = list().inspect_err(|_| resume(&members))?;
+        let tree = process_tree(&new, root, leaders);
+        new.retain(|it| tree.contains(&it.pid) && !members.contains_key(&it.pid) && !it.has_exited());
         if new.is_empty() {
             break;
         }
-        for pid in new {
+        new.sort_by_key(|process| process.pid);
+        for process in new {
             // Failures are counted below, when the actual signal is sent.
-            let _ = kill(Pid::from_raw(pid as i32), Signal::SIGSTOP);
-            members.insert(pid);
+            let _ = send(process.pid, Signal::SIGSTOP);
+            members.insert(process.pid, process);
         }
     }
-    let mut result = Signalled::default();
-    for &pid in &members {
-        match kill(Pid::from_raw(pid as i32), signal) {
-            Ok(()) => result.sent += 1,
+    let mut recipients = Recipients::default();
+    for process in members.values() {
+        match send(process.pid, signal) {
+            Ok(()) => recipients.sent.push(process.clone()),
             Err(nix::errno::Errno::ESRCH) => {}
-            Err(_) => result.refused += 1,
+            Err(_) => recipients.refused.push(process.clone()),
         }
     }
     if signal != Signal::SIGSTOP && signal != Signal::SIGKILL {
-        for &pid in &members {
-            let _ = kill(Pid::from_raw(pid as i32), Signal::SIGCONT);
-        }
+        resume(&members);
     }
-    Ok(result)
+    Ok(recipients)
 }
 
 #[deprecated(note = "use `signal_process_tree`")]

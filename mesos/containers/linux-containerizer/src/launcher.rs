@@ -11,6 +11,7 @@ use mesos_api::v1;
 use mesos_api::v1::environment::variable;
 use mesos_containerizer_api::Id;
 use mesos_linux::namespaces::Children;
+use mesos_os::ProcessList;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::unix::pipe;
 use tokio::sync::watch;
@@ -21,7 +22,7 @@ use crate::helper::{FETCHED, LAUNCHER, Spec, SwitchboardSpec, TASK};
 use crate::isolator::{Launch, LimitWatch, Subject};
 use crate::launch_info::LaunchInfo;
 use crate::logger::{self, Copies};
-use crate::runtime::ContainerDir;
+use crate::runtime::{ContainerDir, RuntimeDir};
 use crate::volumes::VolumeChange;
 use crate::watch::Identity;
 use crate::{ContainerClass, ContainerConfig, ContainerError, Options, WindowSize, sandbox};
@@ -159,6 +160,14 @@ fn spec(
     if task.is_some() {
         environment.insert(LAUNCHER.into(), task_launcher(plan, options));
     }
+    let process_list = match &isolation.launcher {
+        Some(cgroup) => ProcessList::Cgroup(cgroup.path().to_owned()),
+        None => ProcessList::Agent(RuntimeDir::new(&options.runtime_dir).process_list_socket()),
+    };
+    // Only the command executor signals a task itself.
+    if plan.config.image_is_for_task {
+        environment.insert(ProcessList::VARIABLE.into(), process_list.to_string());
+    }
     // Variables that are withheld from a privileged command still configure its logs.
     let logs = options
         .logs
@@ -189,6 +198,7 @@ fn spec(
         task,
         stand_in: plan.subject.record.stand_in,
         waits_for_orphans: !plan.id.is_root() && plan.config.class != ContainerClass::Debug,
+        process_list: process_list.to_string(),
     })
 }
 
@@ -215,6 +225,7 @@ fn parent_environment(directory: &ContainerDir) -> BTreeMap<String, String> {
     let parent = directory.path().parent().and_then(Path::parent).map(ContainerDir::at);
     let spec = parent.and_then(|parent| parent.read_json::<Spec>(ContainerDir::LAUNCH_INFO).ok()?);
     let Some(Spec { mut environment, task, .. }) = spec else { return BTreeMap::new() };
+    environment.remove(ProcessList::VARIABLE);
     if let Some(task) = task {
         environment.retain(|name, _| ![LAUNCHER, EXECUTOR_TOKEN].contains(&name.as_str()));
         environment.extend(task.environment);

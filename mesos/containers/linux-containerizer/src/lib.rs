@@ -41,6 +41,7 @@
 
 #![forbid(unsafe_code)]
 
+mod ancestry;
 mod apache;
 mod containerizer;
 mod devices;

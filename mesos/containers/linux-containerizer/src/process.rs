@@ -3,6 +3,7 @@
 mod destroy;
 mod freeze;
 mod inspect;
+mod lists;
 mod recover;
 mod remove;
 mod update;
@@ -21,6 +22,7 @@ use tokio::sync::watch::{Receiver, Sender, channel};
 use tracing::{info, warn};
 use update::Update;
 
+use crate::ancestry::Scanner;
 use crate::images::{self, Images};
 use crate::isolator::{LimitWatch, Subject};
 use crate::launcher::{self, Plan, Spawned, Zygotes};
@@ -38,6 +40,7 @@ pub(crate) struct ContainerizerProcess {
     options: Arc<Options>,
     runtime: RuntimeDir,
     zygotes: Arc<Zygotes>,
+    scanner: Arc<Scanner>,
     /// All containers that are live or being destroyed.
     containers: BTreeMap<Id, Container>,
     /// Terminated containers that can still be waited for.
@@ -127,6 +130,9 @@ impl Process for ContainerizerProcess {
 
     fn initialize(&mut self, cx: &mut Context<Self>) {
         self.metrics = Metrics::register(cx.node().metrics(), self.options.fetcher_cache.clone());
+        if self.options.isolation.launcher().is_none() {
+            self.serve_process_lists(cx);
+        }
     }
 }
 
@@ -136,6 +142,7 @@ impl ContainerizerProcess {
             runtime: RuntimeDir::new(&options.runtime_dir),
             options: Arc::new(options),
             zygotes: Arc::default(),
+            scanner: Arc::default(),
             containers: BTreeMap::new(),
             terminated: BTreeMap::new(),
             standalone_terminated: VecDeque::new(),
@@ -422,9 +429,10 @@ impl ContainerizerProcess {
         }
         let Some(helper) = container.process() else { return Future::ready(false) };
         let directory = self.runtime.container(&id);
+        let scanner = Arc::clone(&self.scanner);
         let (promise, signaled) = Promise::pair();
         cx.run_blocking(
-            move || kill_command(&directory, helper, signal),
+            move || kill_command(&directory, helper, signal, &scanner),
             move |p, cx, sent| {
                 // Processes frozen by the cgroups v1 freezer die only after they are thawed.
                 let is_there = p.containers.get(&id).and_then(Container::process) == Some(helper);
@@ -493,7 +501,7 @@ fn summary(id: &Id, container: &Container, now: Time) -> ContainerSummary {
 
 /// Sends a signal to a helper's command, or else to the orphans that the helper waits for. Returns `false` if
 /// neither is running.
-fn kill_command(directory: &ContainerDir, helper: Identity, signal: Signal) -> bool {
+fn kill_command(directory: &ContainerDir, helper: Identity, signal: Signal, scanner: &Scanner) -> bool {
     let Ok(Some(command)) = directory.read_number::<u32>(ContainerDir::COMMAND_PID) else { return false };
     // The pid may have been reused, so check that the process is the helper's child.
     match proc::stat(command) {
@@ -501,7 +509,7 @@ fn kill_command(directory: &ContainerDir, helper: Identity, signal: Signal) -> b
             kill(Pid::from_raw(command as i32), signal).is_ok()
         }
         _ if Identity::of(helper.pid) == Some(helper) => {
-            proc::signal_process_tree(helper.pid, &[], signal).is_ok_and(|signaled| signaled.sent > 0)
+            scanner.signal_descendants(helper.pid, signal).is_ok_and(|recipients| !recipients.sent.is_empty())
         }
         Ok(_) | Err(_) => false,
     }

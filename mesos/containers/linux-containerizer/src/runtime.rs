@@ -42,6 +42,11 @@ impl RuntimeDir {
         Self { path: std::path::absolute(path).unwrap_or_else(|_| path.to_owned()) }
     }
 
+    /// Returns the name of the abstract socket that serves process lists. It is the same after a restart.
+    pub(crate) fn process_list_socket(&self) -> String {
+        format!("mesos-processes-{:08x}", crc32fast::hash(self.path.as_os_str().as_encoded_bytes()))
+    }
+
     pub(crate) fn container(&self, id: &Id) -> ContainerDir {
         let mut path = self.path.clone();
         for name in id.names() {

@@ -1,7 +1,6 @@
 //! Measures the resource usage of a container's processes from `/proc`.
 
 use std::cell::OnceCell;
-use std::collections::HashMap;
 use std::io;
 use std::sync::{Arc, OnceLock};
 
@@ -9,40 +8,22 @@ use mesos_api::v1::ResourceStatistics;
 use nix::unistd::{SysconfVar, sysconf};
 use stout::proc;
 
+use crate::ancestry::Ancestry;
+
 /// A snapshot of all host processes, read on first use.
 #[derive(Debug, Default)]
 pub(crate) struct ProcessTable(OnceLock<io::Result<Ancestry>>);
-
-#[derive(Debug, Default)]
-struct Ancestry {
-    processes: HashMap<u32, proc::Stat>,
-    children: HashMap<u32, Vec<u32>>,
-}
 
 impl ProcessTable {
     pub(crate) fn is_read(&self) -> bool {
         self.0.get().is_some()
     }
 
-    /// Returns the supervisors and their descendants. Orphans are reparented to their supervisor, so none are
-    /// missed.
     fn process_trees(&self, supervisors: &[u32]) -> io::Result<Vec<&proc::Stat>> {
-        let read = self.0.get_or_init(|| {
-            let mut ancestry = Ancestry::default();
-            for process in proc::snapshot()? {
-                ancestry.children.entry(process.ppid).or_default().push(process.pid);
-                ancestry.processes.insert(process.pid, process);
-            }
-            Ok(ancestry)
-        });
-        let ancestry = read.as_ref().map_err(|error| io::Error::new(error.kind(), error.to_string()))?;
-        let (mut found, mut waiting) = (Vec::new(), supervisors.to_vec());
-        while let Some(pid) = waiting.pop() {
-            found.extend(ancestry.processes.get(&pid));
-            let children = ancestry.children.get(&pid).into_iter().flatten();
-            waiting.extend(children.filter(|child| !supervisors.contains(child)));
+        match self.0.get_or_init(Ancestry::read) {
+            Ok(ancestry) => Ok(ancestry.process_trees(supervisors)),
+            Err(error) => Err(io::Error::new(error.kind(), error.to_string())),
         }
-        Ok(found)
     }
 }
 

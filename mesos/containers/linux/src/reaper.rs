@@ -35,18 +35,18 @@ pub fn reap(command: Option<Pid>) -> Reaped {
 
 /// The state of a supervised command.
 #[derive(Debug)]
-pub struct Reaper {
+pub struct Reaper<F = fn(Signal)> {
     command: Pid,
-    signal_orphans: Option<fn(Signal)>,
+    signal_orphans: Option<F>,
     /// The command's wait status, while its orphans are waited for.
     status: Option<i32>,
 }
 
-impl Reaper {
+impl<F: Fn(Signal) + Copy> Reaper<F> {
     /// Supervises `command`. With `signal_orphans`, a `SIGTERM` that kills the command is passed on to the
     /// processes that it leaves, and they are waited for. A shell does neither for its children.
     #[must_use]
-    pub fn new(command: Pid, signal_orphans: Option<fn(Signal)>) -> Self {
+    pub fn new(command: Pid, signal_orphans: Option<F>) -> Self {
         Self { command, signal_orphans, status: None }
     }
 

@@ -1,5 +1,7 @@
 //! Linux.
 
+mod process_list;
+
 use std::fs::{self, DirBuilder, File, Metadata, Permissions};
 use std::io;
 use std::os::unix::fs::{DirBuilderExt, MetadataExt, OpenOptionsExt, PermissionsExt};
@@ -12,6 +14,8 @@ use nix::sys::resource::{Resource, getrlimit};
 use nix::sys::stat::{UtimensatFlags, utimensat};
 use nix::sys::time::TimeSpec;
 use nix::unistd::{User, geteuid};
+
+pub use process_list::ProcessList;
 
 use crate::Space;
 

@@ -9,6 +9,7 @@ use mesos_linux::namespaces::start_in;
 use mesos_linux::process::{Forked, exit, fork, reset_signal_actions};
 use mesos_linux::program::Sealed;
 use mesos_linux::reaper::{Reaper, reap};
+use mesos_os::ProcessList;
 use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
 use nix::sys::prctl;
 use nix::sys::signal::{SigSet, Signal};
@@ -85,8 +86,10 @@ fn run(directory: &ContainerDir) -> Result<(), HelperError> {
 
     output.begin(started.stdout, started.stderr);
     let mut report = Report::new(started.report, output.take_stdin());
-    let signal_orphans: fn(Signal) =
-        |signal| drop(proc::signal_process_tree(std::process::id(), &[], signal));
+    let signal_orphans = |signal| {
+        let mut processes = ProcessList::parse(&spec.process_list);
+        let _ = proc::signal_tree_among(&mut || processes.read(), std::process::id(), &[], signal);
+    };
     let reaper = Reaper::new(started.pid, spec.waits_for_orphans.then_some(signal_orphans));
     let status = event_loop(reaper, &signals, &mut report, &mut output);
     let outcome = report.outcome();
@@ -101,7 +104,7 @@ fn run(directory: &ContainerDir) -> Result<(), HelperError> {
         // The cgroup may hold processes that the descendant scan misses. The agent checks it again.
         let _ = cgroup.kill();
     }
-    kill_descendants(started.pid);
+    kill_descendants(started.pid, ProcessList::parse(&spec.process_list));
     output.finish();
     written
 }
@@ -180,7 +183,12 @@ fn start(directory: &ContainerDir, spec: &Spec, owner: Owner) -> io::Result<Star
 }
 
 /// Runs the supervisor's event loop while the command runs, and returns the init stage's wait status.
-fn event_loop(mut reaper: Reaper, signals: &SignalFd, report: &mut Report, output: &mut Output) -> i32 {
+fn event_loop(
+    mut reaper: Reaper<impl Fn(Signal) + Copy>,
+    signals: &SignalFd,
+    report: &mut Report,
+    output: &mut Output,
+) -> i32 {
     let mut exited: Option<(i32, Instant)> = None;
     loop {
         let timeout = match exited {
@@ -216,19 +224,20 @@ fn event_loop(mut reaper: Reaper, signals: &SignalFd, report: &mut Report, outpu
 }
 
 /// Kills the command's leftover processes. Orphans are reparented to this subreaper, so all of them are its
-/// descendants, and the scan of the host's processes can be skipped if it has no children.
-fn kill_descendants(command: Pid) {
-    let me = std::process::id();
+/// descendants, and there are none if it has no children.
+fn kill_descendants(command: Pid, mut processes: ProcessList) {
+    let (me, leaders) = (std::process::id(), [command.as_raw() as u32]);
     let deadline = Instant::now() + CLEANUP_TIMEOUT;
-    loop {
-        if reap(None).none_left {
+    while !reap(None).none_left {
+        let killed = proc::signal_tree_among(&mut || processes.read(), me, &leaders, Signal::SIGKILL);
+        let is_any_left = killed.is_ok_and(|killed| !killed.sent.is_empty() || !killed.refused.is_empty());
+        if Instant::now() >= deadline || (!is_any_left && processes == ProcessList::Host) {
             return;
         }
-        match proc::signal_process_tree(me, &[command.as_raw() as u32], Signal::SIGKILL) {
-            Ok(signalled) if signalled.sent + signalled.refused > 0 && Instant::now() < deadline => {
-                thread::sleep(CLEANUP_INTERVAL);
-            }
-            _ => return,
+        if !is_any_left {
+            // A child that remains after the pause has left the container's cgroup.
+            processes = ProcessList::Host;
         }
+        thread::sleep(CLEANUP_INTERVAL);
     }
 }

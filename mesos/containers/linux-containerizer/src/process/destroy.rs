@@ -15,6 +15,7 @@ use tokio::time::{Instant, timeout};
 use tracing::{info, warn};
 
 use super::{Container, ContainerizerProcess, HelperState, Stage, State, Terminated};
+use crate::ancestry::Scanner;
 use crate::isolation::Isolation;
 use crate::isolator::Subject;
 use crate::runtime::{ContainerDir, Progress, TerminationRecord};
@@ -103,10 +104,10 @@ impl ContainerizerProcess {
         match (container.helper, *stage) {
             (HelperState::Alive(helper), Stage::Waiting) => {
                 *stage = Stage::Killing;
-                let directory = self.runtime.container(id);
+                let scanner = Arc::clone(&self.scanner);
                 let cgroup = self.options.isolation.launcher().map(|launcher| launcher.cgroup(id));
                 let (id, destroy_timeout) = (id.clone(), self.options.destroy_timeout);
-                let members = Arc::new(ContainerProcesses { directory, helper, cgroup });
+                let members = Arc::new(ContainerProcesses { helper, cgroup, scanner });
                 cx.run(members.end(destroy_timeout), move |p, cx, terminated| p.killed(cx, &id, terminated));
             }
             (HelperState::Gone, Stage::Waiting | Stage::Killing) => {
@@ -115,6 +116,7 @@ impl ContainerizerProcess {
                 let finish = Cleanup {
                     subject: Subject::new(&self.runtime, id, record),
                     isolation: self.options.isolation.clone(),
+                    scanner: Arc::clone(&self.scanner),
                     destroy_timeout: self.options.destroy_timeout,
                     cause,
                     keep: (!id.is_root() || container.record.standalone) && launch.is_none(),
@@ -277,10 +279,10 @@ impl Container {
 
 /// The processes of a container that is being destroyed.
 struct ContainerProcesses {
-    directory: ContainerDir,
     helper: Identity,
     /// The cgroup, if any, that holds all of them except the helper.
     cgroup: Option<Cgroup>,
+    scanner: Arc<Scanner>,
 }
 
 impl ContainerProcesses {
@@ -314,8 +316,7 @@ impl ContainerProcesses {
                     return cgroup.kill().map_err(|error| error.to_string());
                 }
             }
-            let command = self.directory.read_number::<u32>(ContainerDir::COMMAND_PID).ok().flatten();
-            let signalled = proc::signal_process_tree(self.helper.pid, command.as_slice(), Signal::SIGKILL);
+            let signalled = self.scanner.signal_descendants(self.helper.pid, Signal::SIGKILL);
             signalled.map(drop).map_err(|error| error.to_string())
         });
         if let Ok(Err(error)) = signalled.await {
@@ -328,6 +329,7 @@ impl ContainerProcesses {
 struct Cleanup {
     subject: Subject,
     isolation: Isolation,
+    scanner: Arc<Scanner>,
     /// The timeout for destroying its cgroups.
     destroy_timeout: Duration,
     cause: Option<Termination>,
@@ -427,8 +429,9 @@ impl Cleanup {
         if sessions.is_empty() {
             return None;
         }
+        let mut list = || Ok(self.scanner.scan(std::time::Instant::now())?.all().cloned().collect());
         // No process has this pid, so only the sessions match.
-        let signalled = proc::signal_process_tree(u32::MAX, &sessions, Signal::SIGKILL);
+        let signalled = proc::signal_tree_among(&mut list, u32::MAX, &sessions, Signal::SIGKILL);
         signalled.err().map(|error| error.to_string())
     }
 }

@@ -10,6 +10,7 @@ use std::time::Duration;
 
 use mesos_api::v1::environment::Variable;
 use mesos_api::v1::{CommandInfo, Environment};
+use mesos_os::ProcessList;
 use nix::errno::Errno;
 use nix::sys::signal::{Signal, kill, killpg};
 use nix::unistd::{Pid, tcsetpgrp};
@@ -51,6 +52,8 @@ pub(crate) struct Child {
     root: ProcessId,
     /// The descendants at the time of the last signal. They cannot be traced once their parents have exited.
     signaled: Arc<Mutex<Vec<ProcessId>>>,
+    /// The processes of the executor's container.
+    container: Arc<Mutex<ProcessList>>,
 }
 
 impl Child {
@@ -76,7 +79,7 @@ impl Child {
             command
                 .stdin(inherit_if(streams == Streams::Terminal))
                 .stdout(inherit_if(streams != Streams::None));
-            command.current_dir(directory).process_group(0).spawn()
+            command.env_remove(ProcessList::VARIABLE).current_dir(directory).process_group(0).spawn()
         };
         let spawned = match spawn(command) {
             Err(error) if error.raw_os_error() == Some(Errno::ENOEXEC as i32) => {
@@ -93,7 +96,12 @@ impl Child {
         if streams == Streams::Terminal && tcsetpgrp(io::stdin(), group).is_ok() {
             let _ = killpg(group, Signal::SIGCONT);
         }
-        let started = Self { root: ProcessId { pid, start_ticks }, signaled: Arc::default() };
+        let container = ProcessList::parse(&std::env::var(ProcessList::VARIABLE).unwrap_or_default());
+        let started = Self {
+            root: ProcessId { pid, start_ticks },
+            signaled: Arc::default(),
+            container: Arc::new(Mutex::new(container)),
+        };
         let tree = started.clone();
         let ended = async move {
             let status = child.wait().await.map_or(0, ExitStatusExt::into_raw);
@@ -119,7 +127,14 @@ impl Child {
         !signaled.is_empty()
     }
 
-    /// Includes the container's daemonized processes in the next signal. Blocks while it scans `/proc`.
+    fn processes(&self) -> io::Result<Vec<proc::Stat>> {
+        let processes = self.container.lock().unwrap_or_else(PoisonError::into_inner).read()?;
+        // Something may have moved the executor out of its cgroup.
+        let is_own = processes.iter().any(|process| process.pid == std::process::id());
+        if is_own { Ok(processes) } else { proc::snapshot() }
+    }
+
+    /// Includes the container's daemonized processes in the next signal. Blocks while it lists them.
     pub(crate) fn adopt_orphans(&self) -> io::Result<()> {
         // They have become siblings of the executor. Their environment shows that they are from its container.
         let Ok(directory) = std::env::var("MESOS_DIRECTORY") else { return Ok(()) };
@@ -130,20 +145,20 @@ impl Child {
                 && std::fs::read(format!("/proc/{}/environ", process.pid))
                     .is_ok_and(|all| all.split(|byte| *byte == 0).any(|one| one == variable.as_bytes()))
         };
-        let processes = proc::snapshot()?;
+        let processes = self.processes()?;
         self.signaled().extend(processes.iter().filter(is_orphan).map(ProcessId::of));
         Ok(())
     }
 
-    /// Sends a signal to the process and its descendants. Blocks while it scans `/proc`.
+    /// Sends a signal to the process and its descendants. Blocks while it lists them.
     pub(crate) fn signal(&self, signal: Signal) -> io::Result<()> {
         let mut signaled = self.signaled();
         let descendants =
-            if self.root.is_running() { signal_tree(self.root.pid, signal)? } else { Vec::new() };
+            if self.root.is_running() { self.signal_tree(self.root.pid, signal)? } else { Vec::new() };
         let earlier = std::mem::replace(&mut *signaled, descendants);
         for process in earlier {
             if !signaled.contains(&process) && process.is_running() {
-                signaled.extend(signal_tree(process.pid, signal)?);
+                signaled.extend(self.signal_tree(process.pid, signal)?);
                 signaled.push(process);
             }
         }
@@ -153,22 +168,17 @@ impl Child {
         }
         Ok(())
     }
-}
 
-/// Signals a process and its descendants, and returns the descendants that this process can signal.
-fn signal_tree(pid: u32, signal: Signal) -> io::Result<Vec<ProcessId>> {
-    let root = Pid::from_raw(pid as i32);
-    // Stop the process first, so that it cannot fork before the signal arrives.
-    let stopped = kill(root, Signal::SIGSTOP);
-    let mut processes = proc::snapshot()?;
-    let tree = proc::process_tree(&processes, pid, &[pid]);
-    processes.retain(|process| {
-        tree.contains(&process.pid) && kill(Pid::from_raw(process.pid as i32), None).is_ok()
-    });
-    proc::signal_process_tree(pid, &[pid], signal)?;
-    match stopped.and(kill(root, signal).and(kill(root, Signal::SIGCONT))) {
-        Ok(()) | Err(Errno::ESRCH) => Ok(processes.iter().map(ProcessId::of).collect()),
-        Err(error) => Err(error.into()),
+    /// Signals a process and its descendants, and returns the descendants that received the signal.
+    fn signal_tree(&self, pid: u32, signal: Signal) -> io::Result<Vec<ProcessId>> {
+        let root = Pid::from_raw(pid as i32);
+        // Stop the process first, so that it cannot fork before the signal arrives.
+        let stopped = kill(root, Signal::SIGSTOP);
+        let recipients = proc::signal_tree_among(&mut || self.processes(), pid, &[pid], signal);
+        match stopped.and(kill(root, signal).and(kill(root, Signal::SIGCONT))) {
+            Ok(()) | Err(Errno::ESRCH) => Ok(recipients?.sent.iter().map(ProcessId::of).collect()),
+            Err(error) => Err(error.into()),
+        }
     }
 }
 
