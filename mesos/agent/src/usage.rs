@@ -10,24 +10,25 @@ use mesos_workload::Workload;
 pub(crate) async fn usage(workload: &Workload, containerizer: &dyn Containerizer) -> ResourceUsage {
     let mut usage =
         ResourceUsage { total: workload.total_with_providers().to_protos(), ..ResourceUsage::default() };
-    for framework in workload.frameworks().values() {
-        for executor in framework.executors.values() {
-            let tasks = executor.launched.values().map(|task| Task {
-                name: task.name.clone(),
-                id: task.task_id.clone(),
-                resources: task.resources.clone(),
-                labels: task.labels.clone(),
-            });
-            let mut executor_info = executor.info.clone();
-            executor_info.framework_id = Some(executor.framework_id.clone());
-            usage.executors.push(Executor {
-                executor_info,
-                allocated: executor.allocated().to_protos(),
-                statistics: containerizer.usage(&executor.container_id).await.ok(),
-                container_id: executor.container_id.clone(),
-                tasks: tasks.collect(),
-            });
-        }
+    let executors = workload.frameworks().values().flat_map(|framework| framework.executors.values());
+    // Queries that are pending together share one scan of the host's processes.
+    let queries: Vec<_> = executors.map(|it| (it, containerizer.usage(&it.container_id))).collect();
+    for (executor, statistics) in queries {
+        let tasks = executor.launched.values().map(|task| Task {
+            name: task.name.clone(),
+            id: task.task_id.clone(),
+            resources: task.resources.clone(),
+            labels: task.labels.clone(),
+        });
+        let mut executor_info = executor.info.clone();
+        executor_info.framework_id = Some(executor.framework_id.clone());
+        usage.executors.push(Executor {
+            executor_info,
+            allocated: executor.allocated().to_protos(),
+            statistics: statistics.await.ok(),
+            container_id: executor.container_id.clone(),
+            tasks: tasks.collect(),
+        });
     }
     usage
 }
