@@ -182,7 +182,8 @@ stout::flags! {
             /// Time to wait for a new executor to register with the agent.
             executor_registration_timeout: Duration = Duration::from_secs(60),
 
-            /// Time to wait for executors to reregister after an agent restart. Must not exceed 15 seconds.
+            /// Time to wait for executors to reregister after an agent restart. The wait is repeated as long as
+            /// some do. Must not exceed 15 seconds.
             #[flag(check(within(Duration::ZERO..=REREGISTRATION_TIMEOUT_MAX)))]
             executor_reregistration_timeout: Duration = Duration::from_secs(2),
 

@@ -446,9 +446,24 @@ impl Workload {
         }
     }
 
+    fn count_registering(&self) -> usize {
+        let executors = self.frameworks.values().flat_map(|framework| framework.executors.values());
+        executors.filter(|executor| executor.state == ExecutorState::Registering).count()
+    }
+
+    /// Starts a wait for the recovered executors to reregister.
+    pub(crate) fn await_executors(&mut self, out: &mut Vec<Effect>) {
+        self.awaited_executors = self.count_registering();
+        out.push(Effect::After(self.options.reregistration_timeout, Box::new(Input::ReregistrationTimeout)));
+    }
+
     pub(crate) fn reregistration_timeout(&mut self, out: &mut Vec<Effect>) {
         if self.phase != Phase::Recovering {
             return; // All recovered executors have reregistered; any that is registering now is new.
+        }
+        // Hundreds of executors take longer than one timeout, and killing them would lose healthy tasks.
+        if (1..self.awaited_executors).contains(&self.count_registering()) {
+            return self.await_executors(out);
         }
         self.phase = Phase::Disconnected;
         let wait = duration::format(self.options.reregistration_timeout);

@@ -48,6 +48,8 @@ pub struct Workload {
     pub(crate) resource_version: Vec<u8>,
     pub(crate) ids: Ids,
     pub(crate) launches: u64,
+    /// The number of executors that had not reregistered when the current wait for them began.
+    pub(crate) awaited_executors: usize,
     pub(crate) drain: Option<Arc<crate::Drain>>,
     pub(crate) evacuation: Option<Evacuation>,
     pub(crate) providers: BTreeMap<String, Arc<ProviderState>>,
@@ -81,6 +83,7 @@ impl Workload {
             resource_version: ids.uuid().to_vec(),
             ids,
             launches: 0,
+            awaited_executors: 0,
             drain: None,
             evacuation: None,
             providers: BTreeMap::new(),

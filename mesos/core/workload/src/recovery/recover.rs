@@ -11,7 +11,7 @@ use super::{
     CheckpointedTask, RecoveryError,
 };
 use crate::compatible::{Policy, check, check_ip, same};
-use crate::events::{Count, Effect, Garbage, Input, Termination};
+use crate::events::{Count, Effect, Garbage, Termination};
 use crate::model::{Executor, ExecutorState, Framework, Link};
 use crate::paths::RunId;
 use crate::resources::normalize;
@@ -139,8 +139,7 @@ impl Workload {
             self.phase = Phase::Disconnected;
             return false;
         }
-        let wait = self.options.reregistration_timeout;
-        out.push(Effect::After(wait, Box::new(Input::ReregistrationTimeout)));
+        self.await_executors(out);
         true
     }
 

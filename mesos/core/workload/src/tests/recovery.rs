@@ -25,13 +25,17 @@ impl Fixture {
     fn running() -> Self {
         let mut fixture = Fixture { world: registered(), disk: MemoryDisk::default() };
         fixture.write_agent();
-        fixture.world.run(framework(true), task("t", "e"));
-        fixture.write_files();
-        fixture.started();
-        fixture.world.subscribe("e");
-        fixture.write_files();
-        fixture.world.prepared();
+        fixture.launch("t", "e");
         fixture
+    }
+
+    fn launch(&mut self, task_id: &str, executor: &str) {
+        self.world.run(framework(true), task(task_id, executor));
+        self.write_files();
+        self.started(executor);
+        self.world.subscribe(executor);
+        self.write_files();
+        self.world.prepared();
     }
 
     fn write_agent(&mut self) {
@@ -60,12 +64,13 @@ impl Fixture {
     }
 
     /// Writes the checkpoints of a running container whose executor has subscribed over HTTP.
-    fn started(&mut self) {
-        let run = self.world.run_key("e");
-        let directory = format!("{}/{}", runs_directory().display(), run.container.value);
-        self.disk.files.insert(PathBuf::from(&directory).join("pids/forked.pid"), b"123".to_vec());
+    fn started(&mut self, executor: &str) {
+        let run = self.world.run_key(executor);
+        let runs = runs_directory().parent().unwrap().with_file_name(executor).join("runs");
+        self.disk.files.insert(runs.join(run.container.value).join("pids/forked.pid"), b"123".to_vec());
         let link = Link::Http(1);
-        let file = self.world.workload.subscription_file(&framework_id(), &executor_id("e"), &link).unwrap();
+        let file =
+            self.world.workload.subscription_file(&framework_id(), &executor_id(executor), &link).unwrap();
         self.disk.files.insert(file.path, b"x".to_vec());
     }
 
@@ -181,6 +186,20 @@ fn executor_that_does_not_reregister_is_destroyed() {
         let reason = Some(Reason::ExecutorReregistrationTimeout);
         assert_eq!(world.updates(), [("t".into(), state, reason, message.into())]);
     }
+}
+
+#[test]
+fn agent_keeps_waiting_while_executors_reregister() {
+    let mut fixture = Fixture::running();
+    fixture.launch("u", "slow");
+    let (mut world, _) = fixture.restart(|_| {}).unwrap();
+    world.workload.reconnect(&mut world.effects);
+    world.subscribe("e");
+    world.apply(Input::ReregistrationTimeout);
+    assert_eq!(world.summary(), ["after 2"]);
+    assert_eq!(world.workload.phase(), Phase::Recovering);
+    world.apply(Input::ReregistrationTimeout);
+    assert_eq!(world.summary(), ["destroy"]);
 }
 
 /// Returns the terminal status of a task whose launch was interrupted by a crash. `change` sets how far the
