@@ -81,7 +81,7 @@ impl AgentProcess {
                     }
                 });
             }
-            Effect::Attach { run, directory } => self.attach_sandbox(&run, directory),
+            Effect::Attach { run, directory } => self.attach_sandbox(cx, run, directory),
             Effect::SyncResources { resources, operations, content, create, remove } => {
                 let layout = self.workload.layout();
                 let (target, info) = (layout.resources_target(), layout.resources_info());

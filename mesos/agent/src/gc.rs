@@ -1,5 +1,7 @@
 //! Garbage collection of sandboxes and checkpoints, in an actor separate from the agent's.
 
+mod overflow;
+
 use std::collections::{HashMap, HashSet};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -11,12 +13,14 @@ use mesos_containerizer_api::StandaloneSandboxes;
 use mesos_daemon::files::Files;
 use mesos_workload::Garbage;
 use mesos_workload::gc::{Schedule, max_age};
+use overflow::Overflow;
 use tracing::{info, warn};
 
 use crate::flags::AgentFlags;
 use crate::metrics::{counter, gauge};
 use crate::os::remove_sandbox;
-use crate::sandbox::detach_removed;
+use crate::process::AgentProcess;
+use crate::sandbox::{detach_removed, remove_access_record};
 
 /// The minimum time that a standalone container's exit status stays available, regardless of disk usage.
 const STANDALONE_AGE_MIN: Duration = Duration::from_secs(600);
@@ -51,6 +55,9 @@ impl GarbageCollector {
             schedule: Schedule::new(),
             aging: HashMap::new(),
             requests: 0,
+            overflow: Overflow::default(),
+            return_unused: Box::new(drop),
+            horizon: Time::EPOCH,
             removing: HashSet::new(),
             promises: Vec::new(),
             wake: None,
@@ -59,6 +66,25 @@ impl GarbageCollector {
             pending: gauge(registry, "gc/path_removals_pending"),
         };
         GarbageCollector { pid: node.spawn(process) }
+    }
+
+    /// Lets the agent decide which of the paths that were kept on disk are still garbage.
+    pub(crate) fn consult(&self, agent: Pid<AgentProcess>) {
+        self.on_reload(move |mut paths| {
+            agent.tell(move |agent, _cx| {
+                let in_use = agent.workload.directories_in_use();
+                paths.retain(|path| !in_use.contains(path));
+                agent.gc.restore(paths);
+            });
+        });
+    }
+
+    fn on_reload(&self, return_unused: impl Fn(Vec<PathBuf>) + Send + 'static) {
+        self.pid.tell(|gc, _cx| gc.return_unused = Box::new(return_unused));
+    }
+
+    fn restore(&self, paths: Vec<PathBuf>) {
+        self.pid.tell(move |gc, cx| gc.restore(cx, paths));
     }
 
     /// Schedules paths for removal once they are old enough.
@@ -85,6 +111,11 @@ struct GcProcess {
     options: GcOptions,
     max_age: Duration,
     schedule: Schedule,
+    overflow: Overflow,
+    /// Passes those of the paths that are not in use to `restore`.
+    return_unused: Box<dyn Fn(Vec<PathBuf>) + Send>,
+    /// Paths that are due by this time are removed early, to free disk space.
+    horizon: Time,
     /// Paths whose age is being looked up, with the number of the request. `keep` removes entries to cancel
     /// them.
     aging: HashMap<PathBuf, u64>,
@@ -102,6 +133,7 @@ impl Process for GcProcess {
     const ID_PREFIX: &'static str = "agent-garbage-collector";
 
     fn initialize(&mut self, cx: &mut Context<Self>) {
+        self.clear_overflow(cx);
         self.watch_disk(cx);
     }
 }
@@ -129,7 +161,7 @@ impl GcProcess {
                 info!(path = %path.display(), ?wait, "scheduling for removal");
                 gc.schedule.insert(path, cx.now() + wait);
             }
-            gc.rearm(cx);
+            gc.advance(cx);
         });
     }
 
@@ -149,9 +181,21 @@ impl GcProcess {
         future
     }
 
-    fn rearm(&mut self, cx: &mut Context<Self>) {
+    /// Starts all work that is due.
+    fn advance(&mut self, cx: &mut Context<Self>) {
+        let horizon = self.horizon.max(cx.now());
+        let due = self.schedule.take_due(horizon);
+        self.remove(cx, due);
+        if self.next_reload().is_some_and(|time| time <= horizon) {
+            self.reload(cx);
+        }
+        self.spill(cx);
         self.count();
-        let next = self.schedule.next();
+        self.rearm(cx);
+    }
+
+    fn rearm(&mut self, cx: &mut Context<Self>) {
+        let next = self.schedule.next().into_iter().chain(self.next_reload()).min();
         if next == self.wake.as_ref().map(|(time, _)| *time) {
             return;
         }
@@ -162,15 +206,13 @@ impl GcProcess {
             let wait = time - cx.now();
             let timer = cx.delay(wait, |gc, cx| {
                 gc.wake = None;
-                let due = gc.schedule.take_due(cx.now());
-                gc.remove(cx, due);
+                gc.advance(cx);
             });
             self.wake = Some((time, timer));
         }
     }
 
     fn remove(&mut self, cx: &mut Context<Self>, paths: Vec<PathBuf>) {
-        self.rearm(cx);
         if paths.is_empty() {
             return;
         }
@@ -189,7 +231,7 @@ impl GcProcess {
                 counter.iter().for_each(Counter::inc);
             }
             gc.complete_promises();
-            gc.rearm(cx);
+            gc.advance(cx);
         });
     }
 
@@ -212,12 +254,12 @@ impl GcProcess {
                 match usage {
                     Ok(usage) => {
                         gc.max_age = max_age(gc.options.delay, gc.options.headroom, usage);
-                        let remaining = gc.options.delay.saturating_sub(gc.max_age);
-                        let due = gc.schedule.prune(cx.now(), remaining);
-                        gc.remove(cx, due);
+                        gc.horizon = cx.now() + gc.options.delay.saturating_sub(gc.max_age);
                     }
                     Err(reason) => warn!(path = %gc.options.work_dir.display(), %reason, "failed to determine disk usage"),
                 }
+                gc.overflow.has_failed = false;
+                gc.advance(cx);
                 let wait = gc.options.watch_interval;
                 cx.delay(wait, |gc, cx| gc.watch_disk(cx));
             },
@@ -226,7 +268,7 @@ impl GcProcess {
 
     fn count(&self) {
         if let Some(gauge) = &self.pending {
-            gauge.set(self.schedule.len() as f64);
+            gauge.set((self.schedule.len() + self.overflow.len()) as f64);
         }
     }
 }
@@ -277,7 +319,7 @@ fn age(garbage: &Garbage) -> Option<Duration> {
 }
 
 fn remove_tree(path: &Path) -> bool {
-    match remove_sandbox(path) {
+    match remove_sandbox(path).and_then(|()| remove_access_record(path)) {
         Ok(()) => {
             info!(path = %path.display(), "removed path");
             true
@@ -376,6 +418,53 @@ mod tests {
         fixture.gc.keep(vec![late.clone()]).await.unwrap();
         fixture.pass(10 * DAY).await;
         assert!(early.exists() && late.exists());
+    }
+
+    /// Schedules more paths than are kept in memory. They have not been used for a week when they are read again.
+    async fn overfilled(fixture: &Fixture) -> Vec<PathBuf> {
+        let gc = fixture.gc.clone();
+        fixture.gc.on_reload(move |mut paths| {
+            paths.retain(|path| !path.ends_with("reused"));
+            gc.restore(paths);
+        });
+        let numbers = (0..2 * overflow::BATCH_SIZE).map(|number| number.to_string());
+        let paths: Vec<_> =
+            numbers.chain(["reused".into()]).map(|it| fixture.directory.path().join(it)).collect();
+        paths.iter().for_each(|path| std::fs::create_dir(path).unwrap());
+        fixture.gc.collect(paths.iter().map(|path| Garbage { path: path.clone(), fresh: true }).collect());
+        fixture.pass(DAY).await;
+        paths
+    }
+
+    async fn lengths(fixture: &Fixture) -> (usize, usize) {
+        fixture.gc.pid.ask(|gc, _cx| (gc.schedule.len(), gc.overflow.len())).await.unwrap()
+    }
+
+    #[tokio::test]
+    async fn long_schedule_is_kept_on_disk_and_spares_reused_paths() {
+        let fixture = Fixture::start().await;
+        let paths = overfilled(&fixture).await;
+        assert_eq!(lengths(&fixture).await, (overflow::BATCH_SIZE + 1, overflow::BATCH_SIZE));
+        assert!(paths.iter().all(|path| path.exists()));
+        // The file system does not follow the paused clock.
+        paths.iter().for_each(|path| mesos_os::set_modified(path, SystemTime::now() - 7 * DAY).unwrap());
+        fixture.gc.keep(vec![fixture.directory.path().join("reused")]).await.unwrap();
+        fixture.pass(6 * DAY).await;
+        fixture.pass(Duration::ZERO).await;
+        let left: Vec<_> = paths.iter().filter(|path| path.exists()).collect();
+        assert_eq!(left, [&fixture.directory.path().join("reused")]);
+        assert_eq!(lengths(&fixture).await, (0, 0));
+        assert_eq!(fixture.directory.path().join("meta/gc").read_dir().unwrap().count(), 0);
+    }
+
+    #[tokio::test]
+    async fn long_schedule_stays_in_memory_if_it_cannot_be_written() {
+        let fixture = Fixture::start().await;
+        std::fs::write(fixture.directory.path().join("meta"), "").unwrap();
+        let paths = overfilled(&fixture).await;
+        assert_eq!(lengths(&fixture).await, (2 * overflow::BATCH_SIZE, 0));
+        fixture.pass(7 * DAY).await;
+        assert_eq!(paths.iter().filter(|path| path.exists()).count(), 1);
     }
 
     #[tokio::test]

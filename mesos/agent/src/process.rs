@@ -84,6 +84,8 @@ pub(crate) struct AgentProcess {
     pub(crate) containerizer: Arc<dyn Containerizer>,
     pub(crate) updates: Updates,
     pub(crate) gc: GarbageCollector,
+    /// The sandboxes that `/files` has in memory, oldest first.
+    pub(crate) attached: VecDeque<crate::sandbox::Attached>,
     pub(crate) metrics: Option<Metrics>,
     pub(crate) leader: Option<Leader>,
     pub(crate) registration: Registration,
@@ -170,6 +172,8 @@ impl Process for AgentProcess {
         self.start_external_volumes(cx);
         self.start_oversubscription(cx);
         self.updates.report_to(cx.pid());
+        self.gc.consult(cx.pid());
+        self.serve_old_sandboxes();
         let metrics = self.metrics.insert(Metrics::start(cx.node().metrics(), &cx.pid(), self.setup.started));
         metrics.add_process_gauges(cx.node(), &self.setup.flags.work_dir);
         if self.setup.provisioner.is_none() {

@@ -1,18 +1,44 @@
 //! Exposes sandboxes through the `/files` endpoints.
 
-use std::path::{Path, PathBuf};
+mod records;
 
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use libprocess::Context;
 use mesos_access::{Action, Object};
 use mesos_daemon::files::{Access, Files};
 use mesos_workload::RunKey;
 use mesos_workload::paths::{id_of, virtual_latest};
+pub(crate) use records::remove as remove_access_record;
+use tracing::warn;
 
 use crate::process::AgentProcess;
 use crate::volumes::volumes;
 
+/// The number of attached sandboxes beyond which those of terminated runs are looked up on disk instead.
+const ATTACHED_MAX: usize = 500;
+
+/// A sandbox that `/files` has in memory.
+pub(crate) struct Attached {
+    run: RunKey,
+    directory: PathBuf,
+    /// What readers are authorized for.
+    object: Object,
+}
+
 impl AgentProcess {
+    /// Serves the sandboxes that have an access record.
+    pub(crate) fn serve_old_sandboxes(&self) {
+        let layout = self.workload.layout().clone();
+        self.setup.files.add_lookup(Arc::new(move |path| {
+            let (directory, object) = records::find(&layout, path)?;
+            Some((directory, Access { action: Action::AccessSandbox, object }))
+        }));
+    }
+
     /// Attaches a run's sandbox under its own path and under the executor's `latest` paths.
-    pub(crate) fn attach_sandbox(&mut self, run: &RunKey, directory: PathBuf) {
+    pub(crate) fn attach_sandbox(&mut self, cx: &Context<Self>, run: RunKey, directory: PathBuf) {
         let mut object = Object::any();
         if let Some(framework) = self.workload.framework(&run.framework) {
             object = object.with_framework(framework.info.clone());
@@ -20,12 +46,42 @@ impl AgentProcess {
         if let Some(executor) = self.workload.executor(&run.framework, &run.executor) {
             object = object.with_executor(executor.info.clone());
         }
-        let access = Access { action: Action::AccessSandbox, object };
+        let access = Access { action: Action::AccessSandbox, object: object.clone() };
         let own = directory.to_string_lossy().into_owned();
-        for path in self.latest_paths(run).into_iter().chain([own]) {
+        for path in self.latest_paths(&run).into_iter().chain([own]) {
             self.setup.files.attach(path, directory.clone(), Some(access.clone()));
         }
-        self.attach_volumes(run);
+        self.attach_volumes(&run);
+        self.attached.push_back(Attached { run, directory, object });
+        // Checking two for each new one lets the list shrink, although running ones stay in it.
+        self.retire_oldest_sandbox(cx);
+        self.retire_oldest_sandbox(cx);
+    }
+
+    /// Replaces the oldest attachment with an access record, if there are too many and its run has terminated.
+    fn retire_oldest_sandbox(&mut self, cx: &Context<Self>) {
+        let is_full = self.attached.len() > ATTACHED_MAX;
+        let Some(oldest) = self.attached.pop_front_if(|_| is_full) else { return };
+        let executor = self.workload.executor(&oldest.run.framework, &oldest.run.executor);
+        if executor.is_some_and(|executor| executor.container_id == oldest.run.container) {
+            self.attached.push_back(oldest);
+            return;
+        }
+        cx.run_blocking(
+            move || (records::write(&oldest.directory, &oldest.object), oldest),
+            |agent, _cx, (written, oldest)| match written {
+                Ok(()) => agent.setup.files.detach_if_at(agent.all_paths(&oldest), oldest.directory),
+                Err(error) => {
+                    warn!(path = %oldest.directory.display(), %error, "failed to record who may read a sandbox");
+                    agent.attached.push_back(oldest);
+                }
+            },
+        );
+    }
+
+    fn all_paths(&self, attached: &Attached) -> Vec<String> {
+        let own = attached.directory.to_string_lossy().into_owned();
+        self.latest_paths(&attached.run).into_iter().chain([own]).collect()
     }
 
     /// Attaches a run's persistent volumes at their paths in the sandbox. This is necessary because `/files`

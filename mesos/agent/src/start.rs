@@ -181,6 +181,7 @@ pub(crate) async fn spawn(
         containerizer,
         updates: Updates::start(node, streams),
         gc: GarbageCollector::start(node, gc),
+        attached: VecDeque::new(),
         metrics: None,
         leader: None,
         registration: Registration { written, ..Registration::default() },

@@ -59,6 +59,9 @@ pub struct Access {
     pub object: Object,
 }
 
+/// Returns the real path and the permission for exactly the given virtual path, if it knows one. It may block.
+pub type Lookup = Arc<dyn Fn(&str) -> Option<(PathBuf, Access)> + Send + Sync>;
+
 /// A handle to the files that a daemon serves. Clones share the same state.
 #[derive(Clone, Debug)]
 pub struct Files {
@@ -87,6 +90,18 @@ impl Files {
     pub fn detach(&self, virtual_path: impl Into<String>) {
         let virtual_path = virtual_path.into();
         self.pid.tell(move |process, _cx| process.detach(&virtual_path));
+    }
+
+    /// Detaches those of the virtual paths at which `path` is still attached.
+    pub fn detach_if_at(&self, virtual_paths: Vec<String>, path: PathBuf) {
+        self.pid.tell(move |process, _cx| {
+            virtual_paths.iter().for_each(|virtual_path| process.table.detach_if_at(virtual_path, &path));
+        });
+    }
+
+    /// Adds a source of paths that are too many to attach. It is asked about requests that no attached path covers.
+    pub fn add_lookup(&self, lookup: Lookup) {
+        self.pid.tell(move |process, _cx| process.lookups.push(lookup));
     }
 
     /// Lists a directory, sorted by path. The listing of a file is empty.

@@ -1,7 +1,8 @@
 //! The garbage collection schedule for executor directories.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 use std::time::Duration;
 
 use stout::Time;
@@ -18,7 +19,8 @@ pub fn max_age(delay: Duration, headroom: f64, usage: f64) -> Duration {
 /// Paths scheduled for removal, with their deadlines.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Schedule {
-    due: BTreeMap<PathBuf, Time>,
+    due: BTreeMap<Arc<Path>, Time>,
+    order: BTreeSet<(Time, Arc<Path>)>,
 }
 
 impl Schedule {
@@ -29,17 +31,25 @@ impl Schedule {
 
     /// Schedules `path` for removal at `time`, replacing any previous entry.
     pub fn insert(&mut self, path: PathBuf, time: Time) {
-        self.due.insert(path, time);
+        self.keep(&path);
+        let path = Arc::<Path>::from(path);
+        self.due.insert(Arc::clone(&path), time);
+        self.order.insert((time, path));
     }
 
     /// Cancels the removal of `path`. Returns whether it was scheduled.
     pub fn keep(&mut self, path: &Path) -> bool {
-        self.due.remove(path).is_some()
+        self.due.remove_entry(path).is_some_and(|(path, time)| self.order.remove(&(time, path)))
+    }
+
+    /// Returns whether `path` is scheduled.
+    pub fn contains(&self, path: &Path) -> bool {
+        self.due.contains_key(path)
     }
 
     /// Returns the earliest deadline.
     pub fn next(&self) -> Option<Time> {
-        self.due.values().min().copied()
+        self.order.first().map(|(time, _)| *time)
     }
 
     /// Returns the number of scheduled paths.
@@ -55,18 +65,24 @@ impl Schedule {
     /// Removes and returns the paths that are due, deepest first, so that a directory comes after its
     /// contents.
     pub fn take_due(&mut self, now: Time) -> Vec<PathBuf> {
-        let mut taken: Vec<PathBuf> =
-            self.due.iter().filter(|(_, time)| **time <= now).map(|(path, _)| path.clone()).collect();
+        let due = self.order.iter().take_while(|(time, _)| *time <= now);
+        let mut taken: Vec<PathBuf> = due.map(|(_, path)| path.to_path_buf()).collect();
         for path in &taken {
-            self.due.remove(path);
+            self.keep(path);
         }
-        taken.sort_by_key(|path| std::cmp::Reverse(path.components().count()));
+        taken.sort_by_cached_key(|path| std::cmp::Reverse(path.components().count()));
         taken
     }
 
-    /// Removes and returns the paths that are due within `remaining`, to free disk space early.
-    pub fn prune(&mut self, now: Time, remaining: Duration) -> Vec<PathBuf> {
-        self.take_due(now + remaining)
+    /// Removes and returns the `count` paths that are due last, with the earliest of their deadlines.
+    pub fn take_last(&mut self, count: usize) -> Option<(Time, Vec<PathBuf>)> {
+        let last = self.order.iter().rev().take(count);
+        let (times, paths): (Vec<Time>, Vec<PathBuf>) =
+            last.map(|(time, path)| (*time, path.to_path_buf())).unzip();
+        for path in &paths {
+            self.keep(path);
+        }
+        Some((*times.last()?, paths))
     }
 }
 
@@ -105,7 +121,18 @@ mod tests {
         assert_eq!(schedule.next(), Some(at(10)));
         assert_eq!(schedule.take_due(at(9)), Vec::<PathBuf>::new());
         assert_eq!(schedule.take_due(at(10)), [PathBuf::from("/w/f/e/r"), "/w/f".into()]);
-        assert_eq!(schedule.prune(at(10), Duration::from_secs(10)), [PathBuf::from("/w/g")]);
+        assert_eq!(schedule.take_due(at(20)), [PathBuf::from("/w/g")]);
         assert!(schedule.is_empty());
+    }
+
+    #[test]
+    fn last_paths_are_taken_by_their_current_deadlines() {
+        let mut schedule = Schedule::new();
+        let at = |secs| Time::EPOCH + Duration::from_secs(secs);
+        for (path, secs) in [("/a", 1), ("/b", 2), ("/c", 3), ("/a", 4)] {
+            schedule.insert(path.into(), at(secs));
+        }
+        assert_eq!(schedule.take_last(2), Some((at(3), vec!["/a".into(), "/c".into()])));
+        assert_eq!((schedule.len(), schedule.next()), (1, Some(at(2))));
     }
 }

@@ -162,7 +162,9 @@ impl Framework {
 
     /// Returns the executor of a queued, launched or terminated task. Completed tasks are not considered.
     pub fn executor_of(&self, task: &str) -> Option<&Arc<Executor>> {
-        self.executors.values().find(|executor| executor.holds(task))
+        let holds = |executor: &&Arc<Executor>| executor.holds(task);
+        // A command executor has the ID of its task.
+        self.executors.get(task).filter(holds).or_else(|| self.executors.values().find(holds))
     }
 
     /// Returns whether a task is being authorized.

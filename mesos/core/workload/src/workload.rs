@@ -1,4 +1,5 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::path::PathBuf;
 use std::sync::Arc;
 
 use mesos_api::v1::{AgentId, AgentInfo, ExecutorId, FrameworkId, TaskId, framework_info::capability::Type};
@@ -291,6 +292,24 @@ impl Workload {
 
     pub(crate) fn is_partition_aware(&self, framework: &FrameworkId) -> bool {
         self.framework(framework).is_some_and(|framework| framework.has(Type::PartitionAware))
+    }
+
+    /// Returns the directories of frameworks and executors that are in use. Unlike those of a run, they may have
+    /// been garbage before.
+    pub fn directories_in_use(&self) -> BTreeSet<PathBuf> {
+        let (agent, layout) = (self.agent_id().value, &self.layout);
+        let mut paths = BTreeSet::new();
+        for (id, framework) in &self.frameworks {
+            paths.extend([layout.framework(&agent, id), layout.framework_meta(&agent, id)]);
+            let pending = framework.launches.iter().map(|launch| &launch.executor.executor_id.value);
+            for executor in framework.executors.keys().chain(pending) {
+                paths.extend([
+                    layout.executor(&agent, id, executor),
+                    layout.executor_meta(&agent, id, executor),
+                ]);
+            }
+        }
+        paths
     }
 
     /// Returns the paths of an executor that can be garbage collected.

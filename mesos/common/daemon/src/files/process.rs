@@ -9,11 +9,12 @@ use mesos_api::v1::FileInfo;
 use mesos_auth::Authorizer;
 
 use super::content::{self, Chunk};
-use super::table::{Located, Table};
-use super::{Access, FilesError, handlers, listing};
+use super::table::{Located, Table, look_up};
+use super::{Access, FilesError, Lookup, handlers, listing};
 
 pub(crate) struct FilesProcess {
     pub(super) table: Table,
+    pub(super) lookups: Vec<Lookup>,
     pub(super) authorizer: Arc<dyn Authorizer>,
 }
 
@@ -27,7 +28,7 @@ impl Process for FilesProcess {
 
 impl FilesProcess {
     pub(super) fn new(authorizer: Arc<dyn Authorizer>) -> FilesProcess {
-        FilesProcess { table: Table::default(), authorizer }
+        FilesProcess { table: Table::default(), lookups: Vec::new(), authorizer }
     }
 
     pub(super) fn attach(&mut self, virtual_path: &str, path: PathBuf, access: Option<Access>) {
@@ -66,12 +67,21 @@ impl FilesProcess {
         subject: Subject,
         work: impl FnOnce(&Located) -> Result<T, FilesError> + Send + 'static,
     ) -> impl Future<Output = Result<T, FilesError>> + Send + 'static {
-        let access = self.table.access(&path);
-        let allowed = access.map(|access| self.authorizer.authorize(&subject, access.action, access.object));
-        let target = self.table.find(&path);
+        let attached = self.table.find(&path).map(|target| (target, self.table.access(&path)));
+        let (authorizer, lookups) = (Arc::clone(&self.authorizer), self.lookups.clone());
         async move {
-            if let Some(allowed) = allowed {
-                match allowed.await {
+            let failed = |error| FilesError::Failed(format!("failed to read '{path}': {error}"));
+            let (target, access) = match attached {
+                Some(attached) => attached,
+                None => {
+                    let path = path.clone();
+                    let found = node.run_blocking(move || look_up(&lookups, &path)).await.map_err(failed)?;
+                    let (target, access) = found.ok_or(FilesError::NotFound)?;
+                    (target, Some(access))
+                }
+            };
+            if let Some(access) = access {
+                match authorizer.authorize(&subject, access.action, access.object).await {
                     Ok(true) => {}
                     Ok(false) => return Err(FilesError::Forbidden),
                     Err(error) => {
@@ -81,10 +91,7 @@ impl FilesProcess {
                     }
                 }
             }
-            let target = target.ok_or(FilesError::NotFound)?;
-            let worked = node.run_blocking(move || work(&target.locate()?)).await;
-            worked
-                .unwrap_or_else(|error| Err(FilesError::Failed(format!("failed to read '{path}': {error}"))))
+            node.run_blocking(move || work(&target.locate()?)).await.map_err(failed)?
         }
     }
 }

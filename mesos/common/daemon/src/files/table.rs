@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::io;
 use std::path::{Path, PathBuf};
 
-use super::{Access, FilesError};
+use super::{Access, FilesError, Lookup};
 
 /// The attached paths, by virtual path.
 #[derive(Debug, Default)]
@@ -48,6 +48,12 @@ impl Table {
         below.iter().for_each(|path| drop(self.entries.remove(path)));
     }
 
+    pub(super) fn detach_if_at(&mut self, virtual_path: &str, path: &Path) {
+        if self.entries.get(&normal(virtual_path)).is_some_and(|entry| entry.path == path) {
+            self.detach(virtual_path);
+        }
+    }
+
     /// Returns the longest attached path that is a prefix of the virtual path, with the remainder.
     pub(super) fn find(&self, virtual_path: &str) -> Option<Target> {
         let normal = normal(virtual_path);
@@ -66,6 +72,15 @@ impl Table {
     pub(super) fn iter(&self) -> impl Iterator<Item = (&str, &Path)> {
         self.entries.iter().map(|(virtual_path, entry)| (virtual_path.as_str(), entry.path.as_path()))
     }
+}
+
+/// Returns the longest prefix of the virtual path that one of `lookups` knows, with the remainder.
+pub(super) fn look_up(lookups: &[Lookup], virtual_path: &str) -> Option<(Target, Access)> {
+    let normal = normal(virtual_path);
+    prefixes(&normal).find_map(|(prefix, rest)| {
+        let (root, access) = lookups.iter().find_map(|lookup| lookup(prefix))?;
+        Some((Target { root, rest: PathBuf::from(rest) }, access))
+    })
 }
 
 impl Target {

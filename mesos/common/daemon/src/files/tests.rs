@@ -234,6 +234,35 @@ async fn attached_paths_are_authorized_individually() {
 }
 
 #[tokio::test]
+async fn looked_up_paths_are_authorized_and_confined() {
+    let fixture = Fixture::new(OnlyMine).await;
+    fixture.write("stdout", "hello");
+    fs::write(fixture.dir.path().join("secret"), "").unwrap();
+    let root = fixture.dir.path().join("root");
+    fixture.files.add_lookup(Arc::new(move |path| {
+        let name = path.strip_prefix('/').filter(|name| ["mine", "theirs"].contains(name))?;
+        Some((root.clone(), sandbox_of(name)?))
+    }));
+    assert_eq!(fixture.read("/mine/stdout").await.unwrap(), b"hello");
+    assert_eq!(fixture.read("/theirs/stdout").await, Err(FilesError::Forbidden));
+    for path in ["/mine/../secret", "/other/stdout"] {
+        assert_eq!(fixture.read(path).await, Err(FilesError::NotFound), "{path}");
+    }
+    fixture.node.shutdown().await;
+}
+
+#[tokio::test]
+async fn conditional_detach_spares_a_newer_attachment() {
+    let fixture = Fixture::new(LocalAuthorizer::default()).await;
+    fixture.write("stdout", "hello");
+    fixture.files.detach_if_at(vec!["/sandbox".into()], fixture.dir.path().join("older"));
+    assert_eq!(fixture.read("/sandbox/stdout").await.unwrap(), b"hello");
+    fixture.files.detach_if_at(vec!["/sandbox".into()], fixture.dir.path().join("root"));
+    assert_eq!(fixture.read("/sandbox/stdout").await, Err(FilesError::NotFound));
+    fixture.node.shutdown().await;
+}
+
+#[tokio::test]
 async fn detached_path_is_not_found() {
     let fixture = Fixture::new(LocalAuthorizer::default()).await;
     fixture.write("stdout", "hello");

@@ -249,8 +249,12 @@ impl Workload {
         executor.state = ExecutorState::Terminated;
         out.push(Effect::Count(Count::ExecutorTerminated));
         out.push(Effect::Collect(self.executor_garbage(&executor, true, false)));
+        let completed_max = self.options.completed_executors_max;
         if let Some(owner) = self.framework_mut(framework) {
             owner.completed.push_back(Arc::new(executor));
+            if owner.completed.len() > completed_max {
+                owner.completed.pop_front();
+            }
         }
     }
 }
