@@ -1,10 +1,10 @@
-//! A global allocator that uses mimalloc in daemons and the system allocator in all other processes.
+//! A global allocator that uses mimalloc in the master and the system allocator in all other processes.
 //!
-//! The master and agent often free memory on a different thread than the one that allocated it, and a master
-//! can grow by a gigabyte within seconds after a failover. mimalloc, with its large pages, handles both much
-//! faster than the system allocator. However, the same binary also runs as the parent of each container, as
-//! each executor, and as the memory-limited process that pulls an image. There are many of these processes,
-//! and they must not reserve extra memory.
+//! The master often frees memory on a different thread than the one that allocated it, and can grow by a gigabyte
+//! within seconds after a failover. mimalloc, with its large pages, handles both much faster than the system
+//! allocator. However, the same binary also runs as the agent, as the parent of each container, as each executor, and
+//! as the memory-limited process that pulls an image. These take their memory from the tasks, and must not reserve
+//! extra. With its many blocking threads, an agent would hold about twenty times the memory that it uses.
 //!
 //! ```
 //! #[global_allocator]
@@ -21,8 +21,8 @@ use std::time::Duration;
 
 use mimalloc::MiMalloc;
 
-/// An allocator that uses mimalloc if the process was started as `PROGRAM master`, `PROGRAM agent`, or under
-/// the equivalent Mesos program names. It uses the system allocator otherwise, or if `/proc` is unavailable.
+/// An allocator that uses mimalloc if the process was started as `PROGRAM master` or `mesos-master`.
+/// It uses the system allocator otherwise, or if `/proc` is unavailable.
 #[derive(Debug, Default)]
 pub struct Heap {
     /// Never changes once it is [`SYSTEM`] or [`MIMALLOC`], and nothing is allocated before then.
@@ -56,10 +56,10 @@ impl Heap {
         Self { choice: AtomicU8::new(UNDECIDED) }
     }
 
-    /// In a daemon, starts a thread that returns free memory to the OS every 30 seconds.
+    /// In a master, starts a thread that returns free memory to the OS every 30 seconds.
     ///
     /// Otherwise the next thread to allocate does the purging and stalls for 10 ms or more per gigabyte, and
-    /// an idle daemon never releases its memory.
+    /// an idle master never releases its memory.
     ///
     /// # Errors
     ///
@@ -84,16 +84,16 @@ impl Heap {
         match self.choice.load(Ordering::Relaxed) {
             MIMALLOC => true,
             SYSTEM => false,
-            _ => self.choose(prepare_for_daemon),
+            _ => self.choose(prepare_for_master),
         }
     }
 
-    /// Selects the allocator. Any allocation during the selection, even by `is_daemon` itself, selects the
+    /// Selects the allocator. Any allocation during the selection, even by `is_master` itself, selects the
     /// system allocator permanently.
     #[cold]
-    fn choose(&self, is_daemon: impl FnOnce() -> bool) -> bool {
+    fn choose(&self, is_master: impl FnOnce() -> bool) -> bool {
         let pass = |from, to| self.choice.compare_exchange(from, to, Ordering::Relaxed, Ordering::Relaxed);
-        let choice = if pass(UNDECIDED, CHOOSING).is_ok() && is_daemon() { MIMALLOC } else { SYSTEM };
+        let choice = if pass(UNDECIDED, CHOOSING).is_ok() && is_master() { MIMALLOC } else { SYSTEM };
         pass(CHOOSING, choice).err().unwrap_or(choice) == MIMALLOC
     }
 }
@@ -104,26 +104,26 @@ fn purge() {
     mi_collect(true);
 }
 
-/// Returns whether the process is a daemon, and configures mimalloc if so.
-fn prepare_for_daemon() -> bool {
+/// Returns whether the process is a master, and configures mimalloc if so.
+fn prepare_for_master() -> bool {
     // Avoid `std::env::args`, which allocates.
     let mut line = [0; 4096];
     let read = std::fs::File::open("/proc/self/cmdline").and_then(|mut file| file.read(&mut line));
-    let is_daemon = read.is_ok_and(|length| is_daemon_command(&line[..length]));
-    if is_daemon {
+    let is_master = read.is_ok_and(|length| is_master_command(&line[..length]));
+    if is_master {
         // SAFETY: the function takes two integers, and nothing uses mimalloc until it has returned.
         unsafe { mi_option_set_default(PURGE_DELAY, PURGE_DELAY_MILLIS) };
     }
-    is_daemon
+    is_master
 }
 
-fn is_daemon_command(command_line: &[u8]) -> bool {
+fn is_master_command(command_line: &[u8]) -> bool {
     let mut arguments = command_line.split(|byte| *byte == 0);
     let name = arguments.next().and_then(|program| program.rsplit(|byte| *byte == b'/').next());
     // A helper process has the program name of the agent that started it, followed by a subcommand.
     let command = arguments.next().filter(|first| !first.is_empty() && !first.starts_with(b"-"));
     let command = command.or_else(|| name?.strip_prefix(b"mesos-"));
-    matches!(command, Some(b"master" | b"agent" | b"slave"))
+    command == Some(b"master")
 }
 
 // SAFETY: every call is forwarded unchanged, and always to the same allocator.
@@ -166,18 +166,18 @@ mod tests {
     use super::*;
 
     #[test]
-    fn daemon_is_detected_from_its_command_line() {
-        for (line, is_daemon) in [
+    fn master_is_detected_from_its_command_line() {
+        for (line, is_master) in [
             ("/usr/bin/mesos\0master\0--port=1\0", true),
             ("/usr/sbin/mesos-master\0", true),
-            ("mesos-slave\0", true),
-            ("mesos\0agent\0", true),
+            ("mesos-slave\0", false),
+            ("mesos\0agent\0", false),
             ("mesos\0run\0master\0", false),
             ("mesos-master\0containerizer\0zygote\0", false),
             ("mesos\0--master\0", false),
             ("", false),
         ] {
-            assert_eq!(is_daemon_command(line.as_bytes()), is_daemon, "{line:?}");
+            assert_eq!(is_master_command(line.as_bytes()), is_master, "{line:?}");
         }
     }
 
