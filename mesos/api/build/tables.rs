@@ -1,6 +1,8 @@
 //! Generates the presence tables used to validate messages during decoding, and the `Message` and
 //! `WireMessage` implementations.
 
+use prost_types::field_descriptor_proto::Type;
+
 use crate::model::{Kind, Message, Model, Presence};
 
 /// Packages whose messages are sent between processes under their full names.
@@ -63,8 +65,10 @@ fn table(index: usize, message: &Message, model: &Model) -> String {
         }
         let repeated = matches!(field.presence, Presence::Repeated);
         rows += &format!(
-            "    Field {{ number: {}, name: {:?}, repeated: {repeated}, kind: {kind} }},\n",
-            field.number, field.name
+            "    Field {{ number: {}, name: {:?}, repeated: {repeated}, kind: {kind}, wire: Wire::{} }},\n",
+            field.number,
+            field.name,
+            wire(&field.kind)
         );
     }
     format!(
@@ -79,6 +83,18 @@ fn table(index: usize, message: &Message, model: &Model) -> String {
     )
 }
 
+/// Returns the variant of `Wire` for a field.
+fn wire(kind: &Kind) -> &'static str {
+    match kind {
+        Kind::Scalar(Type::String) => "Text",
+        Kind::Scalar(Type::Bytes) | Kind::Message(_) => "Bytes",
+        Kind::Scalar(Type::Double | Type::Fixed64 | Type::Sfixed64) => "Fixed64",
+        Kind::Scalar(Type::Float | Type::Fixed32 | Type::Sfixed32) => "Other",
+        Kind::Scalar(_) | Kind::Enum(_) => "Varint",
+        Kind::Map(_) | Kind::WellKnown(_) => "Other",
+    }
+}
+
 /// Returns a message and the index of its table.
 fn find<'a>(name: &str, model: &'a Model) -> (usize, &'a Message) {
     let found = model.messages.iter().enumerate().find(|(_, message)| message.name == name);
@@ -90,8 +106,8 @@ fn map_entry(value: &str, model: &Model) -> String {
     let (index, Message { path, .. }) = find(value, model);
     format!(
         r#"Table {{ size: ::core::mem::size_of::<(String, {path})>(), required: 0, only_plain: false, fields: &[
-    Field {{ number: 1, name: "key", repeated: false, kind: Kind::Plain }},
-    Field {{ number: 2, name: "value", repeated: false, kind: Kind::Message(&TABLE_{index}) }},
+    Field {{ number: 1, name: "key", repeated: false, kind: Kind::Plain, wire: Wire::Other }},
+    Field {{ number: 2, name: "value", repeated: false, kind: Kind::Message(&TABLE_{index}), wire: Wire::Bytes }},
 ] }}"#
     )
 }

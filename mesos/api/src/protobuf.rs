@@ -21,6 +21,7 @@ mod generated;
 mod normalize;
 pub(crate) mod runtime;
 mod subscribe;
+mod verbatim;
 mod wire;
 
 use std::borrow::Cow;
@@ -101,6 +102,22 @@ pub fn check<M: Message>(bytes: &[u8]) -> Result<Cow<'_, [u8]>, DecodeError> {
     check_fully(M::table(), bytes, |bytes| M::default().merge_slice(bytes))
 }
 
+/// Returns whether encoded fields of a message can be passed on as they are, because decoding would neither fail
+/// nor drop any of them. Required fields may be missing. `false` is inconclusive: maps and packed lists are not
+/// examined.
+///
+/// ```
+/// use mesos_api::protobuf::is_verbatim;
+/// use mesos_api::v1::Task;
+///
+/// assert!(is_verbatim::<Task>(&[0x0a, 1, b't']));
+/// assert!(!is_verbatim::<Task>(&[0x0a, 1, 0xff])); // The name is not valid UTF-8.
+/// ```
+#[must_use]
+pub fn is_verbatim<M: Message>(bytes: &[u8]) -> bool {
+    verbatim::is_verbatim(M::table(), bytes, 0)
+}
+
 /// Iterates over the top-level fields of a message in wire order, stopping at the first malformed one.
 ///
 /// ```
@@ -109,6 +126,7 @@ pub fn check<M: Message>(bytes: &[u8]) -> Result<Cow<'_, [u8]>, DecodeError> {
 /// let values: Vec<_> = fields(&[0x08, 1, 0x12, 1, b'x']).map(|field| (field.number, field.value)).collect();
 /// assert_eq!(values, [(1, Value::Varint(1)), (2, Value::Bytes(b"x"))]);
 /// ```
+#[inline]
 pub fn fields(bytes: &[u8]) -> impl Iterator<Item = Entry<'_>> {
     wire::Entries::new(bytes).map_while(Result::ok)
 }

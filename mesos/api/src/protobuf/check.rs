@@ -23,6 +23,19 @@ pub(crate) struct Field {
     pub(crate) name: &'static str,
     pub(crate) repeated: bool,
     pub(crate) kind: Kind,
+    pub(crate) wire: Wire,
+}
+
+/// The encoding of a field's value, or of one element of an unpacked list.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Wire {
+    Varint,
+    Fixed64,
+    /// Bytes or a message.
+    Bytes,
+    Text,
+    /// A rare type, such as a map, that is left to prost.
+    Other,
 }
 
 /// The check to apply to a field's value.

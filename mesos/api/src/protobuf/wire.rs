@@ -36,10 +36,12 @@ pub(super) struct Malformed;
 const GROUP_DEPTH_MAX: usize = 100;
 
 impl<'a> Entries<'a> {
+    #[inline]
     pub(super) fn new(bytes: &'a [u8]) -> Self {
         Self { rest: bytes }
     }
 
+    #[inline]
     fn entry(&mut self, depth: usize) -> Option<(Entry<'a>, u64)> {
         let whole = self.rest;
         let tag = varint(&mut self.rest)?;
@@ -62,12 +64,15 @@ impl<'a> Entries<'a> {
         Some((Entry { number, value, raw }, tag & 7))
     }
 
+    #[inline]
     fn skip(&mut self, count: usize) -> Option<Value<'a>> {
         self.rest = self.rest.get(count..)?;
         Some(Value::Other)
     }
 
     /// Skips to the end of the group whose start tag was just read.
+    #[cold]
+    #[inline(never)]
     fn group(&mut self, number: u32, depth: usize) -> Option<Value<'a>> {
         if depth >= GROUP_DEPTH_MAX {
             return None;
@@ -84,6 +89,7 @@ impl<'a> Entries<'a> {
 impl<'a> Iterator for Entries<'a> {
     type Item = Result<Entry<'a>, Malformed>;
 
+    #[inline]
     fn next(&mut self) -> Option<Self::Item> {
         if self.rest.is_empty() {
             return None;

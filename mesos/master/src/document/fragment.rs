@@ -1,5 +1,6 @@
 //! Groups of entities that are serialized and cached together.
 
+use std::cell::RefCell;
 use std::sync::{Arc, OnceLock, Weak};
 
 use bytes::Bytes;
@@ -8,6 +9,12 @@ use super::gzip::Compressed;
 
 /// The maximum number of items in a fragment. The average is about half of this.
 const ITEMS_MAX: usize = 128;
+
+thread_local! {
+    /// Holds a fragment until its size is known. A buffer of its own would be copied each time it grows, and
+    /// keep its spare capacity.
+    static BUFFER: RefCell<Vec<u8>> = const { RefCell::new(Vec::new()) };
+}
 
 /// A list item whose serialization depends only on an immutable entity, and is therefore the same for every
 /// client that may view it.
@@ -118,19 +125,21 @@ impl<I: Item> PendingFragment for Group<I> {
 
     fn write(&self) -> Fragment {
         let ItemFormat { separator, number, write } = self.format;
-        let mut text = Vec::new();
-        for item in &self.items {
-            text.extend_from_slice(separator);
-            write(*item, number, &mut text);
-        }
-        text.shrink_to_fit();
+        let text = BUFFER.with_borrow_mut(|buffer| {
+            buffer.clear();
+            for item in &self.items {
+                buffer.extend_from_slice(separator);
+                write(*item, number, buffer);
+            }
+            Bytes::copy_from_slice(buffer)
+        });
         let entities: Vec<Weak<I::Entity>> =
             self.items.iter().map(|item| Arc::downgrade(item.entity())).collect();
         Fragment {
             key: self.key(),
             number,
             entities: Box::new(entities),
-            text: text.into(),
+            text,
             separator: separator.len(),
             compressed: OnceLock::new(),
         }

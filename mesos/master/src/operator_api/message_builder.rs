@@ -75,9 +75,7 @@ impl<'a> MessageBuilder<'a> {
             return;
         }
         match self.content_type {
-            ContentType::Protobuf => {
-                self.document.items(items, ItemFormat::protobuf(field.1, write_protobuf))
-            }
+            ContentType::Protobuf => self.document.items(items, ItemFormat::protobuf(field.1, I::put)),
             ContentType::Json => {
                 self.key(field);
                 self.document.text().push(b'[');
@@ -114,22 +112,32 @@ fn write_json<I: ListItem>(item: I, _number: u32, text: &mut Vec<u8>) {
     json::write(&*item.message(), Dialect::V1, text);
 }
 
-fn write_protobuf<I: ListItem>(item: I, number: u32, bytes: &mut Vec<u8>) {
-    protobuf::put(bytes, number, &*item.message());
-}
-
 /// An item of a repeated field in the v1 API.
 pub(super) trait ListItem: Item {
     type Message: Message;
 
     fn message(&self) -> Cow<'_, Self::Message>;
+
+    /// Appends the message as protobuf field `number`.
+    fn put(self, number: u32, bytes: &mut Vec<u8>) {
+        protobuf::put(bytes, number, &*self.message());
+    }
 }
+
+/// The initial capacity for an encoded task.
+const TYPICAL_TASK_BYTES: usize = 1024;
 
 impl ListItem for &Arc<Task> {
     type Message = v1::Task;
 
     fn message(&self) -> Cow<'_, v1::Task> {
         self.info()
+    }
+
+    fn put(self, number: u32, bytes: &mut Vec<u8>) {
+        let mut task = Vec::with_capacity(TYPICAL_TASK_BYTES);
+        self.encode_into(&mut task);
+        protobuf::put_message(bytes, number, std::iter::once(task.as_slice()));
     }
 }
 

@@ -2,7 +2,8 @@
 
 use mesos_api::v1::value::Type;
 use mesos_api::v1::{self, value};
-use serde::ser::{Serialize, SerializeMap, Serializer};
+use serde::ser::{Error, Serialize, SerializeMap, Serializer};
+use serde_json::value::RawValue;
 use stout::interval::IntervalSet;
 
 /// A message serialized field by field, with its v0 field names.
@@ -11,7 +12,8 @@ pub struct Proto<'a, M>(pub &'a M);
 
 impl<M: mesos_api::Message> Serialize for Proto<'_, M> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        mesos_api::json::v0::to_value(self.0).serialize(serializer)
+        let text = mesos_api::json::v0::to_string(self.0);
+        serde_json::from_str::<&RawValue>(&text).map_err(S::Error::custom)?.serialize(serializer)
     }
 }
 
@@ -21,7 +23,22 @@ pub struct Labels<'a>(pub &'a v1::Labels);
 
 impl Serialize for Labels<'_> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.collect_seq(self.0.labels.iter().map(Proto))
+        serializer.collect_seq(self.0.labels.iter().map(Label))
+    }
+}
+
+/// The same as [`Proto`], but faster. Labels are a large part of a typical task.
+struct Label<'a>(&'a v1::Label);
+
+impl Serialize for Label<'_> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let v1::Label { key, value } = self.0;
+        let mut map = serializer.serialize_map(None)?;
+        map.serialize_entry("key", key)?;
+        if let Some(value) = value {
+            map.serialize_entry("value", value)?;
+        }
+        map.end()
     }
 }
 

@@ -13,7 +13,7 @@ use mesos_resources::{Resources, format};
 use crate::capabilities::AgentCapabilities;
 use crate::frameworks::framework::roles_of;
 use crate::resource_limits::Claim;
-use crate::tasks::task::{self, Reader, Task, allocate};
+use crate::tasks::task::{self, Reader, Task, TaskCache, allocate};
 use crate::validation;
 
 /// Field numbers of the long lists in `ReregisterSlaveMessage`, and of the path to a completed framework's ID
@@ -70,6 +70,7 @@ pub struct ReportReader {
     frameworks: HashMap<Box<[u8]>, Arc<FrameworkInfo>>,
     /// The size of the cached encodings in bytes.
     cached_bytes: usize,
+    tasks: TaskCache,
 }
 
 /// The capacity of a reader's framework cache in bytes.
@@ -101,7 +102,7 @@ impl ReportReader {
             Some(roles) if roles.len() == 1 => Ok(roles.first().cloned()),
             _ => Err(format!("resources of framework {framework} have no allocation role")),
         };
-        let mut reader = Reader::new(only_role);
+        let mut reader = Reader::new(only_role, &mut self.tasks);
         let tasks = messages(&bytes, field::TASKS).map(|task| reader.read(task).map(Arc::new));
         let tasks: Vec<_> = tasks.collect::<Result<_, _>>()?;
         validation::agent::tasks(&rest, &by_id, &tasks)?;
@@ -168,7 +169,9 @@ impl CompletedFramework {
 
     /// Decodes the framework's tasks, skipping invalid ones.
     pub(crate) fn tasks(&self) -> Vec<Task> {
-        let mut reader = Reader::new(|_: &FrameworkId| Ok(None)); // Completed tasks hold no resources.
+        let mut cache = TaskCache::default();
+        // Completed tasks hold no resources.
+        let mut reader = Reader::new(|_: &FrameworkId| Ok(None), &mut cache);
         let tasks = messages(&self.archived, field::COMPLETED_TASKS);
         tasks.filter_map(|task| reader.read(task).ok()).collect()
     }
@@ -240,6 +243,23 @@ mod tests {
         ReportReader::default().read(&message.encode_wire().into())
     }
 
+    fn reencoded(task: &Task) -> TaskProto {
+        let mut bytes = Vec::new();
+        task.encode_into(&mut bytes);
+        protobuf::decode(&bytes).unwrap()
+    }
+
+    #[test]
+    fn role_of_one_framework_is_not_reused_for_another() {
+        let mut reader = ReportReader::default();
+        for role in ["web", "batch"] {
+            let mut message = message();
+            message.frameworks[0].role = Some(role.into());
+            let report = reader.read(&message.encode_wire().into()).unwrap();
+            assert_eq!(report.tasks[0].role(), Some(role));
+        }
+    }
+
     #[test]
     fn inconsistent_report_is_rejected() {
         let rejected = |change: fn(&mut ReregisterSlaveMessage), error: &str| {
@@ -299,6 +319,7 @@ mod tests {
                 resource.allocation_info = Some(AllocationInfo { role: Some("web".into()) });
             }
             assert_eq!(*found.info(), expected);
+            assert_eq!(reencoded(found), expected);
             let ids = (found.framework_id(), found.agent_id(), found.id());
             assert_eq!(ids, (&expected.framework_id, &expected.agent_id, &expected.task_id));
             assert_eq!(found.executor_id(), expected.executor_id.as_ref());
@@ -343,6 +364,7 @@ mod tests {
         let info = report.tasks[0].info();
         assert_eq!((info.labels.as_ref(), &info.task_id), (None, &"t".into()));
         assert_eq!(info.resources.len(), 2);
+        assert_eq!(reencoded(&report.tasks[0]), *info);
     }
 
     #[test]

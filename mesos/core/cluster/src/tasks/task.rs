@@ -5,12 +5,13 @@ mod lazy;
 use std::borrow::Cow;
 use std::sync::Arc;
 
+use mesos_api::Message;
 use mesos_api::v1::{self, AgentId, ExecutorId, FrameworkId, TaskId, TaskState, TaskStatus};
 use mesos_resources::Resources;
 use stout::Time;
 
 use lazy::Lazy;
-pub(crate) use lazy::{Reader, allocate, id_value};
+pub(crate) use lazy::{Reader, TaskCache, allocate, id_value};
 
 /// The maximum number of statuses kept per task. Apache Mesos keeps the newest of each run of equal states
 /// without a limit, so the history of a flapping task grows indefinitely.
@@ -73,6 +74,14 @@ impl Task {
         match &self.repr {
             Repr::Decoded(info) => Cow::Borrowed(info),
             Repr::Lazy(lazy) => Cow::Owned(lazy.decode(&self.resources)),
+        }
+    }
+
+    /// Appends the encoding of [`info`](Self::info).
+    pub fn encode_into(&self, bytes: &mut Vec<u8>) {
+        match &self.repr {
+            Repr::Decoded(info) => info.encode_into(bytes),
+            Repr::Lazy(lazy) => lazy.encode_into(&self.resources, bytes),
         }
     }
 

@@ -1,5 +1,6 @@
 //! Lazily decoded tasks, as reported by reregistering agents.
 
+use std::collections::HashMap;
 use std::sync::Arc;
 
 use mesos_api::Message;
@@ -42,6 +43,27 @@ impl Lazy {
             ..rest.merge_slice(&self.rest).map(|()| rest).unwrap_or_default()
         }
     }
+
+    /// Appends the fields of the task, without decoding those that are still encoded if it can.
+    pub(super) fn encode_into(&self, resources: &Resources, bytes: &mut Vec<u8>) {
+        if !protobuf::is_verbatim::<v1::Task>(&self.rest) {
+            return self.decode(resources).encode_into(bytes);
+        }
+        protobuf::put(bytes, field::TASK_ID, &*self.id);
+        protobuf::put(bytes, field::FRAMEWORK_ID, &*self.framework);
+        if let Some(executor) = &self.executor {
+            protobuf::put(bytes, field::EXECUTOR_ID, &**executor);
+        }
+        protobuf::put(bytes, field::AGENT_ID, &*self.agent);
+        prost::encoding::int32::encode(field::STATE, &(self.state as i32), bytes);
+        for resource in resources.iter() {
+            protobuf::put(bytes, field::RESOURCES, &resource.to_proto());
+        }
+        if let Some(state) = self.status_update_state {
+            prost::encoding::int32::encode(field::STATUS_UPDATE_STATE, &(state as i32), bytes);
+        }
+        bytes.extend_from_slice(&self.rest);
+    }
 }
 
 /// Field numbers of the `Task` fields that are decoded eagerly.
@@ -66,40 +88,53 @@ pub(crate) fn id_value(identifier: &[u8]) -> Result<&str, String> {
     }
 }
 
-/// A decoder for one agent's tasks. Values shared with the previous task are reused, since adjacent tasks
-/// usually have the same resources.
+/// The capacity of a [`TaskCache`], in bytes of its keys.
+const CACHE_BYTES_MAX: usize = 64 << 10;
+
+/// Values that tasks have in common, also with the tasks of other agents.
+#[derive(Debug, Default)]
+pub(crate) struct TaskCache {
+    frameworks: HashMap<Box<str>, Arc<FrameworkId>>,
+    /// Validated resources, keyed by their encoded fields.
+    resources: HashMap<Box<[u8]>, Resources>,
+    bytes: usize,
+}
+
+impl TaskCache {
+    /// Makes room for a key of this size.
+    fn reserve(&mut self, bytes: usize) {
+        if self.bytes + bytes > CACHE_BYTES_MAX {
+            *self = Self::default();
+        }
+        self.bytes += bytes;
+    }
+
+    fn framework(&mut self, id: &str) -> Arc<FrameworkId> {
+        if let Some(known) = self.frameworks.get(id) {
+            return Arc::clone(known);
+        }
+        self.reserve(id.len());
+        Arc::clone(self.frameworks.entry(id.into()).or_insert(Arc::new(id.into())))
+    }
+}
+
+/// A decoder for one agent's tasks.
 pub(crate) struct Reader<'a, R> {
     /// Returns a framework's role, for agents that omit the allocation role.
     role: R,
+    cache: &'a mut TaskCache,
+    /// The agent and the framework of the previous task.
     agent: Option<Arc<AgentId>>,
     framework: Option<Arc<FrameworkId>>,
-    resources: CachedResources<'a>,
-    /// The encoded resources of the current task.
-    found: Vec<&'a [u8]>,
+    /// The encoded resource fields of the current task.
+    resources: Vec<u8>,
     /// The current task's fields that stay encoded.
-    rest: Vec<&'a [u8]>,
-}
-
-/// Decoded resources, with the bytes that they were decoded from.
-#[derive(Default)]
-struct CachedResources<'a> {
-    bytes: Vec<&'a [u8]>,
-    resources: Resources,
-    /// Whether the role was taken from the framework, in which case other frameworks cannot reuse the
-    /// resources.
-    injected: bool,
+    rest: Vec<u8>,
 }
 
 impl<'a, R: Fn(&FrameworkId) -> Result<Option<String>, String>> Reader<'a, R> {
-    pub(crate) fn new(role: R) -> Self {
-        Self {
-            role,
-            agent: None,
-            framework: None,
-            resources: CachedResources::default(),
-            found: Vec::new(),
-            rest: Vec::new(),
-        }
+    pub(crate) fn new(role: R, cache: &'a mut TaskCache) -> Self {
+        Self { role, cache, agent: None, framework: None, resources: Vec::new(), rest: Vec::new() }
     }
 
     /// Decodes a task whose bytes have been [checked](protobuf::check).
@@ -107,10 +142,10 @@ impl<'a, R: Fn(&FrameworkId) -> Result<Option<String>, String>> Reader<'a, R> {
     /// # Errors
     ///
     /// Returns a description of the violated rule.
-    pub(crate) fn read(&mut self, task: &'a [u8]) -> Result<Task, String> {
+    pub(crate) fn read(&mut self, task: &[u8]) -> Result<Task, String> {
         let (mut id, mut framework, mut agent, mut executor) = ("", "", "", None);
         let (mut state, mut status_update_state) = (TaskState::default(), None);
-        self.found.clear();
+        self.resources.clear();
         self.rest.clear();
         for entry in protobuf::fields(task) {
             match (entry.number, entry.value) {
@@ -119,11 +154,11 @@ impl<'a, R: Fn(&FrameworkId) -> Result<Option<String>, String>> Reader<'a, R> {
                 (field::EXECUTOR_ID, Value::Bytes(value)) => executor = Some(id_value(value)?),
                 (field::AGENT_ID, Value::Bytes(value)) => agent = id_value(value)?,
                 (field::STATE, Value::Varint(value)) => state = state_of(value),
-                (field::RESOURCES, Value::Bytes(value)) => self.found.push(value),
+                (field::RESOURCES, Value::Bytes(_)) => self.resources.extend_from_slice(entry.raw),
                 (field::STATUS_UPDATE_STATE, Value::Varint(value)) => {
                     status_update_state = Some(state_of(value));
                 }
-                _ => self.rest.push(entry.raw),
+                _ => self.rest.extend_from_slice(entry.raw),
             }
         }
         // These states are valid only in the master, not in an agent's report.
@@ -139,7 +174,7 @@ impl<'a, R: Fn(&FrameworkId) -> Result<Option<String>, String>> Reader<'a, R> {
             executor: executor.map(|id| Box::new(id.into())),
             state,
             status_update_state,
-            rest: self.rest.concat().into(),
+            rest: self.rest.as_slice().into(),
         };
         Ok(Task::lazy(lazy, resources))
     }
@@ -154,22 +189,18 @@ impl<'a, R: Fn(&FrameworkId) -> Result<Option<String>, String>> Reader<'a, R> {
     fn framework(&mut self, id: &str) -> Arc<FrameworkId> {
         match &self.framework {
             Some(known) if known.value == id => Arc::clone(known),
-            _ => {
-                if self.resources.injected {
-                    self.resources = CachedResources::default();
-                }
-                Arc::clone(self.framework.insert(Arc::new(id.into())))
-            }
+            _ => Arc::clone(self.framework.insert(self.cache.framework(id))),
         }
     }
 
     fn resources(&mut self, framework: &FrameworkId) -> Result<Resources, String> {
-        if self.resources.bytes == self.found {
-            return Ok(self.resources.resources.clone());
+        if let Some(known) = self.cache.resources.get(self.resources.as_slice()) {
+            return Ok(known.clone());
         }
         let mut injected = false;
-        let mut protos = Vec::with_capacity(self.found.len());
-        for bytes in &self.found {
+        let mut protos = Vec::new();
+        for entry in protobuf::fields(&self.resources) {
+            let Value::Bytes(bytes) = entry.value else { continue };
             let mut resource: Resource =
                 protobuf::decode(bytes).map_err(|error| protobuf::describe(&error))?;
             validate::resources([&resource])
@@ -179,8 +210,11 @@ impl<'a, R: Fn(&FrameworkId) -> Result<Option<String>, String>> Reader<'a, R> {
             protos.push(resource);
         }
         let resources = Resources::from_protos(protos).map_err(|error| error.to_string())?;
-        self.resources =
-            CachedResources { bytes: self.found.clone(), resources: resources.clone(), injected };
+        // A role that was taken from the framework does not apply to other frameworks.
+        if !injected {
+            self.cache.reserve(self.resources.len());
+            self.cache.resources.insert(self.resources.as_slice().into(), resources.clone());
+        }
         Ok(resources)
     }
 }
