@@ -8,7 +8,7 @@ use mesos_api::internal::ReregisterSlaveMessage;
 use nix::time::ClockId;
 use prost::Message;
 
-use crate::shape::Shape;
+use bench_support::shape::Shape;
 
 /// Returns the CPU time for one thread to decode every agent's message with prost and insert the agents and
 /// tasks into maps.

@@ -13,15 +13,14 @@ mod bare_tls;
 mod baseline;
 mod master;
 mod secure;
-mod shape;
 
 use std::process::ExitCode;
 
 use bars::Limit;
 use bench_support::agents::Agents;
+use bench_support::shape::Shape;
 use libprocess::Node;
 use master::Master;
-use shape::Shape;
 
 /// Cluster shape, limit in seconds for in-process reregistration, and the memory in MiB that a Mesos 1.5.2
 /// master uses for that shape, where measured.
@@ -120,9 +119,9 @@ async fn measure_over_network(shapes: impl Iterator<Item = (Shape, Option<f64>)>
         let pid = format!("master@{}", master.line()).parse().expect("invalid master address");
         let node = Node::builder().start().await.expect("failed to start a node on loopback");
         let agents = Agents::start(&node, &pid, shape.messages());
-        let before = master.cpu().await;
+        let before = master.cpu();
         let seconds = agents.reregister().await.as_secs_f64();
-        let cpu = (master.cpu().await - before).as_secs_f64();
+        let cpu = (master.cpu() - before).as_secs_f64();
         let (times, memory) = (cpu / limit, master.peak_memory());
         node.shutdown().await;
         let each = memory * 1024.0 / shape.live_tasks() as f64;

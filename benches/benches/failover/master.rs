@@ -10,7 +10,7 @@ use libprocess::Upid;
 use mesos_master::Flags;
 use tempfile::TempDir;
 
-use crate::shape::Shape;
+use bench_support::shape::Shape;
 
 /// The argument that runs this program as a master. It is followed by the work directory and, for in-process
 /// agents, the cluster shape.
@@ -61,17 +61,8 @@ impl Master {
 
     /// Returns the master's CPU time once it is idle, or after ten seconds: with very many agents, pings keep
     /// it busy.
-    pub(crate) async fn cpu(&self) -> Duration {
-        const SAMPLE_INTERVAL: Duration = Duration::from_millis(200);
-        let mut cpu = self.child.cpu();
-        for _ in 0..50 {
-            tokio::time::sleep(SAMPLE_INTERVAL).await;
-            let before = std::mem::replace(&mut cpu, self.child.cpu());
-            if cpu - before < SAMPLE_INTERVAL / 10 {
-                break;
-            }
-        }
-        cpu
+    pub(crate) fn cpu(&self) -> Duration {
+        tokio::task::block_in_place(|| bench_support::usage::cpu_when_idle(|| self.child.cpu()))
     }
 }
 

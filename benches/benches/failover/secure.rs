@@ -19,7 +19,7 @@ use stout::flags::{Parsed, Parser};
 
 use crate::bare_tls;
 use crate::master::{Master, new_directory};
-use crate::shape::Shape;
+use bench_support::shape::Shape;
 
 /// All agents share one process, which needs three file descriptors for each, and polls the files of each.
 pub(crate) const SHAPE: Shape = Shape::new(1_000, 5, 2);
@@ -80,7 +80,7 @@ async fn fail_over(mut master: Master, shape: Shape, bundles: &[PathBuf]) -> (Du
         let node = node.start().await.expect("failed to start a node; raise the open file limit");
         all.push((Agents::start(&node, &pid, std::iter::once(shape.message(agent))), node));
     }
-    let before = master.cpu().await;
+    let before = master.cpu();
     let started = Instant::now();
     let reregistrations =
         futures::stream::iter(&all).for_each_concurrent(CONCURRENCY, async |(agents, _)| {
@@ -88,7 +88,7 @@ async fn fail_over(mut master: Master, shape: Shape, bundles: &[PathBuf]) -> (Du
         });
     reregistrations.await;
     let elapsed = started.elapsed();
-    let cpu = master.cpu().await - before;
+    let cpu = master.cpu() - before;
     drop(master);
     futures::future::join_all(all.iter().map(|(_, node)| node.shutdown())).await;
     (elapsed, cpu)
@@ -115,9 +115,9 @@ async fn handshakes(master_bundle: &Path, agent_bundle: &Path, count: usize) -> 
     let each = |cpu: Duration| cpu.as_secs_f64() * 1e3 / count as f64;
     let (mut own, mut bare) = (Vec::new(), Vec::new());
     for _ in 0..crate::ROUNDS {
-        let before = master.cpu().await;
+        let before = master.cpu();
         connect(&address, &tls, count).await;
-        own.push(each(master.cpu().await - before));
+        own.push(each(master.cpu() - before));
         let (address, server) = bare_tls::serve(master_bundle, count);
         connect(&address.to_string(), &tls, count).await;
         bare.push(each(server.join().expect("the server has failed")));

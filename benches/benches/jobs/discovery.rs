@@ -22,7 +22,7 @@ use tokio::net::UdpSocket;
 use tokio::sync::watch;
 use tokio::time::sleep;
 
-use crate::{POLL_INTERVAL, TIMEOUT};
+use crate::{POLL_INTERVAL, TIMEOUT, reads};
 
 const TEMPLATE: &str =
     "{% for task in endpoints('web', 'http') %}{{ task.task_id }} {{ task }}\n{% endfor %}";
@@ -51,6 +51,8 @@ pub(crate) struct Figures {
     /// Without the first change, which follows the deployment immediately.
     pub(crate) later_file: f64,
     pub(crate) cpu: f64,
+    /// The CPU time of each of the [`reads::REQUESTS`].
+    pub(crate) reads: [f64; 3],
 }
 
 /// Renders the file, and publishes its number of lines.
@@ -174,6 +176,7 @@ async fn run(shape: Shape) -> Figures {
         sleep(PAUSE).await;
         samples.push([dns, file, cpu_time() - cpu_before]);
     }
+    let reads = tokio::task::block_in_place(|| reads::measure(node.address()));
     node.shutdown().await;
     master.shutdown().await;
     agents.stop().await;
@@ -189,5 +192,6 @@ async fn run(shape: Shape) -> Figures {
         file: sorted(1)[last],
         later_file: samples[2..].iter().map(|sample| sample[1].as_secs_f64()).fold(0.0, f64::max),
         cpu: sorted(2)[shape.changes / 2],
+        reads,
     }
 }

@@ -3,14 +3,21 @@
 //!
 //! The master, three servers and the agents share one process, and communicate over loopback. The benchmark
 //! appoints the leader itself, so ZooKeeper's session timeout is not included.
+//!
+//! `cargo bench --bench jobs -- --nomad PATH`, as root, compares real daemons and tasks with [`nomad`] instead.
 
 mod discovery;
+mod nomad;
+mod reads;
 
 use std::path::Path;
+use std::process::ExitCode;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use bars::Limit;
+use bench_support::binary;
+use bench_support::host::Host;
 use bench_support::synthetic::Agents;
 use libprocess::Node;
 use mesos_api::v1::MasterInfo;
@@ -115,14 +122,14 @@ async fn measure(agent_count: u32, count: u32) -> [f64; 3] {
     times
 }
 
-async fn measure_discovery(agents: u32) -> [String; 3] {
+async fn measure_discovery(agents: u32) -> Vec<String> {
     println!(
         "\n{:>10}{:>12}{:>14}{:>12}{:>20}{:>16}",
         "instances", "unrelated", "in DNS, s", "in file, s", "after the first, s", "CPU/change, ms"
     );
     let changes = if bars::is_quick() { 4 } else { 40 };
     let mut rows = Vec::new();
-    for (count, unrelated_instances) in [(3, 0), (3, 10 * agents), (10 * agents, 0)] {
+    for (count, unrelated_instances) in [(3, 0), (3, 10 * agents), (10 * agents, 0), (agents, 0)] {
         let row = discovery::measure(discovery::Shape { agents, count, unrelated_instances, changes }).await;
         let dns = row.dns.map_or_else(|| "-".to_owned(), |seconds| format!("{seconds:.3}"));
         println!(
@@ -133,18 +140,37 @@ async fn measure_discovery(agents: u32) -> [String; 3] {
         );
         rows.push(row);
     }
-    [
+    let mut bars = vec![
         Limit::AtMost(2.0)
             .bar("jobs/discovery/dns_seconds", rows.iter().filter_map(|row| row.dns).fold(0.0, f64::max)),
         Limit::AtMost(2.0)
             .bar("jobs/discovery/file_seconds", rows.iter().map(|row| row.file).fold(0.0, f64::max)),
         Limit::AtMost(1.2)
             .bar("jobs/discovery/growth_of_cost_with_unrelated_jobs", rows[1].cpu / rows[0].cpu),
-    ]
+    ];
+    let (few, many) = (&rows[3], &rows[2]);
+    println!("\n{:<16}{agents:>10}{:>10}{:>8}", "CPU, ms", 10 * agents, "ratio");
+    let reads =
+        reads::REQUESTS.iter().enumerate().map(|(at, (name, _))| (*name, few.reads[at], many.reads[at]));
+    for (name, few, many) in reads.chain([("health_change", few.cpu, many.cpu)]) {
+        println!("{name:<16}{:>10.2}{:>10.2}{:>8.1}", few * 1e3, many * 1e3, many / few);
+        bars.push(Limit::AtMost(12.0).bar(&format!("jobs/growth/{name}"), many / few));
+    }
+    bars
+}
+
+fn main() -> ExitCode {
+    let bars = match (binary::path_argument("--nomad"), Host::current()) {
+        (Some(nomad), Some(host)) => nomad::measure(&host, &nomad),
+        (Some(_), None) => return Host::run_inside(),
+        (None, _) => measure_synthetic(),
+    };
+    bars::print_bars(&bars);
+    ExitCode::SUCCESS
 }
 
 #[tokio::main]
-async fn main() {
+async fn measure_synthetic() -> Vec<String> {
     let agents = if bars::is_quick() { AGENTS / 100 } else { AGENTS };
     println!(
         "{:>10}{:>12}{:>14}{:>12}{:>16}",
@@ -164,5 +190,5 @@ async fn main() {
         Limit::AtMost(1.0).bar("jobs/takeover/seconds", leads),
     ];
     bars.extend(measure_discovery(agents).await);
-    bars::print_bars(&bars);
+    bars
 }

@@ -8,8 +8,8 @@ use mesos_api::ext::v1 as ext;
 use prost::Message;
 use serde_json::Value;
 
-use crate::client::{Client, Request};
 use crate::master::Master;
+use bench_support::client::{Client, Request};
 
 const JSON: &str = "application/json";
 const PROTOBUF: &str = "application/x-protobuf";

@@ -6,7 +6,6 @@
 //! continuously, then a master with a few agents that sends each update to 1,000 subscribers. A run takes
 //! several minutes.
 
-mod client;
 mod cluster;
 mod documents;
 mod events;

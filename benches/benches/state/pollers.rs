@@ -12,9 +12,9 @@ use nix::sched::{CpuSet, sched_setaffinity};
 use nix::sys::signal::Signal;
 use nix::unistd::Pid;
 
-use crate::client::{Client, Request};
 use crate::cluster;
 use crate::master::{Master, UpdateLatency};
+use bench_support::client::{Client, Request};
 
 /// The argument that runs this program as the pollers. It is followed by the master's address.
 pub(crate) const FLAG: &str = "--pollers";

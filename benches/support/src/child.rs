@@ -6,7 +6,6 @@ use std::process::{ChildStdout, Command, ExitCode, Stdio};
 use std::time::Duration;
 
 use nix::sys::signal::{Signal, kill};
-use nix::time::ClockId;
 use nix::unistd::Pid;
 
 /// A child process that re-executes this program. It is killed when this handle is dropped.
@@ -62,9 +61,7 @@ impl Child {
     ///
     /// Panics if the child has exited.
     pub fn cpu(&self) -> Duration {
-        let pid = Pid::from_raw(self.process.id() as i32);
-        let clock = ClockId::pid_cpu_clock_id(pid).expect("the child process has exited");
-        clock.now().expect("the child process has exited").into()
+        crate::usage::cpu(self.process.id()).expect("the child process has exited")
     }
 
     /// Returns the child's peak memory in MiB.

@@ -3,7 +3,14 @@
 #![forbid(unsafe_code)]
 
 pub mod agents;
+pub mod binary;
 pub mod child;
+pub mod client;
+pub mod cluster;
+pub mod daemon;
+pub mod host;
 pub mod master;
 pub mod resources;
+pub mod shape;
 pub mod synthetic;
+pub mod usage;

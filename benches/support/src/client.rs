@@ -6,40 +6,46 @@ use std::net::TcpStream;
 /// Read size, about the same as curl's. The kernel may not preempt a read, however low the reader's priority.
 const BUFFER_BYTES: usize = 128 << 10;
 
-/// A connection to the master.
-pub(crate) struct Client {
+/// A connection to a daemon.
+#[derive(Debug)]
+pub struct Client {
     stream: TcpStream,
     buffer: Vec<u8>,
 }
 
 /// A request.
-pub(crate) struct Request<'a> {
-    pub(crate) path: &'a str,
+#[derive(Debug)]
+pub struct Request<'a> {
+    /// The path and query.
+    pub path: &'a str,
     /// The call as JSON. If empty, the request is a GET.
-    pub(crate) call: &'a str,
-    pub(crate) accept: &'a str,
+    pub call: &'a str,
+    /// The media type of the response.
+    pub accept: &'a str,
 }
 
 impl<'a> Request<'a> {
-    pub(crate) const fn get(path: &'a str) -> Self {
+    /// Creates a GET request.
+    pub const fn get(path: &'a str) -> Self {
         Self { path, call: "", accept: "*/*" }
     }
 }
 
 impl Client {
-    pub(crate) fn connect(address: &str) -> Self {
-        let stream = TcpStream::connect(address).expect("failed to connect to the master");
+    /// Connects to `HOST:PORT`.
+    pub fn connect(address: &str) -> Self {
+        let stream = TcpStream::connect(address).expect("failed to connect to the daemon");
         stream.set_nodelay(true).expect("failed to set TCP_NODELAY");
         Self { stream, buffer: vec![0; BUFFER_BYTES] }
     }
 
     /// Sends a request, discards the response body and returns its length.
-    pub(crate) fn fetch_len(&mut self, request: &Request<'_>) -> usize {
+    pub fn fetch_len(&mut self, request: &Request<'_>) -> usize {
         self.read(request, |_| {})
     }
 
     /// Sends a request and returns the response body.
-    pub(crate) fn fetch(&mut self, request: &Request<'_>) -> Vec<u8> {
+    pub fn fetch(&mut self, request: &Request<'_>) -> Vec<u8> {
         let mut body = Vec::new();
         self.read(request, |bytes| body.extend_from_slice(bytes));
         body
@@ -52,12 +58,12 @@ impl Client {
             length => ("POST", format!("Content-Type: application/json\r\nContent-Length: {length}\r\n")),
         };
         let request =
-            format!("{method} {path} HTTP/1.1\r\nHost: master\r\nAccept: {accept}\r\n{body}\r\n{call}");
+            format!("{method} {path} HTTP/1.1\r\nHost: localhost\r\nAccept: {accept}\r\n{body}\r\n{call}");
         self.stream.write_all(request.as_bytes()).expect("failed to send the request");
         let mut head = Vec::new();
         let (length, body_prefix) = loop {
             let read = self.stream.read(&mut self.buffer).expect("failed to read the response");
-            assert_ne!(read, 0, "the master has closed the connection");
+            assert_ne!(read, 0, "the daemon has closed the connection");
             head.extend_from_slice(&self.buffer[..read]);
             if let Some(end) = head.windows(4).position(|window| window == b"\r\n\r\n") {
                 let text = String::from_utf8_lossy(&head[..end]).to_ascii_lowercase();

@@ -2,7 +2,6 @@
 
 use std::fmt;
 
-use bench_support::resources::{allocated, resources};
 use mesos_api::internal::{ReregisterSlaveMessage, archive};
 use mesos_api::v1::{
     AgentId, AgentInfo, FrameworkId, FrameworkInfo, Label, Labels, Resource, Task, TaskId, TaskState,
@@ -10,60 +9,69 @@ use mesos_api::v1::{
 };
 use stout::WireMessage;
 
+use crate::resources::{allocated, resources};
+
 /// The number of agents and the workload on each.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Shape {
-    pub(crate) agents: usize,
-    pub(crate) live: Frameworks,
-    pub(crate) completed: Frameworks,
+pub struct Shape {
+    /// The number of agents.
+    pub agents: usize,
+    /// The running workload.
+    pub live: Frameworks,
+    /// The completed workload.
+    pub completed: Frameworks,
 }
 
 /// Frameworks per agent (the same ones on every agent) and tasks per framework on each agent.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Frameworks {
+pub struct Frameworks {
     frameworks: usize,
     tasks: usize,
 }
 
 impl Shape {
-    pub(crate) const fn new(agents: usize, frameworks: usize, tasks: usize) -> Self {
+    /// Creates a shape with `tasks` running tasks per framework and agent.
+    pub const fn new(agents: usize, frameworks: usize, tasks: usize) -> Self {
         let completed = Frameworks { frameworks: 0, tasks: 0 };
         Self { agents, live: Frameworks { frameworks, tasks }, completed }
     }
 
     /// Adds completed frameworks and tasks, which agents retain and report.
-    pub(crate) const fn with_completed(self, frameworks: usize, tasks: usize) -> Self {
+    pub const fn with_completed(self, frameworks: usize, tasks: usize) -> Self {
         Self { completed: Frameworks { frameworks, tasks }, ..self }
     }
 
     /// Parses the output of [`Shape::arguments`].
-    pub(crate) fn read(arguments: &[String]) -> Option<Self> {
+    pub fn read(arguments: &[String]) -> Option<Self> {
         let mut numbers = arguments.iter().filter_map(|argument| argument.parse().ok());
         let mut next = || numbers.next();
         Some(Self::new(next()?, next()?, next()?).with_completed(next()?, next()?))
     }
 
-    pub(crate) fn arguments(self) -> [String; 5] {
+    /// Returns the shape as command-line arguments.
+    pub fn arguments(self) -> [String; 5] {
         let Self { agents, live, completed } = self;
         [agents, live.frameworks, live.tasks, completed.frameworks, completed.tasks]
             .map(|number| number.to_string())
     }
 
-    pub(crate) fn live_tasks(self) -> usize {
+    /// Returns the number of running tasks.
+    pub fn live_tasks(self) -> usize {
         self.agents * self.live.frameworks * self.live.tasks
     }
 
-    pub(crate) fn has_completed(self) -> bool {
+    /// Returns whether there are completed frameworks.
+    pub fn has_completed(self) -> bool {
         self.completed.frameworks > 0
     }
 
     /// Returns the encoded reregistration messages of all agents.
-    pub(crate) fn messages(self) -> impl Iterator<Item = Vec<u8>> {
+    pub fn messages(self) -> impl Iterator<Item = Vec<u8>> {
         (0..self.agents).map(move |agent| self.message(agent))
     }
 
     /// Returns the encoded reregistration message of one agent.
-    pub(crate) fn message(self, agent: usize) -> Vec<u8> {
+    pub fn message(self, agent: usize) -> Vec<u8> {
         let id = AgentId { value: format!("6f2bb6b5-8f0c-4a35-9ef7-2f1c3b3d9a10-S{agent}") };
         let tasks = Tasks { agent: &id, number: agent as u64, resources: allocated("cpus:0.1;mem:5") };
         let frameworks = infos("running", self.live);
