@@ -51,8 +51,8 @@ impl AgentProcess {
         for path in self.latest_paths(&run).into_iter().chain([own]) {
             self.setup.files.attach(path, directory.clone(), Some(access.clone()));
         }
+        self.attached.push_back(Attached { run: run.clone(), directory, object });
         self.attach_volumes(&run);
-        self.attached.push_back(Attached { run, directory, object });
         // Checking two for each new one lets the list shrink, although running ones stay in it.
         self.retire_oldest_sandbox(cx);
         self.retire_oldest_sandbox(cx);
@@ -91,6 +91,10 @@ impl AgentProcess {
         let resources = executor.allocated().to_protos();
         let own = executor.directory.to_string_lossy().into_owned();
         let volumes = volumes(self.workload.layout(), &resources);
+        if !volumes.is_empty() {
+            // An access record does not cover volumes, so this sandbox stays attached until it is removed.
+            self.attached.retain(|attached| attached.run != *run);
+        }
         for base in self.latest_paths(run).into_iter().chain([own]) {
             for volume in &volumes {
                 let path = format!("{base}/{}", volume.path.to_string_lossy());
