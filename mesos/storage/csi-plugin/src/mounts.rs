@@ -2,10 +2,12 @@
 
 use std::fs;
 use std::io::ErrorKind;
+use std::os::unix::fs::OpenOptionsExt;
 use std::path::Path;
 use std::time::{Duration, Instant};
 
 use libprocess_grpc::Status;
+use nix::fcntl::OFlag;
 
 use crate::commands::run;
 use crate::store::failed;
@@ -73,6 +75,17 @@ pub(crate) fn unmount(path: &Path) -> Result<(), Status> {
     Ok(())
 }
 
+/// Unmounts the directory `path` in all mount namespaces, and leaves an empty directory.
+///
+/// A container that starts while `path` is mounted gets a copy of the mount. Unmounting does not reach that copy
+/// unless the mounts are shared, but removing the mount point does.
+pub(crate) fn unmount_everywhere(path: &Path) -> Result<(), Status> {
+    unmount(path)?;
+    // If the directory cannot be removed, the copies stay, and there are usually none.
+    let _ = fs::remove_dir(path);
+    fs::create_dir_all(path).map_err(|error| failed("create", path, &error))
+}
+
 /// Removes the mount point or symbolic link at a target path.
 pub(crate) fn remove_target(path: &Path) -> Result<(), Status> {
     let removed = match fs::symlink_metadata(path) {
@@ -132,10 +145,21 @@ pub(crate) fn grow(device: &str, fs_type: Option<&str>, mounted_at: &Path) -> Re
 
 /// Expands an unmounted ext file system to the size of its device.
 pub(crate) fn grow_unmounted(device: &str) -> Result<(), Status> {
+    // The kernel releases the device only when the last file on a detached mount is closed.
+    let deadline = Instant::now() + BUSY_TIMEOUT;
+    while is_claimed(device) && Instant::now() < deadline {
+        std::thread::sleep(BUSY_INTERVAL);
+    }
     // `e2fsck` also exits with an error after a successful repair. If the file system is still corrupt,
     // `resize2fs` rejects it.
     let _ = run("e2fsck", ["-fp", device]);
     run("resize2fs", [device]).map(drop)
+}
+
+/// Returns whether a file system, in any mount namespace, or a program has exclusive use of a block device.
+fn is_claimed(device: &str) -> bool {
+    let opened = fs::File::options().read(true).custom_flags(OFlag::O_EXCL.bits()).open(device);
+    opened.is_err_and(|error| error.kind() == ErrorKind::ResourceBusy)
 }
 
 #[cfg(test)]

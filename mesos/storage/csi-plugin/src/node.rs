@@ -336,7 +336,9 @@ impl Local {
             return grown;
         }
         // Online resizing requires `CAP_SYS_RESOURCE`, so fall back to resizing offline.
-        mounts::unmount(path)?;
+        mounts::unmount_everywhere(path)?;
+        // If an earlier detach was deferred, the device has gone with the last mount.
+        let device = mounts::attach(&content)?;
         mounts::grow_unmounted(&device)?;
         mounts::mount(&device, path, &fs_type, flags)
     }

@@ -2,7 +2,7 @@
 
 use std::io::{Read, Write};
 use std::os::unix::fs::MetadataExt;
-use std::process::Command;
+use std::process::{Command, Stdio};
 
 use libprocess_grpc::Code;
 use mesos_api::csi::v1::*;
@@ -255,6 +255,27 @@ async fn node_stage_volume_grows_a_volume_that_was_expanded_offline() {
     let (volume_id, capacity_range) = (id.clone(), range(30 * MB, 0));
     world.ok(ControllerExpandVolumeRequest { volume_id, capacity_range, ..Default::default() }).await;
     world.publish(&id).await;
+    std::fs::write(world.path("target/large"), vec![0; 11 * MB as usize]).unwrap();
+    tear_down(&world, &id).await;
+    world.end().await;
+}
+
+/// Without `CAP_SYS_RESOURCE`, the file system can only grow while no namespace has it mounted.
+#[tokio::test]
+async fn node_stage_volume_grows_a_volume_whose_mount_a_container_has_copied() {
+    let Some((world, _mounts)) = world(Backing::Image).await else { return };
+    let id = world.create("a").await.volume_id;
+    world.ok(world.stage(&id)).await;
+    let mut container = Command::new("unshare");
+    container.args(["--mount", "sh", "-c", "echo; exec cat"]).stdin(Stdio::piped()).stdout(Stdio::piped());
+    let mut container = container.spawn().unwrap();
+    container.stdout.as_mut().unwrap().read_exact(&mut [0]).unwrap();
+    assert!(Command::new("umount").arg(world.path("staging")).status().unwrap().success());
+
+    let (volume_id, capacity_range) = (id.clone(), range(30 * MB, 0));
+    world.ok(ControllerExpandVolumeRequest { volume_id, capacity_range, ..Default::default() }).await;
+    world.publish(&id).await;
+    assert!(container.wait().unwrap().success());
     std::fs::write(world.path("target/large"), vec![0; 11 * MB as usize]).unwrap();
     tear_down(&world, &id).await;
     world.end().await;
