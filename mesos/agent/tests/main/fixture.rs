@@ -126,6 +126,20 @@ impl Fixture {
         self.directory.path().join("work")
     }
 
+    /// Creates a persistent volume at `data`. Returns the resource for a task, and the volume's directory.
+    pub(crate) async fn create_volume(&self, agent: &Agent) -> (v1::Resource, std::path::PathBuf) {
+        let volume = r#"{"name":"disk","type":"SCALAR","scalar":{"value":10},
+            "reservations":[{"type":"DYNAMIC","role":"web"}],
+            "disk":{"persistence":{"id":"v"},"volume":{"container_path":"data","mode":"RW"}}}"#;
+        let mut volume: v1::Resource = mesos_api::json::from_slice(volume.as_bytes()).unwrap();
+        let resources = vec![volume.clone()];
+        self.master.send(&agent_pid(agent), mesos_api::internal::CheckpointResourcesMessage { resources });
+        let directory = self.work_dir().join("volumes/roles/web/v");
+        until(|| directory.is_dir()).await;
+        volume.allocation_info.get_or_insert_default().role = Some("web".into());
+        (volume, directory)
+    }
+
     /// Returns the checkpoint directory of the executor's latest run.
     pub(crate) fn run_meta(&self, executor: &str) -> std::path::PathBuf {
         let runs =

@@ -11,6 +11,7 @@ mod http_api;
 mod interrupted_launch;
 mod leader_changes;
 mod master;
+mod old_sandboxes;
 mod recovery;
 mod registration;
 mod tasks;
@@ -25,6 +26,7 @@ fn main() -> ExitCode {
             leader_changes::tests(),
             apache_masters::tests(),
             tasks::tests(),
+            old_sandboxes::tests(),
             recovery::tests(),
             interrupted_launch::tests(),
             disk::tests(),

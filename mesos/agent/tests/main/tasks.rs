@@ -282,17 +282,8 @@ fn task_that_cannot_be_checkpointed_is_not_started() {
 fn volume_is_linked_into_the_sandbox_while_a_task_uses_it() {
     run(|mut fixture| async move {
         let (agent, mut executor) = started(&mut fixture, false).await;
-        let volume = r#"{"name":"disk","type":"SCALAR","scalar":{"value":10},
-            "reservations":[{"type":"DYNAMIC","role":"web"}],
-            "disk":{"persistence":{"id":"v"},"volume":{"container_path":"data","mode":"RW"}}}"#;
-        let mut volume: mesos_api::v1::Resource = mesos_api::json::from_slice(volume.as_bytes()).unwrap();
-        let resources = vec![volume.clone()];
-        let message = mesos_api::internal::CheckpointResourcesMessage { resources };
-        fixture.master.send(&agent_pid(&agent), message);
-        let directory = fixture.work_dir().join("volumes/roles/web/v");
-        until(|| directory.is_dir()).await;
+        let (volume, directory) = fixture.create_volume(&agent).await;
         let mut second = task("second", "e");
-        volume.allocation_info.get_or_insert_default().role = Some("web".into());
         second.resources.push(volume);
         fixture.master.send(&agent_pid(&agent), run_task(framework(false), second));
         assert_eq!(executor.kind().await, Some(Type::Launch));
