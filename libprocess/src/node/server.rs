@@ -59,6 +59,23 @@ pub(super) struct PendingServer {
     serving: watch::Sender<()>,
 }
 
+/// A second handle to a listening socket. Closing the socket does not release its port while a copy exists, and a
+/// subprocess that any thread starts has one until it executes its program.
+struct Port(Option<socket2::Socket>);
+
+impl Port {
+    fn of(socket: &TcpListener) -> Self {
+        Self(socket2::SockRef::from(socket).try_clone().ok())
+    }
+
+    /// Stops all copies of the socket from listening. Systems other than Linux may refuse.
+    fn release(self) {
+        if let Some(socket) = self.0 {
+            let _ = socket.shutdown(std::net::Shutdown::Both);
+        }
+    }
+}
+
 impl Listener {
     pub(super) fn bind(address: SocketAddr, listens: bool) -> io::Result<Self> {
         if !listens {
@@ -98,9 +115,11 @@ impl PendingServer {
         builtin::spawn(node);
         let Some(socket) = socket else { return };
         let (service, limits) = (NodeService::new(node), node.inner.server.settings.limits.clone());
+        let port = Port::of(&socket);
         let stopped = async move {
             // This only fails if the node has been dropped.
             let _ = stop.wait_for(|stopping| *stopping).await;
+            port.release();
         };
         node.inner.runtime.tokio.spawn(async move {
             crate::http::serve(socket, service, limits, tls, stopped).await;
@@ -223,4 +242,21 @@ fn listen(address: SocketAddr) -> io::Result<TcpListener> {
     socket.bind(&address.into())?;
     socket.listen(BACKLOG)?;
     TcpListener::from_std(socket.into())
+}
+
+#[cfg(all(test, target_os = "linux"))]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn port_is_released_although_a_subprocess_has_a_copy_of_the_socket() {
+        let socket = listen(([127, 0, 0, 1], 0).into()).unwrap();
+        let address = socket.local_addr().unwrap();
+        let _inherited = socket2::SockRef::from(&socket).try_clone().unwrap();
+        let port = Port::of(&socket);
+        drop(socket);
+        assert_eq!(listen(address).unwrap_err().kind(), io::ErrorKind::AddrInUse);
+        port.release();
+        listen(address).unwrap();
+    }
 }
