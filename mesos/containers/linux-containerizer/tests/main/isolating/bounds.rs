@@ -37,11 +37,10 @@ fn cpus_set_shares_and_an_enforced_quota() {
     isolated_with(options, |f| async {
         let id = ContainerId::from("c");
         let script = cat_cgroup_files("cpu", &["cpu.shares", "cpu.cfs_quota_us", "cpu.cfs_period_us"]);
-        let mut config = f.config(&id, shell(&format!("{script}; echo up >&2; while :; do :; done")));
+        let mut config = f.config(&id, shell(&format!("echo $({script}); while :; do :; done")));
         config.resources = vec![resource("cpus", 0.1)];
         f.containerizer.launch(&id, config).await.unwrap();
-        f.wait_for_file(&id, "stderr").await;
-        assert_eq!(f.wait_for_file(&id, "stdout").await, "102\n10000\n100000\n");
+        assert_eq!(f.wait_for_file(&id, "stdout").await, "102 10000 100000\n");
         // The container is throttled repeatedly, which limits it to a tenth of a CPU.
         let usage = loop {
             let usage = f.containerizer.usage(&id).await.unwrap();
