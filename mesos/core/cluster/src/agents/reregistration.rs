@@ -76,7 +76,7 @@ impl Cluster {
 
     pub(crate) fn reregistration_authorized(
         &mut self,
-        mut registration: Reregistration,
+        registration: Reregistration,
         allowed: bool,
         cx: &mut Step<'_>,
     ) {
@@ -100,15 +100,9 @@ impl Cluster {
             self.end_transition(id, Transition::Reregistering);
             return;
         }
-        let known = self.agent(id).map(|agent| &agent.info);
-        let known = known.or_else(|| self.state.recovered_agents.get(id));
+        let known = self.agent(id).map(|agent| &*agent.info);
+        let known = known.or_else(|| self.state.recovered_agents.get(id).map(|info| &**info));
         let operation = match known {
-            Some(known) if *known == report.info => {
-                // The registry keeps its copy, so a second one would only take memory.
-                registration.report.info = Arc::clone(known);
-                self.readmitted(registration, Ok(()), cx);
-                return;
-            }
             Some(known) if same_info(known, &report.info) => {
                 self.readmitted(registration, Ok(()), cx);
                 return;
@@ -184,6 +178,9 @@ impl Cluster {
 
 /// Returns whether two `AgentInfo`s are equal, ignoring the order of resources.
 fn same_info(a: &AgentInfo, b: &AgentInfo) -> bool {
+    if a == b {
+        return true;
+    }
     let without_resources = |info: &AgentInfo| AgentInfo { resources: Vec::new(), ..info.clone() };
     let resources = |info: &AgentInfo| Resources::from_protos(info.resources.iter().cloned()).ok();
     without_resources(a) == without_resources(b) && resources(a) == resources(b)
