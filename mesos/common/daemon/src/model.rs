@@ -30,5 +30,5 @@ pub use agent::{AgentCapabilities, AgentInfo, Domain, MasterCapabilities, Master
 pub use executor::{CommandInfo, ExecutorInfo};
 pub use framework::{FrameworkDetails, FrameworkSummary, Offer};
 pub use resources::{Resources, ResourcesFull};
-pub use task::{ContainerStatus, NetworkInfo, PendingTask, Task, TaskStatus};
+pub use task::{ContainerStatus, NetworkInfo, PendingTask, Task, TaskStatus, TaskWithResources};
 pub use value::{Attributes, Labels, Proto};

@@ -169,14 +169,16 @@ struct Details<'a> {
 impl<'a> Details<'a> {
     fn new(framework: &'a Framework) -> Self {
         let reregistered = framework.reregistered_time != framework.registered_time;
+        let brief = Brief::new(framework);
+        let resources = [brief.used_resources.clone(), brief.offered_resources.clone()].into_iter().collect();
         Self {
-            brief: Brief::new(framework),
+            brief,
             details: FrameworkDetails(&framework.info),
             registered_time: framework.registered_time.as_secs_f64(),
             unregistered_time: framework.unregistered_time.map_or(0.0, |time| time.as_secs_f64()),
             reregistered_time: reregistered.then(|| framework.reregistered_time.as_secs_f64()),
             offer_constraints: framework.offer_constraints.as_deref().map(model::Proto),
-            resources: sum(framework.used().chain(framework.offered())),
+            resources,
         }
     }
 }
@@ -186,7 +188,8 @@ pub(super) struct TaskJson<'a>(pub(super) &'a Task);
 
 impl Serialize for TaskJson<'_> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        model::Task(&self.0.info()).serialize(serializer)
+        model::TaskWithResources { task: &self.0.details(), resources: &self.0.resources }
+            .serialize(serializer)
     }
 }
 

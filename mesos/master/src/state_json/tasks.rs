@@ -36,7 +36,7 @@ struct TimestampedTask<'a> {
 
 impl<'a> TimestampedTask<'a> {
     fn new(task: &'a Arc<Task>) -> Self {
-        Self { time: task.info().statuses.first().and_then(|status| status.timestamp), task }
+        Self { time: task.details().statuses.first().and_then(|status| status.timestamp), task }
     }
 }
 

@@ -15,38 +15,63 @@ pub struct Task<'a>(pub &'a v1::Task);
 
 impl Serialize for Task<'_> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let task = self.0;
-        let mut map = serializer.serialize_map(None)?;
-        map.serialize_entry("id", &task.task_id.value)?;
-        map.serialize_entry("name", &task.name)?;
-        map.serialize_entry("framework_id", &task.framework_id.value)?;
-        map.serialize_entry("executor_id", task.executor_id.as_ref().map_or("", |id| &id.value))?;
-        map.serialize_entry("slave_id", &task.agent_id.value)?;
-        map.serialize_entry("state", task.state().as_str_name())?;
-        map.serialize_entry("resources", &Resources::from(&task.resources[..]))?;
-        map.serialize_entry("role", role_of(&task.resources))?;
-        let statuses: Vec<TaskStatus<'_>> = task.statuses.iter().map(TaskStatus).collect();
-        map.serialize_entry("statuses", &statuses)?;
-        if let Some(user) = &task.user {
-            map.serialize_entry("user", user)?;
-        }
-        if let Some(labels) = &task.labels {
-            map.serialize_entry("labels", &Labels(labels))?;
-        }
-        if let Some(discovery) = &task.discovery {
-            map.serialize_entry("discovery", &Proto(discovery))?;
-        }
-        if let Some(container) = &task.container {
-            map.serialize_entry("container", &Proto(&mesos_api::redact::container(container)))?;
-        }
-        if let Some(check) = &task.health_check {
-            map.serialize_entry("health_check", &Proto(&**check))?;
-        }
-        if !task.limits.is_empty() {
-            map.serialize_entry("limits", &Limits(&task.limits))?;
-        }
-        map.end()
+        let resources = &self.0.resources[..];
+        serialize_task(self.0, &Resources::from(resources), role_of(resources), serializer)
     }
+}
+
+/// The same as [`Task`], for a task whose resources are kept beside its message.
+#[derive(Clone, Copy, Debug)]
+pub struct TaskWithResources<'a> {
+    /// The task. Its own list of resources is ignored.
+    pub task: &'a v1::Task,
+    /// The task's resources.
+    pub resources: &'a mesos_resources::Resources,
+}
+
+impl Serialize for TaskWithResources<'_> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let role = self.resources.iter().next().and_then(|resource| resource.allocation_role());
+        serialize_task(self.task, &Resources::from(self.resources), role.unwrap_or("*"), serializer)
+    }
+}
+
+fn serialize_task<S: Serializer>(
+    task: &v1::Task,
+    resources: &Resources,
+    role: &str,
+    serializer: S,
+) -> Result<S::Ok, S::Error> {
+    let mut map = serializer.serialize_map(None)?;
+    map.serialize_entry("id", &task.task_id.value)?;
+    map.serialize_entry("name", &task.name)?;
+    map.serialize_entry("framework_id", &task.framework_id.value)?;
+    map.serialize_entry("executor_id", task.executor_id.as_ref().map_or("", |id| &id.value))?;
+    map.serialize_entry("slave_id", &task.agent_id.value)?;
+    map.serialize_entry("state", task.state().as_str_name())?;
+    map.serialize_entry("resources", resources)?;
+    map.serialize_entry("role", role)?;
+    let statuses: Vec<TaskStatus<'_>> = task.statuses.iter().map(TaskStatus).collect();
+    map.serialize_entry("statuses", &statuses)?;
+    if let Some(user) = &task.user {
+        map.serialize_entry("user", user)?;
+    }
+    if let Some(labels) = &task.labels {
+        map.serialize_entry("labels", &Labels(labels))?;
+    }
+    if let Some(discovery) = &task.discovery {
+        map.serialize_entry("discovery", &Proto(discovery))?;
+    }
+    if let Some(container) = &task.container {
+        map.serialize_entry("container", &Proto(&mesos_api::redact::container(container)))?;
+    }
+    if let Some(check) = &task.health_check {
+        map.serialize_entry("health_check", &Proto(&**check))?;
+    }
+    if !task.limits.is_empty() {
+        map.serialize_entry("limits", &Limits(&task.limits))?;
+    }
+    map.end()
 }
 
 /// A task that has been launched but has not reached its agent yet. It is shown as staging.

@@ -113,6 +113,10 @@ fn task_has_the_keys_that_clients_read() {
         "labels": [{ "key": "k", "value": "v" }],
         "discovery": { "visibility": "CLUSTER", "name": "web" },
     });
+    let resources = mesos_resources::Resources::from_protos(task.resources.clone()).unwrap();
+    let without_resources = v1::Task { resources: Vec::new(), ..task.clone() };
+    let beside = TaskWithResources { task: &without_resources, resources: &resources };
+    assert_eq!(json_of(beside), json_of(Task(&task)));
     let mut json = json_of(Task(&task));
     // An IP address has a field with a protobuf default, which is also serialized.
     if let Some(address) =

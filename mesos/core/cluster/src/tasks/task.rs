@@ -77,6 +77,15 @@ impl Task {
         }
     }
 
+    /// Like [`info`](Self::info), but `resources` may be empty. That is faster, for callers that do not read them.
+    #[must_use]
+    pub fn details(&self) -> Cow<'_, v1::Task> {
+        match &self.repr {
+            Repr::Decoded(info) => Cow::Borrowed(info),
+            Repr::Lazy(lazy) => Cow::Owned(lazy.decode(&Resources::new())),
+        }
+    }
+
     /// Appends the encoding of [`info`](Self::info).
     pub fn encode_into(&self, bytes: &mut Vec<u8>) {
         match &self.repr {
@@ -150,7 +159,7 @@ impl Task {
 
     /// Returns whether `uuid` belongs to the last update sent to the scheduler.
     pub(crate) fn last_sent(&self, uuid: &[u8]) -> bool {
-        self.info().status_update_uuid.as_deref() == Some(uuid)
+        self.details().status_update_uuid.as_deref() == Some(uuid)
     }
 
     /// Returns the latest state known to the agent.

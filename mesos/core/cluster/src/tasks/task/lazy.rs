@@ -7,9 +7,12 @@ use mesos_api::Message;
 use mesos_api::protobuf::{self, Value};
 use mesos_api::v1::resource::AllocationInfo;
 use mesos_api::v1::{self, AgentId, ExecutorId, FrameworkId, Resource, TaskId, TaskState};
+use mesos_resources::encode::{Form, encode_allocation};
 use mesos_resources::{Resources, format, validate};
 
 use super::Task;
+
+const TYPICAL_RESOURCE_BYTES: usize = 64;
 
 /// A task with only its frequently used fields decoded. A failover can bring in hundreds of thousands of
 /// tasks, and fields such as labels are rarely read.
@@ -56,8 +59,14 @@ impl Lazy {
         }
         protobuf::put(bytes, field::AGENT_ID, &*self.agent);
         prost::encoding::int32::encode(field::STATE, &(self.state as i32), bytes);
+        let mut encoded = Vec::with_capacity(TYPICAL_RESOURCE_BYTES);
         for resource in resources.iter() {
-            protobuf::put(bytes, field::RESOURCES, &resource.to_proto());
+            encoded.clear();
+            resource.encode(Form::Refined, &mut encoded);
+            if let Some(role) = resource.allocation_role() {
+                encode_allocation(role, &mut encoded);
+            }
+            protobuf::put_message(bytes, field::RESOURCES, std::iter::once(encoded.as_slice()));
         }
         if let Some(state) = self.status_update_state {
             prost::encoding::int32::encode(field::STATUS_UPDATE_STATE, &(state as i32), bytes);
