@@ -188,8 +188,13 @@ pub(super) struct TaskJson<'a>(pub(super) &'a Task);
 
 impl Serialize for TaskJson<'_> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        model::TaskWithResources { task: &self.0.details(), resources: &self.0.resources }
-            .serialize(serializer)
+        let task = &*self.0.details();
+        // The message's own list comes first, because only it has the resources whose amount is zero.
+        if task.resources.is_empty() {
+            model::TaskWithResources { task, resources: &self.0.resources }.serialize(serializer)
+        } else {
+            model::Task(task).serialize(serializer)
+        }
     }
 }
 
