@@ -2,36 +2,21 @@
 
 use std::cell::OnceCell;
 use std::io;
-use std::sync::{Arc, OnceLock};
+use std::sync::Arc;
+use std::time::Instant;
 
 use mesos_api::v1::ResourceStatistics;
 use nix::unistd::{SysconfVar, sysconf};
-use stout::proc;
 
-use crate::ancestry::Ancestry;
-
-/// A snapshot of all host processes, read on first use.
-#[derive(Debug, Default)]
-pub(crate) struct ProcessTable(OnceLock<io::Result<Ancestry>>);
-
-impl ProcessTable {
-    pub(crate) fn is_read(&self) -> bool {
-        self.0.get().is_some()
-    }
-
-    fn process_trees(&self, supervisors: &[u32]) -> io::Result<Vec<&proc::Stat>> {
-        match self.0.get_or_init(Ancestry::read) {
-            Ok(ancestry) => Ok(ancestry.process_trees(supervisors)),
-            Err(error) => Err(io::Error::new(error.kind(), error.to_string())),
-        }
-    }
-}
+use crate::ancestry::{Ancestry, Scanner};
 
 /// A container's processes, measured on first use and then cached.
 #[derive(Debug)]
 pub(crate) struct Processes {
     supervisors: Vec<u32>,
-    table: Arc<ProcessTable>,
+    scanner: Arc<Scanner>,
+    /// The time of the query. Queries that wait together share one scan.
+    asked: Instant,
     measured: OnceCell<Measured>,
 }
 
@@ -47,16 +32,16 @@ pub(crate) struct Measured {
 
 impl Processes {
     /// Selects the descendants of `supervisors`. The supervisors themselves are not counted.
-    pub(crate) fn below(supervisors: Vec<u32>, table: Arc<ProcessTable>) -> Self {
-        Self { supervisors, table, measured: OnceCell::new() }
+    pub(crate) fn below(supervisors: Vec<u32>, scanner: Arc<Scanner>) -> Self {
+        Self { supervisors, scanner, asked: Instant::now(), measured: OnceCell::new() }
     }
 
     pub(crate) fn measured(&self) -> io::Result<&Measured> {
         if let Some(measured) = self.measured.get() {
             return Ok(measured);
         }
-        let measured = measure(&self.supervisors, &self.table)?;
-        Ok(self.measured.get_or_init(|| measured))
+        let ancestry = self.scanner.scan(self.asked)?;
+        Ok(self.measured.get_or_init(|| measure(&self.supervisors, &ancestry)))
     }
 }
 
@@ -76,14 +61,14 @@ impl Measured {
 
 /// Sums the usage of the processes. The CPU time of exited processes is included in their parents', so CPU
 /// totals never decrease.
-fn measure(supervisors: &[u32], table: &ProcessTable) -> io::Result<Measured> {
+fn measure(supervisors: &[u32], ancestry: &Ancestry) -> Measured {
     let constant =
         |variable, usual: i64| sysconf(variable).ok().flatten().filter(|value| *value > 0).unwrap_or(usual);
     let ticks_per_second = constant(SysconfVar::CLK_TCK, 100) as f64;
     let page_size = constant(SysconfVar::PAGE_SIZE, 4096) as u64;
 
     let (mut user, mut system, mut resident_bytes, mut threads, mut count) = (0u64, 0u64, 0u64, 0u32, 0u32);
-    for process in table.process_trees(supervisors)? {
+    for process in ancestry.process_trees(supervisors) {
         let (children_user, children_system) = process.children_ticks;
         if supervisors.contains(&process.pid) {
             user = user.saturating_add(children_user);
@@ -97,7 +82,7 @@ fn measure(supervisors: &[u32], table: &ProcessTable) -> io::Result<Measured> {
         count += u32::from(!process.has_exited());
     }
     let (user_secs, system_secs) = (user as f64 / ticks_per_second, system as f64 / ticks_per_second);
-    Ok(Measured { count, threads, user_secs, system_secs, resident_bytes })
+    Measured { count, threads, user_secs, system_secs, resident_bytes }
 }
 
 #[cfg(test)]
@@ -109,13 +94,13 @@ mod tests {
         let mut child = std::process::Command::new("sh").args(["-c", "sleep 600; true"]).spawn().unwrap();
         let deadline = std::time::Instant::now() + std::time::Duration::from_secs(60);
         let usage = loop {
-            let usage = measure(&[child.id()], &ProcessTable::default()).unwrap();
+            let usage = measure(&[child.id()], &Ancestry::read().unwrap());
             // A process has no resident pages for a moment during `exec`.
             if usage.resident_bytes > 0 || std::time::Instant::now() > deadline {
                 break usage;
             }
         };
-        proc::signal_process_tree(child.id(), &[], nix::sys::signal::Signal::SIGKILL).unwrap();
+        stout::proc::signal_process_tree(child.id(), &[], nix::sys::signal::Signal::SIGKILL).unwrap();
         child.wait().unwrap();
         assert!(usage.resident_bytes > 0, "{usage:?}");
         assert_eq!((usage.count, usage.threads), (1, 1));

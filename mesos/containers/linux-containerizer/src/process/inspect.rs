@@ -1,7 +1,7 @@
 //! Container status and usage queries, which are batched because they usually cover all containers.
 
 use std::collections::VecDeque;
-use std::sync::{Arc, Weak};
+use std::sync::Arc;
 
 use libprocess::{Context, Future, Promise};
 use mesos_api::v1;
@@ -10,7 +10,7 @@ use mesos_containerizer_api::Id;
 use super::ContainerizerProcess;
 use crate::ContainerError;
 use crate::isolator::Subject;
-use crate::usage::{ProcessTable, Processes};
+use crate::usage::Processes;
 
 /// The maximum number of inspection threads and of inspections per batch. Reading a few kernel files is
 /// cheaper than waking a thread.
@@ -22,16 +22,6 @@ const BATCH_MAX: usize = 64;
 pub(super) struct Inspections {
     waiting: VecDeque<Box<dyn FnOnce() + Send>>,
     threads: usize,
-    table: Weak<ProcessTable>,
-}
-
-impl Inspections {
-    /// Returns the host's process table, shared by all queries that arrive before it is read.
-    fn table(&mut self) -> Arc<ProcessTable> {
-        let table = self.table.upgrade().filter(|table| !table.is_read()).unwrap_or_default();
-        self.table = Arc::downgrade(&table);
-        table
-    }
 }
 
 impl ContainerizerProcess {
@@ -69,7 +59,7 @@ impl ContainerizerProcess {
         let subtree_entries = id.subtree(&self.containers);
         let helpers: Vec<u32> =
             subtree_entries.filter_map(|(_, container)| Some(container.process()?.pid)).collect();
-        let processes = Processes::below(helpers, self.inspections.table());
+        let processes = Processes::below(helpers, Arc::clone(&self.scanner));
         let requests = record.resources.limits();
         let limits = record.limits.or(requests).finite();
         let mut statistics = v1::ResourceStatistics {
@@ -103,7 +93,7 @@ impl ContainerizerProcess {
     }
 
     fn dispatch_inspections(&mut self, cx: &mut Context<Self>) {
-        let Inspections { waiting, threads, .. } = &mut self.inspections;
+        let Inspections { waiting, threads } = &mut self.inspections;
         if waiting.is_empty() || *threads == THREADS_MAX {
             return;
         }
