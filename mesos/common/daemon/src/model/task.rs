@@ -85,31 +85,22 @@ pub struct PendingTask<'a> {
 
 impl Serialize for PendingTask<'_> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let task = self.task;
-        let mut map = serializer.serialize_map(None)?;
-        map.serialize_entry("id", &task.task_id.value)?;
-        map.serialize_entry("name", &task.name)?;
-        map.serialize_entry("framework_id", &self.framework_id.value)?;
-        let executor_id = task.executor.as_ref().map_or("", |executor| &executor.executor_id.value);
-        map.serialize_entry("executor_id", executor_id)?;
-        map.serialize_entry("slave_id", &task.agent_id.value)?;
-        map.serialize_entry("state", TaskState::TaskStaging.as_str_name())?;
-        map.serialize_entry("resources", &Resources::from(&task.resources[..]))?;
-        map.serialize_entry("role", role_of(&task.resources))?;
-        map.serialize_entry::<str, [(); 0]>("statuses", &[])?;
-        if let Some(labels) = &task.labels {
-            map.serialize_entry("labels", &Labels(labels))?;
-        }
-        if let Some(discovery) = &task.discovery {
-            map.serialize_entry("discovery", &Proto(discovery))?;
-        }
-        if let Some(container) = &task.container {
-            map.serialize_entry("container", &Proto(&mesos_api::redact::container(container)))?;
-        }
-        if !task.limits.is_empty() {
-            map.serialize_entry("limits", &Limits(&task.limits))?;
-        }
-        map.end()
+        let info = self.task;
+        let task = v1::Task {
+            task_id: info.task_id.clone(),
+            name: info.name.clone(),
+            framework_id: self.framework_id.clone(),
+            executor_id: info.executor.as_ref().map(|executor| executor.executor_id.clone()),
+            agent_id: info.agent_id.clone(),
+            state: TaskState::TaskStaging as i32,
+            resources: info.resources.clone(),
+            labels: info.labels.clone(),
+            discovery: info.discovery.clone(),
+            container: info.container.clone(),
+            limits: info.limits.clone(),
+            ..v1::Task::default()
+        };
+        Task(&task).serialize(serializer)
     }
 }
 
