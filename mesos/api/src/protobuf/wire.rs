@@ -41,7 +41,8 @@ impl<'a> Entries<'a> {
         Self { rest: bytes }
     }
 
-    #[inline]
+    // A call would return the entry through memory, which costs more than parsing it.
+    #[inline(always)]
     fn entry(&mut self, depth: usize) -> Option<(Entry<'a>, u64)> {
         let whole = self.rest;
         let tag = varint(&mut self.rest)?;
