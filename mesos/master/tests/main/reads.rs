@@ -72,6 +72,22 @@ async fn json_and_protobuf_state_are_equivalent() {
 }
 
 #[tokio::test]
+async fn task_shows_its_resources_of_zero_amount() {
+    let fixture = Fixture::paused(Flags::default()).await;
+    let (_agent, _) = Peer::agent(&fixture, "cpus:4;mem:1024").await;
+    let mut scheduler = fixture.framework().await;
+    let offer = scheduler.offer().await;
+    let mut task = task("t1", &offer, 1.0);
+    let licenses = json!({"name": "licenses", "type": "SCALAR", "scalar": {"value": 0.0}});
+    task["resources"].as_array_mut().unwrap().push(licenses);
+    fixture.launch(&scheduler, &offer, json!([task])).await;
+    fixture.node.clock().settle().await;
+    let expected = json!({"cpus": 1.0, "mem": 64.0, "disk": 0.0, "gpus": 0.0, "licenses": 0.0});
+    assert_eq!(fixture.get("/state").await.json()["frameworks"][0]["tasks"][0]["resources"], expected);
+    fixture.node.shutdown().await;
+}
+
+#[tokio::test]
 async fn conditional_get_returns_304_until_the_state_changes() {
     let fixture = Fixture::paused(Flags::default()).await;
     let mut schedulers = Vec::new();
