@@ -17,6 +17,7 @@ use tracing::error;
 use crate::disk;
 use crate::launcher::Launcher;
 use crate::process::AgentProcess;
+use crate::sandbox::write_access_record;
 use crate::volumes::{devices, volumes};
 
 /// The delay before retrying a failed checkpoint.
@@ -139,9 +140,10 @@ impl AgentProcess {
             environment,
             pid_file,
         } = launch;
+        let (sandbox, object) = (directory.clone(), self.sandbox_object(&run));
         let written = cx.node().run_blocking(move || {
             disk::write_files(&files)?;
-            disk::make_links(&links)
+            disk::make_links(&links).inspect(|()| _ = write_access_record(&sandbox, &object))
         });
         let mut config = ContainerConfig {
             user,

@@ -37,8 +37,8 @@ impl AgentProcess {
         }));
     }
 
-    /// Attaches a run's sandbox under its own path and under the executor's `latest` paths.
-    pub(crate) fn attach_sandbox(&mut self, cx: &Context<Self>, run: RunKey, directory: PathBuf) {
+    /// Returns what the readers of a run's sandbox are authorized for.
+    pub(crate) fn sandbox_object(&self, run: &RunKey) -> Object {
         let mut object = Object::any();
         if let Some(framework) = self.workload.framework(&run.framework) {
             object = object.with_framework(framework.info.clone());
@@ -46,6 +46,12 @@ impl AgentProcess {
         if let Some(executor) = self.workload.executor(&run.framework, &run.executor) {
             object = object.with_executor(executor.info.clone());
         }
+        object
+    }
+
+    /// Attaches a run's sandbox under its own path and under the executor's `latest` paths.
+    pub(crate) fn attach_sandbox(&mut self, cx: &Context<Self>, run: RunKey, directory: PathBuf) {
+        let object = self.sandbox_object(&run);
         let access = Access { action: Action::AccessSandbox, object: object.clone() };
         let own = directory.to_string_lossy().into_owned();
         for path in self.latest_paths(&run).into_iter().chain([own]) {
@@ -67,16 +73,18 @@ impl AgentProcess {
             self.attached.push_back(oldest);
             return;
         }
-        cx.run_blocking(
-            move || (records::write(&oldest.directory, &oldest.object), oldest),
-            |agent, _cx, (written, oldest)| match written {
-                Ok(()) => agent.setup.files.detach_if_at(agent.all_paths(&oldest), oldest.directory),
-                Err(error) => {
-                    warn!(path = %oldest.directory.display(), %error, "failed to record who may read a sandbox");
-                    agent.attached.push_back(oldest);
-                }
-            },
-        );
+        // The record may be missing, for example if an earlier release has launched the run.
+        let record = move || {
+            let is_removed = !oldest.directory.exists();
+            (is_removed || write_access_record(&oldest.directory, &oldest.object), oldest)
+        };
+        cx.run_blocking(record, |agent, _cx, (can_detach, oldest)| {
+            if can_detach {
+                agent.setup.files.detach_if_at(agent.all_paths(&oldest), oldest.directory);
+            } else {
+                agent.attached.push_back(oldest);
+            }
+        });
     }
 
     fn all_paths(&self, attached: &Attached) -> Vec<String> {
@@ -111,6 +119,15 @@ impl AgentProcess {
         let virtual_paths = virtual_latest(framework, executor);
         virtual_paths.into_iter().chain([sandboxes.to_string_lossy().into_owned()]).collect()
     }
+}
+
+/// Lets `/files` serve a sandbox that is not attached, also after a restart. Returns whether it succeeded. Blocks.
+pub(crate) fn write_access_record(sandbox: &Path, object: &Object) -> bool {
+    let written = records::write(sandbox, object);
+    if let Err(error) = &written {
+        warn!(path = %sandbox.display(), %error, "failed to record who may read a sandbox");
+    }
+    written.is_ok()
 }
 
 /// Detaches a removed directory from `/files`.

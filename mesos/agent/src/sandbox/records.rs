@@ -1,4 +1,4 @@
-//! Access records, which let `/files` authorize the readers of an old sandbox without keeping anything in memory.
+//! Access records, which let `/files` authorize the readers of a sandbox that the agent does not have in memory.
 //!
 //! The record of `runs/ID` is `runs/.ID.access`. It is a protobuf message with the `FrameworkInfo` in field 1, and the
 //! `ExecutorInfo`, without its environment, data and secrets, in field 2.
@@ -22,9 +22,9 @@ fn record_of(sandbox: &Path) -> Option<PathBuf> {
     Some(runs.join(format!(".{}.access", sandbox.file_name()?.to_string_lossy())))
 }
 
-/// Writes the record of a sandbox, unless the sandbox has been removed.
+/// Writes the record of a sandbox.
 pub(super) fn write(sandbox: &Path, object: &Object) -> io::Result<()> {
-    let Some(record) = record_of(sandbox).filter(|_| sandbox.exists()) else { return Ok(()) };
+    let Some(record) = record_of(sandbox) else { return Ok(()) };
     let mut bytes = Vec::new();
     if let Some(framework) = &object.framework {
         protobuf::put(&mut bytes, FRAMEWORK, &**framework);

@@ -1,4 +1,4 @@
-//! Tests of sandboxes beyond the number that the agent keeps in memory.
+//! Tests of sandboxes that the agent does not have in memory.
 
 use std::time::Duration;
 
@@ -8,7 +8,7 @@ use mesos_api::v1::{ContainerInfo, TaskInfo, container_info};
 
 use crate::fixture::{Fixture, agent_pid, framework, run, run_task, task, tests};
 
-tests![old_sandboxes_and_their_volumes_stay_readable];
+tests![old_sandboxes_and_their_volumes_stay_readable, sandbox_of_a_terminated_task_is_readable_after_a_crash];
 
 /// Runs a task until its executor has gone.
 async fn finish(fixture: &mut Fixture, agent: &Agent, task: TaskInfo) {
@@ -63,6 +63,25 @@ fn old_sandboxes_and_their_volumes_stay_readable() {
         assert_eq!(fixture.get(&read("plain", "stdout")).await["data"], "hello\n");
         assert_eq!(fixture.get(&read("writer", "data/file")).await["data"], "rows\n");
         assert_eq!(fixture.request(Method::GET, &read("absent", "stdout"), &[], "").await.status, 404);
+        agent.stop().await;
+    });
+}
+
+fn sandbox_of_a_terminated_task_is_readable_after_a_crash() {
+    run(|mut fixture| async move {
+        let agent = fixture.registered().await;
+        finish(&mut fixture, &agent, running("plain", "echo hello")).await;
+        fixture.crash().await;
+        let agent = fixture.agent(fixture.flags()).await;
+        crate::recovery::reregistered(&mut fixture).await;
+
+        let sandbox = fixture.work_dir().join("slaves/S0/frameworks/F/executors/plain/runs/latest");
+        for path in [latest("plain"), sandbox.canonicalize().unwrap().display().to_string()] {
+            assert_eq!(
+                fixture.get(&format!("/files/read?path={path}/stdout&offset=0")).await["data"],
+                "hello\n"
+            );
+        }
         agent.stop().await;
     });
 }
