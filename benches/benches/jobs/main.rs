@@ -16,7 +16,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use bars::Limit;
-use bench_support::binary;
+use bench_support::arguments::Syntax;
 use bench_support::host::Host;
 use bench_support::synthetic::Agents;
 use libprocess::Node;
@@ -160,7 +160,8 @@ async fn measure_discovery(agents: u32) -> Vec<String> {
 }
 
 fn main() -> ExitCode {
-    let bars = match (binary::path_argument("--nomad"), Host::current()) {
+    let arguments = Syntax { program_flag: Some("--nomad"), ..Syntax::default() }.read();
+    let bars = match (arguments.program, Host::current()) {
         (Some(nomad), Some(host)) => nomad::measure(&host, &nomad),
         (Some(_), None) => return Host::run_inside(),
         (None, _) => measure_synthetic(),

@@ -9,23 +9,27 @@ mod plateau;
 
 use std::process::ExitCode;
 
+use bench_support::arguments::Syntax;
 use bench_support::binary;
 use bench_support::host::Host;
 
 const LAUNCHERS: [&str; 2] = ["linux", "posix"];
 
+/// Both measurements run a tenth of the count at a time.
+const COUNT_MIN: usize = 10;
+
 fn main() -> ExitCode {
+    let syntax =
+        Syntax { program_flag: None, parts: &["linux", "posix", "memory"], count_min: Some(COUNT_MIN) };
+    let arguments = syntax.read();
     let Some(host) = Host::current() else { return Host::run_inside() };
     let mesos = host.install(&binary::mesos());
-    let given = |part: &str| std::env::args().any(|argument| argument == part);
-    let count = std::env::args().find_map(|argument| argument.parse::<usize>().ok());
-    let scaled = |usual: usize| count.unwrap_or(if bars::is_quick() { usual / 50 } else { usual });
-    let is_default = !given("memory") && !LAUNCHERS.into_iter().any(given);
+    let scaled = |usual: usize| arguments.count.unwrap_or(if bars::is_quick() { usual / 50 } else { usual });
     let mut bars = Vec::new();
-    for launcher in LAUNCHERS.into_iter().filter(|launcher| is_default || given(launcher)) {
+    for launcher in LAUNCHERS.into_iter().filter(|launcher| arguments.selects(launcher, true)) {
         bars.extend(growth::measure(&host, &mesos, launcher, scaled(1_000)));
     }
-    if given("memory") {
+    if arguments.selects("memory", false) {
         bars.extend(plateau::measure(&host, &mesos, scaled(100_000)));
     }
     bars::print_bars(&bars);

@@ -9,6 +9,7 @@ use std::time::Instant;
 
 use bars::{Limit, median};
 use bench_support::agents::Agents;
+use bench_support::arguments::Syntax;
 use bench_support::binary;
 use bench_support::client::{Client, Request};
 use bench_support::daemon::{Daemon, free_port, get, until, until_metric};
@@ -101,22 +102,23 @@ fn compare(binaries: &[PathBuf; 2], name: &str, limit: f64, measure: impl Fn(&Pa
 }
 
 fn main() -> ExitCode {
-    let Some(baseline) = binary::path_argument("--baseline") else {
+    let syntax = Syntax { program_flag: Some("--baseline"), parts: &["failover", "state"], count_min: None };
+    let arguments = syntax.read();
+    let Some(baseline) = arguments.program.clone() else {
         println!(
             "Skipped: name another mesos binary with 'cargo bench --bench versions -- --baseline PATH'."
         );
         return ExitCode::SUCCESS;
     };
     let binaries = [binary::mesos(), baseline];
-    let given = |part: &str| std::env::args().any(|argument| argument == part);
     let scaled =
         |shape: Shape| if bars::is_quick() { Shape { agents: shape.agents / 100, ..shape } } else { shape };
     println!("{:<20}{:>12}{:>14}{:>8}", "", "this, s", "baseline, s", "ratio");
     let mut bars = Vec::new();
-    if given("failover") || !given("state") {
+    if arguments.selects("failover", true) {
         bars.push(compare(&binaries, "failover/cpu", 2.0 / 3.0, |mesos| failover(mesos, scaled(FAILOVER))));
     }
-    if given("state") || !given("failover") {
+    if arguments.selects("state", true) {
         for (name, request, limit) in DOCUMENTS {
             bars.push(compare(&binaries, name, limit, |mesos| first_read(mesos, scaled(STATE), &request)));
         }

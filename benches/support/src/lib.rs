@@ -3,6 +3,7 @@
 #![forbid(unsafe_code)]
 
 pub mod agents;
+pub mod arguments;
 pub mod binary;
 pub mod child;
 pub mod client;
