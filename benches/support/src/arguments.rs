@@ -1,6 +1,7 @@
 //! The command line of a benchmark that runs other programs.
 
 use std::fmt::{self, Display};
+use std::io;
 use std::path::{Path, PathBuf};
 
 /// The arguments that a benchmark accepts, besides `--bench` and `--quick`.
@@ -24,6 +25,26 @@ pub struct Arguments {
     parts: Vec<String>,
 }
 
+/// A mistake on the command line or in the environment.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum ArgumentError {
+    #[error("unknown argument '{0}'")]
+    Unknown(String),
+    #[error("the count must be at least {min}")]
+    CountTooSmall { min: usize },
+    #[error("{flag} needs a path")]
+    MissingPath { flag: String },
+    #[error("{name}: '{}' is not a file", path.display())]
+    NotAFile { name: String, path: PathBuf },
+    #[error("{name}: cannot open '{}': {cause}{}", path.display(), hint(path))]
+    Open { name: String, path: PathBuf, cause: io::Error },
+}
+
+/// Cargo runs a benchmark in its package's directory, and not in the user's.
+fn hint(path: &Path) -> &'static str {
+    if path.is_relative() { "; use an absolute path" } else { "" }
+}
+
 impl Arguments {
     /// Returns whether a part was selected, or none was and this one runs by default.
     pub fn selects(&self, part: &str, by_default: bool) -> bool {
@@ -34,32 +55,35 @@ impl Arguments {
 impl Syntax {
     /// Parses this process's arguments, and exits if they are invalid.
     pub fn read(&self) -> Arguments {
-        // `cargo test` runs benchmarks too, with the filters and options of a test harness.
-        if !std::env::args().any(|argument| argument == "--bench") {
-            return Arguments::default();
-        }
-        self.parse(std::env::args().skip(1)).unwrap_or_else(|error| refuse(format!("{error}\n{self}")))
+        let words: Vec<String> = std::env::args().skip(1).collect();
+        self.parse(&words).unwrap_or_else(|error| refuse(format_args!("{error}\n{self}")))
     }
 
-    fn parse(&self, mut words: impl Iterator<Item = String>) -> Result<Arguments, String> {
+    fn parse(&self, words: &[String]) -> Result<Arguments, ArgumentError> {
+        // `cargo bench` appends `--bench`. `cargo test` passes the filters and options of a test harness instead.
+        let allows_unknown = !words.iter().any(|word| word == "--bench");
+        let mut words =
+            words.iter().map(String::as_str).filter(|word| !["--bench", "--quick"].contains(word));
         let mut arguments = Arguments::default();
         while let Some(word) = words.next() {
-            let (name, value) =
-                word.split_once('=').map_or((&*word, None), |(name, value)| (name, Some(value)));
+            let (name, value) = match word.split_once('=') {
+                Some((name, value)) => (name, Some(value)),
+                None => (word, None),
+            };
             if Some(name) == self.program_flag {
-                // Cargo appends `--bench` to the user's arguments.
-                let path = value.map(str::to_owned).or_else(|| words.next().filter(|next| next != "--bench"));
-                let path = path.ok_or_else(|| format!("{name} needs a path"))?;
-                arguments.program = Some(program(name, Path::new(&path))?);
-            } else if self.parts.contains(&&*word) {
-                arguments.parts.push(word);
+                let Some(path) = value.or_else(|| words.next()) else {
+                    return Err(ArgumentError::MissingPath { flag: name.to_owned() });
+                };
+                arguments.program = Some(program(name, Path::new(path))?);
+            } else if self.parts.contains(&word) {
+                arguments.parts.push(word.to_owned());
             } else if let (Some(min), Ok(count)) = (self.count_min, word.parse()) {
                 if count < min {
-                    return Err(format!("the count must be at least {min}"));
+                    return Err(ArgumentError::CountTooSmall { min });
                 }
                 arguments.count = Some(count);
-            } else if word != "--bench" && word != "--quick" {
-                return Err(format!("unknown argument '{word}'"));
+            } else if !allows_unknown {
+                return Err(ArgumentError::Unknown(word.to_owned()));
             }
         }
         Ok(arguments)
@@ -82,19 +106,19 @@ impl Display for Syntax {
     }
 }
 
-/// Returns the absolute path of the program that the flag or variable `source` names.
-pub(crate) fn program(source: &str, path: &Path) -> Result<PathBuf, String> {
-    // Cargo runs a benchmark in its package's directory, and not in the user's.
-    let hint = if path.is_relative() { "; use an absolute path" } else { "" };
+/// Returns the absolute path of the program that a flag or variable with this name refers to.
+pub(crate) fn program(name: &str, path: &Path) -> Result<PathBuf, ArgumentError> {
+    let name = name.to_owned();
+    let path = path.to_owned();
     match path.canonicalize() {
         Ok(found) if found.is_file() => Ok(found),
-        Ok(_) => Err(format!("{source}: '{}' is not a file", path.display())),
-        Err(error) => Err(format!("{source}: cannot open '{}': {error}{hint}", path.display())),
+        Ok(_) => Err(ArgumentError::NotAFile { name, path }),
+        Err(cause) => Err(ArgumentError::Open { name, path, cause }),
     }
 }
 
 /// Exits with a usage error.
-pub(crate) fn refuse(error: String) -> ! {
+pub(crate) fn refuse(error: impl Display) -> ! {
     eprintln!("error: {error}");
     std::process::exit(2)
 }
@@ -105,8 +129,15 @@ mod tests {
 
     const SYNTAX: Syntax = Syntax { program_flag: Some("--peer"), parts: &["a", "b"], count_min: Some(20) };
 
-    fn parse(line: &str) -> Result<Arguments, String> {
-        SYNTAX.parse(line.split_whitespace().chain(["--bench"]).map(str::to_owned))
+    fn parse(line: &str) -> Result<Arguments, ArgumentError> {
+        let words: Vec<_> = line.split_whitespace().chain(["--bench"]).map(str::to_owned).collect();
+        SYNTAX.parse(&words)
+    }
+
+    #[test]
+    fn known_arguments_apply_among_those_of_a_test_harness() {
+        let arguments = SYNTAX.parse(&["--nocapture".to_owned(), "b".to_owned()]).unwrap();
+        assert_eq!(arguments.parts, ["b"]);
     }
 
     #[test]
@@ -134,7 +165,7 @@ mod tests {
                 "--peer: cannot open 'no': No such file or directory (os error 2); use an absolute path",
             ),
         ] {
-            assert_eq!(parse(line), Err(error.to_owned()));
+            assert_eq!(parse(line).unwrap_err().to_string(), error);
         }
     }
 }
