@@ -140,10 +140,14 @@ impl AgentProcess {
             environment,
             pid_file,
         } = launch;
-        let (sandbox, object) = (directory.clone(), self.sandbox_object(&run));
+        let sandbox = directory.clone();
+        let object = self.sandbox_object(&run);
         let written = cx.node().run_blocking(move || {
             disk::write_files(&files)?;
-            disk::make_links(&links).inspect(|()| _ = write_access_record(&sandbox, &object))
+            disk::make_links(&links)?;
+            // The task can run without the record, because its sandbox is attached.
+            let _ = write_access_record(&sandbox, &object);
+            Ok::<(), disk::DiskError>(())
         });
         let mut config = ContainerConfig {
             user,

@@ -2,6 +2,7 @@
 
 mod records;
 
+use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -75,15 +76,16 @@ impl AgentProcess {
         }
         // The record may be missing, for example if an earlier release has launched the run.
         let record = move || {
-            let is_removed = !oldest.directory.exists();
-            (is_removed || write_access_record(&oldest.directory, &oldest.object), oldest)
-        };
-        cx.run_blocking(record, |agent, _cx, (can_detach, oldest)| {
-            if can_detach {
-                agent.setup.files.detach_if_at(agent.all_paths(&oldest), oldest.directory);
+            let written = if oldest.directory.exists() {
+                write_access_record(&oldest.directory, &oldest.object)
             } else {
-                agent.attached.push_back(oldest);
-            }
+                Ok(())
+            };
+            (written, oldest)
+        };
+        cx.run_blocking(record, |agent, _cx, (written, oldest)| match written {
+            Ok(()) => agent.setup.files.detach_if_at(agent.all_paths(&oldest), oldest.directory),
+            Err(_) => agent.attached.push_back(oldest),
         });
     }
 
@@ -121,13 +123,11 @@ impl AgentProcess {
     }
 }
 
-/// Lets `/files` serve a sandbox that is not attached, also after a restart. Returns whether it succeeded. Blocks.
-pub(crate) fn write_access_record(sandbox: &Path, object: &Object) -> bool {
-    let written = records::write(sandbox, object);
-    if let Err(error) = &written {
+/// Lets `/files` serve a sandbox that is not attached, also after a restart. Logs a failure. Blocks.
+pub(crate) fn write_access_record(sandbox: &Path, object: &Object) -> io::Result<()> {
+    records::write(sandbox, object).inspect_err(|error| {
         warn!(path = %sandbox.display(), %error, "failed to record who may read a sandbox");
-    }
-    written.is_ok()
+    })
 }
 
 /// Detaches a removed directory from `/files`.
