@@ -36,7 +36,9 @@ impl Reconciliation {
             // The first call finds lost tasks. The second, without names, finds those that have returned.
             let instances = state.jobs.values().flat_map(|job| job.instances.values());
             let missing = instances.flat_map(|instance| &instance.missing).map(|missing| &missing.task);
-            ask(tasks().chain(missing), step);
+            // The second call confirms nearly all healthy tasks, and the rest are named when the retry is due.
+            let can_wait = |task: &Task| task.is_healthy() && task.unconfirmed_since.is_some();
+            ask(tasks().filter(|task| !can_wait(task)).chain(missing), step);
             step.call(Call::reconcile(call::Reconcile { tasks: Vec::new() }));
             self.all_at = step.now + INTERVAL;
             self.unconfirmed_at = Some(step.now + UNCONFIRMED_INTERVAL);
