@@ -25,6 +25,8 @@ pub(crate) struct Leader {
     pub(crate) is_writing: bool,
     /// When the model must advance next.
     pub(crate) due: Time,
+    /// The earliest time at which a status update causes a step.
+    pub(crate) rests_until: Time,
     timer: Option<TaskHandle>,
 }
 
@@ -40,6 +42,7 @@ impl Leader {
             waiting: Vec::new(),
             is_writing: false,
             due: Time::MAX,
+            rests_until: Time::EPOCH,
             timer: None,
         }
     }

@@ -19,6 +19,11 @@ use crate::{Parts, Rejection};
 /// How long events are collected for one step.
 const BATCH_DELAY: Duration = Duration::from_millis(10);
 
+/// A step visits every instance of each job that it advances. After one, status updates are collected for this
+/// multiple of its duration, up to [`REST_MAX`], so that the updates of a large job do not occupy a whole core.
+const REST_FACTOR: u32 = 4;
+const REST_MAX: Duration = Duration::from_millis(50);
+
 /// The time between updates of the metrics, and between checks of the contact with the master.
 const TICK_INTERVAL: Duration = Duration::from_secs(1);
 
@@ -144,8 +149,12 @@ impl ServerProcess {
     fn event(&mut self, cx: &mut Context<Self>, origin: Origin, event: Event) {
         let Role::Leader(leader) = &mut self.role else { return };
         if origin.term == self.term && origin.generation.is_none_or(|it| it == leader.generation) {
+            let mut due = cx.now() + BATCH_DELAY;
+            if matches!(event, Event::Update(_)) {
+                due = due.max(leader.rests_until);
+            }
             leader.scheduler.handle(event, cx.now());
-            leader.step_by(cx.now() + BATCH_DELAY, cx);
+            leader.step_by(due, cx);
         }
     }
 
@@ -154,7 +163,10 @@ impl ServerProcess {
         if leader.is_writing {
             return;
         }
-        let Output { entry, effects, due, changed_jobs, discovery } = leader.scheduler.advance(cx.now());
+        let began = cx.now();
+        let Output { entry, effects, due, changed_jobs, discovery } = leader.scheduler.advance(began);
+        let duration = cx.now().checked_duration_since(began).unwrap_or_default();
+        leader.rests_until = cx.now() + (duration * REST_FACTOR).min(REST_MAX);
         leader.changed_jobs.extend(changed_jobs);
         leader.due = due;
         if entry.is_empty() && leader.waiting.is_empty() {

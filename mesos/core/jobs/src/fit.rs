@@ -171,12 +171,23 @@ fn candidates(left: &Resources, name: &str) -> Vec<Resource> {
     found
 }
 
+fn nth_port(ranges: &Ranges, mut position: u64) -> Option<u64> {
+    for range in ranges.ranges() {
+        let last_position = range.end() - range.start();
+        if position <= last_position {
+            return Some(range.start() + position);
+        }
+        position -= last_position + 1;
+    }
+    None
+}
+
 /// Returns a port of a resource, and that part of the resource. The number 0 selects any port.
 fn select_port(source: &Resource, number: u16, serial: u64) -> Option<(u16, Resource)> {
     let ranges = source.ranges()?;
     let port = if number == 0 {
         let position = serial.checked_rem(ranges.count().min(PORTS_ROTATED))?;
-        ranges.iter().nth(position as usize)?
+        nth_port(ranges, position)?
     } else {
         number.into()
     };
@@ -296,5 +307,17 @@ impl Claim {
             self.reserve.push(disk.clone());
         }
         Ok(disk)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn ports_are_counted_across_ranges() {
+        let ranges = Ranges::from_iter([1..=2, 5..=5, 8..=9]);
+        let ports: Vec<_> = (0..6).map(|position| nth_port(&ranges, position)).collect();
+        assert_eq!(ports, [Some(1), Some(2), Some(5), Some(8), Some(9), None]);
     }
 }

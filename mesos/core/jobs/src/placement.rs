@@ -174,6 +174,8 @@ impl Job {
             self.pin_to(key.index, &task.agent, &task.hostname);
         }
         let instance = self.instances.entry(key).or_default();
+        // Most instances never have a second task, and the default capacity is four.
+        instance.tasks.reserve_exact(1);
         instance.tasks.push(task);
         instance.wait = Wait::Nothing;
         instance.is_changed = true;

@@ -55,6 +55,14 @@ enum Decision {
     Retire,
 }
 
+/// How many of the instances that should run the current version are in which [`Stage`].
+#[derive(Clone, Copy, Debug, Default)]
+struct Census {
+    ready: u32,
+    /// Those that are neither ready nor queued, and so use one of the `parallel` slots.
+    unsettled: u32,
+}
+
 /// The facts that hold during one pass over the instances.
 struct Pass {
     spec: Arc<Spec>,
@@ -172,13 +180,16 @@ impl Job {
             true
         };
         self.replace_tasks_with_outdated_files(step);
-        let pass = Pass::new(self, step);
-        let ready = self.count_in_stage(&pass, Stage::Ready);
-        self.supervise_rollout(ready, step);
-
-        // A rollback has another version.
-        let pass = Pass::new(self, step);
-        self.update_instances(&pass, step);
+        let mut pass = Pass::new(self, step);
+        let mut census = self.census(&pass);
+        let rollout_before = self.header.rollout.state;
+        self.supervise_rollout(census.ready, step);
+        if self.header.rollout.state != rollout_before {
+            // A rollback has another version.
+            pass = Pass::new(self, step);
+            census = self.census(&pass);
+        }
+        self.update_instances(&pass, census.unsettled, step);
         let stand_ins = self.scale_down(&pass, step);
         for instance in self.instances.values_mut() {
             instance.kill_drained(pass.spec.update.drain_delay.0, step);
@@ -200,13 +211,19 @@ impl Job {
         }
     }
 
-    fn count_in_stage(&self, pass: &Pass, stage: Stage) -> u32 {
-        self.updated().filter(|(_, instance)| pass.stage(instance) == stage).count() as u32
+    fn census(&self, pass: &Pass) -> Census {
+        let mut census = Census::default();
+        for (_, instance) in self.updated() {
+            match pass.stage(instance) {
+                Stage::Ready => census.ready += 1,
+                Stage::Queued => {}
+                Stage::Starting | Stage::Updating | Stage::Down => census.unsettled += 1,
+            }
+        }
+        census
     }
 
-    fn update_instances(&mut self, pass: &Pass, step: &mut Step) {
-        let settled = self.count_in_stage(pass, Stage::Ready) + self.count_in_stage(pass, Stage::Queued);
-        let unsettled = self.updated().count() as u32 - settled;
+    fn update_instances(&mut self, pass: &Pass, unsettled: u32, step: &mut Step) {
         let mut free_slots = pass.spec.parallel(self.count()).saturating_sub(unsettled);
         let baseline = Pass::of_baseline(self, step);
         let extent = self.extent();
@@ -227,6 +244,9 @@ impl Job {
     /// keeps running as its stand-in. Returns those.
     fn scale_down(&mut self, pass: &Pass, step: &mut Step) -> Vec<Key> {
         let extent = self.extent();
+        if !self.instances.iter().any(|(key, it)| extent.standing(*key, it) == Standing::Surplus) {
+            return Vec::new();
+        }
         let uncovered = match extent {
             Extent::Count(_) => self.wanted_instances().filter(|instance| !pass.is_covered(instance)).count(),
             Extent::EachAgent => 0,
