@@ -39,6 +39,7 @@ pub(crate) fn inventory_over_http(node: &Node, config: Config) -> InventoryReade
     Box::new(move |scope| {
         let scope = match scope {
             Scope::Agents => inventory::Scope::Agents,
+            Scope::TaskIds => inventory::Scope::AgentsAndTaskIds,
             Scope::Everything => inventory::Scope::AgentsAndTasks,
         };
         inventory::read(&node, &config, scope).then(|response| match response {

@@ -96,7 +96,7 @@ pub(crate) fn install(cx: &mut Context<MasterProcess>) {
         &["api/ext/v1/scheduler/inventory"],
         UNDESCRIBED,
         "Returns the agents with their persistent volumes, and the caller's frameworks with their tasks. Query \
-         parameter: name, of the frameworks.",
+         parameters: name, of the frameworks, and tasks, which is full or ids.",
         extension::inventory::endpoint,
     );
     add(

@@ -54,6 +54,11 @@ fn job_server_grants_no_user_that_the_operator_lacks() {
     let framework = secure.client(Some("security/frameworks/jobs"));
     assert!(framework.get(&secure.masters[0], inventory).1.contains("web.0.1"));
     assert!(!admin.get(&secure.masters[0], inventory).1.contains("web.0.1"));
+    let [full, ids, invalid] = ["full", "ids", "all"]
+        .map(|it| framework.get(&secure.masters[0], &format!("{inventory}&tasks={it}")));
+    assert!(full.1.contains("mesos.jobs.definition"), "{full:?}");
+    assert!(ids.1.contains("web.0.1") && !ids.1.contains("mesos.jobs.definition"), "{ids:?}");
+    assert_eq!(invalid.0, 400);
     let (status, text) = viewer.get(&server, "/jobs/v1/jobs/web");
     assert_eq!([status, viewer.post(&server, "/jobs/v1/jobs/web/stop", "").0], [200, 403]);
 

@@ -4,7 +4,7 @@ pub(crate) mod calls;
 pub(crate) mod disconnect;
 pub(crate) mod event;
 pub(crate) mod framework;
-mod inventory;
+pub(crate) mod inventory;
 pub(crate) mod owners;
 mod restriction;
 pub(crate) mod subscribe;

@@ -62,6 +62,7 @@ pub use counters::{Counters, TaskEnd};
 pub use effect::{Effect, Level, OperatorError, ToAgent};
 pub use frameworks::event::{HEARTBEAT_INTERVAL_SECONDS, SchedulerEvent};
 pub use frameworks::framework::{Framework, FrameworkState, roles_of};
+pub use frameworks::inventory::TaskDetail;
 pub use input::{FromAgent, Input, OperatorAction, Subscribe, Timer};
 pub use mesos_registry::{Registry, RoleQuota};
 pub use offers::agent_fields::AgentFields;

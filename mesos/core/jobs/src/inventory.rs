@@ -25,7 +25,9 @@ const AGE_MAX: Duration = Duration::from_secs(30);
 pub enum Scope {
     /// The agents.
     Agents,
-    /// Also the frameworks with this server's name and principal, and their tasks.
+    /// Also the frameworks with this server's name and principal, and the IDs and states of their tasks.
+    TaskIds,
+    /// Also the details of those tasks.
     Everything,
 }
 
@@ -87,6 +89,12 @@ impl Inventory {
         if !is_requested {
             self.wanted = self.wanted.max(Some(scope));
         }
+    }
+
+    /// Like [`want`](Self::want), but ignores the least time between two requests.
+    pub(crate) fn want_at_once(&mut self, scope: Scope) {
+        self.want(scope);
+        self.next_request_at = Time::EPOCH;
     }
 
     /// Sends the wanted request, unless another is in flight or was too recent.

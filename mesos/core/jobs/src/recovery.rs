@@ -3,7 +3,7 @@
 //! A leader reads the master's inventory before it subscribes. Without a framework ID, it looks there for its
 //! predecessor's framework. A task with a higher serial number than the log's latest shows that entries are missing.
 //! The tasks of such entries are *inherited*: they are never killed for being unknown, and `adoption` adds them to
-//! their jobs.
+//! their jobs. The leader of an intact log needs only the IDs of the tasks, which are much faster to read.
 
 use std::time::Duration;
 
@@ -36,10 +36,18 @@ pub(crate) enum Verification {
     Done,
 }
 
+fn all_tasks(lists: GetTasks) -> Vec<v1::Task> {
+    let mut tasks = lists.tasks;
+    tasks.extend(lists.pending_tasks);
+    tasks.extend(lists.unreachable_tasks);
+    tasks.extend(lists.completed_tasks);
+    tasks
+}
+
 impl Scheduler {
     pub(crate) fn verify_log(&mut self) {
         self.verification = Verification::Pending;
-        self.inventory.want(Scope::Everything);
+        self.inventory.want_at_once(Scope::Everything);
     }
 
     pub(crate) fn receive_inventory(&mut self, response: Result<Box<GetState>, InventoryError>, now: Time) {
@@ -48,9 +56,12 @@ impl Scheduler {
             Ok(state) => {
                 let GetState { get_agents, get_frameworks, get_tasks, .. } = *state;
                 self.inventory.record_agents(get_agents.unwrap_or_default(), sent.at);
-                if sent.scope == Scope::Everything {
-                    let frameworks = get_frameworks.unwrap_or_default().frameworks;
-                    self.compare_with_master(&frameworks, get_tasks.unwrap_or_default(), now);
+                let frameworks = get_frameworks.unwrap_or_default().frameworks;
+                let tasks = all_tasks(get_tasks.unwrap_or_default());
+                match sent.scope {
+                    Scope::Agents => {}
+                    Scope::TaskIds => self.look_for_inherited_tasks(&tasks),
+                    Scope::Everything => self.compare_with_master(&frameworks, tasks, now),
                 }
             }
             Err(error @ InventoryError::Unavailable(_)) => {
@@ -63,7 +74,7 @@ impl Scheduler {
                         "cannot read the master's inventory, so tasks and volumes that the log lacks are not found: \
                          {error}"
                     ));
-                    self.compare_with_master(&[], GetTasks::default(), now);
+                    self.compare_with_master(&[], Vec::new(), now);
                 }
                 self.inventory.record_error(error);
             }
@@ -72,19 +83,32 @@ impl Scheduler {
         self.subscription.revive_again();
         match sent.scope {
             Scope::Agents => self.agenda.wake_for_agents(now),
-            Scope::Everything => self.agenda.wake_all(now),
+            Scope::TaskIds | Scope::Everything => self.agenda.wake_all(now),
         }
     }
 
-    fn compare_with_master(&mut self, frameworks: &[Framework], tasks: GetTasks, now: Time) {
+    /// Accepts the log if it has launched all tasks of its framework, and otherwise asks for their details.
+    fn look_for_inherited_tasks(&mut self, tasks: &[v1::Task]) {
+        let identity = &self.state.identity;
+        let own =
+            tasks.iter().filter(|task| Some(&task.framework_id.value) == identity.framework_id.as_ref());
+        let mut names = own.filter_map(|task| TaskName::parse(&task.task_id.value));
+        if names.all(|name| identity.has_launched(name.serial)) {
+            self.finish_verification();
+        } else {
+            self.inventory.want(Scope::Everything);
+        }
+    }
+
+    fn finish_verification(&mut self) {
+        self.verification = Verification::Done;
+        self.must_publish_all = true;
+    }
+
+    fn compare_with_master(&mut self, frameworks: &[Framework], tasks: Vec<v1::Task>, now: Time) {
         if self.should_wait_for_agents(now) {
             return self.inventory.retry_later(Scope::Everything, now);
         }
-        let tasks: Vec<_> =
-            [tasks.pending_tasks, tasks.tasks, tasks.unreachable_tasks, tasks.completed_tasks]
-                .into_iter()
-                .flatten()
-                .collect();
         let mut is_behind = self.state.identity.is_backup;
         let predecessor = match self.state.identity.framework_id {
             None => self.predecessor(frameworks, &tasks),
@@ -115,16 +139,13 @@ impl Scheduler {
         } else {
             self.collect_unclaimed(found, logged_until);
         }
-        self.verification = Verification::Done;
-        self.must_publish_all = true;
+        self.finish_verification();
     }
 
     fn should_wait_for_agents(&self, now: Time) -> bool {
-        let identity = &self.state.identity;
-        let may_be_behind = identity.framework_id.is_none() || identity.is_backup;
         let is_early =
             self.verification == Verification::Pending && now < self.taken_over_at + ABSENT_AGENTS_WAIT;
-        may_be_behind && is_early && self.inventory.has_absent_agents()
+        self.state.identity.may_be_behind() && is_early && self.inventory.has_absent_agents()
     }
 
     /// Returns the ID of the abandoned job server with this name and principal. Of several, it returns the one with
@@ -205,8 +226,7 @@ impl Scheduler {
         if Presence::of(status) != Presence::Live || status.state() == TaskState::TaskKilling {
             return Verdict::Accept;
         }
-        let identity = &self.state.identity;
-        let was_given_up = identity.inherited_until < name.serial && name.serial <= identity.launches;
+        let was_given_up = self.state.identity.has_launched(name.serial);
         let cannot_be_adopted = self.inventory.is_unsupported() && self.state.job(name.job).is_some();
         if was_given_up || cannot_be_adopted {
             return Verdict::Kill;

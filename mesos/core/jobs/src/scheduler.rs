@@ -153,7 +153,7 @@ impl Scheduler {
             agenda.record(name, job);
         }
         let mut inventory = Inventory::default();
-        inventory.want(Scope::Everything);
+        inventory.want(if state.identity.may_be_behind() { Scope::Everything } else { Scope::TaskIds });
         if state.identity.inherited_until > 0 {
             inventory.mark_log_incomplete();
         }

@@ -29,6 +29,18 @@ pub(crate) struct Identity {
     pub(crate) is_backup: bool,
 }
 
+impl Identity {
+    /// Returns whether the log itself suggests that the cluster is ahead of it.
+    pub(crate) fn may_be_behind(&self) -> bool {
+        self.framework_id.is_none() || self.is_backup
+    }
+
+    /// Returns whether the task with this serial number was launched by an entry of this log.
+    pub(crate) fn has_launched(&self, serial: u64) -> bool {
+        self.inherited_until < serial && serial <= self.launches
+    }
+}
+
 /// An atomic change of the [`State`]. It is stored as JSON, and an unknown record is an error.
 #[derive(Debug, Default)]
 pub struct Entry(pub(crate) Vec<Record>);

@@ -3,7 +3,7 @@
 use libprocess::Pid;
 use libprocess::http::{Request, Response};
 use mesos_access::{Action, Object};
-use mesos_cluster::Framework;
+use mesos_cluster::{Framework, TaskDetail};
 use mesos_daemon::media;
 
 use crate::gate::{self, Rejection};
@@ -14,9 +14,18 @@ use crate::process::MasterProcess;
 pub(crate) async fn endpoint(master: Pid<MasterProcess>, request: Request) -> Result<Response, Rejection> {
     let view = gate::enter_by_any_method(&master, &request).await?;
     gate::require_get(&request)?;
-    if let Some((name, _)) = request.query.iter().find(|(name, _)| *name != "name") {
+    if let Some((name, _)) = request.query.iter().find(|(name, _)| *name != "name" && *name != "tasks") {
         return Err(Response::bad_request(format!("unknown query parameter '{name}'")));
     }
+    let detail = match request.query.get("tasks") {
+        None | Some("full") => TaskDetail::Full,
+        Some("ids") => TaskDetail::Ids,
+        Some(other) => {
+            return Err(Response::bad_request(format!(
+                "invalid 'tasks': expected 'full' or 'ids', not '{other}'"
+            )));
+        }
+    };
     let content_type = media::acceptable(&request)?;
     let principal = request.principal.as_ref().and_then(|principal| principal.value.clone());
     if principal.is_none() && view.identity.flags.access.authenticate_http_readonly {
@@ -41,7 +50,7 @@ pub(crate) async fn endpoint(master: Pid<MasterProcess>, request: Request) -> Re
         let has_role = |role: &str| {
             principal.is_none() || approvers.allow(Action::RegisterFramework, || Object::of_value(role))
         };
-        media::respond(content_type, &view.snapshot.inventory(&is_selected, &has_role))
+        media::respond(content_type, &view.snapshot.inventory(&is_selected, &has_role, detail))
     };
     gate::work(&renderer, render).await
 }

@@ -26,6 +26,8 @@ pub enum Scope {
     Agents,
     /// Also the frameworks with the configured name and principal, and their tasks.
     AgentsAndTasks,
+    /// The same, but each task has only its IDs and its state.
+    AgentsAndTaskIds,
 }
 
 /// Why the inventory could not be read.
@@ -58,8 +60,11 @@ pub fn read(node: &Node, config: &Config, scope: Scope) -> Future<Result<GetStat
         Err(problem) => return Future::ready(Err(Error::Unavailable(problem))),
     }
     let mut query = url::form_urlencoded::Serializer::new(String::new());
-    if scope == Scope::AgentsAndTasks {
+    if scope != Scope::Agents {
         query.append_pair("name", &config.framework.name);
+    }
+    if scope == Scope::AgentsAndTaskIds {
+        query.append_pair("tasks", "ids");
     }
     let reader = Reader {
         client: http::Client::builder().tls_from_environment().trust_servers(trusted_servers).build(),

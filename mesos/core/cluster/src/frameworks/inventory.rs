@@ -1,5 +1,6 @@
 //! What a scheduler needs to rebuild its own state: its frameworks with their tasks, and the agents with their volumes.
 
+use mesos_api::v1;
 use mesos_api::v1::master::response::{
     GetAgents, GetFrameworks, GetState, GetTasks, get_agents, get_frameworks,
 };
@@ -7,6 +8,41 @@ use mesos_api::v1::master::response::{
 use crate::agents::agent::Agent;
 use crate::frameworks::framework::Framework;
 use crate::snapshot::Snapshot;
+use crate::tasks::task::Task;
+
+/// How much an inventory says about each task.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum TaskDetail {
+    /// Its own ID, those of its framework and agent, and its state.
+    Ids,
+    /// Everything that the master knows.
+    Full,
+}
+
+impl TaskDetail {
+    fn of(self, task: &Task) -> v1::Task {
+        match self {
+            Self::Ids => v1::Task {
+                task_id: task.id().clone(),
+                framework_id: task.framework_id().clone(),
+                agent_id: task.agent_id().clone(),
+                state: task.state().into(),
+                ..v1::Task::default()
+            },
+            Self::Full => task.info().into_owned(),
+        }
+    }
+
+    fn of_pending(self, task: v1::Task) -> v1::Task {
+        match self {
+            Self::Ids => {
+                let v1::Task { task_id, framework_id, agent_id, state, .. } = task;
+                v1::Task { task_id, framework_id, agent_id, state, ..v1::Task::default() }
+            }
+            Self::Full => task,
+        }
+    }
+}
 
 impl Snapshot {
     /// Returns the selected frameworks with their tasks, and all agents. An agent's `total_resources` has only its
@@ -15,6 +51,7 @@ impl Snapshot {
         &self,
         is_selected: &dyn Fn(&Framework) -> bool,
         has_role: &dyn Fn(&str) -> bool,
+        detail: TaskDetail,
     ) -> GetState {
         let mut frameworks = GetFrameworks::default();
         let mut tasks = GetTasks::default();
@@ -26,14 +63,10 @@ impl Snapshot {
                 recovered: framework.is_recovered(),
                 ..Default::default()
             });
-            tasks.pending_tasks.extend(framework.pending());
-            tasks.tasks.extend(framework.tasks.values().map(|task| task.info().into_owned()));
-            tasks
-                .unreachable_tasks
-                .extend(framework.unreachable_tasks.values().map(|task| task.info().into_owned()));
-            tasks
-                .completed_tasks
-                .extend(framework.completed_tasks.values().map(|task| task.info().into_owned()));
+            tasks.pending_tasks.extend(framework.pending().map(|task| detail.of_pending(task)));
+            tasks.tasks.extend(framework.tasks.values().map(|task| detail.of(task)));
+            tasks.unreachable_tasks.extend(framework.unreachable_tasks.values().map(|task| detail.of(task)));
+            tasks.completed_tasks.extend(framework.completed_tasks.values().map(|task| detail.of(task)));
         }
         let agents = GetAgents {
             agents: self.agents.values().map(|agent| describe(agent, has_role)).collect(),

@@ -220,7 +220,7 @@ impl Harness {
     fn perform(&mut self, effect: Effect, observe: Observer<'_>) {
         match effect {
             Effect::Connect(framework) => self.cluster.connect(*framework),
-            Effect::ReadInventory(_) => self.cluster.send_inventory(),
+            Effect::ReadInventory(scope) => self.cluster.send_inventory(scope),
             Effect::Call(call) => {
                 for observation in self.cluster.observations(&call) {
                     observe(self, Some(observation));

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use mesos_api::v1::TaskInfo;
 use mesos_jobs::view::JobState;
-use mesos_jobs::{Change, Error, RolloutState, Volumes};
+use mesos_jobs::{Change, Error, RolloutState, Scope, Volumes};
 
 use crate::harness::{Condition, Harness, spec};
 use crate::services::{outcome, running};
@@ -28,6 +28,23 @@ fn new_server_adopts_the_framework_and_the_tasks_of_unchanged_files() {
     assert_eq!(harness.tasks(), tasks);
     assert_eq!(harness.scheduler.endpoints(None, None, &|_| true).unwrap(), endpoints);
     assert_eq!(harness.cluster.frameworks_created, 1);
+}
+
+#[test]
+fn new_leader_reads_the_details_of_tasks_only_if_its_log_lacks_some() {
+    let mut harness = running(&["a", "b"], 2);
+    let outdated_replica = harness.log.clone();
+    harness.change(Change::Restart { pull: false }).run(30);
+    let tasks = harness.tasks();
+
+    harness.cluster.inventory_requests.clear();
+    harness.fail_over(0).run(15);
+    assert_eq!(harness.cluster.inventory_requests, [Scope::TaskIds]);
+
+    harness.cluster.inventory_requests.clear();
+    harness.restore(outdated_replica).run(15);
+    assert_eq!(harness.cluster.inventory_requests[..2], [Scope::TaskIds, Scope::Everything]);
+    assert_eq!(harness.tasks(), tasks);
 }
 
 #[test]

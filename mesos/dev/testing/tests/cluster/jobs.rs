@@ -10,10 +10,11 @@ use connection::{Driver, Handle};
 use libprocess::{Node, Upid};
 use libprocess_test::{Boot, NodeId, Simulation, find, sweep};
 use mesos_api::v1::{FrameworkInfo, TaskInfo};
+use mesos_cluster::TaskDetail;
 use mesos_job_server::{Connector, InventoryReader, Parts, Server};
 use mesos_jobs::spec::Kind;
 use mesos_jobs::view::{JobState, Status};
-use mesos_jobs::{Change, InventoryError, Spec};
+use mesos_jobs::{Change, InventoryError, Scope, Spec};
 use parking_lot::Mutex;
 
 use crate::cluster::{Cluster, Running, Shape, start_log};
@@ -96,7 +97,8 @@ fn connector(boot: &Boot, election: Election, ledger: SharedLedger, history: Sha
 /// Reads the inventory directly from a master that has agents, in place of the HTTP request.
 fn inventory(boot: &Boot, running: Arc<Mutex<Running>>) -> InventoryReader {
     let node = boot.node.clone();
-    Box::new(move |_| {
+    Box::new(move |scope| {
+        let detail = if scope == Scope::Everything { TaskDetail::Full } else { TaskDetail::Ids };
         let snapshots: Vec<_> = running.lock().masters.values().map(|it| it.master.snapshot()).collect();
         let clock = node.clock().clone();
         node.run(async move {
@@ -104,7 +106,7 @@ fn inventory(boot: &Boot, running: Arc<Mutex<Running>>) -> InventoryReader {
                 if let Some(Ok(state)) = clock.timeout(Duration::from_secs(1), snapshot).await
                     && !state.agents.is_empty()
                 {
-                    return Ok(state.inventory(&|_| true, &|_| true));
+                    return Ok(state.inventory(&|_| true, &|_| true, detail));
                 }
             }
             Err(InventoryError::Unavailable("no master has agents".to_owned()))

@@ -16,7 +16,7 @@ use mesos_api::v1::{
     AgentInfo, Attribute, FrameworkInfo, Labels, Offer, Task, TaskInfo, TaskState, TaskStatus, resource,
     value,
 };
-use mesos_jobs::{Event, InventoryError};
+use mesos_jobs::{Event, InventoryError, Scope};
 use mesos_resources::Resources;
 use mesos_task_options::labels::{self, IMAGE_DIGEST_LABEL};
 use mesos_task_options::messages::Service;
@@ -101,6 +101,7 @@ pub(crate) struct Model {
     pub(crate) is_down: bool,
     /// Whether the master lacks the inventory, like Apache Mesos.
     pub(crate) lacks_inventory: bool,
+    pub(crate) inventory_requests: Vec<Scope>,
     /// The terminal updates that wait for a subscription or for their agent.
     undelivered: Vec<TaskStatus>,
     pub(crate) events: VecDeque<Event>,
@@ -400,18 +401,26 @@ impl Model {
         }
     }
 
-    pub(super) fn send_inventory(&mut self) {
+    pub(super) fn send_inventory(&mut self, scope: Scope) {
+        self.inventory_requests.push(scope);
         let response = if self.is_down {
             Err(InventoryError::Unavailable("no master".to_owned()))
         } else if self.lacks_inventory {
             Err(InventoryError::Unsupported("404".to_owned()))
         } else {
-            Ok(Box::new(self.inventory()))
+            Ok(Box::new(self.inventory(scope)))
         };
         self.events.push_back(Event::Inventory(response));
     }
 
-    fn inventory(&self) -> GetState {
+    fn inventory(&self, scope: Scope) -> GetState {
+        let listed = |info: &TaskInfo, state: TaskState| match scope {
+            Scope::Everything => listed(info, state),
+            Scope::Agents | Scope::TaskIds => {
+                let Task { task_id, framework_id, agent_id, state, .. } = listed(info, state);
+                Task { task_id, framework_id, agent_id, state, ..Task::default() }
+            }
+        };
         let mut agents = GetAgents::default();
         for (name, total) in &self.agents {
             let id = Some(name.as_str().into());
