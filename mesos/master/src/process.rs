@@ -175,6 +175,7 @@ impl MasterProcess {
         while let Some(input) = self.pending_inputs.pop_front() {
             self.view = None;
             self.metrics.frameworks.record_input(&self.cluster, &input);
+            self.cluster.observe_reported_tasks(self.subscribers.is_any_open());
             self.cluster.apply(input, cx.now(), &mut effects);
             for effect in effects.drain(..) {
                 self.metrics.frameworks.record_effect(&self.cluster, &effect);

@@ -15,8 +15,9 @@ use crate::process::MasterProcess;
 const DECODERS: usize = 16;
 
 /// The maximum number of reports that are decoded ahead of the master. Without a limit, the decoders would
-/// starve the master of CPU and leave all of its serial work for the end.
-const IN_FLIGHT_MAX: usize = 1024;
+/// starve the master of CPU and leave all of its serial work for the end. A higher limit only adds to
+/// the peak memory.
+const IN_FLIGHT_MAX: usize = 256;
 
 /// An actor that decodes agents' reports.
 #[derive(Default)]

@@ -43,9 +43,13 @@ impl Subscribers {
         }
     }
 
+    pub(crate) fn is_any_open(&self) -> bool {
+        self.open > 0
+    }
+
     /// Publishes a change to all subscribers that may view it.
     pub(crate) fn observe(&self, observation: Observation) {
-        if let Some(broadcaster) = self.broadcaster.as_ref().filter(|_| self.open > 0) {
+        if let Some(broadcaster) = self.broadcaster.as_ref().filter(|_| self.is_any_open()) {
             broadcaster.tell(move |broadcaster, cx| broadcaster.observe(cx, &observation));
         }
     }

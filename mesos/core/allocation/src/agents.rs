@@ -31,7 +31,9 @@ impl Allocation {
             self.latest_total = total;
         }
         agent.set_total(self.latest_total.clone());
-        used.values().for_each(|resources| agent.allocate(resources));
+        if !used.is_empty() {
+            agent.allocate(&used.values().fold(Resources::new(), |sum, resources| sum + resources));
+        }
         self.ledger.add(&agent);
         let key = self.agents.insert(id, agent);
         self.refresh_exclusions(key);

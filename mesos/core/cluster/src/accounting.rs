@@ -228,9 +228,8 @@ impl Cluster {
         let mut used = Resources::new();
         for task in tasks {
             let id = task.shared_id();
-            let task = Arc::clone(task);
             framework.unreachable_tasks.remove(&id);
-            if let Some(first) = framework.tasks.insert(Arc::clone(&id), Arc::clone(&task)) {
+            if let Some(first) = framework.tasks.insert(Arc::clone(&id), Arc::clone(task)) {
                 // The scheduler reused the ID on another agent, so the two tasks are indistinguishable.
                 framework.tasks.insert(Arc::clone(&id), first);
                 cx.warn(format!(
@@ -248,7 +247,10 @@ impl Cluster {
             self.state.tasks_by_state.add(task.state());
             self.counters.count_active_state(task.framework_id(), task.state(), 1);
             ids.insert(id, ());
-            cx.observe(Observation::TaskAdded { task, framework: Arc::clone(&framework.info) });
+            if self.observes_reported_tasks {
+                let (task, framework) = (Arc::clone(task), Arc::clone(&framework.info));
+                cx.observe(Observation::TaskAdded { task, framework });
+            }
         }
         if ids.is_empty() {
             return;

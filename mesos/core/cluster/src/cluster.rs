@@ -69,6 +69,7 @@ pub struct Cluster {
     pub(crate) volume_admissions: Admissions,
     pub(crate) unconfirmed_destroys: UnconfirmedDestroys,
     pub(crate) owners: Owners,
+    pub(crate) observes_reported_tasks: bool,
 }
 
 impl Cluster {
@@ -99,8 +100,15 @@ impl Cluster {
             volume_admissions: Admissions::default(),
             unconfirmed_destroys: UnconfirmedDestroys::default(),
             owners: Owners::default(),
+            observes_reported_tasks: true,
             options,
         }
+    }
+
+    /// Sets whether each task that a reregistering agent reports causes an [`Observation`](crate::Observation), as it
+    /// does by default. A master without subscribers has no use for them.
+    pub fn observe_reported_tasks(&mut self, is_wanted: bool) {
+        self.observes_reported_tasks = is_wanted;
     }
 
     /// Applies an input and appends the resulting effects to `out`, in order.

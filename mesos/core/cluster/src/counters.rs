@@ -172,7 +172,11 @@ impl Counters {
     }
 
     fn add_task_delta(&mut self, framework: &FrameworkId, state: TaskState, delta: i64) {
-        *self.task_deltas.entry(framework.clone()).or_default().entry(state).or_default() += delta;
+        let deltas = match self.task_deltas.get_mut(framework) {
+            Some(deltas) => deltas,
+            None => self.task_deltas.entry(framework.clone()).or_default(),
+        };
+        *deltas.entry(state).or_default() += delta;
     }
 
     pub(crate) fn count_terminal_state(&mut self, framework: &FrameworkId, state: TaskState) {

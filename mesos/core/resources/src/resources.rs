@@ -7,6 +7,7 @@ mod select;
 #[cfg(test)]
 mod tests;
 
+use std::borrow::Cow;
 use std::collections::HashMap;
 use std::sync::Arc;
 
@@ -113,15 +114,21 @@ impl Resources {
 
     /// Adds one resource.
     pub fn insert(&mut self, resource: Resource) {
+        self.insert_from(Cow::Owned(resource));
+    }
+
+    /// Adds one resource, which it copies only if no item can absorb it.
+    #[inline]
+    fn insert_from(&mut self, resource: Cow<'_, Resource>) {
         if resource.is_empty() {
             return;
         }
         if resource.is_indivisible() && !resource.is_shared() {
-            return self.items.push(resource);
+            return self.items.push(resource.into_owned());
         }
         match self.items.make_mut().iter_mut().find(|item| item.can_add(&resource)) {
             Some(item) => item.add(&resource),
-            None => self.items.push(resource),
+            None => self.items.push(resource.into_owned()),
         }
     }
 

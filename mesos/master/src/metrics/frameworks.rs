@@ -222,13 +222,13 @@ impl Frameworks {
 
     pub(crate) fn record_tasks(&self, cluster: &mut Cluster) {
         for (id, deltas) in cluster.take_task_deltas() {
+            let Some(Framework { tasks: gauges, .. }) = self.all.get(&id) else { continue };
+            for (state, delta) in deltas.iter().filter(|(state, _)| **state != TaskState::TaskUnreachable) {
+                gauges.get(state).into_iter().for_each(|gauge| gauge.add(*delta as f64));
+            }
             let unreachable = cluster.state().framework(&id).map_or(0, |it| it.unreachable_tasks.len());
-            for (state, gauge) in self.all.get(&id).into_iter().flat_map(|it| &it.tasks) {
-                match (state, deltas.get(state)) {
-                    (TaskState::TaskUnreachable, _) => gauge.set(unreachable as f64),
-                    (_, Some(delta)) => gauge.add(*delta as f64),
-                    (_, None) => {}
-                }
+            if let Some(gauge) = gauges.get(&TaskState::TaskUnreachable) {
+                gauge.set(unreachable as f64);
             }
         }
     }

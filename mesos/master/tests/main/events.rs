@@ -4,14 +4,18 @@ use std::time::Duration;
 
 use libprocess::Clock;
 use libprocess::http::Method;
-use mesos_api::internal::{ExecutorToFrameworkMessage, ExitedExecutorMessage, UnregisterSlaveMessage};
+use mesos_api::internal::{
+    ExecutorToFrameworkMessage, ExitedExecutorMessage, RegisterSlaveMessage, ReregisterSlaveMessage,
+    UnregisterSlaveMessage,
+};
+use mesos_api::v1::{FrameworkInfo, Task, TaskState};
 use mesos_master::Flags;
 use serde_json::{Value, json};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 
 use crate::fixture::{Events, Fixture, JSON, TIMEOUT};
-use crate::peer::{Peer, running, task};
+use crate::peer::{Peer, register, running, task};
 
 const INTERVAL: Duration = Duration::from_secs(15);
 
@@ -121,6 +125,37 @@ async fn stalled_scheduler_is_disconnected() {
         }
     };
     assert!(!error.is_empty() && read < 40 << 19);
+    fixture.node.shutdown().await;
+}
+
+#[tokio::test]
+async fn operator_receives_the_tasks_that_an_unknown_agent_reports() {
+    let fixture = Fixture::start().await;
+    fixture.recovered().await;
+    let mut events = operator_events(&fixture).await;
+    events.expect("SUBSCRIBED").await;
+
+    let RegisterSlaveMessage { mut slave, version, agent_capabilities, .. } = register("cpus:2;mem:512");
+    slave.id = Some("a".into());
+    let task = Task {
+        task_id: "t".into(),
+        framework_id: "f".into(),
+        agent_id: "a".into(),
+        state: TaskState::TaskRunning.into(),
+        ..Task::default()
+    };
+    let agent = Peer::start(&fixture, "slave(1)").await;
+    agent.send(ReregisterSlaveMessage {
+        slave,
+        version,
+        agent_capabilities,
+        frameworks: vec![FrameworkInfo { id: Some("f".into()), ..FrameworkInfo::default() }],
+        tasks: vec![task],
+        ..Default::default()
+    });
+    assert_eq!(events.expect("TASK_ADDED").await["task_added"]["task"]["task_id"]["value"], "t");
+    let metrics = fixture.get("/metrics/snapshot").await.json();
+    assert_eq!(metrics["master/frameworks//f/tasks/active/task_running"], 1.0);
     fixture.node.shutdown().await;
 }
 

@@ -5,6 +5,7 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use bytes::Bytes;
+use foldhash::fast::RandomState;
 use mesos_api::internal::ReregisterSlaveMessage;
 use mesos_api::protobuf::{self, Value};
 use mesos_api::v1::{AgentId, AgentInfo, ExecutorInfo, FrameworkId, FrameworkInfo, Resource};
@@ -60,6 +61,31 @@ pub(crate) struct CompletedFramework {
     archived: Bytes,
 }
 
+/// A checked `ReregisterSlaveMessage`, with the elements of its long lists still encoded.
+#[derive(Default)]
+struct Parts<'a> {
+    tasks: Vec<&'a [u8]>,
+    frameworks: Vec<&'a [u8]>,
+    completed: Vec<&'a [u8]>,
+    /// The other fields.
+    rest: Vec<u8>,
+}
+
+impl<'a> Parts<'a> {
+    fn of(message: &'a [u8]) -> Self {
+        let mut parts = Self::default();
+        for entry in protobuf::fields(message) {
+            match (entry.number, entry.value) {
+                (field::TASKS, Value::Bytes(task)) => parts.tasks.push(task),
+                (field::FRAMEWORKS, Value::Bytes(info)) => parts.frameworks.push(info),
+                (field::COMPLETED_FRAMEWORKS, Value::Bytes(archived)) => parts.completed.push(archived),
+                _ => parts.rest.extend_from_slice(entry.raw),
+            }
+        }
+        parts
+    }
+}
+
 /// A decoder for agent reregistration messages.
 ///
 /// Decoding is independent of the cluster state and takes about as long as applying the result. After a
@@ -67,7 +93,7 @@ pub(crate) struct CompletedFramework {
 #[derive(Debug, Default)]
 pub struct ReportReader {
     /// A cache of validated frameworks, keyed by their encoding. Most agents report the same frameworks.
-    frameworks: HashMap<Box<[u8]>, Arc<FrameworkInfo>>,
+    frameworks: HashMap<Box<[u8]>, Arc<FrameworkInfo>, RandomState>,
     /// The size of the cached encodings in bytes.
     cached_bytes: usize,
     tasks: TaskCache,
@@ -89,11 +115,10 @@ impl ReportReader {
             Cow::Borrowed(_) => message.clone(),
             Cow::Owned(usual) => usual.into(),
         };
-        let long = |number| matches!(number, field::TASKS | field::FRAMEWORKS | field::COMPLETED_FRAMEWORKS);
-        let rest = protobuf::unknown_fields(&bytes, long);
+        let parts = Parts::of(&bytes);
         let rest: ReregisterSlaveMessage =
-            protobuf::decode(&rest).map_err(|error| protobuf::describe(&error))?;
-        let frameworks = messages(&bytes, field::FRAMEWORKS).map(|info| self.framework(info));
+            protobuf::decode(&parts.rest).map_err(|error| protobuf::describe(&error))?;
+        let frameworks = parts.frameworks.iter().map(|info| self.framework(info));
         let frameworks: Vec<_> = frameworks.collect::<Result<_, _>>()?;
         let by_id = validation::agent::frameworks(&frameworks)?;
         validation::agent::reregister(&rest, &by_id)?;
@@ -103,11 +128,11 @@ impl ReportReader {
             _ => Err(format!("resources of framework {framework} have no allocation role")),
         };
         let mut reader = Reader::new(only_role, &mut self.tasks);
-        let tasks = messages(&bytes, field::TASKS).map(|task| reader.read(task).map(Arc::new));
+        let tasks = parts.tasks.iter().map(|task| reader.read(task).map(Arc::new));
         let tasks: Vec<_> = tasks.collect::<Result<_, _>>()?;
         validation::agent::tasks(&rest, &by_id, &tasks)?;
-        let completed = messages(&bytes, field::COMPLETED_FRAMEWORKS);
-        let completed = completed.map(|archived| CompletedFramework::read(bytes.slice_ref(archived)));
+        let completed =
+            parts.completed.iter().map(|archived| CompletedFramework::read(bytes.slice_ref(archived)));
         let completed = completed.collect::<Result<_, _>>()?;
         let mut executors = rest.executor_infos;
         format::upgrade_all(&mut executors);

@@ -95,15 +95,17 @@ pub(crate) fn tasks(
 ) -> ValidationResult {
     let executors: BTreeSet<_> =
         message.executor_infos.iter().map(|info| (info.framework_id.as_ref(), &info.executor_id)).collect();
-    let mut ids = BTreeSet::new();
+    for group in tasks.chunk_by(|one, next| one.framework_id() == next.framework_id()) {
+        let framework = group[0].framework_id();
+        if !frameworks.contains_key(framework) {
+            return Err(format!("Task has an invalid FrameworkID '{framework}'"));
+        }
+    }
     for task in tasks {
         let framework = Some(task.framework_id());
         with_context(id::id(&task.id().value), "Task has an invalid TaskID")?;
         if Some(task.agent_id()) != message.slave.id.as_ref() {
             return Err(format!("Task has an invalid SlaveID '{}'", task.agent_id()));
-        }
-        if !frameworks.contains_key(task.framework_id()) {
-            return Err(format!("Task has an invalid FrameworkID '{}'", task.framework_id()));
         }
         // The agent omits the IDs of command executors.
         if let Some(executor) = task.executor_id()
@@ -112,11 +114,13 @@ pub(crate) fn tasks(
         {
             return Err(format!("Task has an invalid ExecutorID '{executor}'"));
         }
-        if !ids.insert((task.id(), framework)) {
-            return Err(format!("Task has a duplicate TaskID '{}'", task.id()));
-        }
     }
-    Ok(())
+    let mut ids: Vec<_> = tasks.iter().map(|task| (task.id(), task.framework_id())).collect();
+    ids.sort_unstable();
+    match ids.windows(2).find(|pair| pair[0] == pair[1]) {
+        Some([(id, _), ..]) => Err(format!("Task has a duplicate TaskID '{id}'")),
+        _ => Ok(()),
+    }
 }
 
 /// Validates an agent's version.

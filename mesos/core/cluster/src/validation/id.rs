@@ -20,7 +20,9 @@ pub fn id(id: &str) -> ValidationResult {
     if id == "." || id == ".." {
         return Err(format!("'{id}' is disallowed"));
     }
-    if id.chars().any(|c| c.is_ascii_control() || c == '/' || c == '\\') {
+    // Branch-free, so that the compiler can vectorize the check.
+    let is_invalid = |byte: u8| byte.is_ascii_control() | (byte == b'/') | (byte == b'\\');
+    if id.bytes().fold(false, |found, byte| found | is_invalid(byte)) {
         return Err(format!("'{id}' contains invalid characters"));
     }
     Ok(())

@@ -1,5 +1,6 @@
 //! Addition and subtraction of collections.
 
+use std::borrow::Cow;
 use std::iter::Sum;
 use std::ops::{Add, AddAssign, Sub, SubAssign};
 
@@ -11,7 +12,7 @@ impl AddAssign<&Resources> for Resources {
             self.items.clone_from(&other.items);
             return;
         }
-        other.items.iter().for_each(|item| self.insert(item.clone()));
+        other.items.iter().for_each(|item| self.insert_from(Cow::Borrowed(item)));
     }
 }
 
