@@ -4,6 +4,9 @@
 //! predecessor's framework. A task with a higher serial number than the log's latest shows that entries are missing.
 //! The tasks of such entries are *inherited*: they are never killed for being unknown, and `adoption` adds them to
 //! their jobs. The leader of an intact log needs only the IDs of the tasks, which are much faster to read.
+//!
+//! A new master knows nothing of the tasks on its absent agents. If some stay absent, the leader skips the serial
+//! numbers that lost entries could have used, so that it reuses no ID and recognizes such a task later.
 
 use std::time::Duration;
 
@@ -15,6 +18,7 @@ use stout::Time;
 use crate::adoption::Found;
 use crate::inventory::{InventoryError, Scope};
 use crate::scheduler::Scheduler;
+use crate::state::Identity;
 use crate::task::{Presence, TaskName};
 use crate::update::Verdict;
 
@@ -24,6 +28,11 @@ pub const FRAMEWORK_LABEL: &str = "mesos.jobs";
 /// How long after a takeover the search waits for the agents of a new master, which learns of tasks and frameworks
 /// only from them.
 const ABSENT_AGENTS_WAIT: Duration = Duration::from_secs(15);
+/// The same for a log that shows no sign of being behind.
+const ABSENT_AGENTS_SHORT_WAIT: Duration = Duration::from_secs(5);
+
+/// The number of skipped ranges of serial numbers that are remembered.
+const SKIPPED_RANGES_MAX: usize = 16;
 
 /// More serial numbers than a server uses in a second. A time multiplied by this exceeds those of all earlier tasks.
 const SERIALS_PER_SECOND: u64 = 1000;
@@ -34,6 +43,10 @@ pub(crate) enum Verification {
     /// The leader must not subscribe or start runs.
     Pending,
     Done,
+}
+
+fn serial_beyond_earlier_tasks(now: Time) -> u64 {
+    u64::try_from(now.as_secs()).unwrap_or(0).saturating_mul(SERIALS_PER_SECOND)
 }
 
 fn all_tasks(lists: GetTasks) -> Vec<v1::Task> {
@@ -60,7 +73,8 @@ impl Scheduler {
                 let tasks = all_tasks(get_tasks.unwrap_or_default());
                 match sent.scope {
                     Scope::Agents => {}
-                    Scope::TaskIds => self.look_for_inherited_tasks(&tasks),
+                    scope if self.should_wait_for_agents(now) => self.inventory.retry_later(scope, now),
+                    Scope::TaskIds => self.look_for_inherited_tasks(&tasks, now),
                     Scope::Everything => self.compare_with_master(&frameworks, tasks, now),
                 }
             }
@@ -88,27 +102,28 @@ impl Scheduler {
     }
 
     /// Accepts the log if it has launched all tasks of its framework, and otherwise asks for their details.
-    fn look_for_inherited_tasks(&mut self, tasks: &[v1::Task]) {
+    fn look_for_inherited_tasks(&mut self, tasks: &[v1::Task], now: Time) {
         let identity = &self.state.identity;
         let own =
             tasks.iter().filter(|task| Some(&task.framework_id.value) == identity.framework_id.as_ref());
         let mut names = own.filter_map(|task| TaskName::parse(&task.task_id.value));
         if names.all(|name| identity.has_launched(name.serial)) {
-            self.finish_verification();
+            self.finish_verification(now);
         } else {
             self.inventory.want(Scope::Everything);
         }
     }
 
-    fn finish_verification(&mut self) {
+    fn finish_verification(&mut self, now: Time) {
+        let has_framework = self.state.identity.framework_id.is_some();
+        if self.verification == Verification::Pending && has_framework && self.inventory.has_absent_agents() {
+            self.skip_unverified_serials(now);
+        }
         self.verification = Verification::Done;
         self.must_publish_all = true;
     }
 
     fn compare_with_master(&mut self, frameworks: &[Framework], tasks: Vec<v1::Task>, now: Time) {
-        if self.should_wait_for_agents(now) {
-            return self.inventory.retry_later(Scope::Everything, now);
-        }
         let mut is_behind = self.state.identity.is_backup;
         let predecessor = match self.state.identity.framework_id {
             None => self.predecessor(frameworks, &tasks),
@@ -122,30 +137,31 @@ impl Scheduler {
         let framework_id = self.state.identity.framework_id.as_ref();
         let own = tasks.into_iter().filter(|task| Some(&task.framework_id.value) == framework_id);
         let found: Vec<_> = own.filter_map(|task| Found::new(task, &self.inventory)).collect();
-        let logged_until = self.state.identity.launches;
-        let latest = found.iter().map(|task| task.serial).max().unwrap_or(0);
-        if is_behind || latest > logged_until {
+        let logged = self.state.identity.clone();
+        if is_behind || found.iter().any(|task| logged.is_unaware_of(task.serial)) {
+            let latest = found.iter().map(|task| task.serial).max().unwrap_or(0);
             self.skip_lost_entries(latest, now);
             let taken_over = self.taken_over_at;
             for job in self.state.jobs.values_mut().filter(|job| !job.header.is_purged) {
                 job.skip_lost_runs(taken_over, now);
             }
             let listed = found.iter().map(|found| found.task.id.clone()).collect();
-            self.collect_unclaimed(found, logged_until);
+            self.collect_unclaimed(found, &logged);
             self.claim_tasks(now);
             for job in self.state.jobs.values_mut().filter(|job| !job.header.is_purged) {
                 job.distrust_log(&listed, &self.inventory, taken_over);
             }
         } else {
-            self.collect_unclaimed(found, logged_until);
+            self.collect_unclaimed(found, &logged);
         }
-        self.finish_verification();
+        self.finish_verification(now);
     }
 
     fn should_wait_for_agents(&self, now: Time) -> bool {
-        let is_early =
-            self.verification == Verification::Pending && now < self.taken_over_at + ABSENT_AGENTS_WAIT;
-        self.state.identity.may_be_behind() && is_early && self.inventory.has_absent_agents()
+        let wait =
+            if self.state.identity.may_be_behind() { ABSENT_AGENTS_WAIT } else { ABSENT_AGENTS_SHORT_WAIT };
+        let is_early = self.verification == Verification::Pending && now < self.taken_over_at + wait;
+        is_early && self.inventory.has_absent_agents()
     }
 
     /// Returns the ID of the abandoned job server with this name and principal. Of several, it returns the one with
@@ -176,11 +192,25 @@ impl Scheduler {
         found.map(|id| id.value.clone())
     }
 
+    /// Leaves out the serial numbers that tasks on absent agents have if this log is an old copy.
+    fn skip_unverified_serials(&mut self, now: Time) {
+        let identity = &mut self.state.identity;
+        let last = serial_beyond_earlier_tasks(now);
+        if last <= identity.launches {
+            return;
+        }
+        if identity.skipped.len() >= SKIPPED_RANGES_MAX {
+            identity.skipped.remove(0);
+        }
+        identity.skipped.push(identity.launches + 1..=last);
+        identity.launches = last;
+    }
+
     /// Continues with serial numbers that no lost entry can have used.
     fn skip_lost_entries(&mut self, latest_serial: u64, now: Time) {
         let identity = &mut self.state.identity;
-        let by_time = u64::try_from(now.as_secs()).unwrap_or(0).saturating_mul(SERIALS_PER_SECOND);
-        identity.launches = identity.launches.max(latest_serial).max(by_time);
+        identity.launches = identity.launches.max(latest_serial).max(serial_beyond_earlier_tasks(now));
+        identity.skipped.clear();
         identity.inherited_until = identity.launches;
         identity.is_backup = false;
         self.inventory.mark_log_incomplete();
@@ -188,13 +218,13 @@ impl Scheduler {
     }
 
     /// Sorts the inherited tasks by job. A terminated task that the log has seen end is of no interest to its job.
-    fn collect_unclaimed(&mut self, found: Vec<Found>, logged_until: u64) {
+    fn collect_unclaimed(&mut self, found: Vec<Found>, logged: &Identity) {
         self.unclaimed.clear();
         for task in found.into_iter().filter(|task| task.serial <= self.state.identity.inherited_until) {
             let is_news = match self.state.job(&task.job) {
                 None => true,
                 Some(job) if job.knows_task(task.key, &task.task.id) => !task.is_live(),
-                Some(_) => task.serial > logged_until || task.is_live(),
+                Some(_) => logged.is_unaware_of(task.serial) || task.is_live(),
             };
             if is_news {
                 self.unclaimed.entry(task.job.clone()).or_default().insert(task.serial, task);

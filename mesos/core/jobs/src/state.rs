@@ -1,6 +1,7 @@
 //! The replicated state, and the log entries that change it.
 
 use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
 
 use serde::{Deserialize, Serialize};
 
@@ -19,11 +20,14 @@ pub struct State {
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(crate) struct Identity {
     pub(crate) framework_id: Option<String>,
-    /// The number of tasks launched so far, which makes their IDs unique.
+    /// The highest serial number that is used or skipped. The next task gets a higher one, which makes its ID unique.
     pub(crate) launches: u64,
     /// Tasks with serial numbers up to this one may have been launched by entries that the log has lost.
     #[serde(default, skip_serializing_if = "is_default")]
     pub(crate) inherited_until: u64,
+    /// The serial numbers that were left out because an absent agent might have had tasks of lost entries.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) skipped: Vec<RangeInclusive<u64>>,
     /// Whether this is a backup, which the cluster has outlived.
     #[serde(default, skip_serializing_if = "is_default")]
     pub(crate) is_backup: bool,
@@ -37,7 +41,12 @@ impl Identity {
 
     /// Returns whether the task with this serial number was launched by an entry of this log.
     pub(crate) fn has_launched(&self, serial: u64) -> bool {
-        self.inherited_until < serial && serial <= self.launches
+        self.inherited_until < serial && !self.is_unaware_of(serial)
+    }
+
+    /// Returns whether a task with this serial number shows that entries are missing.
+    pub(crate) fn is_unaware_of(&self, serial: u64) -> bool {
+        serial > self.launches || self.skipped.iter().any(|range| range.contains(&serial))
     }
 }
 

@@ -47,7 +47,7 @@ fn warn_about(server: &ServerStatus) {
     }
     for (job, tasks) in &server.unclaimed {
         note(&plain(&format!(
-            "warning: job {job} is not in the server's log, but {tasks} of its tasks are running; apply its file to \
+            "warning: job {job} is not in the server's log, but it has running tasks ({tasks}); apply its file to \
              adopt them"
         )));
     }

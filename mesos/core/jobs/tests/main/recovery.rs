@@ -48,6 +48,47 @@ fn new_leader_reads_the_details_of_tasks_only_if_its_log_lacks_some() {
 }
 
 #[test]
+fn old_copy_of_the_log_reuses_no_id_and_kills_no_task_of_an_agent_that_returns_late() {
+    for absence in [2, 10, 40] {
+        let mut harness = running(&["a", "b"], 2);
+        let old_copy = harness.log.clone();
+        harness.change(Change::Restart { pull: false }).run(30);
+        harness.apply_named("other", "command = 'two'; count = 2").run(15);
+        let other_tasks = |harness: &Harness| -> Vec<_> {
+            harness.tasks().into_iter().filter(|id| id.starts_with("other.")).collect()
+        };
+        let before = other_tasks(&harness);
+        assert_eq!(before.len(), 2);
+
+        harness.set("a", Condition::Absent).set("b", Condition::Absent).restore(old_copy).run(absence);
+        harness.set("a", Condition::Normal).run(absence);
+        // The skipped numbers must outlast this leader.
+        harness.fail_over(0).set("b", Condition::Normal).run(100);
+        let ids: BTreeSet<_> = harness.launches().iter().map(|task| task.task_id.value.clone()).collect();
+        assert_eq!(ids.len(), harness.launches().len(), "{absence}");
+        assert_eq!(other_tasks(&harness), before, "{absence}");
+        assert_eq!(harness.tasks().len(), 4, "{absence}");
+        assert_eq!(harness.scheduler.server_status(&|_| true).unclaimed["other"], 2);
+    }
+}
+
+#[test]
+fn old_copy_of_the_log_adopts_tasks_if_all_agents_return_after_the_subscription() {
+    let mut harness = running(&["a", "b"], 2);
+    let old_copy = harness.log.clone();
+    harness.change(Change::Restart { pull: false }).run(30);
+    harness.apply_named("other", "command = 'two'; count = 1").run(15);
+    harness.set("a", Condition::Absent).set("b", Condition::Absent).restore(old_copy).run(10);
+    harness
+        .set("a", Condition::Normal)
+        .set("b", Condition::Normal)
+        .change(Change::Scale { count: 4 })
+        .run(100);
+    assert!(harness.tasks().contains(&"other.0.5".to_owned()), "{:?}", harness.tasks());
+    assert_eq!((harness.tasks().len(), harness.summary().healthy), (5, 4));
+}
+
+#[test]
 fn inherited_tasks_of_another_definition_are_replaced_by_a_rolling_update() {
     let mut harness = running(&["a", "b"], 3);
     let lowest = harness.restore(Vec::new()).apply("command = 'two'; keep_count = true").run(40);
