@@ -18,7 +18,7 @@ use bench_support::usage::cpu_when_idle;
 use libprocess::Node;
 use tokio::runtime::Runtime;
 
-const ROUNDS: usize = 5;
+const ROUNDS: usize = 15;
 
 const FAILOVER: Shape = Shape::new(10_000, 5, 2);
 const STATE: Shape = Shape::new(5_000, 5, 2);
