@@ -145,6 +145,10 @@ pub enum VolumesError {
     Freeze(libprocess::Failure),
 }
 
+// Programs may rely on these traits, which the cause of `Freeze` would remove. It is only ever read.
+impl std::panic::UnwindSafe for VolumesError {}
+impl std::panic::RefUnwindSafe for VolumesError {}
+
 impl VolumesError {
     /// Returns the plugin's gRPC status code, if a call failed with one.
     #[must_use]
