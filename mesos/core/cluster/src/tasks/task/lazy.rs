@@ -89,19 +89,13 @@ mod field {
 
 /// Returns the string in an encoded ID message, which is its only field.
 pub(crate) fn id_value(identifier: &[u8]) -> Result<&str, String> {
-    id_text(id_bytes(identifier)?)
-}
-
-fn id_bytes(identifier: &[u8]) -> Result<&[u8], String> {
     let last = protobuf::fields(identifier).filter(|field| field.number == 1).last();
     match last.map(|field| field.value) {
-        Some(Value::Bytes(bytes)) => Ok(bytes),
+        Some(Value::Bytes(bytes)) => {
+            std::str::from_utf8(bytes).map_err(|_| "invalid ID: not valid UTF-8".to_owned())
+        }
         _ => Err("invalid ID: expected a string value".to_owned()),
     }
-}
-
-fn id_text(bytes: &[u8]) -> Result<&str, String> {
-    std::str::from_utf8(bytes).map_err(|_| "invalid ID: not valid UTF-8".to_owned())
 }
 
 /// The capacity of a [`TaskCache`], in bytes of its keys.
@@ -159,17 +153,16 @@ impl<'a, R: Fn(&FrameworkId) -> Result<Option<String>, String>> Reader<'a, R> {
     ///
     /// Returns a description of the violated rule.
     pub(crate) fn read(&mut self, task: &[u8]) -> Result<Task, String> {
-        let (mut id, mut executor) = ("", None);
-        let (mut framework, mut agent): (&[u8], &[u8]) = (&[], &[]);
+        let (mut id, mut framework, mut agent, mut executor) = ("", "", "", None);
         let (mut state, mut status_update_state) = (TaskState::default(), None);
         self.resources.clear();
         self.rest.clear();
         for entry in protobuf::fields(task) {
             match (entry.number, entry.value) {
                 (field::TASK_ID, Value::Bytes(value)) => id = id_value(value)?,
-                (field::FRAMEWORK_ID, Value::Bytes(value)) => framework = id_bytes(value)?,
+                (field::FRAMEWORK_ID, Value::Bytes(value)) => framework = id_value(value)?,
                 (field::EXECUTOR_ID, Value::Bytes(value)) => executor = Some(id_value(value)?),
-                (field::AGENT_ID, Value::Bytes(value)) => agent = id_bytes(value)?,
+                (field::AGENT_ID, Value::Bytes(value)) => agent = id_value(value)?,
                 (field::STATE, Value::Varint(value)) => state = state_of(value),
                 (field::RESOURCES, Value::Bytes(_)) => self.resources.extend_from_slice(entry.raw),
                 (field::STATUS_UPDATE_STATE, Value::Varint(value)) => {
@@ -182,12 +175,12 @@ impl<'a, R: Fn(&FrameworkId) -> Result<Option<String>, String>> Reader<'a, R> {
         if matches!(state, TaskState::TaskUnreachable | TaskState::TaskUnknown) {
             state = TaskState::TaskLost;
         }
-        let framework = self.framework(framework)?;
+        let framework = self.framework(framework);
         let resources = self.resources(&framework)?;
         let lazy = Lazy {
             id: Arc::new(id.into()),
             framework,
-            agent: self.agent(agent)?,
+            agent: self.agent(agent),
             executor: executor.map(|id| Box::new(id.into())),
             state,
             status_update_state,
@@ -196,18 +189,18 @@ impl<'a, R: Fn(&FrameworkId) -> Result<Option<String>, String>> Reader<'a, R> {
         Ok(Task::lazy(lazy, resources))
     }
 
-    fn agent(&mut self, id: &[u8]) -> Result<Arc<AgentId>, String> {
-        Ok(match &self.agent {
-            Some(known) if known.value.as_bytes() == id => Arc::clone(known),
-            _ => Arc::clone(self.agent.insert(Arc::new(id_text(id)?.into()))),
-        })
+    fn agent(&mut self, id: &str) -> Arc<AgentId> {
+        match &self.agent {
+            Some(known) if known.value == id => Arc::clone(known),
+            _ => Arc::clone(self.agent.insert(Arc::new(id.into()))),
+        }
     }
 
-    fn framework(&mut self, id: &[u8]) -> Result<Arc<FrameworkId>, String> {
-        Ok(match &self.framework {
-            Some(known) if known.value.as_bytes() == id => Arc::clone(known),
-            _ => Arc::clone(self.framework.insert(self.cache.framework(id_text(id)?))),
-        })
+    fn framework(&mut self, id: &str) -> Arc<FrameworkId> {
+        match &self.framework {
+            Some(known) if known.value == id => Arc::clone(known),
+            _ => Arc::clone(self.framework.insert(self.cache.framework(id))),
+        }
     }
 
     fn resources(&mut self, framework: &FrameworkId) -> Result<Resources, String> {
