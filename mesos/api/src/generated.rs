@@ -6,7 +6,7 @@
 
 macro_rules! package {
     ($name:literal) => {
-        include!(concat!(env!("OUT_DIR"), "/", $name, ".rs"));
+        include!(concat!("../generated/", $name, ".rs"));
     };
 }
 
@@ -138,5 +138,5 @@ pub mod docker {
     }
 }
 
-include!(concat!(env!("OUT_DIR"), "/constructors.rs"));
-include!(concat!(env!("OUT_DIR"), "/hash.rs"));
+include!("../generated/constructors.rs");
+include!("../generated/hash.rs");

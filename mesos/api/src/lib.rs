@@ -68,11 +68,11 @@ pub mod csi {
 /// Returns the serialized `FileDescriptorSet` of all packages in this crate, including the v0 ones.
 #[must_use]
 pub fn descriptors() -> &'static [u8] {
-    include_bytes!(concat!(env!("OUT_DIR"), "/descriptors.bin"))
+    include_bytes!("../generated/descriptors.bin")
 }
 
 /// Returns the import path and the text of each `.proto` file of the v1 and extension APIs.
 #[must_use]
 pub fn proto_files() -> &'static [(&'static str, &'static str)] {
-    &include!(concat!(env!("OUT_DIR"), "/proto_files.rs"))
+    &include!("../generated/proto_files.rs")
 }

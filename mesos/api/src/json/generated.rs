@@ -5,4 +5,4 @@
 use super::error::Failure;
 use super::{Dialect, EnumNames, ReadJson, Reader, WriteJson, Writer};
 
-include!(concat!(env!("OUT_DIR"), "/json.rs"));
+include!("../../generated/json.rs");

@@ -25,7 +25,7 @@ macro_rules! wire_message {
     };
 }
 
-include!(concat!(env!("OUT_DIR"), "/tables.rs"));
+include!("../../generated/tables.rs");
 
 /// The calls that v0 drivers send.
 impl WireMessage for Call {

@@ -104,7 +104,7 @@ pub use wire::secret_resolver_server::{SecretResolver, SecretResolverServer};
 /// concatenate the two to get a complete set.
 #[must_use]
 pub fn descriptors() -> &'static [u8] {
-    include_bytes!(concat!(env!("OUT_DIR"), "/descriptors.bin"))
+    include_bytes!("../generated/descriptors.bin")
 }
 
 /// Returns the import path and the text of the `.proto` file of [`wire`].

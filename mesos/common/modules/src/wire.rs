@@ -4,4 +4,4 @@
 
 #![allow(missing_docs, unreachable_pub, rustdoc::all, clippy::all)]
 
-include!(concat!(env!("OUT_DIR"), "/mesos.ext.modules.v1.rs"));
+include!("../generated/mesos.ext.modules.v1.rs");

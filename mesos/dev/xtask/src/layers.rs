@@ -66,6 +66,7 @@ pub const LAYERS: [&[&str]; 13] = [
         "mesos-testing",
         "mesos-fuzz-targets",
         "mesos-xtask",
+        "mesos-codegen",
     ],
 ];
 

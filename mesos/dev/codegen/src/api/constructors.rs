@@ -3,7 +3,7 @@
 //! Such a message has a `type` and one optional field for the payload of each type. A constructor sets both, so
 //! they cannot disagree.
 
-use crate::model::{Field, Kind, Message, Model, Presence, Value};
+use super::model::{Field, Kind, Message, Model, Presence, Value};
 
 /// The endings of the names of the messages that get constructors.
 const SUFFIXES: [&str; 7] = [

@@ -20,17 +20,13 @@ mod tables;
 mod v0;
 
 use std::error::Error;
-use std::path::{Path, PathBuf};
-use std::{env, fs};
+use std::fs;
+use std::path::Path;
 
 use prost::Message;
 
-fn main() -> Result<(), Box<dyn Error>> {
-    println!("cargo::rerun-if-changed=proto");
-    println!("cargo::rerun-if-changed=build");
-    let out = PathBuf::from(env::var("OUT_DIR")?);
-    let proto = Path::new("proto");
-
+pub(crate) fn generate(package: &Path, out: &Path) -> Result<(), Box<dyn Error>> {
+    let proto = &package.join("proto");
     let diff = v0::Diff::parse(&fs::read_to_string(proto.join("mesos.v0-diff.tsv"))?)?;
     let mut files = protos::compile(proto, &diff)?;
     fs::write(out.join("descriptors.bin"), protos::without_source_info(&files).encode_to_vec())?;
@@ -40,7 +36,7 @@ fn main() -> Result<(), Box<dyn Error>> {
     patch::add_v0_fields(&mut files)?;
     let model = model::Model::new(&files, &diff)?;
     let mut config = prost_build::Config::new();
-    config.btree_map(["."]).prost_path("crate::protobuf::runtime");
+    config.out_dir(out).btree_map(["."]).prost_path("crate::protobuf::runtime");
     // These large and rare fields would otherwise add to the size of every `Resource`, `Operation`, `Task`
     // or `Call`.
     for field in [

@@ -6,9 +6,9 @@ use std::error::Error;
 use prost_types::field_descriptor_proto::{Label, Type};
 use prost_types::{DescriptorProto, EnumDescriptorProto, FieldDescriptorProto, FileDescriptorSet};
 
-use crate::names;
-use crate::patch::V0_FIELDS;
-use crate::v0::Diff;
+use super::names;
+use super::patch::V0_FIELDS;
+use super::v0::Diff;
 
 pub(crate) struct Model {
     pub(crate) messages: Vec<Message>,

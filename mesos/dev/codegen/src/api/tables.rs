@@ -3,7 +3,7 @@
 
 use prost_types::field_descriptor_proto::Type;
 
-use crate::model::{Kind, Message, Model, Presence};
+use super::model::{Kind, Message, Model, Presence};
 
 /// Packages whose messages are sent between processes under their full names.
 const WIRE_PACKAGES: [&str; 2] = ["mesos.internal", "mesos.internal.log"];

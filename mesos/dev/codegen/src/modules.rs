@@ -1,7 +1,7 @@
 //! Generates the module services. Mesos messages refer to the types in `mesos-api`.
 
 use std::error::Error;
-use std::path::PathBuf;
+use std::path::Path;
 
 use prost::Message;
 use tonic_prost_build::{Config, configure};
@@ -27,13 +27,11 @@ const LARGE: [&str; 14] = [
 
 const FILE: &str = "mesos/ext/modules/v1/modules.proto";
 
-fn main() -> Result<(), Box<dyn Error>> {
-    println!("cargo::rerun-if-changed=proto");
-    let files = protox::compile([FILE], ["proto", "../../api/proto"])?;
+pub(crate) fn generate(package: &Path, out: &Path) -> Result<(), Box<dyn Error>> {
+    let files = protox::compile([FILE], [package.join("proto"), package.join("../../api/proto")])?;
     let mut own = files.clone();
     own.file.retain(|file| file.name() == FILE);
     own.file.iter_mut().for_each(|file| file.source_code_info = None);
-    let out = PathBuf::from(std::env::var("OUT_DIR")?);
     std::fs::write(out.join("descriptors.bin"), own.encode_to_vec())?;
     let mut config = Config::new();
     config.btree_map(["."]);
@@ -44,6 +42,7 @@ fn main() -> Result<(), Box<dyn Error>> {
         config.type_attribute(format!(".mesos.ext.modules.v1.{message}"), "#[non_exhaustive]");
     }
     configure()
+        .out_dir(out)
         .extern_path(".mesos.v1", "::mesos_api::v1")
         .generate_default_stubs(true)
         .build_transport(false)

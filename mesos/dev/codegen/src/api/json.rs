@@ -2,7 +2,7 @@
 
 use prost_types::field_descriptor_proto::Type;
 
-use crate::model::{Enum, Field, Kind, Message, Model, Presence};
+use super::model::{Enum, Field, Kind, Message, Model, Presence};
 
 pub(crate) fn generate(model: &Model) -> String {
     let mut code = String::new();

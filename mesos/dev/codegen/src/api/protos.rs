@@ -8,7 +8,7 @@ use prost_types::FileDescriptorSet;
 use protox::Compiler;
 use protox::file::{ChainFileResolver, File, FileResolver, GoogleFileResolver, IncludeFileResolver};
 
-use crate::v0::{self, Diff};
+use super::v0::{self, Diff};
 
 /// The directory of the packages that have v0 counterparts, relative to the `.proto` root.
 const V1: &str = "mesos/v1";
@@ -43,7 +43,7 @@ pub(crate) fn public_sources(root: &Path) -> io::Result<String> {
     for name in proto_files(root)?.iter().filter(|name| name.starts_with(V1) || name.starts_with("mesos/ext"))
     {
         let import = name.to_string_lossy().replace('\\', "/");
-        code += &format!("({import:?}, {:?}),\n", fs::read_to_string(root.join(name))?);
+        code += &format!("({import:?}, include_str!(\"../proto/{import}\")),\n");
     }
     Ok(code + "]")
 }

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use prost_types::field_descriptor_proto::Type;
 
-use crate::model::{Kind, Message, Model, Presence};
+use super::model::{Kind, Message, Model, Presence};
 
 pub(crate) fn generate(model: &Model) -> String {
     let by_name: BTreeMap<_, _> =

@@ -1,0 +1,18 @@
+[
+("mesos/ext/v1/images.proto", include_str!("../proto/mesos/ext/v1/images.proto")),
+("mesos/ext/v1/master.proto", include_str!("../proto/mesos/ext/v1/master.proto")),
+("mesos/ext/v1/operations.proto", include_str!("../proto/mesos/ext/v1/operations.proto")),
+("mesos/ext/v1/ownership.proto", include_str!("../proto/mesos/ext/v1/ownership.proto")),
+("mesos/ext/v1/quota.proto", include_str!("../proto/mesos/ext/v1/quota.proto")),
+("mesos/ext/v1/storage.proto", include_str!("../proto/mesos/ext/v1/storage.proto")),
+("mesos/ext/v1/tenants.proto", include_str!("../proto/mesos/ext/v1/tenants.proto")),
+("mesos/v1/agent.proto", include_str!("../proto/mesos/v1/agent.proto")),
+("mesos/v1/allocator.proto", include_str!("../proto/mesos/v1/allocator.proto")),
+("mesos/v1/executor.proto", include_str!("../proto/mesos/v1/executor.proto")),
+("mesos/v1/maintenance.proto", include_str!("../proto/mesos/v1/maintenance.proto")),
+("mesos/v1/master.proto", include_str!("../proto/mesos/v1/master.proto")),
+("mesos/v1/mesos.proto", include_str!("../proto/mesos/v1/mesos.proto")),
+("mesos/v1/quota.proto", include_str!("../proto/mesos/v1/quota.proto")),
+("mesos/v1/resource_provider.proto", include_str!("../proto/mesos/v1/resource_provider.proto")),
+("mesos/v1/scheduler.proto", include_str!("../proto/mesos/v1/scheduler.proto")),
+]
