@@ -13,6 +13,7 @@ mod repeat;
 mod reply;
 mod shared;
 mod state;
+mod waiters;
 
 pub use cancel::CancelOnDrop;
 pub(crate) use discard::Upstream;
@@ -28,7 +29,8 @@ use std::pin::Pin;
 use std::sync::Arc;
 use std::task::{Context, Poll, ready};
 
-use shared::{Handle, Shared};
+use shared::Shared;
+use waiters::Handle;
 
 type Outcome<T> = Result<T, FutureError>;
 

@@ -1,12 +1,15 @@
 //! The state shared by a promise and its futures, in a single allocation.
+//!
+//! This code is compiled for each type of value, so all that does not touch the value is in `waiters` and `discard`.
 
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
 use std::sync::{Arc, Weak};
 use std::task::{Poll, Waker};
 
-use parking_lot::{Mutex, MutexGuard};
+use parking_lot::Mutex;
 
 use super::discard::{Discard, Hook, RequestDiscard, Upstream};
+use super::waiters::{Completion, Handle, Waiters};
 use super::{FutureError, FutureState, Outcome, nesting};
 
 /// The cell that passes an outcome from a promise to its consumer.
@@ -26,22 +29,19 @@ pub(super) struct Shared<T> {
 
 struct State<T> {
     progress: Progress<T>,
+    waiters: Waiters,
     discard: Discard,
 }
 
 /// All variants before [`Progress::Ended`] are pending states.
 enum Progress<T> {
-    /// No consumer is registered yet.
+    /// No callback is registered.
     Awaited,
+    /// The first callback receives the outcome. Any other consumer sees the future as abandoned.
     Callback(Callback<T>),
-    Task(Handle, Waker),
-    Several(Box<Consumers<T>>),
     Ended(Outcome<T>),
     Taken,
 }
-
-/// The number that distinguishes the futures of one promise.
-pub(super) type Handle = u32;
 
 type Consumer<T> = Box<dyn FnOnce(Outcome<T>) + Send>;
 
@@ -52,40 +52,8 @@ struct Callback<T> {
     caller: fn(Consumer<T>, Outcome<T>),
 }
 
-impl<T> Callback<T> {
-    fn call(self, outcome: Outcome<T>) {
-        (self.caller)(self.consumer, outcome);
-    }
-}
-
 fn call_nested<T: 'static>(consumer: Consumer<T>, outcome: Outcome<T>) {
     nesting::run(move || consumer(outcome));
-}
-
-/// The consumers of a promise that has several futures. One receives the outcome, and the others see the
-/// future as abandoned.
-struct Consumers<T> {
-    callbacks: Vec<Callback<T>>,
-    tasks: Wakers,
-}
-
-/// The waker of each handle that is being awaited.
-#[derive(Default)]
-struct Wakers(Vec<(Handle, Waker)>);
-
-impl Wakers {
-    /// Returns the waker that this one replaces, for the caller to drop outside the lock.
-    fn set(&mut self, handle: Handle, waker: &Waker) -> Option<Waker> {
-        if let Some((_, earlier)) = self.0.iter_mut().find(|(known, _)| *known == handle) {
-            return replace_waker(earlier, waker);
-        }
-        self.0.push((handle, waker.clone()));
-        None
-    }
-
-    fn wake(self) {
-        self.0.into_iter().for_each(|(_, waker)| waker.wake());
-    }
 }
 
 impl<T: Send> RequestDiscard for Shared<T> {
@@ -94,30 +62,17 @@ impl<T: Send> RequestDiscard for Shared<T> {
     }
 }
 
-impl<T> Consumers<T> {
-    /// Completes a future that has several consumers. A callback takes precedence over tasks.
-    fn end(self, mut state: MutexGuard<'_, State<T>>, outcome: Outcome<T>) {
-        let mut callbacks = self.callbacks.into_iter();
-        match callbacks.next() {
-            Some(first) => {
-                drop(state);
-                first.call(outcome);
-            }
-            None => {
-                state.progress = Progress::Ended(outcome);
-                drop(state);
-            }
-        }
-        for callback in callbacks {
-            callback.call(Err(FutureError::Abandoned));
-        }
-        self.tasks.wake();
-    }
-}
-
 impl<T> State<T> {
     fn is_pending(&self) -> bool {
         !matches!(self.progress, Progress::Ended(_) | Progress::Taken)
+    }
+
+    /// Ends a pending state, and returns its callback.
+    fn take_callback(&mut self) -> Option<Callback<T>> {
+        match std::mem::replace(&mut self.progress, Progress::Taken) {
+            Progress::Callback(callback) => Some(callback),
+            _ => None,
+        }
     }
 
     /// Takes the outcome of a completed future. Later callers get `Abandoned`.
@@ -129,21 +84,6 @@ impl<T> State<T> {
             Progress::Ended(outcome) => Some(outcome),
             _ => Some(Err(FutureError::Abandoned)),
         }
-    }
-
-    /// Converts the consumers to a list so that another one can be added.
-    fn several(&mut self) -> &mut Consumers<T> {
-        if !matches!(self.progress, Progress::Several(_)) {
-            let mut several = Box::new(Consumers { callbacks: Vec::new(), tasks: Wakers::default() });
-            match std::mem::replace(&mut self.progress, Progress::Awaited) {
-                Progress::Callback(callback) => several.callbacks.push(callback),
-                Progress::Task(handle, waker) => several.tasks.0.push((handle, waker)),
-                _ => {}
-            }
-            self.progress = Progress::Several(several);
-        }
-        let Progress::Several(several) = &mut self.progress else { unreachable!("set above") };
-        several
     }
 }
 
@@ -166,7 +106,7 @@ impl<T> Shared<T> {
 
     fn new(progress: Progress<T>, discard: Discard, ended: bool) -> Self {
         Self {
-            state: Mutex::new(State { progress, discard }),
+            state: Mutex::new(State { progress, waiters: Waiters::None, discard }),
             ended: AtomicBool::new(ended),
             discarded: AtomicBool::new(false),
             canceled: AtomicBool::new(false),
@@ -182,33 +122,21 @@ impl<T> Shared<T> {
 
     /// Sets the outcome unless it is already set. Callbacks run on this thread, outside the lock.
     pub(super) fn complete(&self, outcome: Outcome<T>) {
-        let mut state = self.state.lock();
+        let mut guard = self.state.lock();
+        let state = &mut *guard;
         if !state.is_pending() {
-            return drop(state); // Unlock before the outcome's destructor runs user code.
+            return drop(guard); // Unlock before the outcome's destructor runs user code.
         }
         self.ended.store(true, Ordering::Release);
-        let hooks = state.discard.take_hooks();
-        if let Progress::Awaited = state.progress {
-            state.progress = Progress::Ended(outcome);
-            drop(state);
+        let completion = Completion::take(&mut state.waiters, &mut state.discard);
+        if let Some(Callback { consumer, caller }) = state.take_callback() {
+            drop(guard);
+            caller(consumer, outcome);
         } else {
-            match std::mem::replace(&mut state.progress, Progress::Taken) {
-                Progress::Callback(callback) => {
-                    drop(state);
-                    callback.call(outcome);
-                }
-                Progress::Task(_, waker) => {
-                    state.progress = Progress::Ended(outcome);
-                    drop(state);
-                    crate::runtime::wake_consumer(waker);
-                }
-                Progress::Several(several) => several.end(state, outcome),
-                Progress::Awaited | Progress::Ended(_) | Progress::Taken => unreachable!("dealt with above"),
-            }
+            state.progress = Progress::Ended(outcome);
+            drop(guard);
         }
-        if let Some(hooks) = hooks {
-            hooks.dispose();
-        }
+        completion.finish();
     }
 
     pub(super) fn request_discard(&self) {
@@ -229,10 +157,7 @@ impl<T> Shared<T> {
     /// yield, and wake another thread.
     pub(super) fn cancel(&self, handle: Handle) {
         self.canceled.store(true, Ordering::Relaxed);
-        let mut state = self.state.lock();
-        let is_waiting = matches!(state.progress, Progress::Task(known, _) if known == handle);
-        let _waker = is_waiting.then(|| std::mem::replace(&mut state.progress, Progress::Awaited));
-        drop(state);
+        let _task = self.state.lock().waiters.remove_only_task(handle);
         self.request_discard();
     }
 
@@ -276,11 +201,7 @@ impl<T> Shared<T> {
 
     /// Returns `true` if a callback is registered for the outcome.
     pub(super) fn has_callback(&self) -> bool {
-        match &self.state.lock().progress {
-            Progress::Callback(_) => true,
-            Progress::Several(several) => !several.callbacks.is_empty(),
-            _ => false,
-        }
+        matches!(self.state.lock().progress, Progress::Callback(_))
     }
 
     /// Takes the outcome, or registers `waker` for `handle`, replacing its previous waker.
@@ -290,14 +211,7 @@ impl<T> Shared<T> {
             return Poll::Ready(outcome);
         }
         // Dropping a waker runs user code, so the previous one is dropped outside the lock.
-        let _earlier = match &mut state.progress {
-            Progress::Awaited => {
-                state.progress = Progress::Task(handle, waker.clone());
-                None
-            }
-            Progress::Task(known, earlier) if *known == handle => replace_waker(earlier, waker),
-            _ => state.several().tasks.set(handle, waker),
-        };
+        let _earlier = state.waiters.set_waker(handle, waker);
         drop(state);
         Poll::Pending
     }
@@ -326,10 +240,6 @@ impl<T> Shared<T> {
     }
 }
 
-fn replace_waker(earlier: &mut Waker, waker: &Waker) -> Option<Waker> {
-    (!earlier.will_wake(waker)).then(|| std::mem::replace(earlier, waker.clone()))
-}
-
 impl<T: Send + 'static> Shared<T> {
     /// Calls `consumer` with the outcome, immediately or on completion. `this` is `None` once the outcome has
     /// been taken.
@@ -348,10 +258,11 @@ impl<T: Send + 'static> Shared<T> {
             drop(state);
             return call_nested(consumer, outcome);
         }
-        let callback = Callback { consumer, caller: call_nested };
-        match &mut state.progress {
-            Progress::Awaited => state.progress = Progress::Callback(callback),
-            _ => state.several().callbacks.push(callback),
+        match state.progress {
+            Progress::Awaited => {
+                state.progress = Progress::Callback(Callback { consumer, caller: call_nested })
+            }
+            _ => state.waiters.add_callback(Box::new(move || consumer(Err(FutureError::Abandoned)))),
         }
     }
 
