@@ -51,7 +51,7 @@ struct Extra<P> {
     /// The number of unhandled exit notifications per linked process. It exceeds one if the link was set
     /// again while the notification for the previous link was still queued.
     links: HashMap<Upid, usize>,
-    monitors: BTreeMap<u64, Monitored<P>>,
+    monitors: BTreeMap<u64, Monitored>,
     /// The exit reason, if the actor failed or panicked.
     exit: Option<Exit>,
     tasks: Option<Arc<TaskSet>>,
@@ -289,31 +289,44 @@ impl<P> Drop for Context<P> {
     /// Removes the remaining links and monitors, and reports the actor's exit.
     fn drop(&mut self) {
         let shared: &Shared = &self.own;
-        // The actor's state is dropped just before its context.
-        let mut exit = match std::thread::panicking() {
-            true => Exit::Panicked("in its destructor".into()),
-            false => Exit::Normal,
-        };
-        if let Some(extra) = self.extra.take() {
-            let Extra { handlers, links, monitors, exit: known, tasks, pending_replies: _ } = *extra;
-            if let Some(tasks) = tasks {
-                tasks.close();
-            }
-            shared.unlink_from(links);
-            // Callbacks can own arbitrary values. A panic in their destructors must not suppress the exit
-            // notification.
-            for monitored in monitors.into_values() {
-                shared.log_drop_panic(panic::catch(|| monitored.cancel(&shared.node)));
-            }
-            shared.log_drop_panic(panic::catch(|| drop(handlers)));
-            exit = known.unwrap_or(exit);
-        }
-        if take_abandoned_reply() {
-            shared.node.note_abandoned_work();
-        }
-        shared.node.forget(shared);
-        shared.ended(exit);
+        let Some(extra) = self.extra.take() else { return report_exit(shared, None) };
+        let Extra { handlers, links, monitors, exit, tasks, pending_replies } = *extra;
+        detach(shared, tasks, links, monitors);
+        shared.log_drop_panic(panic::catch(|| drop(handlers)));
+        drop(pending_replies);
+        report_exit(shared, exit);
     }
+}
+
+/// Ends the tasks, links and monitors of a terminated actor.
+fn detach(
+    shared: &Shared,
+    tasks: Option<Arc<TaskSet>>,
+    links: HashMap<Upid, usize>,
+    monitors: BTreeMap<u64, Monitored>,
+) {
+    if let Some(tasks) = tasks {
+        tasks.close();
+    }
+    shared.unlink_from(links);
+    // Callbacks can own arbitrary values. A panic in their destructors must not suppress the exit notification.
+    for monitored in monitors.into_values() {
+        shared.log_drop_panic(panic::catch(|| monitored.cancel(&shared.node)));
+    }
+}
+
+fn report_exit(shared: &Shared, known: Option<Exit>) {
+    let exit = match known {
+        Some(exit) => exit,
+        // The actor's state is dropped just before its context.
+        None if std::thread::panicking() => Exit::Panicked("in its destructor".into()),
+        None => Exit::Normal,
+    };
+    if take_abandoned_reply() {
+        shared.node.note_abandoned_work();
+    }
+    shared.node.forget(shared);
+    shared.ended(exit);
 }
 
 impl<P: Process> fmt::Debug for Context<P> {

@@ -1,5 +1,6 @@
 //! Monitors, which report the exit reason of another process.
 
+use std::any::Any;
 use std::net::SocketAddr;
 use std::sync::Weak;
 
@@ -24,9 +25,10 @@ impl Monitor {
 }
 
 /// An active monitor, as stored by the monitoring actor.
-pub(super) struct Monitored<P> {
+pub(super) struct Monitored {
     watch: Option<Watch>,
-    call: Callback<P>,
+    /// A [`Callback`]. Its type is erased so that all actor types share the code of one map.
+    call: Box<dyn Any + Send>,
 }
 
 type Callback<P> = Box<dyn FnOnce(&mut P, &mut Context<P>, Exit) + Send>;
@@ -88,7 +90,8 @@ impl<P: Process> Context<P> {
         let number = self.node().next_number();
         let hook = self.hook(move |process, cx, exit| cx.down(process, number, exit));
         let watch = self.node().watch(pid, number, hook);
-        self.extra().monitors.insert(number, Monitored { watch, call: Box::new(f) });
+        let call: Callback<P> = Box::new(f);
+        self.extra().monitors.insert(number, Monitored { watch, call: Box::new(call) });
         Monitor { pid: pid.clone(), number }
     }
 
@@ -115,12 +118,13 @@ impl<P: Process> Context<P> {
         // The monitor may have been removed in the meantime.
         let monitored = self.extra.as_mut().and_then(|extra| extra.monitors.remove(&number));
         if let Some(monitored) = monitored {
-            (monitored.call)(process, self, exit);
+            let call = monitored.call.downcast::<Callback<P>>().expect("this context stored the callback");
+            call(process, self, exit);
         }
     }
 }
 
-impl<P> Monitored<P> {
+impl Monitored {
     pub(super) fn cancel(self, node: &Node) {
         node.unwatch(self.watch);
     }

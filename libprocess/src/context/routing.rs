@@ -69,10 +69,15 @@ impl<P: Process> Context<P> {
         route: Route,
         handler: impl Fn(&mut P, &mut Context<P>, Request) -> R + Send + Sync + 'static,
     ) {
+        self.add_queued_route(
+            route,
+            Arc::new(move |process, cx, request| handler(process, cx, *request).into()),
+        );
+    }
+
+    fn add_queued_route(&mut self, route: Route, handler: ActorHandler<P>) {
         let pid = self.pid();
         let shared = Arc::downgrade(&pid.shared);
-        let handler: ActorHandler<P> =
-            Arc::new(move |process, cx, request| handler(process, cx, *request).into());
         let queue = move |request: Box<Request>| match shared.upgrade() {
             Some(shared) => pid::request(&shared, Arc::clone(&handler), request),
             None => Response::not_found().into(),
@@ -88,6 +93,10 @@ impl<P: Process> Context<P> {
         route: Route,
         handler: impl Fn(Request) -> R + Send + Sync + 'static,
     ) {
+        self.add_direct_route(route, Box::new(move |request| handler(request).into()));
+    }
+
+    fn add_direct_route(&mut self, route: Route, handler: Box<dyn Fn(Request) -> Reply + Send + Sync>) {
         let pid = self.pid();
         let shared = Arc::downgrade(&pid.shared);
         let (runtime, identity) = (Arc::clone(self.node().runtime()), pid.shared.identity());
@@ -96,9 +105,9 @@ impl<P: Process> Context<P> {
             if trace::enabled()
                 && let Some(shared) = shared.upgrade()
             {
-                return trace::http::serve(&shared, request, &|request| handler(request).into());
+                return trace::http::serve(&shared, request, &handler);
             }
-            handler(*request).into()
+            handler(*request)
         };
         pid.shared.add_route(route, false, Arc::new(serve));
     }
