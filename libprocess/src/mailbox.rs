@@ -41,7 +41,7 @@ mod tests;
 
 use std::mem::MaybeUninit;
 use std::ops::Deref;
-use std::ptr::{self, NonNull};
+use std::ptr::{self};
 use std::sync::Arc;
 
 use node::Node;
@@ -49,6 +49,7 @@ use sync::{AtomicBool, AtomicPtr, AtomicU8, AtomicU32, AtomicU64, Ordering, Unsa
 
 pub(crate) use body::{BodyRef, HandlerFuture};
 pub(crate) use cell_pool::recycle;
+pub(crate) use node::Envelope;
 pub(crate) use ready::{Drive, Host, Ready};
 pub(crate) use turn::{Inbox, SelfRef, Turn};
 
@@ -80,9 +81,6 @@ pub(crate) struct Cell<S, B> {
     /// Owned by the holder of the turn.
     owned: UnsafeCell<Owned<B>>,
 }
-
-/// The actor has exited.
-struct Closed;
 
 struct Owned<B> {
     /// Messages taken from the list but not yet handled, oldest first.
@@ -172,58 +170,13 @@ impl<S, B> Cell<S, B> {
     }
 
     /// Enqueues a message. If this returns a turn, the caller must run or schedule the actor.
-    /// `REPORTED` says whether closing the mailbox counts the message as lost.
     ///
     /// # Errors
     ///
     /// Returns the message if the actor has terminated.
     #[inline]
-    pub(crate) fn push<const REPORTED: bool, F>(&self, f: F) -> Result<Option<Turn<S, B>>, F>
-    where
-        B: 'static,
-        F: FnOnce(&mut B) + Send + 'static,
-    {
-        if const { Node::<B>::fits::<F>() } {
-            self.push_small::<REPORTED, _>(f)
-        } else {
-            self.push_large::<REPORTED, _>(f)
-        }
-    }
-
-    fn push_large<const REPORTED: bool, F>(&self, f: F) -> Result<Option<Turn<S, B>>, F>
-    where
-        B: 'static,
-        F: FnOnce(&mut B) + Send + 'static,
-    {
-        if self.is_closed() {
-            return Err(f);
-        }
-        self.push_small::<REPORTED, _>(Box::new(f)).map_err(|f| *f)
-    }
-
-    #[inline]
-    fn push_small<const REPORTED: bool, F>(&self, f: F) -> Result<Option<Turn<S, B>>, F>
-    where
-        B: 'static,
-        F: FnOnce(&mut B) + Send + 'static,
-    {
-        let new = Node::with::<REPORTED, _>(f);
-        // SAFETY: the node was just created, and only this thread can access it.
-        match unsafe { self.link(new) } {
-            Ok(turn) => Ok(turn),
-            // SAFETY: the node was created from `f` above and was not published.
-            Err(Closed) => Err(unsafe { Node::into_closure(new) }),
-        }
-    }
-
-    /// Publishes a node. Separate from [`push`](Self::push) so that it is compiled once for each actor type, not for
-    /// each closure.
-    ///
-    /// # Safety
-    ///
-    /// The node must hold a payload and be owned by the caller, which retains ownership if the mailbox is
-    /// closed.
-    unsafe fn link(&self, new: NonNull<Node<B>>) -> Result<Option<Turn<S, B>>, Closed> {
+    pub(crate) fn push(&self, message: Envelope<B>) -> Result<Option<Turn<S, B>>, Envelope<B>> {
+        let new = message.into_node();
         let mut word = self.word.load(Ordering::Relaxed);
         while address(word) != CLOSED {
             let idle = address(word) == IDLE;
@@ -246,7 +199,8 @@ impl<S, B> Cell<S, B> {
                 Err(now) => word = now,
             }
         }
-        Err(Closed)
+        // SAFETY: the node was not published.
+        Err(unsafe { Envelope::from_node(new) })
     }
 
     /// Creates the turn of an actor that was idle.

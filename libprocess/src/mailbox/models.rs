@@ -34,12 +34,12 @@ fn send(cell: &Model, from: usize, number: usize) {
     let value = Tracked::new(0);
     // SAFETY: only this thread can access the value.
     value.with_mut(|value| unsafe { *value = number });
-    let pushed = cell.push::<true, _>(move |seen: &mut Seen| {
+    let pushed = cell.push(Envelope::new::<true, _>(move |seen: &mut Seen| {
         // SAFETY: only this closure can access the value.
         let number = value.with(|value| unsafe { *value });
         // SAFETY: only the thread running the actor can access the body.
         seen.0.with_mut(|seen| unsafe { (*seen).push((from, number)) });
-    });
+    }));
     if let Ok(Some(turn)) = pushed {
         run(turn);
     }
@@ -61,11 +61,11 @@ fn run(mut turn: Turn<(), Seen>) {
 
 fn seen(cell: &Model) -> Vec<(usize, usize)> {
     let (sender, receiver) = std::sync::mpsc::channel();
-    let pushed = cell.push::<true, _>(move |seen: &mut Seen| {
+    let pushed = cell.push(Envelope::new::<true, _>(move |seen: &mut Seen| {
         // SAFETY: as in `send`.
         let seen = seen.0.with_mut(|seen| unsafe { std::mem::take(&mut *seen) });
         sender.send(seen).unwrap();
-    });
+    }));
     run(pushed.ok().flatten().expect("the actor should be idle"));
     receiver.recv().unwrap()
 }
@@ -95,7 +95,7 @@ fn models_closed_mailbox_drops_or_rejects_each_message_once() {
     check(|| {
         let cell = idle();
         let held = Arc::new(());
-        let Ok(Some(mut turn)) = cell.push::<true, _>(|_: &mut Seen| {}) else {
+        let Ok(Some(mut turn)) = cell.push(Envelope::new::<true, _>(|_: &mut Seen| {})) else {
             panic!("the actor was idle")
         };
         let sender = {
@@ -103,7 +103,10 @@ fn models_closed_mailbox_drops_or_rejects_each_message_once() {
             thread::spawn(move || {
                 for _ in 0..2 {
                     let held = Arc::clone(&held);
-                    assert!(!matches!(cell.push::<true, _>(move |_: &mut Seen| drop(held)), Ok(Some(_))));
+                    assert!(!matches!(
+                        cell.push(Envelope::new::<true, _>(move |_: &mut Seen| drop(held))),
+                        Ok(Some(_))
+                    ));
                 }
             })
         };
@@ -174,7 +177,9 @@ fn poll_handler(mut turn: Turn<(), Seen>, ready: &AtomicBool) {
 fn models_suspended_handler_resumes_once_and_before_queued_messages() {
     check(|| {
         let (cell, ready) = (idle(), Arc::new(AtomicBool::new(false)));
-        let Ok(Some(turn)) = cell.push::<true, _>(|_: &mut Seen| {}) else { panic!("the actor was idle") };
+        let Ok(Some(turn)) = cell.push(Envelope::new::<true, _>(|_: &mut Seen| {})) else {
+            panic!("the actor was idle")
+        };
         let wakers = [true, false].map(|completes| {
             let (cell, ready) = (Arc::clone(&cell), Arc::clone(&ready));
             thread::spawn(move || {

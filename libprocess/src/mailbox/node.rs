@@ -29,43 +29,83 @@ struct Actions<B> {
     reported: bool,
 }
 
-impl<B> Node<B> {
-    /// Returns `true` if a closure of type `F` can be stored inline.
-    pub(super) const fn fits<F>() -> bool {
-        mem::size_of::<F>() <= mem::size_of::<[u64; WORDS]>()
-            && mem::align_of::<F>() <= mem::align_of::<u64>()
+/// Returns `true` if a closure of type `F` can be stored inline.
+const fn fits<F>() -> bool {
+    mem::size_of::<F>() <= mem::size_of::<[u64; WORDS]>() && mem::align_of::<F>() <= mem::align_of::<u64>()
+}
+
+/// A message that is not queued yet. It hides the type of its closure, so the code that sends it is compiled once
+/// for each actor type, not for each closure.
+pub(crate) struct Envelope<B>(NonNull<Node<B>>);
+
+// SAFETY: an envelope owns its node, whose closure is `Send`. Any thread may free a node.
+unsafe impl<B> Send for Envelope<B> {}
+
+impl<B: 'static> Envelope<B> {
+    /// `REPORTED` says whether closing the mailbox counts the message as lost.
+    #[inline]
+    pub(crate) fn new<const REPORTED: bool, F: FnOnce(&mut B) + Send + 'static>(f: F) -> Self {
+        if const { fits::<F>() } {
+            Self::inline::<REPORTED, _>(f)
+        } else {
+            Self::inline::<REPORTED, _>(Box::new(f))
+        }
     }
 
-    /// Allocates a node that holds `f`, which must fit inline.
     #[inline]
-    pub(super) fn with<const REPORTED: bool, F: FnOnce(&mut B) + Send + 'static>(f: F) -> NonNull<Self>
-    where
-        B: 'static,
-    {
-        // The compiler evaluates and removes this check.
-        assert!(Self::fits::<F>(), "the caller must box a closure that does not fit inline");
-        let node = slab::take().cast::<Self>();
+    fn inline<const REPORTED: bool, F: FnOnce(&mut B) + Send + 'static>(f: F) -> Self {
+        if const { !fits::<F>() } {
+            unreachable!("the caller must box a closure that does not fit inline");
+        }
         let actions: &'static _ =
             const { &Actions::<B> { call: call::<B, F>, discard: discard::<B, F>, reported: REPORTED } };
-        // SAFETY: `slab::take` returns exclusively owned memory with the size and alignment of a node
-        // (asserted above), and `f` fits the payload's size and alignment.
-        unsafe {
-            let node = node.as_ptr();
-            (&raw mut (*node).next).write(ptr::null_mut());
-            (&raw mut (*node).actions).write(actions);
-            (&raw mut (*node).payload).cast::<F>().write(f);
-        }
-        node
+        let node = Node::allocate(actions);
+        // SAFETY: the node is exclusively owned, and `f` fits the payload's size and alignment.
+        unsafe { (&raw mut (*node.as_ptr()).payload).cast::<F>().write(f) };
+        Self(node)
+    }
+}
+
+impl<B> Envelope<B> {
+    /// Gives up ownership of the node.
+    #[inline]
+    pub(super) fn into_node(self) -> NonNull<Node<B>> {
+        ManuallyDrop::new(self).0
     }
 
-    /// Moves the closure out of an unpublished node and frees the node.
-    ///
     /// # Safety
     ///
-    /// The node must come from [`Node::with`] for the same `F`, and the caller must own it exclusively.
-    pub(super) unsafe fn into_closure<F>(node: NonNull<Self>) -> F {
-        // SAFETY: guaranteed by the caller.
-        unsafe { payload(node, true) }
+    /// The node must come from [`Envelope::into_node`], and must not have been published.
+    pub(super) unsafe fn from_node(node: NonNull<Node<B>>) -> Self {
+        Self(node)
+    }
+
+    /// Runs the closure.
+    pub(crate) fn call(self, body: &mut B) {
+        // SAFETY: the envelope owned the node and its payload.
+        unsafe { Message::new(self.into_node(), true) }.call(body);
+    }
+}
+
+impl<B> Drop for Envelope<B> {
+    fn drop(&mut self) {
+        // SAFETY: the envelope owns the node and its payload, and is not used again.
+        drop(unsafe { Message::new(self.0, true) });
+    }
+}
+
+impl<B> Node<B> {
+    /// Allocates a node whose payload is uninitialized.
+    #[inline]
+    fn allocate(actions: &'static Actions<B>) -> NonNull<Self> {
+        let node = slab::take().cast::<Self>();
+        // SAFETY: `slab::take` returns exclusively owned memory with the size and alignment of a node (asserted
+        // above).
+        unsafe {
+            (&raw mut (*node.as_ptr()).next).write(ptr::null_mut());
+            (&raw mut (*node.as_ptr()).actions).write(actions);
+        }
+        node
     }
 }
 

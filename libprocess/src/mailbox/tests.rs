@@ -33,7 +33,8 @@ fn run(mut turn: Turn<(), Seen>) {
 /// Returns the messages that the actor has received. The actor must be idle.
 fn seen(cell: &Cell<(), Seen>) -> Seen {
     let (sender, receiver) = mpsc::channel();
-    let turn = cell.push::<true, _>(move |seen: &mut Seen| sender.send(std::mem::take(seen)).unwrap());
+    let turn = cell
+        .push(Envelope::new::<true, _>(move |seen: &mut Seen| sender.send(std::mem::take(seen)).unwrap()));
     run(turn.ok().flatten().expect("the actor is idle"));
     receiver.recv().unwrap()
 }
@@ -41,9 +42,9 @@ fn seen(cell: &Cell<(), Seen>) -> Seen {
 #[test]
 fn first_of_several_pushes_gets_the_turn_and_order_is_kept() {
     let cell = idle();
-    let turn = cell.push::<true, _>(|seen: &mut Seen| seen.push((0, 0))).ok().flatten();
+    let turn = cell.push(Envelope::new::<true, _>(|seen: &mut Seen| seen.push((0, 0)))).ok().flatten();
     for n in 1..10 {
-        let pushed = cell.push::<true, _>(move |seen: &mut Seen| seen.push((0, n)));
+        let pushed = cell.push(Envelope::new::<true, _>(move |seen: &mut Seen| seen.push((0, n))));
         assert!(matches!(pushed, Ok(None)));
     }
     assert_eq!(cell.depth(), 10);
@@ -56,12 +57,15 @@ fn first_of_several_pushes_gets_the_turn_and_order_is_kept() {
 fn messages_sent_while_running_are_handled_in_order() {
     let cell = idle();
     let inner = Arc::clone(&cell);
-    let turn = cell.push::<true, _>(move |seen: &mut Seen| {
+    let turn = cell.push(Envelope::new::<true, _>(move |seen: &mut Seen| {
         seen.push((0, 0));
         for n in 1..3 {
-            assert!(matches!(inner.push::<true, _>(move |seen: &mut Seen| seen.push((0, n))), Ok(None)));
+            assert!(matches!(
+                inner.push(Envelope::new::<true, _>(move |seen: &mut Seen| seen.push((0, n)))),
+                Ok(None)
+            ));
         }
-    });
+    }));
     run(turn.ok().flatten().unwrap());
     assert_eq!(seen(&cell), [(0, 0), (0, 1), (0, 2)]);
 }
@@ -70,7 +74,8 @@ fn messages_sent_while_running_are_handled_in_order() {
 fn closure_that_does_not_fit_is_boxed() {
     let cell = idle();
     let numbers = [7_u64; 100];
-    let turn = cell.push::<true, _>(move |seen: &mut Seen| seen.push((numbers[0], numbers[99])));
+    let turn =
+        cell.push(Envelope::new::<true, _>(move |seen: &mut Seen| seen.push((numbers[0], numbers[99]))));
     run(turn.ok().flatten().unwrap());
     assert_eq!(seen(&cell), [(7, 7)]);
 }
@@ -78,9 +83,9 @@ fn closure_that_does_not_fit_is_boxed() {
 #[test]
 fn depth_is_exact_after_the_counter_wraps() {
     let cell = idle();
-    let turn = cell.push::<true, _>(|_: &mut Seen| {}).ok().flatten();
+    let turn = cell.push(Envelope::new::<true, _>(|_: &mut Seen| {})).ok().flatten();
     for _ in 1..200_000 {
-        assert!(cell.push::<true, _>(|_: &mut Seen| {}).is_ok());
+        assert!(cell.push(Envelope::new::<true, _>(|_: &mut Seen| {})).is_ok());
     }
     assert_eq!(cell.depth(), 200_000);
     run(turn.unwrap());
@@ -92,7 +97,7 @@ fn close_drops_queued_messages_and_rejects_new_ones() {
     for taken in 0..3 {
         let cell = idle();
         let held = Arc::new(());
-        let push = |held: Arc<()>| cell.push::<true, _>(move |_: &mut Seen| drop(held));
+        let push = |held: Arc<()>| cell.push(Envelope::new::<true, _>(move |_: &mut Seen| drop(held)));
         let mut turn = push(Arc::clone(&held)).ok().flatten().unwrap();
         assert!(push(Arc::clone(&held)).is_ok());
         let (mut inbox, mut place) = turn.parts();
@@ -119,9 +124,10 @@ fn close_reports_a_destructor_panic_and_drops_the_rest() {
     }
     let cell = idle();
     let (bomb, held) = (Bomb, Arc::new(()));
-    let mut turn = cell.push::<true, _>(move |_: &mut Seen| drop(bomb)).ok().flatten().unwrap();
+    let mut turn =
+        cell.push(Envelope::new::<true, _>(move |_: &mut Seen| drop(bomb))).ok().flatten().unwrap();
     let other = Arc::clone(&held);
-    assert!(cell.push::<true, _>(move |_: &mut Seen| drop(other)).is_ok());
+    assert!(cell.push(Envelope::new::<true, _>(move |_: &mut Seen| drop(other))).is_ok());
     let mut panics = 0;
     assert_eq!(turn.close(|_| panics += 1), 2);
     assert_eq!((panics, Arc::strong_count(&held)), (1, 1));
@@ -136,7 +142,7 @@ fn dropping_the_turn_terminates_the_actor() {
     drop(turn);
     assert_eq!(Arc::strong_count(&held), 1);
     assert!(cell.is_closed());
-    assert!(cell.push::<true, _>(|_: &mut Arc<()>| {}).is_err());
+    assert!(cell.push(Envelope::new::<true, _>(|_: &mut Arc<()>| {})).is_err());
 }
 
 #[test]
@@ -150,7 +156,7 @@ fn each_sender_keeps_its_order_and_no_message_is_lost() {
             scope.spawn(move || {
                 for n in 0..EACH {
                     if let Ok(Some(turn)) =
-                        cell.push::<true, _>(move |seen: &mut Seen| seen.push((sender, n)))
+                        cell.push(Envelope::new::<true, _>(move |seen: &mut Seen| seen.push((sender, n))))
                     {
                         run(turn);
                     }

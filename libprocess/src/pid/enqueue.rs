@@ -5,6 +5,8 @@
 //! | [`tell`], [`push_message`] | yes | yes | messages from users; `tell` also carries the sender's span |
 //! | [`notify`] | yes | no | an actor's own timers and callbacks |
 //! | [`push`] | no | no | events of the runtime |
+//!
+//! A function that takes a closure only puts it into an [`Envelope`], because it is compiled for each closure.
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -13,7 +15,7 @@ use std::task::Wake;
 use bytes::Bytes;
 
 use super::{ProcessCell, Shared};
-use crate::mailbox::{Cell, Turn};
+use crate::mailbox::{Cell, Envelope, Turn};
 use crate::runner::{Body, Job};
 use crate::runtime::{Wakeup, Work};
 use crate::trace::Origin;
@@ -29,17 +31,14 @@ pub(crate) enum Pushed {
 }
 
 #[inline]
-fn enqueue<const REPORTED: bool, P: Process, F>(
+fn enqueue<P: Process>(
     cell: &Cell<Shared, Body<P>>,
     wakeup: Wakeup,
-    f: F,
-) -> Result<Pushed, F>
-where
-    F: FnOnce(&mut Body<P>) + Send + 'static,
-{
+    message: Envelope<Body<P>>,
+) -> Result<Pushed, Envelope<Body<P>>> {
     // The work is registered first, so that a test clock cannot settle between the push and the scheduling.
     cell.node.begin_work();
-    match cell.push::<REPORTED, F>(f) {
+    match cell.push(message) {
         Ok(Some(turn)) => {
             schedule(cell, turn, wakeup);
             Ok(Pushed::Woke)
@@ -48,14 +47,13 @@ where
             cell.node.end_work();
             Ok(Pushed::Waits)
         }
-        Err(f) => {
+        Err(message) => {
             cell.node.end_work();
-            Err(f)
+            Err(message)
         }
     }
 }
 
-/// Separate from [`enqueue`] so that it is compiled once for each process type, not for each closure.
 fn schedule<P: Process>(cell: &Shared, turn: Turn<Shared, Body<P>>, wakeup: Wakeup) {
     cell.note_ready();
     cell.node.runtime().wake(Work::from(turn), wakeup, P::RUN_ON_CALLER_THREAD);
@@ -82,11 +80,11 @@ impl<P: Process> Wake for Cell<Shared, Body<P>> {
 
 /// Enqueues an event, or returns it if the actor has terminated.
 #[inline]
-pub(crate) fn push<P: Process, F>(cell: &Cell<Shared, Body<P>>, f: F) -> Result<(), F>
+pub(crate) fn push<P: Process, F>(cell: &Cell<Shared, Body<P>>, f: F) -> Result<(), Envelope<Body<P>>>
 where
     F: FnOnce(&mut Body<P>) + Send + 'static,
 {
-    enqueue::<false, P, F>(cell, Wakeup::Pool, f).map(drop)
+    enqueue(cell, Wakeup::Pool, Envelope::new::<false, _>(f)).map(drop)
 }
 
 /// Like [`push`], but reports whether the actor was idle. Returns `None` if it has terminated.
@@ -95,7 +93,7 @@ pub(crate) fn push_waking<P: Process>(
     wakeup: Wakeup,
     f: impl FnOnce(&mut Body<P>) + Send + 'static,
 ) -> Option<Pushed> {
-    enqueue::<false, P, _>(cell, wakeup, f).ok()
+    enqueue(cell, wakeup, Envelope::new::<false, _>(f)).ok()
 }
 
 /// Enqueues a callback of the actor itself.
@@ -104,11 +102,15 @@ pub(crate) fn notify<P: Process>(
     cell: &Cell<Shared, Body<P>>,
     f: impl FnOnce(&mut Body<P>) + Send + 'static,
 ) {
+    notify_envelope(cell, Envelope::new::<false, _>(f));
+}
+
+#[inline(never)]
+fn notify_envelope<P: Process>(cell: &Cell<Shared, Body<P>>, mut message: Envelope<Body<P>>) {
     if trace::enabled() {
-        enqueue_traced::<false, P>(cell, Wakeup::Pool, trace::sender(), Box::new(f));
-    } else {
-        let _ = push(cell, f);
+        message = traced::<false, P>(trace::sender(), message);
     }
+    let _ = enqueue(cell, Wakeup::Pool, message);
 }
 
 /// Enqueues a closure. Returns `false` if the actor has terminated.
@@ -117,10 +119,19 @@ pub(crate) fn tell<P: Process, F>(cell: &Cell<Shared, Body<P>>, wakeup: Wakeup, 
 where
     F: FnOnce(&mut Body<P>) + Send + 'static,
 {
-    let queued = match trace::sender() {
-        None => enqueue::<true, P, F>(cell, wakeup, f).is_ok(),
-        sender => enqueue_traced::<true, P>(cell, wakeup, sender, Box::new(f)),
+    tell_envelope(cell, wakeup, Envelope::new::<true, _>(f))
+}
+
+fn tell_envelope<P: Process>(
+    cell: &Cell<Shared, Body<P>>,
+    wakeup: Wakeup,
+    message: Envelope<Body<P>>,
+) -> bool {
+    let message = match trace::sender() {
+        None => message,
+        sender => traced::<true, P>(sender, message),
     };
+    let queued = enqueue(cell, wakeup, message).is_ok();
     if !queued {
         cell.dead_letter(DeadLetterReason::Terminated);
     }
@@ -138,18 +149,16 @@ pub(crate) fn push_token<const REPORTED: bool, P: Process>(
             job(body);
         }
     };
-    enqueue::<REPORTED, P, _>(cell, wakeup, run).is_ok()
+    enqueue(cell, wakeup, Envelope::new::<REPORTED, _>(run)).is_ok()
 }
 
 #[cold]
 #[inline(never)]
-fn enqueue_traced<const REPORTED: bool, P: Process>(
-    cell: &Cell<Shared, Body<P>>,
-    wakeup: Wakeup,
+fn traced<const REPORTED: bool, P: Process>(
     sender: Option<Box<Origin>>,
-    job: Job<P>,
-) -> bool {
-    enqueue::<REPORTED, P, _>(cell, wakeup, trace::dispatch(sender, job)).is_ok()
+    message: Envelope<Body<P>>,
+) -> Envelope<Body<P>> {
+    Envelope::new::<REPORTED, _>(trace::dispatch(sender, move |body| message.call(body)))
 }
 
 /// Enqueues a wire message. Returns `false` if the actor has terminated. `held` is dropped when the message
@@ -169,12 +178,11 @@ pub(crate) fn push_message<P: Process, H: Send + 'static>(
         let Body { process, cx } = body;
         cx.message(process, &from, &name, &bytes);
     };
-    let pushed = match traced_name {
-        None => enqueue::<true, P, _>(cell, Wakeup::Pool, handle).is_ok(),
-        Some(name) => {
-            enqueue::<true, P, _>(cell, Wakeup::Pool, trace::message(&name, Box::new(handle))).is_ok()
-        }
+    let message = match traced_name {
+        None => Envelope::new::<true, _>(handle),
+        Some(name) => Envelope::new::<true, _>(trace::message(&name, Box::new(handle))),
     };
+    let pushed = enqueue(cell, Wakeup::Pool, message).is_ok();
     if !pushed {
         cell.extra().messages.fetch_sub(1, Ordering::Relaxed);
         cell.dead_letter(DeadLetterReason::Terminated);

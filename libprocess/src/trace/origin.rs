@@ -151,10 +151,10 @@ impl Origin {
 
 /// Wraps a closure so that it runs in the span of its sender, or in a child of it if tracing is enabled.
 #[inline(never)]
-pub(crate) fn dispatch<P: Process>(
+pub(crate) fn dispatch<P: Process, F: FnOnce(&mut Body<P>) + Send>(
     sender: Option<Box<Origin>>,
-    job: Job<P>,
-) -> impl FnOnce(&mut Body<P>) + Send + use<P> {
+    job: F,
+) -> impl FnOnce(&mut Body<P>) + Send + use<P, F> {
     let has_own_span = enabled();
     move |body: &mut Body<P>| {
         let handled = sender.map(|sender| match has_own_span {
