@@ -2304,7 +2304,7 @@ impl WriteJson for crate::v1::FrameworkId {
 impl ReadJson for crate::v1::FrameworkId {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "value" => reader.required(&mut self.value, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -2321,7 +2321,7 @@ impl WriteJson for crate::v1::OfferId {
 impl ReadJson for crate::v1::OfferId {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "value" => reader.required(&mut self.value, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -2338,7 +2338,7 @@ impl WriteJson for crate::v1::AgentId {
 impl ReadJson for crate::v1::AgentId {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "value" => reader.required(&mut self.value, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -2355,7 +2355,7 @@ impl WriteJson for crate::v1::TaskId {
 impl ReadJson for crate::v1::TaskId {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "value" => reader.required(&mut self.value, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -2372,7 +2372,7 @@ impl WriteJson for crate::v1::ExecutorId {
 impl ReadJson for crate::v1::ExecutorId {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "value" => reader.required(&mut self.value, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -2390,7 +2390,7 @@ impl WriteJson for crate::v1::ContainerId {
 impl ReadJson for crate::v1::ContainerId {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "value" => reader.required(&mut self.value, &mut seen, 1),
             "parent" => reader.optional(&mut self.parent),
             _ => reader.skip(),
@@ -2408,7 +2408,7 @@ impl WriteJson for crate::v1::ResourceProviderId {
 impl ReadJson for crate::v1::ResourceProviderId {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "value" => reader.required(&mut self.value, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -2425,7 +2425,7 @@ impl WriteJson for crate::v1::OperationId {
 impl ReadJson for crate::v1::OperationId {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "value" => reader.required(&mut self.value, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -2442,7 +2442,7 @@ impl WriteJson for crate::v1::TimeInfo {
 impl ReadJson for crate::v1::TimeInfo {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "nanoseconds" => reader.required(&mut self.nanoseconds, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -2459,7 +2459,7 @@ impl WriteJson for crate::v1::DurationInfo {
 impl ReadJson for crate::v1::DurationInfo {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "nanoseconds" => reader.required(&mut self.nanoseconds, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -2478,7 +2478,7 @@ impl WriteJson for crate::v1::Address {
 impl ReadJson for crate::v1::Address {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "hostname" => reader.optional(&mut self.hostname),
             "ip" => reader.optional(&mut self.ip),
             "port" => reader.required(&mut self.port, &mut seen, 1),
@@ -2501,7 +2501,7 @@ impl WriteJson for crate::v1::Url {
 impl ReadJson for crate::v1::Url {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "scheme" => reader.required(&mut self.scheme, &mut seen, 1),
             "address" => reader.required(&mut self.address, &mut seen, 2),
             "path" => reader.optional(&mut self.path),
@@ -2523,7 +2523,7 @@ impl WriteJson for crate::v1::Unavailability {
 impl ReadJson for crate::v1::Unavailability {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "start" => reader.required(&mut self.start, &mut seen, 1),
             "duration" => reader.optional(&mut self.duration),
             _ => reader.skip(),
@@ -2541,7 +2541,7 @@ impl WriteJson for crate::v1::MachineId {
 }
 impl ReadJson for crate::v1::MachineId {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "hostname" => reader.optional(&mut self.hostname),
             "ip" => reader.optional(&mut self.ip),
             _ => reader.skip(),
@@ -2561,7 +2561,7 @@ impl WriteJson for crate::v1::MachineInfo {
 impl ReadJson for crate::v1::MachineInfo {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "id" => reader.required(&mut self.id, &mut seen, 1),
             "mode" => reader.optional_name::<crate::v1::machine_info::Mode>(&mut self.mode),
             "unavailability" => reader.optional(&mut self.unavailability),
@@ -2580,7 +2580,7 @@ impl WriteJson for crate::v1::DrainConfig {
 }
 impl ReadJson for crate::v1::DrainConfig {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "max_grace_period" => reader.optional(&mut self.max_grace_period),
             "mark_gone" => reader.optional(&mut self.mark_gone),
             _ => reader.skip(),
@@ -2599,7 +2599,7 @@ impl WriteJson for crate::v1::DrainInfo {
 impl ReadJson for crate::v1::DrainInfo {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "state" => reader.required_name::<crate::v1::DrainState>(&mut self.state, &mut seen, 1),
             "config" => reader.required(&mut self.config, &mut seen, 2),
             _ => reader.skip(),
@@ -2629,7 +2629,7 @@ impl WriteJson for crate::v1::FrameworkInfo {
 impl ReadJson for crate::v1::FrameworkInfo {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "user" => reader.required(&mut self.user, &mut seen, 1),
             "name" => reader.required(&mut self.name, &mut seen, 2),
             "id" => reader.optional(&mut self.id),
@@ -2657,7 +2657,7 @@ impl WriteJson for crate::v1::framework_info::Capability {
 }
 impl ReadJson for crate::v1::framework_info::Capability {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "type" => reader.optional_name::<crate::v1::framework_info::capability::Type>(&mut self.r#type),
             _ => reader.skip(),
         })?;
@@ -2679,7 +2679,7 @@ impl WriteJson for crate::v1::CheckInfo {
 }
 impl ReadJson for crate::v1::CheckInfo {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "type" => reader.optional_name::<crate::v1::check_info::Type>(&mut self.r#type),
             "command" => reader.optional(&mut self.command),
             "http" => reader.optional(&mut self.http),
@@ -2702,7 +2702,7 @@ impl WriteJson for crate::v1::check_info::Command {
 impl ReadJson for crate::v1::check_info::Command {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "command" => reader.required(&mut self.command, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -2720,7 +2720,7 @@ impl WriteJson for crate::v1::check_info::Http {
 impl ReadJson for crate::v1::check_info::Http {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "port" => reader.required(&mut self.port, &mut seen, 1),
             "path" => reader.optional(&mut self.path),
             _ => reader.skip(),
@@ -2738,7 +2738,7 @@ impl WriteJson for crate::v1::check_info::Tcp {
 impl ReadJson for crate::v1::check_info::Tcp {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "port" => reader.required(&mut self.port, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -2762,7 +2762,7 @@ impl WriteJson for crate::v1::HealthCheck {
 }
 impl ReadJson for crate::v1::HealthCheck {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "delay_seconds" => reader.optional(&mut self.delay_seconds),
             "interval_seconds" => reader.optional(&mut self.interval_seconds),
             "timeout_seconds" => reader.optional(&mut self.timeout_seconds),
@@ -2791,7 +2791,7 @@ impl WriteJson for crate::v1::health_check::HttpCheckInfo {
 impl ReadJson for crate::v1::health_check::HttpCheckInfo {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "protocol" => reader.optional_name::<crate::v1::network_info::Protocol>(&mut self.protocol),
             "scheme" => reader.optional(&mut self.scheme),
             "port" => reader.required(&mut self.port, &mut seen, 1),
@@ -2813,7 +2813,7 @@ impl WriteJson for crate::v1::health_check::TcpCheckInfo {
 impl ReadJson for crate::v1::health_check::TcpCheckInfo {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "protocol" => reader.optional_name::<crate::v1::network_info::Protocol>(&mut self.protocol),
             "port" => reader.required(&mut self.port, &mut seen, 1),
             _ => reader.skip(),
@@ -2830,7 +2830,7 @@ impl WriteJson for crate::v1::KillPolicy {
 }
 impl ReadJson for crate::v1::KillPolicy {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "grace_period" => reader.optional(&mut self.grace_period),
             _ => reader.skip(),
         })?;
@@ -2851,7 +2851,7 @@ impl WriteJson for crate::v1::CommandInfo {
 }
 impl ReadJson for crate::v1::CommandInfo {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "uris" => reader.list(&mut self.uris),
             "environment" => reader.optional(&mut self.environment),
             "shell" => reader.optional(&mut self.shell),
@@ -2877,7 +2877,7 @@ impl WriteJson for crate::v1::command_info::Uri {
 impl ReadJson for crate::v1::command_info::Uri {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "value" => reader.required(&mut self.value, &mut seen, 1),
             "executable" => reader.optional(&mut self.executable),
             "extract" => reader.optional(&mut self.extract),
@@ -2909,7 +2909,7 @@ impl WriteJson for crate::v1::ExecutorInfo {
 impl ReadJson for crate::v1::ExecutorInfo {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "type" => reader.optional_name::<crate::v1::executor_info::Type>(&mut self.r#type),
             "executor_id" => reader.required(&mut self.executor_id, &mut seen, 1),
             "framework_id" => reader.optional(&mut self.framework_id),
@@ -2936,7 +2936,7 @@ impl WriteJson for crate::v1::DomainInfo {
 }
 impl ReadJson for crate::v1::DomainInfo {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "fault_domain" => reader.optional(&mut self.fault_domain),
             _ => reader.skip(),
         })?;
@@ -2954,7 +2954,7 @@ impl WriteJson for crate::v1::domain_info::FaultDomain {
 impl ReadJson for crate::v1::domain_info::FaultDomain {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "region" => reader.required(&mut self.region, &mut seen, 1),
             "zone" => reader.required(&mut self.zone, &mut seen, 2),
             _ => reader.skip(),
@@ -2972,7 +2972,7 @@ impl WriteJson for crate::v1::domain_info::fault_domain::RegionInfo {
 impl ReadJson for crate::v1::domain_info::fault_domain::RegionInfo {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "name" => reader.required(&mut self.name, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -2989,7 +2989,7 @@ impl WriteJson for crate::v1::domain_info::fault_domain::ZoneInfo {
 impl ReadJson for crate::v1::domain_info::fault_domain::ZoneInfo {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "name" => reader.required(&mut self.name, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -3014,7 +3014,7 @@ impl WriteJson for crate::v1::MasterInfo {
 impl ReadJson for crate::v1::MasterInfo {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "id" => reader.required(&mut self.id, &mut seen, 1),
             "ip" => reader.required(&mut self.ip, &mut seen, 2),
             "port" => reader.required(&mut self.port, &mut seen, 4),
@@ -3038,7 +3038,7 @@ impl WriteJson for crate::v1::master_info::Capability {
 }
 impl ReadJson for crate::v1::master_info::Capability {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "type" => reader.optional_name::<crate::v1::master_info::capability::Type>(&mut self.r#type),
             _ => reader.skip(),
         })?;
@@ -3061,7 +3061,7 @@ impl WriteJson for crate::v1::AgentInfo {
 impl ReadJson for crate::v1::AgentInfo {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "hostname" => reader.required(&mut self.hostname, &mut seen, 1),
             "port" => reader.optional(&mut self.port),
             "resources" => reader.list(&mut self.resources),
@@ -3083,7 +3083,7 @@ impl WriteJson for crate::v1::agent_info::Capability {
 }
 impl ReadJson for crate::v1::agent_info::Capability {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "type" => reader.optional_name::<crate::v1::agent_info::capability::Type>(&mut self.r#type),
             _ => reader.skip(),
         })?;
@@ -3102,7 +3102,7 @@ impl WriteJson for crate::v1::CsiPluginContainerInfo {
 }
 impl ReadJson for crate::v1::CsiPluginContainerInfo {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "services" => reader.names::<crate::v1::csi_plugin_container_info::Service>(&mut self.services),
             "command" => reader.optional(&mut self.command),
             "resources" => reader.list(&mut self.resources),
@@ -3127,7 +3127,7 @@ impl WriteJson for crate::v1::CsiPluginInfo {
 impl ReadJson for crate::v1::CsiPluginInfo {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "type" => reader.required(&mut self.r#type, &mut seen, 1),
             "name" => reader.required(&mut self.name, &mut seen, 2),
             "containers" => reader.list(&mut self.containers),
@@ -3154,7 +3154,7 @@ impl WriteJson for crate::v1::ResourceProviderInfo {
 impl ReadJson for crate::v1::ResourceProviderInfo {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "id" => reader.optional(&mut self.id),
             "attributes" => reader.list(&mut self.attributes),
             "type" => reader.required(&mut self.r#type, &mut seen, 1),
@@ -3177,7 +3177,7 @@ impl WriteJson for crate::v1::resource_provider_info::Storage {
 impl ReadJson for crate::v1::resource_provider_info::Storage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "plugin" => reader.required(&mut self.plugin, &mut seen, 1),
             "reconciliation_interval_seconds" => reader.optional(&mut self.reconciliation_interval_seconds),
             _ => reader.skip(),
@@ -3199,7 +3199,7 @@ impl WriteJson for crate::v1::Value {
 impl ReadJson for crate::v1::Value {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "type" => reader.required_name::<crate::v1::value::Type>(&mut self.r#type, &mut seen, 1),
             "scalar" => reader.optional(&mut self.scalar),
             "ranges" => reader.optional(&mut self.ranges),
@@ -3220,7 +3220,7 @@ impl WriteJson for crate::v1::value::Scalar {
 impl ReadJson for crate::v1::value::Scalar {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "value" => reader.required(&mut self.value, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -3238,7 +3238,7 @@ impl WriteJson for crate::v1::value::Range {
 impl ReadJson for crate::v1::value::Range {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "begin" => reader.required(&mut self.begin, &mut seen, 1),
             "end" => reader.required(&mut self.end, &mut seen, 2),
             _ => reader.skip(),
@@ -3255,7 +3255,7 @@ impl WriteJson for crate::v1::value::Ranges {
 }
 impl ReadJson for crate::v1::value::Ranges {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "range" => reader.list(&mut self.range),
             _ => reader.skip(),
         })?;
@@ -3271,7 +3271,7 @@ impl WriteJson for crate::v1::value::Set {
 }
 impl ReadJson for crate::v1::value::Set {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "item" => reader.list(&mut self.item),
             _ => reader.skip(),
         })?;
@@ -3288,7 +3288,7 @@ impl WriteJson for crate::v1::value::Text {
 impl ReadJson for crate::v1::value::Text {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "value" => reader.required(&mut self.value, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -3310,7 +3310,7 @@ impl WriteJson for crate::v1::Attribute {
 impl ReadJson for crate::v1::Attribute {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "name" => reader.required(&mut self.name, &mut seen, 1),
             "type" => reader.required_name::<crate::v1::value::Type>(&mut self.r#type, &mut seen, 2),
             "scalar" => reader.optional(&mut self.scalar),
@@ -3344,7 +3344,7 @@ impl WriteJson for crate::v1::Resource {
 impl ReadJson for crate::v1::Resource {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "provider_id" => reader.optional(&mut self.provider_id),
             "name" => reader.required(&mut self.name, &mut seen, 1),
             "type" => reader.required_name::<crate::v1::value::Type>(&mut self.r#type, &mut seen, 2),
@@ -3372,7 +3372,7 @@ impl WriteJson for crate::v1::resource::AllocationInfo {
 }
 impl ReadJson for crate::v1::resource::AllocationInfo {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "role" => reader.optional(&mut self.role),
             _ => reader.skip(),
         })?;
@@ -3391,7 +3391,7 @@ impl WriteJson for crate::v1::resource::ReservationInfo {
 }
 impl ReadJson for crate::v1::resource::ReservationInfo {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "type" => reader.optional_name::<crate::v1::resource::reservation_info::Type>(&mut self.r#type),
             "role" => reader.optional(&mut self.role),
             "principal" => reader.optional(&mut self.principal),
@@ -3412,7 +3412,7 @@ impl WriteJson for crate::v1::resource::DiskInfo {
 }
 impl ReadJson for crate::v1::resource::DiskInfo {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "persistence" => reader.optional(&mut self.persistence),
             "volume" => reader.optional(&mut self.volume),
             "source" => reader.optional(&mut self.source),
@@ -3432,7 +3432,7 @@ impl WriteJson for crate::v1::resource::disk_info::Persistence {
 impl ReadJson for crate::v1::resource::disk_info::Persistence {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "id" => reader.required(&mut self.id, &mut seen, 1),
             "principal" => reader.optional(&mut self.principal),
             _ => reader.skip(),
@@ -3456,7 +3456,7 @@ impl WriteJson for crate::v1::resource::disk_info::Source {
 impl ReadJson for crate::v1::resource::disk_info::Source {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "type" => reader.required_name::<crate::v1::resource::disk_info::source::Type>(&mut self.r#type, &mut seen, 1),
             "path" => reader.optional(&mut self.path),
             "mount" => reader.optional(&mut self.mount),
@@ -3478,7 +3478,7 @@ impl WriteJson for crate::v1::resource::disk_info::source::Path {
 }
 impl ReadJson for crate::v1::resource::disk_info::source::Path {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "root" => reader.optional(&mut self.root),
             _ => reader.skip(),
         })?;
@@ -3494,7 +3494,7 @@ impl WriteJson for crate::v1::resource::disk_info::source::Mount {
 }
 impl ReadJson for crate::v1::resource::disk_info::source::Mount {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "root" => reader.optional(&mut self.root),
             _ => reader.skip(),
         })?;
@@ -3509,7 +3509,7 @@ impl WriteJson for crate::v1::resource::RevocableInfo {
 }
 impl ReadJson for crate::v1::resource::RevocableInfo {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             _ => reader.skip(),
         })?;
         Ok(())
@@ -3523,7 +3523,7 @@ impl WriteJson for crate::v1::resource::SharedInfo {
 }
 impl ReadJson for crate::v1::resource::SharedInfo {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             _ => reader.skip(),
         })?;
         Ok(())
@@ -3548,7 +3548,7 @@ impl WriteJson for crate::v1::TrafficControlStatistics {
 impl ReadJson for crate::v1::TrafficControlStatistics {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "id" => reader.required(&mut self.id, &mut seen, 1),
             "backlog" => reader.optional(&mut self.backlog),
             "bytes" => reader.optional(&mut self.bytes),
@@ -3591,7 +3591,7 @@ impl WriteJson for crate::v1::IpStatistics {
 }
 impl ReadJson for crate::v1::IpStatistics {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "Forwarding" => reader.optional(&mut self.forwarding),
             "DefaultTTL" => reader.optional(&mut self.default_ttl),
             "InReceives" => reader.optional(&mut self.in_receives),
@@ -3651,7 +3651,7 @@ impl WriteJson for crate::v1::IcmpStatistics {
 }
 impl ReadJson for crate::v1::IcmpStatistics {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "InMsgs" => reader.optional(&mut self.in_msgs),
             "InErrors" => reader.optional(&mut self.in_errors),
             "InCsumErrors" => reader.optional(&mut self.in_csum_errors),
@@ -3707,7 +3707,7 @@ impl WriteJson for crate::v1::TcpStatistics {
 }
 impl ReadJson for crate::v1::TcpStatistics {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "RtoAlgorithm" => reader.optional(&mut self.rto_algorithm),
             "RtoMin" => reader.optional(&mut self.rto_min),
             "RtoMax" => reader.optional(&mut self.rto_max),
@@ -3744,7 +3744,7 @@ impl WriteJson for crate::v1::UdpStatistics {
 }
 impl ReadJson for crate::v1::UdpStatistics {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "InDatagrams" => reader.optional(&mut self.in_datagrams),
             "NoPorts" => reader.optional(&mut self.no_ports),
             "InErrors" => reader.optional(&mut self.in_errors),
@@ -3770,7 +3770,7 @@ impl WriteJson for crate::v1::SnmpStatistics {
 }
 impl ReadJson for crate::v1::SnmpStatistics {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "ip_stats" => reader.optional(&mut self.ip_stats),
             "icmp_stats" => reader.optional(&mut self.icmp_stats),
             "tcp_stats" => reader.optional(&mut self.tcp_stats),
@@ -3792,7 +3792,7 @@ impl WriteJson for crate::v1::DiskStatistics {
 }
 impl ReadJson for crate::v1::DiskStatistics {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "source" => reader.optional(&mut self.source),
             "persistence" => reader.optional(&mut self.persistence),
             "limit_bytes" => reader.optional(&mut self.limit_bytes),
@@ -3856,7 +3856,7 @@ impl WriteJson for crate::v1::ResourceStatistics {
 impl ReadJson for crate::v1::ResourceStatistics {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "timestamp" => reader.required(&mut self.timestamp, &mut seen, 1),
             "processes" => reader.optional(&mut self.processes),
             "threads" => reader.optional(&mut self.threads),
@@ -3917,7 +3917,7 @@ impl WriteJson for crate::v1::ResourceUsage {
 }
 impl ReadJson for crate::v1::ResourceUsage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "executors" => reader.list(&mut self.executors),
             "total" => reader.list(&mut self.total),
             _ => reader.skip(),
@@ -3939,7 +3939,7 @@ impl WriteJson for crate::v1::resource_usage::Executor {
 impl ReadJson for crate::v1::resource_usage::Executor {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "executor_info" => reader.required(&mut self.executor_info, &mut seen, 1),
             "allocated" => reader.list(&mut self.allocated),
             "statistics" => reader.optional(&mut self.statistics),
@@ -3963,7 +3963,7 @@ impl WriteJson for crate::v1::resource_usage::executor::Task {
 impl ReadJson for crate::v1::resource_usage::executor::Task {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "name" => reader.required(&mut self.name, &mut seen, 1),
             "id" => reader.required(&mut self.id, &mut seen, 2),
             "resources" => reader.list(&mut self.resources),
@@ -4035,7 +4035,7 @@ impl WriteJson for crate::v1::PerfStatistics {
 impl ReadJson for crate::v1::PerfStatistics {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "timestamp" => reader.required(&mut self.timestamp, &mut seen, 1),
             "duration" => reader.required(&mut self.duration, &mut seen, 2),
             "cycles" => reader.optional(&mut self.cycles),
@@ -4104,7 +4104,7 @@ impl WriteJson for crate::v1::Request {
 }
 impl ReadJson for crate::v1::Request {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "slave_id" if reader.is_v0() => reader.optional(&mut self.agent_id),
             "agent_id" if !(reader.is_v0()) => reader.optional(&mut self.agent_id),
             "resources" => reader.list(&mut self.resources),
@@ -4133,7 +4133,7 @@ impl WriteJson for crate::v1::Offer {
 impl ReadJson for crate::v1::Offer {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "id" => reader.required(&mut self.id, &mut seen, 1),
             "framework_id" => reader.required(&mut self.framework_id, &mut seen, 2),
             "slave_id" if reader.is_v0() => reader.required(&mut self.agent_id, &mut seen, 4),
@@ -4175,7 +4175,7 @@ impl WriteJson for crate::v1::offer::Operation {
 }
 impl ReadJson for crate::v1::offer::Operation {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "type" => reader.optional_name::<crate::v1::offer::operation::Type>(&mut self.r#type),
             "id" => reader.optional(&mut self.id),
             "launch" => reader.optional(&mut self.launch),
@@ -4206,7 +4206,7 @@ impl WriteJson for crate::v1::offer::operation::Launch {
 }
 impl ReadJson for crate::v1::offer::operation::Launch {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "task_infos" => reader.list(&mut self.task_infos),
             _ => reader.skip(),
         })?;
@@ -4224,7 +4224,7 @@ impl WriteJson for crate::v1::offer::operation::LaunchGroup {
 impl ReadJson for crate::v1::offer::operation::LaunchGroup {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "executor" => reader.required(&mut self.executor, &mut seen, 1),
             "task_group" => reader.required(&mut self.task_group, &mut seen, 2),
             _ => reader.skip(),
@@ -4242,7 +4242,7 @@ impl WriteJson for crate::v1::offer::operation::Reserve {
 }
 impl ReadJson for crate::v1::offer::operation::Reserve {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "resources" => reader.list(&mut self.resources),
             "source" => reader.list(&mut self.source),
             _ => reader.skip(),
@@ -4259,7 +4259,7 @@ impl WriteJson for crate::v1::offer::operation::Unreserve {
 }
 impl ReadJson for crate::v1::offer::operation::Unreserve {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "resources" => reader.list(&mut self.resources),
             _ => reader.skip(),
         })?;
@@ -4275,7 +4275,7 @@ impl WriteJson for crate::v1::offer::operation::Create {
 }
 impl ReadJson for crate::v1::offer::operation::Create {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "volumes" => reader.list(&mut self.volumes),
             _ => reader.skip(),
         })?;
@@ -4291,7 +4291,7 @@ impl WriteJson for crate::v1::offer::operation::Destroy {
 }
 impl ReadJson for crate::v1::offer::operation::Destroy {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "volumes" => reader.list(&mut self.volumes),
             _ => reader.skip(),
         })?;
@@ -4309,7 +4309,7 @@ impl WriteJson for crate::v1::offer::operation::CreateVolume {
 impl ReadJson for crate::v1::offer::operation::CreateVolume {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "source" => reader.required(&mut self.source, &mut seen, 1),
             "target_type" => reader.required_name::<crate::v1::resource::disk_info::source::Type>(&mut self.target_type, &mut seen, 2),
             _ => reader.skip(),
@@ -4327,7 +4327,7 @@ impl WriteJson for crate::v1::offer::operation::DestroyVolume {
 impl ReadJson for crate::v1::offer::operation::DestroyVolume {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "volume" => reader.required(&mut self.volume, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -4344,7 +4344,7 @@ impl WriteJson for crate::v1::offer::operation::CreateBlock {
 impl ReadJson for crate::v1::offer::operation::CreateBlock {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "source" => reader.required(&mut self.source, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -4361,7 +4361,7 @@ impl WriteJson for crate::v1::offer::operation::DestroyBlock {
 impl ReadJson for crate::v1::offer::operation::DestroyBlock {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "block" => reader.required(&mut self.block, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -4379,7 +4379,7 @@ impl WriteJson for crate::v1::offer::operation::GrowVolume {
 impl ReadJson for crate::v1::offer::operation::GrowVolume {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "volume" => reader.required(&mut self.volume, &mut seen, 1),
             "addition" => reader.required(&mut self.addition, &mut seen, 2),
             _ => reader.skip(),
@@ -4398,7 +4398,7 @@ impl WriteJson for crate::v1::offer::operation::ShrinkVolume {
 impl ReadJson for crate::v1::offer::operation::ShrinkVolume {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "volume" => reader.required(&mut self.volume, &mut seen, 1),
             "subtract" => reader.required(&mut self.subtract, &mut seen, 2),
             _ => reader.skip(),
@@ -4418,7 +4418,7 @@ impl WriteJson for crate::v1::offer::operation::CreateDisk {
 impl ReadJson for crate::v1::offer::operation::CreateDisk {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "source" => reader.required(&mut self.source, &mut seen, 1),
             "target_type" => reader.required_name::<crate::v1::resource::disk_info::source::Type>(&mut self.target_type, &mut seen, 2),
             "target_profile" => reader.optional(&mut self.target_profile),
@@ -4437,7 +4437,7 @@ impl WriteJson for crate::v1::offer::operation::DestroyDisk {
 impl ReadJson for crate::v1::offer::operation::DestroyDisk {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "source" => reader.required(&mut self.source, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -4459,7 +4459,7 @@ impl WriteJson for crate::v1::InverseOffer {
 impl ReadJson for crate::v1::InverseOffer {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "id" => reader.required(&mut self.id, &mut seen, 1),
             "url" => reader.optional(&mut self.url),
             "framework_id" => reader.required(&mut self.framework_id, &mut seen, 2),
@@ -4496,7 +4496,7 @@ impl WriteJson for crate::v1::TaskInfo {
 impl ReadJson for crate::v1::TaskInfo {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "name" => reader.required(&mut self.name, &mut seen, 1),
             "task_id" => reader.required(&mut self.task_id, &mut seen, 2),
             "slave_id" if reader.is_v0() => reader.required(&mut self.agent_id, &mut seen, 4),
@@ -4527,7 +4527,7 @@ impl WriteJson for crate::v1::TaskGroupInfo {
 }
 impl ReadJson for crate::v1::TaskGroupInfo {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "tasks" => reader.list(&mut self.tasks),
             _ => reader.skip(),
         })?;
@@ -4560,7 +4560,7 @@ impl WriteJson for crate::v1::Task {
 impl ReadJson for crate::v1::Task {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "name" => reader.required(&mut self.name, &mut seen, 1),
             "task_id" => reader.required(&mut self.task_id, &mut seen, 2),
             "framework_id" => reader.required(&mut self.framework_id, &mut seen, 4),
@@ -4593,7 +4593,7 @@ impl WriteJson for crate::v1::TaskResourceLimitation {
 }
 impl ReadJson for crate::v1::TaskResourceLimitation {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "resources" => reader.list(&mut self.resources),
             _ => reader.skip(),
         })?;
@@ -4610,7 +4610,7 @@ impl WriteJson for crate::v1::Uuid {
 impl ReadJson for crate::v1::Uuid {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "value" => reader.required(&mut self.value, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -4632,7 +4632,7 @@ impl WriteJson for crate::v1::Operation {
 impl ReadJson for crate::v1::Operation {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "framework_id" => reader.optional(&mut self.framework_id),
             "slave_id" if reader.is_v0() => reader.optional(&mut self.agent_id),
             "agent_id" if !(reader.is_v0()) => reader.optional(&mut self.agent_id),
@@ -4661,7 +4661,7 @@ impl WriteJson for crate::v1::OperationStatus {
 impl ReadJson for crate::v1::OperationStatus {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "operation_id" => reader.optional(&mut self.operation_id),
             "state" => reader.required_name::<crate::v1::OperationState>(&mut self.state, &mut seen, 1),
             "message" => reader.optional(&mut self.message),
@@ -4686,7 +4686,7 @@ impl WriteJson for crate::v1::CheckStatusInfo {
 }
 impl ReadJson for crate::v1::CheckStatusInfo {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "type" => reader.optional_name::<crate::v1::check_info::Type>(&mut self.r#type),
             "command" => reader.optional(&mut self.command),
             "http" => reader.optional(&mut self.http),
@@ -4705,7 +4705,7 @@ impl WriteJson for crate::v1::check_status_info::Command {
 }
 impl ReadJson for crate::v1::check_status_info::Command {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "exit_code" => reader.optional(&mut self.exit_code),
             _ => reader.skip(),
         })?;
@@ -4721,7 +4721,7 @@ impl WriteJson for crate::v1::check_status_info::Http {
 }
 impl ReadJson for crate::v1::check_status_info::Http {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "status_code" => reader.optional(&mut self.status_code),
             _ => reader.skip(),
         })?;
@@ -4737,7 +4737,7 @@ impl WriteJson for crate::v1::check_status_info::Tcp {
 }
 impl ReadJson for crate::v1::check_status_info::Tcp {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "succeeded" => reader.optional(&mut self.succeeded),
             _ => reader.skip(),
         })?;
@@ -4769,7 +4769,7 @@ impl WriteJson for crate::v1::TaskStatus {
 impl ReadJson for crate::v1::TaskStatus {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "task_id" => reader.required(&mut self.task_id, &mut seen, 1),
             "state" => reader.required_name::<crate::v1::TaskState>(&mut self.state, &mut seen, 2),
             "message" => reader.optional(&mut self.message),
@@ -4801,7 +4801,7 @@ impl WriteJson for crate::v1::Filters {
 }
 impl ReadJson for crate::v1::Filters {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "refuse_seconds" => reader.optional(&mut self.refuse_seconds),
             _ => reader.skip(),
         })?;
@@ -4817,7 +4817,7 @@ impl WriteJson for crate::v1::Environment {
 }
 impl ReadJson for crate::v1::Environment {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "variables" => reader.list(&mut self.variables),
             _ => reader.skip(),
         })?;
@@ -4837,7 +4837,7 @@ impl WriteJson for crate::v1::environment::Variable {
 impl ReadJson for crate::v1::environment::Variable {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "name" => reader.required(&mut self.name, &mut seen, 1),
             "type" => reader.optional_name::<crate::v1::environment::variable::Type>(&mut self.r#type),
             "value" => reader.optional(&mut self.value),
@@ -4858,7 +4858,7 @@ impl WriteJson for crate::v1::Parameter {
 impl ReadJson for crate::v1::Parameter {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "key" => reader.required(&mut self.key, &mut seen, 1),
             "value" => reader.required(&mut self.value, &mut seen, 2),
             _ => reader.skip(),
@@ -4875,7 +4875,7 @@ impl WriteJson for crate::v1::Parameters {
 }
 impl ReadJson for crate::v1::Parameters {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "parameter" => reader.list(&mut self.parameter),
             _ => reader.skip(),
         })?;
@@ -4893,7 +4893,7 @@ impl WriteJson for crate::v1::Credential {
 impl ReadJson for crate::v1::Credential {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "principal" => reader.required(&mut self.principal, &mut seen, 1),
             "secret" => reader.optional(&mut self.secret),
             _ => reader.skip(),
@@ -4910,7 +4910,7 @@ impl WriteJson for crate::v1::Credentials {
 }
 impl ReadJson for crate::v1::Credentials {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "credentials" => reader.list(&mut self.credentials),
             _ => reader.skip(),
         })?;
@@ -4928,7 +4928,7 @@ impl WriteJson for crate::v1::Secret {
 }
 impl ReadJson for crate::v1::Secret {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "type" => reader.optional_name::<crate::v1::secret::Type>(&mut self.r#type),
             "reference" => reader.optional(&mut self.reference),
             "value" => reader.optional(&mut self.value),
@@ -4948,7 +4948,7 @@ impl WriteJson for crate::v1::secret::Reference {
 impl ReadJson for crate::v1::secret::Reference {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "name" => reader.required(&mut self.name, &mut seen, 1),
             "key" => reader.optional(&mut self.key),
             _ => reader.skip(),
@@ -4966,7 +4966,7 @@ impl WriteJson for crate::v1::secret::Value {
 impl ReadJson for crate::v1::secret::Value {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "data" => reader.required(&mut self.data, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -4985,7 +4985,7 @@ impl WriteJson for crate::v1::RateLimit {
 impl ReadJson for crate::v1::RateLimit {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "qps" => reader.optional(&mut self.qps),
             "principal" => reader.required(&mut self.principal, &mut seen, 1),
             "capacity" => reader.optional(&mut self.capacity),
@@ -5005,7 +5005,7 @@ impl WriteJson for crate::v1::RateLimits {
 }
 impl ReadJson for crate::v1::RateLimits {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "limits" => reader.list(&mut self.limits),
             "aggregate_default_qps" => reader.optional(&mut self.aggregate_default_qps),
             "aggregate_default_capacity" => reader.optional(&mut self.aggregate_default_capacity),
@@ -5027,7 +5027,7 @@ impl WriteJson for crate::v1::Image {
 impl ReadJson for crate::v1::Image {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "type" => reader.required_name::<crate::v1::image::Type>(&mut self.r#type, &mut seen, 1),
             "appc" => reader.optional(&mut self.appc),
             "docker" => reader.optional(&mut self.docker),
@@ -5049,7 +5049,7 @@ impl WriteJson for crate::v1::image::Appc {
 impl ReadJson for crate::v1::image::Appc {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "name" => reader.required(&mut self.name, &mut seen, 1),
             "id" => reader.optional(&mut self.id),
             "labels" => reader.optional(&mut self.labels),
@@ -5070,7 +5070,7 @@ impl WriteJson for crate::v1::image::Docker {
 impl ReadJson for crate::v1::image::Docker {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "name" => reader.required(&mut self.name, &mut seen, 1),
             "credential" => reader.optional(&mut self.credential),
             "config" => reader.optional(&mut self.config),
@@ -5088,7 +5088,7 @@ impl WriteJson for crate::v1::MountPropagation {
 }
 impl ReadJson for crate::v1::MountPropagation {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "mode" => reader.optional_name::<crate::v1::mount_propagation::Mode>(&mut self.mode),
             _ => reader.skip(),
         })?;
@@ -5109,7 +5109,7 @@ impl WriteJson for crate::v1::Volume {
 impl ReadJson for crate::v1::Volume {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "mode" => reader.required_name::<crate::v1::volume::Mode>(&mut self.mode, &mut seen, 1),
             "container_path" => reader.required(&mut self.container_path, &mut seen, 2),
             "host_path" => reader.optional(&mut self.host_path),
@@ -5134,7 +5134,7 @@ impl WriteJson for crate::v1::volume::Source {
 }
 impl ReadJson for crate::v1::volume::Source {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "type" => reader.optional_name::<crate::v1::volume::source::Type>(&mut self.r#type),
             "docker_volume" => reader.optional(&mut self.docker_volume),
             "host_path" => reader.optional(&mut self.host_path),
@@ -5158,7 +5158,7 @@ impl WriteJson for crate::v1::volume::source::DockerVolume {
 impl ReadJson for crate::v1::volume::source::DockerVolume {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "driver" => reader.optional(&mut self.driver),
             "name" => reader.required(&mut self.name, &mut seen, 1),
             "driver_options" => reader.optional(&mut self.driver_options),
@@ -5178,7 +5178,7 @@ impl WriteJson for crate::v1::volume::source::HostPath {
 impl ReadJson for crate::v1::volume::source::HostPath {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "path" => reader.required(&mut self.path, &mut seen, 1),
             "mount_propagation" => reader.optional(&mut self.mount_propagation),
             _ => reader.skip(),
@@ -5197,7 +5197,7 @@ impl WriteJson for crate::v1::volume::source::SandboxPath {
 impl ReadJson for crate::v1::volume::source::SandboxPath {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "type" => reader.optional_name::<crate::v1::volume::source::sandbox_path::Type>(&mut self.r#type),
             "path" => reader.required(&mut self.path, &mut seen, 1),
             _ => reader.skip(),
@@ -5216,7 +5216,7 @@ impl WriteJson for crate::v1::volume::source::CsiVolume {
 impl ReadJson for crate::v1::volume::source::CsiVolume {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "plugin_name" => reader.required(&mut self.plugin_name, &mut seen, 1),
             "static_provisioning" => reader.optional(&mut self.static_provisioning),
             _ => reader.skip(),
@@ -5236,7 +5236,7 @@ impl WriteJson for crate::v1::volume::source::csi_volume::VolumeCapability {
 impl ReadJson for crate::v1::volume::source::csi_volume::VolumeCapability {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "block" => { let mut value = None; reader.optional(&mut value)?; super::read::set_oneof(&mut self.access_type, value.map(crate::v1::volume::source::csi_volume::volume_capability::AccessType::Block)) },
             "mount" => { let mut value = None; reader.optional(&mut value)?; super::read::set_oneof(&mut self.access_type, value.map(crate::v1::volume::source::csi_volume::volume_capability::AccessType::Mount)) },
             "access_mode" => reader.required(&mut self.access_mode, &mut seen, 1),
@@ -5253,7 +5253,7 @@ impl WriteJson for crate::v1::volume::source::csi_volume::volume_capability::Blo
 }
 impl ReadJson for crate::v1::volume::source::csi_volume::volume_capability::BlockVolume {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             _ => reader.skip(),
         })?;
         Ok(())
@@ -5269,7 +5269,7 @@ impl WriteJson for crate::v1::volume::source::csi_volume::volume_capability::Mou
 }
 impl ReadJson for crate::v1::volume::source::csi_volume::volume_capability::MountVolume {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "fs_type" => reader.optional(&mut self.fs_type),
             "mount_flags" => reader.list(&mut self.mount_flags),
             _ => reader.skip(),
@@ -5287,7 +5287,7 @@ impl WriteJson for crate::v1::volume::source::csi_volume::volume_capability::Acc
 impl ReadJson for crate::v1::volume::source::csi_volume::volume_capability::AccessMode {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "mode" => reader.required_name::<crate::v1::volume::source::csi_volume::volume_capability::access_mode::Mode>(&mut self.mode, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -5308,7 +5308,7 @@ impl WriteJson for crate::v1::volume::source::csi_volume::StaticProvisioning {
 impl ReadJson for crate::v1::volume::source::csi_volume::StaticProvisioning {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "volume_id" => reader.required(&mut self.volume_id, &mut seen, 1),
             "volume_capability" => reader.required(&mut self.volume_capability, &mut seen, 2),
             "node_stage_secrets" => reader.map(&mut self.node_stage_secrets),
@@ -5332,7 +5332,7 @@ impl WriteJson for crate::v1::NetworkInfo {
 }
 impl ReadJson for crate::v1::NetworkInfo {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "ip_addresses" => reader.list(&mut self.ip_addresses),
             "name" => reader.optional(&mut self.name),
             "groups" => reader.list(&mut self.groups),
@@ -5353,7 +5353,7 @@ impl WriteJson for crate::v1::network_info::IpAddress {
 }
 impl ReadJson for crate::v1::network_info::IpAddress {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "protocol" => reader.optional_name::<crate::v1::network_info::Protocol>(&mut self.protocol),
             "ip_address" => reader.optional(&mut self.ip_address),
             _ => reader.skip(),
@@ -5373,7 +5373,7 @@ impl WriteJson for crate::v1::network_info::PortMapping {
 impl ReadJson for crate::v1::network_info::PortMapping {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "host_port" => reader.required(&mut self.host_port, &mut seen, 1),
             "container_port" => reader.required(&mut self.container_port, &mut seen, 2),
             "protocol" => reader.optional(&mut self.protocol),
@@ -5391,7 +5391,7 @@ impl WriteJson for crate::v1::CapabilityInfo {
 }
 impl ReadJson for crate::v1::CapabilityInfo {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "capabilities" => reader.names::<crate::v1::capability_info::Capability>(&mut self.capabilities),
             _ => reader.skip(),
         })?;
@@ -5414,7 +5414,7 @@ impl WriteJson for crate::v1::LinuxInfo {
 }
 impl ReadJson for crate::v1::LinuxInfo {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "capability_info" => reader.optional(&mut self.capability_info),
             "bounding_capabilities" => reader.optional(&mut self.bounding_capabilities),
             "effective_capabilities" => reader.optional(&mut self.effective_capabilities),
@@ -5437,7 +5437,7 @@ impl WriteJson for crate::v1::RLimitInfo {
 }
 impl ReadJson for crate::v1::RLimitInfo {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "rlimits" => reader.list(&mut self.rlimits),
             _ => reader.skip(),
         })?;
@@ -5455,7 +5455,7 @@ impl WriteJson for crate::v1::r_limit_info::RLimit {
 }
 impl ReadJson for crate::v1::r_limit_info::RLimit {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "type" => reader.optional_name::<crate::v1::r_limit_info::r_limit::Type>(&mut self.r#type),
             "hard" => reader.optional(&mut self.hard),
             "soft" => reader.optional(&mut self.soft),
@@ -5473,7 +5473,7 @@ impl WriteJson for crate::v1::TtyInfo {
 }
 impl ReadJson for crate::v1::TtyInfo {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "window_size" => reader.optional(&mut self.window_size),
             _ => reader.skip(),
         })?;
@@ -5491,7 +5491,7 @@ impl WriteJson for crate::v1::tty_info::WindowSize {
 impl ReadJson for crate::v1::tty_info::WindowSize {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "rows" => reader.required(&mut self.rows, &mut seen, 1),
             "columns" => reader.required(&mut self.columns, &mut seen, 2),
             _ => reader.skip(),
@@ -5517,7 +5517,7 @@ impl WriteJson for crate::v1::ContainerInfo {
 impl ReadJson for crate::v1::ContainerInfo {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "type" => reader.required_name::<crate::v1::container_info::Type>(&mut self.r#type, &mut seen, 1),
             "volumes" => reader.list(&mut self.volumes),
             "hostname" => reader.optional(&mut self.hostname),
@@ -5548,7 +5548,7 @@ impl WriteJson for crate::v1::container_info::DockerInfo {
 impl ReadJson for crate::v1::container_info::DockerInfo {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "image" => reader.required(&mut self.image, &mut seen, 1),
             "network" => reader.optional_name::<crate::v1::container_info::docker_info::Network>(&mut self.network),
             "port_mappings" => reader.list(&mut self.port_mappings),
@@ -5573,7 +5573,7 @@ impl WriteJson for crate::v1::container_info::docker_info::PortMapping {
 impl ReadJson for crate::v1::container_info::docker_info::PortMapping {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "host_port" => reader.required(&mut self.host_port, &mut seen, 1),
             "container_port" => reader.required(&mut self.container_port, &mut seen, 2),
             "protocol" => reader.optional(&mut self.protocol),
@@ -5591,7 +5591,7 @@ impl WriteJson for crate::v1::container_info::MesosInfo {
 }
 impl ReadJson for crate::v1::container_info::MesosInfo {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "image" => reader.optional(&mut self.image),
             _ => reader.skip(),
         })?;
@@ -5610,7 +5610,7 @@ impl WriteJson for crate::v1::ContainerStatus {
 }
 impl ReadJson for crate::v1::ContainerStatus {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "container_id" => reader.optional(&mut self.container_id),
             "network_infos" => reader.list(&mut self.network_infos),
             "cgroup_info" => reader.optional(&mut self.cgroup_info),
@@ -5629,7 +5629,7 @@ impl WriteJson for crate::v1::CgroupInfo {
 }
 impl ReadJson for crate::v1::CgroupInfo {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "net_cls" => reader.optional(&mut self.net_cls),
             _ => reader.skip(),
         })?;
@@ -5644,7 +5644,7 @@ impl WriteJson for crate::v1::cgroup_info::Blkio {
 }
 impl ReadJson for crate::v1::cgroup_info::Blkio {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             _ => reader.skip(),
         })?;
         Ok(())
@@ -5660,7 +5660,7 @@ impl WriteJson for crate::v1::cgroup_info::blkio::Value {
 }
 impl ReadJson for crate::v1::cgroup_info::blkio::Value {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "op" => reader.optional_name::<crate::v1::cgroup_info::blkio::Operation>(&mut self.op),
             "value" => reader.optional(&mut self.value),
             _ => reader.skip(),
@@ -5676,7 +5676,7 @@ impl WriteJson for crate::v1::cgroup_info::blkio::Cfq {
 }
 impl ReadJson for crate::v1::cgroup_info::blkio::Cfq {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             _ => reader.skip(),
         })?;
         Ok(())
@@ -5699,7 +5699,7 @@ impl WriteJson for crate::v1::cgroup_info::blkio::cfq::Statistics {
 }
 impl ReadJson for crate::v1::cgroup_info::blkio::cfq::Statistics {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "device" => reader.optional(&mut self.device),
             "sectors" => reader.optional(&mut self.sectors),
             "time" => reader.optional(&mut self.time),
@@ -5722,7 +5722,7 @@ impl WriteJson for crate::v1::cgroup_info::blkio::Throttling {
 }
 impl ReadJson for crate::v1::cgroup_info::blkio::Throttling {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             _ => reader.skip(),
         })?;
         Ok(())
@@ -5739,7 +5739,7 @@ impl WriteJson for crate::v1::cgroup_info::blkio::throttling::Statistics {
 }
 impl ReadJson for crate::v1::cgroup_info::blkio::throttling::Statistics {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "device" => reader.optional(&mut self.device),
             "io_serviced" => reader.list(&mut self.io_serviced),
             "io_service_bytes" => reader.list(&mut self.io_service_bytes),
@@ -5759,7 +5759,7 @@ impl WriteJson for crate::v1::cgroup_info::blkio::Statistics {
 }
 impl ReadJson for crate::v1::cgroup_info::blkio::Statistics {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "cfq" => reader.list(&mut self.cfq),
             "cfq_recursive" => reader.list(&mut self.cfq_recursive),
             "throttling" => reader.list(&mut self.throttling),
@@ -5777,7 +5777,7 @@ impl WriteJson for crate::v1::cgroup_info::NetCls {
 }
 impl ReadJson for crate::v1::cgroup_info::NetCls {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "classid" => reader.optional(&mut self.classid),
             _ => reader.skip(),
         })?;
@@ -5793,7 +5793,7 @@ impl WriteJson for crate::v1::Labels {
 }
 impl ReadJson for crate::v1::Labels {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "labels" => reader.list(&mut self.labels),
             _ => reader.skip(),
         })?;
@@ -5811,7 +5811,7 @@ impl WriteJson for crate::v1::Label {
 impl ReadJson for crate::v1::Label {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "key" => reader.required(&mut self.key, &mut seen, 1),
             "value" => reader.optional(&mut self.value),
             _ => reader.skip(),
@@ -5833,7 +5833,7 @@ impl WriteJson for crate::v1::Port {
 impl ReadJson for crate::v1::Port {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "number" => reader.required(&mut self.number, &mut seen, 1),
             "name" => reader.optional(&mut self.name),
             "protocol" => reader.optional(&mut self.protocol),
@@ -5853,7 +5853,7 @@ impl WriteJson for crate::v1::Ports {
 }
 impl ReadJson for crate::v1::Ports {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "ports" => reader.list(&mut self.ports),
             _ => reader.skip(),
         })?;
@@ -5876,7 +5876,7 @@ impl WriteJson for crate::v1::DiscoveryInfo {
 impl ReadJson for crate::v1::DiscoveryInfo {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "visibility" => reader.required_name::<crate::v1::discovery_info::Visibility>(&mut self.visibility, &mut seen, 1),
             "name" => reader.optional(&mut self.name),
             "environment" => reader.optional(&mut self.environment),
@@ -5900,7 +5900,7 @@ impl WriteJson for crate::v1::WeightInfo {
 impl ReadJson for crate::v1::WeightInfo {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "weight" => reader.required(&mut self.weight, &mut seen, 1),
             "role" => reader.optional(&mut self.role),
             _ => reader.skip(),
@@ -5924,7 +5924,7 @@ impl WriteJson for crate::v1::VersionInfo {
 impl ReadJson for crate::v1::VersionInfo {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "version" => reader.required(&mut self.version, &mut seen, 1),
             "build_date" => reader.optional(&mut self.build_date),
             "build_time" => reader.optional(&mut self.build_time),
@@ -5948,7 +5948,7 @@ impl WriteJson for crate::v1::Flag {
 impl ReadJson for crate::v1::Flag {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "name" => reader.required(&mut self.name, &mut seen, 1),
             "value" => reader.optional(&mut self.value),
             _ => reader.skip(),
@@ -5969,7 +5969,7 @@ impl WriteJson for crate::v1::Role {
 impl ReadJson for crate::v1::Role {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "name" => reader.required(&mut self.name, &mut seen, 1),
             "weight" => reader.required(&mut self.weight, &mut seen, 2),
             "frameworks" => reader.list(&mut self.frameworks),
@@ -5990,7 +5990,7 @@ impl WriteJson for crate::v1::Metric {
 impl ReadJson for crate::v1::Metric {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "name" => reader.required(&mut self.name, &mut seen, 1),
             "value" => reader.optional(&mut self.value),
             _ => reader.skip(),
@@ -6014,7 +6014,7 @@ impl WriteJson for crate::v1::FileInfo {
 impl ReadJson for crate::v1::FileInfo {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "path" => reader.required(&mut self.path, &mut seen, 1),
             "nlink" => reader.optional(&mut self.nlink),
             "size" => reader.optional(&mut self.size),
@@ -6037,7 +6037,7 @@ impl WriteJson for crate::v1::Device {
 }
 impl ReadJson for crate::v1::Device {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "path" => reader.optional(&mut self.path),
             "number" => reader.optional(&mut self.number),
             _ => reader.skip(),
@@ -6056,7 +6056,7 @@ impl WriteJson for crate::v1::device::Number {
 impl ReadJson for crate::v1::device::Number {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "major_number" => reader.required(&mut self.major_number, &mut seen, 1),
             "minor_number" => reader.required(&mut self.minor_number, &mut seen, 2),
             _ => reader.skip(),
@@ -6075,7 +6075,7 @@ impl WriteJson for crate::v1::DeviceAccess {
 impl ReadJson for crate::v1::DeviceAccess {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "device" => reader.required(&mut self.device, &mut seen, 1),
             "access" => reader.required(&mut self.access, &mut seen, 2),
             _ => reader.skip(),
@@ -6094,7 +6094,7 @@ impl WriteJson for crate::v1::device_access::Access {
 }
 impl ReadJson for crate::v1::device_access::Access {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "read" => reader.optional(&mut self.read),
             "write" => reader.optional(&mut self.write),
             "mknod" => reader.optional(&mut self.mknod),
@@ -6112,7 +6112,7 @@ impl WriteJson for crate::v1::DeviceWhitelist {
 }
 impl ReadJson for crate::v1::DeviceWhitelist {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "allowed_devices" => reader.list(&mut self.allowed_devices),
             _ => reader.skip(),
         })?;
@@ -6129,7 +6129,7 @@ impl WriteJson for crate::v1::SeccompInfo {
 }
 impl ReadJson for crate::v1::SeccompInfo {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "profile_name" => reader.optional(&mut self.profile_name),
             "unconfined" => reader.optional(&mut self.unconfined),
             _ => reader.skip(),
@@ -6146,7 +6146,7 @@ impl WriteJson for crate::v1::OfferFilters {
 }
 impl ReadJson for crate::v1::OfferFilters {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "min_allocatable_resources" => reader.optional(&mut self.min_allocatable_resources),
             _ => reader.skip(),
         })?;
@@ -6162,7 +6162,7 @@ impl WriteJson for crate::v1::offer_filters::ResourceQuantities {
 }
 impl ReadJson for crate::v1::offer_filters::ResourceQuantities {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "quantities" => reader.map(&mut self.quantities),
             _ => reader.skip(),
         })?;
@@ -6178,7 +6178,7 @@ impl WriteJson for crate::v1::offer_filters::MinAllocatableResources {
 }
 impl ReadJson for crate::v1::offer_filters::MinAllocatableResources {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "quantities" => reader.list(&mut self.quantities),
             _ => reader.skip(),
         })?;
@@ -6196,7 +6196,7 @@ impl WriteJson for crate::v1::CsiPluginEndpoint {
 impl ReadJson for crate::v1::CsiPluginEndpoint {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "csi_service" => reader.required_name::<crate::v1::csi_plugin_container_info::Service>(&mut self.csi_service, &mut seen, 1),
             "endpoint" => reader.required(&mut self.endpoint, &mut seen, 2),
             _ => reader.skip(),
@@ -6234,7 +6234,7 @@ impl WriteJson for crate::v1::agent::Call {
 }
 impl ReadJson for crate::v1::agent::Call {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "type" => reader.optional_name::<crate::v1::agent::call::Type>(&mut self.r#type),
             "get_metrics" => reader.optional(&mut self.get_metrics),
             "set_logging_level" => reader.optional(&mut self.set_logging_level),
@@ -6271,7 +6271,7 @@ impl WriteJson for crate::v1::agent::call::GetMetrics {
 }
 impl ReadJson for crate::v1::agent::call::GetMetrics {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "timeout" => reader.optional(&mut self.timeout),
             _ => reader.skip(),
         })?;
@@ -6289,7 +6289,7 @@ impl WriteJson for crate::v1::agent::call::SetLoggingLevel {
 impl ReadJson for crate::v1::agent::call::SetLoggingLevel {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "level" => reader.required(&mut self.level, &mut seen, 1),
             "duration" => reader.required(&mut self.duration, &mut seen, 2),
             _ => reader.skip(),
@@ -6307,7 +6307,7 @@ impl WriteJson for crate::v1::agent::call::ListFiles {
 impl ReadJson for crate::v1::agent::call::ListFiles {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "path" => reader.required(&mut self.path, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -6326,7 +6326,7 @@ impl WriteJson for crate::v1::agent::call::ReadFile {
 impl ReadJson for crate::v1::agent::call::ReadFile {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "path" => reader.required(&mut self.path, &mut seen, 1),
             "offset" => reader.required(&mut self.offset, &mut seen, 2),
             "length" => reader.optional(&mut self.length),
@@ -6345,7 +6345,7 @@ impl WriteJson for crate::v1::agent::call::GetContainers {
 }
 impl ReadJson for crate::v1::agent::call::GetContainers {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "show_nested" => reader.optional(&mut self.show_nested),
             "show_standalone" => reader.optional(&mut self.show_standalone),
             _ => reader.skip(),
@@ -6365,7 +6365,7 @@ impl WriteJson for crate::v1::agent::call::LaunchNestedContainer {
 impl ReadJson for crate::v1::agent::call::LaunchNestedContainer {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "container_id" => reader.required(&mut self.container_id, &mut seen, 1),
             "command" => reader.optional(&mut self.command),
             "container" => reader.optional(&mut self.container),
@@ -6384,7 +6384,7 @@ impl WriteJson for crate::v1::agent::call::WaitNestedContainer {
 impl ReadJson for crate::v1::agent::call::WaitNestedContainer {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "container_id" => reader.required(&mut self.container_id, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -6402,7 +6402,7 @@ impl WriteJson for crate::v1::agent::call::KillNestedContainer {
 impl ReadJson for crate::v1::agent::call::KillNestedContainer {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "container_id" => reader.required(&mut self.container_id, &mut seen, 1),
             "signal" => reader.optional(&mut self.signal),
             _ => reader.skip(),
@@ -6420,7 +6420,7 @@ impl WriteJson for crate::v1::agent::call::RemoveNestedContainer {
 impl ReadJson for crate::v1::agent::call::RemoveNestedContainer {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "container_id" => reader.required(&mut self.container_id, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -6439,7 +6439,7 @@ impl WriteJson for crate::v1::agent::call::LaunchNestedContainerSession {
 impl ReadJson for crate::v1::agent::call::LaunchNestedContainerSession {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "container_id" => reader.required(&mut self.container_id, &mut seen, 1),
             "command" => reader.optional(&mut self.command),
             "container" => reader.optional(&mut self.container),
@@ -6459,7 +6459,7 @@ impl WriteJson for crate::v1::agent::call::AttachContainerInput {
 }
 impl ReadJson for crate::v1::agent::call::AttachContainerInput {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "type" => reader.optional_name::<crate::v1::agent::call::attach_container_input::Type>(&mut self.r#type),
             "container_id" => reader.optional(&mut self.container_id),
             "process_io" => reader.optional(&mut self.process_io),
@@ -6478,7 +6478,7 @@ impl WriteJson for crate::v1::agent::call::AttachContainerOutput {
 impl ReadJson for crate::v1::agent::call::AttachContainerOutput {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "container_id" => reader.required(&mut self.container_id, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -6499,7 +6499,7 @@ impl WriteJson for crate::v1::agent::call::LaunchContainer {
 impl ReadJson for crate::v1::agent::call::LaunchContainer {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "container_id" => reader.required(&mut self.container_id, &mut seen, 1),
             "command" => reader.optional(&mut self.command),
             "resources" => reader.list(&mut self.resources),
@@ -6520,7 +6520,7 @@ impl WriteJson for crate::v1::agent::call::WaitContainer {
 impl ReadJson for crate::v1::agent::call::WaitContainer {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "container_id" => reader.required(&mut self.container_id, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -6538,7 +6538,7 @@ impl WriteJson for crate::v1::agent::call::KillContainer {
 impl ReadJson for crate::v1::agent::call::KillContainer {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "container_id" => reader.required(&mut self.container_id, &mut seen, 1),
             "signal" => reader.optional(&mut self.signal),
             _ => reader.skip(),
@@ -6556,7 +6556,7 @@ impl WriteJson for crate::v1::agent::call::RemoveContainer {
 impl ReadJson for crate::v1::agent::call::RemoveContainer {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "container_id" => reader.required(&mut self.container_id, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -6573,7 +6573,7 @@ impl WriteJson for crate::v1::agent::call::AddResourceProviderConfig {
 impl ReadJson for crate::v1::agent::call::AddResourceProviderConfig {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "info" => reader.required(&mut self.info, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -6590,7 +6590,7 @@ impl WriteJson for crate::v1::agent::call::UpdateResourceProviderConfig {
 impl ReadJson for crate::v1::agent::call::UpdateResourceProviderConfig {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "info" => reader.required(&mut self.info, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -6608,7 +6608,7 @@ impl WriteJson for crate::v1::agent::call::RemoveResourceProviderConfig {
 impl ReadJson for crate::v1::agent::call::RemoveResourceProviderConfig {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "type" => reader.required(&mut self.r#type, &mut seen, 1),
             "name" => reader.required(&mut self.name, &mut seen, 2),
             _ => reader.skip(),
@@ -6626,7 +6626,7 @@ impl WriteJson for crate::v1::agent::call::MarkResourceProviderGone {
 impl ReadJson for crate::v1::agent::call::MarkResourceProviderGone {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "resource_provider_id" => reader.required(&mut self.resource_provider_id, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -6642,7 +6642,7 @@ impl WriteJson for crate::v1::agent::call::PruneImages {
 }
 impl ReadJson for crate::v1::agent::call::PruneImages {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "excluded_images" => reader.list(&mut self.excluded_images),
             _ => reader.skip(),
         })?;
@@ -6675,7 +6675,7 @@ impl WriteJson for crate::v1::agent::Response {
 }
 impl ReadJson for crate::v1::agent::Response {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "type" => reader.optional_name::<crate::v1::agent::response::Type>(&mut self.r#type),
             "get_health" => reader.optional(&mut self.get_health),
             "get_flags" => reader.optional(&mut self.get_flags),
@@ -6709,7 +6709,7 @@ impl WriteJson for crate::v1::agent::response::GetHealth {
 impl ReadJson for crate::v1::agent::response::GetHealth {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "healthy" => reader.required(&mut self.healthy, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -6725,7 +6725,7 @@ impl WriteJson for crate::v1::agent::response::GetFlags {
 }
 impl ReadJson for crate::v1::agent::response::GetFlags {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "flags" => reader.list(&mut self.flags),
             _ => reader.skip(),
         })?;
@@ -6742,7 +6742,7 @@ impl WriteJson for crate::v1::agent::response::GetVersion {
 impl ReadJson for crate::v1::agent::response::GetVersion {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "version_info" => reader.required(&mut self.version_info, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -6758,7 +6758,7 @@ impl WriteJson for crate::v1::agent::response::GetMetrics {
 }
 impl ReadJson for crate::v1::agent::response::GetMetrics {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "metrics" => reader.list(&mut self.metrics),
             _ => reader.skip(),
         })?;
@@ -6775,7 +6775,7 @@ impl WriteJson for crate::v1::agent::response::GetLoggingLevel {
 impl ReadJson for crate::v1::agent::response::GetLoggingLevel {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "level" => reader.required(&mut self.level, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -6791,7 +6791,7 @@ impl WriteJson for crate::v1::agent::response::ListFiles {
 }
 impl ReadJson for crate::v1::agent::response::ListFiles {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "file_infos" => reader.list(&mut self.file_infos),
             _ => reader.skip(),
         })?;
@@ -6809,7 +6809,7 @@ impl WriteJson for crate::v1::agent::response::ReadFile {
 impl ReadJson for crate::v1::agent::response::ReadFile {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "size" => reader.required(&mut self.size, &mut seen, 1),
             "data" => reader.required(&mut self.data, &mut seen, 2),
             _ => reader.skip(),
@@ -6828,7 +6828,7 @@ impl WriteJson for crate::v1::agent::response::GetState {
 }
 impl ReadJson for crate::v1::agent::response::GetState {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "get_tasks" => reader.optional(&mut self.get_tasks),
             "get_executors" => reader.optional(&mut self.get_executors),
             "get_frameworks" => reader.optional(&mut self.get_frameworks),
@@ -6846,7 +6846,7 @@ impl WriteJson for crate::v1::agent::response::GetContainers {
 }
 impl ReadJson for crate::v1::agent::response::GetContainers {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "containers" => reader.list(&mut self.containers),
             _ => reader.skip(),
         })?;
@@ -6868,7 +6868,7 @@ impl WriteJson for crate::v1::agent::response::get_containers::Container {
 impl ReadJson for crate::v1::agent::response::get_containers::Container {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "framework_id" => reader.optional(&mut self.framework_id),
             "executor_id" => reader.optional(&mut self.executor_id),
             "executor_name" => reader.optional(&mut self.executor_name),
@@ -6890,7 +6890,7 @@ impl WriteJson for crate::v1::agent::response::GetFrameworks {
 }
 impl ReadJson for crate::v1::agent::response::GetFrameworks {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "frameworks" => reader.list(&mut self.frameworks),
             "completed_frameworks" => reader.list(&mut self.completed_frameworks),
             _ => reader.skip(),
@@ -6908,7 +6908,7 @@ impl WriteJson for crate::v1::agent::response::get_frameworks::Framework {
 impl ReadJson for crate::v1::agent::response::get_frameworks::Framework {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "framework_info" => reader.required(&mut self.framework_info, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -6925,7 +6925,7 @@ impl WriteJson for crate::v1::agent::response::GetExecutors {
 }
 impl ReadJson for crate::v1::agent::response::GetExecutors {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "executors" => reader.list(&mut self.executors),
             "completed_executors" => reader.list(&mut self.completed_executors),
             _ => reader.skip(),
@@ -6943,7 +6943,7 @@ impl WriteJson for crate::v1::agent::response::get_executors::Executor {
 impl ReadJson for crate::v1::agent::response::get_executors::Executor {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "executor_info" => reader.required(&mut self.executor_info, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -6963,7 +6963,7 @@ impl WriteJson for crate::v1::agent::response::GetTasks {
 }
 impl ReadJson for crate::v1::agent::response::GetTasks {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "pending_tasks" => reader.list(&mut self.pending_tasks),
             "queued_tasks" => reader.list(&mut self.queued_tasks),
             "launched_tasks" => reader.list(&mut self.launched_tasks),
@@ -6985,7 +6985,7 @@ impl WriteJson for crate::v1::agent::response::GetAgent {
 }
 impl ReadJson for crate::v1::agent::response::GetAgent {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "slave_info" if reader.is_v0() => reader.optional(&mut self.agent_info),
             "agent_info" if !(reader.is_v0()) => reader.optional(&mut self.agent_info),
             "drain_config" => reader.optional(&mut self.drain_config),
@@ -7004,7 +7004,7 @@ impl WriteJson for crate::v1::agent::response::GetResourceProviders {
 }
 impl ReadJson for crate::v1::agent::response::GetResourceProviders {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "resource_providers" => reader.list(&mut self.resource_providers),
             _ => reader.skip(),
         })?;
@@ -7022,7 +7022,7 @@ impl WriteJson for crate::v1::agent::response::get_resource_providers::ResourceP
 impl ReadJson for crate::v1::agent::response::get_resource_providers::ResourceProvider {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "resource_provider_info" => reader.required(&mut self.resource_provider_info, &mut seen, 1),
             "total_resources" => reader.list(&mut self.total_resources),
             _ => reader.skip(),
@@ -7039,7 +7039,7 @@ impl WriteJson for crate::v1::agent::response::GetOperations {
 }
 impl ReadJson for crate::v1::agent::response::GetOperations {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "operations" => reader.list(&mut self.operations),
             _ => reader.skip(),
         })?;
@@ -7059,7 +7059,7 @@ impl WriteJson for crate::v1::agent::response::WaitNestedContainer {
 }
 impl ReadJson for crate::v1::agent::response::WaitNestedContainer {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "exit_status" => reader.optional(&mut self.exit_status),
             "state" => reader.optional_name::<crate::v1::TaskState>(&mut self.state),
             "reason" => reader.optional_name::<crate::v1::task_status::Reason>(&mut self.reason),
@@ -7083,7 +7083,7 @@ impl WriteJson for crate::v1::agent::response::WaitContainer {
 }
 impl ReadJson for crate::v1::agent::response::WaitContainer {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "exit_status" => reader.optional(&mut self.exit_status),
             "state" => reader.optional_name::<crate::v1::TaskState>(&mut self.state),
             "reason" => reader.optional_name::<crate::v1::task_status::Reason>(&mut self.reason),
@@ -7105,7 +7105,7 @@ impl WriteJson for crate::v1::agent::ProcessIo {
 }
 impl ReadJson for crate::v1::agent::ProcessIo {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "type" => reader.optional_name::<crate::v1::agent::process_io::Type>(&mut self.r#type),
             "data" => reader.optional(&mut self.data),
             "control" => reader.optional(&mut self.control),
@@ -7124,7 +7124,7 @@ impl WriteJson for crate::v1::agent::process_io::Data {
 }
 impl ReadJson for crate::v1::agent::process_io::Data {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "type" => reader.optional_name::<crate::v1::agent::process_io::data::Type>(&mut self.r#type),
             "data" => reader.optional(&mut self.data),
             _ => reader.skip(),
@@ -7143,7 +7143,7 @@ impl WriteJson for crate::v1::agent::process_io::Control {
 }
 impl ReadJson for crate::v1::agent::process_io::Control {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "type" => reader.optional_name::<crate::v1::agent::process_io::control::Type>(&mut self.r#type),
             "tty_info" => reader.optional(&mut self.tty_info),
             "heartbeat" => reader.optional(&mut self.heartbeat),
@@ -7161,7 +7161,7 @@ impl WriteJson for crate::v1::agent::process_io::control::Heartbeat {
 }
 impl ReadJson for crate::v1::agent::process_io::control::Heartbeat {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "interval" => reader.optional(&mut self.interval),
             _ => reader.skip(),
         })?;
@@ -7180,7 +7180,7 @@ impl WriteJson for crate::v1::allocator::InverseOfferStatus {
 impl ReadJson for crate::v1::allocator::InverseOfferStatus {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "status" => reader.required_name::<crate::v1::allocator::inverse_offer_status::Status>(&mut self.status, &mut seen, 1),
             "framework_id" => reader.required(&mut self.framework_id, &mut seen, 2),
             "timestamp" => reader.required(&mut self.timestamp, &mut seen, 4),
@@ -7205,7 +7205,7 @@ impl WriteJson for crate::v1::executor::Event {
 }
 impl ReadJson for crate::v1::executor::Event {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "type" => reader.optional_name::<crate::v1::executor::event::Type>(&mut self.r#type),
             "subscribed" => reader.optional(&mut self.subscribed),
             "acknowledged" => reader.optional(&mut self.acknowledged),
@@ -7232,7 +7232,7 @@ impl WriteJson for crate::v1::executor::event::Subscribed {
 impl ReadJson for crate::v1::executor::event::Subscribed {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "executor_info" => reader.required(&mut self.executor_info, &mut seen, 1),
             "framework_info" => reader.required(&mut self.framework_info, &mut seen, 2),
             "slave_info" if reader.is_v0() => reader.required(&mut self.agent_info, &mut seen, 4),
@@ -7253,7 +7253,7 @@ impl WriteJson for crate::v1::executor::event::Launch {
 impl ReadJson for crate::v1::executor::event::Launch {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "task" => reader.required(&mut self.task, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -7270,7 +7270,7 @@ impl WriteJson for crate::v1::executor::event::LaunchGroup {
 impl ReadJson for crate::v1::executor::event::LaunchGroup {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "task_group" => reader.required(&mut self.task_group, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -7288,7 +7288,7 @@ impl WriteJson for crate::v1::executor::event::Kill {
 impl ReadJson for crate::v1::executor::event::Kill {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "task_id" => reader.required(&mut self.task_id, &mut seen, 1),
             "kill_policy" => reader.optional(&mut self.kill_policy),
             _ => reader.skip(),
@@ -7307,7 +7307,7 @@ impl WriteJson for crate::v1::executor::event::Acknowledged {
 impl ReadJson for crate::v1::executor::event::Acknowledged {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "task_id" => reader.required(&mut self.task_id, &mut seen, 1),
             "uuid" => reader.required(&mut self.uuid, &mut seen, 2),
             _ => reader.skip(),
@@ -7325,7 +7325,7 @@ impl WriteJson for crate::v1::executor::event::Message {
 impl ReadJson for crate::v1::executor::event::Message {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "data" => reader.required(&mut self.data, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -7342,7 +7342,7 @@ impl WriteJson for crate::v1::executor::event::Error {
 impl ReadJson for crate::v1::executor::event::Error {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "message" => reader.required(&mut self.message, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -7364,7 +7364,7 @@ impl WriteJson for crate::v1::executor::Call {
 impl ReadJson for crate::v1::executor::Call {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "executor_id" => reader.required(&mut self.executor_id, &mut seen, 1),
             "framework_id" => reader.required(&mut self.framework_id, &mut seen, 2),
             "type" => reader.optional_name::<crate::v1::executor::call::Type>(&mut self.r#type),
@@ -7386,7 +7386,7 @@ impl WriteJson for crate::v1::executor::call::Subscribe {
 }
 impl ReadJson for crate::v1::executor::call::Subscribe {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "unacknowledged_tasks" => reader.list(&mut self.unacknowledged_tasks),
             "unacknowledged_updates" => reader.list(&mut self.unacknowledged_updates),
             _ => reader.skip(),
@@ -7404,7 +7404,7 @@ impl WriteJson for crate::v1::executor::call::Update {
 impl ReadJson for crate::v1::executor::call::Update {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "status" => reader.required(&mut self.status, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -7421,7 +7421,7 @@ impl WriteJson for crate::v1::executor::call::Message {
 impl ReadJson for crate::v1::executor::call::Message {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "data" => reader.required(&mut self.data, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -7439,7 +7439,7 @@ impl WriteJson for crate::v1::maintenance::Window {
 impl ReadJson for crate::v1::maintenance::Window {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "machine_ids" => reader.list(&mut self.machine_ids),
             "unavailability" => reader.required(&mut self.unavailability, &mut seen, 1),
             _ => reader.skip(),
@@ -7456,7 +7456,7 @@ impl WriteJson for crate::v1::maintenance::Schedule {
 }
 impl ReadJson for crate::v1::maintenance::Schedule {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "windows" => reader.list(&mut self.windows),
             _ => reader.skip(),
         })?;
@@ -7473,7 +7473,7 @@ impl WriteJson for crate::v1::maintenance::ClusterStatus {
 }
 impl ReadJson for crate::v1::maintenance::ClusterStatus {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "draining_machines" => reader.list(&mut self.draining_machines),
             "down_machines" => reader.list(&mut self.down_machines),
             _ => reader.skip(),
@@ -7492,7 +7492,7 @@ impl WriteJson for crate::v1::maintenance::cluster_status::DrainingMachine {
 impl ReadJson for crate::v1::maintenance::cluster_status::DrainingMachine {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "id" => reader.required(&mut self.id, &mut seen, 1),
             "statuses" => reader.list(&mut self.statuses),
             _ => reader.skip(),
@@ -7511,7 +7511,7 @@ impl WriteJson for crate::v1::quota::QuotaInfo {
 }
 impl ReadJson for crate::v1::quota::QuotaInfo {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "role" => reader.optional(&mut self.role),
             "principal" => reader.optional(&mut self.principal),
             "guarantee" => reader.list(&mut self.guarantee),
@@ -7531,7 +7531,7 @@ impl WriteJson for crate::v1::quota::QuotaRequest {
 }
 impl ReadJson for crate::v1::quota::QuotaRequest {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "force" => reader.optional(&mut self.force),
             "role" => reader.optional(&mut self.role),
             "guarantee" => reader.list(&mut self.guarantee),
@@ -7550,7 +7550,7 @@ impl WriteJson for crate::v1::quota::QuotaStatus {
 }
 impl ReadJson for crate::v1::quota::QuotaStatus {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "infos" => reader.list(&mut self.infos),
             "configs" => reader.list(&mut self.configs),
             _ => reader.skip(),
@@ -7570,7 +7570,7 @@ impl WriteJson for crate::v1::quota::QuotaConfig {
 impl ReadJson for crate::v1::quota::QuotaConfig {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "role" => reader.required(&mut self.role, &mut seen, 1),
             "guarantees" => reader.map(&mut self.guarantees),
             "limits" => reader.map(&mut self.limits),
@@ -7598,7 +7598,7 @@ impl WriteJson for crate::v1::scheduler::Event {
 }
 impl ReadJson for crate::v1::scheduler::Event {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "type" => reader.optional_name::<crate::v1::scheduler::event::Type>(&mut self.r#type),
             "subscribed" => reader.optional(&mut self.subscribed),
             "offers" => reader.optional(&mut self.offers),
@@ -7627,7 +7627,7 @@ impl WriteJson for crate::v1::scheduler::event::Subscribed {
 impl ReadJson for crate::v1::scheduler::event::Subscribed {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "framework_id" => reader.required(&mut self.framework_id, &mut seen, 1),
             "heartbeat_interval_seconds" => reader.optional(&mut self.heartbeat_interval_seconds),
             "master_info" => reader.optional(&mut self.master_info),
@@ -7645,7 +7645,7 @@ impl WriteJson for crate::v1::scheduler::event::Offers {
 }
 impl ReadJson for crate::v1::scheduler::event::Offers {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "offers" => reader.list(&mut self.offers),
             _ => reader.skip(),
         })?;
@@ -7661,7 +7661,7 @@ impl WriteJson for crate::v1::scheduler::event::InverseOffers {
 }
 impl ReadJson for crate::v1::scheduler::event::InverseOffers {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "inverse_offers" => reader.list(&mut self.inverse_offers),
             _ => reader.skip(),
         })?;
@@ -7678,7 +7678,7 @@ impl WriteJson for crate::v1::scheduler::event::Rescind {
 impl ReadJson for crate::v1::scheduler::event::Rescind {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "offer_id" => reader.required(&mut self.offer_id, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -7695,7 +7695,7 @@ impl WriteJson for crate::v1::scheduler::event::RescindInverseOffer {
 impl ReadJson for crate::v1::scheduler::event::RescindInverseOffer {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "inverse_offer_id" => reader.required(&mut self.inverse_offer_id, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -7712,7 +7712,7 @@ impl WriteJson for crate::v1::scheduler::event::Update {
 impl ReadJson for crate::v1::scheduler::event::Update {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "status" => reader.required(&mut self.status, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -7729,7 +7729,7 @@ impl WriteJson for crate::v1::scheduler::event::UpdateOperationStatus {
 impl ReadJson for crate::v1::scheduler::event::UpdateOperationStatus {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "status" => reader.required(&mut self.status, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -7748,7 +7748,7 @@ impl WriteJson for crate::v1::scheduler::event::Message {
 impl ReadJson for crate::v1::scheduler::event::Message {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "slave_id" if reader.is_v0() => reader.required(&mut self.agent_id, &mut seen, 1),
             "agent_id" if !(reader.is_v0()) => reader.required(&mut self.agent_id, &mut seen, 1),
             "executor_id" => reader.required(&mut self.executor_id, &mut seen, 2),
@@ -7769,7 +7769,7 @@ impl WriteJson for crate::v1::scheduler::event::Failure {
 }
 impl ReadJson for crate::v1::scheduler::event::Failure {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "slave_id" if reader.is_v0() => reader.optional(&mut self.agent_id),
             "agent_id" if !(reader.is_v0()) => reader.optional(&mut self.agent_id),
             "executor_id" => reader.optional(&mut self.executor_id),
@@ -7789,7 +7789,7 @@ impl WriteJson for crate::v1::scheduler::event::Error {
 impl ReadJson for crate::v1::scheduler::event::Error {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "message" => reader.required(&mut self.message, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -7805,7 +7805,7 @@ impl WriteJson for crate::v1::scheduler::Response {
 }
 impl ReadJson for crate::v1::scheduler::Response {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "reconcile_operations" => reader.optional(&mut self.reconcile_operations),
             _ => reader.skip(),
         })?;
@@ -7821,7 +7821,7 @@ impl WriteJson for crate::v1::scheduler::response::ReconcileOperations {
 }
 impl ReadJson for crate::v1::scheduler::response::ReconcileOperations {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "operation_statuses" => reader.list(&mut self.operation_statuses),
             _ => reader.skip(),
         })?;
@@ -7854,7 +7854,7 @@ impl WriteJson for crate::v1::scheduler::Call {
 }
 impl ReadJson for crate::v1::scheduler::Call {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "framework_id" => reader.optional(&mut self.framework_id),
             "type" => reader.optional_name::<crate::v1::scheduler::call::Type>(&mut self.r#type),
             "subscribe" => reader.optional(&mut self.subscribe),
@@ -7891,7 +7891,7 @@ impl WriteJson for crate::v1::scheduler::call::Subscribe {
 impl ReadJson for crate::v1::scheduler::call::Subscribe {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "framework_info" => reader.required(&mut self.framework_info, &mut seen, 1),
             "force" if reader.is_v0() => reader.optional(&mut self.force),
             "suppressed_roles" => reader.list(&mut self.suppressed_roles),
@@ -7912,7 +7912,7 @@ impl WriteJson for crate::v1::scheduler::call::Accept {
 }
 impl ReadJson for crate::v1::scheduler::call::Accept {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "offer_ids" => reader.list(&mut self.offer_ids),
             "operations" => reader.list(&mut self.operations),
             "filters" => reader.optional(&mut self.filters),
@@ -7931,7 +7931,7 @@ impl WriteJson for crate::v1::scheduler::call::Decline {
 }
 impl ReadJson for crate::v1::scheduler::call::Decline {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "offer_ids" => reader.list(&mut self.offer_ids),
             "filters" => reader.optional(&mut self.filters),
             _ => reader.skip(),
@@ -7949,7 +7949,7 @@ impl WriteJson for crate::v1::scheduler::call::AcceptInverseOffers {
 }
 impl ReadJson for crate::v1::scheduler::call::AcceptInverseOffers {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "inverse_offer_ids" => reader.list(&mut self.inverse_offer_ids),
             "filters" => reader.optional(&mut self.filters),
             _ => reader.skip(),
@@ -7967,7 +7967,7 @@ impl WriteJson for crate::v1::scheduler::call::DeclineInverseOffers {
 }
 impl ReadJson for crate::v1::scheduler::call::DeclineInverseOffers {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "inverse_offer_ids" => reader.list(&mut self.inverse_offer_ids),
             "filters" => reader.optional(&mut self.filters),
             _ => reader.skip(),
@@ -7984,7 +7984,7 @@ impl WriteJson for crate::v1::scheduler::call::Revive {
 }
 impl ReadJson for crate::v1::scheduler::call::Revive {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "roles" => reader.list(&mut self.roles),
             _ => reader.skip(),
         })?;
@@ -8003,7 +8003,7 @@ impl WriteJson for crate::v1::scheduler::call::Kill {
 impl ReadJson for crate::v1::scheduler::call::Kill {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "task_id" => reader.required(&mut self.task_id, &mut seen, 1),
             "slave_id" if reader.is_v0() => reader.optional(&mut self.agent_id),
             "agent_id" if !(reader.is_v0()) => reader.optional(&mut self.agent_id),
@@ -8024,7 +8024,7 @@ impl WriteJson for crate::v1::scheduler::call::Shutdown {
 impl ReadJson for crate::v1::scheduler::call::Shutdown {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "executor_id" => reader.required(&mut self.executor_id, &mut seen, 1),
             "slave_id" if reader.is_v0() => reader.required(&mut self.agent_id, &mut seen, 2),
             "agent_id" if !(reader.is_v0()) => reader.required(&mut self.agent_id, &mut seen, 2),
@@ -8045,7 +8045,7 @@ impl WriteJson for crate::v1::scheduler::call::Acknowledge {
 impl ReadJson for crate::v1::scheduler::call::Acknowledge {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "slave_id" if reader.is_v0() => reader.required(&mut self.agent_id, &mut seen, 1),
             "agent_id" if !(reader.is_v0()) => reader.required(&mut self.agent_id, &mut seen, 1),
             "task_id" => reader.required(&mut self.task_id, &mut seen, 2),
@@ -8068,7 +8068,7 @@ impl WriteJson for crate::v1::scheduler::call::AcknowledgeOperationStatus {
 impl ReadJson for crate::v1::scheduler::call::AcknowledgeOperationStatus {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "slave_id" if reader.is_v0() => reader.optional(&mut self.agent_id),
             "agent_id" if !(reader.is_v0()) => reader.optional(&mut self.agent_id),
             "resource_provider_id" => reader.optional(&mut self.resource_provider_id),
@@ -8088,7 +8088,7 @@ impl WriteJson for crate::v1::scheduler::call::Reconcile {
 }
 impl ReadJson for crate::v1::scheduler::call::Reconcile {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "tasks" => reader.list(&mut self.tasks),
             _ => reader.skip(),
         })?;
@@ -8106,7 +8106,7 @@ impl WriteJson for crate::v1::scheduler::call::reconcile::Task {
 impl ReadJson for crate::v1::scheduler::call::reconcile::Task {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "task_id" => reader.required(&mut self.task_id, &mut seen, 1),
             "slave_id" if reader.is_v0() => reader.optional(&mut self.agent_id),
             "agent_id" if !(reader.is_v0()) => reader.optional(&mut self.agent_id),
@@ -8124,7 +8124,7 @@ impl WriteJson for crate::v1::scheduler::call::ReconcileOperations {
 }
 impl ReadJson for crate::v1::scheduler::call::ReconcileOperations {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "operations" => reader.list(&mut self.operations),
             _ => reader.skip(),
         })?;
@@ -8143,7 +8143,7 @@ impl WriteJson for crate::v1::scheduler::call::reconcile_operations::Operation {
 impl ReadJson for crate::v1::scheduler::call::reconcile_operations::Operation {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "operation_id" => reader.required(&mut self.operation_id, &mut seen, 1),
             "slave_id" if reader.is_v0() => reader.optional(&mut self.agent_id),
             "agent_id" if !(reader.is_v0()) => reader.optional(&mut self.agent_id),
@@ -8165,7 +8165,7 @@ impl WriteJson for crate::v1::scheduler::call::Message {
 impl ReadJson for crate::v1::scheduler::call::Message {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "slave_id" if reader.is_v0() => reader.required(&mut self.agent_id, &mut seen, 1),
             "agent_id" if !(reader.is_v0()) => reader.required(&mut self.agent_id, &mut seen, 1),
             "executor_id" => reader.required(&mut self.executor_id, &mut seen, 2),
@@ -8184,7 +8184,7 @@ impl WriteJson for crate::v1::scheduler::call::Request {
 }
 impl ReadJson for crate::v1::scheduler::call::Request {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "requests" => reader.list(&mut self.requests),
             _ => reader.skip(),
         })?;
@@ -8200,7 +8200,7 @@ impl WriteJson for crate::v1::scheduler::call::Suppress {
 }
 impl ReadJson for crate::v1::scheduler::call::Suppress {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "roles" => reader.list(&mut self.roles),
             _ => reader.skip(),
         })?;
@@ -8219,7 +8219,7 @@ impl WriteJson for crate::v1::scheduler::call::UpdateFramework {
 impl ReadJson for crate::v1::scheduler::call::UpdateFramework {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "framework_info" => reader.required(&mut self.framework_info, &mut seen, 1),
             "suppressed_roles" => reader.list(&mut self.suppressed_roles),
             "offer_constraints" => reader.optional(&mut self.offer_constraints),
@@ -8239,7 +8239,7 @@ impl WriteJson for crate::v1::scheduler::AttributeConstraint {
 impl ReadJson for crate::v1::scheduler::AttributeConstraint {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "selector" => reader.required(&mut self.selector, &mut seen, 1),
             "predicate" => reader.required(&mut self.predicate, &mut seen, 2),
             _ => reader.skip(),
@@ -8257,7 +8257,7 @@ impl WriteJson for crate::v1::scheduler::attribute_constraint::Selector {
 }
 impl ReadJson for crate::v1::scheduler::attribute_constraint::Selector {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "pseudoattribute_type" => { let mut value = None; reader.optional_name::<crate::v1::scheduler::attribute_constraint::selector::PseudoattributeType>(&mut value)?; super::read::set_oneof(&mut self.selector, value.map(crate::v1::scheduler::attribute_constraint::selector::Selector::PseudoattributeType)) },
             "attribute_name" => { let mut value = None; reader.optional(&mut value)?; super::read::set_oneof(&mut self.selector, value.map(crate::v1::scheduler::attribute_constraint::selector::Selector::AttributeName)) },
             _ => reader.skip(),
@@ -8279,7 +8279,7 @@ impl WriteJson for crate::v1::scheduler::attribute_constraint::Predicate {
 }
 impl ReadJson for crate::v1::scheduler::attribute_constraint::Predicate {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "exists" => { let mut value = None; reader.optional(&mut value)?; super::read::set_oneof(&mut self.predicate, value.map(crate::v1::scheduler::attribute_constraint::predicate::Predicate::Exists)) },
             "not_exists" => { let mut value = None; reader.optional(&mut value)?; super::read::set_oneof(&mut self.predicate, value.map(crate::v1::scheduler::attribute_constraint::predicate::Predicate::NotExists)) },
             "text_equals" => { let mut value = None; reader.optional(&mut value)?; super::read::set_oneof(&mut self.predicate, value.map(crate::v1::scheduler::attribute_constraint::predicate::Predicate::TextEquals)) },
@@ -8299,7 +8299,7 @@ impl WriteJson for crate::v1::scheduler::attribute_constraint::predicate::Exists
 }
 impl ReadJson for crate::v1::scheduler::attribute_constraint::predicate::Exists {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             _ => reader.skip(),
         })?;
         Ok(())
@@ -8313,7 +8313,7 @@ impl WriteJson for crate::v1::scheduler::attribute_constraint::predicate::NotExi
 }
 impl ReadJson for crate::v1::scheduler::attribute_constraint::predicate::NotExists {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             _ => reader.skip(),
         })?;
         Ok(())
@@ -8329,7 +8329,7 @@ impl WriteJson for crate::v1::scheduler::attribute_constraint::predicate::TextEq
 impl ReadJson for crate::v1::scheduler::attribute_constraint::predicate::TextEquals {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "value" => reader.required(&mut self.value, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -8346,7 +8346,7 @@ impl WriteJson for crate::v1::scheduler::attribute_constraint::predicate::TextNo
 impl ReadJson for crate::v1::scheduler::attribute_constraint::predicate::TextNotEquals {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "value" => reader.required(&mut self.value, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -8363,7 +8363,7 @@ impl WriteJson for crate::v1::scheduler::attribute_constraint::predicate::TextMa
 impl ReadJson for crate::v1::scheduler::attribute_constraint::predicate::TextMatches {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "regex" => reader.required(&mut self.regex, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -8380,7 +8380,7 @@ impl WriteJson for crate::v1::scheduler::attribute_constraint::predicate::TextNo
 impl ReadJson for crate::v1::scheduler::attribute_constraint::predicate::TextNotMatches {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "regex" => reader.required(&mut self.regex, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -8396,7 +8396,7 @@ impl WriteJson for crate::v1::scheduler::OfferConstraints {
 }
 impl ReadJson for crate::v1::scheduler::OfferConstraints {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "role_constraints" => reader.map(&mut self.role_constraints),
             _ => reader.skip(),
         })?;
@@ -8412,7 +8412,7 @@ impl WriteJson for crate::v1::scheduler::offer_constraints::RoleConstraints {
 }
 impl ReadJson for crate::v1::scheduler::offer_constraints::RoleConstraints {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "groups" => reader.list(&mut self.groups),
             _ => reader.skip(),
         })?;
@@ -8428,7 +8428,7 @@ impl WriteJson for crate::v1::scheduler::offer_constraints::role_constraints::Gr
 }
 impl ReadJson for crate::v1::scheduler::offer_constraints::role_constraints::Group {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "attribute_constraints" => reader.list(&mut self.attribute_constraints),
             _ => reader.skip(),
         })?;
@@ -8466,7 +8466,7 @@ impl WriteJson for crate::v1::master::Call {
 }
 impl ReadJson for crate::v1::master::Call {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "type" => reader.optional_name::<crate::v1::master::call::Type>(&mut self.r#type),
             "get_metrics" => reader.optional(&mut self.get_metrics),
             "set_logging_level" => reader.optional(&mut self.set_logging_level),
@@ -8504,7 +8504,7 @@ impl WriteJson for crate::v1::master::call::GetMetrics {
 }
 impl ReadJson for crate::v1::master::call::GetMetrics {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "timeout" => reader.optional(&mut self.timeout),
             _ => reader.skip(),
         })?;
@@ -8522,7 +8522,7 @@ impl WriteJson for crate::v1::master::call::SetLoggingLevel {
 impl ReadJson for crate::v1::master::call::SetLoggingLevel {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "level" => reader.required(&mut self.level, &mut seen, 1),
             "duration" => reader.required(&mut self.duration, &mut seen, 2),
             _ => reader.skip(),
@@ -8540,7 +8540,7 @@ impl WriteJson for crate::v1::master::call::ListFiles {
 impl ReadJson for crate::v1::master::call::ListFiles {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "path" => reader.required(&mut self.path, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -8559,7 +8559,7 @@ impl WriteJson for crate::v1::master::call::ReadFile {
 impl ReadJson for crate::v1::master::call::ReadFile {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "path" => reader.required(&mut self.path, &mut seen, 1),
             "offset" => reader.required(&mut self.offset, &mut seen, 2),
             "length" => reader.optional(&mut self.length),
@@ -8577,7 +8577,7 @@ impl WriteJson for crate::v1::master::call::UpdateWeights {
 }
 impl ReadJson for crate::v1::master::call::UpdateWeights {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "weight_infos" => reader.list(&mut self.weight_infos),
             _ => reader.skip(),
         })?;
@@ -8596,7 +8596,7 @@ impl WriteJson for crate::v1::master::call::ReserveResources {
 impl ReadJson for crate::v1::master::call::ReserveResources {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "slave_id" if reader.is_v0() => reader.required(&mut self.agent_id, &mut seen, 1),
             "agent_id" if !(reader.is_v0()) => reader.required(&mut self.agent_id, &mut seen, 1),
             "resources" => reader.list(&mut self.resources),
@@ -8617,7 +8617,7 @@ impl WriteJson for crate::v1::master::call::UnreserveResources {
 impl ReadJson for crate::v1::master::call::UnreserveResources {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "slave_id" if reader.is_v0() => reader.required(&mut self.agent_id, &mut seen, 1),
             "agent_id" if !(reader.is_v0()) => reader.required(&mut self.agent_id, &mut seen, 1),
             "resources" => reader.list(&mut self.resources),
@@ -8637,7 +8637,7 @@ impl WriteJson for crate::v1::master::call::CreateVolumes {
 impl ReadJson for crate::v1::master::call::CreateVolumes {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "slave_id" if reader.is_v0() => reader.required(&mut self.agent_id, &mut seen, 1),
             "agent_id" if !(reader.is_v0()) => reader.required(&mut self.agent_id, &mut seen, 1),
             "volumes" => reader.list(&mut self.volumes),
@@ -8657,7 +8657,7 @@ impl WriteJson for crate::v1::master::call::DestroyVolumes {
 impl ReadJson for crate::v1::master::call::DestroyVolumes {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "slave_id" if reader.is_v0() => reader.required(&mut self.agent_id, &mut seen, 1),
             "agent_id" if !(reader.is_v0()) => reader.required(&mut self.agent_id, &mut seen, 1),
             "volumes" => reader.list(&mut self.volumes),
@@ -8678,7 +8678,7 @@ impl WriteJson for crate::v1::master::call::GrowVolume {
 impl ReadJson for crate::v1::master::call::GrowVolume {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "slave_id" if reader.is_v0() => reader.optional(&mut self.agent_id),
             "agent_id" if !(reader.is_v0()) => reader.optional(&mut self.agent_id),
             "volume" => reader.required(&mut self.volume, &mut seen, 1),
@@ -8700,7 +8700,7 @@ impl WriteJson for crate::v1::master::call::ShrinkVolume {
 impl ReadJson for crate::v1::master::call::ShrinkVolume {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "slave_id" if reader.is_v0() => reader.optional(&mut self.agent_id),
             "agent_id" if !(reader.is_v0()) => reader.optional(&mut self.agent_id),
             "volume" => reader.required(&mut self.volume, &mut seen, 1),
@@ -8720,7 +8720,7 @@ impl WriteJson for crate::v1::master::call::UpdateMaintenanceSchedule {
 impl ReadJson for crate::v1::master::call::UpdateMaintenanceSchedule {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "schedule" => reader.required(&mut self.schedule, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -8736,7 +8736,7 @@ impl WriteJson for crate::v1::master::call::StartMaintenance {
 }
 impl ReadJson for crate::v1::master::call::StartMaintenance {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "machines" => reader.list(&mut self.machines),
             _ => reader.skip(),
         })?;
@@ -8752,7 +8752,7 @@ impl WriteJson for crate::v1::master::call::StopMaintenance {
 }
 impl ReadJson for crate::v1::master::call::StopMaintenance {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "machines" => reader.list(&mut self.machines),
             _ => reader.skip(),
         })?;
@@ -8769,7 +8769,7 @@ impl WriteJson for crate::v1::master::call::SetQuota {
 impl ReadJson for crate::v1::master::call::SetQuota {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "quota_request" => reader.required(&mut self.quota_request, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -8786,7 +8786,7 @@ impl WriteJson for crate::v1::master::call::RemoveQuota {
 impl ReadJson for crate::v1::master::call::RemoveQuota {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "role" => reader.required(&mut self.role, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -8803,7 +8803,7 @@ impl WriteJson for crate::v1::master::call::Teardown {
 impl ReadJson for crate::v1::master::call::Teardown {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "framework_id" => reader.required(&mut self.framework_id, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -8820,7 +8820,7 @@ impl WriteJson for crate::v1::master::call::MarkAgentGone {
 impl ReadJson for crate::v1::master::call::MarkAgentGone {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "slave_id" if reader.is_v0() => reader.required(&mut self.agent_id, &mut seen, 1),
             "agent_id" if !(reader.is_v0()) => reader.required(&mut self.agent_id, &mut seen, 1),
             _ => reader.skip(),
@@ -8840,7 +8840,7 @@ impl WriteJson for crate::v1::master::call::DrainAgent {
 impl ReadJson for crate::v1::master::call::DrainAgent {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "agent_id" => reader.required(&mut self.agent_id, &mut seen, 1),
             "max_grace_period" => reader.optional(&mut self.max_grace_period),
             "mark_gone" => reader.optional(&mut self.mark_gone),
@@ -8859,7 +8859,7 @@ impl WriteJson for crate::v1::master::call::DeactivateAgent {
 impl ReadJson for crate::v1::master::call::DeactivateAgent {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "agent_id" => reader.required(&mut self.agent_id, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -8876,7 +8876,7 @@ impl WriteJson for crate::v1::master::call::ReactivateAgent {
 impl ReadJson for crate::v1::master::call::ReactivateAgent {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "agent_id" => reader.required(&mut self.agent_id, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -8893,7 +8893,7 @@ impl WriteJson for crate::v1::master::call::UpdateQuota {
 }
 impl ReadJson for crate::v1::master::call::UpdateQuota {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "force" => reader.optional(&mut self.force),
             "quota_configs" => reader.list(&mut self.quota_configs),
             _ => reader.skip(),
@@ -8929,7 +8929,7 @@ impl WriteJson for crate::v1::master::Response {
 }
 impl ReadJson for crate::v1::master::Response {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "type" => reader.optional_name::<crate::v1::master::response::Type>(&mut self.r#type),
             "get_health" => reader.optional(&mut self.get_health),
             "get_flags" => reader.optional(&mut self.get_flags),
@@ -8965,7 +8965,7 @@ impl WriteJson for crate::v1::master::response::GetHealth {
 impl ReadJson for crate::v1::master::response::GetHealth {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "healthy" => reader.required(&mut self.healthy, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -8981,7 +8981,7 @@ impl WriteJson for crate::v1::master::response::GetFlags {
 }
 impl ReadJson for crate::v1::master::response::GetFlags {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "flags" => reader.list(&mut self.flags),
             _ => reader.skip(),
         })?;
@@ -8998,7 +8998,7 @@ impl WriteJson for crate::v1::master::response::GetVersion {
 impl ReadJson for crate::v1::master::response::GetVersion {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "version_info" => reader.required(&mut self.version_info, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -9014,7 +9014,7 @@ impl WriteJson for crate::v1::master::response::GetMetrics {
 }
 impl ReadJson for crate::v1::master::response::GetMetrics {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "metrics" => reader.list(&mut self.metrics),
             _ => reader.skip(),
         })?;
@@ -9031,7 +9031,7 @@ impl WriteJson for crate::v1::master::response::GetLoggingLevel {
 impl ReadJson for crate::v1::master::response::GetLoggingLevel {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "level" => reader.required(&mut self.level, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -9047,7 +9047,7 @@ impl WriteJson for crate::v1::master::response::ListFiles {
 }
 impl ReadJson for crate::v1::master::response::ListFiles {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "file_infos" => reader.list(&mut self.file_infos),
             _ => reader.skip(),
         })?;
@@ -9065,7 +9065,7 @@ impl WriteJson for crate::v1::master::response::ReadFile {
 impl ReadJson for crate::v1::master::response::ReadFile {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "size" => reader.required(&mut self.size, &mut seen, 1),
             "data" => reader.required(&mut self.data, &mut seen, 2),
             _ => reader.skip(),
@@ -9085,7 +9085,7 @@ impl WriteJson for crate::v1::master::response::GetState {
 }
 impl ReadJson for crate::v1::master::response::GetState {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "get_tasks" => reader.optional(&mut self.get_tasks),
             "get_executors" => reader.optional(&mut self.get_executors),
             "get_frameworks" => reader.optional(&mut self.get_frameworks),
@@ -9105,7 +9105,7 @@ impl WriteJson for crate::v1::master::response::GetAgents {
 }
 impl ReadJson for crate::v1::master::response::GetAgents {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "agents" => reader.list(&mut self.agents),
             "recovered_agents" => reader.list(&mut self.recovered_agents),
             _ => reader.skip(),
@@ -9136,7 +9136,7 @@ impl WriteJson for crate::v1::master::response::get_agents::Agent {
 impl ReadJson for crate::v1::master::response::get_agents::Agent {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "agent_info" => reader.required(&mut self.agent_info, &mut seen, 1),
             "active" => reader.required(&mut self.active, &mut seen, 2),
             "version" => reader.required(&mut self.version, &mut seen, 4),
@@ -9167,7 +9167,7 @@ impl WriteJson for crate::v1::master::response::get_agents::agent::ResourceProvi
 impl ReadJson for crate::v1::master::response::get_agents::agent::ResourceProvider {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "resource_provider_info" => reader.required(&mut self.resource_provider_info, &mut seen, 1),
             "total_resources" => reader.list(&mut self.total_resources),
             _ => reader.skip(),
@@ -9186,7 +9186,7 @@ impl WriteJson for crate::v1::master::response::GetFrameworks {
 }
 impl ReadJson for crate::v1::master::response::GetFrameworks {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "frameworks" => reader.list(&mut self.frameworks),
             "completed_frameworks" => reader.list(&mut self.completed_frameworks),
             "recovered_frameworks" => reader.list(&mut self.recovered_frameworks),
@@ -9216,7 +9216,7 @@ impl WriteJson for crate::v1::master::response::get_frameworks::Framework {
 impl ReadJson for crate::v1::master::response::get_frameworks::Framework {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "framework_info" => reader.required(&mut self.framework_info, &mut seen, 1),
             "active" => reader.required(&mut self.active, &mut seen, 2),
             "connected" => reader.required(&mut self.connected, &mut seen, 4),
@@ -9244,7 +9244,7 @@ impl WriteJson for crate::v1::master::response::GetExecutors {
 }
 impl ReadJson for crate::v1::master::response::GetExecutors {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "executors" => reader.list(&mut self.executors),
             "orphan_executors" => reader.list(&mut self.orphan_executors),
             _ => reader.skip(),
@@ -9263,7 +9263,7 @@ impl WriteJson for crate::v1::master::response::get_executors::Executor {
 impl ReadJson for crate::v1::master::response::get_executors::Executor {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "executor_info" => reader.required(&mut self.executor_info, &mut seen, 1),
             "slave_id" if reader.is_v0() => reader.required(&mut self.agent_id, &mut seen, 2),
             "agent_id" if !(reader.is_v0()) => reader.required(&mut self.agent_id, &mut seen, 2),
@@ -9281,7 +9281,7 @@ impl WriteJson for crate::v1::master::response::GetOperations {
 }
 impl ReadJson for crate::v1::master::response::GetOperations {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "operations" => reader.list(&mut self.operations),
             _ => reader.skip(),
         })?;
@@ -9301,7 +9301,7 @@ impl WriteJson for crate::v1::master::response::GetTasks {
 }
 impl ReadJson for crate::v1::master::response::GetTasks {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "pending_tasks" => reader.list(&mut self.pending_tasks),
             "tasks" => reader.list(&mut self.tasks),
             "unreachable_tasks" => reader.list(&mut self.unreachable_tasks),
@@ -9321,7 +9321,7 @@ impl WriteJson for crate::v1::master::response::GetRoles {
 }
 impl ReadJson for crate::v1::master::response::GetRoles {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "roles" => reader.list(&mut self.roles),
             _ => reader.skip(),
         })?;
@@ -9337,7 +9337,7 @@ impl WriteJson for crate::v1::master::response::GetWeights {
 }
 impl ReadJson for crate::v1::master::response::GetWeights {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "weight_infos" => reader.list(&mut self.weight_infos),
             _ => reader.skip(),
         })?;
@@ -9355,7 +9355,7 @@ impl WriteJson for crate::v1::master::response::GetMaster {
 }
 impl ReadJson for crate::v1::master::response::GetMaster {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "master_info" => reader.optional(&mut self.master_info),
             "start_time" => reader.optional(&mut self.start_time),
             "elected_time" => reader.optional(&mut self.elected_time),
@@ -9374,7 +9374,7 @@ impl WriteJson for crate::v1::master::response::GetMaintenanceStatus {
 impl ReadJson for crate::v1::master::response::GetMaintenanceStatus {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "status" => reader.required(&mut self.status, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -9391,7 +9391,7 @@ impl WriteJson for crate::v1::master::response::GetMaintenanceSchedule {
 impl ReadJson for crate::v1::master::response::GetMaintenanceSchedule {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "schedule" => reader.required(&mut self.schedule, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -9408,7 +9408,7 @@ impl WriteJson for crate::v1::master::response::GetQuota {
 impl ReadJson for crate::v1::master::response::GetQuota {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "status" => reader.required(&mut self.status, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -9432,7 +9432,7 @@ impl WriteJson for crate::v1::master::Event {
 }
 impl ReadJson for crate::v1::master::Event {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "type" => reader.optional_name::<crate::v1::master::event::Type>(&mut self.r#type),
             "subscribed" => reader.optional(&mut self.subscribed),
             "task_added" => reader.optional(&mut self.task_added),
@@ -9457,7 +9457,7 @@ impl WriteJson for crate::v1::master::event::Subscribed {
 }
 impl ReadJson for crate::v1::master::event::Subscribed {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "get_state" => reader.optional(&mut self.get_state),
             "heartbeat_interval_seconds" => reader.optional(&mut self.heartbeat_interval_seconds),
             _ => reader.skip(),
@@ -9475,7 +9475,7 @@ impl WriteJson for crate::v1::master::event::TaskAdded {
 impl ReadJson for crate::v1::master::event::TaskAdded {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "task" => reader.required(&mut self.task, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -9494,7 +9494,7 @@ impl WriteJson for crate::v1::master::event::TaskUpdated {
 impl ReadJson for crate::v1::master::event::TaskUpdated {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "framework_id" => reader.required(&mut self.framework_id, &mut seen, 1),
             "status" => reader.required(&mut self.status, &mut seen, 2),
             "state" => reader.required_name::<crate::v1::TaskState>(&mut self.state, &mut seen, 4),
@@ -9513,7 +9513,7 @@ impl WriteJson for crate::v1::master::event::FrameworkAdded {
 impl ReadJson for crate::v1::master::event::FrameworkAdded {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "framework" => reader.required(&mut self.framework, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -9530,7 +9530,7 @@ impl WriteJson for crate::v1::master::event::FrameworkUpdated {
 impl ReadJson for crate::v1::master::event::FrameworkUpdated {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "framework" => reader.required(&mut self.framework, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -9547,7 +9547,7 @@ impl WriteJson for crate::v1::master::event::FrameworkRemoved {
 impl ReadJson for crate::v1::master::event::FrameworkRemoved {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "framework_info" => reader.required(&mut self.framework_info, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -9564,7 +9564,7 @@ impl WriteJson for crate::v1::master::event::AgentAdded {
 impl ReadJson for crate::v1::master::event::AgentAdded {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "agent" => reader.required(&mut self.agent, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -9581,7 +9581,7 @@ impl WriteJson for crate::v1::master::event::AgentRemoved {
 impl ReadJson for crate::v1::master::event::AgentRemoved {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "agent_id" => reader.required(&mut self.agent_id, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -9602,7 +9602,7 @@ impl WriteJson for crate::v1::resource_provider::Event {
 }
 impl ReadJson for crate::v1::resource_provider::Event {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "type" => reader.optional_name::<crate::v1::resource_provider::event::Type>(&mut self.r#type),
             "subscribed" => reader.optional(&mut self.subscribed),
             "apply_operation" => reader.optional(&mut self.apply_operation),
@@ -9624,7 +9624,7 @@ impl WriteJson for crate::v1::resource_provider::event::Subscribed {
 impl ReadJson for crate::v1::resource_provider::event::Subscribed {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "provider_id" => reader.required(&mut self.provider_id, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -9644,7 +9644,7 @@ impl WriteJson for crate::v1::resource_provider::event::ApplyOperation {
 impl ReadJson for crate::v1::resource_provider::event::ApplyOperation {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "framework_id" => reader.optional(&mut self.framework_id),
             "info" => reader.required(&mut self.info, &mut seen, 1),
             "operation_uuid" => reader.required(&mut self.operation_uuid, &mut seen, 2),
@@ -9665,7 +9665,7 @@ impl WriteJson for crate::v1::resource_provider::event::PublishResources {
 impl ReadJson for crate::v1::resource_provider::event::PublishResources {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "uuid" => reader.required(&mut self.uuid, &mut seen, 1),
             "resources" => reader.list(&mut self.resources),
             _ => reader.skip(),
@@ -9684,7 +9684,7 @@ impl WriteJson for crate::v1::resource_provider::event::AcknowledgeOperationStat
 impl ReadJson for crate::v1::resource_provider::event::AcknowledgeOperationStatus {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "status_uuid" => reader.required(&mut self.status_uuid, &mut seen, 1),
             "operation_uuid" => reader.required(&mut self.operation_uuid, &mut seen, 2),
             _ => reader.skip(),
@@ -9701,7 +9701,7 @@ impl WriteJson for crate::v1::resource_provider::event::ReconcileOperations {
 }
 impl ReadJson for crate::v1::resource_provider::event::ReconcileOperations {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "operation_uuids" => reader.list(&mut self.operation_uuids),
             _ => reader.skip(),
         })?;
@@ -9722,7 +9722,7 @@ impl WriteJson for crate::v1::resource_provider::Call {
 }
 impl ReadJson for crate::v1::resource_provider::Call {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "resource_provider_id" => reader.optional(&mut self.resource_provider_id),
             "type" => reader.optional_name::<crate::v1::resource_provider::call::Type>(&mut self.r#type),
             "subscribe" => reader.optional(&mut self.subscribe),
@@ -9744,7 +9744,7 @@ impl WriteJson for crate::v1::resource_provider::call::Subscribe {
 impl ReadJson for crate::v1::resource_provider::call::Subscribe {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "resource_provider_info" => reader.required(&mut self.resource_provider_info, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -9764,7 +9764,7 @@ impl WriteJson for crate::v1::resource_provider::call::UpdateOperationStatus {
 impl ReadJson for crate::v1::resource_provider::call::UpdateOperationStatus {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "framework_id" => reader.optional(&mut self.framework_id),
             "status" => reader.required(&mut self.status, &mut seen, 1),
             "latest_status" => reader.optional(&mut self.latest_status),
@@ -9786,7 +9786,7 @@ impl WriteJson for crate::v1::resource_provider::call::UpdateState {
 impl ReadJson for crate::v1::resource_provider::call::UpdateState {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "operations" => reader.list(&mut self.operations),
             "resources" => reader.list(&mut self.resources),
             "resource_version_uuid" => reader.required(&mut self.resource_version_uuid, &mut seen, 1),
@@ -9806,7 +9806,7 @@ impl WriteJson for crate::v1::resource_provider::call::UpdatePublishResourcesSta
 impl ReadJson for crate::v1::resource_provider::call::UpdatePublishResourcesStatus {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "uuid" => reader.required(&mut self.uuid, &mut seen, 1),
             "status" => reader.required_name::<crate::v1::resource_provider::call::update_publish_resources_status::Status>(&mut self.status, &mut seen, 2),
             _ => reader.skip(),
@@ -9822,7 +9822,7 @@ impl WriteJson for crate::csi::v1::GetPluginInfoRequest {
 }
 impl ReadJson for crate::csi::v1::GetPluginInfoRequest {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             _ => reader.skip(),
         })?;
         Ok(())
@@ -9839,7 +9839,7 @@ impl WriteJson for crate::csi::v1::GetPluginInfoResponse {
 }
 impl ReadJson for crate::csi::v1::GetPluginInfoResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "name" => reader.implicit(&mut self.name),
             "vendor_version" => reader.implicit(&mut self.vendor_version),
             "manifest" => reader.map(&mut self.manifest),
@@ -9856,7 +9856,7 @@ impl WriteJson for crate::csi::v1::GetPluginCapabilitiesRequest {
 }
 impl ReadJson for crate::csi::v1::GetPluginCapabilitiesRequest {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             _ => reader.skip(),
         })?;
         Ok(())
@@ -9871,7 +9871,7 @@ impl WriteJson for crate::csi::v1::GetPluginCapabilitiesResponse {
 }
 impl ReadJson for crate::csi::v1::GetPluginCapabilitiesResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "capabilities" => reader.list(&mut self.capabilities),
             _ => reader.skip(),
         })?;
@@ -9888,7 +9888,7 @@ impl WriteJson for crate::csi::v1::PluginCapability {
 }
 impl ReadJson for crate::csi::v1::PluginCapability {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "service" => { let mut value = None; reader.optional(&mut value)?; super::read::set_oneof(&mut self.r#type, value.map(crate::csi::v1::plugin_capability::Type::Service)) },
             "volume_expansion" => { let mut value = None; reader.optional(&mut value)?; super::read::set_oneof(&mut self.r#type, value.map(crate::csi::v1::plugin_capability::Type::VolumeExpansion)) },
             _ => reader.skip(),
@@ -9905,7 +9905,7 @@ impl WriteJson for crate::csi::v1::plugin_capability::Service {
 }
 impl ReadJson for crate::csi::v1::plugin_capability::Service {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "type" => reader.implicit_name::<crate::csi::v1::plugin_capability::service::Type>(&mut self.r#type),
             _ => reader.skip(),
         })?;
@@ -9921,7 +9921,7 @@ impl WriteJson for crate::csi::v1::plugin_capability::VolumeExpansion {
 }
 impl ReadJson for crate::csi::v1::plugin_capability::VolumeExpansion {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "type" => reader.implicit_name::<crate::csi::v1::plugin_capability::volume_expansion::Type>(&mut self.r#type),
             _ => reader.skip(),
         })?;
@@ -9936,7 +9936,7 @@ impl WriteJson for crate::csi::v1::ProbeRequest {
 }
 impl ReadJson for crate::csi::v1::ProbeRequest {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             _ => reader.skip(),
         })?;
         Ok(())
@@ -9951,7 +9951,7 @@ impl WriteJson for crate::csi::v1::ProbeResponse {
 }
 impl ReadJson for crate::csi::v1::ProbeResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "ready" => reader.optional_bool_value(&mut self.ready),
             _ => reader.skip(),
         })?;
@@ -9973,7 +9973,7 @@ impl WriteJson for crate::csi::v1::CreateVolumeRequest {
 }
 impl ReadJson for crate::csi::v1::CreateVolumeRequest {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "name" => reader.implicit(&mut self.name),
             "capacity_range" => reader.optional(&mut self.capacity_range),
             "volume_capabilities" => reader.list(&mut self.volume_capabilities),
@@ -9996,7 +9996,7 @@ impl WriteJson for crate::csi::v1::VolumeContentSource {
 }
 impl ReadJson for crate::csi::v1::VolumeContentSource {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "snapshot" => { let mut value = None; reader.optional(&mut value)?; super::read::set_oneof(&mut self.r#type, value.map(crate::csi::v1::volume_content_source::Type::Snapshot)) },
             "volume" => { let mut value = None; reader.optional(&mut value)?; super::read::set_oneof(&mut self.r#type, value.map(crate::csi::v1::volume_content_source::Type::Volume)) },
             _ => reader.skip(),
@@ -10013,7 +10013,7 @@ impl WriteJson for crate::csi::v1::volume_content_source::SnapshotSource {
 }
 impl ReadJson for crate::csi::v1::volume_content_source::SnapshotSource {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "snapshot_id" => reader.implicit(&mut self.snapshot_id),
             _ => reader.skip(),
         })?;
@@ -10029,7 +10029,7 @@ impl WriteJson for crate::csi::v1::volume_content_source::VolumeSource {
 }
 impl ReadJson for crate::csi::v1::volume_content_source::VolumeSource {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "volume_id" => reader.implicit(&mut self.volume_id),
             _ => reader.skip(),
         })?;
@@ -10045,7 +10045,7 @@ impl WriteJson for crate::csi::v1::CreateVolumeResponse {
 }
 impl ReadJson for crate::csi::v1::CreateVolumeResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "volume" => reader.optional(&mut self.volume),
             _ => reader.skip(),
         })?;
@@ -10063,7 +10063,7 @@ impl WriteJson for crate::csi::v1::VolumeCapability {
 }
 impl ReadJson for crate::csi::v1::VolumeCapability {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "block" => { let mut value = None; reader.optional(&mut value)?; super::read::set_oneof(&mut self.access_type, value.map(crate::csi::v1::volume_capability::AccessType::Block)) },
             "mount" => { let mut value = None; reader.optional(&mut value)?; super::read::set_oneof(&mut self.access_type, value.map(crate::csi::v1::volume_capability::AccessType::Mount)) },
             "access_mode" => reader.optional(&mut self.access_mode),
@@ -10080,7 +10080,7 @@ impl WriteJson for crate::csi::v1::volume_capability::BlockVolume {
 }
 impl ReadJson for crate::csi::v1::volume_capability::BlockVolume {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             _ => reader.skip(),
         })?;
         Ok(())
@@ -10097,7 +10097,7 @@ impl WriteJson for crate::csi::v1::volume_capability::MountVolume {
 }
 impl ReadJson for crate::csi::v1::volume_capability::MountVolume {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "fs_type" => reader.implicit(&mut self.fs_type),
             "mount_flags" => reader.list(&mut self.mount_flags),
             "volume_mount_group" => reader.implicit(&mut self.volume_mount_group),
@@ -10115,7 +10115,7 @@ impl WriteJson for crate::csi::v1::volume_capability::AccessMode {
 }
 impl ReadJson for crate::csi::v1::volume_capability::AccessMode {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "mode" => reader.implicit_name::<crate::csi::v1::volume_capability::access_mode::Mode>(&mut self.mode),
             _ => reader.skip(),
         })?;
@@ -10132,7 +10132,7 @@ impl WriteJson for crate::csi::v1::CapacityRange {
 }
 impl ReadJson for crate::csi::v1::CapacityRange {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "required_bytes" => reader.implicit(&mut self.required_bytes),
             "limit_bytes" => reader.implicit(&mut self.limit_bytes),
             _ => reader.skip(),
@@ -10153,7 +10153,7 @@ impl WriteJson for crate::csi::v1::Volume {
 }
 impl ReadJson for crate::csi::v1::Volume {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "capacity_bytes" => reader.implicit(&mut self.capacity_bytes),
             "volume_id" => reader.implicit(&mut self.volume_id),
             "volume_context" => reader.map(&mut self.volume_context),
@@ -10174,7 +10174,7 @@ impl WriteJson for crate::csi::v1::TopologyRequirement {
 }
 impl ReadJson for crate::csi::v1::TopologyRequirement {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "requisite" => reader.list(&mut self.requisite),
             "preferred" => reader.list(&mut self.preferred),
             _ => reader.skip(),
@@ -10191,7 +10191,7 @@ impl WriteJson for crate::csi::v1::Topology {
 }
 impl ReadJson for crate::csi::v1::Topology {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "segments" => reader.map(&mut self.segments),
             _ => reader.skip(),
         })?;
@@ -10208,7 +10208,7 @@ impl WriteJson for crate::csi::v1::DeleteVolumeRequest {
 }
 impl ReadJson for crate::csi::v1::DeleteVolumeRequest {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "volume_id" => reader.implicit(&mut self.volume_id),
             "secrets" => reader.map(&mut self.secrets),
             _ => reader.skip(),
@@ -10224,7 +10224,7 @@ impl WriteJson for crate::csi::v1::DeleteVolumeResponse {
 }
 impl ReadJson for crate::csi::v1::DeleteVolumeResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             _ => reader.skip(),
         })?;
         Ok(())
@@ -10244,7 +10244,7 @@ impl WriteJson for crate::csi::v1::ControllerPublishVolumeRequest {
 }
 impl ReadJson for crate::csi::v1::ControllerPublishVolumeRequest {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "volume_id" => reader.implicit(&mut self.volume_id),
             "node_id" => reader.implicit(&mut self.node_id),
             "volume_capability" => reader.optional(&mut self.volume_capability),
@@ -10265,7 +10265,7 @@ impl WriteJson for crate::csi::v1::ControllerPublishVolumeResponse {
 }
 impl ReadJson for crate::csi::v1::ControllerPublishVolumeResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "publish_context" => reader.map(&mut self.publish_context),
             _ => reader.skip(),
         })?;
@@ -10283,7 +10283,7 @@ impl WriteJson for crate::csi::v1::ControllerUnpublishVolumeRequest {
 }
 impl ReadJson for crate::csi::v1::ControllerUnpublishVolumeRequest {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "volume_id" => reader.implicit(&mut self.volume_id),
             "node_id" => reader.implicit(&mut self.node_id),
             "secrets" => reader.map(&mut self.secrets),
@@ -10300,7 +10300,7 @@ impl WriteJson for crate::csi::v1::ControllerUnpublishVolumeResponse {
 }
 impl ReadJson for crate::csi::v1::ControllerUnpublishVolumeResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             _ => reader.skip(),
         })?;
         Ok(())
@@ -10319,7 +10319,7 @@ impl WriteJson for crate::csi::v1::ValidateVolumeCapabilitiesRequest {
 }
 impl ReadJson for crate::csi::v1::ValidateVolumeCapabilitiesRequest {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "volume_id" => reader.implicit(&mut self.volume_id),
             "volume_context" => reader.map(&mut self.volume_context),
             "volume_capabilities" => reader.list(&mut self.volume_capabilities),
@@ -10340,7 +10340,7 @@ impl WriteJson for crate::csi::v1::ValidateVolumeCapabilitiesResponse {
 }
 impl ReadJson for crate::csi::v1::ValidateVolumeCapabilitiesResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "confirmed" => reader.optional(&mut self.confirmed),
             "message" => reader.implicit(&mut self.message),
             _ => reader.skip(),
@@ -10359,7 +10359,7 @@ impl WriteJson for crate::csi::v1::validate_volume_capabilities_response::Confir
 }
 impl ReadJson for crate::csi::v1::validate_volume_capabilities_response::Confirmed {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "volume_context" => reader.map(&mut self.volume_context),
             "volume_capabilities" => reader.list(&mut self.volume_capabilities),
             "parameters" => reader.map(&mut self.parameters),
@@ -10378,7 +10378,7 @@ impl WriteJson for crate::csi::v1::ListVolumesRequest {
 }
 impl ReadJson for crate::csi::v1::ListVolumesRequest {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "max_entries" => reader.implicit(&mut self.max_entries),
             "starting_token" => reader.implicit(&mut self.starting_token),
             _ => reader.skip(),
@@ -10396,7 +10396,7 @@ impl WriteJson for crate::csi::v1::ListVolumesResponse {
 }
 impl ReadJson for crate::csi::v1::ListVolumesResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "entries" => reader.list(&mut self.entries),
             "next_token" => reader.implicit(&mut self.next_token),
             _ => reader.skip(),
@@ -10414,7 +10414,7 @@ impl WriteJson for crate::csi::v1::list_volumes_response::VolumeStatus {
 }
 impl ReadJson for crate::csi::v1::list_volumes_response::VolumeStatus {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "published_node_ids" => reader.list(&mut self.published_node_ids),
             "volume_condition" => reader.optional(&mut self.volume_condition),
             _ => reader.skip(),
@@ -10432,7 +10432,7 @@ impl WriteJson for crate::csi::v1::list_volumes_response::Entry {
 }
 impl ReadJson for crate::csi::v1::list_volumes_response::Entry {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "volume" => reader.optional(&mut self.volume),
             "status" => reader.optional(&mut self.status),
             _ => reader.skip(),
@@ -10451,7 +10451,7 @@ impl WriteJson for crate::csi::v1::GetCapacityRequest {
 }
 impl ReadJson for crate::csi::v1::GetCapacityRequest {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "volume_capabilities" => reader.list(&mut self.volume_capabilities),
             "parameters" => reader.map(&mut self.parameters),
             "accessible_topology" => reader.optional(&mut self.accessible_topology),
@@ -10471,7 +10471,7 @@ impl WriteJson for crate::csi::v1::GetCapacityResponse {
 }
 impl ReadJson for crate::csi::v1::GetCapacityResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "available_capacity" => reader.implicit(&mut self.available_capacity),
             "maximum_volume_size" => reader.optional(&mut self.maximum_volume_size),
             "minimum_volume_size" => reader.optional(&mut self.minimum_volume_size),
@@ -10490,7 +10490,7 @@ impl WriteJson for crate::csi::v1::VolumeCondition {
 }
 impl ReadJson for crate::csi::v1::VolumeCondition {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "abnormal" => reader.implicit(&mut self.abnormal),
             "message" => reader.implicit(&mut self.message),
             _ => reader.skip(),
@@ -10506,7 +10506,7 @@ impl WriteJson for crate::csi::v1::ControllerGetCapabilitiesRequest {
 }
 impl ReadJson for crate::csi::v1::ControllerGetCapabilitiesRequest {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             _ => reader.skip(),
         })?;
         Ok(())
@@ -10521,7 +10521,7 @@ impl WriteJson for crate::csi::v1::ControllerGetCapabilitiesResponse {
 }
 impl ReadJson for crate::csi::v1::ControllerGetCapabilitiesResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "capabilities" => reader.list(&mut self.capabilities),
             _ => reader.skip(),
         })?;
@@ -10537,7 +10537,7 @@ impl WriteJson for crate::csi::v1::ControllerServiceCapability {
 }
 impl ReadJson for crate::csi::v1::ControllerServiceCapability {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "rpc" => { let mut value = None; reader.optional(&mut value)?; super::read::set_oneof(&mut self.r#type, value.map(crate::csi::v1::controller_service_capability::Type::Rpc)) },
             _ => reader.skip(),
         })?;
@@ -10553,7 +10553,7 @@ impl WriteJson for crate::csi::v1::controller_service_capability::Rpc {
 }
 impl ReadJson for crate::csi::v1::controller_service_capability::Rpc {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "type" => reader.implicit_name::<crate::csi::v1::controller_service_capability::rpc::Type>(&mut self.r#type),
             _ => reader.skip(),
         })?;
@@ -10572,7 +10572,7 @@ impl WriteJson for crate::csi::v1::CreateSnapshotRequest {
 }
 impl ReadJson for crate::csi::v1::CreateSnapshotRequest {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "source_volume_id" => reader.implicit(&mut self.source_volume_id),
             "name" => reader.implicit(&mut self.name),
             "secrets" => reader.map(&mut self.secrets),
@@ -10591,7 +10591,7 @@ impl WriteJson for crate::csi::v1::CreateSnapshotResponse {
 }
 impl ReadJson for crate::csi::v1::CreateSnapshotResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "snapshot" => reader.optional(&mut self.snapshot),
             _ => reader.skip(),
         })?;
@@ -10611,7 +10611,7 @@ impl WriteJson for crate::csi::v1::Snapshot {
 }
 impl ReadJson for crate::csi::v1::Snapshot {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "size_bytes" => reader.implicit(&mut self.size_bytes),
             "snapshot_id" => reader.implicit(&mut self.snapshot_id),
             "source_volume_id" => reader.implicit(&mut self.source_volume_id),
@@ -10632,7 +10632,7 @@ impl WriteJson for crate::csi::v1::DeleteSnapshotRequest {
 }
 impl ReadJson for crate::csi::v1::DeleteSnapshotRequest {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "snapshot_id" => reader.implicit(&mut self.snapshot_id),
             "secrets" => reader.map(&mut self.secrets),
             _ => reader.skip(),
@@ -10648,7 +10648,7 @@ impl WriteJson for crate::csi::v1::DeleteSnapshotResponse {
 }
 impl ReadJson for crate::csi::v1::DeleteSnapshotResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             _ => reader.skip(),
         })?;
         Ok(())
@@ -10667,7 +10667,7 @@ impl WriteJson for crate::csi::v1::ListSnapshotsRequest {
 }
 impl ReadJson for crate::csi::v1::ListSnapshotsRequest {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "max_entries" => reader.implicit(&mut self.max_entries),
             "starting_token" => reader.implicit(&mut self.starting_token),
             "source_volume_id" => reader.implicit(&mut self.source_volume_id),
@@ -10688,7 +10688,7 @@ impl WriteJson for crate::csi::v1::ListSnapshotsResponse {
 }
 impl ReadJson for crate::csi::v1::ListSnapshotsResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "entries" => reader.list(&mut self.entries),
             "next_token" => reader.implicit(&mut self.next_token),
             _ => reader.skip(),
@@ -10705,7 +10705,7 @@ impl WriteJson for crate::csi::v1::list_snapshots_response::Entry {
 }
 impl ReadJson for crate::csi::v1::list_snapshots_response::Entry {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "snapshot" => reader.optional(&mut self.snapshot),
             _ => reader.skip(),
         })?;
@@ -10724,7 +10724,7 @@ impl WriteJson for crate::csi::v1::ControllerExpandVolumeRequest {
 }
 impl ReadJson for crate::csi::v1::ControllerExpandVolumeRequest {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "volume_id" => reader.implicit(&mut self.volume_id),
             "capacity_range" => reader.optional(&mut self.capacity_range),
             "secrets" => reader.map(&mut self.secrets),
@@ -10744,7 +10744,7 @@ impl WriteJson for crate::csi::v1::ControllerExpandVolumeResponse {
 }
 impl ReadJson for crate::csi::v1::ControllerExpandVolumeResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "capacity_bytes" => reader.implicit(&mut self.capacity_bytes),
             "node_expansion_required" => reader.implicit(&mut self.node_expansion_required),
             _ => reader.skip(),
@@ -10766,7 +10766,7 @@ impl WriteJson for crate::csi::v1::NodeStageVolumeRequest {
 }
 impl ReadJson for crate::csi::v1::NodeStageVolumeRequest {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "volume_id" => reader.implicit(&mut self.volume_id),
             "publish_context" => reader.map(&mut self.publish_context),
             "staging_target_path" => reader.implicit(&mut self.staging_target_path),
@@ -10786,7 +10786,7 @@ impl WriteJson for crate::csi::v1::NodeStageVolumeResponse {
 }
 impl ReadJson for crate::csi::v1::NodeStageVolumeResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             _ => reader.skip(),
         })?;
         Ok(())
@@ -10802,7 +10802,7 @@ impl WriteJson for crate::csi::v1::NodeUnstageVolumeRequest {
 }
 impl ReadJson for crate::csi::v1::NodeUnstageVolumeRequest {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "volume_id" => reader.implicit(&mut self.volume_id),
             "staging_target_path" => reader.implicit(&mut self.staging_target_path),
             _ => reader.skip(),
@@ -10818,7 +10818,7 @@ impl WriteJson for crate::csi::v1::NodeUnstageVolumeResponse {
 }
 impl ReadJson for crate::csi::v1::NodeUnstageVolumeResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             _ => reader.skip(),
         })?;
         Ok(())
@@ -10840,7 +10840,7 @@ impl WriteJson for crate::csi::v1::NodePublishVolumeRequest {
 }
 impl ReadJson for crate::csi::v1::NodePublishVolumeRequest {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "volume_id" => reader.implicit(&mut self.volume_id),
             "publish_context" => reader.map(&mut self.publish_context),
             "staging_target_path" => reader.implicit(&mut self.staging_target_path),
@@ -10862,7 +10862,7 @@ impl WriteJson for crate::csi::v1::NodePublishVolumeResponse {
 }
 impl ReadJson for crate::csi::v1::NodePublishVolumeResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             _ => reader.skip(),
         })?;
         Ok(())
@@ -10878,7 +10878,7 @@ impl WriteJson for crate::csi::v1::NodeUnpublishVolumeRequest {
 }
 impl ReadJson for crate::csi::v1::NodeUnpublishVolumeRequest {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "volume_id" => reader.implicit(&mut self.volume_id),
             "target_path" => reader.implicit(&mut self.target_path),
             _ => reader.skip(),
@@ -10894,7 +10894,7 @@ impl WriteJson for crate::csi::v1::NodeUnpublishVolumeResponse {
 }
 impl ReadJson for crate::csi::v1::NodeUnpublishVolumeResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             _ => reader.skip(),
         })?;
         Ok(())
@@ -10911,7 +10911,7 @@ impl WriteJson for crate::csi::v1::NodeGetVolumeStatsRequest {
 }
 impl ReadJson for crate::csi::v1::NodeGetVolumeStatsRequest {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "volume_id" => reader.implicit(&mut self.volume_id),
             "volume_path" => reader.implicit(&mut self.volume_path),
             "staging_target_path" => reader.implicit(&mut self.staging_target_path),
@@ -10930,7 +10930,7 @@ impl WriteJson for crate::csi::v1::NodeGetVolumeStatsResponse {
 }
 impl ReadJson for crate::csi::v1::NodeGetVolumeStatsResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "usage" => reader.list(&mut self.usage),
             "volume_condition" => reader.optional(&mut self.volume_condition),
             _ => reader.skip(),
@@ -10950,7 +10950,7 @@ impl WriteJson for crate::csi::v1::VolumeUsage {
 }
 impl ReadJson for crate::csi::v1::VolumeUsage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "available" => reader.implicit(&mut self.available),
             "total" => reader.implicit(&mut self.total),
             "used" => reader.implicit(&mut self.used),
@@ -10968,7 +10968,7 @@ impl WriteJson for crate::csi::v1::NodeGetCapabilitiesRequest {
 }
 impl ReadJson for crate::csi::v1::NodeGetCapabilitiesRequest {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             _ => reader.skip(),
         })?;
         Ok(())
@@ -10983,7 +10983,7 @@ impl WriteJson for crate::csi::v1::NodeGetCapabilitiesResponse {
 }
 impl ReadJson for crate::csi::v1::NodeGetCapabilitiesResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "capabilities" => reader.list(&mut self.capabilities),
             _ => reader.skip(),
         })?;
@@ -10999,7 +10999,7 @@ impl WriteJson for crate::csi::v1::NodeServiceCapability {
 }
 impl ReadJson for crate::csi::v1::NodeServiceCapability {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "rpc" => { let mut value = None; reader.optional(&mut value)?; super::read::set_oneof(&mut self.r#type, value.map(crate::csi::v1::node_service_capability::Type::Rpc)) },
             _ => reader.skip(),
         })?;
@@ -11015,7 +11015,7 @@ impl WriteJson for crate::csi::v1::node_service_capability::Rpc {
 }
 impl ReadJson for crate::csi::v1::node_service_capability::Rpc {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "type" => reader.implicit_name::<crate::csi::v1::node_service_capability::rpc::Type>(&mut self.r#type),
             _ => reader.skip(),
         })?;
@@ -11030,7 +11030,7 @@ impl WriteJson for crate::csi::v1::NodeGetInfoRequest {
 }
 impl ReadJson for crate::csi::v1::NodeGetInfoRequest {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             _ => reader.skip(),
         })?;
         Ok(())
@@ -11047,7 +11047,7 @@ impl WriteJson for crate::csi::v1::NodeGetInfoResponse {
 }
 impl ReadJson for crate::csi::v1::NodeGetInfoResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "node_id" => reader.implicit(&mut self.node_id),
             "max_volumes_per_node" => reader.implicit(&mut self.max_volumes_per_node),
             "accessible_topology" => reader.optional(&mut self.accessible_topology),
@@ -11070,7 +11070,7 @@ impl WriteJson for crate::csi::v1::NodeExpandVolumeRequest {
 }
 impl ReadJson for crate::csi::v1::NodeExpandVolumeRequest {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "volume_id" => reader.implicit(&mut self.volume_id),
             "volume_path" => reader.implicit(&mut self.volume_path),
             "capacity_range" => reader.optional(&mut self.capacity_range),
@@ -11091,7 +11091,7 @@ impl WriteJson for crate::csi::v1::NodeExpandVolumeResponse {
 }
 impl ReadJson for crate::csi::v1::NodeExpandVolumeResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "capacity_bytes" => reader.implicit(&mut self.capacity_bytes),
             _ => reader.skip(),
         })?;
@@ -11106,7 +11106,7 @@ impl WriteJson for crate::csi::v0_1::GetSupportedVersionsRequest {
 }
 impl ReadJson for crate::csi::v0_1::GetSupportedVersionsRequest {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             _ => reader.skip(),
         })?;
         Ok(())
@@ -11121,7 +11121,7 @@ impl WriteJson for crate::csi::v0_1::GetSupportedVersionsResponse {
 }
 impl ReadJson for crate::csi::v0_1::GetSupportedVersionsResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "supported_versions" => reader.list(&mut self.supported_versions),
             _ => reader.skip(),
         })?;
@@ -11139,7 +11139,7 @@ impl WriteJson for crate::csi::v0_1::Version {
 }
 impl ReadJson for crate::csi::v0_1::Version {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "major" => reader.implicit(&mut self.major),
             "minor" => reader.implicit(&mut self.minor),
             "patch" => reader.implicit(&mut self.patch),
@@ -11157,7 +11157,7 @@ impl WriteJson for crate::csi::v0_1::GetPluginInfoRequest {
 }
 impl ReadJson for crate::csi::v0_1::GetPluginInfoRequest {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "version" => reader.optional(&mut self.version),
             _ => reader.skip(),
         })?;
@@ -11175,7 +11175,7 @@ impl WriteJson for crate::csi::v0_1::GetPluginInfoResponse {
 }
 impl ReadJson for crate::csi::v0_1::GetPluginInfoResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "name" => reader.implicit(&mut self.name),
             "vendor_version" => reader.implicit(&mut self.vendor_version),
             "manifest" => reader.map(&mut self.manifest),
@@ -11198,7 +11198,7 @@ impl WriteJson for crate::csi::v0_1::CreateVolumeRequest {
 }
 impl ReadJson for crate::csi::v0_1::CreateVolumeRequest {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "version" => reader.optional(&mut self.version),
             "name" => reader.implicit(&mut self.name),
             "capacity_range" => reader.optional(&mut self.capacity_range),
@@ -11219,7 +11219,7 @@ impl WriteJson for crate::csi::v0_1::CreateVolumeResponse {
 }
 impl ReadJson for crate::csi::v0_1::CreateVolumeResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "volume_info" => reader.optional(&mut self.volume_info),
             _ => reader.skip(),
         })?;
@@ -11237,7 +11237,7 @@ impl WriteJson for crate::csi::v0_1::VolumeCapability {
 }
 impl ReadJson for crate::csi::v0_1::VolumeCapability {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "block" => { let mut value = None; reader.optional(&mut value)?; super::read::set_oneof(&mut self.access_type, value.map(crate::csi::v0_1::volume_capability::AccessType::Block)) },
             "mount" => { let mut value = None; reader.optional(&mut value)?; super::read::set_oneof(&mut self.access_type, value.map(crate::csi::v0_1::volume_capability::AccessType::Mount)) },
             "access_mode" => reader.optional(&mut self.access_mode),
@@ -11254,7 +11254,7 @@ impl WriteJson for crate::csi::v0_1::volume_capability::BlockVolume {
 }
 impl ReadJson for crate::csi::v0_1::volume_capability::BlockVolume {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             _ => reader.skip(),
         })?;
         Ok(())
@@ -11270,7 +11270,7 @@ impl WriteJson for crate::csi::v0_1::volume_capability::MountVolume {
 }
 impl ReadJson for crate::csi::v0_1::volume_capability::MountVolume {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "fs_type" => reader.implicit(&mut self.fs_type),
             "mount_flags" => reader.list(&mut self.mount_flags),
             _ => reader.skip(),
@@ -11287,7 +11287,7 @@ impl WriteJson for crate::csi::v0_1::volume_capability::AccessMode {
 }
 impl ReadJson for crate::csi::v0_1::volume_capability::AccessMode {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "mode" => reader.implicit_name::<crate::csi::v0_1::volume_capability::access_mode::Mode>(&mut self.mode),
             _ => reader.skip(),
         })?;
@@ -11304,7 +11304,7 @@ impl WriteJson for crate::csi::v0_1::CapacityRange {
 }
 impl ReadJson for crate::csi::v0_1::CapacityRange {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "required_bytes" => reader.implicit(&mut self.required_bytes),
             "limit_bytes" => reader.implicit(&mut self.limit_bytes),
             _ => reader.skip(),
@@ -11323,7 +11323,7 @@ impl WriteJson for crate::csi::v0_1::VolumeInfo {
 }
 impl ReadJson for crate::csi::v0_1::VolumeInfo {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "capacity_bytes" => reader.implicit(&mut self.capacity_bytes),
             "id" => reader.implicit(&mut self.id),
             "attributes" => reader.map(&mut self.attributes),
@@ -11343,7 +11343,7 @@ impl WriteJson for crate::csi::v0_1::DeleteVolumeRequest {
 }
 impl ReadJson for crate::csi::v0_1::DeleteVolumeRequest {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "version" => reader.optional(&mut self.version),
             "volume_id" => reader.implicit(&mut self.volume_id),
             "user_credentials" => reader.map(&mut self.user_credentials),
@@ -11360,7 +11360,7 @@ impl WriteJson for crate::csi::v0_1::DeleteVolumeResponse {
 }
 impl ReadJson for crate::csi::v0_1::DeleteVolumeResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             _ => reader.skip(),
         })?;
         Ok(())
@@ -11381,7 +11381,7 @@ impl WriteJson for crate::csi::v0_1::ControllerPublishVolumeRequest {
 }
 impl ReadJson for crate::csi::v0_1::ControllerPublishVolumeRequest {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "version" => reader.optional(&mut self.version),
             "volume_id" => reader.implicit(&mut self.volume_id),
             "node_id" => reader.implicit(&mut self.node_id),
@@ -11403,7 +11403,7 @@ impl WriteJson for crate::csi::v0_1::ControllerPublishVolumeResponse {
 }
 impl ReadJson for crate::csi::v0_1::ControllerPublishVolumeResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "publish_volume_info" => reader.map(&mut self.publish_volume_info),
             _ => reader.skip(),
         })?;
@@ -11422,7 +11422,7 @@ impl WriteJson for crate::csi::v0_1::ControllerUnpublishVolumeRequest {
 }
 impl ReadJson for crate::csi::v0_1::ControllerUnpublishVolumeRequest {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "version" => reader.optional(&mut self.version),
             "volume_id" => reader.implicit(&mut self.volume_id),
             "node_id" => reader.implicit(&mut self.node_id),
@@ -11440,7 +11440,7 @@ impl WriteJson for crate::csi::v0_1::ControllerUnpublishVolumeResponse {
 }
 impl ReadJson for crate::csi::v0_1::ControllerUnpublishVolumeResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             _ => reader.skip(),
         })?;
         Ok(())
@@ -11458,7 +11458,7 @@ impl WriteJson for crate::csi::v0_1::ValidateVolumeCapabilitiesRequest {
 }
 impl ReadJson for crate::csi::v0_1::ValidateVolumeCapabilitiesRequest {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "version" => reader.optional(&mut self.version),
             "volume_id" => reader.implicit(&mut self.volume_id),
             "volume_capabilities" => reader.list(&mut self.volume_capabilities),
@@ -11478,7 +11478,7 @@ impl WriteJson for crate::csi::v0_1::ValidateVolumeCapabilitiesResponse {
 }
 impl ReadJson for crate::csi::v0_1::ValidateVolumeCapabilitiesResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "supported" => reader.implicit(&mut self.supported),
             "message" => reader.implicit(&mut self.message),
             _ => reader.skip(),
@@ -11497,7 +11497,7 @@ impl WriteJson for crate::csi::v0_1::ListVolumesRequest {
 }
 impl ReadJson for crate::csi::v0_1::ListVolumesRequest {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "version" => reader.optional(&mut self.version),
             "max_entries" => reader.implicit(&mut self.max_entries),
             "starting_token" => reader.implicit(&mut self.starting_token),
@@ -11516,7 +11516,7 @@ impl WriteJson for crate::csi::v0_1::ListVolumesResponse {
 }
 impl ReadJson for crate::csi::v0_1::ListVolumesResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "entries" => reader.list(&mut self.entries),
             "next_token" => reader.implicit(&mut self.next_token),
             _ => reader.skip(),
@@ -11533,7 +11533,7 @@ impl WriteJson for crate::csi::v0_1::list_volumes_response::Entry {
 }
 impl ReadJson for crate::csi::v0_1::list_volumes_response::Entry {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "volume_info" => reader.optional(&mut self.volume_info),
             _ => reader.skip(),
         })?;
@@ -11551,7 +11551,7 @@ impl WriteJson for crate::csi::v0_1::GetCapacityRequest {
 }
 impl ReadJson for crate::csi::v0_1::GetCapacityRequest {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "version" => reader.optional(&mut self.version),
             "volume_capabilities" => reader.list(&mut self.volume_capabilities),
             "parameters" => reader.map(&mut self.parameters),
@@ -11569,7 +11569,7 @@ impl WriteJson for crate::csi::v0_1::GetCapacityResponse {
 }
 impl ReadJson for crate::csi::v0_1::GetCapacityResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "available_capacity" => reader.implicit(&mut self.available_capacity),
             _ => reader.skip(),
         })?;
@@ -11585,7 +11585,7 @@ impl WriteJson for crate::csi::v0_1::ControllerProbeRequest {
 }
 impl ReadJson for crate::csi::v0_1::ControllerProbeRequest {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "version" => reader.optional(&mut self.version),
             _ => reader.skip(),
         })?;
@@ -11600,7 +11600,7 @@ impl WriteJson for crate::csi::v0_1::ControllerProbeResponse {
 }
 impl ReadJson for crate::csi::v0_1::ControllerProbeResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             _ => reader.skip(),
         })?;
         Ok(())
@@ -11615,7 +11615,7 @@ impl WriteJson for crate::csi::v0_1::ControllerGetCapabilitiesRequest {
 }
 impl ReadJson for crate::csi::v0_1::ControllerGetCapabilitiesRequest {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "version" => reader.optional(&mut self.version),
             _ => reader.skip(),
         })?;
@@ -11631,7 +11631,7 @@ impl WriteJson for crate::csi::v0_1::ControllerGetCapabilitiesResponse {
 }
 impl ReadJson for crate::csi::v0_1::ControllerGetCapabilitiesResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "capabilities" => reader.list(&mut self.capabilities),
             _ => reader.skip(),
         })?;
@@ -11647,7 +11647,7 @@ impl WriteJson for crate::csi::v0_1::ControllerServiceCapability {
 }
 impl ReadJson for crate::csi::v0_1::ControllerServiceCapability {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "rpc" => { let mut value = None; reader.optional(&mut value)?; super::read::set_oneof(&mut self.r#type, value.map(crate::csi::v0_1::controller_service_capability::Type::Rpc)) },
             _ => reader.skip(),
         })?;
@@ -11663,7 +11663,7 @@ impl WriteJson for crate::csi::v0_1::controller_service_capability::Rpc {
 }
 impl ReadJson for crate::csi::v0_1::controller_service_capability::Rpc {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "type" => reader.implicit_name::<crate::csi::v0_1::controller_service_capability::rpc::Type>(&mut self.r#type),
             _ => reader.skip(),
         })?;
@@ -11686,7 +11686,7 @@ impl WriteJson for crate::csi::v0_1::NodePublishVolumeRequest {
 }
 impl ReadJson for crate::csi::v0_1::NodePublishVolumeRequest {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "version" => reader.optional(&mut self.version),
             "volume_id" => reader.implicit(&mut self.volume_id),
             "publish_volume_info" => reader.map(&mut self.publish_volume_info),
@@ -11708,7 +11708,7 @@ impl WriteJson for crate::csi::v0_1::NodePublishVolumeResponse {
 }
 impl ReadJson for crate::csi::v0_1::NodePublishVolumeResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             _ => reader.skip(),
         })?;
         Ok(())
@@ -11726,7 +11726,7 @@ impl WriteJson for crate::csi::v0_1::NodeUnpublishVolumeRequest {
 }
 impl ReadJson for crate::csi::v0_1::NodeUnpublishVolumeRequest {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "version" => reader.optional(&mut self.version),
             "volume_id" => reader.implicit(&mut self.volume_id),
             "target_path" => reader.implicit(&mut self.target_path),
@@ -11744,7 +11744,7 @@ impl WriteJson for crate::csi::v0_1::NodeUnpublishVolumeResponse {
 }
 impl ReadJson for crate::csi::v0_1::NodeUnpublishVolumeResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             _ => reader.skip(),
         })?;
         Ok(())
@@ -11759,7 +11759,7 @@ impl WriteJson for crate::csi::v0_1::GetNodeIdRequest {
 }
 impl ReadJson for crate::csi::v0_1::GetNodeIdRequest {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "version" => reader.optional(&mut self.version),
             _ => reader.skip(),
         })?;
@@ -11775,7 +11775,7 @@ impl WriteJson for crate::csi::v0_1::GetNodeIdResponse {
 }
 impl ReadJson for crate::csi::v0_1::GetNodeIdResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "node_id" => reader.implicit(&mut self.node_id),
             _ => reader.skip(),
         })?;
@@ -11791,7 +11791,7 @@ impl WriteJson for crate::csi::v0_1::NodeProbeRequest {
 }
 impl ReadJson for crate::csi::v0_1::NodeProbeRequest {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "version" => reader.optional(&mut self.version),
             _ => reader.skip(),
         })?;
@@ -11806,7 +11806,7 @@ impl WriteJson for crate::csi::v0_1::NodeProbeResponse {
 }
 impl ReadJson for crate::csi::v0_1::NodeProbeResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             _ => reader.skip(),
         })?;
         Ok(())
@@ -11821,7 +11821,7 @@ impl WriteJson for crate::csi::v0_1::NodeGetCapabilitiesRequest {
 }
 impl ReadJson for crate::csi::v0_1::NodeGetCapabilitiesRequest {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "version" => reader.optional(&mut self.version),
             _ => reader.skip(),
         })?;
@@ -11837,7 +11837,7 @@ impl WriteJson for crate::csi::v0_1::NodeGetCapabilitiesResponse {
 }
 impl ReadJson for crate::csi::v0_1::NodeGetCapabilitiesResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "capabilities" => reader.list(&mut self.capabilities),
             _ => reader.skip(),
         })?;
@@ -11853,7 +11853,7 @@ impl WriteJson for crate::csi::v0_1::NodeServiceCapability {
 }
 impl ReadJson for crate::csi::v0_1::NodeServiceCapability {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "rpc" => { let mut value = None; reader.optional(&mut value)?; super::read::set_oneof(&mut self.r#type, value.map(crate::csi::v0_1::node_service_capability::Type::Rpc)) },
             _ => reader.skip(),
         })?;
@@ -11869,7 +11869,7 @@ impl WriteJson for crate::csi::v0_1::node_service_capability::Rpc {
 }
 impl ReadJson for crate::csi::v0_1::node_service_capability::Rpc {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "type" => reader.implicit_name::<crate::csi::v0_1::node_service_capability::rpc::Type>(&mut self.r#type),
             _ => reader.skip(),
         })?;
@@ -11884,7 +11884,7 @@ impl WriteJson for crate::csi::v0_2::GetPluginInfoRequest {
 }
 impl ReadJson for crate::csi::v0_2::GetPluginInfoRequest {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             _ => reader.skip(),
         })?;
         Ok(())
@@ -11901,7 +11901,7 @@ impl WriteJson for crate::csi::v0_2::GetPluginInfoResponse {
 }
 impl ReadJson for crate::csi::v0_2::GetPluginInfoResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "name" => reader.implicit(&mut self.name),
             "vendor_version" => reader.implicit(&mut self.vendor_version),
             "manifest" => reader.map(&mut self.manifest),
@@ -11918,7 +11918,7 @@ impl WriteJson for crate::csi::v0_2::GetPluginCapabilitiesRequest {
 }
 impl ReadJson for crate::csi::v0_2::GetPluginCapabilitiesRequest {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             _ => reader.skip(),
         })?;
         Ok(())
@@ -11933,7 +11933,7 @@ impl WriteJson for crate::csi::v0_2::GetPluginCapabilitiesResponse {
 }
 impl ReadJson for crate::csi::v0_2::GetPluginCapabilitiesResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "capabilities" => reader.list(&mut self.capabilities),
             _ => reader.skip(),
         })?;
@@ -11949,7 +11949,7 @@ impl WriteJson for crate::csi::v0_2::PluginCapability {
 }
 impl ReadJson for crate::csi::v0_2::PluginCapability {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "service" => { let mut value = None; reader.optional(&mut value)?; super::read::set_oneof(&mut self.r#type, value.map(crate::csi::v0_2::plugin_capability::Type::Service)) },
             _ => reader.skip(),
         })?;
@@ -11965,7 +11965,7 @@ impl WriteJson for crate::csi::v0_2::plugin_capability::Service {
 }
 impl ReadJson for crate::csi::v0_2::plugin_capability::Service {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "type" => reader.implicit_name::<crate::csi::v0_2::plugin_capability::service::Type>(&mut self.r#type),
             _ => reader.skip(),
         })?;
@@ -11980,7 +11980,7 @@ impl WriteJson for crate::csi::v0_2::ProbeRequest {
 }
 impl ReadJson for crate::csi::v0_2::ProbeRequest {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             _ => reader.skip(),
         })?;
         Ok(())
@@ -11999,7 +11999,7 @@ impl WriteJson for crate::csi::v0_2::CreateVolumeRequest {
 }
 impl ReadJson for crate::csi::v0_2::CreateVolumeRequest {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "name" => reader.implicit(&mut self.name),
             "capacity_range" => reader.optional(&mut self.capacity_range),
             "volume_capabilities" => reader.list(&mut self.volume_capabilities),
@@ -12019,7 +12019,7 @@ impl WriteJson for crate::csi::v0_2::CreateVolumeResponse {
 }
 impl ReadJson for crate::csi::v0_2::CreateVolumeResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "volume" => reader.optional(&mut self.volume),
             _ => reader.skip(),
         })?;
@@ -12037,7 +12037,7 @@ impl WriteJson for crate::csi::v0_2::VolumeCapability {
 }
 impl ReadJson for crate::csi::v0_2::VolumeCapability {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "block" => { let mut value = None; reader.optional(&mut value)?; super::read::set_oneof(&mut self.access_type, value.map(crate::csi::v0_2::volume_capability::AccessType::Block)) },
             "mount" => { let mut value = None; reader.optional(&mut value)?; super::read::set_oneof(&mut self.access_type, value.map(crate::csi::v0_2::volume_capability::AccessType::Mount)) },
             "access_mode" => reader.optional(&mut self.access_mode),
@@ -12054,7 +12054,7 @@ impl WriteJson for crate::csi::v0_2::volume_capability::BlockVolume {
 }
 impl ReadJson for crate::csi::v0_2::volume_capability::BlockVolume {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             _ => reader.skip(),
         })?;
         Ok(())
@@ -12070,7 +12070,7 @@ impl WriteJson for crate::csi::v0_2::volume_capability::MountVolume {
 }
 impl ReadJson for crate::csi::v0_2::volume_capability::MountVolume {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "fs_type" => reader.implicit(&mut self.fs_type),
             "mount_flags" => reader.list(&mut self.mount_flags),
             _ => reader.skip(),
@@ -12087,7 +12087,7 @@ impl WriteJson for crate::csi::v0_2::volume_capability::AccessMode {
 }
 impl ReadJson for crate::csi::v0_2::volume_capability::AccessMode {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "mode" => reader.implicit_name::<crate::csi::v0_2::volume_capability::access_mode::Mode>(&mut self.mode),
             _ => reader.skip(),
         })?;
@@ -12104,7 +12104,7 @@ impl WriteJson for crate::csi::v0_2::CapacityRange {
 }
 impl ReadJson for crate::csi::v0_2::CapacityRange {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "required_bytes" => reader.implicit(&mut self.required_bytes),
             "limit_bytes" => reader.implicit(&mut self.limit_bytes),
             _ => reader.skip(),
@@ -12123,7 +12123,7 @@ impl WriteJson for crate::csi::v0_2::Volume {
 }
 impl ReadJson for crate::csi::v0_2::Volume {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "capacity_bytes" => reader.implicit(&mut self.capacity_bytes),
             "id" => reader.implicit(&mut self.id),
             "attributes" => reader.map(&mut self.attributes),
@@ -12142,7 +12142,7 @@ impl WriteJson for crate::csi::v0_2::DeleteVolumeRequest {
 }
 impl ReadJson for crate::csi::v0_2::DeleteVolumeRequest {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "volume_id" => reader.implicit(&mut self.volume_id),
             "controller_delete_secrets" => reader.map(&mut self.controller_delete_secrets),
             _ => reader.skip(),
@@ -12158,7 +12158,7 @@ impl WriteJson for crate::csi::v0_2::DeleteVolumeResponse {
 }
 impl ReadJson for crate::csi::v0_2::DeleteVolumeResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             _ => reader.skip(),
         })?;
         Ok(())
@@ -12178,7 +12178,7 @@ impl WriteJson for crate::csi::v0_2::ControllerPublishVolumeRequest {
 }
 impl ReadJson for crate::csi::v0_2::ControllerPublishVolumeRequest {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "volume_id" => reader.implicit(&mut self.volume_id),
             "node_id" => reader.implicit(&mut self.node_id),
             "volume_capability" => reader.optional(&mut self.volume_capability),
@@ -12199,7 +12199,7 @@ impl WriteJson for crate::csi::v0_2::ControllerPublishVolumeResponse {
 }
 impl ReadJson for crate::csi::v0_2::ControllerPublishVolumeResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "publish_info" => reader.map(&mut self.publish_info),
             _ => reader.skip(),
         })?;
@@ -12217,7 +12217,7 @@ impl WriteJson for crate::csi::v0_2::ControllerUnpublishVolumeRequest {
 }
 impl ReadJson for crate::csi::v0_2::ControllerUnpublishVolumeRequest {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "volume_id" => reader.implicit(&mut self.volume_id),
             "node_id" => reader.implicit(&mut self.node_id),
             "controller_unpublish_secrets" => reader.map(&mut self.controller_unpublish_secrets),
@@ -12234,7 +12234,7 @@ impl WriteJson for crate::csi::v0_2::ControllerUnpublishVolumeResponse {
 }
 impl ReadJson for crate::csi::v0_2::ControllerUnpublishVolumeResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             _ => reader.skip(),
         })?;
         Ok(())
@@ -12251,7 +12251,7 @@ impl WriteJson for crate::csi::v0_2::ValidateVolumeCapabilitiesRequest {
 }
 impl ReadJson for crate::csi::v0_2::ValidateVolumeCapabilitiesRequest {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "volume_id" => reader.implicit(&mut self.volume_id),
             "volume_attributes" => reader.map(&mut self.volume_attributes),
             "volume_capabilities" => reader.list(&mut self.volume_capabilities),
@@ -12270,7 +12270,7 @@ impl WriteJson for crate::csi::v0_2::ListVolumesRequest {
 }
 impl ReadJson for crate::csi::v0_2::ListVolumesRequest {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "max_entries" => reader.implicit(&mut self.max_entries),
             "starting_token" => reader.implicit(&mut self.starting_token),
             _ => reader.skip(),
@@ -12288,7 +12288,7 @@ impl WriteJson for crate::csi::v0_2::ListVolumesResponse {
 }
 impl ReadJson for crate::csi::v0_2::ListVolumesResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "entries" => reader.list(&mut self.entries),
             "next_token" => reader.implicit(&mut self.next_token),
             _ => reader.skip(),
@@ -12305,7 +12305,7 @@ impl WriteJson for crate::csi::v0_2::list_volumes_response::Entry {
 }
 impl ReadJson for crate::csi::v0_2::list_volumes_response::Entry {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "volume" => reader.optional(&mut self.volume),
             _ => reader.skip(),
         })?;
@@ -12322,7 +12322,7 @@ impl WriteJson for crate::csi::v0_2::GetCapacityRequest {
 }
 impl ReadJson for crate::csi::v0_2::GetCapacityRequest {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "volume_capabilities" => reader.list(&mut self.volume_capabilities),
             "parameters" => reader.map(&mut self.parameters),
             _ => reader.skip(),
@@ -12339,7 +12339,7 @@ impl WriteJson for crate::csi::v0_2::GetCapacityResponse {
 }
 impl ReadJson for crate::csi::v0_2::GetCapacityResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "available_capacity" => reader.implicit(&mut self.available_capacity),
             _ => reader.skip(),
         })?;
@@ -12354,7 +12354,7 @@ impl WriteJson for crate::csi::v0_2::ControllerGetCapabilitiesRequest {
 }
 impl ReadJson for crate::csi::v0_2::ControllerGetCapabilitiesRequest {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             _ => reader.skip(),
         })?;
         Ok(())
@@ -12369,7 +12369,7 @@ impl WriteJson for crate::csi::v0_2::ControllerGetCapabilitiesResponse {
 }
 impl ReadJson for crate::csi::v0_2::ControllerGetCapabilitiesResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "capabilities" => reader.list(&mut self.capabilities),
             _ => reader.skip(),
         })?;
@@ -12385,7 +12385,7 @@ impl WriteJson for crate::csi::v0_2::ControllerServiceCapability {
 }
 impl ReadJson for crate::csi::v0_2::ControllerServiceCapability {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "rpc" => { let mut value = None; reader.optional(&mut value)?; super::read::set_oneof(&mut self.r#type, value.map(crate::csi::v0_2::controller_service_capability::Type::Rpc)) },
             _ => reader.skip(),
         })?;
@@ -12401,7 +12401,7 @@ impl WriteJson for crate::csi::v0_2::controller_service_capability::Rpc {
 }
 impl ReadJson for crate::csi::v0_2::controller_service_capability::Rpc {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "type" => reader.implicit_name::<crate::csi::v0_2::controller_service_capability::rpc::Type>(&mut self.r#type),
             _ => reader.skip(),
         })?;
@@ -12422,7 +12422,7 @@ impl WriteJson for crate::csi::v0_2::NodeStageVolumeRequest {
 }
 impl ReadJson for crate::csi::v0_2::NodeStageVolumeRequest {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "volume_id" => reader.implicit(&mut self.volume_id),
             "publish_info" => reader.map(&mut self.publish_info),
             "staging_target_path" => reader.implicit(&mut self.staging_target_path),
@@ -12442,7 +12442,7 @@ impl WriteJson for crate::csi::v0_2::NodeStageVolumeResponse {
 }
 impl ReadJson for crate::csi::v0_2::NodeStageVolumeResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             _ => reader.skip(),
         })?;
         Ok(())
@@ -12458,7 +12458,7 @@ impl WriteJson for crate::csi::v0_2::NodeUnstageVolumeRequest {
 }
 impl ReadJson for crate::csi::v0_2::NodeUnstageVolumeRequest {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "volume_id" => reader.implicit(&mut self.volume_id),
             "staging_target_path" => reader.implicit(&mut self.staging_target_path),
             _ => reader.skip(),
@@ -12474,7 +12474,7 @@ impl WriteJson for crate::csi::v0_2::NodeUnstageVolumeResponse {
 }
 impl ReadJson for crate::csi::v0_2::NodeUnstageVolumeResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             _ => reader.skip(),
         })?;
         Ok(())
@@ -12496,7 +12496,7 @@ impl WriteJson for crate::csi::v0_2::NodePublishVolumeRequest {
 }
 impl ReadJson for crate::csi::v0_2::NodePublishVolumeRequest {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "volume_id" => reader.implicit(&mut self.volume_id),
             "publish_info" => reader.map(&mut self.publish_info),
             "staging_target_path" => reader.implicit(&mut self.staging_target_path),
@@ -12518,7 +12518,7 @@ impl WriteJson for crate::csi::v0_2::NodePublishVolumeResponse {
 }
 impl ReadJson for crate::csi::v0_2::NodePublishVolumeResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             _ => reader.skip(),
         })?;
         Ok(())
@@ -12534,7 +12534,7 @@ impl WriteJson for crate::csi::v0_2::NodeUnpublishVolumeRequest {
 }
 impl ReadJson for crate::csi::v0_2::NodeUnpublishVolumeRequest {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "volume_id" => reader.implicit(&mut self.volume_id),
             "target_path" => reader.implicit(&mut self.target_path),
             _ => reader.skip(),
@@ -12550,7 +12550,7 @@ impl WriteJson for crate::csi::v0_2::NodeUnpublishVolumeResponse {
 }
 impl ReadJson for crate::csi::v0_2::NodeUnpublishVolumeResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             _ => reader.skip(),
         })?;
         Ok(())
@@ -12564,7 +12564,7 @@ impl WriteJson for crate::csi::v0_2::NodeGetCapabilitiesRequest {
 }
 impl ReadJson for crate::csi::v0_2::NodeGetCapabilitiesRequest {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             _ => reader.skip(),
         })?;
         Ok(())
@@ -12579,7 +12579,7 @@ impl WriteJson for crate::csi::v0_2::NodeGetCapabilitiesResponse {
 }
 impl ReadJson for crate::csi::v0_2::NodeGetCapabilitiesResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "capabilities" => reader.list(&mut self.capabilities),
             _ => reader.skip(),
         })?;
@@ -12595,7 +12595,7 @@ impl WriteJson for crate::csi::v0_2::NodeServiceCapability {
 }
 impl ReadJson for crate::csi::v0_2::NodeServiceCapability {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "rpc" => { let mut value = None; reader.optional(&mut value)?; super::read::set_oneof(&mut self.r#type, value.map(crate::csi::v0_2::node_service_capability::Type::Rpc)) },
             _ => reader.skip(),
         })?;
@@ -12611,7 +12611,7 @@ impl WriteJson for crate::csi::v0_2::node_service_capability::Rpc {
 }
 impl ReadJson for crate::csi::v0_2::node_service_capability::Rpc {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "type" => reader.implicit_name::<crate::csi::v0_2::node_service_capability::rpc::Type>(&mut self.r#type),
             _ => reader.skip(),
         })?;
@@ -12626,7 +12626,7 @@ impl WriteJson for crate::csi::v0_2::NodeGetIdRequest {
 }
 impl ReadJson for crate::csi::v0_2::NodeGetIdRequest {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             _ => reader.skip(),
         })?;
         Ok(())
@@ -12641,7 +12641,7 @@ impl WriteJson for crate::csi::v0_2::NodeGetIdResponse {
 }
 impl ReadJson for crate::csi::v0_2::NodeGetIdResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "node_id" => reader.implicit(&mut self.node_id),
             _ => reader.skip(),
         })?;
@@ -12656,7 +12656,7 @@ impl WriteJson for crate::csi::v0_2::ProbeResponse {
 }
 impl ReadJson for crate::csi::v0_2::ProbeResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             _ => reader.skip(),
         })?;
         Ok(())
@@ -12672,7 +12672,7 @@ impl WriteJson for crate::csi::v0_2::ValidateVolumeCapabilitiesResponse {
 }
 impl ReadJson for crate::csi::v0_2::ValidateVolumeCapabilitiesResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "supported" => reader.implicit(&mut self.supported),
             "message" => reader.implicit(&mut self.message),
             _ => reader.skip(),
@@ -12693,7 +12693,7 @@ impl WriteJson for crate::docker::spec::ImageReference {
 impl ReadJson for crate::docker::spec::ImageReference {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "registry" => reader.optional(&mut self.registry),
             "repository" => reader.required(&mut self.repository, &mut seen, 1),
             "tag" => reader.optional(&mut self.tag),
@@ -12711,7 +12711,7 @@ impl WriteJson for crate::docker::spec::Config {
 }
 impl ReadJson for crate::docker::spec::Config {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             _ => reader.skip(),
         })?;
         Ok(())
@@ -12727,7 +12727,7 @@ impl WriteJson for crate::docker::spec::config::Auth {
 }
 impl ReadJson for crate::docker::spec::config::Auth {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "auth" => reader.optional(&mut self.auth),
             "email" => reader.optional(&mut self.email),
             _ => reader.skip(),
@@ -12743,7 +12743,7 @@ impl WriteJson for crate::v0::Acl {
 }
 impl ReadJson for crate::v0::Acl {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             _ => reader.skip(),
         })?;
         Ok(())
@@ -12759,7 +12759,7 @@ impl WriteJson for crate::v0::acl::Entity {
 }
 impl ReadJson for crate::v0::acl::Entity {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "type" => reader.optional_name::<crate::v0::acl::entity::Type>(&mut self.r#type),
             "values" => reader.list(&mut self.values),
             _ => reader.skip(),
@@ -12778,7 +12778,7 @@ impl WriteJson for crate::v0::acl::RegisterFramework {
 impl ReadJson for crate::v0::acl::RegisterFramework {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "principals" => reader.required(&mut self.principals, &mut seen, 1),
             "roles" => reader.required(&mut self.roles, &mut seen, 2),
             _ => reader.skip(),
@@ -12797,7 +12797,7 @@ impl WriteJson for crate::v0::acl::RunTask {
 impl ReadJson for crate::v0::acl::RunTask {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "principals" => reader.required(&mut self.principals, &mut seen, 1),
             "users" => reader.required(&mut self.users, &mut seen, 2),
             _ => reader.skip(),
@@ -12816,7 +12816,7 @@ impl WriteJson for crate::v0::acl::TeardownFramework {
 impl ReadJson for crate::v0::acl::TeardownFramework {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "principals" => reader.required(&mut self.principals, &mut seen, 1),
             "framework_principals" => reader.required(&mut self.framework_principals, &mut seen, 2),
             _ => reader.skip(),
@@ -12835,7 +12835,7 @@ impl WriteJson for crate::v0::acl::ReserveResources {
 impl ReadJson for crate::v0::acl::ReserveResources {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "principals" => reader.required(&mut self.principals, &mut seen, 1),
             "roles" => reader.required(&mut self.roles, &mut seen, 2),
             _ => reader.skip(),
@@ -12854,7 +12854,7 @@ impl WriteJson for crate::v0::acl::UnreserveResources {
 impl ReadJson for crate::v0::acl::UnreserveResources {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "principals" => reader.required(&mut self.principals, &mut seen, 1),
             "reserver_principals" => reader.required(&mut self.reserver_principals, &mut seen, 2),
             _ => reader.skip(),
@@ -12873,7 +12873,7 @@ impl WriteJson for crate::v0::acl::CreateVolume {
 impl ReadJson for crate::v0::acl::CreateVolume {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "principals" => reader.required(&mut self.principals, &mut seen, 1),
             "roles" => reader.required(&mut self.roles, &mut seen, 2),
             _ => reader.skip(),
@@ -12892,7 +12892,7 @@ impl WriteJson for crate::v0::acl::DestroyVolume {
 impl ReadJson for crate::v0::acl::DestroyVolume {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "principals" => reader.required(&mut self.principals, &mut seen, 1),
             "creator_principals" => reader.required(&mut self.creator_principals, &mut seen, 2),
             _ => reader.skip(),
@@ -12911,7 +12911,7 @@ impl WriteJson for crate::v0::acl::GetQuota {
 impl ReadJson for crate::v0::acl::GetQuota {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "principals" => reader.required(&mut self.principals, &mut seen, 1),
             "roles" => reader.required(&mut self.roles, &mut seen, 2),
             _ => reader.skip(),
@@ -12930,7 +12930,7 @@ impl WriteJson for crate::v0::acl::UpdateQuota {
 impl ReadJson for crate::v0::acl::UpdateQuota {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "principals" => reader.required(&mut self.principals, &mut seen, 1),
             "roles" => reader.required(&mut self.roles, &mut seen, 2),
             _ => reader.skip(),
@@ -12949,7 +12949,7 @@ impl WriteJson for crate::v0::acl::ViewRole {
 impl ReadJson for crate::v0::acl::ViewRole {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "principals" => reader.required(&mut self.principals, &mut seen, 1),
             "roles" => reader.required(&mut self.roles, &mut seen, 2),
             _ => reader.skip(),
@@ -12968,7 +12968,7 @@ impl WriteJson for crate::v0::acl::UpdateWeight {
 impl ReadJson for crate::v0::acl::UpdateWeight {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "principals" => reader.required(&mut self.principals, &mut seen, 1),
             "roles" => reader.required(&mut self.roles, &mut seen, 2),
             _ => reader.skip(),
@@ -12987,7 +12987,7 @@ impl WriteJson for crate::v0::acl::GetEndpoint {
 impl ReadJson for crate::v0::acl::GetEndpoint {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "principals" => reader.required(&mut self.principals, &mut seen, 1),
             "paths" => reader.required(&mut self.paths, &mut seen, 2),
             _ => reader.skip(),
@@ -13006,7 +13006,7 @@ impl WriteJson for crate::v0::acl::ViewFramework {
 impl ReadJson for crate::v0::acl::ViewFramework {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "principals" => reader.required(&mut self.principals, &mut seen, 1),
             "users" => reader.required(&mut self.users, &mut seen, 2),
             _ => reader.skip(),
@@ -13025,7 +13025,7 @@ impl WriteJson for crate::v0::acl::ViewTask {
 impl ReadJson for crate::v0::acl::ViewTask {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "principals" => reader.required(&mut self.principals, &mut seen, 1),
             "users" => reader.required(&mut self.users, &mut seen, 2),
             _ => reader.skip(),
@@ -13044,7 +13044,7 @@ impl WriteJson for crate::v0::acl::ViewExecutor {
 impl ReadJson for crate::v0::acl::ViewExecutor {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "principals" => reader.required(&mut self.principals, &mut seen, 1),
             "users" => reader.required(&mut self.users, &mut seen, 2),
             _ => reader.skip(),
@@ -13063,7 +13063,7 @@ impl WriteJson for crate::v0::acl::AccessSandbox {
 impl ReadJson for crate::v0::acl::AccessSandbox {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "principals" => reader.required(&mut self.principals, &mut seen, 1),
             "users" => reader.required(&mut self.users, &mut seen, 2),
             _ => reader.skip(),
@@ -13082,7 +13082,7 @@ impl WriteJson for crate::v0::acl::AccessMesosLog {
 impl ReadJson for crate::v0::acl::AccessMesosLog {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "principals" => reader.required(&mut self.principals, &mut seen, 1),
             "logs" => reader.required(&mut self.logs, &mut seen, 2),
             _ => reader.skip(),
@@ -13101,7 +13101,7 @@ impl WriteJson for crate::v0::acl::ViewFlags {
 impl ReadJson for crate::v0::acl::ViewFlags {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "principals" => reader.required(&mut self.principals, &mut seen, 1),
             "flags" => reader.required(&mut self.flags, &mut seen, 2),
             _ => reader.skip(),
@@ -13120,7 +13120,7 @@ impl WriteJson for crate::v0::acl::LaunchNestedContainerAsUser {
 impl ReadJson for crate::v0::acl::LaunchNestedContainerAsUser {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "principals" => reader.required(&mut self.principals, &mut seen, 1),
             "users" => reader.required(&mut self.users, &mut seen, 2),
             _ => reader.skip(),
@@ -13139,7 +13139,7 @@ impl WriteJson for crate::v0::acl::LaunchNestedContainerUnderParentWithUser {
 impl ReadJson for crate::v0::acl::LaunchNestedContainerUnderParentWithUser {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "principals" => reader.required(&mut self.principals, &mut seen, 1),
             "users" => reader.required(&mut self.users, &mut seen, 2),
             _ => reader.skip(),
@@ -13158,7 +13158,7 @@ impl WriteJson for crate::v0::acl::LaunchNestedContainerSessionAsUser {
 impl ReadJson for crate::v0::acl::LaunchNestedContainerSessionAsUser {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "principals" => reader.required(&mut self.principals, &mut seen, 1),
             "users" => reader.required(&mut self.users, &mut seen, 2),
             _ => reader.skip(),
@@ -13177,7 +13177,7 @@ impl WriteJson for crate::v0::acl::LaunchNestedContainerSessionUnderParentWithUs
 impl ReadJson for crate::v0::acl::LaunchNestedContainerSessionUnderParentWithUser {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "principals" => reader.required(&mut self.principals, &mut seen, 1),
             "users" => reader.required(&mut self.users, &mut seen, 2),
             _ => reader.skip(),
@@ -13196,7 +13196,7 @@ impl WriteJson for crate::v0::acl::AttachContainerInput {
 impl ReadJson for crate::v0::acl::AttachContainerInput {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "principals" => reader.required(&mut self.principals, &mut seen, 1),
             "users" => reader.required(&mut self.users, &mut seen, 2),
             _ => reader.skip(),
@@ -13215,7 +13215,7 @@ impl WriteJson for crate::v0::acl::AttachContainerOutput {
 impl ReadJson for crate::v0::acl::AttachContainerOutput {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "principals" => reader.required(&mut self.principals, &mut seen, 1),
             "users" => reader.required(&mut self.users, &mut seen, 2),
             _ => reader.skip(),
@@ -13234,7 +13234,7 @@ impl WriteJson for crate::v0::acl::KillNestedContainer {
 impl ReadJson for crate::v0::acl::KillNestedContainer {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "principals" => reader.required(&mut self.principals, &mut seen, 1),
             "users" => reader.required(&mut self.users, &mut seen, 2),
             _ => reader.skip(),
@@ -13253,7 +13253,7 @@ impl WriteJson for crate::v0::acl::WaitNestedContainer {
 impl ReadJson for crate::v0::acl::WaitNestedContainer {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "principals" => reader.required(&mut self.principals, &mut seen, 1),
             "users" => reader.required(&mut self.users, &mut seen, 2),
             _ => reader.skip(),
@@ -13272,7 +13272,7 @@ impl WriteJson for crate::v0::acl::ViewContainer {
 impl ReadJson for crate::v0::acl::ViewContainer {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "principals" => reader.required(&mut self.principals, &mut seen, 1),
             "users" => reader.required(&mut self.users, &mut seen, 2),
             _ => reader.skip(),
@@ -13291,7 +13291,7 @@ impl WriteJson for crate::v0::acl::RemoveNestedContainer {
 impl ReadJson for crate::v0::acl::RemoveNestedContainer {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "principals" => reader.required(&mut self.principals, &mut seen, 1),
             "users" => reader.required(&mut self.users, &mut seen, 2),
             _ => reader.skip(),
@@ -13310,7 +13310,7 @@ impl WriteJson for crate::v0::acl::SetLogLevel {
 impl ReadJson for crate::v0::acl::SetLogLevel {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "principals" => reader.required(&mut self.principals, &mut seen, 1),
             "level" => reader.required(&mut self.level, &mut seen, 2),
             _ => reader.skip(),
@@ -13329,7 +13329,7 @@ impl WriteJson for crate::v0::acl::RegisterAgent {
 impl ReadJson for crate::v0::acl::RegisterAgent {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "principals" => reader.required(&mut self.principals, &mut seen, 1),
             "agents" => reader.required(&mut self.agents, &mut seen, 2),
             _ => reader.skip(),
@@ -13348,7 +13348,7 @@ impl WriteJson for crate::v0::acl::UpdateMaintenanceSchedule {
 impl ReadJson for crate::v0::acl::UpdateMaintenanceSchedule {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "principals" => reader.required(&mut self.principals, &mut seen, 1),
             "machines" => reader.required(&mut self.machines, &mut seen, 2),
             _ => reader.skip(),
@@ -13367,7 +13367,7 @@ impl WriteJson for crate::v0::acl::GetMaintenanceSchedule {
 impl ReadJson for crate::v0::acl::GetMaintenanceSchedule {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "principals" => reader.required(&mut self.principals, &mut seen, 1),
             "machines" => reader.required(&mut self.machines, &mut seen, 2),
             _ => reader.skip(),
@@ -13386,7 +13386,7 @@ impl WriteJson for crate::v0::acl::StartMaintenance {
 impl ReadJson for crate::v0::acl::StartMaintenance {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "principals" => reader.required(&mut self.principals, &mut seen, 1),
             "machines" => reader.required(&mut self.machines, &mut seen, 2),
             _ => reader.skip(),
@@ -13405,7 +13405,7 @@ impl WriteJson for crate::v0::acl::StopMaintenance {
 impl ReadJson for crate::v0::acl::StopMaintenance {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "principals" => reader.required(&mut self.principals, &mut seen, 1),
             "machines" => reader.required(&mut self.machines, &mut seen, 2),
             _ => reader.skip(),
@@ -13424,7 +13424,7 @@ impl WriteJson for crate::v0::acl::GetMaintenanceStatus {
 impl ReadJson for crate::v0::acl::GetMaintenanceStatus {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "principals" => reader.required(&mut self.principals, &mut seen, 1),
             "machines" => reader.required(&mut self.machines, &mut seen, 2),
             _ => reader.skip(),
@@ -13443,7 +13443,7 @@ impl WriteJson for crate::v0::acl::MarkAgentGone {
 impl ReadJson for crate::v0::acl::MarkAgentGone {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "principals" => reader.required(&mut self.principals, &mut seen, 1),
             "agents" => reader.required(&mut self.agents, &mut seen, 2),
             _ => reader.skip(),
@@ -13462,7 +13462,7 @@ impl WriteJson for crate::v0::acl::LaunchStandaloneContainer {
 impl ReadJson for crate::v0::acl::LaunchStandaloneContainer {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "principals" => reader.required(&mut self.principals, &mut seen, 1),
             "users" => reader.required(&mut self.users, &mut seen, 2),
             _ => reader.skip(),
@@ -13481,7 +13481,7 @@ impl WriteJson for crate::v0::acl::KillStandaloneContainer {
 impl ReadJson for crate::v0::acl::KillStandaloneContainer {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "principals" => reader.required(&mut self.principals, &mut seen, 1),
             "users" => reader.required(&mut self.users, &mut seen, 2),
             _ => reader.skip(),
@@ -13500,7 +13500,7 @@ impl WriteJson for crate::v0::acl::WaitStandaloneContainer {
 impl ReadJson for crate::v0::acl::WaitStandaloneContainer {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "principals" => reader.required(&mut self.principals, &mut seen, 1),
             "users" => reader.required(&mut self.users, &mut seen, 2),
             _ => reader.skip(),
@@ -13519,7 +13519,7 @@ impl WriteJson for crate::v0::acl::RemoveStandaloneContainer {
 impl ReadJson for crate::v0::acl::RemoveStandaloneContainer {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "principals" => reader.required(&mut self.principals, &mut seen, 1),
             "users" => reader.required(&mut self.users, &mut seen, 2),
             _ => reader.skip(),
@@ -13538,7 +13538,7 @@ impl WriteJson for crate::v0::acl::ViewStandaloneContainer {
 impl ReadJson for crate::v0::acl::ViewStandaloneContainer {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "principals" => reader.required(&mut self.principals, &mut seen, 1),
             "users" => reader.required(&mut self.users, &mut seen, 2),
             _ => reader.skip(),
@@ -13557,7 +13557,7 @@ impl WriteJson for crate::v0::acl::ModifyResourceProviderConfig {
 impl ReadJson for crate::v0::acl::ModifyResourceProviderConfig {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "principals" => reader.required(&mut self.principals, &mut seen, 1),
             "resource_providers" => reader.required(&mut self.resource_providers, &mut seen, 2),
             _ => reader.skip(),
@@ -13576,7 +13576,7 @@ impl WriteJson for crate::v0::acl::PruneImages {
 impl ReadJson for crate::v0::acl::PruneImages {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "principals" => reader.required(&mut self.principals, &mut seen, 1),
             "images" => reader.required(&mut self.images, &mut seen, 2),
             _ => reader.skip(),
@@ -13595,7 +13595,7 @@ impl WriteJson for crate::v0::acl::ResizeVolume {
 impl ReadJson for crate::v0::acl::ResizeVolume {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "principals" => reader.required(&mut self.principals, &mut seen, 1),
             "roles" => reader.required(&mut self.roles, &mut seen, 2),
             _ => reader.skip(),
@@ -13614,7 +13614,7 @@ impl WriteJson for crate::v0::acl::DestroyRawDisk {
 impl ReadJson for crate::v0::acl::DestroyRawDisk {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "principals" => reader.required(&mut self.principals, &mut seen, 1),
             "roles" => reader.required(&mut self.roles, &mut seen, 2),
             _ => reader.skip(),
@@ -13633,7 +13633,7 @@ impl WriteJson for crate::v0::acl::DrainAgent {
 impl ReadJson for crate::v0::acl::DrainAgent {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "principals" => reader.required(&mut self.principals, &mut seen, 1),
             "agents" => reader.required(&mut self.agents, &mut seen, 2),
             _ => reader.skip(),
@@ -13652,7 +13652,7 @@ impl WriteJson for crate::v0::acl::DeactivateAgent {
 impl ReadJson for crate::v0::acl::DeactivateAgent {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "principals" => reader.required(&mut self.principals, &mut seen, 1),
             "agents" => reader.required(&mut self.agents, &mut seen, 2),
             _ => reader.skip(),
@@ -13671,7 +13671,7 @@ impl WriteJson for crate::v0::acl::ReactivateAgent {
 impl ReadJson for crate::v0::acl::ReactivateAgent {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "principals" => reader.required(&mut self.principals, &mut seen, 1),
             "agents" => reader.required(&mut self.agents, &mut seen, 2),
             _ => reader.skip(),
@@ -13690,7 +13690,7 @@ impl WriteJson for crate::v0::acl::CreateBlockDisk {
 impl ReadJson for crate::v0::acl::CreateBlockDisk {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "principals" => reader.required(&mut self.principals, &mut seen, 1),
             "roles" => reader.required(&mut self.roles, &mut seen, 2),
             _ => reader.skip(),
@@ -13709,7 +13709,7 @@ impl WriteJson for crate::v0::acl::DestroyBlockDisk {
 impl ReadJson for crate::v0::acl::DestroyBlockDisk {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "principals" => reader.required(&mut self.principals, &mut seen, 1),
             "roles" => reader.required(&mut self.roles, &mut seen, 2),
             _ => reader.skip(),
@@ -13728,7 +13728,7 @@ impl WriteJson for crate::v0::acl::CreateMountDisk {
 impl ReadJson for crate::v0::acl::CreateMountDisk {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "principals" => reader.required(&mut self.principals, &mut seen, 1),
             "roles" => reader.required(&mut self.roles, &mut seen, 2),
             _ => reader.skip(),
@@ -13747,7 +13747,7 @@ impl WriteJson for crate::v0::acl::DestroyMountDisk {
 impl ReadJson for crate::v0::acl::DestroyMountDisk {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "principals" => reader.required(&mut self.principals, &mut seen, 1),
             "roles" => reader.required(&mut self.roles, &mut seen, 2),
             _ => reader.skip(),
@@ -13766,7 +13766,7 @@ impl WriteJson for crate::v0::acl::ViewResourceProvider {
 impl ReadJson for crate::v0::acl::ViewResourceProvider {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "principals" => reader.required(&mut self.principals, &mut seen, 1),
             "resource_providers" => reader.required(&mut self.resource_providers, &mut seen, 2),
             _ => reader.skip(),
@@ -13785,7 +13785,7 @@ impl WriteJson for crate::v0::acl::MarkResourceProvidersGone {
 impl ReadJson for crate::v0::acl::MarkResourceProvidersGone {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "principals" => reader.required(&mut self.principals, &mut seen, 1),
             "resource_providers" => reader.required(&mut self.resource_providers, &mut seen, 2),
             _ => reader.skip(),
@@ -13856,7 +13856,7 @@ impl WriteJson for crate::v0::AcLs {
 }
 impl ReadJson for crate::v0::AcLs {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "permissive" => reader.optional(&mut self.permissive),
             "register_frameworks" => reader.list(&mut self.register_frameworks),
             "run_tasks" => reader.list(&mut self.run_tasks),
@@ -13932,7 +13932,7 @@ impl WriteJson for crate::csi::state::VolumeState {
 }
 impl ReadJson for crate::csi::state::VolumeState {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "state" => reader.implicit_name::<crate::csi::state::volume_state::State>(&mut self.state),
             "volume_capability" => reader.optional(&mut self.volume_capability),
             "volume_attributes" => reader.map(&mut self.volume_attributes),
@@ -13955,7 +13955,7 @@ impl WriteJson for crate::ext::v1::AgentCall {
 }
 impl ReadJson for crate::ext::v1::AgentCall {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "type" => reader.optional_name::<crate::ext::v1::agent_call::Type>(&mut self.r#type),
             "prune_images" => reader.optional(&mut self.prune_images),
             _ => reader.skip(),
@@ -13974,7 +13974,7 @@ impl WriteJson for crate::ext::v1::agent_call::PruneImages {
 }
 impl ReadJson for crate::ext::v1::agent_call::PruneImages {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "excluded_images" => reader.list(&mut self.excluded_images),
             "dry_run" => reader.optional(&mut self.dry_run),
             "wanted_bytes" => reader.optional(&mut self.wanted_bytes),
@@ -13994,7 +13994,7 @@ impl WriteJson for crate::ext::v1::AgentResponse {
 }
 impl ReadJson for crate::ext::v1::AgentResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "type" => reader.optional_name::<crate::ext::v1::agent_response::Type>(&mut self.r#type),
             "list_images" => reader.optional(&mut self.list_images),
             "prune_images" => reader.optional(&mut self.prune_images),
@@ -14012,7 +14012,7 @@ impl WriteJson for crate::ext::v1::agent_response::ListImages {
 }
 impl ReadJson for crate::ext::v1::agent_response::ListImages {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "images" => reader.list(&mut self.images),
             _ => reader.skip(),
         })?;
@@ -14031,7 +14031,7 @@ impl WriteJson for crate::ext::v1::agent_response::PruneImages {
 }
 impl ReadJson for crate::ext::v1::agent_response::PruneImages {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "removed" => reader.list(&mut self.removed),
             "freed_bytes" => reader.optional(&mut self.freed_bytes),
             "kept" => reader.list(&mut self.kept),
@@ -14058,7 +14058,7 @@ impl WriteJson for crate::ext::v1::StoredImage {
 impl ReadJson for crate::ext::v1::StoredImage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "name" => reader.required(&mut self.name, &mut seen, 1),
             "digest" => reader.optional(&mut self.digest),
             "bytes" => reader.optional(&mut self.bytes),
@@ -14082,7 +14082,7 @@ impl WriteJson for crate::ext::v1::HeldLayer {
 }
 impl ReadJson for crate::ext::v1::HeldLayer {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "bytes" => reader.optional(&mut self.bytes),
             "reasons" => reader.list(&mut self.reasons),
             _ => reader.skip(),
@@ -14101,7 +14101,7 @@ impl WriteJson for crate::ext::v1::Amount {
 impl ReadJson for crate::ext::v1::Amount {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "name" => reader.required(&mut self.name, &mut seen, 1),
             "value" => reader.required(&mut self.value, &mut seen, 2),
             _ => reader.skip(),
@@ -14123,7 +14123,7 @@ impl WriteJson for crate::ext::v1::QuotaConfig {
 impl ReadJson for crate::ext::v1::QuotaConfig {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "role" => reader.required(&mut self.role, &mut seen, 1),
             "guarantees" => reader.list(&mut self.guarantees),
             "limits" => reader.list(&mut self.limits),
@@ -14145,7 +14145,7 @@ impl WriteJson for crate::ext::v1::DeactivatedAgent {
 impl ReadJson for crate::ext::v1::DeactivatedAgent {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "agent_id" => reader.required(&mut self.agent_id, &mut seen, 1),
             "drain_info" => reader.optional(&mut self.drain_info),
             _ => reader.skip(),
@@ -14163,7 +14163,7 @@ impl WriteJson for crate::ext::v1::Registry {
 }
 impl ReadJson for crate::ext::v1::Registry {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "quota_configs" => reader.list(&mut self.quota_configs),
             "deactivated_agents" => reader.list(&mut self.deactivated_agents),
             _ => reader.skip(),
@@ -14186,7 +14186,7 @@ impl WriteJson for crate::ext::v1::Call {
 }
 impl ReadJson for crate::ext::v1::Call {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "type" => reader.optional_name::<crate::ext::v1::call::Type>(&mut self.r#type),
             "explain_role" => reader.optional(&mut self.explain_role),
             "update_quota" => reader.optional(&mut self.update_quota),
@@ -14209,7 +14209,7 @@ impl WriteJson for crate::ext::v1::call::ExplainRole {
 impl ReadJson for crate::ext::v1::call::ExplainRole {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "role" => reader.required(&mut self.role, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -14226,7 +14226,7 @@ impl WriteJson for crate::ext::v1::call::UpdateQuota {
 }
 impl ReadJson for crate::ext::v1::call::UpdateQuota {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "force" => reader.optional(&mut self.force),
             "quota_configs" => reader.list(&mut self.quota_configs),
             _ => reader.skip(),
@@ -14244,7 +14244,7 @@ impl WriteJson for crate::ext::v1::call::PlanMaintenance {
 }
 impl ReadJson for crate::ext::v1::call::PlanMaintenance {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "machine_ids" => reader.list(&mut self.machine_ids),
             "unavailability" => reader.optional(&mut self.unavailability),
             _ => reader.skip(),
@@ -14264,7 +14264,7 @@ impl WriteJson for crate::ext::v1::call::KillTask {
 impl ReadJson for crate::ext::v1::call::KillTask {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "framework_id" => reader.required(&mut self.framework_id, &mut seen, 1),
             "task_id" => reader.required(&mut self.task_id, &mut seen, 2),
             "kill_policy" => reader.optional(&mut self.kill_policy),
@@ -14289,7 +14289,7 @@ impl WriteJson for crate::ext::v1::call::ListTasks {
 }
 impl ReadJson for crate::ext::v1::call::ListTasks {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "framework_id" => reader.optional(&mut self.framework_id),
             "agent_id" => reader.optional(&mut self.agent_id),
             "task_id" => reader.optional(&mut self.task_id),
@@ -14315,7 +14315,7 @@ impl WriteJson for crate::ext::v1::call::ListOffers {
 }
 impl ReadJson for crate::ext::v1::call::ListOffers {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "framework_id" => reader.optional(&mut self.framework_id),
             "agent_id" => reader.optional(&mut self.agent_id),
             "offset" => reader.optional(&mut self.offset),
@@ -14340,7 +14340,7 @@ impl WriteJson for crate::ext::v1::Response {
 }
 impl ReadJson for crate::ext::v1::Response {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "type" => reader.optional_name::<crate::ext::v1::response::Type>(&mut self.r#type),
             "explain_role" => reader.optional(&mut self.explain_role),
             "get_quota" => reader.optional(&mut self.get_quota),
@@ -14362,7 +14362,7 @@ impl WriteJson for crate::ext::v1::response::GetQuota {
 }
 impl ReadJson for crate::ext::v1::response::GetQuota {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "quota_configs" => reader.list(&mut self.quota_configs),
             _ => reader.skip(),
         })?;
@@ -14380,7 +14380,7 @@ impl WriteJson for crate::ext::v1::response::Name {
 impl ReadJson for crate::ext::v1::response::Name {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "id" => reader.required(&mut self.id, &mut seen, 1),
             "name" => reader.required(&mut self.name, &mut seen, 2),
             _ => reader.skip(),
@@ -14402,7 +14402,7 @@ impl WriteJson for crate::ext::v1::response::ListTasks {
 impl ReadJson for crate::ext::v1::response::ListTasks {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "total" => reader.required(&mut self.total, &mut seen, 1),
             "counts" => reader.list(&mut self.counts),
             "tasks" => reader.list(&mut self.tasks),
@@ -14424,7 +14424,7 @@ impl WriteJson for crate::ext::v1::response::list_tasks::Count {
 impl ReadJson for crate::ext::v1::response::list_tasks::Count {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "state" => reader.required_name::<crate::v1::TaskState>(&mut self.state, &mut seen, 1),
             "tasks" => reader.required(&mut self.tasks, &mut seen, 2),
             _ => reader.skip(),
@@ -14442,7 +14442,7 @@ impl WriteJson for crate::ext::v1::response::GetHistory {
 }
 impl ReadJson for crate::ext::v1::response::GetHistory {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "names" => reader.list(&mut self.names),
             "samples" => reader.list(&mut self.samples),
             _ => reader.skip(),
@@ -14461,7 +14461,7 @@ impl WriteJson for crate::ext::v1::response::get_history::Sample {
 impl ReadJson for crate::ext::v1::response::get_history::Sample {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "at" => reader.required(&mut self.at, &mut seen, 1),
             "values" => reader.list(&mut self.values),
             _ => reader.skip(),
@@ -14478,7 +14478,7 @@ impl WriteJson for crate::ext::v1::response::ListAbsentAgents {
 }
 impl ReadJson for crate::ext::v1::response::ListAbsentAgents {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "agents" => reader.list(&mut self.agents),
             _ => reader.skip(),
         })?;
@@ -14498,7 +14498,7 @@ impl WriteJson for crate::ext::v1::response::list_absent_agents::Agent {
 impl ReadJson for crate::ext::v1::response::list_absent_agents::Agent {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "agent_id" => reader.required(&mut self.agent_id, &mut seen, 1),
             "state" => reader.optional_name::<crate::ext::v1::response::list_absent_agents::agent::State>(&mut self.state),
             "since" => reader.optional(&mut self.since),
@@ -14520,7 +14520,7 @@ impl WriteJson for crate::ext::v1::response::ListOffers {
 impl ReadJson for crate::ext::v1::response::ListOffers {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "total" => reader.required(&mut self.total, &mut seen, 1),
             "offers" => reader.list(&mut self.offers),
             "frameworks" => reader.list(&mut self.frameworks),
@@ -14556,7 +14556,7 @@ impl WriteJson for crate::ext::v1::RoleExplanation {
 impl ReadJson for crate::ext::v1::RoleExplanation {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "role" => reader.required(&mut self.role, &mut seen, 1),
             "quota" => reader.optional(&mut self.quota),
             "weight" => reader.optional(&mut self.weight),
@@ -14590,7 +14590,7 @@ impl WriteJson for crate::ext::v1::role_explanation::Quota {
 }
 impl ReadJson for crate::ext::v1::role_explanation::Quota {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "guarantee" => reader.list(&mut self.guarantee),
             "limits" => reader.list(&mut self.limits),
             _ => reader.skip(),
@@ -14618,7 +14618,7 @@ impl WriteJson for crate::ext::v1::role_explanation::Framework {
 impl ReadJson for crate::ext::v1::role_explanation::Framework {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "id" => reader.required(&mut self.id, &mut seen, 1),
             "state" => reader.optional_name::<crate::ext::v1::role_explanation::framework::State>(&mut self.state),
             "allocated" => reader.list(&mut self.allocated),
@@ -14648,7 +14648,7 @@ impl WriteJson for crate::ext::v1::role_explanation::TreeShare {
 impl ReadJson for crate::ext::v1::role_explanation::TreeShare {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "role" => reader.required(&mut self.role, &mut seen, 1),
             "weight" => reader.optional(&mut self.weight),
             "dominant_share" => reader.optional(&mut self.dominant_share),
@@ -14668,7 +14668,7 @@ impl WriteJson for crate::ext::v1::SchedulerResponse {
 }
 impl ReadJson for crate::ext::v1::SchedulerResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "type" => reader.optional_name::<crate::ext::v1::scheduler_response::Type>(&mut self.r#type),
             "reconcile_operations" => reader.optional(&mut self.reconcile_operations),
             _ => reader.skip(),
@@ -14685,7 +14685,7 @@ impl WriteJson for crate::ext::v1::scheduler_response::ReconcileOperations {
 }
 impl ReadJson for crate::ext::v1::scheduler_response::ReconcileOperations {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "operation_statuses" => reader.list(&mut self.operation_statuses),
             _ => reader.skip(),
         })?;
@@ -14703,7 +14703,7 @@ impl WriteJson for crate::ext::v1::EndedOperations {
 }
 impl ReadJson for crate::ext::v1::EndedOperations {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "operations" => reader.list(&mut self.operations),
             "unsettled" => reader.list(&mut self.unsettled),
             "resources" => reader.list(&mut self.resources),
@@ -14723,7 +14723,7 @@ impl WriteJson for crate::ext::v1::DrainAgentCall {
 impl ReadJson for crate::ext::v1::DrainAgentCall {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "type" => reader.required_name::<crate::ext::v1::drain_agent_call::Type>(&mut self.r#type, &mut seen, 1),
             "drain_agent" => reader.required(&mut self.drain_agent, &mut seen, 2),
             _ => reader.skip(),
@@ -14741,7 +14741,7 @@ impl WriteJson for crate::ext::v1::drain_agent_call::Duration {
 }
 impl ReadJson for crate::ext::v1::drain_agent_call::Duration {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "seconds" => reader.optional(&mut self.seconds),
             "nanos" => reader.optional(&mut self.nanos),
             _ => reader.skip(),
@@ -14761,7 +14761,7 @@ impl WriteJson for crate::ext::v1::drain_agent_call::DrainAgent {
 impl ReadJson for crate::ext::v1::drain_agent_call::DrainAgent {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "agent_id" => reader.required(&mut self.agent_id, &mut seen, 1),
             "max_grace_period" => reader.required(&mut self.max_grace_period, &mut seen, 2),
             "mark_gone" => reader.optional(&mut self.mark_gone),
@@ -14781,7 +14781,7 @@ impl WriteJson for crate::ext::v1::VolumeClaim {
 impl ReadJson for crate::ext::v1::VolumeClaim {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "volume_id" => reader.required(&mut self.volume_id, &mut seen, 1),
             "access" => reader.optional_name::<crate::ext::v1::volume_claim::Access>(&mut self.access),
             _ => reader.skip(),
@@ -14805,7 +14805,7 @@ impl WriteJson for crate::ext::v1::VolumeOwner {
 impl ReadJson for crate::ext::v1::VolumeOwner {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "id" => reader.required(&mut self.id, &mut seen, 1),
             "backend" => reader.required(&mut self.backend, &mut seen, 2),
             "name" => reader.optional(&mut self.name),
@@ -14829,7 +14829,7 @@ impl WriteJson for crate::ext::v1::ClaimVolumesMessage {
 impl ReadJson for crate::ext::v1::ClaimVolumesMessage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "request" => reader.required(&mut self.request, &mut seen, 1),
             "owner" => reader.optional(&mut self.owner),
             _ => reader.skip(),
@@ -14849,7 +14849,7 @@ impl WriteJson for crate::ext::v1::VolumesClaimedMessage {
 impl ReadJson for crate::ext::v1::VolumesClaimedMessage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "request" => reader.required(&mut self.request, &mut seen, 1),
             "denials" => reader.list(&mut self.denials),
             "rejection" => reader.optional(&mut self.rejection),
@@ -14870,7 +14870,7 @@ impl WriteJson for crate::ext::v1::volumes_claimed_message::Denial {
 impl ReadJson for crate::ext::v1::volumes_claimed_message::Denial {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "volume_ids" => reader.list(&mut self.volume_ids),
             "reason" => reader.required(&mut self.reason, &mut seen, 1),
             "temporary" => reader.optional(&mut self.temporary),
@@ -14888,7 +14888,7 @@ impl WriteJson for crate::ext::v1::RegistryVolumeOwners {
 }
 impl ReadJson for crate::ext::v1::RegistryVolumeOwners {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "volume_owners" => reader.list(&mut self.volume_owners),
             _ => reader.skip(),
         })?;
@@ -14906,7 +14906,7 @@ impl WriteJson for crate::ext::v1::AdmitVolumeMessage {
 impl ReadJson for crate::ext::v1::AdmitVolumeMessage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "request" => reader.required(&mut self.request, &mut seen, 1),
             "volume" => reader.optional(&mut self.volume),
             _ => reader.skip(),
@@ -14927,7 +14927,7 @@ impl WriteJson for crate::ext::v1::admit_volume_message::Volume {
 impl ReadJson for crate::ext::v1::admit_volume_message::Volume {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "name" => reader.optional(&mut self.name),
             "role" => reader.required(&mut self.role, &mut seen, 1),
             "bytes" => reader.required(&mut self.bytes, &mut seen, 2),
@@ -14948,7 +14948,7 @@ impl WriteJson for crate::ext::v1::VolumeAdmittedMessage {
 impl ReadJson for crate::ext::v1::VolumeAdmittedMessage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "request" => reader.required(&mut self.request, &mut seen, 1),
             "rejection" => reader.optional(&mut self.rejection),
             _ => reader.skip(),
@@ -14972,7 +14972,7 @@ impl WriteJson for crate::ext::v1::StorageCall {
 }
 impl ReadJson for crate::ext::v1::StorageCall {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "type" => reader.optional_name::<crate::ext::v1::storage_call::Type>(&mut self.r#type),
             "provider" => reader.optional(&mut self.provider),
             "create_volume" => reader.optional(&mut self.create_volume),
@@ -15000,7 +15000,7 @@ impl WriteJson for crate::ext::v1::storage_call::CreateVolume {
 impl ReadJson for crate::ext::v1::storage_call::CreateVolume {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "name" => reader.required(&mut self.name, &mut seen, 1),
             "profile" => reader.required(&mut self.profile, &mut seen, 2),
             "bytes" => reader.required(&mut self.bytes, &mut seen, 4),
@@ -15022,7 +15022,7 @@ impl WriteJson for crate::ext::v1::storage_call::GrowVolume {
 impl ReadJson for crate::ext::v1::storage_call::GrowVolume {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "volume_id" => reader.required(&mut self.volume_id, &mut seen, 1),
             "bytes" => reader.required(&mut self.bytes, &mut seen, 2),
             _ => reader.skip(),
@@ -15040,7 +15040,7 @@ impl WriteJson for crate::ext::v1::storage_call::DestroyVolume {
 impl ReadJson for crate::ext::v1::storage_call::DestroyVolume {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "volume_id" => reader.required(&mut self.volume_id, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -15058,7 +15058,7 @@ impl WriteJson for crate::ext::v1::storage_call::CreateSnapshot {
 impl ReadJson for crate::ext::v1::storage_call::CreateSnapshot {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "volume_id" => reader.required(&mut self.volume_id, &mut seen, 1),
             "name" => reader.required(&mut self.name, &mut seen, 2),
             _ => reader.skip(),
@@ -15076,7 +15076,7 @@ impl WriteJson for crate::ext::v1::storage_call::DestroySnapshot {
 impl ReadJson for crate::ext::v1::storage_call::DestroySnapshot {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "name" => reader.required(&mut self.name, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -15093,7 +15093,7 @@ impl WriteJson for crate::ext::v1::storage_call::ReleaseOwner {
 impl ReadJson for crate::ext::v1::storage_call::ReleaseOwner {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "owner_id" => reader.required(&mut self.owner_id, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -15112,7 +15112,7 @@ impl WriteJson for crate::ext::v1::StorageResponse {
 }
 impl ReadJson for crate::ext::v1::StorageResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "storage" => reader.optional(&mut self.storage),
             "volume" => reader.optional(&mut self.volume),
             "snapshot" => reader.optional(&mut self.snapshot),
@@ -15133,7 +15133,7 @@ impl WriteJson for crate::ext::v1::AgentStorage {
 }
 impl ReadJson for crate::ext::v1::AgentStorage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "providers" => reader.list(&mut self.providers),
             "volumes" => reader.list(&mut self.volumes),
             "external_plugins" => reader.list(&mut self.external_plugins),
@@ -15163,7 +15163,7 @@ impl WriteJson for crate::ext::v1::StorageProvider {
 impl ReadJson for crate::ext::v1::StorageProvider {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "name" => reader.required(&mut self.name, &mut seen, 1),
             "id" => reader.optional(&mut self.id),
             "ready" => reader.optional(&mut self.ready),
@@ -15193,7 +15193,7 @@ impl WriteJson for crate::ext::v1::StoragePool {
 impl ReadJson for crate::ext::v1::StoragePool {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "profile" => reader.required(&mut self.profile, &mut seen, 1),
             "available_bytes" => reader.optional(&mut self.available_bytes),
             "last_error" => reader.optional(&mut self.last_error),
@@ -15220,7 +15220,7 @@ impl WriteJson for crate::ext::v1::StorageVolume {
 }
 impl ReadJson for crate::ext::v1::StorageVolume {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "name" => reader.optional(&mut self.name),
             "id" => reader.optional(&mut self.id),
             "type" => reader.optional_name::<crate::v1::resource::disk_info::source::Type>(&mut self.r#type),
@@ -15248,7 +15248,7 @@ impl WriteJson for crate::ext::v1::storage_volume::User {
 }
 impl ReadJson for crate::ext::v1::storage_volume::User {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "framework_id" => reader.optional(&mut self.framework_id),
             "task_id" => reader.optional(&mut self.task_id),
             "executor_id" => reader.optional(&mut self.executor_id),
@@ -15271,7 +15271,7 @@ impl WriteJson for crate::ext::v1::VolumeSnapshot {
 impl ReadJson for crate::ext::v1::VolumeSnapshot {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "name" => reader.required(&mut self.name, &mut seen, 1),
             "id" => reader.required(&mut self.id, &mut seen, 2),
             "source" => reader.optional(&mut self.source),
@@ -15292,7 +15292,7 @@ impl WriteJson for crate::ext::v1::StorageError {
 impl ReadJson for crate::ext::v1::StorageError {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "message" => reader.required(&mut self.message, &mut seen, 1),
             "at_secs" => reader.optional(&mut self.at_secs),
             _ => reader.skip(),
@@ -15310,7 +15310,7 @@ impl WriteJson for crate::ext::v1::StorageProviderExtension {
 }
 impl ReadJson for crate::ext::v1::StorageProviderExtension {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "requests" => reader.list(&mut self.requests),
             "snapshots" => reader.list(&mut self.snapshots),
             _ => reader.skip(),
@@ -15331,7 +15331,7 @@ impl WriteJson for crate::ext::v1::storage_provider_extension::Request {
 impl ReadJson for crate::ext::v1::storage_provider_extension::Request {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "uuid" => reader.required(&mut self.uuid, &mut seen, 1),
             "call" => reader.required(&mut self.call, &mut seen, 2),
             "principal" => reader.optional(&mut self.principal),
@@ -15356,7 +15356,7 @@ impl WriteJson for crate::ext::v1::CsiPluginConfig {
 impl ReadJson for crate::ext::v1::CsiPluginConfig {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "type" => reader.required(&mut self.r#type, &mut seen, 1),
             "name" => reader.optional(&mut self.name),
             "containers" => reader.list(&mut self.containers),
@@ -15379,7 +15379,7 @@ impl WriteJson for crate::ext::v1::csi_plugin_config::Endpoint {
 impl ReadJson for crate::ext::v1::csi_plugin_config::Endpoint {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "csi_service" => reader.required_name::<crate::v1::csi_plugin_container_info::Service>(&mut self.csi_service, &mut seen, 1),
             "endpoint" => reader.required(&mut self.endpoint, &mut seen, 2),
             _ => reader.skip(),
@@ -15396,7 +15396,7 @@ impl WriteJson for crate::ext::v1::ExternalVolumes {
 }
 impl ReadJson for crate::ext::v1::ExternalVolumes {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "volumes" => reader.list(&mut self.volumes),
             _ => reader.skip(),
         })?;
@@ -15415,7 +15415,7 @@ impl WriteJson for crate::ext::v1::external_volumes::Volume {
 impl ReadJson for crate::ext::v1::external_volumes::Volume {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "claim" => reader.required(&mut self.claim, &mut seen, 1),
             "containers" => reader.list(&mut self.containers),
             "read_only" => reader.optional(&mut self.read_only),
@@ -15435,7 +15435,7 @@ impl WriteJson for crate::ext::v1::FrameworkOwner {
 impl ReadJson for crate::ext::v1::FrameworkOwner {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "framework_id" => reader.required(&mut self.framework_id, &mut seen, 1),
             "principal" => reader.required(&mut self.principal, &mut seen, 2),
             _ => reader.skip(),
@@ -15456,7 +15456,7 @@ impl WriteJson for crate::ext::v1::SecretInfo {
 impl ReadJson for crate::ext::v1::SecretInfo {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "role" => reader.required(&mut self.role, &mut seen, 1),
             "name" => reader.required(&mut self.name, &mut seen, 2),
             "updated" => reader.optional(&mut self.updated),
@@ -15477,7 +15477,7 @@ impl WriteJson for crate::ext::v1::StoredSecret {
 impl ReadJson for crate::ext::v1::StoredSecret {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "info" => reader.required(&mut self.info, &mut seen, 1),
             "encrypted" => reader.required(&mut self.encrypted, &mut seen, 2),
             _ => reader.skip(),
@@ -15495,7 +15495,7 @@ impl WriteJson for crate::ext::v1::RegistryTenants {
 }
 impl ReadJson for crate::ext::v1::RegistryTenants {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "framework_owners" => reader.list(&mut self.framework_owners),
             "secrets" => reader.list(&mut self.secrets),
             _ => reader.skip(),
@@ -15515,7 +15515,7 @@ impl WriteJson for crate::ext::v1::SecretCall {
 }
 impl ReadJson for crate::ext::v1::SecretCall {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "type" => reader.optional_name::<crate::ext::v1::secret_call::Type>(&mut self.r#type),
             "role" => reader.optional(&mut self.role),
             "name" => reader.optional(&mut self.name),
@@ -15534,7 +15534,7 @@ impl WriteJson for crate::ext::v1::SecretResponse {
 }
 impl ReadJson for crate::ext::v1::SecretResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "secrets" => reader.list(&mut self.secrets),
             _ => reader.skip(),
         })?;
@@ -15551,7 +15551,7 @@ impl WriteJson for crate::v0::DockerTaskExecutorPrepareInfo {
 }
 impl ReadJson for crate::v0::DockerTaskExecutorPrepareInfo {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "executorEnvironment" => reader.optional(&mut self.executor_environment),
             "taskEnvironment" => reader.optional(&mut self.task_environment),
             _ => reader.skip(),
@@ -15569,7 +15569,7 @@ impl WriteJson for crate::internal::AuthenticateMessage {
 impl ReadJson for crate::internal::AuthenticateMessage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "pid" => reader.required(&mut self.pid, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -15585,7 +15585,7 @@ impl WriteJson for crate::internal::AuthenticationMechanismsMessage {
 }
 impl ReadJson for crate::internal::AuthenticationMechanismsMessage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "mechanisms" => reader.list(&mut self.mechanisms),
             _ => reader.skip(),
         })?;
@@ -15603,7 +15603,7 @@ impl WriteJson for crate::internal::AuthenticationStartMessage {
 impl ReadJson for crate::internal::AuthenticationStartMessage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "mechanism" => reader.required(&mut self.mechanism, &mut seen, 1),
             "data" => reader.optional(&mut self.data),
             _ => reader.skip(),
@@ -15621,7 +15621,7 @@ impl WriteJson for crate::internal::AuthenticationStepMessage {
 impl ReadJson for crate::internal::AuthenticationStepMessage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "data" => reader.required(&mut self.data, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -15636,7 +15636,7 @@ impl WriteJson for crate::internal::AuthenticationCompletedMessage {
 }
 impl ReadJson for crate::internal::AuthenticationCompletedMessage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             _ => reader.skip(),
         })?;
         Ok(())
@@ -15650,7 +15650,7 @@ impl WriteJson for crate::internal::AuthenticationFailedMessage {
 }
 impl ReadJson for crate::internal::AuthenticationFailedMessage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             _ => reader.skip(),
         })?;
         Ok(())
@@ -15665,7 +15665,7 @@ impl WriteJson for crate::internal::AuthenticationErrorMessage {
 }
 impl ReadJson for crate::internal::AuthenticationErrorMessage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "error" => reader.optional(&mut self.error),
             _ => reader.skip(),
         })?;
@@ -15683,7 +15683,7 @@ impl WriteJson for crate::internal::slave::cni::spec::Route {
 impl ReadJson for crate::internal::slave::cni::spec::Route {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "dst" => reader.required(&mut self.dst, &mut seen, 1),
             "gw" => reader.optional(&mut self.gw),
             _ => reader.skip(),
@@ -15703,7 +15703,7 @@ impl WriteJson for crate::internal::slave::cni::spec::Dns {
 }
 impl ReadJson for crate::internal::slave::cni::spec::Dns {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "nameservers" => reader.list(&mut self.nameservers),
             "domain" => reader.optional(&mut self.domain),
             "search" => reader.list(&mut self.search),
@@ -15725,7 +15725,7 @@ impl WriteJson for crate::internal::slave::cni::spec::IpConfig {
 impl ReadJson for crate::internal::slave::cni::spec::IpConfig {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "ip" => reader.required(&mut self.ip, &mut seen, 1),
             "gateway" => reader.optional(&mut self.gateway),
             "routes" => reader.list(&mut self.routes),
@@ -15747,7 +15747,7 @@ impl WriteJson for crate::internal::slave::cni::spec::NetworkConfig {
 impl ReadJson for crate::internal::slave::cni::spec::NetworkConfig {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "name" => reader.required(&mut self.name, &mut seen, 1),
             "type" => reader.required(&mut self.r#type, &mut seen, 2),
             "ipam" => reader.optional(&mut self.ipam),
@@ -15768,7 +15768,7 @@ impl WriteJson for crate::internal::slave::cni::spec::network_config::Ipam {
 impl ReadJson for crate::internal::slave::cni::spec::network_config::Ipam {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "type" => reader.required(&mut self.r#type, &mut seen, 1),
             "routes" => reader.list(&mut self.routes),
             _ => reader.skip(),
@@ -15787,7 +15787,7 @@ impl WriteJson for crate::internal::slave::cni::spec::NetworkInfo {
 }
 impl ReadJson for crate::internal::slave::cni::spec::NetworkInfo {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "ip4" => reader.optional(&mut self.ip4),
             "ip6" => reader.optional(&mut self.ip6),
             "dns" => reader.optional(&mut self.dns),
@@ -15809,7 +15809,7 @@ impl WriteJson for crate::internal::slave::cni::spec::Error {
 impl ReadJson for crate::internal::slave::cni::spec::Error {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "cniVersion" => reader.required(&mut self.cni_version, &mut seen, 1),
             "code" => reader.required(&mut self.code, &mut seen, 2),
             "msg" => reader.required(&mut self.msg, &mut seen, 4),
@@ -15828,7 +15828,7 @@ impl WriteJson for crate::internal::Firewall {
 }
 impl ReadJson for crate::internal::Firewall {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "disabled_endpoints" => reader.optional(&mut self.disabled_endpoints),
             _ => reader.skip(),
         })?;
@@ -15844,7 +15844,7 @@ impl WriteJson for crate::internal::firewall::DisabledEndpointsRule {
 }
 impl ReadJson for crate::internal::firewall::DisabledEndpointsRule {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "paths" => reader.list(&mut self.paths),
             _ => reader.skip(),
         })?;
@@ -15861,7 +15861,7 @@ impl WriteJson for crate::internal::ContainerDnsInfo {
 }
 impl ReadJson for crate::internal::ContainerDnsInfo {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "mesos" => reader.list(&mut self.mesos),
             "docker" => reader.list(&mut self.docker),
             _ => reader.skip(),
@@ -15881,7 +15881,7 @@ impl WriteJson for crate::internal::container_dns_info::MesosInfo {
 impl ReadJson for crate::internal::container_dns_info::MesosInfo {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "network_mode" => reader.optional_name::<crate::internal::container_dns_info::mesos_info::NetworkMode>(&mut self.network_mode),
             "network_name" => reader.optional(&mut self.network_name),
             "dns" => reader.required(&mut self.dns, &mut seen, 1),
@@ -15902,7 +15902,7 @@ impl WriteJson for crate::internal::container_dns_info::DockerInfo {
 impl ReadJson for crate::internal::container_dns_info::DockerInfo {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "network_mode" => reader.optional_name::<crate::internal::container_dns_info::docker_info::NetworkMode>(&mut self.network_mode),
             "network_name" => reader.optional(&mut self.network_name),
             "dns" => reader.required(&mut self.dns, &mut seen, 1),
@@ -15922,7 +15922,7 @@ impl WriteJson for crate::internal::container_dns_info::docker_info::Dns {
 }
 impl ReadJson for crate::internal::container_dns_info::docker_info::Dns {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "nameservers" => reader.list(&mut self.nameservers),
             "search" => reader.list(&mut self.search),
             "options" => reader.list(&mut self.options),
@@ -15940,7 +15940,7 @@ impl WriteJson for crate::internal::SlaveCapabilities {
 }
 impl ReadJson for crate::internal::SlaveCapabilities {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "capabilities" => reader.list(&mut self.capabilities),
             _ => reader.skip(),
         })?;
@@ -15959,7 +15959,7 @@ impl WriteJson for crate::internal::ImageGcConfig {
 impl ReadJson for crate::internal::ImageGcConfig {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "image_disk_headroom" => reader.required(&mut self.image_disk_headroom, &mut seen, 1),
             "image_disk_watch_interval" => reader.required(&mut self.image_disk_watch_interval, &mut seen, 2),
             "excluded_images" => reader.list(&mut self.excluded_images),
@@ -15978,7 +15978,7 @@ impl WriteJson for crate::internal::log::Promise {
 impl ReadJson for crate::internal::log::Promise {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "proposal" => reader.required(&mut self.proposal, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -16002,7 +16002,7 @@ impl WriteJson for crate::internal::log::Action {
 impl ReadJson for crate::internal::log::Action {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "position" => reader.required(&mut self.position, &mut seen, 1),
             "promised" => reader.required(&mut self.promised, &mut seen, 2),
             "performed" => reader.optional(&mut self.performed),
@@ -16025,7 +16025,7 @@ impl WriteJson for crate::internal::log::action::Nop {
 }
 impl ReadJson for crate::internal::log::action::Nop {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "tombstone" => reader.optional(&mut self.tombstone),
             _ => reader.skip(),
         })?;
@@ -16043,7 +16043,7 @@ impl WriteJson for crate::internal::log::action::Append {
 impl ReadJson for crate::internal::log::action::Append {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "bytes" => reader.required(&mut self.bytes, &mut seen, 1),
             "cksum" => reader.optional(&mut self.cksum),
             _ => reader.skip(),
@@ -16061,7 +16061,7 @@ impl WriteJson for crate::internal::log::action::Truncate {
 impl ReadJson for crate::internal::log::action::Truncate {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "to" => reader.required(&mut self.to, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -16079,7 +16079,7 @@ impl WriteJson for crate::internal::log::Metadata {
 impl ReadJson for crate::internal::log::Metadata {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "status" => reader.required_name::<crate::internal::log::metadata::Status>(&mut self.status, &mut seen, 1),
             "promised" => reader.required(&mut self.promised, &mut seen, 2),
             _ => reader.skip(),
@@ -16100,7 +16100,7 @@ impl WriteJson for crate::internal::log::Record {
 impl ReadJson for crate::internal::log::Record {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "type" => reader.required_name::<crate::internal::log::record::Type>(&mut self.r#type, &mut seen, 1),
             "promise" => reader.optional(&mut self.promise),
             "action" => reader.optional(&mut self.action),
@@ -16121,7 +16121,7 @@ impl WriteJson for crate::internal::log::PromiseRequest {
 impl ReadJson for crate::internal::log::PromiseRequest {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "proposal" => reader.required(&mut self.proposal, &mut seen, 1),
             "position" => reader.optional(&mut self.position),
             _ => reader.skip(),
@@ -16143,7 +16143,7 @@ impl WriteJson for crate::internal::log::PromiseResponse {
 impl ReadJson for crate::internal::log::PromiseResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "okay" => reader.required(&mut self.okay, &mut seen, 1),
             "type" => reader.optional_name::<crate::internal::log::promise_response::Type>(&mut self.r#type),
             "proposal" => reader.required(&mut self.proposal, &mut seen, 2),
@@ -16170,7 +16170,7 @@ impl WriteJson for crate::internal::log::WriteRequest {
 impl ReadJson for crate::internal::log::WriteRequest {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "proposal" => reader.required(&mut self.proposal, &mut seen, 1),
             "position" => reader.required(&mut self.position, &mut seen, 2),
             "learned" => reader.optional(&mut self.learned),
@@ -16196,7 +16196,7 @@ impl WriteJson for crate::internal::log::WriteResponse {
 impl ReadJson for crate::internal::log::WriteResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "okay" => reader.required(&mut self.okay, &mut seen, 1),
             "type" => reader.optional_name::<crate::internal::log::write_response::Type>(&mut self.r#type),
             "proposal" => reader.required(&mut self.proposal, &mut seen, 2),
@@ -16216,7 +16216,7 @@ impl WriteJson for crate::internal::log::LearnedMessage {
 impl ReadJson for crate::internal::log::LearnedMessage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "action" => reader.required(&mut self.action, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -16231,7 +16231,7 @@ impl WriteJson for crate::internal::log::RecoverRequest {
 }
 impl ReadJson for crate::internal::log::RecoverRequest {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             _ => reader.skip(),
         })?;
         Ok(())
@@ -16249,7 +16249,7 @@ impl WriteJson for crate::internal::log::RecoverResponse {
 impl ReadJson for crate::internal::log::RecoverResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "status" => reader.required_name::<crate::internal::log::metadata::Status>(&mut self.status, &mut seen, 1),
             "begin" => reader.optional(&mut self.begin),
             "end" => reader.optional(&mut self.end),
@@ -16274,7 +16274,7 @@ impl WriteJson for crate::internal::StatusUpdate {
 impl ReadJson for crate::internal::StatusUpdate {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "framework_id" => reader.required(&mut self.framework_id, &mut seen, 1),
             "executor_id" => reader.optional(&mut self.executor_id),
             "slave_id" => reader.optional(&mut self.slave_id),
@@ -16299,7 +16299,7 @@ impl WriteJson for crate::internal::StatusUpdateRecord {
 impl ReadJson for crate::internal::StatusUpdateRecord {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "type" => reader.required_name::<crate::internal::status_update_record::Type>(&mut self.r#type, &mut seen, 1),
             "update" => reader.optional(&mut self.update),
             "uuid" => reader.optional(&mut self.uuid),
@@ -16318,7 +16318,7 @@ impl WriteJson for crate::internal::SubmitSchedulerRequest {
 impl ReadJson for crate::internal::SubmitSchedulerRequest {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "name" => reader.required(&mut self.name, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -16335,7 +16335,7 @@ impl WriteJson for crate::internal::SubmitSchedulerResponse {
 impl ReadJson for crate::internal::SubmitSchedulerResponse {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "okay" => reader.required(&mut self.okay, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -16355,7 +16355,7 @@ impl WriteJson for crate::internal::ExecutorToFrameworkMessage {
 impl ReadJson for crate::internal::ExecutorToFrameworkMessage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "slave_id" => reader.required(&mut self.slave_id, &mut seen, 1),
             "framework_id" => reader.required(&mut self.framework_id, &mut seen, 2),
             "executor_id" => reader.required(&mut self.executor_id, &mut seen, 4),
@@ -16378,7 +16378,7 @@ impl WriteJson for crate::internal::FrameworkToExecutorMessage {
 impl ReadJson for crate::internal::FrameworkToExecutorMessage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "slave_id" => reader.required(&mut self.slave_id, &mut seen, 1),
             "framework_id" => reader.required(&mut self.framework_id, &mut seen, 2),
             "executor_id" => reader.required(&mut self.executor_id, &mut seen, 4),
@@ -16398,7 +16398,7 @@ impl WriteJson for crate::internal::RegisterFrameworkMessage {
 impl ReadJson for crate::internal::RegisterFrameworkMessage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "framework" => reader.required(&mut self.framework, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -16416,7 +16416,7 @@ impl WriteJson for crate::internal::ReregisterFrameworkMessage {
 impl ReadJson for crate::internal::ReregisterFrameworkMessage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "framework" => reader.required(&mut self.framework, &mut seen, 1),
             "failover" => reader.required(&mut self.failover, &mut seen, 2),
             _ => reader.skip(),
@@ -16435,7 +16435,7 @@ impl WriteJson for crate::internal::FrameworkRegisteredMessage {
 impl ReadJson for crate::internal::FrameworkRegisteredMessage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "framework_id" => reader.required(&mut self.framework_id, &mut seen, 1),
             "master_info" => reader.required(&mut self.master_info, &mut seen, 2),
             _ => reader.skip(),
@@ -16454,7 +16454,7 @@ impl WriteJson for crate::internal::FrameworkReregisteredMessage {
 impl ReadJson for crate::internal::FrameworkReregisteredMessage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "framework_id" => reader.required(&mut self.framework_id, &mut seen, 1),
             "master_info" => reader.required(&mut self.master_info, &mut seen, 2),
             _ => reader.skip(),
@@ -16472,7 +16472,7 @@ impl WriteJson for crate::internal::UnregisterFrameworkMessage {
 impl ReadJson for crate::internal::UnregisterFrameworkMessage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "framework_id" => reader.required(&mut self.framework_id, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -16489,7 +16489,7 @@ impl WriteJson for crate::internal::DeactivateFrameworkMessage {
 impl ReadJson for crate::internal::DeactivateFrameworkMessage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "framework_id" => reader.required(&mut self.framework_id, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -16507,7 +16507,7 @@ impl WriteJson for crate::internal::ResourceRequestMessage {
 impl ReadJson for crate::internal::ResourceRequestMessage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "framework_id" => reader.required(&mut self.framework_id, &mut seen, 1),
             "requests" => reader.list(&mut self.requests),
             _ => reader.skip(),
@@ -16525,7 +16525,7 @@ impl WriteJson for crate::internal::ResourceOffersMessage {
 }
 impl ReadJson for crate::internal::ResourceOffersMessage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "offers" => reader.list(&mut self.offers),
             "pids" => reader.list(&mut self.pids),
             _ => reader.skip(),
@@ -16543,7 +16543,7 @@ impl WriteJson for crate::internal::InverseOffersMessage {
 }
 impl ReadJson for crate::internal::InverseOffersMessage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "inverse_offers" => reader.list(&mut self.inverse_offers),
             "pids" => reader.list(&mut self.pids),
             _ => reader.skip(),
@@ -16564,7 +16564,7 @@ impl WriteJson for crate::internal::LaunchTasksMessage {
 impl ReadJson for crate::internal::LaunchTasksMessage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "framework_id" => reader.required(&mut self.framework_id, &mut seen, 1),
             "tasks" => reader.list(&mut self.tasks),
             "filters" => reader.required(&mut self.filters, &mut seen, 2),
@@ -16584,7 +16584,7 @@ impl WriteJson for crate::internal::RescindResourceOfferMessage {
 impl ReadJson for crate::internal::RescindResourceOfferMessage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "offer_id" => reader.required(&mut self.offer_id, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -16601,7 +16601,7 @@ impl WriteJson for crate::internal::RescindInverseOfferMessage {
 impl ReadJson for crate::internal::RescindInverseOfferMessage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "inverse_offer_id" => reader.required(&mut self.inverse_offer_id, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -16619,7 +16619,7 @@ impl WriteJson for crate::internal::ReviveOffersMessage {
 impl ReadJson for crate::internal::ReviveOffersMessage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "framework_id" => reader.required(&mut self.framework_id, &mut seen, 1),
             "roles" => reader.list(&mut self.roles),
             _ => reader.skip(),
@@ -16642,7 +16642,7 @@ impl WriteJson for crate::internal::RunTaskMessage {
 impl ReadJson for crate::internal::RunTaskMessage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "framework_id" => reader.optional(&mut self.framework_id),
             "framework" => reader.required(&mut self.framework, &mut seen, 1),
             "task" => reader.required(&mut self.task, &mut seen, 2),
@@ -16668,7 +16668,7 @@ impl WriteJson for crate::internal::RunTaskGroupMessage {
 impl ReadJson for crate::internal::RunTaskGroupMessage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "framework" => reader.required(&mut self.framework, &mut seen, 1),
             "executor" => reader.required(&mut self.executor, &mut seen, 2),
             "task_group" => reader.required(&mut self.task_group, &mut seen, 4),
@@ -16691,7 +16691,7 @@ impl WriteJson for crate::internal::KillTaskMessage {
 impl ReadJson for crate::internal::KillTaskMessage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "framework_id" => reader.required(&mut self.framework_id, &mut seen, 1),
             "task_id" => reader.required(&mut self.task_id, &mut seen, 2),
             "kill_policy" => reader.optional(&mut self.kill_policy),
@@ -16711,7 +16711,7 @@ impl WriteJson for crate::internal::StatusUpdateMessage {
 impl ReadJson for crate::internal::StatusUpdateMessage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "update" => reader.required(&mut self.update, &mut seen, 1),
             "pid" => reader.optional(&mut self.pid),
             _ => reader.skip(),
@@ -16732,7 +16732,7 @@ impl WriteJson for crate::internal::StatusUpdateAcknowledgementMessage {
 impl ReadJson for crate::internal::StatusUpdateAcknowledgementMessage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "slave_id" => reader.required(&mut self.slave_id, &mut seen, 1),
             "framework_id" => reader.required(&mut self.framework_id, &mut seen, 2),
             "task_id" => reader.required(&mut self.task_id, &mut seen, 4),
@@ -16754,7 +16754,7 @@ impl WriteJson for crate::internal::AcknowledgeOperationStatusMessage {
 impl ReadJson for crate::internal::AcknowledgeOperationStatusMessage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "status_uuid" => reader.required(&mut self.status_uuid, &mut seen, 1),
             "operation_uuid" => reader.required(&mut self.operation_uuid, &mut seen, 2),
             "resource_provider_id" => reader.optional(&mut self.resource_provider_id),
@@ -16773,7 +16773,7 @@ impl WriteJson for crate::internal::LostSlaveMessage {
 impl ReadJson for crate::internal::LostSlaveMessage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "slave_id" => reader.required(&mut self.slave_id, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -16792,7 +16792,7 @@ impl WriteJson for crate::internal::ReconcileTasksMessage {
 impl ReadJson for crate::internal::ReconcileTasksMessage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "framework_id" => reader.required(&mut self.framework_id, &mut seen, 1),
             "statuses" => reader.list(&mut self.statuses),
             "framework" => reader.optional(&mut self.framework),
@@ -16810,7 +16810,7 @@ impl WriteJson for crate::internal::ReconcileOperationsMessage {
 }
 impl ReadJson for crate::internal::ReconcileOperationsMessage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "operations" => reader.list(&mut self.operations),
             _ => reader.skip(),
         })?;
@@ -16829,7 +16829,7 @@ impl WriteJson for crate::internal::reconcile_operations_message::Operation {
 impl ReadJson for crate::internal::reconcile_operations_message::Operation {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "operation_uuid" => reader.required(&mut self.operation_uuid, &mut seen, 1),
             "resource_provider_id" => reader.optional(&mut self.resource_provider_id),
             "operation_id" => reader.optional(&mut self.operation_id),
@@ -16848,7 +16848,7 @@ impl WriteJson for crate::internal::FrameworkErrorMessage {
 impl ReadJson for crate::internal::FrameworkErrorMessage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "message" => reader.required(&mut self.message, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -16869,7 +16869,7 @@ impl WriteJson for crate::internal::RegisterSlaveMessage {
 impl ReadJson for crate::internal::RegisterSlaveMessage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "slave" => reader.required(&mut self.slave, &mut seen, 1),
             "checkpointed_resources" => reader.list(&mut self.checkpointed_resources),
             "version" => reader.optional(&mut self.version),
@@ -16898,7 +16898,7 @@ impl WriteJson for crate::internal::ReregisterSlaveMessage {
 impl ReadJson for crate::internal::ReregisterSlaveMessage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "slave" => reader.required(&mut self.slave, &mut seen, 1),
             "checkpointed_resources" => reader.list(&mut self.checkpointed_resources),
             "executor_infos" => reader.list(&mut self.executor_infos),
@@ -16924,7 +16924,7 @@ impl WriteJson for crate::internal::SlaveRegisteredMessage {
 impl ReadJson for crate::internal::SlaveRegisteredMessage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "slave_id" => reader.required(&mut self.slave_id, &mut seen, 1),
             "connection" => reader.optional(&mut self.connection),
             _ => reader.skip(),
@@ -16944,7 +16944,7 @@ impl WriteJson for crate::internal::SlaveReregisteredMessage {
 impl ReadJson for crate::internal::SlaveReregisteredMessage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "slave_id" => reader.required(&mut self.slave_id, &mut seen, 1),
             "reconciliations" => reader.list(&mut self.reconciliations),
             "connection" => reader.optional(&mut self.connection),
@@ -16963,7 +16963,7 @@ impl WriteJson for crate::internal::UnregisterSlaveMessage {
 impl ReadJson for crate::internal::UnregisterSlaveMessage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "slave_id" => reader.required(&mut self.slave_id, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -16979,7 +16979,7 @@ impl WriteJson for crate::internal::MasterSlaveConnection {
 }
 impl ReadJson for crate::internal::MasterSlaveConnection {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "total_ping_timeout_seconds" => reader.optional(&mut self.total_ping_timeout_seconds),
             _ => reader.skip(),
         })?;
@@ -16996,7 +16996,7 @@ impl WriteJson for crate::internal::PingSlaveMessage {
 impl ReadJson for crate::internal::PingSlaveMessage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "connected" => reader.required(&mut self.connected, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -17011,7 +17011,7 @@ impl WriteJson for crate::internal::PongSlaveMessage {
 }
 impl ReadJson for crate::internal::PongSlaveMessage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             _ => reader.skip(),
         })?;
         Ok(())
@@ -17027,7 +17027,7 @@ impl WriteJson for crate::internal::ShutdownFrameworkMessage {
 impl ReadJson for crate::internal::ShutdownFrameworkMessage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "framework_id" => reader.required(&mut self.framework_id, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -17044,7 +17044,7 @@ impl WriteJson for crate::internal::ShutdownExecutorMessage {
 }
 impl ReadJson for crate::internal::ShutdownExecutorMessage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "executor_id" => reader.optional(&mut self.executor_id),
             "framework_id" => reader.optional(&mut self.framework_id),
             _ => reader.skip(),
@@ -17064,7 +17064,7 @@ impl WriteJson for crate::internal::UpdateFrameworkMessage {
 impl ReadJson for crate::internal::UpdateFrameworkMessage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "framework_id" => reader.required(&mut self.framework_id, &mut seen, 1),
             "pid" => reader.optional(&mut self.pid),
             "framework_info" => reader.optional(&mut self.framework_info),
@@ -17082,7 +17082,7 @@ impl WriteJson for crate::internal::CheckpointResourcesMessage {
 }
 impl ReadJson for crate::internal::CheckpointResourcesMessage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "resources" => reader.list(&mut self.resources),
             _ => reader.skip(),
         })?;
@@ -17100,7 +17100,7 @@ impl WriteJson for crate::internal::ResourceVersionUuid {
 impl ReadJson for crate::internal::ResourceVersionUuid {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "resource_provider_id" => reader.optional(&mut self.resource_provider_id),
             "uuid" => reader.required(&mut self.uuid, &mut seen, 1),
             _ => reader.skip(),
@@ -17123,7 +17123,7 @@ impl WriteJson for crate::internal::UpdateSlaveMessage {
 impl ReadJson for crate::internal::UpdateSlaveMessage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "slave_id" => reader.required(&mut self.slave_id, &mut seen, 1),
             "update_oversubscribed_resources" => reader.optional(&mut self.update_oversubscribed_resources),
             "oversubscribed_resources" => reader.list(&mut self.oversubscribed_resources),
@@ -17144,7 +17144,7 @@ impl WriteJson for crate::internal::update_slave_message::Operations {
 }
 impl ReadJson for crate::internal::update_slave_message::Operations {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "operations" => reader.list(&mut self.operations),
             _ => reader.skip(),
         })?;
@@ -17164,7 +17164,7 @@ impl WriteJson for crate::internal::update_slave_message::ResourceProvider {
 impl ReadJson for crate::internal::update_slave_message::ResourceProvider {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "info" => reader.optional(&mut self.info),
             "total_resources" => reader.list(&mut self.total_resources),
             "operations" => reader.required(&mut self.operations, &mut seen, 1),
@@ -17183,7 +17183,7 @@ impl WriteJson for crate::internal::update_slave_message::ResourceProviders {
 }
 impl ReadJson for crate::internal::update_slave_message::ResourceProviders {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "providers" => reader.list(&mut self.providers),
             _ => reader.skip(),
         })?;
@@ -17204,7 +17204,7 @@ impl WriteJson for crate::internal::UpdateOperationStatusMessage {
 impl ReadJson for crate::internal::UpdateOperationStatusMessage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "framework_id" => reader.optional(&mut self.framework_id),
             "slave_id" => reader.optional(&mut self.slave_id),
             "status" => reader.required(&mut self.status, &mut seen, 1),
@@ -17227,7 +17227,7 @@ impl WriteJson for crate::internal::UpdateOperationStatusRecord {
 impl ReadJson for crate::internal::UpdateOperationStatusRecord {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "type" => reader.required_name::<crate::internal::update_operation_status_record::Type>(&mut self.r#type, &mut seen, 1),
             "update" => reader.optional(&mut self.update),
             "uuid" => reader.optional(&mut self.uuid),
@@ -17249,7 +17249,7 @@ impl WriteJson for crate::internal::ApplyOperationMessage {
 impl ReadJson for crate::internal::ApplyOperationMessage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "framework_id" => reader.optional(&mut self.framework_id),
             "operation_info" => reader.required(&mut self.operation_info, &mut seen, 1),
             "operation_uuid" => reader.required(&mut self.operation_uuid, &mut seen, 2),
@@ -17270,7 +17270,7 @@ impl WriteJson for crate::internal::ResourceProviderCallMessage {
 impl ReadJson for crate::internal::ResourceProviderCallMessage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "call" => reader.required(&mut self.call, &mut seen, 1),
             "uuid" => reader.optional(&mut self.uuid),
             _ => reader.skip(),
@@ -17290,7 +17290,7 @@ impl WriteJson for crate::internal::ResourceProviderEventMessage {
 impl ReadJson for crate::internal::ResourceProviderEventMessage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "resource_provider_id" => reader.required(&mut self.resource_provider_id, &mut seen, 1),
             "event" => reader.required(&mut self.event, &mut seen, 2),
             "uuid" => reader.optional(&mut self.uuid),
@@ -17310,7 +17310,7 @@ impl WriteJson for crate::internal::RegisterExecutorMessage {
 impl ReadJson for crate::internal::RegisterExecutorMessage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "framework_id" => reader.required(&mut self.framework_id, &mut seen, 1),
             "executor_id" => reader.required(&mut self.executor_id, &mut seen, 2),
             _ => reader.skip(),
@@ -17332,7 +17332,7 @@ impl WriteJson for crate::internal::ExecutorRegisteredMessage {
 impl ReadJson for crate::internal::ExecutorRegisteredMessage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "executor_info" => reader.required(&mut self.executor_info, &mut seen, 1),
             "framework_id" => reader.required(&mut self.framework_id, &mut seen, 2),
             "framework_info" => reader.required(&mut self.framework_info, &mut seen, 4),
@@ -17354,7 +17354,7 @@ impl WriteJson for crate::internal::ExecutorReregisteredMessage {
 impl ReadJson for crate::internal::ExecutorReregisteredMessage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "slave_id" => reader.required(&mut self.slave_id, &mut seen, 1),
             "slave_info" => reader.required(&mut self.slave_info, &mut seen, 2),
             _ => reader.skip(),
@@ -17375,7 +17375,7 @@ impl WriteJson for crate::internal::ExitedExecutorMessage {
 impl ReadJson for crate::internal::ExitedExecutorMessage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "slave_id" => reader.required(&mut self.slave_id, &mut seen, 1),
             "framework_id" => reader.required(&mut self.framework_id, &mut seen, 2),
             "executor_id" => reader.required(&mut self.executor_id, &mut seen, 4),
@@ -17395,7 +17395,7 @@ impl WriteJson for crate::internal::ReconnectExecutorMessage {
 impl ReadJson for crate::internal::ReconnectExecutorMessage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "slave_id" => reader.required(&mut self.slave_id, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -17415,7 +17415,7 @@ impl WriteJson for crate::internal::ReregisterExecutorMessage {
 impl ReadJson for crate::internal::ReregisterExecutorMessage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "executor_id" => reader.required(&mut self.executor_id, &mut seen, 1),
             "framework_id" => reader.required(&mut self.framework_id, &mut seen, 2),
             "tasks" => reader.list(&mut self.tasks),
@@ -17434,7 +17434,7 @@ impl WriteJson for crate::internal::ShutdownMessage {
 }
 impl ReadJson for crate::internal::ShutdownMessage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "message" => reader.optional(&mut self.message),
             _ => reader.skip(),
         })?;
@@ -17450,7 +17450,7 @@ impl WriteJson for crate::internal::Archive {
 }
 impl ReadJson for crate::internal::Archive {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "frameworks" => reader.list(&mut self.frameworks),
             _ => reader.skip(),
         })?;
@@ -17469,7 +17469,7 @@ impl WriteJson for crate::internal::archive::Framework {
 impl ReadJson for crate::internal::archive::Framework {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "framework_info" => reader.required(&mut self.framework_info, &mut seen, 1),
             "pid" => reader.optional(&mut self.pid),
             "tasks" => reader.list(&mut self.tasks),
@@ -17491,7 +17491,7 @@ impl WriteJson for crate::internal::TaskHealthStatus {
 impl ReadJson for crate::internal::TaskHealthStatus {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "task_id" => reader.required(&mut self.task_id, &mut seen, 1),
             "healthy" => reader.required(&mut self.healthy, &mut seen, 2),
             "kill_task" => reader.optional(&mut self.kill_task),
@@ -17510,7 +17510,7 @@ impl WriteJson for crate::internal::HookExecuted {
 }
 impl ReadJson for crate::internal::HookExecuted {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "module" => reader.optional(&mut self.module),
             _ => reader.skip(),
         })?;
@@ -17527,7 +17527,7 @@ impl WriteJson for crate::internal::DrainSlaveMessage {
 impl ReadJson for crate::internal::DrainSlaveMessage {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "config" => reader.required(&mut self.config, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -17546,7 +17546,7 @@ impl WriteJson for crate::resource_provider::registry::ResourceProvider {
 impl ReadJson for crate::resource_provider::registry::ResourceProvider {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "id" => reader.required(&mut self.id, &mut seen, 1),
             "type" => reader.optional(&mut self.r#type),
             "name" => reader.optional(&mut self.name),
@@ -17565,7 +17565,7 @@ impl WriteJson for crate::resource_provider::registry::Registry {
 }
 impl ReadJson for crate::resource_provider::registry::Registry {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "resource_providers" => reader.list(&mut self.resource_providers),
             "removed_resource_providers" => reader.list(&mut self.removed_resource_providers),
             _ => reader.skip(),
@@ -17592,7 +17592,7 @@ impl WriteJson for crate::internal::Registry {
 }
 impl ReadJson for crate::internal::Registry {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "master" => reader.optional(&mut self.master),
             "slaves" => reader.optional(&mut self.slaves),
             "unreachable" => reader.optional(&mut self.unreachable),
@@ -17619,7 +17619,7 @@ impl WriteJson for crate::internal::registry::Master {
 impl ReadJson for crate::internal::registry::Master {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "info" => reader.required(&mut self.info, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -17638,7 +17638,7 @@ impl WriteJson for crate::internal::registry::Slave {
 impl ReadJson for crate::internal::registry::Slave {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "info" => reader.required(&mut self.info, &mut seen, 1),
             "drain_info" => reader.optional(&mut self.drain_info),
             "deactivated" => reader.optional(&mut self.deactivated),
@@ -17656,7 +17656,7 @@ impl WriteJson for crate::internal::registry::Slaves {
 }
 impl ReadJson for crate::internal::registry::Slaves {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "slaves" => reader.list(&mut self.slaves),
             _ => reader.skip(),
         })?;
@@ -17676,7 +17676,7 @@ impl WriteJson for crate::internal::registry::UnreachableSlave {
 impl ReadJson for crate::internal::registry::UnreachableSlave {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "id" => reader.required(&mut self.id, &mut seen, 1),
             "timestamp" => reader.required(&mut self.timestamp, &mut seen, 2),
             "drain_info" => reader.optional(&mut self.drain_info),
@@ -17695,7 +17695,7 @@ impl WriteJson for crate::internal::registry::UnreachableSlaves {
 }
 impl ReadJson for crate::internal::registry::UnreachableSlaves {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "slaves" => reader.list(&mut self.slaves),
             _ => reader.skip(),
         })?;
@@ -17713,7 +17713,7 @@ impl WriteJson for crate::internal::registry::GoneSlave {
 impl ReadJson for crate::internal::registry::GoneSlave {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "id" => reader.required(&mut self.id, &mut seen, 1),
             "timestamp" => reader.required(&mut self.timestamp, &mut seen, 2),
             _ => reader.skip(),
@@ -17730,7 +17730,7 @@ impl WriteJson for crate::internal::registry::GoneSlaves {
 }
 impl ReadJson for crate::internal::registry::GoneSlaves {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "slaves" => reader.list(&mut self.slaves),
             _ => reader.skip(),
         })?;
@@ -17747,7 +17747,7 @@ impl WriteJson for crate::internal::registry::Machine {
 impl ReadJson for crate::internal::registry::Machine {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "info" => reader.required(&mut self.info, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -17763,7 +17763,7 @@ impl WriteJson for crate::internal::registry::Machines {
 }
 impl ReadJson for crate::internal::registry::Machines {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "machines" => reader.list(&mut self.machines),
             _ => reader.skip(),
         })?;
@@ -17780,7 +17780,7 @@ impl WriteJson for crate::internal::registry::Quota {
 impl ReadJson for crate::internal::registry::Quota {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "info" => reader.required(&mut self.info, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -17797,7 +17797,7 @@ impl WriteJson for crate::internal::registry::Weight {
 impl ReadJson for crate::internal::registry::Weight {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "info" => reader.required(&mut self.info, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -17814,7 +17814,7 @@ impl WriteJson for crate::internal::registry::MinimumCapability {
 impl ReadJson for crate::internal::registry::MinimumCapability {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "capability" => reader.required(&mut self.capability, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -17832,7 +17832,7 @@ impl WriteJson for crate::internal::slave::docker::Image {
 impl ReadJson for crate::internal::slave::docker::Image {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "reference" => reader.required(&mut self.reference, &mut seen, 1),
             "layer_ids" => reader.list(&mut self.layer_ids),
             _ => reader.skip(),
@@ -17849,7 +17849,7 @@ impl WriteJson for crate::internal::slave::docker::Images {
 }
 impl ReadJson for crate::internal::slave::docker::Images {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "images" => reader.list(&mut self.images),
             _ => reader.skip(),
         })?;
@@ -17867,7 +17867,7 @@ impl WriteJson for crate::internal::slave::DockerVolume {
 impl ReadJson for crate::internal::slave::DockerVolume {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "driver" => reader.required(&mut self.driver, &mut seen, 1),
             "name" => reader.required(&mut self.name, &mut seen, 2),
             _ => reader.skip(),
@@ -17884,7 +17884,7 @@ impl WriteJson for crate::internal::slave::DockerVolumes {
 }
 impl ReadJson for crate::internal::slave::DockerVolumes {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "volumes" => reader.list(&mut self.volumes),
             _ => reader.skip(),
         })?;
@@ -17903,7 +17903,7 @@ impl WriteJson for crate::internal::state::Entry {
 impl ReadJson for crate::internal::state::Entry {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "name" => reader.required(&mut self.name, &mut seen, 1),
             "uuid" => reader.required(&mut self.uuid, &mut seen, 2),
             "value" => reader.required(&mut self.value, &mut seen, 4),
@@ -17925,7 +17925,7 @@ impl WriteJson for crate::internal::state::Operation {
 impl ReadJson for crate::internal::state::Operation {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "type" => reader.required_name::<crate::internal::state::operation::Type>(&mut self.r#type, &mut seen, 1),
             "snapshot" => reader.optional(&mut self.snapshot),
             "diff" => reader.optional(&mut self.diff),
@@ -17945,7 +17945,7 @@ impl WriteJson for crate::internal::state::operation::Snapshot {
 impl ReadJson for crate::internal::state::operation::Snapshot {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "entry" => reader.required(&mut self.entry, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -17962,7 +17962,7 @@ impl WriteJson for crate::internal::state::operation::Diff {
 impl ReadJson for crate::internal::state::operation::Diff {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "entry" => reader.required(&mut self.entry, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -17979,7 +17979,7 @@ impl WriteJson for crate::internal::state::operation::Expunge {
 impl ReadJson for crate::internal::state::operation::Expunge {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "name" => reader.required(&mut self.name, &mut seen, 1),
             _ => reader.skip(),
         })?;
@@ -17995,7 +17995,7 @@ impl WriteJson for crate::v0::Modules {
 }
 impl ReadJson for crate::v0::Modules {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "libraries" => reader.list(&mut self.libraries),
             _ => reader.skip(),
         })?;
@@ -18013,7 +18013,7 @@ impl WriteJson for crate::v0::modules::Library {
 }
 impl ReadJson for crate::v0::modules::Library {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "file" => reader.optional(&mut self.file),
             "name" => reader.optional(&mut self.name),
             "modules" => reader.list(&mut self.modules),
@@ -18032,7 +18032,7 @@ impl WriteJson for crate::v0::modules::library::Module {
 }
 impl ReadJson for crate::v0::modules::library::Module {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "name" => reader.optional(&mut self.name),
             "parameters" => reader.list(&mut self.parameters),
             _ => reader.skip(),
@@ -18049,7 +18049,7 @@ impl WriteJson for crate::resource_provider::DiskProfileMapping {
 }
 impl ReadJson for crate::resource_provider::DiskProfileMapping {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "profile_matrix" => reader.map(&mut self.profile_matrix),
             _ => reader.skip(),
         })?;
@@ -18066,7 +18066,7 @@ impl WriteJson for crate::resource_provider::disk_profile_mapping::CsiManifest {
 }
 impl ReadJson for crate::resource_provider::disk_profile_mapping::CsiManifest {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "volume_capabilities" => reader.optional(&mut self.volume_capabilities),
             "create_parameters" => reader.map(&mut self.create_parameters),
             _ => reader.skip(),
@@ -18084,7 +18084,7 @@ impl WriteJson for crate::resource_provider::ResourceProviderState {
 }
 impl ReadJson for crate::resource_provider::ResourceProviderState {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "operations" => reader.list(&mut self.operations),
             "resources" => reader.list(&mut self.resources),
             _ => reader.skip(),
@@ -18109,7 +18109,7 @@ impl WriteJson for crate::v0::Uri {
 impl ReadJson for crate::v0::Uri {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
         let mut seen = 0;
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "scheme" => reader.required(&mut self.scheme, &mut seen, 1),
             "user" => reader.optional(&mut self.user),
             "password" => reader.optional(&mut self.password),

@@ -62,10 +62,10 @@ impl<'a> Reader<'a> {
     }
 
     /// Reads an object, calling `member` with each key while positioned at its value.
-    #[inline]
+    #[inline(never)]
     pub(crate) fn object(
         &mut self,
-        mut member: impl FnMut(&mut Self, &str) -> Result<(), Failure>,
+        member: &mut dyn FnMut(&mut Self, &str) -> Result<(), Failure>,
     ) -> Result<(), Failure> {
         let mut more = self.begin(b'{', b'}', "an object")?;
         while more {
@@ -132,11 +132,11 @@ impl<'a> Reader<'a> {
     pub(crate) fn map<V: ReadJson>(&mut self, slot: &mut BTreeMap<String, V>) -> Result<(), Failure> {
         slot.clear();
         if self.peek()? == b'{' && !self.is_map_entry()? {
-            return self.object(|reader, key| reader.implicit(slot.entry(key.to_owned()).or_default()));
+            return self.object(&mut |reader, key| reader.implicit(slot.entry(key.to_owned()).or_default()));
         }
         self.each(&mut |reader| {
             let (mut key, mut value) = (String::new(), V::default());
-            reader.object(|reader, name| match name {
+            reader.object(&mut |reader, name| match name {
                 "key" => reader.implicit(&mut key),
                 "value" => reader.implicit(&mut value),
                 _ => reader.skip(),
@@ -150,7 +150,7 @@ impl<'a> Reader<'a> {
     fn is_map_entry(&mut self) -> Result<bool, Failure> {
         let start = self.position;
         let (mut has_key, mut has_value, mut has_other) = (false, false, false);
-        self.object(|reader, name| {
+        self.object(&mut |reader, name| {
             match name {
                 "key" => has_key = true,
                 "value" => has_value = true,

@@ -19,7 +19,7 @@ impl WriteJson for BoolValue {
 
 impl ReadJson for BoolValue {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "value" => reader.implicit(&mut self.0),
             _ => reader.skip(),
         })
@@ -37,7 +37,7 @@ impl WriteJson for Timestamp {
 
 impl ReadJson for Timestamp {
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
-        reader.object(|reader, key| match key {
+        reader.object(&mut |reader, key| match key {
             "seconds" => reader.implicit(&mut self.seconds),
             "nanos" => reader.implicit(&mut self.nanos),
             _ => reader.skip(),

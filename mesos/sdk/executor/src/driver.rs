@@ -69,10 +69,12 @@ impl<E: Executor> Driver<E> {
         F::Output: Send + 'static,
     {
         let driver = self.clone();
-        tokio::spawn(async move {
+        // Boxed, so that tokio's task code is not compiled for each future.
+        let task: futures::future::BoxFuture<'static, ()> = Box::pin(async move {
             let output = future.await;
             driver.tell(move |executor, driver| f(executor, driver, output));
         });
+        tokio::spawn(task);
     }
 
     /// Calls `f` on the executor once `duration` has passed.

@@ -160,7 +160,7 @@ fn reader(message: &Message) -> String {
     format!(
         "impl ReadJson for {path} {{
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {{
-{seen}        reader.object(|reader, key| match key {{
+{seen}        reader.object(&mut |reader, key| match key {{
 {arms}            _ => reader.skip(),
         }})?;
         {check}
