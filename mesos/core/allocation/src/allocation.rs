@@ -250,14 +250,14 @@ impl Allocation {
 
     /// Disables a fix, for mutation tests.
     #[doc(hidden)]
-    #[cfg(feature = "mutations")]
+    #[cfg(test)]
     pub fn turn_off(&mut self, fix: crate::Fix) {
         self.mutations.turn_off(fix);
     }
 
     /// Makes runs visit agents in insertion order. A new agent takes the slot of a removed one.
     #[doc(hidden)]
-    #[cfg(feature = "mutations")]
+    #[cfg(test)]
     pub fn disable_shuffling(&mut self) {
         self.mutations.disable_shuffling();
     }

@@ -78,6 +78,8 @@ mod round_robin;
 mod run;
 mod table;
 mod tally;
+#[cfg(test)]
+mod tests;
 mod tree;
 
 pub use allocation::{Allocation, RoleStatus};
@@ -85,7 +87,7 @@ pub use constraints::Constraints;
 pub use explain::{Explanation, FrameworkExplanation, FrameworkState, RoleHierarchy, TreeShare};
 pub use input::Input;
 #[doc(hidden)]
-#[cfg(feature = "mutations")]
+#[cfg(test)]
 pub use mutation::Fix;
 pub use options::Options;
 pub use output::Output;

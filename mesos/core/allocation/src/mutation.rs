@@ -2,7 +2,7 @@
 //! make runs predictable.
 
 /// A fix to the quota handling of Mesos versions before 1.5.
-#[cfg_attr(not(feature = "mutations"), allow(unreachable_pub))]
+#[cfg_attr(not(test), allow(unreachable_pub))]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fix {
     /// MESOS-4527: reservations count against a quota, whether used or not.
@@ -21,36 +21,36 @@ pub enum Fix {
 /// The disabled fix, if any, and whether shuffling is disabled. Only tests change the defaults.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Mutations {
-    #[cfg(feature = "mutations")]
+    #[cfg(test)]
     off: Option<Fix>,
-    #[cfg(feature = "mutations")]
+    #[cfg(test)]
     shuffling_disabled: bool,
 }
 
 impl Mutations {
-    #[cfg(feature = "mutations")]
+    #[cfg(test)]
     pub(crate) fn turn_off(&mut self, fix: Fix) {
         self.off = Some(fix);
     }
 
-    #[cfg(feature = "mutations")]
+    #[cfg(test)]
     pub(crate) fn disable_shuffling(&mut self) {
         self.shuffling_disabled = true;
     }
 
     /// Returns whether runs visit agents in key order.
     pub(crate) fn keep_order(self) -> bool {
-        #[cfg(feature = "mutations")]
+        #[cfg(test)]
         return self.shuffling_disabled;
-        #[cfg(not(feature = "mutations"))]
+        #[cfg(not(test))]
         false
     }
 
     /// Returns whether a fix is disabled.
     pub(crate) fn lacks(self, fix: Fix) -> bool {
-        #[cfg(feature = "mutations")]
+        #[cfg(test)]
         let off = self.off == Some(fix);
-        #[cfg(not(feature = "mutations"))]
+        #[cfg(not(test))]
         let off = {
             let _ = fix;
             false

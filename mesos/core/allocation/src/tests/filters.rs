@@ -3,10 +3,10 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use mesos_allocation::Input;
+use crate::Input;
 use mesos_api::v1::{AgentInfo, Attribute};
 
-use crate::support::{Cluster, agent_id, framework_id, framework_info, resources};
+use crate::tests::support::{Cluster, agent_id, framework_id, framework_info, resources};
 
 const ALL: &str = "cpus:2;mem:1024";
 const OFFER: (&str, &str, &str, &str) = ("f", "r", "a1", ALL);
@@ -227,7 +227,7 @@ fn batched_inputs_are_handled_by_one_run() {
         let input = Input::AddAgent {
             id: agent_id(agent),
             info: AgentInfo::default(),
-            capabilities: crate::support::agent_capabilities(&crate::support::MODERN),
+            capabilities: crate::tests::support::agent_capabilities(&crate::tests::support::MODERN),
             unavailability: None,
             total: resources(ALL),
             used: Default::default(),

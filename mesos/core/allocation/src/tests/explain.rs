@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use mesos_allocation::{Explanation, FrameworkState, Input, Options, Quota, TreeShare};
+use crate::{Explanation, FrameworkState, Input, Options, Quota, TreeShare};
 
-use crate::support::{Cluster, agent_id, framework_id, quantities, resources};
+use crate::tests::support::{Cluster, agent_id, framework_id, quantities, resources};
 
 fn explain(cluster: &Cluster, role: &str) -> Explanation {
     cluster.allocation.explain(role, |_| true, cluster.now)
@@ -217,7 +217,7 @@ fn all_frameworks_are_counted_and_only_visible_ones_are_scanned() {
 fn filter_on_an_offer_capped_by_quota_is_reported() {
     for role in ["q", "limited"] {
         let mut cluster = Cluster::new();
-        crate::limits::quota(&mut cluster, "limited", "", &[("cpus", 1.0), ("mem", 100.0)]);
+        crate::tests::limits::quota(&mut cluster, "limited", "", &[("cpus", 1.0), ("mem", 100.0)]);
         let offers = cluster
             .quota("q", "cpus:1;mem:100")
             .framework("f", &[role])

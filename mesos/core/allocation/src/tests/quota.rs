@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
-use mesos_allocation::Input;
+use crate::Input;
 
-use crate::support::{Cluster, quantities};
+use crate::tests::support::{Cluster, quantities};
 
 #[test]
 fn only_reservations_are_offered_while_headroom_is_short() {
@@ -40,8 +40,8 @@ fn quota_roles_get_no_revocable_resources() {
     let mut cluster = Cluster::new();
     let revocable = [mesos_api::v1::framework_info::capability::Type::RevocableResources];
     cluster.quota("q", "cpus:4;mem:4096");
-    cluster.framework_with("fq", crate::support::framework_info(&["q"], &revocable));
-    cluster.framework_with("fn", crate::support::framework_info(&["n"], &revocable));
+    cluster.framework_with("fq", crate::tests::support::framework_info(&["q"], &revocable));
+    cluster.framework_with("fn", crate::tests::support::framework_info(&["n"], &revocable));
     cluster
         .agent("a1", "cpus:1;mem:512;cpus{REV}:2")
         .expect(&[("fn", "n", "a1", "cpus{REV}:2"), ("fq", "q", "a1", "cpus:1;mem:512")]);

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use mesos_allocation::{Input, Options};
+use crate::{Input, Options};
 use mesos_api::v1::framework_info::capability::Type;
 
-use crate::support::{Cluster, agent_id, framework_id, framework_info, quantities, resources};
+use crate::tests::support::{Cluster, agent_id, framework_id, framework_info, quantities, resources};
 
 /// Creates a cluster in which `good` uses one agent and wants the other two, which are offered to `bad` in
 /// `roles`.

@@ -3,16 +3,16 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use mesos_allocation::{Input, Options, Output, Quota};
+use crate::{Input, Options, Output, Quota};
 use mesos_api::v1::framework_info::capability::Type;
 use mesos_api::v1::offer::{Operation, operation};
 use mesos_api::v1::{AgentInfo, FrameworkInfo, WeightInfo};
 use mesos_resources::{Name, Quantities, Scalar};
 use proptest::prelude::*;
 
-use crate::naive::{Framework, Naive};
-use crate::operations::reserve;
-use crate::support::{
+use crate::tests::naive::{Framework, Naive};
+use crate::tests::operations::reserve;
+use crate::tests::support::{
     Cluster, MODERN, Offer, agent_capabilities, agent_id, domain, framework_id, framework_info, quantities,
     resources,
 };

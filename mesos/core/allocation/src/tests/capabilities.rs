@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use mesos_allocation::{Input, Options};
+use crate::{Input, Options};
 use mesos_api::v1::framework_info::{Capability, capability::Type};
 use mesos_api::v1::{AgentInfo, FrameworkInfo};
 
-use crate::support::{
+use crate::tests::support::{
     AgentCapability, Cluster, MODERN, agent_capabilities, agent_id, domain, framework_info, resources,
 };
 

@@ -1,10 +1,10 @@
 //! Tests of quota limits, with and without guarantees.
 
-use mesos_allocation::{Input, Quota};
+use crate::{Input, Quota};
 use mesos_api::v1::framework_info::capability::Type;
 use mesos_resources::Resources;
 
-use crate::support::{Cluster, framework_info, quantities, resources};
+use crate::tests::support::{Cluster, framework_info, quantities, resources};
 
 /// Sets a guarantee and limits. Zero is a valid limit.
 pub(crate) fn quota(cluster: &mut Cluster, role: &str, guarantee: &str, limits: &[(&str, f64)]) {

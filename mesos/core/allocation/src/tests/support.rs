@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use mesos_allocation::{Allocation, Input, Options, Output};
+use crate::{Allocation, Input, Options, Output};
 use mesos_api::v1::domain_info::{FaultDomain, fault_domain};
 use mesos_api::v1::framework_info::{self, capability::Type as FrameworkCapability};
 use mesos_api::v1::{

@@ -3,9 +3,9 @@
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-use mesos_allocation::Fix;
+use crate::Fix;
 
-use crate::support::{Cluster, resources};
+use crate::tests::support::{Cluster, resources};
 
 const LONG: f64 = 1_000_000.0;
 const RESERVED_Q: &str = "cpus(reservations: [(STATIC,q)]):1;mem(reservations: [(STATIC,q)]):1024";

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use mesos_allocation::{Input, Options};
+use crate::{Input, Options};
 
-use crate::support::{Cluster, agent_id, allocated, framework_id, framework_info, resources};
+use crate::tests::support::{Cluster, agent_id, allocated, framework_id, framework_info, resources};
 
 fn counts(expected: &[(&str, usize)]) -> BTreeMap<String, usize> {
     expected.iter().map(|(role, count)| ((*role).to_owned(), *count)).collect()
@@ -144,7 +144,7 @@ fn used_resources_are_not_offered() {
     cluster.apply(Input::AddAgent {
         id: agent_id("a1"),
         info: Default::default(),
-        capabilities: crate::support::agent_capabilities(&crate::support::MODERN),
+        capabilities: crate::tests::support::agent_capabilities(&crate::tests::support::MODERN),
         unavailability: None,
         total: resources("cpus:4;mem:1024"),
         used: BTreeMap::from([

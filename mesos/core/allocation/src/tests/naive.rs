@@ -6,12 +6,12 @@ mod round_robin;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use mesos_allocation::Quota;
+use crate::Quota;
 use mesos_api::v1::framework_info::capability::Type;
 use mesos_resources::{Name, Quantities, Resource, Resources, Scalar};
 use stout::Time;
 
-use crate::support::Offer;
+use crate::tests::support::Offer;
 
 #[derive(Clone, Debug)]
 pub(crate) struct Framework {

@@ -3,7 +3,7 @@
 use mesos_resources::Resources;
 
 use super::{Naive, is_headroom};
-use crate::support::Offer;
+use crate::tests::support::Offer;
 
 /// A lap number and a framework slot.
 type Round = (usize, usize);

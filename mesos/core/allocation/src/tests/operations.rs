@@ -1,10 +1,10 @@
 //! Tests of operations on offered and free resources.
 
-use mesos_allocation::{Input, Output};
+use crate::{Input, Output};
 use mesos_api::v1::offer::{Operation, operation};
 use mesos_resources::{Conversion, Resources};
 
-use crate::support::{Cluster, agent_id, allocated, framework_id, resources};
+use crate::tests::support::{Cluster, agent_id, allocated, framework_id, resources};
 
 const RESERVED: &str = "cpus(reservations: [(DYNAMIC,r)]):1";
 
@@ -68,7 +68,7 @@ fn agent_resources_reported_with_an_allocation_role_are_not_offered_twice() {
     cluster.apply(Input::AddAgent {
         id: agent_id("odd"),
         info: Default::default(),
-        capabilities: crate::support::agent_capabilities(&crate::support::MODERN),
+        capabilities: crate::tests::support::agent_capabilities(&crate::tests::support::MODERN),
         unavailability: None,
         total: allocated("cpus:8", "x"),
         used: Default::default(),
@@ -108,7 +108,7 @@ fn destroyed_raw_disk_leaves_the_total_and_the_quota_headroom() {
         conversions: vec![Conversion::new(allocated(&raw, "r"), Resources::new())],
     });
     assert!(
-        *cluster.allocation.total() == crate::support::quantities("cpus:1")
+        *cluster.allocation.total() == crate::tests::support::quantities("cpus:1")
             && cluster.allocation.allocated().is_empty()
     );
     assert!(cluster.allocation.quota("r").unwrap().1.is_empty());

@@ -1,11 +1,11 @@
 //! Offer constraints and the minimums in offer filters.
 
-use mesos_allocation::{Constraints, Input};
+use crate::{Constraints, Input};
 use mesos_api::json::from_value;
 use proptest::prelude::*;
 use serde_json::{Value, json};
 
-use crate::support::{
+use crate::tests::support::{
     Cluster, MODERN, agent_capabilities, agent_id, framework_id, framework_info, resources,
 };
 

@@ -2,11 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use mesos_allocation::{Input, Options};
+use crate::{Input, Options};
 use mesos_resources::{Quantities, Resources};
 use proptest::prelude::*;
 
-use crate::support::{Cluster, Offer, agent_id, framework_id, quantities, resources};
+use crate::tests::support::{Cluster, Offer, agent_id, framework_id, quantities, resources};
 
 const ROLES: [&str; 5] = ["a", "a/b", "a/c", "q", "n"];
 const TOTALS: [&str; 4] = [
@@ -83,7 +83,7 @@ impl Model {
                 let roles = named(roles);
                 cluster.apply(Input::UpdateFramework {
                     id: framework_id(&framework(id)),
-                    info: crate::support::framework_info(&roles, &[]),
+                    info: crate::tests::support::framework_info(&roles, &[]),
                     suppressed_roles: BTreeSet::new(),
                 });
                 self.frameworks.insert(framework(id), roles);

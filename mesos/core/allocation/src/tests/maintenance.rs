@@ -1,10 +1,10 @@
 //! Tests of inverse offers.
 
-use mesos_allocation::{Input, Output};
+use crate::{Input, Output};
 use mesos_api::v1::allocator::{InverseOfferStatus, inverse_offer_status::Status};
 use mesos_api::v1::{Filters, TimeInfo, Unavailability};
 
-use crate::support::{Cluster, agent_id, framework_id, resources};
+use crate::tests::support::{Cluster, agent_id, framework_id, resources};
 
 fn window(start: i64) -> Unavailability {
     Unavailability { start: TimeInfo { nanoseconds: start }, duration: None }
