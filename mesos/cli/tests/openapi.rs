@@ -1,11 +1,9 @@
 //! Generates the OpenAPI files from the route tables of running daemons, and checks real responses against them.
 //!
-//! The job API's schemas come from its Rust types. The other endpoints write their JSON directly, and their schemas
+//! The job API's schemas come from `mesos-jobs`. The other endpoints write their JSON directly, and their schemas
 //! are in `openapi/schemas.json`. `MESOS_UPDATE_PAGES=1` overwrites the files.
 
-use mesos_jobs::view::{Endpoint, Plan, ServerStatus, Status};
-use mesos_jobs::{Change, ErrorCode};
-use schemars::generate::SchemaSettings;
+use mesos_jobs::ErrorCode;
 use serde_json::{Map, Value, json};
 
 use crate::harness::{Cluster, Shell, get_json, interpreter, transcript, until};
@@ -32,21 +30,8 @@ const UNDESCRIBED: [&str; 13] = [
 ];
 
 fn schemas() -> Map<String, Value> {
-    let settings =
-        SchemaSettings::draft2020_12().with(|it| it.definitions_path = "/components/schemas".into());
-    let mut generator = settings.clone().for_serialize().into_generator();
-    generator.subschema_for::<(Status, ServerStatus, Plan, Endpoint)>();
-    let mut all = generator.take_definitions(true);
-    let mut inline = settings.with(|it| it.inline_subschemas = true).into_generator();
-    let actions = inline.subschema_for::<Change>().to_value()["oneOf"].as_array().unwrap().clone();
-    let arguments = actions.into_iter().map(|action| {
-        let (name, mut arguments) =
-            action["properties"].as_object().unwrap().clone().into_iter().next().unwrap();
-        arguments["title"] = name.into();
-        arguments["description"] = action["description"].clone();
-        arguments
-    });
-    all.insert("ActionArguments".to_owned(), json!({ "anyOf": Value::from_iter(arguments) }));
+    let derived = std::fs::read(concat!(env!("CARGO_MANIFEST_DIR"), "/../core/jobs/schemas.json")).unwrap();
+    let mut all: Map<String, Value> = serde_json::from_slice(&derived).unwrap();
     let written: Map<String, Value> = serde_json::from_str(include_str!("openapi/schemas.json")).unwrap();
     // The job API and the agent both have a `Volume`.
     if let Some(volume) = all.remove("Volume") {

@@ -20,7 +20,7 @@ use crate::volumes::Home;
 
 /// A request to change a job.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "lowercase", deny_unknown_fields)]
 pub enum Change {
     /// Creates or updates it.
@@ -92,7 +92,7 @@ impl Change {
 
 /// Whether a new version may start instances without a local volume that they have.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(from = "bool", into = "bool")]
 pub enum Volumes {
     /// Such a version is rejected.

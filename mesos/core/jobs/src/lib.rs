@@ -62,6 +62,8 @@ mod rollout;
 mod room;
 mod run;
 mod scheduler;
+#[cfg(test)]
+mod schemas;
 mod service;
 mod shortage;
 pub mod spec;

@@ -10,7 +10,7 @@ use crate::step::Step;
 
 /// The progress of the latest change to a job.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Rollout {
     /// Increases with each change.
     pub id: u64,
@@ -30,7 +30,7 @@ pub struct Rollout {
 
 /// A task whose output may explain a failure.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct FailedTask {
     /// The index of its instance.
     pub instance: u32,
@@ -53,7 +53,7 @@ impl FailedTask {
 
 /// The state of a [`Rollout`]. The variants are part of the stored format.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum RolloutState {
     /// Tasks are being started or stopped.

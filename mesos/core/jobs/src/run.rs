@@ -13,7 +13,7 @@ pub type Parameters = BTreeMap<String, String>;
 
 /// One execution of a batch or scheduled job.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Run {
     /// Increases with each run.
     pub number: u64,
@@ -29,7 +29,7 @@ pub struct Run {
 
 /// The state of a [`Run`]. The variants are part of the stored format.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum RunState {
     /// It waits for an earlier run.

@@ -14,7 +14,7 @@ use crate::spec::{Difference, Kind, Spec, is_default};
 
 /// A job in a list.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Summary {
     /// Its name.
     pub name: String,
@@ -47,7 +47,7 @@ pub struct Summary {
 
 /// The overall state of a job.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum JobState {
     /// A service's rollout is in progress.
@@ -79,7 +79,7 @@ pub enum JobState {
 
 /// The state of an instance or of one of its tasks.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum InstanceState {
     /// It waits for an offer.
@@ -126,7 +126,7 @@ impl fmt::Display for InstanceState {
 
 /// The state of the server itself.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct ServerStatus {
     /// The framework of the tasks.
     pub framework_id: Option<String>,
@@ -138,7 +138,7 @@ pub struct ServerStatus {
 
 /// The details of a job.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Status {
     /// The overview.
     pub summary: Summary,
@@ -167,7 +167,7 @@ pub struct Status {
 
 /// A row of [`Status::instances`].
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct InstanceStatus {
     /// The instance's index.
     pub index: u32,
@@ -216,7 +216,7 @@ pub struct InstanceStatus {
 
 /// A port of a healthy task.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Endpoint {
     /// The job.
     pub job: String,
@@ -234,7 +234,7 @@ pub struct Endpoint {
 
 /// The effect of applying a definition.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Plan {
     /// The current version, if the job exists.
     pub version: Option<u64>,

@@ -67,6 +67,7 @@ pub const LAYERS: [&[&str]; 13] = [
         "mesos-fuzz-targets",
         "mesos-xtask",
         "mesos-codegen",
+        "mesos-features",
     ],
 ];
 

@@ -93,6 +93,8 @@ mod tests {
         let used: BTreeSet<String> = packages()
             .into_iter()
             .chain([fuzz])
+            // It only selects features of crates that other packages bring in.
+            .filter(|package| package.name != "mesos-features")
             .flat_map(|package| package.dependencies.into_iter().chain(package.other_dependencies))
             .filter(|name| !ours.contains(name))
             .collect();

@@ -8,7 +8,7 @@ use super::{Interval, is_default, values};
 
 /// The `health` table.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(default, deny_unknown_fields, expecting = "a table")]
 pub struct Health {
     /// The name of a port to connect to.
@@ -43,7 +43,7 @@ impl Default for Health {
 
 /// The `readiness` table. A task that fails this check leaves discovery, and keeps running.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(default, deny_unknown_fields, expecting = "a table")]
 pub struct Readiness {
     /// The name of a port to connect to.

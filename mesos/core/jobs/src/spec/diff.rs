@@ -9,7 +9,7 @@ use super::Spec;
 
 /// A changed field. `null` means that it is not set.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Difference {
     /// The field's path, such as `resources.cpus`.
     pub field: String,

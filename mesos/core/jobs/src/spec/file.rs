@@ -7,7 +7,7 @@ use super::{Spec, is_default};
 
 /// A file that is rendered from a template.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, expecting = "a table")]
 pub struct File {
     /// The path in the container.
@@ -19,7 +19,7 @@ pub struct File {
     pub source: Option<String>,
     /// What follows when new endpoints change the file.
     #[serde(default)]
-    #[cfg_attr(feature = "schema", schemars(with = "String"))]
+    #[cfg_attr(test, schemars(with = "String"))]
     pub on_change: OnChange,
 }
 

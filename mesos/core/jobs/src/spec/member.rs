@@ -8,7 +8,7 @@ use super::{Requests, Spec, values};
 
 /// An init step or a sidecar. It has the job's user, network, volumes, files and variables.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(default, deny_unknown_fields, expecting = "a table")]
 pub struct Member {
     /// Its name within the job.

@@ -10,7 +10,7 @@ use super::{any_case, is_default};
 
 /// The network of an instance.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "lowercase")]
 pub enum Network {
     /// That of its agent.
@@ -33,7 +33,7 @@ pub enum Protocol {
 
 /// A port: the number on the agent, or a table with `host`, `container` and `protocol`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(with = "serde_json::Value"))]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(with = "serde_json::Value"))]
 pub struct Port {
     /// The number on the agent. 0 selects any free port.
     pub host: u16,

@@ -11,7 +11,7 @@ const EXPECTED_CPUS: &str = r#"expected a number, such as 0.5 or "500m""#;
 
 /// A duration such as `"90s"`, `"1h30m"` or `"2days"`, or a number of seconds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(with = "String"))]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(with = "String"))]
 pub struct Interval(pub Duration);
 
 impl Interval {
@@ -45,7 +45,7 @@ impl<'de> Deserialize<'de> for Interval {
 
 /// A number of megabytes, which can also be written as `"512MB"` or `"1.5GB"`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(with = "String"))]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(with = "String"))]
 pub struct Size(pub u32);
 
 impl Size {

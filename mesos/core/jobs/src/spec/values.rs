@@ -32,7 +32,7 @@ pub(crate) fn texts<'de, D: Deserializer<'de>>(
 
 /// An entry of the `parameters` table: the default, or `{ required = true }`.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(with = "serde_json::Value"))]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(with = "serde_json::Value"))]
 pub struct Parameter {
     /// The value of a run that sets none. Without it, each run must set one.
     pub default: Option<String>,

@@ -6,7 +6,7 @@ use super::Size;
 
 /// A directory that is mounted into the containers of an instance.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(try_from = "Table", into = "Table")]
 pub struct Volume {
     /// The path in the container.
@@ -92,7 +92,7 @@ impl Volume {
 
 /// A volume as the file has it.
 #[derive(Serialize, Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, expecting = "a table")]
 struct Table {
     path: String,

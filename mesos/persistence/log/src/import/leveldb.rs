@@ -7,9 +7,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Display;
 
 use libprocess::disk::Disk;
-use rusty_leveldb::CompressorList;
 
 use super::CURRENT;
+
+/// The compression types of a table block.
+const UNCOMPRESSED: u8 = 0;
+const SNAPPY: u8 = 1;
 
 /// A journal consists of blocks of this size. Each block holds fragments with a header of checksum, length
 /// and type.
@@ -233,5 +236,9 @@ fn block(contents: &[u8], handle: &mut &[u8]) -> Option<Vec<u8>> {
     let (offset, size) = (number(handle)?, number(handle)?);
     let (summed, rest) = contents.get(offset..)?.split_at_checked(size.checked_add(1)?)?;
     let (compression, data) = summed.split_last().filter(|_| rest.starts_with(&checksum(summed)))?;
-    CompressorList::default().get(*compression).ok()?.decode(data.to_vec()).ok()
+    match *compression {
+        UNCOMPRESSED => Some(data.to_vec()),
+        SNAPPY => snap::raw::Decoder::new().decompress_vec(data).ok(),
+        _ => None,
+    }
 }

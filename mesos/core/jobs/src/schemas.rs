@@ -1,0 +1,38 @@
+//! Generates `schemas.json`, the JSON schemas of the API's types, which go into the job server's OpenAPI file.
+
+use schemars::generate::SchemaSettings;
+use serde_json::{Value, json};
+
+use crate::Change;
+use crate::view::{Endpoint, Plan, ServerStatus, Status};
+
+fn schemas() -> Value {
+    let settings =
+        SchemaSettings::draft2020_12().with(|it| it.definitions_path = "/components/schemas".into());
+    let mut generator = settings.clone().for_serialize().into_generator();
+    generator.subschema_for::<(Status, ServerStatus, Plan, Endpoint)>();
+    let mut all = generator.take_definitions(true);
+    let mut inline = settings.with(|it| it.inline_subschemas = true).into_generator();
+    let actions = inline.subschema_for::<Change>().to_value()["oneOf"].as_array().unwrap().clone();
+    let arguments = actions.into_iter().map(|action| {
+        let (name, mut arguments) =
+            action["properties"].as_object().unwrap().clone().into_iter().next().unwrap();
+        arguments["title"] = name.into();
+        arguments["description"] = action["description"].clone();
+        arguments
+    });
+    all.insert("ActionArguments".to_owned(), json!({ "anyOf": Value::from_iter(arguments) }));
+    Value::Object(all)
+}
+
+#[test]
+#[expect(clippy::disallowed_methods, reason = "this test maintains a generated file")]
+fn committed_schemas_are_up_to_date() {
+    let file = concat!(env!("CARGO_MANIFEST_DIR"), "/schemas.json");
+    let generated = format!("{:#}\n", schemas());
+    if std::env::var_os("MESOS_UPDATE_PAGES").is_some() {
+        std::fs::write(file, &generated).unwrap();
+    }
+    let committed = std::fs::read_to_string(file).unwrap();
+    assert!(committed == generated, "{file} is outdated: run this test with MESOS_UPDATE_PAGES=1");
+}

@@ -1,0 +1,7 @@
+//! Makes `cargo test --workspace` reuse what `cargo run` has compiled.
+//!
+//! Cargo compiles a crate and all its dependents again if its features differ. This package is a default member of
+//! the workspace, and its manifest requests the features that the tests add. Nothing depends on it, so
+//! `cargo install`, `--package mesos-cli` and users of the libraries do not get them.
+
+#![forbid(unsafe_code)]
