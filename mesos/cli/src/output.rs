@@ -5,6 +5,8 @@ pub(crate) mod quantities;
 use std::borrow::Cow;
 use std::io::{self, IsTerminal, Write};
 use std::process::ExitCode;
+use std::sync::LazyLock;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, SystemTime};
 
 use mesos_api::ext::v1::Amount;
@@ -12,6 +14,13 @@ use stout::duration::format_approximate;
 
 /// The exit status that a shell reports for a process terminated by SIGPIPE.
 pub(crate) const BROKEN_PIPE: u8 = 128 + 13;
+
+/// Whether standard output and standard error go to the same terminal, pipe or file.
+static STREAMS_ARE_MERGED: LazyLock<bool> = LazyLock::new(crate::os::streams_are_merged);
+
+/// Whether [`write()`] has left a line without its newline at the destination of standard error. The lock of
+/// standard error orders all accesses.
+static LINE_IS_UNFINISHED: AtomicBool = AtomicBool::new(false);
 
 /// Error for a closed output pipe. It is not printed, because the reader closed the pipe deliberately.
 #[derive(Debug)]
@@ -41,10 +50,12 @@ fn error(error: &anyhow::Error) {
     note(&text);
 }
 
-/// Prints a diagnostic line to standard error.
+/// Prints a diagnostic line to standard error, on a line of its own.
 pub(crate) fn note(text: &str) {
+    let mut stderr = io::stderr().lock();
+    let newline = if LINE_IS_UNFINISHED.swap(false, Ordering::Relaxed) { "\n" } else { "" };
     // There is nowhere to report a failure of this write.
-    let _ = writeln!(io::stderr(), "{text}");
+    let _ = writeln!(stderr, "{newline}{text}");
 }
 
 /// Prints `text` and a newline to standard output.
@@ -107,11 +118,21 @@ pub(crate) enum Stream {
 ///
 /// Fails if the write fails, with [`Closed`] on a broken pipe.
 pub(crate) async fn write(stream: Stream, bytes: Vec<u8>) -> anyhow::Result<()> {
-    let written = tokio::task::spawn_blocking(move || match stream {
-        Stream::Out => put(&mut io::stdout().lock(), &bytes),
-        Stream::Err => put(&mut io::stderr().lock(), &bytes),
-    });
-    written.await?
+    tokio::task::spawn_blocking(move || write_blocking(stream, &bytes)).await?
+}
+
+fn write_blocking(stream: Stream, bytes: &[u8]) -> anyhow::Result<()> {
+    if matches!(stream, Stream::Out) && !*STREAMS_ARE_MERGED {
+        return put(&mut io::stdout().lock(), bytes);
+    }
+    let mut stderr = io::stderr().lock();
+    if let Some(last) = bytes.last() {
+        LINE_IS_UNFINISHED.store(*last != b'\n', Ordering::Relaxed);
+    }
+    match stream {
+        Stream::Out => put(&mut io::stdout().lock(), bytes),
+        Stream::Err => put(&mut stderr, bytes),
+    }
 }
 
 /// A writer of untrusted file contents to standard output. On a terminal, control codes are displayed instead

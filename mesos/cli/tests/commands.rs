@@ -12,6 +12,7 @@ mod log;
 pub(crate) mod mock_agent;
 mod operations;
 mod output;
+mod output_order;
 mod quota;
 mod run;
 mod settings;

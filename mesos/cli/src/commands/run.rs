@@ -38,6 +38,9 @@ use crate::temporary::Temporary;
 const TEARDOWN_TIMEOUT: Duration = Duration::from_secs(5);
 const FORCED_TEARDOWN_TIMEOUT: Duration = Duration::from_secs(1);
 
+/// Maximum time that a blocked standard error delays a forced exit.
+const FORCED_REPORT_TIMEOUT: Duration = Duration::from_millis(250);
+
 /// Time that the master waits for this framework to reconnect before it kills the task.
 const FAILOVER_TIMEOUT: Duration = Duration::from_secs(10);
 
@@ -159,6 +162,7 @@ async fn follow(
         end: None,
         unavailable: None,
         over: None,
+        final_status: None,
         forced: false,
     };
     let mut status = follower.follow(&running, events, volumes.as_ref(), interrupts).await;
@@ -166,6 +170,7 @@ async fn follow(
         Some(code) if status.is_ok() => status = Ok(code),
         _ => {}
     }
+    follower.report_final_status(interrupts).await;
     // A temporary cluster that is about to be killed needs no teardown.
     if !(follower.own_cluster && follower.forced) {
         follower.teardown(running).await;
@@ -196,6 +201,9 @@ struct Follower {
     unavailable: Option<String>,
     /// The task's terminal message, or the framework error that ended monitoring.
     over: Option<String>,
+    /// The description of the terminal status update. The update can arrive before the output, which is polled
+    /// from the agent, so it is printed only after [`Self::drain`].
+    final_status: Option<String>,
     /// Whether to exit without waiting, because the user asked to or the kill has timed out.
     forced: bool,
 }
@@ -338,17 +346,18 @@ impl Follower {
         if status.task_id != self.task_id {
             return None;
         }
-        self.progress.info(&describe(status, ""));
         if self.output.is_none() && status.agent_id.is_some() {
             let (framework, agent) = (self.framework.clone()?, self.agent.clone()?);
             let filter = ExecutorFilter::new(&self.task_id, &self.uris, self.grace_period);
             self.output = Some(Output::start(self.api.clone(), agent, framework, &self.task_id, filter));
         }
         if !is_last(status.state()) {
+            self.progress.info(&describe(status, ""));
             return None;
         }
-        if self.progress.is_quiet() && self.end.is_none() && !is_command_exit(status) {
-            self.progress.warn(&describe(status, ""));
+        let is_unexpected = self.end.is_none() && !is_command_exit(status);
+        if is_unexpected || !self.progress.is_quiet() {
+            self.final_status = Some(describe(status, ""));
         }
         self.over = Some(status.message().to_owned());
         let code = exit_status(status);
@@ -379,6 +388,18 @@ impl Follower {
                 self.forced = true;
                 Some(ExitCode::from(INTERRUPTED))
             }
+        }
+    }
+
+    /// Prints the terminal status update. The task's output may have filled the pipe, so the write can block.
+    async fn report_final_status(&mut self, interrupts: &mut Interrupts) {
+        let Some(text) = self.final_status.take() else { return };
+        let progress = self.progress.clone();
+        let printed = tokio::task::spawn_blocking(move || progress.warn(&text));
+        tokio::select! {
+            _ = printed => {}
+            () = tokio::time::sleep(FORCED_REPORT_TIMEOUT), if self.forced => {}
+            () = interrupts.next() => self.forced = true,
         }
     }
 

@@ -19,6 +19,7 @@ pub(crate) use mesos_csi_plugin::{Backing, PublishBy};
 use nix::errno::Errno;
 use nix::fcntl::{FcntlArg, fcntl};
 use nix::libc;
+use nix::sys::stat::fstat;
 use tokio::signal::unix::{Signal, SignalKind, signal};
 
 pub(crate) const HOME_VARIABLE: &str = "HOME";
@@ -30,6 +31,14 @@ pub(crate) fn copy_owner(model: &Path, path: &Path) -> std::io::Result<()> {
     }
     let model = std::fs::metadata(model)?;
     std::os::unix::fs::chown(path, Some(model.uid()), Some(model.gid()))
+}
+
+/// Returns whether standard output and standard error go to the same terminal, pipe or file.
+pub(crate) fn streams_are_merged() -> bool {
+    match (fstat(std::io::stdout()), fstat(std::io::stderr())) {
+        (Ok(stdout), Ok(stderr)) => stdout.st_dev == stderr.st_dev && stdout.st_ino == stderr.st_ino,
+        _ => false,
+    }
 }
 
 /// The description in the agent's help.

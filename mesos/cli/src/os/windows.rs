@@ -4,6 +4,7 @@ pub(crate) mod inspection;
 mod installer;
 
 use std::fs::{File, TryLockError};
+use std::io::IsTerminal as _;
 use std::path::Path;
 use std::process::ExitCode;
 use std::time::Duration;
@@ -22,6 +23,11 @@ pub(crate) const HOME_VARIABLE: &str = "USERPROFILE";
 /// A new file inherits the permissions of its directory.
 pub(crate) fn copy_owner(_model: &Path, _path: &Path) -> std::io::Result<()> {
     Ok(())
+}
+
+/// Detects only a console, of which a process has at most one.
+pub(crate) fn streams_are_merged() -> bool {
+    std::io::stdout().is_terminal() && std::io::stderr().is_terminal()
 }
 
 pub(crate) const AGENT_ABOUT: &str = "Run an agent, which runs the tasks that frameworks launch on it. Ctrl-C stops the \

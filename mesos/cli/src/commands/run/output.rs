@@ -15,7 +15,7 @@ use crate::sandbox::Sandbox;
 /// Maximum time to wait for the executor to exit after its task. Until then, more output may appear.
 const EXECUTOR_EXIT_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// A handle to the background task that copies the output.
+/// A handle to the background task that copies the output. Dropping it stops the copy.
 pub(super) struct Output {
     over: watch::Sender<bool>,
     sandbox: oneshot::Receiver<Sandbox>,
@@ -61,10 +61,10 @@ impl Output {
     }
 
     /// Copies the remaining output of a terminated task. `message` is that of its terminal status update.
-    pub(super) async fn drain(self, message: &str) -> anyhow::Result<()> {
-        let Some(copying) = self.copying else { return Ok(()) };
+    pub(super) async fn drain(mut self, message: &str) -> anyhow::Result<()> {
+        let Some(copying) = &mut self.copying else { return Ok(()) };
         let exited = async {
-            match self.sandbox.await {
+            match (&mut self.sandbox).await {
                 Ok(sandbox) => sandbox.exited().await,
                 Err(_) => Ok(()),
             }
@@ -73,6 +73,14 @@ impl Output {
         let _ = tokio::time::timeout(EXECUTOR_EXIT_TIMEOUT, exited).await;
         self.over.send_replace(true);
         write(Stream::Err, copying.await??.finish(message)).await
+    }
+}
+
+impl Drop for Output {
+    fn drop(&mut self) {
+        if let Some(copying) = &self.copying {
+            copying.abort();
+        }
     }
 }
 

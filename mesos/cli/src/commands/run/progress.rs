@@ -6,6 +6,7 @@ use mesos_api::v1::TaskId;
 
 use crate::output::{note, paint};
 
+#[derive(Clone)]
 pub(super) struct Progress {
     task_id: TaskId,
     quiet: bool,

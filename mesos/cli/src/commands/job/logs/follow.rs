@@ -1,7 +1,6 @@
 //! The output for `mesos job logs --follow` and `mesos job run`. An instance has two tasks during an update, so each task is followed to its end.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::io::Write;
 use std::time::{Duration, Instant};
 
 use anyhow::{Result, bail};
@@ -17,7 +16,7 @@ use crate::args::job::Named;
 use crate::commands::files::last_lines_of;
 use crate::commands::job::client::{Client, NoJob};
 use crate::follow::{Follower, Piece};
-use crate::output::{Screen, note, plain};
+use crate::output::{self, Screen, note, plain};
 use crate::sandbox::Sandbox;
 
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
@@ -57,7 +56,7 @@ async fn print(mut chunks: mpsc::Receiver<Chunk>) -> Result<()> {
     let mut unfinished_line_of = None;
     while let Some(Chunk { task, data, is_diagnostic }) = chunks.recv().await {
         if is_diagnostic {
-            tokio::task::spawn_blocking(move || std::io::stderr().write_all(&data)).await??;
+            output::write(output::Stream::Err, data).await?;
             continue;
         }
         if unfinished_line_of.take().is_some_and(|other| other != task) {
