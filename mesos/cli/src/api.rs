@@ -493,7 +493,8 @@ impl Api {
         Ok(body)
     }
 
-    fn name(&self) -> String {
+    /// Describes the daemon for error messages.
+    pub(crate) fn name(&self) -> String {
         format!("the {} at {}{}", self.role, self.address, self.flag)
     }
 

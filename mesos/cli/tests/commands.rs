@@ -14,6 +14,7 @@ mod operations;
 mod output;
 mod output_order;
 mod quota;
+mod release;
 mod run;
 mod settings;
 mod shutdown;

@@ -2,7 +2,7 @@
 
 pub(crate) mod cluster;
 mod machine;
-mod mock;
+pub(crate) mod mock;
 mod mocked_cluster;
 mod quorum;
 pub(crate) mod sandbox;

@@ -395,6 +395,7 @@ Exit status: 0 after Ctrl-C or SIGTERM, 1 if the plugin fails to start, 2 on a u
 pub(super) const VERSION: &str = "Examples:
   mesos version                                        version of this program
   mesos version --master 10.0.0.1:5050                 Mesos version reported by a master
+  mesos version --master 10.0.0.1:5050 --release       release that this master runs
   mesos version --agent 10.0.0.2:5051 --json";
 
 pub(super) const DESCRIPTORS: &str = "Examples:

@@ -18,6 +18,12 @@ pub(crate) struct Version {
     /// Query the agent at this address
     #[arg(long, value_name = "HOST:PORT", conflicts_with = "master")]
     pub(crate) agent: Option<Address>,
+    /// Query the job server at this address
+    #[arg(long, value_name = "HOST:PORT", conflicts_with_all = ["master", "agent"])]
+    pub(crate) job_server: Option<Address>,
+    /// Print only the release number, and fail if the daemon reports none
+    #[arg(long, conflicts_with = "json")]
+    pub(crate) release: bool,
     /// Maximum time to wait for a response
     #[arg(long, default_value = "30secs", value_name = "DURATION", value_parser = duration::parse)]
     pub(crate) timeout: Duration,

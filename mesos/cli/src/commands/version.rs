@@ -1,34 +1,89 @@
 //! `mesos version`.
 
+use anyhow::Context as _;
+use libprocess::http::Method;
 use mesos_api::v1::master;
+use mesos_daemon::version::{MESOS_VERSION, RELEASE};
+use serde::Deserialize;
 use serde_json::json;
 
 use crate::api::Api;
 use crate::args::Version;
-use crate::output::line;
+use crate::output::{Style, line, note, plain};
+
+/// The software of a daemon that reports no release.
+const UNNUMBERED: &str = "0.1.2 or earlier, or Apache Mesos";
+
+/// The relevant part of `/version`.
+#[derive(Deserialize)]
+struct Reported {
+    version: String,
+    release: Option<String>,
+}
 
 pub(super) async fn version(args: Version) -> anyhow::Result<()> {
-    let daemon = match (args.master, args.agent) {
-        (Some(master), _) => {
-            let address = master.address(args.timeout).await?;
-            Some(Api::new("master", " (--master)", address, args.timeout))
+    let Some(daemon) = selected_daemon(&args).await? else {
+        if args.release {
+            return line(RELEASE);
         }
-        (None, Some(address)) => Some(Api::new("agent", " (--agent)", address, args.timeout)),
-        (None, None) => None,
+        return print(&args, RELEASE, Some(RELEASE));
     };
-    let version = match daemon {
-        Some(daemon) => {
-            let daemon = daemon.with_credentials(&args.login);
-            // Master and agent use the same protobuf numbers for this call and its response.
-            let response = daemon.call_master(master::Call::get_version()).await?;
-            response.get_version.map(|response| response.version_info.version).unwrap_or_default()
-        }
-        None => env!("CARGO_PKG_VERSION").to_owned(),
-    };
-    if args.json {
-        line(&json!({ "version": version, "mesos_api": mesos_daemon::version::MESOS_VERSION }).to_string())?;
+    if args.release {
+        daemon.require_master().await?;
+        let release = query(&daemon).await?.release;
+        let missing = || format!("{} reports no release: it runs {UNNUMBERED}", daemon.name());
+        return line(&plain(&release.with_context(missing)?));
+    }
+    let version = if args.job_server.is_some() {
+        query(&daemon).await?.version
     } else {
-        line(&format!("mesos {}", crate::output::plain(&version)))?;
+        // Master and agent use the same protobuf numbers for this call and its response.
+        let response = daemon.call_master(master::Call::get_version()).await?;
+        response.get_version.map(|response| response.version_info.version).unwrap_or_default()
+    };
+    if !args.json && Style::of_stdout() == Style::Piped {
+        return print(&args, &version, None);
+    }
+    // The version is still valid if a proxy forwards only the operator API.
+    let release = match query(&daemon).await {
+        Ok(reported) => reported.release,
+        Err(error) => {
+            note(&format!("warning: cannot read the release: {error:#}"));
+            return print(&args, &version, None);
+        }
+    };
+    print(&args, &version, release.as_deref())?;
+    if !args.json {
+        line(&format!("release {}", plain(release.as_deref().unwrap_or(UNNUMBERED))))?;
     }
     Ok(())
+}
+
+async fn selected_daemon(args: &Version) -> anyhow::Result<Option<Api>> {
+    let daemon = if let Some(master) = &args.master {
+        Api::new("master", " (--master)", master.address(args.timeout).await?, args.timeout)
+    } else if let Some(address) = &args.agent {
+        Api::new("agent", " (--agent)", address.clone(), args.timeout)
+    } else if let Some(address) = &args.job_server {
+        Api::new("job server", " (--job-server)", address.clone(), args.timeout)
+    } else {
+        return Ok(None);
+    };
+    Ok(Some(daemon.with_credentials(&args.login)))
+}
+
+/// Reads `/version`, which a standby serves itself instead of redirecting to the leader.
+async fn query(daemon: &Api) -> anyhow::Result<Reported> {
+    let body = daemon.endpoint(Method::GET, "/version").await?;
+    serde_json::from_slice(&body)
+        .with_context(|| format!("{} returned an invalid response to /version", daemon.name()))
+}
+
+/// Prints the formats that scripts read.
+fn print(args: &Version, version: &str, release: Option<&str>) -> anyhow::Result<()> {
+    if args.json {
+        line(&json!({ "version": version, "mesos_api": MESOS_VERSION, "release": release }).to_string())
+    } else {
+        line(&format!("mesos {}", plain(version)))
+    }
 }

@@ -13,7 +13,7 @@ use mesos_api::v1::{AgentInfo, MasterInfo, master};
 use serde_json::{Value, json};
 
 /// The responses of a daemon. Any other path is not found.
-pub(super) struct Mock {
+pub(crate) struct Mock {
     /// The JSON body of each path.
     pub(super) bodies: BTreeMap<&'static str, Value>,
     /// How far the `Date` header is ahead of the system clock.
@@ -23,7 +23,7 @@ pub(super) struct Mock {
 }
 
 impl Mock {
-    pub(super) fn healthy() -> Self {
+    pub(crate) fn healthy() -> Self {
         let metrics = json!({
             "process/clock_offset_secs": 0.0,
             "process/open_files_max": 8192.0,
@@ -41,7 +41,7 @@ impl Mock {
     }
 
     /// Sets one field of a response.
-    pub(super) fn with(mut self, path: &'static str, field: &str, value: impl Into<Value>) -> Self {
+    pub(crate) fn with(mut self, path: &'static str, field: &str, value: impl Into<Value>) -> Self {
         self.bodies.entry(path).or_default()[field] = value.into();
         self
     }
@@ -57,7 +57,7 @@ impl Mock {
     }
 
     /// Serves one request per connection until the tests end, and returns the address.
-    pub(super) fn serve(self) -> String {
+    pub(crate) fn serve(self) -> String {
         let listener = TcpListener::bind("127.0.0.1:0").expect("a free port");
         let address = listener.local_addr().expect("an address").to_string();
         thread::spawn(move || {

@@ -89,6 +89,16 @@ fn other_version_or_build_is_reported_unless_the_commit_is_the_same() {
 }
 
 #[test]
+fn other_release_is_reported_despite_the_same_build_date() {
+    let Some(sandbox) = Sandbox::new() else { return };
+    let upgraded = || Mock::healthy().with("/version", "release", "0.1.3");
+    let master = upgraded().with_agents([upgraded(), Mock::healthy()]);
+    let diagnosis = sandbox.check_cluster(&master.serve());
+    diagnosis.assert_codes(&["warning version-mix"]);
+    diagnosis.assert_reports("version-mix", "runs 1.5.3 release 0.1.3");
+}
+
+#[test]
 fn same_finding_of_many_agents_is_one_line() {
     let Some(sandbox) = Sandbox::new() else { return };
     let low = |_| Mock::healthy().with_metric("process/work_dir_free_bytes", 5_u64 << 30);

@@ -7,6 +7,9 @@ use mesos_api::v1::VersionInfo;
 /// The Apache Mesos version whose protocols and behavior are implemented, as reported to peers and clients.
 pub const MESOS_VERSION: &str = "1.5.3";
 
+/// The release of this implementation. Only `/version` reports it, because Mesos' `VersionInfo` has no field for it.
+pub const RELEASE: &str = env!("CARGO_PKG_VERSION");
+
 /// Build time, in seconds since the epoch.
 const BUILD_TIME: &str = env!("MESOS_BUILD_TIME");
 const BUILD_USER: &str = env!("MESOS_BUILD_USER");
@@ -63,7 +66,9 @@ impl Process for VersionProcess {
     fn initialize(&mut self, cx: &mut Context<Self>) {
         let route = libprocess::http::Route::new("").help("Returns version and build information as JSON.");
         cx.serve_with(route.operations(&[crate::operations::get_json("Version")]), |request: Request| {
-            Response::jsonp(mesos_api::json::to_vec(&version_info()), request.query.get("jsonp"))
+            let mut body = mesos_api::json::to_value(&version_info());
+            body["release"] = RELEASE.into();
+            Response::jsonp(body.to_string(), request.query.get("jsonp"))
         });
     }
 }
@@ -96,6 +101,7 @@ mod tests {
         let response = Client::new().request(Method::GET, &url, HeaderMap::new(), "").await.unwrap();
         let json: serde_json::Value = serde_json::from_slice(&response.bytes(1024).await.unwrap()).unwrap();
         assert_eq!(json["version"], MESOS_VERSION);
+        assert_eq!(json["release"], RELEASE);
         assert!(
             json["build_time"].is_f64() && json["build_date"].is_string() && json["build_user"].is_string()
         );

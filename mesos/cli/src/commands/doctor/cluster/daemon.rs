@@ -59,6 +59,7 @@ pub(crate) struct ClockOffset {
 #[derive(Deserialize)]
 pub(crate) struct Version {
     pub(crate) version: String,
+    pub(crate) release: Option<String>,
     pub(crate) git_sha: Option<String>,
     pub(crate) build_date: Option<String>,
 }

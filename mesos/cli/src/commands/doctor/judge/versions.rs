@@ -22,17 +22,18 @@ pub(super) fn judge(cluster: &Cluster) -> Vec<Finding> {
     findings.collect()
 }
 
-/// All releases report the same version, that of the API, so the commit or else the build date decides.
+/// Releases up to 0.1.2 report only the version of the API, so the commit or else the build date must match too.
 fn is_same_build(one: &Version, other: &Version) -> bool {
     let is_same_source = match (&one.git_sha, &other.git_sha) {
         (Some(one), Some(other)) => one == other,
         _ => one.build_date == other.build_date,
     };
-    one.version == other.version && is_same_source
+    one.version == other.version && one.release == other.release && is_same_source
 }
 
-fn describe(Version { version, git_sha, build_date }: &Version) -> String {
+fn describe(Version { version, release, git_sha, build_date }: &Version) -> String {
+    let release = release.as_ref().map(|release| format!(" release {release}")).unwrap_or_default();
     let commit = git_sha.as_ref().map(|sha| format!(" commit {sha}")).unwrap_or_default();
     let date = build_date.as_ref().map(|date| format!(" built {date}")).unwrap_or_default();
-    format!("{version}{commit}{date}")
+    format!("{version}{release}{commit}{date}")
 }
