@@ -14,4 +14,6 @@ pub mod layers;
 mod monitoring;
 pub mod pages;
 pub mod readme;
+#[cfg(test)]
+mod systems;
 pub mod workspace;

@@ -23,5 +23,5 @@ pub(crate) fn is_locked(file: &File) -> io::Result<bool> {
         l_pid: 0,
     };
     fcntl(file, FcntlArg::F_GETLK(&mut lock))?;
-    Ok(i32::from(lock.l_type) != libc::F_UNLCK)
+    Ok(lock.l_type != libc::F_UNLCK as libc::c_short)
 }
