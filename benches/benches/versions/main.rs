@@ -1,7 +1,7 @@
 //! Compares the master of this workspace with that of another `mesos` binary, over the wire.
 //!
 //! Run with `cargo bench --bench versions -- --baseline PATH [failover|state]`. The two binaries take turns, each
-//! round has a new master, and the medians are reported. The limits apply to a build of commit a1957e56.
+//! round has a new master, and the medians are reported. The limits apply to a build of release 0.1.1.
 
 use std::path::{Path, PathBuf};
 use std::process::{Command, ExitCode};

@@ -15,5 +15,7 @@ mod monitoring;
 pub mod pages;
 pub mod readme;
 #[cfg(test)]
+mod releases;
+#[cfg(test)]
 mod systems;
 pub mod workspace;
