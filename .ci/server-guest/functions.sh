@@ -27,8 +27,20 @@ eventually() {
 # Succeeds if a jq filter, the first argument, is true for the output of the remaining ones.
 holds() { "${@:2}" | jq -e "$1"; }
 
-# Installs the package $1, which is `new` or `old`, even if it has the version of the installed one.
-install_package() { DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --reinstall --allow-downgrades "/share/$1.deb" >/dev/null; }
+# Installs the package $1, which is `new` or `old`. Further arguments are options of apt-get.
+install_package() { DEBIAN_FRONTEND=noninteractive apt-get install -y -qq "${@:2}" "/share/$1.deb" >/dev/null; }
+
+# Fails unless the program and all three daemons report the release of the new package.
+expect_new_release() {
+    local version daemon
+    version=$(dpkg-deb --field /share/new.deb Version)
+    local release=${version%-*}
+    expect_equal "the program's release" "$(mesos version --release)" "$release"
+    for daemon in master:5050 agent:5051 job-server:5052; do
+        expect_equal "the release of the ${daemon%:*}" \
+            "$(mesos version --release "--${daemon%:*}" "127.0.0.1:${daemon#*:}")" "$release"
+    done
+}
 
 until_agent_is_active() { eventually holds '[.get_agents.agents[].active] == [true]' mesos agents --json; }
 
