@@ -1,0 +1,112 @@
+"""The steps of `.ci/run` and `.ci/release`. An entry works unchanged in either `GATE` or `RELEASE`."""
+
+from .step import Kind, Step
+
+TOOLS = ("build-tools",)
+PACKAGES = (*TOOLS, "packages")
+FETCHED = (*PACKAGES, "fetch")
+INSTALLED = (*PACKAGES, "python-clients")
+BUILT = (*INSTALLED, "test-build")
+
+# Keeps other feature variants out of target/debug, and avoids a second build of OpenSSL.
+SEPARATE_TARGET = "CARGO_TARGET_DIR=target/check OPENSSL_NO_VENDOR=1"
+
+# Each of these runs if a check needs it. Their dependencies keep the steps that call apt in sequence.
+PREPARATION = [
+    Step("build-tools", ".ci/debian-packages build", Kind.INSTALL),
+    Step("packages", ".ci/debian-packages tests", Kind.INSTALL, TOOLS),
+    Step("python-clients", ".ci/python-clients target/python", Kind.INSTALL, TOOLS),
+    Step("install-linters", ".ci/lint install", Kind.INSTALL, TOOLS),
+    Step("install-spark", ".ci/jvm install-spark", Kind.INSTALL, PACKAGES),
+    Step("stack-images", ".ci/stack images", Kind.INSTALL, PACKAGES),
+    # A download could time out at the priority of an idle step.
+    Step("fetch", "cargo fetch --target host-tuple && .ci/windows fetch", Kind.INSTALL, PACKAGES),
+    Step("nightly", "cargo +nightly --version || rustup toolchain install nightly", Kind.INSTALL),
+    Step("test-build", "cargo test --workspace --no-run", Kind.BUILD, TOOLS),
+]
+
+FIRST_COMMAND = Step("first-command", ".ci/readme first-command", Kind.BUILD, TOOLS)
+
+GATE = [
+    # The steps that mostly wait come first, while the idle steps still have work.
+    Step("tests", ".ci/tests", needs=BUILT, timeout_minutes=45),
+    Step("stack", ".ci/stack", needs=(*BUILT, "stack-images"), timeout_minutes=20),
+    Step("spark", ".ci/jvm spark", needs=(*BUILT, "install-spark"), timeout_minutes=20),
+    Step("examples", ".ci/examples", needs=BUILT, timeout_minutes=20),
+    Step("runner", "cd .ci && python3 -B -m unittest discover -s runner -t .", timeout_minutes=5),
+    Step("compat-interface", ".ci/compat interface", needs=BUILT, timeout_minutes=20),
+    Step("compat-tests", ".ci/compat tests", needs=BUILT, timeout_minutes=20),
+    Step("modules", ".ci/modules", needs=BUILT, timeout_minutes=20),
+    # The longest steps come first, so that none is left to run alone at the end.
+    Step(
+        "clippy",
+        f"{SEPARATE_TARGET} cargo clippy --workspace --all-targets --keep-going -- -D warnings",
+        Kind.IDLE,
+        FETCHED,
+    ),
+    Step("clippy-windows", ".ci/windows clippy", Kind.IDLE, FETCHED),
+    Step("docs", ".ci/docs", Kind.IDLE, BUILT),
+    Step("compat-libraries", ".ci/compat libraries", Kind.IDLE, BUILT),
+    Step("clippy-features", f"{SEPARATE_TARGET} .ci/features", Kind.IDLE, FETCHED),
+    Step("lint", ".ci/lint check", Kind.IDLE, (*PACKAGES, "install-linters")),
+    Step("format", "cargo fmt --all --check", Kind.IDLE),
+    Step("msrv", "OPENSSL_NO_VENDOR=1 .ci/msrv", Kind.IDLE, TOOLS),
+]
+
+
+def long_check(name: str, command: str, needs: tuple[str, ...] = INSTALLED) -> Step:
+    return Step(name, command, Kind.EXCLUSIVE, needs, timeout_minutes=240)
+
+
+RELEASE = [
+    long_check("readme", ".ci/readme fresh-clone"),
+    long_check("endurance", "cargo test --workspace -- --ignored endurance"),
+    long_check("compat-examples", ".ci/compat examples", BUILT),
+    long_check("compat-semver", ".ci/compat semver", BUILT),
+    long_check("modules-standalone", ".ci/modules standalone", BUILT),
+    long_check("postgres", ".ci/postgres", BUILT),
+    long_check("jvm", ".ci/jvm"),
+    long_check("faults", ".ci/faults"),
+    long_check("csi-kills", "cargo test -p mesos-cli --test main storage::crashes -- --ignored --nocapture"),
+    long_check("screenshots", "MESOS_TEST_SCREENSHOTS=/tmp/webui cargo test -p mesos-cli --test main webui"),
+    long_check("random", ".ci/random"),
+    long_check("cargo-doc", 'RUSTDOCFLAGS="-D warnings" cargo doc --workspace --no-deps'),
+    long_check("libprocess-minimal", "cargo test -p libprocess --no-default-features"),
+    long_check(
+        "loom",
+        'RUSTFLAGS="--cfg libprocess_loom" cargo test -p libprocess --lib --target-dir target/loom models',
+    ),
+    long_check("tsan", ".ci/tsan"),
+    long_check("windows", ".ci/windows"),
+    long_check("aarch64", ".ci/aarch64"),
+    long_check("crates", ".ci/crates"),
+    long_check("two-machines", ".ci/two-machines"),
+    long_check("libprocess-seeds", "cargo test --release -p libprocess-test -- --ignored"),
+    long_check("paxos-seeds", "cargo test --release -p mesos-paxos -- --ignored"),
+    long_check(
+        "cluster-seeds",
+        "cargo test --release -p mesos-testing --test cluster -- --ignored --nocapture --skip jobs",
+    ),
+    long_check("job-seeds", "cargo test --release -p mesos-jobs --test main 10_000 -- --ignored"),
+    long_check(
+        "job-server-seeds",
+        "cargo test --release -p mesos-testing --test cluster jobs -- --ignored --nocapture",
+    ),
+    long_check(
+        "storage-seeds",
+        "cargo test --release -p mesos-storage --test simulation -- --include-ignored --nocapture",
+    ),
+    long_check(
+        "webui-scale",
+        "cargo test --release -p mesos-cli --test main 100_000_tasks -- --ignored --nocapture",
+    ),
+    # These link the system's OpenSSL. They are adjacent because each switch makes Cargo compile again.
+    long_check("kill-leaders", ".ci/kill-leaders"),
+    long_check("stop-leaders", ".ci/kill-leaders --stop"),
+    long_check("kill-others", ".ci/kill-leaders --others"),
+    long_check("crash-points", ".ci/crash-points"),
+    long_check("guest", ".ci/guest"),
+    long_check("fuzz", ".ci/fuzz", (*INSTALLED, "nightly")),
+    long_check("package", ".ci/package"),
+    long_check("server", ".ci/server"),
+]
