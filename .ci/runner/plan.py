@@ -40,7 +40,8 @@ GATE = [
     # The longest steps come first, so that none is left to run alone at the end.
     Step(
         "clippy",
-        f"{SEPARATE_TARGET} cargo clippy --workspace --all-targets --keep-going -- -D warnings",
+        f"{SEPARATE_TARGET} cargo clippy --workspace --all-targets --features actors-benches/peers"
+        " --keep-going -- -D warnings",
         Kind.IDLE,
         FETCHED,
     ),

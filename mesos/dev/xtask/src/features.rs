@@ -61,7 +61,7 @@ mod tests {
     fn each_feature_has_its_documented_default_and_is_checked_alone() {
         let manifest = read("libprocess/Cargo.toml");
         let default = manifest.lines().find(|line| line.starts_with("default = ")).unwrap();
-        let checked = read(".ci/run");
+        let checked = read(".ci/features");
         let checked = checked.lines().find(|line| line.starts_with("for features in")).unwrap();
         let names = names();
         assert!(!names.is_empty());
@@ -72,7 +72,7 @@ mod tests {
             }
             assert!(
                 checked.split([' ', ';']).any(|word| word == name),
-                ".ci/run does not check {name} alone"
+                ".ci/features does not check {name} alone"
             );
         }
     }

@@ -8,6 +8,8 @@
 
 #[cfg(test)]
 mod book;
+#[cfg(test)]
+mod build_graph;
 pub mod features;
 pub mod layers;
 #[cfg(test)]
