@@ -12,6 +12,7 @@ mod operation;
 mod peers;
 mod renewal;
 mod secrets;
+mod stored;
 mod stream;
 mod tasks;
 mod teams;

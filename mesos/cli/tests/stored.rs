@@ -1,5 +1,5 @@
 //! Tests that data stored by earlier releases is read without loss. The scripts in `stored/` write each fixture
-//! with that release's binary.
+//! with that release's binary. `secure/stored.rs` has the tests that need the secure profile.
 
 mod storage;
 
@@ -13,8 +13,8 @@ use serde_json::{Value, json};
 
 use crate::harness::{Daemon, Framework, Scratch, finish, get, get_json, mesos, post_json, until};
 
-/// Written by commit 2048281.
-const FORMAT_1: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/stored/format-1.tar.gz");
+/// Written by releases 0.1.0 and 0.1.2. Their agents have the same port, so a test opens one after the other.
+const ARCHIVES: [&str; 2] = ["format-1.tar.gz", "release-0.1.2.tar.gz"];
 
 /// The directory in which the fixture was written. The agent's `latest` links are absolute.
 const WRITTEN_IN: &str = "/tmp/mesos-stored";
@@ -29,9 +29,11 @@ const AGENT_IDENTITY: [&str; 5] = [
 ];
 
 fn unpack(archive: &str) -> Scratch {
+    println!("opening {archive}");
+    let archive = format!("{}/tests/stored/{archive}", env!("CARGO_MANIFEST_DIR"));
     let scratch = Scratch::new();
     let done =
-        finish(Command::new("tar").args(["-xzf", archive, "--no-same-owner", "-C"]).arg(scratch.path()));
+        finish(Command::new("tar").args(["-xzf", &archive, "--no-same-owner", "-C"]).arg(scratch.path()));
     assert_eq!(done.code, Some(0), "{done:?}");
     relocate(scratch.path(), scratch.path());
     scratch
@@ -79,8 +81,14 @@ fn call(address: &str, path: &str, kind: &str) -> Value {
 }
 
 #[test]
-fn registry_of_format_1_keeps_agents_quotas_weights_and_maintenance() {
-    let scratch = unpack(FORMAT_1);
+fn registry_keeps_agents_quotas_weights_and_maintenance() {
+    for archive in ARCHIVES {
+        check_registry(archive);
+    }
+}
+
+fn check_registry(archive: &str) {
+    let scratch = unpack(archive);
     let (_master, address) = start_master(&scratch);
     let agents = call(&address, "/api/v1", "GET_AGENTS");
     assert_eq!(agents["recovered_agents"][0]["hostname"], "stored.example", "{agents}");
@@ -94,8 +102,14 @@ fn registry_of_format_1_keeps_agents_quotas_weights_and_maintenance() {
 }
 
 #[test]
-fn agent_of_format_1_keeps_its_id_reservations_volume_and_unacknowledged_update() {
-    let scratch = unpack(FORMAT_1);
+fn agent_keeps_its_id_reservations_volume_and_unacknowledged_update() {
+    for archive in ARCHIVES {
+        check_agent(archive);
+    }
+}
+
+fn check_agent(archive: &str) {
+    let scratch = unpack(archive);
     let (_master, address) = start_master(&scratch);
     let id = call(&address, "/api/v1", "GET_AGENTS")["recovered_agents"][0]["id"]["value"].clone();
     let flags = [format!("--master={address}"), format!("--runtime_dir={}", scratch.join("runtime"))];
@@ -127,11 +141,17 @@ fn agent_of_format_1_keeps_its_id_reservations_volume_and_unacknowledged_update(
 }
 
 #[test]
-fn image_store_of_format_1_runs_a_container_without_a_registry() {
+fn image_store_runs_a_container_without_a_registry() {
+    for archive in ARCHIVES {
+        check_image_store(archive);
+    }
+}
+
+fn check_image_store(archive: &str) {
     if !nix::unistd::geteuid().is_root() || !Path::new("/bin/busybox").exists() {
         return skip("running the stored image requires root and busybox-static");
     }
-    let scratch = unpack(FORMAT_1);
+    let scratch = unpack(archive);
     fs::remove_dir_all(scratch.join("agent")).unwrap();
     let port = free_port();
     let address = format!("127.0.0.1:{port}");

@@ -5,12 +5,18 @@ use std::fs;
 use super::{AGENT_IDENTITY, call, start, start_master, unpack};
 use crate::harness::{Daemon, Shell, until};
 
-/// Written by commit 2048281.
-const FORMAT_1: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/stored/format-1-storage.tar.gz");
+/// Written by releases 0.1.0 and 0.1.2. Their agents have the same port, so a test opens one after the other.
+const ARCHIVES: [&str; 2] = ["format-1-storage.tar.gz", "release-0.1.2-storage.tar.gz"];
 
 #[test]
-fn provider_of_format_1_keeps_its_id_disks_and_data() {
-    let scratch = unpack(FORMAT_1);
+fn provider_keeps_its_id_disks_and_data() {
+    for archive in ARCHIVES {
+        check_provider(archive);
+    }
+}
+
+fn check_provider(archive: &str) {
+    let scratch = unpack(archive);
     let journals = "agent/meta/slaves/latest/resource_providers/org.apache.mesos.rp.local.storage/stored";
     let provider_id = fs::read_link(scratch.path().join(journals).join("latest")).unwrap();
     let endpoint = format!("--endpoint=unix://{}", scratch.join("csi.sock"));
