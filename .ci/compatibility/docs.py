@@ -1,0 +1,59 @@
+"""Runs rustdoc on the targets of a build."""
+
+import tomllib
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+from .build import Build, crate_name
+from .tools import in_parallel, run
+
+
+def rustdoc(build: Build, package: Any, target: Any, options: list[str]) -> None:
+    unit = build.unit(package, target)
+    command = [
+        "rustdoc",
+        "-Zunstable-options",
+        f"--crate-type={target['crate_types'][0]}",
+        *build.arguments(target, unit.features, build.dependencies(unit)),
+        *(f"--cfg={cfg}" for script in build.scripts_of(package) for cfg in script["cfgs"]),
+        *options,
+    ]
+    variables = {**build.variables(package), "RUSTC_BOOTSTRAP": "1"}
+    run(f"rustdoc for {package['name']}", command, build.root, variables)
+
+
+def lint_options(root: Path, package: Any) -> list[str]:
+    """Returns the lint levels in a package's manifest."""
+    tables = tomllib.loads(Path(package["manifest_path"]).read_text()).get("lints", {})
+    if tables.get("workspace"):
+        tables = tomllib.loads((root / "Cargo.toml").read_text())["workspace"]["lints"]
+    options = []
+    for tool, prefix in (("rust", ""), ("rustdoc", "rustdoc::")):
+        for name, value in tables.get(tool, {}).items():
+            lint = {"level": value} if isinstance(value, str) else value
+            options.append((lint.get("priority", 0), f"--{lint['level']}={prefix}{name}"))
+    return [option for _, option in sorted(options)]
+
+
+def documented_targets(build: Build) -> Iterator[tuple[Any, Any]]:
+    """Yields the packages and targets of `cargo doc`, which omits a binary with the name of its library."""
+    for package in build.packages.values():
+        targets = [target for target in package["targets"] if target["doc"]]
+        libraries = {crate_name(target) for target in targets if target["kind"] != ["bin"]}
+        for target in targets:
+            if target["kind"] != ["bin"] or crate_name(target) not in libraries:
+                yield package, target
+
+
+def lint(build: Build, package: Any, target: Any) -> None:
+    options = ["--check", *lint_options(build.root, package), "--deny=warnings"]
+    if target["kind"] == ["bin"]:
+        options += ["--document-private-items", "--allow=rustdoc::private-intra-doc-links"]
+    rustdoc(build, package, target, options)
+
+
+def check(build: Build) -> None:
+    targets = list(documented_targets(build))
+    in_parallel(lambda pair: lint(build, *pair), targets)
+    print(f"the documentation of {len(targets)} targets has no warnings")
