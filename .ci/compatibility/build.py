@@ -98,12 +98,10 @@ class Build:
         arguments = ["test", "--workspace", "--no-run", "--message-format=json-render-diagnostics"]
         return Build(root, cargo(root, *arguments))
 
-    def unit(self, package: Any, target: Any) -> Unit:
+    def unit(self, target: Any) -> Unit | None:
         """Returns the compilation of a target with the most features, preferably not as a test."""
         units = [unit for unit in self.units.values() if unit.target["src_path"] == target["src_path"]]
-        if not units:
-            raise CheckError(f"the test build does not compile {target['name']} of {package['name']}")
-        return min(units, key=lambda unit: (-len(unit.features), unit.is_test))
+        return min(units, key=lambda unit: (-len(unit.features), unit.is_test), default=None)
 
     def dependencies(self, unit: Unit) -> dict[str, Unit]:
         return {name: self.units[value] for name, value in unit.dependencies.items() if value in self.units}
@@ -118,6 +116,11 @@ class Build:
                     queue.append(unit)
                 found.setdefault(name, unit)
         return found
+
+    def libraries_of(self, package: Any) -> dict[str, Unit]:
+        """Returns the libraries that a package's manifest names, for a target that Cargo has not compiled."""
+        names = {crate_name(dependency) for dependency in [package, *package["dependencies"]]}
+        return {name: unit for name, unit in self.libraries().items() if name in names}
 
     def arguments(self, target: Any, features: Iterable[str], dependencies: dict[str, Unit]) -> list[str]:
         """Returns the arguments that rustc and rustdoc have in common."""

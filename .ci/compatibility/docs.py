@@ -10,12 +10,15 @@ from .tools import in_parallel, run
 
 
 def rustdoc(build: Build, package: Any, target: Any, options: list[str]) -> None:
-    unit = build.unit(package, target)
+    # The test build omits a library that has neither tests nor dependents.
+    unit = build.unit(target)
+    features = unit.features if unit else package["features"]
+    dependencies = build.dependencies(unit) if unit else build.libraries_of(package)
     command = [
         "rustdoc",
         "-Zunstable-options",
         f"--crate-type={target['crate_types'][0]}",
-        *build.arguments(target, unit.features, build.dependencies(unit)),
+        *build.arguments(target, features, dependencies),
         *(f"--cfg={cfg}" for script in build.scripts_of(package) for cfg in script["cfgs"]),
         *options,
     ]

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from .build import Build, crate_name, read_packages
+from .build import Build, read_packages
 from .tools import ROOT, CheckError, in_parallel, releases, run
 
 TESTED_PACKAGES = ["libprocess", "libprocess-grpc", "libprocess-test"]
@@ -55,8 +55,7 @@ def extract(release: str, kind: str, scratch: Path) -> list[Program]:
 def compile_program(build: Build, program: Program, *options: str) -> None:
     """Compiles a program with all features of its package."""
     package = program.package
-    names = {crate_name(dependency) for dependency in [package, *package["dependencies"]]}
-    dependencies = {name: unit for name, unit in build.libraries().items() if name in names}
+    dependencies = build.libraries_of(package)
     program.executable.parent.mkdir(exist_ok=True)
     arguments = build.arguments(program.target, package["features"], dependencies)
     # Deprecation warnings are expected.
