@@ -43,7 +43,9 @@ def is_shared_library(message: Any) -> bool:
 
 
 def read_unit(message: Any) -> Unit:
-    file = hashed_file(Path(message["filenames"][0]))
+    # A library with several crate types has a file for each, and dependents link the rlib.
+    files = sorted(map(Path, message["filenames"]), key=lambda file: file.suffix != ".rlib")
+    file = hashed_file(files[0])
     suffix = file.stem.rpartition("-")[2]
     record = next(file.parents[1].glob(f".fingerprint/*-{suffix}/*.json"), None)
     if record is None:
