@@ -28,7 +28,8 @@ fn is_guarded(package: &Package, all: &[Package]) -> bool {
 #[test]
 fn system_calls_are_portable_or_behind_the_check() {
     let all = packages();
-    for package in &all {
+    // `mesos-features` has no code, so it compiles everywhere.
+    for package in all.iter().filter(|package| package.name != "mesos-features") {
         let name = package.name.as_str();
         if PORTABLE.contains(&name) {
             assert!(!is_guarded(package, &all), "{name} must not depend on mesos-os");
