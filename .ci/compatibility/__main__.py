@@ -1,4 +1,4 @@
-"""The entry point for `.ci/compat` and `.ci/docs`."""
+"""The entry point for `.ci/compat`."""
 
 import gc
 import subprocess
@@ -6,15 +6,14 @@ import sys
 import tempfile
 from pathlib import Path
 
-from . import docs, libraries, programs
-from .build import Build
-from .tools import ROOT, CheckError
+from prebuilt.build import Build
+from prebuilt.tools import ROOT, CheckError
+
+from . import libraries, programs
 
 
 def main(arguments: list[str], build: Build, scratch: Path) -> None:
     match arguments:
-        case ["docs"]:
-            docs.check(build)
         case ["libraries"]:
             libraries.check(libraries.describe(build, scratch))
         case ["record", release]:
@@ -24,7 +23,7 @@ def main(arguments: list[str], build: Build, scratch: Path) -> None:
         case ["examples"]:
             programs.check_examples(build, scratch)
         case _:
-            raise CheckError(f"unknown arguments {arguments}; run .ci/compat or .ci/docs")
+            raise CheckError(f"unknown arguments {arguments}; run .ci/compat")
 
 
 if __name__ == "__main__":

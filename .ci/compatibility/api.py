@@ -15,7 +15,8 @@ import re
 from collections.abc import Iterator
 from typing import Any
 
-from .build import crate_name
+from prebuilt.build import crate_name
+
 from .crates import TYPES, Crates, Item, tagged
 from .listing import Fact
 from .syntax import Syntax

@@ -6,7 +6,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from .tools import CheckError
+from prebuilt.tools import CheckError
 
 FORMAT_VERSION = 57
 TYPES = ("struct", "enum", "union", "trait", "type_alias")

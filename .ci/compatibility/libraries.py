@@ -5,14 +5,16 @@ from collections.abc import Iterable, Iterator
 from pathlib import Path
 from typing import Any
 
+from prebuilt.build import Build, crate_name
+from prebuilt.docs import rustdoc
+from prebuilt.tools import CheckError, in_parallel
+
 from . import listing
 from .api import feature_facts, item_facts
-from .build import Build, crate_name
 from .crates import Crates
-from .docs import rustdoc
 from .listing import Fact
+from .releases import RELEASED, releases
 from .rules import Api, Problem
-from .tools import RELEASED, CheckError, in_parallel, releases
 
 # The libraries that are offered to users. All other crates are internal.
 LIBRARIES = (RELEASED / "libraries.txt").read_text().split()

@@ -8,8 +8,10 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from .build import Build, read_packages
-from .tools import ROOT, CheckError, in_parallel, releases, run
+from prebuilt.build import Build, read_packages
+from prebuilt.tools import ROOT, CheckError, in_parallel, run
+
+from .releases import releases
 
 TESTED_PACKAGES = ["libprocess", "libprocess-grpc", "libprocess-test"]
 # Only a test that inspects the source layout or pins a wrong result belongs here.

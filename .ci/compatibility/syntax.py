@@ -4,9 +4,10 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from typing import Any
 
+from prebuilt.tools import CheckError
+
 from .crates import Crates, Item, tagged
 from .listing import AND, WHERE
-from .tools import CheckError
 
 
 def angle_brackets(parts: Iterable[str]) -> str:

@@ -10,6 +10,7 @@ BUILT = (*INSTALLED, "test-build")
 
 # Keeps other feature variants out of target/debug, and avoids a second build of OpenSSL.
 SEPARATE_TARGET = "CARGO_TARGET_DIR=target/check OPENSSL_NO_VENDOR=1"
+UNIT_TESTS = "python3 -B -m unittest discover --buffer --top-level-directory .ci --start-directory"
 
 # Each of these runs if a check needs it. Their dependencies keep the steps that call apt in sequence.
 PREPARATION = [
@@ -33,22 +34,17 @@ GATE = [
     Step("stack", ".ci/stack", needs=(*BUILT, "stack-images"), timeout_minutes=20),
     Step("spark", ".ci/jvm spark", needs=(*BUILT, "install-spark"), timeout_minutes=20),
     Step("examples", ".ci/examples", needs=BUILT, timeout_minutes=20),
-    Step("runner", "cd .ci && python3 -B -m unittest discover -s runner -t .", timeout_minutes=5),
+    Step("runner", f"{UNIT_TESTS} .ci/runner", timeout_minutes=5),
     Step("compat-interface", ".ci/compat interface", needs=BUILT, timeout_minutes=20),
     Step("compat-tests", ".ci/compat tests", needs=BUILT, timeout_minutes=20),
     Step("modules", ".ci/modules", needs=BUILT, timeout_minutes=20),
     # The longest steps come first, so that none is left to run alone at the end.
-    Step(
-        "clippy",
-        f"{SEPARATE_TARGET} cargo clippy --workspace --all-targets --features actors-benches/peers"
-        " --keep-going -- -D warnings",
-        Kind.IDLE,
-        FETCHED,
-    ),
     Step("clippy-windows", ".ci/windows clippy", Kind.IDLE, FETCHED),
+    Step("clippy", ".ci/clippy", Kind.IDLE, BUILT),
     Step("docs", ".ci/docs", Kind.IDLE, BUILT),
     Step("compat-libraries", ".ci/compat libraries", Kind.IDLE, BUILT),
     Step("clippy-features", f"{SEPARATE_TARGET} .ci/features", Kind.IDLE, FETCHED),
+    Step("prebuilt", f"{UNIT_TESTS} .ci/prebuilt", Kind.IDLE, TOOLS),
     Step("lint", ".ci/lint check", Kind.IDLE, (*PACKAGES, "install-linters")),
     Step("format", "cargo fmt --all --check", Kind.IDLE),
     Step("msrv", "OPENSSL_NO_VENDOR=1 .ci/msrv", Kind.IDLE, TOOLS),
@@ -71,6 +67,7 @@ RELEASE = [
     long_check("csi-kills", "cargo test -p mesos-cli --test main storage::crashes -- --ignored --nocapture"),
     long_check("screenshots", "MESOS_TEST_SCREENSHOTS=/tmp/webui cargo test -p mesos-cli --test main webui"),
     long_check("random", ".ci/random"),
+    long_check("cargo-clippy", "cargo clippy --workspace --all-targets -- -D warnings"),
     long_check("cargo-doc", 'RUSTDOCFLAGS="-D warnings" cargo doc --workspace --no-deps'),
     long_check("libprocess-minimal", "cargo test -p libprocess --no-default-features"),
     long_check(

@@ -1,4 +1,4 @@
-"""Runs the API check and the documentation check on two versions of a tiny workspace."""
+"""Runs the API check on two versions of a tiny workspace."""
 
 import os
 import tempfile
@@ -6,15 +6,15 @@ import unittest
 from pathlib import Path
 from unittest import mock
 
-from .. import docs, libraries, listing, rules
-from ..build import Build
-from ..tools import CheckError
+from prebuilt.build import Build
+
+from .. import libraries, listing, rules
 from .cases import CASES
 
 PACKAGE = '[package]\nname = "{}"\nedition = "2024"\n[lib]\npath = "lib.rs"\n'
-WORKSPACE = '[workspace]\n[dependencies]\nother.path = "other"\n[lints.rust]\nmissing_docs = "warn"\n'
+WORKSPACE = '[workspace]\n[dependencies]\nother.path = "other"\n'
 FEATURES = ['default = ["a"]\na = []\nb = []', "default = []\na = []"]
-OTHER = ["pub struct Kept; pub fn changed() {}", "pub struct Kept; /** [Missing] */ pub fn changed(_: u8) {}"]
+OTHER = ["pub struct Kept; pub fn changed() {}", "pub struct Kept; pub fn changed(_: u8) {}"]
 
 
 def build_version(root: Path, version: int) -> Build:
@@ -56,9 +56,3 @@ class Checks(unittest.TestCase):
         differences = [{"release": "1", "reason": "A reason.", "names": ["a", "b"]}]
         expected = ['2: "a": removed', '1: "b": recorded as a difference, but does not differ']
         self.assertEqual(list(libraries.unexplained(problems, differences)), expected)
-
-    def test_broken_link_and_missing_documentation_are_reported(self) -> None:
-        with self.assertRaises(CheckError) as raised:
-            docs.check(self.new)
-        self.assertIn("error: unresolved link to `Missing`", str(raised.exception))
-        self.assertIn("error: missing documentation", str(raised.exception))

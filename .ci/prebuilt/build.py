@@ -1,4 +1,4 @@
-"""The artifacts of `cargo test --workspace --no-run`, as arguments for rustc and rustdoc.
+"""The artifacts of `cargo test --workspace --no-run`, as arguments for the compiler's tools.
 
 Cargo compiles some crates twice, for build scripts and for the product, and its messages do not show which
 copy a target uses. Its fingerprint files do, so the dependencies are read from there.
@@ -60,13 +60,15 @@ def read_unit(message: Any) -> Unit:
     )
 
 
-def cargo(root: Path, *arguments: str) -> str:
-    return subprocess.check_output(["cargo", "--quiet", *arguments], cwd=root, text=True)
+def diagnostics(messages: list[Any]) -> list[str]:
+    """Returns the compiler's errors and warnings, which Cargo repeats for a target that is up to date."""
+    return [message["message"]["rendered"] for message in messages if message["reason"] == "compiler-message"]
 
 
 def read_packages(root: Path) -> dict[str, Any]:
     """Returns the metadata of a workspace's packages by name."""
-    metadata = json.loads(cargo(root, "metadata", "--no-deps", "--offline", "--format-version=1"))
+    command = ["cargo", "--quiet", "metadata", "--no-deps", "--offline", "--format-version=1"]
+    metadata = json.loads(subprocess.check_output(command, cwd=root))
     return {package["name"]: package for package in metadata["packages"]}
 
 
@@ -77,12 +79,13 @@ def crate_name(target: Any) -> str:
 class Build:
     """A finished build of a workspace."""
 
-    def __init__(self, root: Path, messages: str) -> None:
+    def __init__(self, root: Path, messages: list[Any]) -> None:
         self.root = root
         self.packages = read_packages(root)
         self.units: dict[int, Unit] = {}
         self.scripts: list[Any] = []
-        for message in map(json.loads, messages.splitlines()):
+        self.warnings = diagnostics(messages)
+        for message in messages:
             if message["reason"] == "build-script-executed":
                 self.scripts.append(message)
             is_artifact = message["reason"] == "compiler-artifact"
@@ -97,13 +100,22 @@ class Build:
     @staticmethod
     def of_tests(root: Path) -> "Build":
         """Builds the tests, unless they are up to date."""
-        arguments = ["test", "--workspace", "--no-run", "--message-format=json-render-diagnostics"]
-        return Build(root, cargo(root, *arguments))
+        command = ["cargo", "--quiet", "test", "--workspace", "--no-run", "--message-format=json"]
+        finished = subprocess.run(command, cwd=root, stdout=subprocess.PIPE, text=True, check=False)
+        messages = [json.loads(line) for line in finished.stdout.splitlines()]
+        if finished.returncode != 0:
+            raise CheckError(f"{''.join(diagnostics(messages))}failed to build the tests")
+        return Build(root, messages)
 
     def unit(self, target: Any) -> Unit | None:
         """Returns the compilation of a target with the most features, preferably not as a test."""
         units = [unit for unit in self.units.values() if unit.target["src_path"] == target["src_path"]]
         return min(units, key=lambda unit: (-len(unit.features), unit.is_test), default=None)
+
+    def test_unit(self, target: Any) -> Unit | None:
+        """Returns the compilation of a target as a test."""
+        tests = (unit for unit in self.units.values() if unit.is_test)
+        return next((unit for unit in tests if unit.target["src_path"] == target["src_path"]), None)
 
     def dependencies(self, unit: Unit) -> dict[str, Unit]:
         return {name: self.units[value] for name, value in unit.dependencies.items() if value in self.units}
@@ -125,7 +137,7 @@ class Build:
         return {name: unit for name, unit in self.libraries().items() if name in names}
 
     def arguments(self, target: Any, features: Iterable[str], dependencies: dict[str, Unit]) -> list[str]:
-        """Returns the arguments that rustc and rustdoc have in common."""
+        """Returns the arguments that rustc, clippy and rustdoc have in common."""
         return [
             target["src_path"],
             f"--crate-name={crate_name(target)}",
@@ -139,7 +151,7 @@ class Build:
     def variables(self, package: Any) -> dict[str, str]:
         """Returns the environment variables that a package's source can read with `env!`."""
         variables = {"CARGO": "cargo", "CARGO_MANIFEST_DIR": str(Path(package["manifest_path"]).parent)}
-        for key in ("name", "version", "description"):
+        for key in ("name", "version", "description", "rust_version"):
             variables[f"CARGO_PKG_{key.upper()}"] = package[key] or ""
         for script in self.scripts_of(package):
             variables["OUT_DIR"] = script["out_dir"]

@@ -9,7 +9,6 @@ from pathlib import Path
 from typing import TypeVar
 
 ROOT = Path(__file__).resolve().parents[2]
-RELEASED = ROOT / ".ci/released"
 
 Input = TypeVar("Input")
 Output = TypeVar("Output")
@@ -42,9 +41,3 @@ def in_parallel(function: Callable[[Input], Output], inputs: Iterable[Input]) ->
     if failures:
         raise CheckError("\n".join(failures))
     return [call.result() for call in calls]
-
-
-def releases() -> dict[str, str]:
-    """Returns the commit of each release number, oldest first."""
-    rows = [line.split() for line in (RELEASED / "commits.txt").read_text().splitlines()]
-    return {number: commit for number, commit in rows}

@@ -1,11 +1,10 @@
 """Runs rustdoc on the targets of a build."""
 
-import tomllib
 from collections.abc import Iterator
-from pathlib import Path
 from typing import Any
 
 from .build import Build, crate_name
+from .lints import lint_options
 from .tools import in_parallel, run
 
 
@@ -26,19 +25,6 @@ def rustdoc(build: Build, package: Any, target: Any, options: list[str]) -> None
     run(f"rustdoc for {package['name']}", command, build.root, variables)
 
 
-def lint_options(root: Path, package: Any) -> list[str]:
-    """Returns the lint levels in a package's manifest."""
-    tables = tomllib.loads(Path(package["manifest_path"]).read_text()).get("lints", {})
-    if tables.get("workspace"):
-        tables = tomllib.loads((root / "Cargo.toml").read_text())["workspace"]["lints"]
-    options = []
-    for tool, prefix in (("rust", ""), ("rustdoc", "rustdoc::")):
-        for name, value in tables.get(tool, {}).items():
-            lint = {"level": value} if isinstance(value, str) else value
-            options.append((lint.get("priority", 0), f"--{lint['level']}={prefix}{name}"))
-    return [option for _, option in sorted(options)]
-
-
 def documented_targets(build: Build) -> Iterator[tuple[Any, Any]]:
     """Yields the packages and targets of `cargo doc`, which omits a binary with the name of its library."""
     for package in build.packages.values():
@@ -50,7 +36,7 @@ def documented_targets(build: Build) -> Iterator[tuple[Any, Any]]:
 
 
 def lint(build: Build, package: Any, target: Any) -> None:
-    options = ["--check", *lint_options(build.root, package), "--deny=warnings"]
+    options = ["--check", *lint_options(build.root, package, "rustdoc"), "--deny=warnings"]
     if target["kind"] == ["bin"]:
         options += ["--document-private-items", "--allow=rustdoc::private-intra-doc-links"]
     rustdoc(build, package, target, options)
