@@ -3,7 +3,6 @@
 mod actors;
 #[cfg(feature = "http")]
 mod http;
-mod layers;
 #[cfg(feature = "remote")]
 mod order;
 #[cfg(feature = "remote")]
