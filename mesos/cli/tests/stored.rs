@@ -1,6 +1,7 @@
 //! Tests that data stored by earlier releases is read without loss. The scripts in `stored/` write each fixture
 //! with that release's binary. `secure/stored.rs` has the tests that need the secure profile.
 
+mod jobs;
 mod storage;
 
 use std::fs;
@@ -13,8 +14,8 @@ use serde_json::{Value, json};
 
 use crate::harness::{Daemon, Framework, Scratch, finish, get, get_json, mesos, post_json, until};
 
-/// Written by releases 0.1.0 and 0.1.2. Their agents have the same port, so a test opens one after the other.
-const ARCHIVES: [&str; 2] = ["format-1.tar.gz", "release-0.1.2.tar.gz"];
+/// Written by releases 0.1.0, 0.1.1 and 0.1.2. Their agents have the same port, so a test opens them in turn.
+const ARCHIVES: [&str; 3] = ["format-1.tar.gz", "release-0.1.1.tar.gz", "release-0.1.2.tar.gz"];
 
 /// The directory in which the fixture was written. The agent's `latest` links are absolute.
 const WRITTEN_IN: &str = "/tmp/mesos-stored";
