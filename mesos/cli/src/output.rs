@@ -6,10 +6,10 @@ use std::borrow::Cow;
 use std::io::{self, IsTerminal, Write};
 use std::process::ExitCode;
 use std::sync::LazyLock;
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, SystemTime};
 
 use mesos_api::ext::v1::Amount;
+use parking_lot::FairMutex;
 use stout::duration::format_approximate;
 
 /// The exit status that a shell reports for a process terminated by SIGPIPE.
@@ -18,9 +18,12 @@ pub(crate) const BROKEN_PIPE: u8 = 128 + 13;
 /// Whether standard output and standard error go to the same terminal, pipe or file.
 static STREAMS_ARE_MERGED: LazyLock<bool> = LazyLock::new(crate::os::streams_are_merged);
 
-/// Whether [`write()`] has left a line without its newline at the destination of standard error. The lock of
-/// standard error orders all accesses.
-static LINE_IS_UNFINISHED: AtomicBool = AtomicBool::new(false);
+/// Whether [`write()`] has left a line without its newline at the destination of standard error. Writers to that
+/// destination hold the lock, which is fair so that a message never waits for more than one chunk of each stream.
+static LINE_IS_UNFINISHED: FairMutex<bool> = FairMutex::new(false);
+
+/// The maximum size of such a chunk.
+const CHUNK_BYTES_MAX: usize = 4096;
 
 /// Error for a closed output pipe. It is not printed, because the reader closed the pipe deliberately.
 #[derive(Debug)]
@@ -52,10 +55,10 @@ fn error(error: &anyhow::Error) {
 
 /// Prints a diagnostic line to standard error, on a line of its own.
 pub(crate) fn note(text: &str) {
-    let mut stderr = io::stderr().lock();
-    let newline = if LINE_IS_UNFINISHED.swap(false, Ordering::Relaxed) { "\n" } else { "" };
+    let mut is_unfinished = LINE_IS_UNFINISHED.lock();
+    let newline = if std::mem::take(&mut *is_unfinished) { "\n" } else { "" };
     // There is nowhere to report a failure of this write.
-    let _ = writeln!(stderr, "{newline}{text}");
+    let _ = io::stderr().write_all(format!("{newline}{text}\n").as_bytes());
 }
 
 /// Prints `text` and a newline to standard output.
@@ -121,18 +124,28 @@ pub(crate) async fn write(stream: Stream, bytes: Vec<u8>) -> anyhow::Result<()> 
     tokio::task::spawn_blocking(move || write_blocking(stream, &bytes)).await?
 }
 
-fn write_blocking(stream: Stream, bytes: &[u8]) -> anyhow::Result<()> {
+fn write_blocking(stream: Stream, mut bytes: &[u8]) -> anyhow::Result<()> {
     if matches!(stream, Stream::Out) && !*STREAMS_ARE_MERGED {
         return put(&mut io::stdout().lock(), bytes);
     }
-    let mut stderr = io::stderr().lock();
-    if let Some(last) = bytes.last() {
-        LINE_IS_UNFINISHED.store(*last != b'\n', Ordering::Relaxed);
+    while !bytes.is_empty() {
+        let (chunk, rest) = bytes.split_at(chunk_len(bytes));
+        let mut is_unfinished = LINE_IS_UNFINISHED.lock();
+        *is_unfinished = !chunk.ends_with(b"\n");
+        match stream {
+            Stream::Out => put(&mut io::stdout().lock(), chunk)?,
+            Stream::Err => put(&mut io::stderr().lock(), chunk)?,
+        }
+        bytes = rest;
     }
-    match stream {
-        Stream::Out => put(&mut io::stdout().lock(), bytes),
-        Stream::Err => put(&mut stderr, bytes),
-    }
+    Ok(())
+}
+
+/// Returns the length of the first chunk. If possible it ends with a line, so that other output splits no line.
+fn chunk_len(bytes: &[u8]) -> usize {
+    let Some(longest) = bytes.get(..CHUNK_BYTES_MAX) else { return bytes.len() };
+    let last_newline = longest.iter().rposition(|byte| *byte == b'\n');
+    last_newline.map_or(CHUNK_BYTES_MAX, |position| position + 1)
 }
 
 /// A writer of untrusted file contents to standard output. On a terminal, control codes are displayed instead

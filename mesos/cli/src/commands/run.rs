@@ -299,8 +299,9 @@ impl Follower {
         self.end = Some(status);
         self.deadline.start();
         self.waits.killing();
-        self.progress.info(why);
+        // The message comes second, because it blocks if nothing reads standard error.
         running.driver().kill(self.task_id.clone(), self.agent.clone(), None);
+        self.progress.info(why);
     }
 
     /// Stops waiting for a kill that has timed out, and returns the exit status.
@@ -330,11 +331,11 @@ impl Follower {
         match unwritable(error) {
             Some(status) if self.end.is_none() => {
                 let why = format!("{error:#}: killing the task");
+                self.kill(running, status, &why);
                 // By convention, a broken pipe is not reported.
                 if status != BROKEN_PIPE && self.progress.is_quiet() {
                     self.progress.warn(&why);
                 }
-                self.kill(running, status, &why);
             }
             Some(_) => {}
             None => note(&format!("can no longer read the task's output: {error:#}")),
