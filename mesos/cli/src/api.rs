@@ -187,9 +187,14 @@ impl Api {
         if self.role != MASTER {
             return Ok(());
         }
-        let response = self.request(Method::GET, "/master/health", HeaderMap::new(), Vec::new()).await?;
+        self.require_route("/master/health").await
+    }
+
+    /// Fails if the daemon lacks `path`, which only the expected kind of daemon serves.
+    pub(crate) async fn require_route(&self, path: &str) -> anyhow::Result<()> {
+        let response = self.request(Method::GET, path, HeaderMap::new(), Vec::new()).await?;
         if response.status == StatusCode::NOT_FOUND {
-            bail!("{} is not a Mesos master: /master/health returned 404", self.name());
+            bail!("{} is not a Mesos {}: {path} returned 404", self.name(), self.role);
         }
         Ok(())
     }

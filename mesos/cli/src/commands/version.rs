@@ -29,12 +29,13 @@ pub(super) async fn version(args: Version) -> anyhow::Result<()> {
         return print(&args, RELEASE, Some(RELEASE));
     };
     if args.release {
-        daemon.require_master().await?;
+        require_kind(&args, &daemon).await?;
         let release = query(&daemon).await?.release;
         let missing = || format!("{} reports no release: it runs {UNNUMBERED}", daemon.name());
         return line(&plain(&release.with_context(missing)?));
     }
     let version = if args.job_server.is_some() {
+        require_kind(&args, &daemon).await?;
         query(&daemon).await?.version
     } else {
         // Master and agent use the same protobuf numbers for this call and its response.
@@ -70,6 +71,17 @@ async fn selected_daemon(args: &Version) -> anyhow::Result<Option<Api>> {
         return Ok(None);
     };
     Ok(Some(daemon.with_credentials(&args.login)))
+}
+
+/// Every daemon serves `/version`, so a wrong port would otherwise confirm the upgrade of another daemon.
+async fn require_kind(args: &Version, daemon: &Api) -> anyhow::Result<()> {
+    if args.agent.is_some() {
+        daemon.require_route("/slave(1)/health").await
+    } else if args.job_server.is_some() {
+        daemon.require_route("/jobs/health").await
+    } else {
+        daemon.require_master().await
+    }
 }
 
 /// Reads `/version`, which a standby serves itself instead of redirecting to the leader.

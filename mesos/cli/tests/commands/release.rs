@@ -30,6 +30,14 @@ fn program_and_all_daemons_report_the_release() {
         assert_eq!(shell.output(&format!("{command} --release")), format!("{RELEASE}\n"));
         assert_eq!(shell.json(&command)["release"], RELEASE);
     }
+    for (flag, address, kind) in [
+        ("--master", cluster.agent(0), "master"),
+        ("--agent", cluster.master(), "agent"),
+        ("--agent", job_server.as_str(), "agent"),
+        ("--job-server", cluster.master(), "job server"),
+    ] {
+        shell.fails(&format!("version {flag} {address} --release"), &format!("is not a Mesos {kind}"));
+    }
     assert_eq!(
         on_a_terminal(&cluster.scratch, cluster.master()),
         format!("mesos 1.5.3\nrelease {RELEASE}\n")
