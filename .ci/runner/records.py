@@ -28,12 +28,24 @@ def clean_tree(repository: Path) -> CleanTree | None:
     return CleanTree(git(repository, "rev-parse", "HEAD").strip(), times)
 
 
+def read_commits(file: Path) -> dict[str, str]:
+    try:
+        commits = json.loads(file.read_bytes())
+    except FileNotFoundError:
+        return {}
+    except ValueError:
+        commits = None
+    if not isinstance(commits, dict) or not all(isinstance(commit, str) for commit in commits.values()):
+        raise SystemExit(f"{file} is corrupt; delete it to run all checks again")
+    return commits
+
+
 class Records:
     def __init__(self, repository: Path, file: Path) -> None:
         self._repository = repository
         self._file = file
         self._tree = clean_tree(repository)
-        self._commits: dict[str, str] = json.loads(file.read_text()) if file.exists() else {}
+        self._commits: dict[str, str] = read_commits(file)
 
     @property
     def current_commit(self) -> str | None:

@@ -22,7 +22,11 @@ def make_parser() -> ArgumentParser:
     parser.add_argument("names", nargs="*", metavar="CHECK", help="run only these, even if they have passed")
     queries = parser.add_mutually_exclusive_group()
     queries.add_argument("--list", action="store_true", help="print the checks and their commands")
-    queries.add_argument("--status", action="store_true", help="print which check passed on which commit")
+    queries.add_argument(
+        "--status",
+        action="store_true",
+        help="print which check passed on which commit, and fail unless all have passed on this one",
+    )
     return parser
 
 

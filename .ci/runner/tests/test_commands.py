@@ -69,6 +69,13 @@ class CommandTest(unittest.TestCase):
         self.assertEqual(self.call(release.main), (0, "b"))
         self.assertEqual(self.call(release.main), (0, ""))
 
+    def test_corrupt_records_are_reported(self) -> None:
+        self.call(release.main)
+        for content in (b"{", b"[]", b'{"a": 1}', b"\xff"):
+            (self.root / "target/ci/release/passed.json").write_bytes(content)
+            with self.assertRaisesRegex(SystemExit, "passed.json is corrupt"):
+                release.main(["--status"])
+
     def test_pass_counts_only_for_its_commit(self) -> None:
         self.call(release.main)
         tested = git(self.root, "rev-parse", "HEAD")[:12]
