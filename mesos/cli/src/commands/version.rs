@@ -29,14 +29,12 @@ pub(super) async fn version(args: Version) -> anyhow::Result<()> {
         return print(&args, RELEASE, Some(RELEASE));
     };
     if args.release {
-        require_kind(&args, &daemon).await?;
-        let release = query(&daemon).await?.release;
+        let release = query(&args, &daemon).await?.release;
         let missing = || format!("{} reports no release: it runs {UNNUMBERED}", daemon.name());
         return line(&plain(&release.with_context(missing)?));
     }
     let version = if args.job_server.is_some() {
-        require_kind(&args, &daemon).await?;
-        query(&daemon).await?.version
+        query(&args, &daemon).await?.version
     } else {
         // Master and agent use the same protobuf numbers for this call and its response.
         let response = daemon.call_master(master::Call::get_version()).await?;
@@ -46,7 +44,7 @@ pub(super) async fn version(args: Version) -> anyhow::Result<()> {
         return print(&args, &version, None);
     }
     // The version is still valid if a proxy forwards only the operator API.
-    let release = match query(&daemon).await {
+    let release = match query(&args, &daemon).await {
         Ok(reported) => reported.release,
         Err(error) => {
             note(&format!("warning: cannot read the release: {error:#}"));
@@ -85,7 +83,8 @@ async fn require_kind(args: &Version, daemon: &Api) -> anyhow::Result<()> {
 }
 
 /// Reads `/version`, which a standby serves itself instead of redirecting to the leader.
-async fn query(daemon: &Api) -> anyhow::Result<Reported> {
+async fn query(args: &Version, daemon: &Api) -> anyhow::Result<Reported> {
+    require_kind(args, daemon).await?;
     let body = daemon.endpoint(Method::GET, "/version").await?;
     serde_json::from_slice(&body)
         .with_context(|| format!("{} returned an invalid response to /version", daemon.name()))

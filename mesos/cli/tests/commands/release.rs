@@ -38,6 +38,7 @@ fn program_and_all_daemons_report_the_release() {
     ] {
         shell.fails(&format!("version {flag} {address} --release"), &format!("is not a Mesos {kind}"));
     }
+    assert!(shell.json(&format!("version --agent {}", cluster.master()))["release"].is_null());
     assert_eq!(
         on_a_terminal(&cluster.scratch, cluster.master()),
         format!("mesos 1.5.3\nrelease {RELEASE}\n")
