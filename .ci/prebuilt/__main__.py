@@ -11,7 +11,7 @@ from .tools import ROOT, CheckError
 def main(arguments: list[str]) -> None:
     match arguments:
         case ["clippy", *packages]:
-            clippy.check(Build.of_tests(ROOT), packages)
+            clippy.check(Build.of_tests_and_benchmarks(ROOT), packages)
         case ["docs"]:
             docs.check(Build.of_tests(ROOT))
         case _:

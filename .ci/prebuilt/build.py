@@ -62,7 +62,18 @@ def read_unit(message: Any) -> Unit:
 
 def diagnostics(messages: list[Any]) -> list[str]:
     """Returns the compiler's errors and warnings, which Cargo repeats for a target that is up to date."""
-    return [message["message"]["rendered"] for message in messages if message["reason"] == "compiler-message"]
+    found = (message["message"] for message in messages if message["reason"] == "compiler-message")
+    return list(dict.fromkeys(diagnostic["rendered"] for diagnostic in found))
+
+
+def compile_targets(root: Path, *selection: str) -> list[Any]:
+    """Builds targets with the features of the tests, and returns Cargo's messages."""
+    command = ["cargo", "--quiet", "test", "--workspace", "--no-run", "--message-format=json", *selection]
+    finished = subprocess.run(command, cwd=root, stdout=subprocess.PIPE, text=True, check=False)
+    messages = [json.loads(line) for line in finished.stdout.splitlines()]
+    if finished.returncode != 0:
+        raise CheckError(f"{''.join(diagnostics(messages))}the build failed")
+    return messages
 
 
 def read_packages(root: Path) -> dict[str, Any]:
@@ -100,12 +111,11 @@ class Build:
     @staticmethod
     def of_tests(root: Path) -> "Build":
         """Builds the tests, unless they are up to date."""
-        command = ["cargo", "--quiet", "test", "--workspace", "--no-run", "--message-format=json"]
-        finished = subprocess.run(command, cwd=root, stdout=subprocess.PIPE, text=True, check=False)
-        messages = [json.loads(line) for line in finished.stdout.splitlines()]
-        if finished.returncode != 0:
-            raise CheckError(f"{''.join(diagnostics(messages))}failed to build the tests")
-        return Build(root, messages)
+        return Build(root, compile_targets(root))
+
+    @staticmethod
+    def of_tests_and_benchmarks(root: Path) -> "Build":
+        return Build(root, compile_targets(root) + compile_targets(root, "--benches"))
 
     def unit(self, target: Any) -> Unit | None:
         """Returns the compilation of a target with the most features, preferably not as a test."""

@@ -23,15 +23,14 @@ def linted_targets(packages: Iterable[Any]) -> Iterator[tuple[Any, Any]]:
 
 
 def lint(build: Build, package: Any, target: Any) -> None:
-    # The test build omits benchmarks, and a library that has neither tests nor dependents.
+    # There is no unit for a build script, or for a library that has neither tests nor dependents.
     unit = build.test_unit(target) or build.unit(target)
     features = unit.features if unit else package["features"]
     dependencies = build.dependencies(unit) if unit else build.libraries_of(package)
-    is_test = unit.is_test if unit else target["kind"] == ["bench"]
     with tempfile.TemporaryDirectory() as output:
         command = [
             "clippy-driver",
-            "--test" if is_test else f"--crate-type={target['crate_types'][0]}",
+            "--test" if unit and unit.is_test else f"--crate-type={target['crate_types'][0]}",
             "--emit=metadata",
             f"--out-dir={output}",
             *build.arguments(target, features, dependencies),

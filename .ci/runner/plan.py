@@ -24,6 +24,7 @@ PREPARATION = [
     Step("fetch", "cargo fetch --target host-tuple && .ci/windows fetch", Kind.INSTALL, PACKAGES),
     Step("nightly", "cargo +nightly --version || rustup toolchain install nightly", Kind.INSTALL),
     Step("test-build", "cargo test --workspace --no-run", Kind.BUILD, TOOLS),
+    Step("bench-build", "cargo test --workspace --no-run --benches", Kind.BUILD, ("test-build",)),
 ]
 
 FIRST_COMMAND = Step("first-command", ".ci/readme first-command", Kind.BUILD, TOOLS)
@@ -40,7 +41,7 @@ GATE = [
     Step("modules", ".ci/modules", needs=BUILT, timeout_minutes=20),
     # The longest steps come first, so that none is left to run alone at the end.
     Step("clippy-windows", ".ci/windows clippy", Kind.IDLE, FETCHED),
-    Step("clippy", ".ci/clippy", Kind.IDLE, BUILT),
+    Step("clippy", ".ci/clippy", Kind.IDLE, ("bench-build",)),
     Step("docs", ".ci/docs", Kind.IDLE, BUILT),
     Step("compat-libraries", ".ci/compat libraries", Kind.IDLE, BUILT),
     Step("clippy-features", f"{SEPARATE_TARGET} .ci/features", Kind.IDLE, FETCHED),

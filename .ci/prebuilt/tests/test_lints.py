@@ -44,7 +44,7 @@ class Lints(unittest.TestCase):
             (root / name).parent.mkdir(parents=True, exist_ok=True)
             (root / name).write_text(content + additions.get(name, ""))
         with mock.patch.dict(os.environ, CARGO_TARGET_DIR=str(root / "target")):
-            return Build.of_tests(root)
+            return Build.of_tests_and_benchmarks(root)
 
     def test_clean_workspace_passes(self) -> None:
         build = self.build({})
