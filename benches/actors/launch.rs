@@ -9,6 +9,8 @@ fn main() -> io::Result<ExitCode> {
         std::env::args_os().skip(1).partition(|argument| argument == "--bench");
     let status = Command::new(env!("CARGO"))
         .arg(if bench_flags.is_empty() { "test" } else { "bench" })
+        // The library's users do not get this workspace's profile.
+        .env("CARGO_PROFILE_BENCH_LTO", "false")
         .args(["--package=actors-benches", "--features=peers", "--bench=actors-with-peers", "--"])
         .args(arguments)
         .status()?;
