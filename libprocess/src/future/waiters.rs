@@ -28,6 +28,7 @@ pub(super) struct Several {
 
 impl Waiters {
     /// Registers the waker of a handle. Returns the one that it replaces, for the caller to drop outside the lock.
+    #[inline]
     pub(super) fn set_waker(&mut self, handle: Handle, waker: &Waker) -> Option<Waker> {
         match self {
             Self::None => *self = Self::Task(handle, waker.clone()),
@@ -70,6 +71,7 @@ impl Waiters {
     }
 }
 
+#[inline]
 fn replace_waker(earlier: &mut Waker, waker: &Waker) -> Option<Waker> {
     (!earlier.will_wake(waker)).then(|| mem::replace(earlier, waker.clone()))
 }
@@ -99,6 +101,7 @@ impl Completion {
     }
 
     /// Notifies the waiters, and drops the discard hooks.
+    #[inline]
     pub(super) fn finish(self) {
         match self.waiters {
             Waiters::None => {}

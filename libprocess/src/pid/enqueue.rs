@@ -122,6 +122,7 @@ where
     tell_envelope(cell, wakeup, Envelope::new::<true, _>(f))
 }
 
+#[inline]
 fn tell_envelope<P: Process>(
     cell: &Cell<Shared, Body<P>>,
     wakeup: Wakeup,
