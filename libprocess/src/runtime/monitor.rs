@@ -140,6 +140,8 @@ pub(super) fn watch((pool, reserve): (&'static Pool, Vec<Worker>)) {
             stalled += usize::from(ticks >= STALLED_TICKS);
             if let Some(work) = worker.next.steal() {
                 pool.inject(work);
+            } else if ticks >= STALLED_TICKS {
+                pool.inject_queue_of(worker);
             } else if !worker.stealer.is_empty() {
                 pool.wake_one();
             }

@@ -188,6 +188,15 @@ impl Pool {
         self.wake_one();
     }
 
+    /// Moves the queue of a stalled worker to the global queue. A busy worker checks only that, and never steals.
+    pub(super) fn inject_queue_of(&self, worker: &Remote) {
+        for _ in 0..worker.stealer.len() {
+            if let Some(work) = worker.stealer.steal().success() {
+                self.inject(work);
+            }
+        }
+    }
+
     /// Like [`Pool::inject`], for a caller that waits for a reply and may then ask again.
     pub(super) fn inject_for_caller(&self, work: Work) {
         self.has_outside_caller.store(true, Ordering::Relaxed);

@@ -71,12 +71,39 @@ async fn handlers_and_background_futures_may_use_tokio() {
     assert_eq!(slept.await, Ok(8));
 }
 
+/// Passes a message back and forth until the actors terminate.
+fn hit(pid: crate::Pid<Noop>, other: crate::Pid<Noop>) {
+    let to = pid.clone();
+    to.tell(move |_noop, _cx| hit(other, pid));
+}
+
+#[tokio::test]
+async fn busy_workers_run_the_queue_of_a_blocked_worker() {
+    let node = node().await;
+    let workers = std::thread::available_parallelism().unwrap().get();
+    for _ in 0..8 * workers {
+        hit(node.spawn(Noop), node.spawn(Noop));
+    }
+    for _ in 0..3 {
+        let targets = [node.spawn(Noop), node.spawn(Noop)];
+        for target in &targets {
+            target.ask(|_noop, _cx| ()).await.unwrap();
+        }
+        let received = node.spawn(Noop).ask(move |_slow, _cx| {
+            let (sender, receiver) = mpsc::channel();
+            for target in &targets {
+                let sender = sender.clone();
+                target.tell(move |_noop, _cx| sender.send(()).unwrap());
+            }
+            targets.map(|_| receiver.recv_timeout(Duration::from_secs(30)))
+        });
+        assert_eq!(received.await, Ok([Ok(()), Ok(())]));
+    }
+    node.shutdown().await;
+}
+
 #[tokio::test]
 async fn busy_pairs_do_not_starve_other_processes() {
-    fn hit(pid: crate::Pid<Noop>, other: crate::Pid<Noop>) {
-        let to = pid.clone();
-        to.tell(move |_noop, _cx| hit(other, pid));
-    }
     let node = node().await;
     let pairs: Vec<_> = (0..16).map(|_| (node.spawn(Noop), node.spawn(Noop))).collect();
     for (one, other) in &pairs {
