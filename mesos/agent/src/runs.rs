@@ -84,7 +84,10 @@ impl AgentProcess {
         // Use the current allocation: a task may have terminated and released its resources during the write.
         let executor = self.workload.executor_in(&run.container.value);
         let now = executor.map_or(resources, |(_, executor)| executor.allocated().to_protos());
-        let published = self.publish(cx.node(), &now);
+        // The volumes of running tasks stay published. After a restart, their providers start later than this.
+        let queued = executor.iter().flat_map(|(_, executor)| &executor.queued);
+        let added = queued.filter(|task| tasks.contains(&task.task_id)).flat_map(|task| &task.resources);
+        let published = self.publish(cx.node(), &added.cloned().collect::<Vec<_>>());
         let (limits, volumes) = (self.limits_of(&run.container), self.volumes_of(&now));
         let (containerizer, container) = (self.containerizer.clone(), run.container.clone());
         let update = async move {

@@ -325,9 +325,12 @@ pub enum PrepareError {
     /// The tasks cannot be checkpointed. They are dropped, and the executor keeps running.
     #[error("failed to checkpoint: {0}")]
     Checkpoint(String),
-    /// The container's resources cannot be updated. The container is destroyed.
+    /// The container cannot get the resources of the tasks. It is destroyed unless other tasks run in it.
     #[error("failed to update resources for container: {0}")]
     Update(String),
+    /// The container cannot give up the resources of a terminated task. It is destroyed, because they are offered again.
+    #[error("failed to update resources for container: {0}")]
+    Shrink(String),
 }
 
 /// An error that prevented a container from being launched.

@@ -217,14 +217,26 @@ impl Workload {
         now: Time,
         out: &mut Vec<Effect>,
     ) {
-        match outcome {
-            Ok(()) => self.send_queued_tasks(key, tasks, out),
-            Err(PrepareError::Checkpoint(error)) => self.drop_queued_tasks(key, tasks, &error, now, out),
-            Err(error @ PrepareError::Update(_)) => {
+        let Err(error) = outcome else { return self.send_queued_tasks(key, tasks, out) };
+        let has_running_tasks = self.run_mut(key).is_some_and(|executor| !executor.launched.is_empty());
+        let mut message = error.to_string();
+        message.replace_range(..1, "F");
+        match error {
+            // A restart would lose track of the tasks.
+            PrepareError::Checkpoint(cause) => {
+                let message = format!("Failed to checkpoint the task: {cause}");
+                self.drop_queued_tasks(key, tasks, (Reason::ContainerLaunchFailed, &message), now, out);
+            }
+            // The executor has only reconnected.
+            PrepareError::Update(cause) if tasks.is_empty() => {
+                out.push(Effect::Log(format!("container {} keeps its resources: {cause}", key.container)));
+            }
+            PrepareError::Update(_) if has_running_tasks => {
+                self.drop_queued_tasks(key, tasks, (Reason::ContainerUpdateFailed, &message), now, out);
+            }
+            PrepareError::Update(_) | PrepareError::Shrink(_) => {
                 let state = self.gone_state(&key.framework);
                 let Some(executor) = self.run_mut(key) else { return };
-                let mut message = error.to_string();
-                message.replace_range(..1, "F");
                 executor.pending_termination =
                     Some(Termination::by_agent(state, Reason::ContainerUpdateFailed, message));
                 out.push(Effect::Destroy(key.container.clone()));
@@ -232,18 +244,15 @@ impl Workload {
         }
     }
 
-    /// Drops queued tasks that could not be checkpointed, because a restart would lose track of them.
     fn drop_queued_tasks(
         &mut self,
         key: &RunKey,
         tasks: &[TaskId],
-        error: &str,
+        (reason, message): (Reason, &str),
         now: Time,
         out: &mut Vec<Effect>,
     ) {
-        let state = self.lost_state(&key.framework);
-        let message = format!("Failed to checkpoint the task: {error}");
-        let details = StatusDetails { state, reason: Reason::ContainerLaunchFailed, message: &message };
+        let details = StatusDetails { state: self.lost_state(&key.framework), reason, message };
         for id in self.with_their_groups(key, tasks) {
             let update = self.agent_update(&key.framework, Some(&key.executor), &id, details, now);
             self.record_update(update, CheckpointPolicy::Never, out);

@@ -91,6 +91,11 @@ impl Layout {
         self.meta().join("boot_id")
     }
 
+    /// Returns the file with the UUID of the latest DESTROY operation that the agent has received.
+    pub fn latest_destroy(&self) -> PathBuf {
+        self.meta().join("latest_destroy")
+    }
+
     /// Returns the file with the committed reservations and volumes.
     pub fn resources_info(&self) -> PathBuf {
         self.meta().join("resources/resources.info")

@@ -207,10 +207,26 @@ fn task_checkpoint_failure_drops_the_task_but_keeps_the_executor() {
 }
 
 #[test]
-fn container_is_destroyed_if_its_resource_update_fails() {
+fn running_task_outlasts_a_failure_to_add_resources() {
+    let mut world = World::running(aware(framework(false)), task("a", "e"));
+    let failed = |world: &World, tasks| Input::Prepared {
+        run: world.run_key("e"),
+        tasks,
+        outcome: Err(PrepareError::Update("no provider".into())),
+    };
+    // The executor has reconnected.
+    world.apply(failed(&world, Vec::new()));
+    assert_eq!(world.summary(), [""; 0]);
+    world.run(aware(framework(false)), task("b", "e"));
+    world.apply(failed(&world, vec![super::world::task_id("b")]));
+    assert_eq!(world.summary(), ["update b TASK_DROPPED"]);
+}
+
+#[test]
+fn container_is_destroyed_if_it_cannot_give_up_resources() {
     let mut world = World::running(aware(framework(false)), task("a", "e"));
     let run = world.run_key("e");
-    let outcome = Err(PrepareError::Update("no more".into()));
+    let outcome = Err(PrepareError::Shrink("no more".into()));
     world.apply(Input::Prepared { run: run.clone(), tasks: Vec::new(), outcome });
     assert_eq!(world.summary(), ["destroy"]);
     world.apply(Input::Terminated { run, termination: Ok(Some(Default::default())) });
