@@ -1876,6 +1876,46 @@ impl EnumNames for crate::csi::state::volume_state::State {
         })
     }
 }
+impl EnumNames for crate::ext::v1::agent_directory::agent::State {
+    fn name_of(number: i32, _dialect: Dialect) -> Option<&'static str> {
+        Some(match number {
+            0 => "UNKNOWN",
+            1 => "REGISTERED",
+            2 => "EXPECTED",
+            3 => "UNREACHABLE",
+            4 => "GONE",
+            _ => return None,
+        })
+    }
+    fn number_of(name: &str, _dialect: Dialect) -> Option<i32> {
+        Some(match name {
+            "UNKNOWN" => 0,
+            "REGISTERED" => 1,
+            "EXPECTED" => 2,
+            "UNREACHABLE" => 3,
+            "GONE" => 4,
+            _ => return None,
+        })
+    }
+}
+impl EnumNames for crate::ext::v1::agent_directory::agent::FeatureSource {
+    fn name_of(number: i32, _dialect: Dialect) -> Option<&'static str> {
+        Some(match number {
+            0 => "NONE",
+            1 => "ANNOUNCED",
+            2 => "INFERRED",
+            _ => return None,
+        })
+    }
+    fn number_of(name: &str, _dialect: Dialect) -> Option<i32> {
+        Some(match name {
+            "NONE" => 0,
+            "ANNOUNCED" => 1,
+            "INFERRED" => 2,
+            _ => return None,
+        })
+    }
+}
 impl EnumNames for crate::ext::v1::agent_call::Type {
     fn name_of(number: i32, _dialect: Dialect) -> Option<&'static str> {
         Some(match number {
@@ -13945,6 +13985,89 @@ impl ReadJson for crate::csi::state::VolumeState {
         Ok(())
     }
 }
+impl WriteJson for crate::ext::v1::AgentAnnouncement {
+    fn write(&self, writer: &mut Writer) {
+        writer.open();
+        writer.optional("\"release\":", &self.release);
+        writer.list("\"features\":", &self.features);
+        writer.optional("\"latest_destroy\":", &self.latest_destroy);
+        writer.close();
+    }
+}
+impl ReadJson for crate::ext::v1::AgentAnnouncement {
+    fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
+        reader.object(&mut |reader, key| match key {
+            "release" => reader.optional(&mut self.release),
+            "features" => reader.list(&mut self.features),
+            "latest_destroy" => reader.optional(&mut self.latest_destroy),
+            _ => reader.skip(),
+        })?;
+        Ok(())
+    }
+}
+impl WriteJson for crate::ext::v1::RegistrationExtension {
+    fn write(&self, writer: &mut Writer) {
+        writer.open();
+        writer.optional("\"announcement\":", &self.announcement);
+        writer.close();
+    }
+}
+impl ReadJson for crate::ext::v1::RegistrationExtension {
+    fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
+        reader.object(&mut |reader, key| match key {
+            "announcement" => reader.optional(&mut self.announcement),
+            _ => reader.skip(),
+        })?;
+        Ok(())
+    }
+}
+impl WriteJson for crate::ext::v1::AgentDirectory {
+    fn write(&self, writer: &mut Writer) {
+        writer.open();
+        writer.list("\"agents\":", &self.agents);
+        writer.optional("\"may_be_incomplete\":", &self.may_be_incomplete);
+        writer.close();
+    }
+}
+impl ReadJson for crate::ext::v1::AgentDirectory {
+    fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
+        reader.object(&mut |reader, key| match key {
+            "agents" => reader.list(&mut self.agents),
+            "may_be_incomplete" => reader.optional(&mut self.may_be_incomplete),
+            _ => reader.skip(),
+        })?;
+        Ok(())
+    }
+}
+impl WriteJson for crate::ext::v1::agent_directory::Agent {
+    fn write(&self, writer: &mut Writer) {
+        writer.open();
+        writer.member("\"agent_id\":", &self.agent_id);
+        writer.optional_name::<crate::ext::v1::agent_directory::agent::State>("\"state\":", self.state);
+        writer.optional("\"hostname\":", &self.hostname);
+        writer.optional("\"since\":", &self.since);
+        writer.optional("\"release\":", &self.release);
+        writer.list("\"features\":", &self.features);
+        writer.optional_name::<crate::ext::v1::agent_directory::agent::FeatureSource>("\"feature_source\":", self.feature_source);
+        writer.close();
+    }
+}
+impl ReadJson for crate::ext::v1::agent_directory::Agent {
+    fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
+        let mut seen = 0;
+        reader.object(&mut |reader, key| match key {
+            "agent_id" => reader.required(&mut self.agent_id, &mut seen, 1),
+            "state" => reader.optional_name::<crate::ext::v1::agent_directory::agent::State>(&mut self.state),
+            "hostname" => reader.optional(&mut self.hostname),
+            "since" => reader.optional(&mut self.since),
+            "release" => reader.optional(&mut self.release),
+            "features" => reader.list(&mut self.features),
+            "feature_source" => reader.optional_name::<crate::ext::v1::agent_directory::agent::FeatureSource>(&mut self.feature_source),
+            _ => reader.skip(),
+        })?;
+        if seen == 1 { Ok(()) } else { Err(reader.missing(seen, &[("agent_id", "agent_id"), ])) }
+    }
+}
 impl WriteJson for crate::ext::v1::AgentCall {
     fn write(&self, writer: &mut Writer) {
         writer.open();
@@ -14954,6 +15077,109 @@ impl ReadJson for crate::ext::v1::VolumeAdmittedMessage {
             _ => reader.skip(),
         })?;
         if seen == 1 { Ok(()) } else { Err(reader.missing(seen, &[("request", "request"), ])) }
+    }
+}
+impl WriteJson for crate::ext::v1::UnconfirmedDestroys {
+    fn write(&self, writer: &mut Writer) {
+        writer.open();
+        writer.member("\"agent_id\":", &self.agent_id);
+        writer.list("\"sequence\":", &self.sequence);
+        writer.list("\"destroys\":", &self.destroys);
+        writer.close();
+    }
+}
+impl ReadJson for crate::ext::v1::UnconfirmedDestroys {
+    fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
+        let mut seen = 0;
+        reader.object(&mut |reader, key| match key {
+            "agent_id" => reader.required(&mut self.agent_id, &mut seen, 1),
+            "sequence" => reader.list(&mut self.sequence),
+            "destroys" => reader.list(&mut self.destroys),
+            _ => reader.skip(),
+        })?;
+        if seen == 1 { Ok(()) } else { Err(reader.missing(seen, &[("agent_id", "agent_id"), ])) }
+    }
+}
+impl WriteJson for crate::ext::v1::unconfirmed_destroys::Destroy {
+    fn write(&self, writer: &mut Writer) {
+        writer.open();
+        writer.member("\"uuid\":", &self.uuid);
+        writer.member("\"volume\":", &self.volume);
+        writer.optional("\"successor\":", &self.successor);
+        writer.close();
+    }
+}
+impl ReadJson for crate::ext::v1::unconfirmed_destroys::Destroy {
+    fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
+        let mut seen = 0;
+        reader.object(&mut |reader, key| match key {
+            "uuid" => reader.required(&mut self.uuid, &mut seen, 1),
+            "volume" => reader.required(&mut self.volume, &mut seen, 2),
+            "successor" => reader.optional(&mut self.successor),
+            _ => reader.skip(),
+        })?;
+        if seen == 3 { Ok(()) } else { Err(reader.missing(seen, &[("uuid", "uuid"), ("volume", "volume"), ])) }
+    }
+}
+impl WriteJson for crate::ext::v1::HostnameExemption {
+    fn write(&self, writer: &mut Writer) {
+        writer.open();
+        writer.member("\"agent_id\":", &self.agent_id);
+        writer.member("\"hostname\":", &self.hostname);
+        writer.member("\"ip\":", &self.ip);
+        writer.close();
+    }
+}
+impl ReadJson for crate::ext::v1::HostnameExemption {
+    fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
+        let mut seen = 0;
+        reader.object(&mut |reader, key| match key {
+            "agent_id" => reader.required(&mut self.agent_id, &mut seen, 1),
+            "hostname" => reader.required(&mut self.hostname, &mut seen, 2),
+            "ip" => reader.required(&mut self.ip, &mut seen, 4),
+            _ => reader.skip(),
+        })?;
+        if seen == 7 { Ok(()) } else { Err(reader.missing(seen, &[("agent_id", "agent_id"), ("hostname", "hostname"), ("ip", "ip"), ])) }
+    }
+}
+impl WriteJson for crate::ext::v1::Handover {
+    fn write(&self, writer: &mut Writer) {
+        writer.open();
+        writer.optional("\"master_id\":", &self.master_id);
+        writer.list("\"unconfirmed_destroys\":", &self.unconfirmed_destroys);
+        writer.optional("\"is_restored\":", &self.is_restored);
+        writer.list("\"hostname_exemptions\":", &self.hostname_exemptions);
+        writer.optional("\"are_hostnames_checked\":", &self.are_hostnames_checked);
+        writer.close();
+    }
+}
+impl ReadJson for crate::ext::v1::Handover {
+    fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
+        reader.object(&mut |reader, key| match key {
+            "master_id" => reader.optional(&mut self.master_id),
+            "unconfirmed_destroys" => reader.list(&mut self.unconfirmed_destroys),
+            "is_restored" => reader.optional(&mut self.is_restored),
+            "hostname_exemptions" => reader.list(&mut self.hostname_exemptions),
+            "are_hostnames_checked" => reader.optional(&mut self.are_hostnames_checked),
+            _ => reader.skip(),
+        })?;
+        Ok(())
+    }
+}
+impl WriteJson for crate::ext::v1::RegistryHandover {
+    fn write(&self, writer: &mut Writer) {
+        writer.open();
+        writer.optional("\"handover\":", &self.handover);
+        writer.close();
+    }
+}
+impl ReadJson for crate::ext::v1::RegistryHandover {
+    fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure> {
+        reader.object(&mut |reader, key| match key {
+            "handover" => reader.optional(&mut self.handover),
+            _ => reader.skip(),
+        })?;
+        Ok(())
     }
 }
 impl WriteJson for crate::ext::v1::StorageCall {

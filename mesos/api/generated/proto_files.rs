@@ -1,9 +1,11 @@
 [
+("mesos/ext/v1/agents.proto", include_str!("../proto/mesos/ext/v1/agents.proto")),
 ("mesos/ext/v1/images.proto", include_str!("../proto/mesos/ext/v1/images.proto")),
 ("mesos/ext/v1/master.proto", include_str!("../proto/mesos/ext/v1/master.proto")),
 ("mesos/ext/v1/operations.proto", include_str!("../proto/mesos/ext/v1/operations.proto")),
 ("mesos/ext/v1/ownership.proto", include_str!("../proto/mesos/ext/v1/ownership.proto")),
 ("mesos/ext/v1/quota.proto", include_str!("../proto/mesos/ext/v1/quota.proto")),
+("mesos/ext/v1/recovery.proto", include_str!("../proto/mesos/ext/v1/recovery.proto")),
 ("mesos/ext/v1/storage.proto", include_str!("../proto/mesos/ext/v1/storage.proto")),
 ("mesos/ext/v1/tenants.proto", include_str!("../proto/mesos/ext/v1/tenants.proto")),
 ("mesos/v1/agent.proto", include_str!("../proto/mesos/v1/agent.proto")),

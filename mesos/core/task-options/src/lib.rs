@@ -7,6 +7,7 @@
 
 #![forbid(unsafe_code)]
 
+pub mod features;
 pub mod labels;
 pub mod messages;
 pub mod template;

@@ -1,0 +1,114 @@
+//! What a framework needs to know about an agent before it launches a task there.
+//!
+//! An agent announces its features when it registers, and the master lists them at `/api/ext/v1/scheduler/agents`.
+
+use std::collections::BTreeSet;
+
+/// Something that only some agents can do.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Feature {
+    /// Its executors act on [`TaskOptions`](crate::TaskOptions). Other executors ignore them without an error.
+    TaskOptions,
+    /// It runs Docker and OCI images with the Mesos containerizer.
+    Images,
+    /// It mounts host paths and read-only volumes.
+    Mounts,
+    /// It gives a container a private network.
+    BridgeNetwork,
+}
+
+impl Feature {
+    /// All features, which an agent of this release has if its flags enable them.
+    pub const ALL: [Self; 4] = [Self::TaskOptions, Self::Images, Self::Mounts, Self::BridgeNetwork];
+
+    /// Returns the name in announcements.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::TaskOptions => "task_options",
+            Self::Images => "images",
+            Self::Mounts => "mounts",
+            Self::BridgeNetwork => "bridge_network",
+        }
+    }
+
+    /// Returns the known features among announced names.
+    pub fn parse_all(names: &[String]) -> BTreeSet<Self> {
+        Self::ALL.into_iter().filter(|feature| names.iter().any(|name| name == feature.name())).collect()
+    }
+
+    /// Returns what an agent without the feature lacks, and how it gets that.
+    pub fn describe(self) -> &'static str {
+        match self {
+            Self::TaskOptions => {
+                "support for init steps, sidecars, files and options of checks (release 0.1.2)"
+            }
+            Self::Images => "image support (--image_providers=docker)",
+            Self::Mounts => "support for mounts (--isolation=filesystem/linux)",
+            Self::BridgeNetwork => "support for private networks (--bridge_network)",
+        }
+    }
+}
+
+/// The settings of an agent that determine its features.
+#[derive(Clone, Copy, Debug)]
+pub struct Settings<'a> {
+    /// Whether its release has task options.
+    pub has_task_options: bool,
+    /// The value of `--image_providers`.
+    pub image_providers: &'a str,
+    /// The value of `--isolation`.
+    pub isolation: &'a str,
+    /// Whether `--bridge_network` is set.
+    pub has_bridge: bool,
+}
+
+impl Settings<'_> {
+    /// Returns the features of an agent with these settings.
+    pub fn features(self) -> BTreeSet<Feature> {
+        let lists = |list: &str, item: &str| list.split(',').any(|it| it.trim().eq_ignore_ascii_case(item));
+        let has = |feature: &Feature| match feature {
+            Feature::TaskOptions => self.has_task_options,
+            Feature::Images => lists(self.image_providers, "docker"),
+            Feature::Mounts => {
+                let file_systems = ["filesystem/linux", "filesystem/shared"];
+                self.has_bridge || file_systems.iter().any(|name| lists(self.isolation, name))
+            }
+            Feature::BridgeNetwork => self.has_bridge,
+        };
+        Feature::ALL.into_iter().filter(has).collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn features_follow_from_the_flags() {
+        let plain = Settings {
+            has_task_options: false,
+            image_providers: "",
+            isolation: "posix/cpu",
+            has_bridge: false,
+        };
+        assert_eq!(plain.features(), [].into());
+        let images = Settings {
+            image_providers: "appc, DOCKER",
+            isolation: "docker/runtime, filesystem/linux",
+            ..plain
+        };
+        assert_eq!(images.features(), [Feature::Images, Feature::Mounts].into());
+        assert_eq!(
+            Settings { has_bridge: true, ..plain }.features(),
+            [Feature::Mounts, Feature::BridgeNetwork].into()
+        );
+    }
+
+    #[test]
+    fn unknown_names_are_ignored() {
+        assert_eq!(
+            Feature::parse_all(&["teleport".to_owned(), "images".to_owned()]),
+            [Feature::Images].into()
+        );
+    }
+}
