@@ -50,6 +50,7 @@ impl Registry {
         }
         self.gone.push(id, time_info(at));
         self.prune_deactivated();
+        self.prune_handover();
         Ok(true)
     }
 
@@ -57,6 +58,7 @@ impl Registry {
         let unreachable = unreachable.iter().filter(|id| self.unreachable.remove(id)).count();
         let gone = gone.iter().filter(|id| self.gone.remove(id)).count();
         self.prune_deactivated();
+        self.prune_handover();
         unreachable + gone > 0
     }
 }

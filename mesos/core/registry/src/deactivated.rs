@@ -60,7 +60,7 @@ impl Registry {
         self.extension.deactivated_agents = agents;
     }
 
-    fn is_known(&self, id: &AgentId) -> bool {
+    pub(crate) fn is_known(&self, id: &AgentId) -> bool {
         self.is_admitted(id) || self.is_unreachable(id)
     }
 }

@@ -36,6 +36,7 @@ mod admitted;
 mod agent_list;
 mod agents;
 mod deactivated;
+mod handover;
 mod maintenance;
 mod operation;
 mod quota;

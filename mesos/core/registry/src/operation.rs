@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use mesos_api::ext::v1::{FrameworkOwner, StoredSecret, VolumeOwner};
+use mesos_api::ext::v1::{FrameworkOwner, HostnameExemption, StoredSecret, UnconfirmedDestroys, VolumeOwner};
 use mesos_api::v1::maintenance::Schedule;
 use mesos_api::v1::{AgentId, AgentInfo, DrainInfo, FrameworkId, MachineId, MasterInfo, WeightInfo};
 use stout::Time;
@@ -78,6 +78,14 @@ pub enum Operation {
     SetSecret(Arc<StoredSecret>),
     /// Removes a secret.
     RemoveSecret(SecretKey),
+    /// Replaces the DESTROY operations that an agent has not confirmed.
+    SetUnconfirmedDestroys(UnconfirmedDestroys),
+    /// Ends the drains of a restored copy, and its maintenance that has begun by this time.
+    ReviewRestored(Time),
+    /// Lets an agent keep a hostname that its certificate lacks.
+    ExemptHostname(HostnameExemption),
+    /// Records that no further agent can get such an exemption.
+    CloseHostnameExemptions,
 }
 
 /// The reason an operation cannot be applied to the registry.
@@ -117,6 +125,7 @@ impl Registry {
             Operation::RemoveAgent(id) => {
                 self.remove_agent(&id)?;
                 self.prune_deactivated();
+                self.prune_handover();
                 Ok(true)
             }
             Operation::MarkGone { id, at } => self.mark_gone(id, at),
@@ -135,6 +144,10 @@ impl Registry {
             Operation::RemoveFrameworkOwners(frameworks) => Ok(self.tenants.remove_owners(&frameworks)),
             Operation::SetSecret(secret) => Ok(self.tenants.set_secret(secret)),
             Operation::RemoveSecret(key) => Ok(self.tenants.remove_secret(&key)),
+            Operation::SetUnconfirmedDestroys(destroys) => Ok(self.set_unconfirmed_destroys(destroys)),
+            Operation::ReviewRestored(now) => Ok(self.review_restored(now)),
+            Operation::ExemptHostname(exemption) => Ok(self.exempt_hostname(exemption)),
+            Operation::CloseHostnameExemptions => Ok(self.close_hostname_exemptions()),
         }
     }
 }

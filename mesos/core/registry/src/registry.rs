@@ -17,11 +17,13 @@ use stout::{Time, WireMessage};
 use crate::admitted::Admitted;
 use crate::agent_list::AgentList;
 use crate::deactivated::take_deactivated;
+use crate::handover::Handover;
 use crate::tenants::Tenants;
 use crate::volume_owners::StoredOwner;
 
-/// The field numbers of [`ext::Registry`], [`ext::RegistryVolumeOwners`] and [`ext::RegistryTenants`].
-const EXTENSION_FIELDS: RangeInclusive<u32> = 50_001..=50_005;
+/// The field numbers of [`ext::Registry`], [`ext::RegistryVolumeOwners`], [`ext::RegistryTenants`] and
+/// [`ext::RegistryHandover`].
+const EXTENSION_FIELDS: RangeInclusive<u32> = 50_001..=50_006;
 
 /// The capabilities of this master, and therefore those that a registry may require.
 pub const MASTER_CAPABILITIES: [Capability; 3] =
@@ -44,6 +46,7 @@ pub struct Registry {
     /// The owners of CSI volumes, by ID.
     pub(crate) volume_owners: BTreeMap<String, StoredOwner>,
     pub(crate) tenants: Tenants,
+    pub(crate) handover: Handover,
 }
 
 impl Registry {
@@ -78,6 +81,7 @@ impl Registry {
             unknown: Vec::new(),
             volume_owners: BTreeMap::new(),
             tenants: Tenants::default(),
+            handover: Handover::default(),
             unreachable: unreachable.slaves.into_iter().map(|agent| (agent.id, agent.timestamp)).collect(),
             gone: gone.slaves.into_iter().map(|agent| (agent.id, agent.timestamp)).collect(),
         })
@@ -97,6 +101,7 @@ impl Registry {
         let owners: ext::RegistryVolumeOwners = protobuf::decode(bytes).map_err(|error| error.to_string())?;
         registry.update_volume_owners(owners.volume_owners.into_iter().map(Arc::new));
         registry.tenants = Tenants::decode(bytes)?;
+        registry.handover = Handover::decode(bytes, registry.master_id())?;
         registry.unknown = protobuf::unknown_fields(bytes, |number| {
             (1..=11).contains(&number) || EXTENSION_FIELDS.contains(&number)
         });
@@ -115,6 +120,7 @@ impl Registry {
         bytes.extend(protobuf::encode(&self.extension));
         self.volume_owners.values().for_each(|owner| bytes.extend_from_slice(&owner.bytes));
         bytes.extend(self.tenants.encode());
+        bytes.extend(self.handover.encode(self.master_id()));
         bytes.extend(&self.unknown);
         bytes
     }
@@ -146,6 +152,10 @@ impl Registry {
     #[must_use]
     pub fn master(&self) -> Option<&MasterInfo> {
         self.contents.master.as_ref().map(|master| &master.info)
+    }
+
+    fn master_id(&self) -> Option<&str> {
+        self.master().map(|info| info.id.as_str())
     }
 
     /// Returns the number of admitted agents.

@@ -92,7 +92,9 @@ fn is_request(event: &Event) -> bool {
 pub(crate) fn registration(agent: &Workload, connection: ConnectionId, ip: &str) -> master::Input {
     let peer = AgentPeer { connection, pid: format!("slave(1)@{ip}:5051"), ip: ip.into() };
     match agent.registration("1.5.0") {
-        Registration::Register(message) => master::Input::RegisterAgent { peer, principal: None, message },
+        Registration::Register(message) => {
+            master::Input::RegisterAgent { peer, principal: None, message, announcement: None }
+        }
         Registration::Reregister(message) => {
             let report = ReportReader::default().read(&mesos_api::protobuf::encode(&*message).into());
             master::Input::ReregisterAgent { peer, principal: None, report: report.map(Box::new) }
