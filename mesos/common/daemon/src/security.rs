@@ -114,8 +114,7 @@ pub fn transport(bundle: Option<&Path>, role: Role) -> io::Result<(Option<Tls>, 
 ///
 /// # Errors
 ///
-/// Fails if the node was not built for the profile, or its certificate does not cover its address or, on an
-/// agent, its hostname.
+/// Fails if the node was not built for the profile, or its certificate does not cover its address.
 pub fn check_node(node: &Node, access: &AccessFlags, role: Role) -> Result<(), AccessError> {
     if !access.is_secure() {
         return Ok(());
@@ -125,19 +124,35 @@ pub fn check_node(node: &Node, access: &AccessFlags, role: Role) -> Result<(), A
             "only 'mesos master', 'mesos agent' and 'mesos job serve' support it".to_owned(),
         ));
     }
-    let (bundle, ip) =
-        (Bundle::open(&access.security_dir, role).map_err(AccessError::Profile)?, node.address().ip());
-    let (what, value, flag) = if !bundle.certificate.addresses.contains(&ip) {
-        ("address", ip.to_string(), "--ip")
-    } else if role == Role::Agent && !covers(&bundle.certificate, node.hostname()) {
-        ("hostname", node.hostname().to_owned(), "--hostname")
-    } else {
+    let bundle = Bundle::open(&access.security_dir, role).map_err(AccessError::Profile)?;
+    let ip = node.address().ip();
+    if bundle.certificate.addresses.contains(&ip) {
         return Ok(());
-    };
-    Err(AccessError::Profile(format!(
+    }
+    Err(not_in_certificate(&bundle, role, ("address", "--ip"), &ip.to_string()))
+}
+
+/// Checks that an agent's certificate covers its hostname, under the secure profile.
+///
+/// # Errors
+///
+/// Fails if it does not, or cannot be read.
+pub fn check_agent_hostname(node: &Node, access: &AccessFlags) -> Result<(), AccessError> {
+    if !access.is_secure() {
+        return Ok(());
+    }
+    let bundle = Bundle::open(&access.security_dir, Role::Agent).map_err(AccessError::Profile)?;
+    if covers(&bundle.certificate, node.hostname()) {
+        return Ok(());
+    }
+    Err(not_in_certificate(&bundle, Role::Agent, ("hostname", "--hostname"), node.hostname()))
+}
+
+fn not_in_certificate(bundle: &Bundle, role: Role, (what, flag): (&str, &str), value: &str) -> AccessError {
+    AccessError::Profile(format!(
         "the {role}'s {what} is {value}, but its certificate is for {}; set {flag}, or run 'mesos security add-node'",
         Vec::from_iter(bundle.hosts()).join(", ")
-    )))
+    ))
 }
 
 /// Returns a daemon's flags without secrets. Under the secure profile, `acls` has the current file's contents.

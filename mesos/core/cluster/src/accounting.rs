@@ -226,16 +226,15 @@ impl Cluster {
         };
         let mut ids = IdSet::with_capacity(tasks.len());
         let mut used = Resources::new();
+        let mut duplicates = Vec::new();
         for task in tasks {
             let id = task.shared_id();
             framework.unreachable_tasks.remove(&id);
             if let Some(first) = framework.tasks.insert(Arc::clone(&id), Arc::clone(task)) {
-                // The scheduler reused the ID on another agent, so the two tasks are indistinguishable.
+                if *first.agent_id() != *agent_id {
+                    duplicates.push((task.framework_id().clone(), task.id().clone()));
+                }
                 framework.tasks.insert(Arc::clone(&id), first);
-                cx.warn(format!(
-                    "ignoring task '{id}' of framework {framework_id} on agent {agent_id}: duplicate task \
-                     ID"
-                ));
                 continue;
             }
             if task.holds_resources() {
@@ -252,11 +251,12 @@ impl Cluster {
                 cx.observe(Observation::TaskAdded { task, framework });
             }
         }
-        if ids.is_empty() {
-            return;
+        if !ids.is_empty() {
+            framework.on_agents.add(Arc::clone(&agent_id), Presence { count: ids.len(), used: used.clone() });
         }
-        framework.on_agents.add(Arc::clone(&agent_id), Presence { count: ids.len(), used: used.clone() });
-        if let Some(agent) = self.agent_mut(&agent_id) {
+        let Some(agent) = self.agent_mut(&agent_id) else { return };
+        agent.duplicate_tasks.append(&mut duplicates);
+        if !ids.is_empty() {
             credit(&mut agent.used, Arc::clone(&framework_id), &used);
             agent.tasks.add(framework_id, ids);
         }

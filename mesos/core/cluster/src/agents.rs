@@ -1,6 +1,8 @@
 //! Agents: registration, reregistration, recovery after a failover, and removal.
 
 pub(crate) mod agent;
+pub(crate) mod announcement;
+pub(crate) mod hostnames;
 pub(crate) mod readmission;
 pub(crate) mod reconnection;
 pub(crate) mod recovery;

@@ -9,6 +9,8 @@ use mesos_api::v1::{AgentId, FrameworkId, MasterInfo, TaskId};
 use stout::Time;
 
 use crate::agents::agent::Agent;
+use crate::agents::hostnames::HostnameExemptions;
+use crate::agents::registration::Registration;
 use crate::agents::removal::UnreachableTasks;
 use crate::agents::transition::{RemovalQueue, Transition};
 use crate::connection::{ConnectionId, Token};
@@ -68,6 +70,7 @@ pub struct Cluster {
     pub(crate) volume_claims: ClaimIndex,
     pub(crate) volume_admissions: Admissions,
     pub(crate) unconfirmed_destroys: UnconfirmedDestroys,
+    pub(crate) hostname_exemptions: HostnameExemptions,
     pub(crate) owners: Owners,
     pub(crate) observes_reported_tasks: bool,
 }
@@ -99,6 +102,7 @@ impl Cluster {
             volume_claims: ClaimIndex::default(),
             volume_admissions: Admissions::default(),
             unconfirmed_destroys: UnconfirmedDestroys::default(),
+            hostname_exemptions: HostnameExemptions::default(),
             owners: Owners::default(),
             observes_reported_tasks: true,
             options,
@@ -133,8 +137,8 @@ impl Cluster {
                 self.deactivate_by_message(from, &framework, cx);
             }
             Input::SchedulerDisconnected(connection) => self.scheduler_disconnected(connection, cx),
-            Input::RegisterAgent { peer, principal, message } => {
-                self.register_agent(peer, principal, message, cx);
+            Input::RegisterAgent { peer, principal, message, announcement } => {
+                self.register_agent(Registration { peer, principal, message, announcement }, cx);
             }
             Input::ReregisterAgent { peer, principal, report } => {
                 self.reregister_agent(peer, principal, report, cx);
@@ -151,6 +155,7 @@ impl Cluster {
         }
         self.release_subscriptions(cx);
         self.advance_drains(cx);
+        self.store_unconfirmed_destroys(None, cx);
     }
 
     /// Counts a message that was dropped because it arrived before recovery.
@@ -278,6 +283,7 @@ impl Cluster {
             }
             Timer::AgentReregistration { agent, epoch } => self.reregistration_expired(agent, epoch, cx),
             Timer::RecoveredAgents => self.recovered_agents_expired(cx),
+            Timer::UnknownAgents => self.state.may_lack_agents = false,
             Timer::RemovalPermit => self.removal_permit(cx),
             Timer::RegistryGc => self.registry_gc(cx),
             Timer::Reconcile(reconciliation) => self.reconcile_batch(reconciliation, cx),

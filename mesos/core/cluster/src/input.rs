@@ -13,6 +13,7 @@ use mesos_api::v1::{
 };
 use mesos_registry::{Registry, SecretKey};
 
+use crate::agents::announcement::Announcement;
 use crate::agents::report::AgentReport;
 use crate::connection::{AgentPeer, ConnectionId, RequestId, SchedulerPeer, Token};
 
@@ -63,6 +64,8 @@ pub enum Input {
         principal: Option<String>,
         /// The message.
         message: Box<internal::RegisterSlaveMessage>,
+        /// What the agent has appended to the message.
+        announcement: Option<Announcement>,
     },
     /// An agent that already has an ID reregisters (`ReregisterSlaveMessage`).
     ReregisterAgent {
@@ -178,6 +181,8 @@ pub enum Timer {
     },
     /// `--agent_reregister_timeout` has elapsed since the master failover.
     RecoveredAgents,
+    /// The agents that a restored registry lacks have had the time to register.
+    UnknownAgents,
     /// The removal rate limiter has a permit for the next agent.
     RemovalPermit,
     /// `--registry_gc_interval` has elapsed.

@@ -54,6 +54,7 @@ mod volume_admission;
 mod volume_owners;
 
 pub use agents::agent::{Agent, AgentState, Machine};
+pub use agents::announcement::Announcement;
 pub use agents::report::{AgentReport, ReportReader};
 pub use capabilities::{AgentCapabilities, FrameworkCapabilities};
 pub use cluster::Cluster;

@@ -47,6 +47,8 @@ pub struct Options {
     pub max_agent_ping_timeouts: u32,
     /// `--require_agent_domain`.
     pub require_agent_domain: bool,
+    /// Whether agents must have their hostnames in their certificates, as under the secure profile.
+    pub checks_hostnames: bool,
     /// `--weights`, used only if the registry has no weights.
     pub weights: Vec<WeightInfo>,
     /// `--registry_gc_interval`.
@@ -77,6 +79,7 @@ impl Options {
             agent_ping_timeout: Duration::from_secs(15),
             max_agent_ping_timeouts: 5,
             require_agent_domain: false,
+            checks_hostnames: false,
             weights: Vec::new(),
             registry_gc_interval: Duration::from_secs(15 * 60),
             registry_max_agent_age: Duration::from_secs(2 * 7 * 24 * 3600),

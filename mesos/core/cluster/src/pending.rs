@@ -88,6 +88,8 @@ pub(crate) enum Write {
     /// Claims were released, at an operator's request or because their agent is gone.
     VolumeRelease(Option<RequestId>),
     FrameworkOwners,
+    /// Something for the next master is stored, on which the response to an operator may wait.
+    Handover(Option<RequestId>),
     Secret(RequestId),
 }
 
@@ -187,7 +189,9 @@ impl Cluster {
             Write::Maintenance { request, change } => self.maintenance_stored(request, change, result, cx),
             // The registry never rejects these operations.
             Write::VolumeClaims { agent, response } => self.volume_claims_stored(&agent, response, cx),
-            Write::VolumeRelease(request) => request.into_iter().for_each(|it| self.reply(it, Ok(()), cx)),
+            Write::VolumeRelease(request) | Write::Handover(request) => {
+                request.into_iter().for_each(|it| self.reply(it, Ok(()), cx))
+            }
             Write::FrameworkOwners => {}
             Write::Secret(request) => self.reply(request, Ok(()), cx),
         }

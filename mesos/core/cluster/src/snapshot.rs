@@ -37,6 +37,8 @@ pub struct Snapshot {
     pub unreachable_agents: OrdMap<AgentId, Time>,
     /// Gone agents, with the time at which each was marked gone.
     pub gone_agents: OrdMap<AgentId, Time>,
+    /// Whether the registry was restored a moment ago, so that agents may exist that are in none of these lists.
+    pub may_lack_agents: bool,
     /// Deactivated agents, whether or not they are currently registered.
     pub deactivated_agents: OrdMap<AgentId, Deactivation>,
     /// Outstanding offers.
@@ -103,6 +105,7 @@ impl Snapshot {
             recovered_agents: IdMap::default(),
             unreachable_agents: OrdMap::new(),
             gone_agents: OrdMap::new(),
+            may_lack_agents: false,
             deactivated_agents: OrdMap::new(),
             offers: OrdMap::new(),
             inverse_offers: OrdMap::new(),

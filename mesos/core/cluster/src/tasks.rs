@@ -1,7 +1,8 @@
 //! Tasks and executors: launch, status updates, kill and reconciliation.
 
 pub(crate) mod acknowledge;
-pub(crate) mod executors;
+mod duplicates;
+mod executors;
 pub(crate) mod kill;
 pub(crate) mod launch;
 pub(crate) mod reconcile;

@@ -73,6 +73,8 @@ pub(crate) fn agent(id: &str) -> Agent {
         accepting: Default::default(),
         agent_fields: None,
         destroyed_volumes: Default::default(),
+        announcement: None,
+        duplicate_tasks: Vec::new(),
         epoch: 0,
     }
 }

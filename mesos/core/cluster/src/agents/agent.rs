@@ -11,6 +11,7 @@ use mesos_api::v1::{
 use mesos_resources::Resources;
 use stout::Time;
 
+use crate::agents::announcement::Announcement;
 use crate::capabilities::AgentCapabilities;
 use crate::connection::{AgentPeer, Token};
 use crate::offers::agent_fields::AgentFields;
@@ -80,6 +81,8 @@ pub struct Agent {
     pub version: String,
     /// The agent's capabilities.
     pub capabilities: AgentCapabilities,
+    /// What the agent has announced. Apache Mesos and the releases up to 0.1.2 announce nothing.
+    pub announcement: Option<Arc<Announcement>>,
     /// The time of registration with this master.
     pub registered_time: Time,
     /// The time of the latest reregistration.
@@ -118,6 +121,8 @@ pub struct Agent {
     pub(crate) agent_fields: Option<Arc<AgentFields>>,
     /// The destroyed volumes that the agent may still have, if it does not apply operations itself.
     pub(crate) destroyed_volumes: DestroyedVolumes,
+    /// The tasks that the master kills because their IDs are in use on another agent.
+    pub(crate) duplicate_tasks: Vec<(FrameworkId, TaskId)>,
     /// The number of disconnections and reconnections, used to detect stale timers.
     pub(crate) epoch: u64,
 }

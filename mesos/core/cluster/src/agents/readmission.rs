@@ -36,6 +36,7 @@ impl Cluster {
             capabilities: report.capabilities,
             checkpointed: report.checkpointed,
             resource_version: report.resource_version,
+            announcement: report.announcement,
         };
         let mut agent = match self.make_agent(parts, cx) {
             Ok(agent) => agent,
@@ -45,6 +46,7 @@ impl Cluster {
                 return;
             }
         };
+        self.unconfirmed_destroys.agent_returned(&id, agent.announcement.as_deref());
         let missed = self.take_missed_destroys(&id, tasks.iter().map(|it| (it.framework_id(), it.id())));
         let replayed = replay(&missed, &mut agent.total);
         if !replayed.is_empty() {
@@ -90,6 +92,7 @@ impl Cluster {
         self.shut_down_completed(&id, reported.chain(launching.iter().map(|task| task.framework_id())), cx);
         self.sync_agent_frameworks(&id, &frameworks, &recovered, cx);
         self.kill_tasks_if_draining(&id, cx);
+        self.kill_duplicates(&id, cx);
     }
 
     /// Creates the frameworks that only the agent knows about. The allocator is notified later.

@@ -43,6 +43,7 @@ impl Cluster {
         };
         self.volume_admissions.remove(&id);
         self.expire_destroys(&id, cx.now);
+        self.unconfirmed_destroys.agent_returned(&id, report.announcement.as_deref());
         let missed =
             self.take_missed_destroys(&id, report.tasks.iter().map(|it| (it.framework_id(), it.id())));
         let mut replayed = Vec::new();
@@ -60,6 +61,7 @@ impl Cluster {
         agent.info = Arc::clone(&report.info);
         agent.version = report.version.clone();
         agent.capabilities = report.capabilities;
+        agent.announcement = report.announcement.clone();
         agent.total = totals.total;
         agent.checkpointed = totals.checkpointed;
         if let Some(uuid) = &report.resource_version {
@@ -77,6 +79,8 @@ impl Cluster {
         });
         let has_survivors = !was_connected && self.restore_lost_tasks(&id, &report, cx);
         self.reconcile_agent(&id, &report, cx);
+        self.review_duplicates(&id, &report.tasks);
+        self.kill_duplicates(&id, cx);
         self.send_replayed(&id, replayed, cx);
         self.resend_terminal_operation_statuses(&id, cx);
         if has_survivors {

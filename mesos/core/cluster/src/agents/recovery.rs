@@ -1,18 +1,21 @@
 //! Master recovery: loads the registry and waits for the agents in it to reregister.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use mesos_allocation::Input as Allocate;
-use mesos_api::v1::WeightInfo;
+use mesos_api::v1::{TimeInfo, WeightInfo};
 use mesos_registry::{Operation, Registry};
 use stout::Time;
 
 use crate::agents::agent::Machine;
+use crate::agents::hostnames::HostnameExemptions;
 use crate::agents::unreachable::UnreachableCause;
 use crate::cluster::Cluster;
 use crate::effect::Effect;
 use crate::frameworks::owners::Owners;
 use crate::input::Timer;
+use crate::operations::replay::UnconfirmedDestroys;
 use crate::operator::drain::Deactivation;
 use crate::operator::quota::for_allocator;
 use crate::pending::Write;
@@ -20,12 +23,20 @@ use crate::snapshot::MachineState;
 use crate::step::Step;
 use crate::step::time_info;
 
+/// How long an agent that a restored registry lacks may take to register. Agents retry at least once a minute.
+const UNKNOWN_AGENTS_WAIT: Duration = Duration::from_secs(60);
+
 impl Cluster {
-    pub(crate) fn recover(&mut self, registry: Registry, cx: &mut Step<'_>) {
+    pub(crate) fn recover(&mut self, mut registry: Registry, cx: &mut Step<'_>) {
         if self.recovered {
             return;
         }
         self.recovered = true;
+        if registry.is_restored() {
+            self.review_restored_registry(&mut registry, cx);
+        }
+        self.unconfirmed_destroys = UnconfirmedDestroys::recover(&registry, cx.now);
+        self.hostname_exemptions = HostnameExemptions::recover(&registry);
         for quota in registry.quotas() {
             self.state.quotas.insert(quota.role().to_owned(), quota);
         }
@@ -44,11 +55,14 @@ impl Cluster {
             }
         }
         self.agents_in_registry = self.state.recovered_agents.len();
+        // A time in the future was stored under a wrong clock, and would keep its entry from expiring.
+        let now = cx.now;
+        let stored_time = |time: TimeInfo| Time::from_nanos(time.nanoseconds).min(now);
         for agent in registry.unreachable.unwrap_or_default().slaves {
-            self.state.unreachable_agents.insert(agent.id, Time::from_nanos(agent.timestamp.nanoseconds));
+            self.state.unreachable_agents.insert(agent.id, stored_time(agent.timestamp));
         }
         for agent in registry.gone.unwrap_or_default().slaves {
-            self.state.gone_agents.insert(agent.id, Time::from_nanos(agent.timestamp.nanoseconds));
+            self.state.gone_agents.insert(agent.id, stored_time(agent.timestamp));
         }
         for machine in registry.machines.unwrap_or_default().machines {
             let id = Machine::from(&machine.info.id);
@@ -65,11 +79,31 @@ impl Cluster {
         self.recover_weights(stored, cx);
         // The previous master may have failed between the two writes.
         self.release_volumes_of_gone_agents(cx);
+        if self.agents_in_registry == 0 {
+            self.close_hostname_exemptions(cx);
+        }
         cx.info(format!(
             "recovered {} agents from the registry; allowing {} for them to reregister",
             self.agents_in_registry,
             stout::duration::format(self.options.agent_reregister_timeout)
         ));
+    }
+
+    /// Keeps the decisions of a restored registry from stopping tasks that are newer than it.
+    fn review_restored_registry(&mut self, registry: &mut Registry, cx: &mut Step<'_>) {
+        cx.warn("the registry was restored from a backup: agents may register that it lacks");
+        for agent in registry.deactivated_agents().iter().filter(|agent| agent.drain_info.is_some()) {
+            cx.warn(format!("not draining agent {} again; it stays deactivated", agent.agent_id));
+        }
+        for machine in registry.machines_in_maintenance(cx.now) {
+            cx.warn(format!("ending the maintenance of machine {}", Machine::from(&machine)));
+        }
+        let review = Operation::ReviewRestored(cx.now);
+        // The registry never rejects it.
+        let _ = registry.apply(review.clone());
+        self.write(review, Write::Handover(None), cx);
+        self.state.may_lack_agents = true;
+        cx.after(UNKNOWN_AGENTS_WAIT, Timer::UnknownAgents);
     }
 
     /// Loads the weights from the registry, or from `--weights` if the registry has none.
@@ -95,6 +129,7 @@ impl Cluster {
     /// Handles the expiry of the reregistration timeout after a failover.
     pub(crate) fn recovered_agents_expired(&mut self, cx: &mut Step<'_>) {
         self.give_up_awaited_frameworks(cx);
+        self.close_hostname_exemptions(cx);
         let missing: Vec<_> = self.state.recovered_agents.keys().cloned().collect();
         if missing.is_empty() {
             return;

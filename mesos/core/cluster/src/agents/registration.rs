@@ -13,6 +13,7 @@ use mesos_registry::Operation;
 use mesos_resources::{Resources, apply_checkpointed, format};
 
 use crate::agents::agent::{Agent, AgentState, Machine};
+use crate::agents::announcement::Announcement;
 use crate::agents::removal::RemovalReason;
 use crate::capabilities::AgentCapabilities;
 use crate::cluster::Cluster;
@@ -32,6 +33,7 @@ pub(crate) struct Registration {
     pub(crate) peer: AgentPeer,
     pub(crate) principal: Option<String>,
     pub(crate) message: Box<RegisterSlaveMessage>,
+    pub(crate) announcement: Option<Announcement>,
 }
 
 /// The reason for rejecting an agent.
@@ -43,15 +45,10 @@ pub(crate) enum Rejection {
 }
 
 impl Cluster {
-    pub(crate) fn register_agent(
-        &mut self,
-        peer: AgentPeer,
-        principal: Option<String>,
-        mut message: Box<RegisterSlaveMessage>,
-        cx: &mut Step<'_>,
-    ) {
+    pub(crate) fn register_agent(&mut self, mut registration: Registration, cx: &mut Step<'_>) {
+        let Registration { peer, principal, message, .. } = &mut registration;
         self.counters.messages_register_slave += 1;
-        if let Err(error) = validation::agent::register(&message) {
+        if let Err(error) = validation::agent::register(message) {
             cx.warn(format!("dropping registration of agent at {}: {error}", peer.pid));
             return;
         }
@@ -61,7 +58,6 @@ impl Cluster {
         format::upgrade_all(&mut message.slave);
         format::upgrade_all(&mut message.checkpointed_resources);
         let subject = Subject::maybe_named(principal.clone());
-        let registration = Registration { peer, principal, message };
         let auth_requests = vec![(Action::RegisterAgent, Object::any())];
         self.authorize(subject, auth_requests, PendingAuthorization::Register(registration), cx);
     }
@@ -158,7 +154,7 @@ impl Cluster {
         result: Result<(), String>,
         cx: &mut Step<'_>,
     ) {
-        let Registration { peer, message, .. } = registration;
+        let Registration { peer, message, announcement, .. } = registration;
         self.registering.remove(&peer.connection);
         if let Err(error) = result {
             cx.warn(format!("ignoring registration of agent at {}: {error}", peer.pid));
@@ -178,6 +174,7 @@ impl Cluster {
             capabilities: AgentCapabilities::new(&agent_capabilities),
             checkpointed: checkpointed_resources,
             resource_version: resource_version_uuid.map(|uuid| uuid.value),
+            announcement: announcement.map(Arc::new),
         };
         let agent = match self.make_agent(parts, cx) {
             Ok(agent) => agent,
@@ -205,7 +202,8 @@ impl Cluster {
         parts: AgentParts,
         cx: &Step<'_>,
     ) -> Result<Agent, (AgentPeer, String)> {
-        let AgentParts { info, peer, version, capabilities, checkpointed, resource_version } = parts;
+        let AgentParts { info, peer, version, capabilities, checkpointed, resource_version, announcement } =
+            parts;
         let total = match totals(&info, &checkpointed) {
             Ok(total) => total,
             Err(error) => return Err((peer, error)),
@@ -221,6 +219,7 @@ impl Cluster {
             state: AgentState::Connected,
             version,
             capabilities,
+            announcement,
             registered_time: cx.now,
             reregistered_time: None,
             total: total.total,
@@ -239,6 +238,7 @@ impl Cluster {
             accepting: Default::default(),
             agent_fields: None,
             destroyed_volumes: Default::default(),
+            duplicate_tasks: Vec::new(),
             epoch: 0,
         })
     }
@@ -309,6 +309,7 @@ pub(crate) struct AgentParts {
     pub(crate) capabilities: AgentCapabilities,
     pub(crate) checkpointed: Vec<mesos_api::v1::Resource>,
     pub(crate) resource_version: Option<Vec<u8>>,
+    pub(crate) announcement: Option<Arc<Announcement>>,
 }
 
 /// An agent's total resources and the checkpointed subset.

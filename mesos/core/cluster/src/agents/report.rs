@@ -11,6 +11,7 @@ use mesos_api::protobuf::{self, Value};
 use mesos_api::v1::{AgentId, AgentInfo, ExecutorInfo, FrameworkId, FrameworkInfo, Resource};
 use mesos_resources::{Resources, format};
 
+use crate::agents::announcement::Announcement;
 use crate::capabilities::AgentCapabilities;
 use crate::frameworks::framework::roles_of;
 use crate::resource_limits::Claim;
@@ -43,6 +44,8 @@ pub struct AgentReport {
     pub(crate) version: String,
     pub(crate) capabilities: AgentCapabilities,
     pub(crate) resource_version: Option<Vec<u8>>,
+    pub(crate) announcement: Option<Arc<Announcement>>,
+    pub(crate) has_unproven_hostname: bool,
 }
 
 impl AgentReport {
@@ -50,6 +53,11 @@ impl AgentReport {
     #[must_use]
     pub fn hostname(&self) -> &str {
         &self.info.hostname
+    }
+
+    /// Records that the sender's certificate lacks that hostname.
+    pub fn mark_hostname_unproven(&mut self) {
+        self.has_unproven_hostname = true;
     }
 }
 
@@ -163,6 +171,8 @@ impl ReportReader {
             version: rest.version.unwrap_or_default(),
             capabilities: AgentCapabilities::new(&rest.agent_capabilities),
             resource_version: rest.resource_version_uuid.map(|uuid| uuid.value),
+            announcement: Announcement::read(message)?.map(Arc::new),
+            has_unproven_hostname: false,
             frameworks,
         })
     }

@@ -89,8 +89,9 @@ impl Cluster {
                 "not authorized to re-register as agent {}",
                 text::principal(principal.as_deref())
             ))),
-            true => self.check_admission(peer, &report.info, &report.version),
+            true => self.check_hostname(peer, report, cx),
         };
+        let validated = validated.and_then(|()| self.check_admission(peer, &report.info, &report.version));
         let validated = validated.and_then(|()| self.check_same_machine(id, peer, &report.info));
         // Do not shut the agent down for exceeding a limit, because that would kill its tasks.
         let validated =

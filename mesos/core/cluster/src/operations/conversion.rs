@@ -173,6 +173,10 @@ impl Cluster {
                 .map(|(_, version)| version.clone()),
         };
         let version = version.ok_or("the resource version is unknown")?;
+        if operation.r#type() == Type::Destroy {
+            let announcement = agent.announcement.clone();
+            self.unconfirmed_destroys.begin_sequence(id, announcement.as_deref());
+        }
         let uuid = self.ids.uuid();
         let record = v1::Operation {
             framework_id: framework.cloned(),

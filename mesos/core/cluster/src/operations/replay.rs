@@ -4,6 +4,10 @@
 //! forgotten at any sign that it has arrived: its status, a status or report of a task that was sent after it, or, for an
 //! agent that sends no statuses, a connection that outlasted the ping timeout. One with an operation ID is never repeated, because its
 //! framework is told that it was dropped.
+//!
+//! None of these signs reaches the next master, so `stored` has a proof of its own.
+
+mod stored;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -22,7 +26,10 @@ const TASKS_MAX: usize = 64;
 
 /// The destroyed volumes of each agent that it has not confirmed, oldest first.
 #[derive(Debug, Default)]
-pub(crate) struct UnconfirmedDestroys(BTreeMap<AgentId, Vec<Destroyed>>);
+pub(crate) struct UnconfirmedDestroys {
+    by_agent: BTreeMap<AgentId, Vec<Destroyed>>,
+    stored: stored::Stored,
+}
 
 #[derive(Debug)]
 pub(crate) struct Destroyed {
@@ -63,12 +70,15 @@ impl UnconfirmedDestroys {
     ) {
         match (operation.r#type(), &operation.destroy, &operation.create) {
             (Type::Destroy, Some(destroy), _) => {
+                if let Some(request) = &request {
+                    self.stored.destroy_sent(agent, &request.uuid);
+                }
                 for volume in volumes(&destroy.volumes) {
                     self.take(agent, |earlier| is_same_volume(&earlier.volume, &volume));
                     if operation.id.is_some() {
                         continue;
                     }
-                    let all = self.0.entry(agent.clone()).or_default();
+                    let all = self.by_agent.entry(agent.clone()).or_default();
                     all.push(Destroyed {
                         volume,
                         successor: None,
@@ -81,9 +91,12 @@ impl UnconfirmedDestroys {
                 }
             }
             (Type::Create, _, Some(create)) => {
-                for destroyed in self.0.get_mut(agent).into_iter().flatten() {
+                for destroyed in self.by_agent.get_mut(agent).into_iter().flatten() {
                     let successor = volumes(&create.volumes).find(|it| is_same_volume(it, &destroyed.volume));
-                    destroyed.successor = successor.or(destroyed.successor.take());
+                    if successor.is_some() {
+                        destroyed.successor = successor;
+                        self.stored.mark_changed(agent);
+                    }
                 }
             }
             _ => {}
@@ -91,7 +104,7 @@ impl UnconfirmedDestroys {
     }
 
     pub(crate) fn task_sent(&mut self, agent: &AgentId, framework: &FrameworkId, task: &TaskId) {
-        for destroyed in self.0.get_mut(agent).into_iter().flatten() {
+        for destroyed in self.by_agent.get_mut(agent).into_iter().flatten() {
             if destroyed.later_tasks.len() < TASKS_MAX {
                 destroyed.later_tasks.insert((framework.clone(), task.clone()));
             }
@@ -108,14 +121,18 @@ impl UnconfirmedDestroys {
     }
 
     pub(crate) fn forget(&mut self, agent: &AgentId) {
-        self.0.remove(agent);
+        self.take(agent, |_| true);
+        self.stored.forget(agent);
     }
 
     fn take(&mut self, agent: &AgentId, condition: impl Fn(&Destroyed) -> bool) -> Vec<Destroyed> {
-        let Some(all) = self.0.get_mut(agent) else { return Vec::new() };
-        let taken = all.extract_if(.., |destroyed| condition(destroyed)).collect();
+        let Some(all) = self.by_agent.get_mut(agent) else { return Vec::new() };
+        let taken: Vec<_> = all.extract_if(.., |destroyed| condition(destroyed)).collect();
+        if !taken.is_empty() {
+            self.stored.mark_changed(agent);
+        }
         if all.is_empty() {
-            self.0.remove(agent);
+            self.by_agent.remove(agent);
         }
         taken
     }
@@ -155,11 +172,11 @@ impl Cluster {
         reported_tasks: impl Iterator<Item = (&'a FrameworkId, &'a TaskId)>,
     ) -> Vec<Destroyed> {
         let unconfirmed = &mut self.unconfirmed_destroys;
-        if !unconfirmed.0.contains_key(agent) {
+        if !unconfirmed.by_agent.contains_key(agent) {
             return Vec::new();
         }
         reported_tasks.for_each(|(framework, task)| unconfirmed.task_confirmed(agent, framework, task));
-        unconfirmed.0.get_mut(agent).into_iter().flatten().for_each(|it| it.has_reconnected = true);
+        unconfirmed.by_agent.get_mut(agent).into_iter().flatten().for_each(|it| it.has_reconnected = true);
         unconfirmed.take(agent, |it| it.volume.provider_id().is_none())
     }
 

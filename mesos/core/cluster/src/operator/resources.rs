@@ -161,6 +161,9 @@ impl Cluster {
                 Err(in_use.unwrap_or(error))
             }
         };
-        self.reply(request, result.map_err(OperatorError::Conflict), cx);
+        match result {
+            Ok(()) => self.store_unconfirmed_destroys(Some(request), cx),
+            Err(error) => self.reply(request, Err(OperatorError::Conflict(error)), cx),
+        }
     }
 }

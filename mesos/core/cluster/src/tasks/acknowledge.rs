@@ -92,7 +92,7 @@ impl Cluster {
     }
 }
 
-fn send_acknowledgement(
+pub(super) fn send_acknowledgement(
     to: ConnectionId,
     agent: AgentId,
     framework: FrameworkId,

@@ -65,7 +65,9 @@ impl Cluster {
             }
         }
         self.unconfirmed_destroys.task_confirmed(&agent, &update.framework_id, &update.status.task_id);
-        if self.acknowledge_again(&agent, &update, &uuid, cx) {
+        if self.absorb_update_of_duplicate(&agent, &update, &uuid, cx)
+            || self.acknowledge_again(&agent, &update, &uuid, cx)
+        {
             return Ok(());
         }
         let again = self.was_recently_sent(&update, &uuid, cx);

@@ -22,6 +22,7 @@ mod recovery;
 mod reregistration;
 mod resize;
 mod resource_limits;
+mod returning_agents;
 mod status_updates;
 mod storage;
 mod storage_invariants;

@@ -294,3 +294,53 @@ fn destroy_is_not_repeated_once_a_task_may_have_used_the_new_volume() {
         assert_eq!(storage.repeated(storage.world.reregistration_of(&storage.agent)), []);
     }
 }
+
+/// Returns a cluster whose agent has announced `[1; 16]` and was then sent a DESTROY and a CREATE, with the agent's
+/// report from before and the UUID of the DESTROY.
+fn recreated_before_a_failover() -> (Storage, ReregisterSlaveMessage, Vec<u8>) {
+    let mut storage = with_volume(APPLYING);
+    let mut report = storage.world.reregistration_of(&storage.agent);
+    report.resource_version_uuid = Some([7; 16].into());
+    storage.world.reregister_announcing(peer(storage.link), &report, &[1; 16]);
+    storage.world.effects.clear();
+    storage.apply(vec![destroy(vec![volume("v")]), create(vec![volume("v")])]);
+    let [ToAgent::ApplyOperation(sent), ..] = &storage.world.messages(storage.link)[..] else { panic!() };
+    let uuid = sent.operation_uuid.value.clone();
+    storage.world.fail_over();
+    (storage, report, uuid)
+}
+
+#[test]
+fn next_master_repeats_a_destroy_only_if_the_agent_shows_that_it_has_missed_it() {
+    let uuid = recreated_before_a_failover().2;
+    let both = [Type::Destroy, Type::Create];
+    for (latest, expected) in
+        [(Some(&[1; 16][..]), &both[..]), (Some(&uuid), &[]), (Some(&[2; 16]), &[]), (None, &[])]
+    {
+        let (mut storage, report, _) = recreated_before_a_failover();
+        match latest {
+            Some(latest) => storage.world.reregister_announcing(peer(storage.link), &report, latest),
+            None => storage.world.reregister(peer(storage.link), report),
+        }
+        let sent = storage.world.messages(storage.link).into_iter().filter_map(|message| match message {
+            ToAgent::ApplyOperation(it) => Some(it.operation_info.r#type()),
+            _ => None,
+        });
+        assert_eq!(sent.collect::<Vec<_>>(), expected, "{latest:?}");
+        assert_eq!(storage.world.registry.unconfirmed_destroys().count(), usize::from(!expected.is_empty()));
+    }
+}
+
+#[test]
+fn operator_learns_of_a_destroy_only_once_it_is_stored() {
+    let mut storage = with_volume(APPLYING);
+    let mut report = storage.world.reregistration_of(&storage.agent);
+    report.resource_version_uuid = Some([7; 16].into());
+    storage.world.reregister_announcing(peer(storage.link), &report, &[1; 16]);
+    storage.world.registrar_responds = false;
+    let request = storage.world.operate(storage.destroying());
+    assert_eq!(storage.world.reply(request), None);
+    storage.world.flush_registrar();
+    assert_eq!(storage.world.reply(request), Some(Ok(())));
+    assert_eq!(storage.world.registry.unconfirmed_destroys().count(), 1);
+}

@@ -363,11 +363,30 @@ impl World {
     }
 
     pub(crate) fn register(&mut self, peer: AgentPeer, message: internal::RegisterSlaveMessage) {
-        self.input(Input::RegisterAgent { peer, principal: None, message: Box::new(message) });
+        self.input(Input::RegisterAgent {
+            peer,
+            principal: None,
+            message: Box::new(message),
+            announcement: None,
+        });
     }
 
     pub(crate) fn reregister(&mut self, peer: AgentPeer, message: internal::ReregisterSlaveMessage) {
         let report = ReportReader::default().read(&message.encode_wire().into()).map(Box::new);
+        self.input(Input::ReregisterAgent { peer, principal: None, report });
+    }
+
+    /// Reregisters an agent that announces the UUID of its latest DESTROY.
+    pub(crate) fn reregister_announcing(
+        &mut self,
+        peer: AgentPeer,
+        message: &internal::ReregisterSlaveMessage,
+        latest: &[u8],
+    ) {
+        let mut extension = mesos_api::ext::v1::RegistrationExtension::default();
+        extension.announcement.get_or_insert_default().latest_destroy = Some(latest.to_vec());
+        let bytes = [message.encode_wire(), mesos_api::protobuf::encode(&extension)].concat();
+        let report = ReportReader::default().read(&bytes.into()).map(Box::new);
         self.input(Input::ReregisterAgent { peer, principal: None, report });
     }
 
