@@ -70,8 +70,33 @@ async fn list(
     if let Some(role) = only.filter(|role| !may_use(role)) {
         return Err(Response::forbidden(format!("Not authorized to use role '{role}'")));
     }
-    let all = view.snapshot.secrets.values().map(|secret| &secret.info);
-    Ok(all.filter(|info| only.is_none_or(|only| only == info.role) && may_use(&info.role)).cloned().collect())
+    let is_listed = |role: &str| only.is_none_or(|only| only == role) && may_use(role);
+    let listed: Vec<&StoredSecret> = view
+        .snapshot
+        .secrets
+        .values()
+        .map(Arc::as_ref)
+        .filter(|secret| is_listed(&secret.info.role))
+        .collect();
+    if !listed.is_empty() {
+        require_readable(&key(master, view).await?, &listed)?;
+    }
+    Ok(listed.into_iter().map(|secret| secret.info.clone()).collect())
+}
+
+/// A secret that was encrypted with another key is of no use to a task.
+fn require_readable(key: &MastersKey, secrets: &[&StoredSecret]) -> Result<(), Rejection> {
+    let unreadable =
+        secrets.iter().filter(|secret| key.decrypt(&context(&secret.info), &secret.encrypted).is_err());
+    let names: Vec<_> =
+        unreadable.map(|it| format!("'{}' of role '{}'", it.info.name, it.info.role)).collect();
+    if names.is_empty() {
+        return Ok(());
+    }
+    Err(Response::conflict(format!(
+        "The leading master's masters.key cannot decrypt {}; restore that file, or set these secrets again",
+        names.join(", ")
+    )))
 }
 
 async fn encrypt(

@@ -7,6 +7,7 @@ use std::time::Duration;
 use anyhow::{Context, Result, bail};
 use futures::StreamExt;
 use libprocess::http::{Method, StatusCode};
+use mesos_api::ext::v1::{SecretCall, secret_call};
 use mesos_api::v1::agent;
 use mesos_api::v1::master::Call;
 use mesos_auth::{CertificateStatus, DIALBACK_PATH, Role, SignedPolicy};
@@ -44,6 +45,12 @@ const OWN_EXPIRY: Finding = Finding {
     id: "own-expiry",
     problem: "your own certificate or its CA expires within 30 days",
     fix: "run 'mesos security rotate NAME', and copy the directory",
+};
+
+const WRONG_KEY: Finding = Finding {
+    id: "masters-key",
+    problem: "its masters.key cannot decrypt the stored secrets",
+    fix: "restore that file, or set the secrets that 'mesos secrets list' names again",
 };
 
 /// Reads a daemon's settings. Fails if one that should be a job server is something else.
@@ -164,6 +171,11 @@ async fn find_behind(reports: &mut [Report], authority: Option<&Path>) -> Result
     Ok(())
 }
 
+async fn has_unreadable_secrets(leader: &Api) -> bool {
+    let list = SecretCall { r#type: Some(secret_call::Type::ListSecrets.into()), ..SecretCall::default() };
+    leader.call_secrets(&list).await.is_err_and(|error| error.to_string().contains("masters.key"))
+}
+
 fn is_own_certificate_overdue() -> bool {
     let config = Config::load().unwrap_or_default();
     config
@@ -176,6 +188,10 @@ pub(super) async fn check(Check { list: args, job_servers, dir }: &Check) -> Res
     let daemons = futures::stream::iter(daemons(&args.master, job_servers).await?);
     let mut checked: Vec<_> = daemons.map(report).buffered(CONCURRENCY).collect().await;
     find_behind(&mut checked, dir.as_deref()).await?;
+    if let Some(leader) = checked.first_mut().filter(|leader| leader.status.is_some()) {
+        let is_wrong = has_unreadable_secrets(&leader.api).await;
+        leader.findings.extend(is_wrong.then_some(WRONG_KEY));
+    }
     let mut all = BTreeMap::<Finding, Vec<&str>>::new();
     for Report { name, findings, status, .. } in &checked {
         findings.iter().for_each(|finding| all.entry(*finding).or_default().push(name));
