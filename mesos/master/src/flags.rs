@@ -241,6 +241,7 @@ impl Flags {
             max_agent_ping_timeouts: self.max_agent_ping_timeouts,
             max_executors_per_agent: self.max_executors_per_agent,
             require_agent_domain: self.require_agent_domain,
+            checks_hostnames: self.access.is_secure(),
             weights: self
                 .weights()
                 .into_iter()

@@ -47,6 +47,7 @@ mod effects;
 mod election;
 mod endpoints;
 mod extension;
+mod feature_inference;
 mod flags;
 mod form;
 mod gate;

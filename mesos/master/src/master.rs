@@ -141,6 +141,7 @@ impl Master {
             authorizer,
             files,
             logging,
+            feature_inference: Default::default(),
             client: match node.tls() {
                 Some(tls) => Client::builder().tls(tls).build(),
                 None => Client::new(),

@@ -68,6 +68,7 @@ pub(crate) struct MasterProcess {
     pub(crate) logging: Logging,
     /// The HTTP client for requests proxied to agents.
     pub(crate) client: Client,
+    pub(crate) feature_inference: crate::feature_inference::FeatureInference,
     pub(crate) metrics: Metrics,
     /// The metrics history. Set once the master has started.
     pub(crate) history: Option<History>,

@@ -74,18 +74,17 @@ impl Decoder {
         // Catch panics: a terminated decoder would never free its in-flight slots, which would block all
         // other agents.
         let report = catch_unwind(AssertUnwindSafe(|| self.0.read(&message).map(Box::new)));
-        let report = report.unwrap_or_else(|_| Err("internal error while decoding the message".to_owned()));
+        let mut report =
+            report.unwrap_or_else(|_| Err("internal error while decoding the message".to_owned()));
         drop(message);
         master.tell(move |master, cx| {
             master.decoders.in_flight -= 1;
             master.decoders.dispatch(cx);
             let hostname = report.as_ref().ok().map(|report| report.hostname().to_owned());
-            // The agent is not shut down, which would kill its tasks.
-            if hostname
-                .as_ref()
-                .is_some_and(|it| crate::security::check_hostname(cx.node(), &from, it).is_err())
+            if let Ok(report) = &mut report
+                && crate::security::is_hostname_unproven(cx.node(), &from, report.hostname())
             {
-                return;
+                report.mark_hostname_unproven();
             }
             master.renew_connection(cx, &from);
             master.handle_agent_registration(cx, &from, hostname, |peer, principal| Input::ReregisterAgent {

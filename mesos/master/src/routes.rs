@@ -101,6 +101,14 @@ pub(crate) fn install(cx: &mut Context<MasterProcess>) {
     );
     add(
         cx,
+        SCHEDULER,
+        &["api/ext/v1/scheduler/agents"],
+        UNDESCRIBED,
+        "Returns the state, the release and the features of each agent, including the absent ones.",
+        extension::directory::endpoint,
+    );
+    add(
+        cx,
         READONLY,
         &["state", "state.json"],
         &[get_json("MasterState")],

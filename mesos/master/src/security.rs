@@ -42,10 +42,15 @@ impl Flags {
     }
 }
 
+/// Returns whether an agent has a certificate, and that lacks its hostname.
+pub(crate) fn is_hostname_unproven(node: &Node, agent: &Upid, hostname: &str) -> bool {
+    let certificate = node.access_policy().and_then(|policy| policy.certificate(agent.address()));
+    certificate.is_some_and(|certificate| !covers(&certificate, hostname))
+}
+
 /// Checks that an agent with a certificate registers under one of its names, because tasks are placed by hostname.
 pub(crate) fn check_hostname(node: &Node, agent: &Upid, hostname: &str) -> Result<(), String> {
-    let certificate = node.access_policy().and_then(|policy| policy.certificate(agent.address()));
-    if certificate.is_none_or(|certificate| covers(&certificate, hostname)) {
+    if !is_hostname_unproven(node, agent, hostname) {
         return Ok(());
     }
     warn!(%agent, hostname, "rejecting an agent whose certificate lacks its hostname");

@@ -16,13 +16,36 @@ use mesos_api::internal::{
 };
 use mesos_api::v1::scheduler::{Call, call};
 use mesos_api::v1::{FrameworkId, FrameworkInfo, offer};
-use mesos_cluster::{AgentPeer, FromAgent, Input, SchedulerPeer, Subscribe, validation};
+use mesos_cluster::{AgentPeer, Announcement, FromAgent, Input, SchedulerPeer, Subscribe, validation};
 use tracing::{info, warn};
 
 use crate::metrics::Received;
 use crate::peers::UNKNOWN_CONNECTION;
 use crate::process::MasterProcess;
 use crate::security;
+
+/// A `RegisterSlaveMessage` with what the agent has appended to it.
+struct Registration {
+    message: RegisterSlaveMessage,
+    announcement: Option<Announcement>,
+}
+
+impl WireMessage for Registration {
+    fn wire_name() -> &'static str {
+        RegisterSlaveMessage::wire_name()
+    }
+
+    fn encode_wire(&self) -> Vec<u8> {
+        self.message.encode_wire()
+    }
+
+    fn decode_wire(bytes: &[u8]) -> Result<Self, String> {
+        Ok(Self {
+            message: RegisterSlaveMessage::decode_wire(bytes)?,
+            announcement: Announcement::read(bytes)?,
+        })
+    }
+}
 
 /// Installs the handlers for all messages that the master accepts.
 pub(crate) fn install(cx: &mut Context<MasterProcess>) {
@@ -69,7 +92,7 @@ pub(crate) fn install(cx: &mut Context<MasterProcess>) {
     });
     on(cx, |master, cx, from, message: AuthenticateMessage| master.authenticate(cx, from, &message));
 
-    on(cx, |master, cx, from, message: RegisterSlaveMessage| {
+    on(cx, |master, cx, from, Registration { message, announcement }| {
         if let Err(message) = security::check_hostname(cx.node(), from, &message.slave.hostname) {
             return cx.send(from, &ShutdownMessage { message: Some(message) });
         }
@@ -83,6 +106,7 @@ pub(crate) fn install(cx: &mut Context<MasterProcess>) {
             peer,
             principal,
             message: Box::new(message),
+            announcement,
         });
     });
     cx.install(|master: &mut MasterProcess, cx, from, _: PongSlaveMessage| master.pong(cx, from));

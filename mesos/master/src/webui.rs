@@ -71,13 +71,22 @@ pub(crate) async fn proxy(master: Pid<MasterProcess>, request: Request) -> Resul
     let pid = found.ok_or_else(|| {
         Response::not_found().with_text(format!("No agent '{agent}' is registered with this master"))
     })?;
-    // Assume that agents have the same TLS settings as the master. Use plain HTTP if downgrade is allowed.
-    let secure = master.node().tls().is_some_and(|tls| !tls.settings().support_downgrade);
-    let url = url(if secure { "https" } else { "http" }, &pid, path, &request);
+    let url = url(agent_scheme(master.node()), &pid, path, &request);
     let (client, is_secure) =
         gate::ask(&master, |master, _cx| (master.client.clone(), master.identity.flags.access.is_secure()))
             .await?;
     fetch(master.node(), &client, &url, identity_headers(&request, is_secure)).await
+}
+
+/// Assumes that agents have the same TLS settings as the master, and uses plain HTTP if downgrade is allowed.
+fn agent_scheme(node: &Node) -> &'static str {
+    if node.tls().is_some_and(|tls| !tls.settings().support_downgrade) { "https" } else { "http" }
+}
+
+/// Returns the URL of an agent's process.
+pub(crate) fn agent_url(node: &Node, pid: &str) -> String {
+    let (id, address) = pid.split_once('@').unwrap_or(("slave(1)", pid));
+    format!("{}://{address}/{}", agent_scheme(node), encode(id))
 }
 
 /// Returns the headers that identify the client to an agent. Under the secure profile, the master's certificate

@@ -1,10 +1,13 @@
-//! Reads what the master knows about a framework, for a scheduler that has lost its own state.
+//! Reads what the master knows about a framework, for a scheduler that has lost its own state, and what it knows
+//! about the agents.
 
 use std::time::Duration;
 
+use bytes::Bytes;
 use libprocess::http::{self, ClientResponse, HeaderMap, Method, StatusCode, header};
 use libprocess::{Future, Node, Upid};
 use mesos_api::ContentType;
+use mesos_api::ext::v1::AgentDirectory;
 use mesos_api::v1::master::response::GetState;
 use mesos_coordination::{LEADER_HEADER, MasterAddress};
 
@@ -12,6 +15,7 @@ use crate::Config;
 use crate::subscription::{addresses, authorization, describe, leader, origin, resolved};
 
 const PATH: &str = "/master/api/ext/v1/scheduler/inventory";
+const DIRECTORY_PATH: &str = "/master/api/ext/v1/scheduler/agents";
 const LEADER_TIMEOUT: Duration = Duration::from_secs(5);
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(30);
 const RESPONSE_BYTES_MAX: usize = 1 << 30;
@@ -52,13 +56,6 @@ impl std::error::Error for Error {}
 /// Reads the inventory from the leading master, with the address and credential in `config`. This needs no
 /// subscription.
 pub fn read(node: &Node, config: &Config, scope: Scope) -> Future<Result<GetState, Error>> {
-    let trusted_servers = node.access_policy().and_then(|policy| policy.trusted_servers());
-    let mut headers = HeaderMap::new();
-    headers.insert(header::ACCEPT, header::HeaderValue::from_static(ContentType::Protobuf.name()));
-    match authorization(config.token.as_ref(), config.credential.as_ref()) {
-        Ok(value) => headers.extend(value.map(|value| (header::AUTHORIZATION, value))),
-        Err(problem) => return Future::ready(Err(Error::Unavailable(problem))),
-    }
     let mut query = url::form_urlencoded::Serializer::new(String::new());
     if scope != Scope::Agents {
         query.append_pair("name", &config.framework.name);
@@ -66,11 +63,32 @@ pub fn read(node: &Node, config: &Config, scope: Scope) -> Future<Result<GetStat
     if scope == Scope::AgentsAndTaskIds {
         query.append_pair("tasks", "ids");
     }
+    fetch(node, config, format!("{PATH}?{}", query.finish())).then(decode)
+}
+
+/// Reads the state, the release and the features of each agent, including the absent ones. Like [`read`], this needs
+/// no subscription. A master before release 0.1.3 refuses it.
+pub fn directory(node: &Node, config: &Config) -> Future<Result<AgentDirectory, Error>> {
+    fetch(node, config, DIRECTORY_PATH.to_owned()).then(decode)
+}
+
+fn decode<M: mesos_api::Message>(body: Result<Bytes, Error>) -> Result<M, Error> {
+    ContentType::Protobuf.decode(&body?).map_err(|error| Error::Refused(error.to_string()))
+}
+
+fn fetch(node: &Node, config: &Config, target: String) -> Future<Result<Bytes, Error>> {
+    let trusted_servers = node.access_policy().and_then(|policy| policy.trusted_servers());
+    let mut headers = HeaderMap::new();
+    headers.insert(header::ACCEPT, header::HeaderValue::from_static(ContentType::Protobuf.name()));
+    match authorization(config.token.as_ref(), config.credential.as_ref()) {
+        Ok(value) => headers.extend(value.map(|value| (header::AUTHORIZATION, value))),
+        Err(problem) => return Future::ready(Err(Error::Unavailable(problem))),
+    }
     let reader = Reader {
         client: http::Client::builder().tls_from_environment().trust_servers(trusted_servers).build(),
         uses_address: trusted_servers.is_some(),
         headers,
-        target: format!("{PATH}?{}", query.finish()),
+        target,
     };
     let own = node.clone();
     let master = config.master.clone();
@@ -111,15 +129,14 @@ struct Reader {
 }
 
 impl Reader {
-    async fn read(&self, master: String) -> Result<GetState, Error> {
+    async fn read(&self, master: String) -> Result<Bytes, Error> {
         let response = self.get_from_leader(master).await?;
         let status = response.status;
         if status == StatusCode::OK {
-            let body = response
+            return response
                 .bytes(RESPONSE_BYTES_MAX)
                 .await
-                .map_err(|error| Error::Unavailable(describe(&error)))?;
-            return ContentType::Protobuf.decode(&body).map_err(|error| Error::Refused(error.to_string()));
+                .map_err(|error| Error::Unavailable(describe(&error)));
         }
         let body = response.bytes(ERROR_BYTES_MAX).await.unwrap_or_default();
         let text = format!("the master responded with {status} {}", String::from_utf8_lossy(&body).trim());

@@ -1,0 +1,73 @@
+//! The directory of agents that a scheduler can read with its own credentials: their states and their features.
+
+use libprocess::Pid;
+use libprocess::http::{Request, Response};
+use mesos_api::ext::v1::AgentDirectory;
+use mesos_api::ext::v1::agent_directory::Agent;
+use mesos_api::ext::v1::agent_directory::agent::{FeatureSource, State};
+use mesos_api::v1::{AgentId, TimeInfo};
+use mesos_cluster::Snapshot;
+use mesos_daemon::media;
+
+use crate::feature_inference::Inferred;
+use crate::gate::{self, Rejection};
+use crate::process::MasterProcess;
+
+pub(crate) async fn endpoint(master: Pid<MasterProcess>, request: Request) -> Result<Response, Rejection> {
+    let view = gate::enter_by_any_method(&master, &request).await?;
+    gate::require_get(&request)?;
+    if let Some((name, _)) = request.query.iter().next() {
+        return Err(Response::bad_request(format!("unknown query parameter '{name}'")));
+    }
+    let content_type = media::acceptable(&request)?;
+    if request.principal.is_none() && view.identity.flags.access.authenticate_http_readonly {
+        return Err(Response::forbidden(
+            "with --authenticate_http_readonly, this list also requires --authenticate_http_frameworks",
+        ));
+    }
+    let inferred = gate::ask(&master, MasterProcess::infer_features).await?;
+    let renderer = view.identity.renderer.clone();
+    gate::work(&renderer, move || media::respond(content_type, &directory(&view.snapshot, &inferred))).await
+}
+
+fn directory(snapshot: &Snapshot, inferred: &Inferred) -> AgentDirectory {
+    let mut directory = AgentDirectory::default();
+    directory.may_be_incomplete = Some(snapshot.may_lack_agents);
+    directory.agents.extend(snapshot.agents.values().map(|agent| registered(agent, inferred)));
+    for (id, info) in snapshot.recovered_agents.iter() {
+        let mut expected = entry(id, State::Expected);
+        expected.hostname = Some(info.hostname.clone());
+        directory.agents.push(expected);
+    }
+    for (state, agents) in
+        [(State::Unreachable, &snapshot.unreachable_agents), (State::Gone, &snapshot.gone_agents)]
+    {
+        for (id, since) in agents {
+            let mut absent = entry(id, state);
+            absent.since = Some(TimeInfo { nanoseconds: since.as_nanos() });
+            directory.agents.push(absent);
+        }
+    }
+    directory
+}
+
+fn entry(id: &AgentId, state: State) -> Agent {
+    let mut entry = Agent::default();
+    entry.agent_id = id.clone();
+    entry.set_state(state);
+    entry
+}
+
+fn registered(agent: &mesos_cluster::Agent, inferred: &Inferred) -> Agent {
+    let mut entry = entry(&agent.id, State::Registered);
+    entry.hostname = Some(agent.info.hostname.clone());
+    if let Some(announcement) = &agent.announcement {
+        entry.release.clone_from(&announcement.release);
+        entry.features.clone_from(&announcement.features);
+        entry.set_feature_source(FeatureSource::Announced);
+    } else if let Some(features) = inferred.of(agent) {
+        entry.features = features.iter().map(|feature| feature.name().to_owned()).collect();
+        entry.set_feature_source(FeatureSource::Inferred);
+    }
+    entry
+}
