@@ -190,7 +190,7 @@ impl AgentProcess {
                 });
                 if let Some((framework, executor)) = run {
                     let run = mesos_workload::RunKey { framework, executor, container };
-                    let outcome = Err(PrepareError::Update(chain(&error)));
+                    let outcome = Err(PrepareError::Shrink(chain(&error)));
                     agent.step(cx, Input::Prepared { run, tasks: Vec::new(), outcome });
                 }
             }

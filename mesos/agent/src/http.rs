@@ -78,6 +78,15 @@ pub(crate) fn install(cx: &mut Context<AgentProcess>, network: Arc<NetworkFlags>
         POST.required_query(&["provider", "name", "profile", "role", "bytes"]).accepts(TAR, "Binary");
     let import = import.operations(&[upload.returns(JSON, "ImportedVolume")]);
     route_with(cx, import.body_idle_timeout(storage::archives::IDLE_TIMEOUT), storage::archives::import);
+    let help = "Returns a persistent volume as a tar archive (POST). Required query parameters: role, name.";
+    let download = &[POST.required_query(&["role", "name"]).returns(TAR, "Binary")];
+    route(cx, READWRITE, "/api/ext/v1/storage/export-volume", download, help, storage::persistent::export);
+    let help = "Replaces the files of a persistent volume with a tar archive (POST). Required query parameters: role, \
+                name, replace.";
+    let restore = Route::new("/api/ext/v1/storage/restore-volume").help(help).realm(READWRITE).stream_body();
+    let restore =
+        restore.operations(&[POST.required_query(&["role", "name", "replace"]).accepts(TAR, "Binary")]);
+    route_with(cx, restore.body_idle_timeout(storage::archives::IDLE_TIMEOUT), storage::persistent::restore);
     let help = "Returns the storage providers, pools, volumes and snapshots as JSON.";
     route(cx, READONLY, "/storage", &[get_json("Storage")], help, storage::endpoint);
     for path in ["/state", "/state.json"] {

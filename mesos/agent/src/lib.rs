@@ -27,6 +27,7 @@
 mod access;
 mod admissions;
 mod agent;
+mod announcement;
 mod claims;
 mod connectivity;
 mod disk;
@@ -42,6 +43,7 @@ mod gc;
 mod host_resources;
 mod http;
 mod job_queues;
+mod latest_destroy;
 mod launcher;
 mod logger;
 mod metrics;
@@ -61,6 +63,7 @@ mod unregistration;
 mod updates;
 mod usage;
 mod v0;
+mod volume_locks;
 mod volumes;
 
 pub use agent::{Agent, AgentFailed};

@@ -110,8 +110,10 @@ pub(crate) struct AgentProcess {
     /// The built-in CSI plugin, if `--local_volumes` is set.
     pub(crate) local_volumes: Option<LocalVolumes>,
     pub(crate) storage_layouts: StorageLayouts,
+    pub(crate) volume_locks: crate::volume_locks::VolumeLocks,
     pub(crate) claims: Claims,
     pub(crate) admissions: crate::admissions::Admissions,
+    pub(crate) latest_destroy: crate::latest_destroy::LatestDestroy,
     /// Publishes the outcome when the agent exits.
     pub(crate) finished: watch::Sender<Option<Result<(), String>>>,
 }
@@ -174,6 +176,7 @@ impl Process for AgentProcess {
         self.updates.report_to(cx.pid());
         self.gc.consult(cx.pid());
         self.serve_old_sandboxes();
+        self.ensure_latest_destroy(cx);
         let metrics = self.metrics.insert(Metrics::start(cx.node().metrics(), &cx.pid(), self.setup.started));
         metrics.add_process_gauges(cx.node(), &self.setup.flags.work_dir);
         if self.setup.provisioner.is_none() {

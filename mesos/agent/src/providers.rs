@@ -268,8 +268,20 @@ impl AgentProcess {
     }
 
     /// Asks providers to publish the resources that a container is about to use, then creates the directories
-    /// of the volumes on them.
+    /// of the volumes on them. It also waits for any export or restore of a volume.
     pub(crate) fn publish(&self, node: &Node, resources: &[Resource]) -> Future<Result<(), PublishError>> {
+        let published = self.publish_provided(node, resources);
+        let volumes = crate::volumes::volumes(self.workload.layout(), resources);
+        let Some(released) = self.volume_locks.released(&volumes) else {
+            return published;
+        };
+        node.run(async move {
+            released.await;
+            published.await?
+        })
+    }
+
+    fn publish_provided(&self, node: &Node, resources: &[Resource]) -> Future<Result<(), PublishError>> {
         let provided: Vec<Resource> =
             resources.iter().filter(|resource| resource.provider_id.is_some()).cloned().collect();
         let Some(manager) = self.providers.clone().filter(|_| !provided.is_empty()) else {

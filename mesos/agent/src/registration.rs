@@ -50,6 +50,7 @@ impl AgentProcess {
         self.cancel_timers();
         self.registration.confirmed = None;
         self.registration.waiting.clear();
+        self.latest_destroy.drop_held();
         self.registration.status = RegistrationStatus::NotRequested;
         self.registration.authenticated = self.setup.identity.credential.is_none();
         self.registration.needs_new_connection = self.registration.generation > 0;
@@ -109,8 +110,12 @@ impl AgentProcess {
         self.probe_claims(cx, &leader.pid);
         self.registration.status = RegistrationStatus::Awaited;
         match self.workload.registration(&self.setup.version) {
-            mesos_workload::Registration::Register(message) => cx.send(&leader.pid, &*message),
-            mesos_workload::Registration::Reregister(message) => cx.send(&leader.pid, &*message),
+            mesos_workload::Registration::Register(message) => {
+                self.send_announced(cx, &leader.pid, &*message)
+            }
+            mesos_workload::Registration::Reregister(message) => {
+                self.send_announced(cx, &leader.pid, &*message)
+            }
         }
         let wait = self.registration.backoff.advance().mul_f64(self.rng.random());
         self.registration.timer = Some(cx.delay(wait, |agent, cx| agent.register(cx)));
@@ -257,7 +262,7 @@ impl AgentProcess {
             self.expect_ping(cx);
             self.step(cx, Input::Reconcile(confirmed.reconciliations));
         }
-        waiting.into_iter().for_each(|input| self.step(cx, input));
+        waiting.into_iter().for_each(|input| self.step_in_order(cx, input));
         self.reregister_if_link_broken(cx);
     }
 

@@ -28,6 +28,7 @@ use crate::error::{StartError, invalid};
 use crate::executor_environment::HostFiles;
 use crate::flags::AgentFlags;
 use crate::gc::{GarbageCollector, GcOptions};
+use crate::latest_destroy::LatestDestroy;
 use crate::process::{AGENT_ID_PREFIX, AgentProcess, Registration, Setup};
 use crate::recovery::{self, Recovery};
 use crate::secret_store::SecretStore;
@@ -73,7 +74,7 @@ pub(crate) async fn spawn(
     parts: Parts,
 ) -> Result<(Pid<AgentProcess>, Finished), StartError> {
     flags.check().map_err(invalid("executor_reregistration_retry_interval"))?;
-    mesos_daemon::security::check_node(node, &flags.access, mesos_auth::Role::Agent)?;
+    check_certificate(node, &flags)?;
     let started = node.now();
     crate::access::close(node, &flags);
     let id = node.generate_id(AGENT_ID_PREFIX);
@@ -173,6 +174,7 @@ pub(crate) async fn spawn(
         profiles,
         extensions,
     };
+    let latest_destroy = LatestDestroy::read(node, workload.layout()).await;
     let written = workload.info().id.clone().filter(|_| !changed);
     let process = AgentProcess {
         setup: Arc::new(setup),
@@ -198,11 +200,24 @@ pub(crate) async fn spawn(
         providers: None,
         local_volumes,
         storage_layouts,
+        volume_locks: Default::default(),
         claims: Default::default(),
         admissions: Default::default(),
+        latest_destroy,
         finished: finished_sender,
     };
     Ok((node.spawn_as(&id, process)?, finished))
+}
+
+fn check_certificate(node: &Node, flags: &AgentFlags) -> Result<(), StartError> {
+    mesos_daemon::security::check_node(node, &flags.access, mesos_auth::Role::Agent)?;
+    let Err(error) = mesos_daemon::security::check_agent_hostname(node, &flags.access) else { return Ok(()) };
+    // The master decides whether an agent that it has admitted may keep its name.
+    if !mesos_workload::Layout::new(&flags.work_dir).latest_agent().exists() {
+        return Err(error.into());
+    }
+    tracing::warn!("this agent could not register with a new ID: {error}");
+    Ok(())
 }
 
 async fn load_extensions(

@@ -21,7 +21,7 @@ use crate::effects::send_to;
 use crate::process::AgentProcess;
 
 /// The maximum number of master messages to queue while the agent ID is being checkpointed.
-const WAITING_MAX: usize = 100_000;
+pub(crate) const WAITING_MAX: usize = 100_000;
 
 /// Installs all message handlers.
 pub(crate) fn install(cx: &mut Context<AgentProcess>) {
@@ -148,7 +148,7 @@ impl AgentProcess {
         if self.registration.confirmed.is_some() && self.registration.waiting.len() < WAITING_MAX {
             self.registration.waiting.push(input());
         } else {
-            self.step(cx, input());
+            self.step_in_order(cx, input());
         }
     }
 

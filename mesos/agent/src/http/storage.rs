@@ -2,6 +2,7 @@
 
 pub(super) mod archives;
 mod permissions;
+pub(super) mod persistent;
 
 use std::collections::BTreeMap;
 

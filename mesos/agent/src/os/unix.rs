@@ -26,7 +26,7 @@ pub(crate) use mesos_linux_containerizer::remove_sandbox;
 use mesos_modules::Extensions;
 pub(crate) use mesos_provisioner::{Backend, Provisioner};
 use tracing::warn;
-pub(crate) use volume_files::{flush_file_system, write_archive};
+pub(crate) use volume_files::{exchange, flush_file_system, write_archive};
 
 use crate::{AgentFlags, StartError, fetcher, gc};
 

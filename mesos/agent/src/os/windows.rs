@@ -98,6 +98,10 @@ pub(crate) fn write_archive(_: &std::path::Path, _: &mut dyn std::io::Write) -> 
     Err(std::io::ErrorKind::Unsupported.into())
 }
 
+pub(crate) fn exchange(_: &std::path::Path, _: &std::path::Path) -> std::io::Result<()> {
+    Err(std::io::ErrorKind::Unsupported.into())
+}
+
 pub(crate) fn flush_file_system(_: &std::path::Path) -> std::io::Result<()> {
     Err(std::io::ErrorKind::Unsupported.into())
 }

@@ -29,13 +29,13 @@ pub(in crate::http) const TAR: &str = "application/x-tar";
 /// How long a transfer waits for its client.
 pub(in crate::http) const IDLE_TIMEOUT: Duration = Duration::from_mins(5);
 
-const CHUNK_BYTES: usize = 256 << 10;
+pub(super) const CHUNK_BYTES: usize = 256 << 10;
 /// The number of chunks between the connection and the thread that works on the files.
-const CHUNKS_MAX: usize = 4;
+pub(super) const CHUNKS_MAX: usize = 4;
 const ENTRIES_MAX: u64 = 100_000_000;
 
 /// Checks the method, and returns the values of the query parameters, which are all required.
-fn parameters<const N: usize>(
+pub(super) fn parameters<const N: usize>(
     view: &View,
     request: &Request,
     names: [&str; N],
@@ -71,7 +71,7 @@ pub(in crate::http) async fn export(
         let (node, output) = (agent.node().clone(), std::sync::Arc::clone(&writer));
         let transfer = Transfer::export(move |directory| async move {
             let _ = start.send(());
-            send_archive(&node, directory, &output).await
+            send_archive(&node, move |output| os::write_archive(&directory, output), &output).await
         });
         let principal = common::subject(&request).principal;
         let exported = agent.node().run(async move {
@@ -106,11 +106,16 @@ fn temporary_copy(
     })
 }
 
-async fn send_archive(node: &Node, directory: PathBuf, output: &Writer) -> Result<(), Failure> {
+/// Streams what `write` writes on another thread.
+pub(super) async fn send_archive(
+    node: &Node,
+    write: impl FnOnce(&mut dyn Write) -> io::Result<()> + Send + 'static,
+    output: &Writer,
+) -> Result<(), Failure> {
     let (sender, mut chunks) = mpsc::channel(CHUNKS_MAX);
     let packed = node.run_blocking(move || {
         let mut output = BufWriter::with_capacity(CHUNK_BYTES, ChunkWriter(sender));
-        os::write_archive(&directory, &mut output)?;
+        write(&mut output)?;
         output.flush()
     });
     while let Some(chunk) = chunks.recv().await {
@@ -180,7 +185,7 @@ pub(in crate::http) async fn import(
 }
 
 /// Describes a failed import for the client, if the archive was the cause.
-fn fault_of_archive(failure: &Failure, bytes: u64) -> Option<String> {
+pub(super) fn fault_of_archive(failure: &Failure, bytes: u64) -> Option<String> {
     let too_small = || format!("the files do not fit into a volume of {bytes} bytes: increase its size");
     match failure.error().downcast_ref()? {
         ArchiveError::TooLarge(_) => Some(too_small()),
@@ -189,7 +194,7 @@ fn fault_of_archive(failure: &Failure, bytes: u64) -> Option<String> {
     }
 }
 
-async fn receive_archive(
+pub(super) async fn receive_archive(
     node: Node,
     mut body: BodyReader,
     directory: PathBuf,

@@ -75,7 +75,7 @@ pub(super) fn of_role(volume: &StorageVolume) -> Object {
 }
 
 /// Returns an object that access control lists match by the volume's creator or by its role.
-fn of_creator(volume: &StorageVolume) -> Object {
+pub(super) fn of_creator(volume: &StorageVolume) -> Object {
     Object::of_value(volume.principal()).with_resource(disk(volume))
 }
 
